@@ -2,9 +2,9 @@ import { describe, expect, test } from 'vitest'
 import { AdaptiveTimeout } from './adaptive-timeout'
 
 function after(...answers: number[]): number {
-  const patience = new AdaptiveTimeout(300)
-  for (const tookMs of answers) patience.answered(tookMs)
-  return patience.timeoutMs
+  const timeout = new AdaptiveTimeout(300)
+  for (const tookMs of answers) timeout.answered(tookMs)
+  return timeout.timeoutMs
 }
 
 const times = (n: number, tookMs: number): number[] => Array.from({ length: n }, () => tookMs)
@@ -17,12 +17,12 @@ describe('the adaptive timeout', () => {
 
   test('stays ahead of the replies of a ring that gets busier', () => {
     // Replies that slow down gradually, as when a queue grows: each arrives within the previous timeout.
-    const patience = new AdaptiveTimeout(300)
+    const timeout = new AdaptiveTimeout(300)
     for (let tookMs = 1; tookMs < 900; tookMs *= 1.05) {
-      expect(patience.timeoutMs).toBeGreaterThan(tookMs)
-      patience.answered(tookMs)
+      expect(timeout.timeoutMs).toBeGreaterThan(tookMs)
+      timeout.answered(tookMs)
     }
-    expect(patience.timeoutMs).toBeGreaterThan(900)
+    expect(timeout.timeoutMs).toBeGreaterThan(900)
   })
 
   test('follows the first replies in a ring that was already busy', () => {
@@ -40,9 +40,9 @@ describe('the adaptive timeout', () => {
   })
 
   test('follows a change of the minimum', () => {
-    const patience = new AdaptiveTimeout(300)
-    patience.answered(1)
-    patience.leastMs = 100
-    expect(patience.timeoutMs).toBe(100)
+    const timeout = new AdaptiveTimeout(300)
+    timeout.answered(1)
+    timeout.leastMs = 100
+    expect(timeout.timeoutMs).toBe(100)
   })
 })

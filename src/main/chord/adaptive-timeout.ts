@@ -9,10 +9,10 @@ const GAIN = 1 / 8
 const DEVIATION_GAIN = 1 / 4
 const DEVIATIONS = 4
 /** Upper bound, as a multiple of the minimum: a slower peer is of no use. */
-const MOST = 10
+const MAX_FACTOR = 10
 
 /** Timeout before the first sample, as a multiple of the minimum; it must also cover connecting (RFC 6298, 2.1). */
-const FIRST = 3
+const INITIAL_FACTOR = 3
 
 /** A handler waits for at most this fraction of its caller's timeout, leaving the rest for the reply to travel. */
 export const WAIT_SHARE = 0.8
@@ -29,8 +29,8 @@ export class AdaptiveTimeout {
   }
 
   get timeoutMs(): number {
-    if (this.#meanMs === null) return FIRST * this.leastMs
-    return Math.min(Math.max(this.leastMs, this.answerMs), MOST * this.leastMs)
+    if (this.#meanMs === null) return INITIAL_FACTOR * this.leastMs
+    return Math.min(Math.max(this.leastMs, this.answerMs), MAX_FACTOR * this.leastMs)
   }
 
   /** Estimated upper bound on the round-trip time; 0 before the first sample. */

@@ -14,8 +14,8 @@ export class AddressBook {
   readonly isGenuine: (ref: NodeRef) => boolean
   readonly #addresses = new Map<Id, string>()
   /** Alternate addresses. */
-  readonly #others = new Map<Id, string>()
-  #isKept: (id: Id) => boolean = () => false
+  readonly #alternates = new Map<Id, string>()
+  #isPinned: (id: Id) => boolean = () => false
 
   constructor(self: NodeRef, isGenuine: (ref: NodeRef) => boolean) {
     this.#self = self
@@ -24,8 +24,8 @@ export class AddressBook {
   }
 
   /** Protects the matching addresses from eviction. */
-  keep(isKept: (id: Id) => boolean): void {
-    this.#isKept = isKept
+  keep(isPinned: (id: Id) => boolean): void {
+    this.#isPinned = isPinned
   }
 
   has(id: Id): boolean {
@@ -46,7 +46,7 @@ export class AddressBook {
     const known = this.#addresses.get(ref.id)
     if (known === ref.address || ref.address === '' || !this.isGenuine(ref)) return
     if (known === undefined || isDown(ref.id)) this.#note(ref)
-    else if (ref.id !== this.#self.id) this.#others.set(ref.id, ref.address)
+    else if (ref.id !== this.#self.id) this.#alternates.set(ref.id, ref.address)
   }
 
   /** Records an address from a node in contact with the peer. The previous address becomes the alternate. */
@@ -54,13 +54,13 @@ export class AddressBook {
     const known = this.#addresses.get(ref.id)
     if (known === ref.address || ref.address === '' || ref.id === this.#self.id || !this.isGenuine(ref)) return
     this.#note(ref)
-    if (known !== undefined) this.#others.set(ref.id, known)
+    if (known !== undefined) this.#alternates.set(ref.id, known)
   }
 
   /** Records an address that the peer itself confirmed. */
   met(ref: NodeRef): void {
     this.#note(ref)
-    this.#others.delete(ref.id)
+    this.#alternates.delete(ref.id)
   }
 
   /** Marks the address as recently used. */
@@ -69,16 +69,16 @@ export class AddressBook {
   }
 
   /** Promotes the peer's alternate address to primary; false if it has none. */
-  turnToOther(id: Id): boolean {
-    const other = this.#others.get(id)
-    if (other === undefined) return false
-    this.#others.delete(id)
-    this.#addresses.set(id, other)
+  promoteAlternate(id: Id): boolean {
+    const alternate = this.#alternates.get(id)
+    if (alternate === undefined) return false
+    this.#alternates.delete(id)
+    this.#addresses.set(id, alternate)
     return true
   }
 
-  dropOther(id: Id): void {
-    this.#others.delete(id)
+  dropAlternate(id: Id): void {
+    this.#alternates.delete(id)
   }
 
   #note({ id, address }: NodeRef): void {
@@ -89,9 +89,9 @@ export class AddressBook {
 
   #forgetOldest(): void {
     for (const id of this.#addresses.keys()) {
-      if (id === this.#self.id || this.#isKept(id)) continue
+      if (id === this.#self.id || this.#isPinned(id)) continue
       this.#addresses.delete(id)
-      this.#others.delete(id)
+      this.#alternates.delete(id)
       return
     }
   }

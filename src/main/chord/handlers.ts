@@ -31,13 +31,13 @@ export interface ClientOperations {
 }
 
 /** Builds all handlers of a node; `requests` serves the client methods. */
-export function answersOf(parts: NodeParts, requests: ClientOperations): RpcHandlers {
+export function createHandlers(parts: NodeParts, requests: ClientOperations): RpcHandlers {
   return {
-    ...ringAnswers(parts),
-    ...dataAnswers(parts),
-    ...replicaAnswers(parts),
-    ...clientAnswers(parts, requests),
-    ...serviceAnswers(parts)
+    ...ringHandlers(parts),
+    ...dataHandlers(parts),
+    ...replicaHandlers(parts),
+    ...clientHandlers(parts, requests),
+    ...serviceHandlers(parts)
   }
 }
 
@@ -47,31 +47,31 @@ export function positionOf({ ring, storage }: NodeParts): Neighbours {
 }
 
 /** Wraps a handler so that it throws `off-ring` unless this node is on the ring. Peers treat that as a failure. */
-function member<A, B>(
+function requireOnRing<A, B>(
   { ring, self }: NodeParts,
-  answer: (request: A, timeoutMs: number) => B
+  handler: (request: A, timeoutMs: number) => B
 ): (request: A, timeoutMs: number) => B {
   return (request, timeoutMs) => {
-    if (ring.isOnRing) return answer(request, timeoutMs)
+    if (ring.isOnRing) return handler(request, timeoutMs)
     throw new ChordError('off-ring', `node is not on the ring: ${self.id}`)
   }
 }
 
-function ringAnswers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
+function ringHandlers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
   const { self, life, peers, ring, fingers, lookup, membership, maintenance } = parts
   return {
     ping: () => ({ node: self, life }),
-    neighbours: member(parts, () => positionOf(parts)),
-    notify: member(parts, ({ node, life: theirs, copies }: RequestOf<'notify'>) => {
+    neighbours: requireOnRing(parts, () => positionOf(parts)),
+    notify: requireOnRing(parts, ({ node, life: peerLife, copies }: RequestOf<'notify'>) => {
       peers.admit(node)
       checkNeighbour(ring.copies, node, copies)
-      peers.onIncarnation(node.id, theirs)
+      peers.onIncarnation(node.id, peerLife)
       return ring.rectify(node).then(() => ({}))
     }),
-    changed: (place) => {
-      peers.admit(place.node)
-      peers.learn(place.node)
-      ring.announced(place)
+    changed: (position) => {
+      peers.admit(position.node)
+      peers.learn(position.node)
+      ring.announced(position)
       maintenance.wake()
       return {}
     },
@@ -79,19 +79,19 @@ function ringAnswers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
       maintenance.wake()
       return {}
     },
-    route: member(parts, ({ id, avoid, near }: RequestOf<'route'>) => route(lookup, id, avoid, near)),
-    resolve: member(parts, async ({ id, hopsLeft }: RequestOf<'resolve'>) => ({
+    route: requireOnRing(parts, ({ id, avoid, near }: RequestOf<'route'>) => route(lookup, id, avoid, near)),
+    resolve: requireOnRing(parts, async ({ id, hopsLeft }: RequestOf<'resolve'>) => ({
       owner: await resolve(lookup, id, hopsLeft)
     })),
     fingers: () => ({ nodes: fingers.refs() }),
-    leaving: member(parts, (request: RequestOf<'leaving'>) => {
+    leaving: requireOnRing(parts, (request: RequestOf<'leaving'>) => {
       membership.onFarewell(request)
       return {}
     })
   }
 }
 
-function dataAnswers(parts: NodeParts): Pick<RpcHandlers, DataMethod> {
+function dataHandlers(parts: NodeParts): Pick<RpcHandlers, DataMethod> {
   const { ranges, check } = parts
   const { clock, hash } = parts.environment
   return {
@@ -113,7 +113,7 @@ function dataAnswers(parts: NodeParts): Pick<RpcHandlers, DataMethod> {
   }
 }
 
-function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
+function replicaHandlers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
   const { ranges } = parts
   const { replica } = ranges
   return {
@@ -123,7 +123,7 @@ function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
     accept: (request) => replica.accept(request),
     install: (request) => replica.onInstall(request),
     // A node that has announced its leave must not accept records: they would be lost with it.
-    push: member(parts, (request: RequestOf<'push'>) => replica.push(request)),
+    push: requireOnRing(parts, (request: RequestOf<'push'>) => replica.push(request)),
     branches: (request) => replica.branches(request),
     fetch: (request) => replica.fetch(request),
     replacedWrites: (request) => replica.replacedWrites(request),
@@ -135,15 +135,15 @@ function replicaAnswers(parts: NodeParts): Pick<RpcHandlers, ReplicaMethod> {
   }
 }
 
-function serviceAnswers({ services }: NodeParts): Pick<RpcHandlers, ServiceMethod> {
-  const answers = SERVICE_METHODS.map((method) => [
+function serviceHandlers({ services }: NodeParts): Pick<RpcHandlers, ServiceMethod> {
+  const handlers = SERVICE_METHODS.map((method) => [
     method,
     (request: RequestOf<typeof method>, timeoutMs: number) => services.answer(method, request, timeoutMs)
   ])
-  return Object.fromEntries(answers) as Pick<RpcHandlers, ServiceMethod>
+  return Object.fromEntries(handlers) as Pick<RpcHandlers, ServiceMethod>
 }
 
-function clientAnswers(parts: NodeParts, requests: ClientOperations): Pick<RpcHandlers, ClientMethod> {
+function clientHandlers(parts: NodeParts, requests: ClientOperations): Pick<RpcHandlers, ClientMethod> {
   const pathOf = (outcome: RequestOutcome): NodeRef[] => pathThrough(parts, outcome)
   const boundedMs = (timeoutMs: number): number => Math.min(timeoutMs, REQUEST_TIMEOUT_MS)
   return {
@@ -172,6 +172,6 @@ function clientAnswers(parts: NodeParts, requests: ClientOperations): Pick<RpcHa
 
 /** The nodes that handled the request, in order: starting with this one and excluding the owner. */
 function pathThrough({ self, peers }: NodeParts, outcome: RequestOutcome): NodeRef[] {
-  const asked = outcome.path.filter((hop) => hop.ok && hop.to !== outcome.owner.id)
-  return [self, ...asked.map((hop) => peers.ref(hop.to))]
+  const visited = outcome.path.filter((hop) => hop.ok && hop.to !== outcome.owner.id)
+  return [self, ...visited.map((hop) => peers.ref(hop.to))]
 }

@@ -11,7 +11,7 @@
 import type { Id } from '../../shared/ids'
 import { type Consistency, countOf } from '../../shared/consistency'
 import type { FingerSpan, NodeRef, RangeView } from '../../shared/model'
-import { answersOf, positionOf } from './handlers'
+import { createHandlers, positionOf } from './handlers'
 import { checkKey, checkTtl, checkValue } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
 import { ChordError } from './errors'
@@ -41,10 +41,10 @@ export class ChordNode implements Handler {
   readonly #environment: NodeEnvironment
   readonly #parts: NodeParts
   readonly #rounds: Rounds
-  readonly #answers: RpcHandlers
+  readonly #handlers: RpcHandlers
   /** True while installing pointers that the neighbours already know. */
   #skipsAnnouncements = false
-  #operations = 0
+  #operationCount = 0
 
   constructor(options: NodeOptions, environment: NodeEnvironment) {
     this.self = options.self
@@ -53,19 +53,21 @@ export class ChordNode implements Handler {
     this.#parts = makeParts(options, this.life, environment, (pace) => this.#rounds.run(pace))
     this.#environment = this.#parts.environment
     this.#rounds = new Rounds(this.#parts)
-    const answers = answersOf(this.#parts, this)
-    this.#answers = environment.gate?.(answers, this.tracing) ?? answers
-    this.#connect()
+    const handlers = createHandlers(this.#parts, this)
+    this.#handlers = environment.gate?.(handlers, this.tracing) ?? handlers
+    this.#wireListeners()
     this.#parts.services.resume()
   }
 
-  /** Wires the listeners: pointer changes and failures wake maintenance and are announced to the predecessor. */
-  #connect(): void {
+  /**
+   * Pointer changes and peer failures wake maintenance, and a changed list or range is announced to the predecessor.
+   */
+  #wireListeners(): void {
     const { storage, peers, ring, ranges } = this.#parts
     storage.onServed(() => this.#announceTo(ring.state.pred))
     peers.keepAddressesOf((id) => id === ring.state.pred || ring.state.succ.includes(id))
-    peers.onNewLife((id) => ranges.mayHaveDied(id))
-    peers.onDown((id, evidence, isNews) => this.#peerDown(id, evidence, isNews))
+    peers.onRestart((id) => ranges.mayHaveDied(id))
+    peers.onDown((id, evidence, isNew) => this.#peerDown(id, evidence, isNew))
     ring.onChange((pointer, before) => {
       if (pointer === 'successors') this.#successorsChanged(before)
       else this.#predecessorChanged(before)
@@ -94,7 +96,7 @@ export class ChordNode implements Handler {
   }
 
   /** `evidence`: the peer said that it is off the ring (`told`), its port is closed (`refused`), or it timed out. */
-  #peerDown(id: Id, evidence: Evidence, isNews: boolean): void {
+  #peerDown(id: Id, evidence: Evidence, isNew: boolean): void {
     const { fingers, membership, ranges, ring, maintenance } = this.#parts
     if (fingers.drop(id)) this.#rounds.fingerDown()
     if (evidence !== 'told') membership.gaveUp(id)
@@ -102,7 +104,7 @@ export class ChordNode implements Handler {
     else ranges.recheck()
     // A repeated verdict on a peer other than the successor changes nothing.
     if (id === ring.head) maintenance.wake()
-    else if (isNews) maintenance.shortenPauses()
+    else if (isNew) maintenance.shortenPauses()
   }
 
   /** Sends this node's pointers and range to a peer, which saves that peer its next `neighbours` call. */
@@ -198,22 +200,22 @@ export class ChordNode implements Handler {
    * Starts from precomputed state instead of joining, and serves (servedFrom, self]. With `maintain` false the pointers
    * stay as they are, as the paper's experiments require.
    */
-  place(beliefs: Placed, maintain = true): void {
-    this.#parts.peers.learn(...beliefs.others)
+  place(initial: Placed, maintain = true): void {
+    this.#parts.peers.learn(...initial.others)
     // In a stable (`calm`) ring the neighbours already know this node.
-    this.#skipsAnnouncements = beliefs.calm === true
-    this.#parts.membership.place(beliefs.predecessor, beliefs.successors)
-    this.#installViewsAndFingers(beliefs)
+    this.#skipsAnnouncements = initial.calm === true
+    this.#parts.membership.place(initial.predecessor, initial.successors)
+    this.#installViewsAndFingers(initial)
     this.#skipsAnnouncements = false
-    if (maintain) this.#rounds.start(beliefs.calm)
+    if (maintain) this.#rounds.start(initial.calm)
   }
 
   /** Phase 1 of a static bootstrap: installs the pointers. Call `finishBootstrap` once every founding node has. */
-  placeAsFounder(beliefs: Placed): void {
+  placeAsFounder(initial: Placed): void {
     this.#skipsAnnouncements = true
-    this.#parts.peers.learn(...beliefs.others)
-    this.#parts.ring.place(beliefs.predecessor, beliefs.successors)
-    this.#installViewsAndFingers(beliefs)
+    this.#parts.peers.learn(...initial.others)
+    this.#parts.ring.place(initial.predecessor, initial.successors)
+    this.#installViewsAndFingers(initial)
   }
 
   /** Phase 2 of a static bootstrap: runs the first stabilize round. Resolves when this node serves its range. */
@@ -231,9 +233,9 @@ export class ChordNode implements Handler {
 
   /** Joins through any of `contacts`. Resolves once this node is on the ring; its records may still be in transit. */
   async join(contacts: readonly NodeRef[]): Promise<void> {
-    const by = this.tracing.begin('join')
-    await this.tracing.within(by, () => this.#parts.membership.join(contacts))
-    this.tracing.within(by, () => this.#rounds.start())
+    const activity = this.tracing.begin('join')
+    await this.tracing.within(activity, () => this.#parts.membership.join(contacts))
+    this.tracing.within(activity, () => this.#rounds.start())
   }
 
   /** Resolves when this node serves its range. */
@@ -336,7 +338,7 @@ export class ChordNode implements Handler {
   ): Promise<ResponseOf<M>> | ResponseOf<M> {
     if (this.state === 'stopped') throw new ChordError('unavailable', `node stopped: ${this.self.id}`)
     const kind = CLIENT_METHODS.has(method) ? 'request' : 'other'
-    return this.tracing.serve(trace, kind, () => this.#answers[method](request, timeoutMs))
+    return this.tracing.serve(trace, kind, () => this.#handlers[method](request, timeoutMs))
   }
 
   /** Returns the Lamport timestamp for an outgoing reply. */
@@ -345,22 +347,22 @@ export class ChordNode implements Handler {
   }
 
   /** The address of another replica of the key that is not down and passes `accepts`; null if there is none. */
-  replicaAddressOf(keyId: Id, isOne: (address: string) => boolean): string | null {
+  replicaAddressOf(keyId: Id, accepts: (address: string) => boolean): string | null {
     const { ranges, peers } = this.#parts
     const members = ranges.replica.knownAt(keyId)?.members ?? []
-    const isThere = (id: Id): boolean => id !== this.self.id && !peers.isDown(id)
-    return members.find((one) => isThere(one.id) && isOne(one.address))?.address ?? null
+    const isReachable = (id: Id): boolean => id !== this.self.id && !peers.isDown(id)
+    return members.find((member) => isReachable(member.id) && accepts(member.address))?.address ?? null
   }
 
   #read(key: string, timeoutMs: number, consistency: Consistency): Promise<RequestOutcome> {
     checkKey(key)
     const request = { keyId: this.#environment.hash(key), key, consistency }
-    const ask = (owner: Id, leftMs: number): Promise<DataReply> | DataReply =>
+    const send = (owner: Id, leftMs: number): Promise<DataReply> | DataReply =>
       owner === this.self.id
         ? this.#parts.ranges.serving.read(request, leftMs)
         : this.#parts.peers.call(owner, 'read', request, leftMs)
     const mayAnswerHere = this.#mayAnswerHere(request.keyId, consistency)
-    return atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
+    return atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, mayAnswerHere }, send)
   }
 
   #write(
@@ -369,16 +371,16 @@ export class ChordNode implements Handler {
   ): Promise<RequestOutcome> {
     checkKey(key)
     const keyId = this.#environment.hash(key)
-    const operation = `${this.life}${(++this.#operations).toString(36)}`
-    const first: WriteRequest = { keyId, key, value, expiresAtMs, deleted, operation, ageMs: 0, consistency }
-    const ask = (owner: Id, leftMs: number, ageMs: number): Promise<DataReply> | DataReply => {
-      const request = ageMs === 0 ? first : { ...first, ageMs }
+    const operation = `${this.life}${(++this.#operationCount).toString(36)}`
+    const firstAttempt: WriteRequest = { keyId, key, value, expiresAtMs, deleted, operation, ageMs: 0, consistency }
+    const send = (owner: Id, leftMs: number, ageMs: number): Promise<DataReply> | DataReply => {
+      const request = ageMs === 0 ? firstAttempt : { ...firstAttempt, ageMs }
       return owner === this.self.id
         ? this.#parts.ranges.serving.write(request, leftMs)
         : this.#parts.peers.call(owner, 'write', request, leftMs)
     }
     const mayAnswerHere = this.#mayAnswerHere(keyId, consistency)
-    return atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, mayAnswerHere }, ask)
+    return atOwner(this.#parts.lookup, { target: keyId, key, timeoutMs, consistency, mayAnswerHere }, send)
   }
 
   /** Whether the owner can be bypassed: the request asks for a fixed number of replicas, and this node is one. */

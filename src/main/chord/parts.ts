@@ -46,21 +46,13 @@ export interface NodeParts {
 export function makeParts(
   options: NodeOptions,
   life: string,
-  surroundings: NodeEnvironment,
+  base: NodeEnvironment,
   round: (pace: Pace) => Promise<boolean>
 ): NodeParts {
-  const clock = new DisciplinedClock(surroundings.clock)
-  const environment = { ...surroundings, clock }
+  const clock = new DisciplinedClock(base.clock)
+  const environment = { ...base, clock }
   const { self, space, tombstoneMs = TOMBSTONE_MS, maxViews = MAX_VIEWS } = options
-  const {
-    transport,
-    random,
-    store,
-    hash,
-    onCall,
-    giveAhead,
-    durableState: cells = new MemoryDurableState(life)
-  } = environment
+  const { transport, random, store, hash, onCall, giveAhead, durableState = new MemoryDurableState(life) } = environment
   const tracing = new Tracing(environment.numbers)
   const emit = (event: NodeEvent): void => environment.emit(tracing.stamp(event))
   const { hashedIds = false, rpcTimeoutMs: timeoutMs } = options
@@ -92,7 +84,7 @@ export function makeParts(
   const shared = { self, life, peers, ring, lookup, membership, storage, transport, clock, random }
   const ranges = new RangeManager({ ...shared, check, emit, wake, tombstoneMs, maxViews, giveAhead })
   const changed = (): void => environment.servicesChanged?.()
-  const services = new Services({ self, clock, random, space, hash, durableState: cells, peers, emit, changed })
+  const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })
   const routing = { tracing, peers, ring, fingers, fingerInvalidation, lookup }
   return { ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance }, ...routing }
 }
@@ -100,9 +92,9 @@ export function makeParts(
 /** Finds an owner for maintenance: recursively over existing connections, else by an iterative lookup. */
 async function ownerOf(lookup: LookupDeps, target: Id): Promise<Id> {
   const { tracing, timeoutMs } = lookup.peers
-  const by = tracing.current
+  const activity = tracing.current
   const resolved = await resolve(lookup, target).catch(() => null)
   if (resolved !== null) return resolved.id
-  const found = await tracing.within(by, () => find(lookup, target, [], null, timeoutMs, { near: true }))
+  const found = await tracing.within(activity, () => find(lookup, target, [], null, timeoutMs, { near: true }))
   return found.owner.id
 }

@@ -26,7 +26,7 @@ interface Setting {
 }
 
 function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): Setting {
-  const asked: string[] = []
+  const calls: string[] = []
   // The last behaviour repeats.
   const next = (address: string): Fate => {
     const left = fates[address] ?? ['refused']
@@ -34,7 +34,7 @@ function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): S
   }
   const transport: Transport = {
     call: (to, method) => {
-      asked.push(`${method} ${to.address}`)
+      calls.push(`${method} ${to.address}`)
       const fate = next(to.address)
       if (fate === 'alive') return Promise.resolve({} as never)
       return Promise.reject(new ChordError(fate === 'silent' ? 'timeout' : 'unavailable', fate))
@@ -50,22 +50,22 @@ function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): S
   const peers = new Peers({ self: SELF, transport, clock, emit: () => undefined, onCall, timeoutMs: 500 })
   peers.onDown((_, evidence) => verdicts.push(evidence))
   peers.learn(PEER)
-  const ask = async (): Promise<unknown> => {
+  const query = async (): Promise<unknown> => {
     const answer = peers.callUntilDead(PEER.id, 'neighbours', {})
     await clock.run(2000)
     return answer
   }
-  return { peers, clock, verdicts, asked, ask }
+  return { peers, clock, verdicts, asked: calls, ask: query }
 }
 
 test('a peer that was just found silent is called when it reenters the list', async () => {
   const fates: Record<string, Fate[]> = { there: ['silent'] }
-  const { peers, clock, verdicts, ask } = peersOf(fates)
+  const { peers, clock, verdicts, ask: query } = peersOf(fates)
   peers.check(PEER.id)
   await clock.run(2000, () => verdicts.length > 0)
   fates['there'] = ['alive']
   new Ring({ self: SELF, life: 'a1', space: idSpace(8), successors: 1 }, peers, clock, () => {}).place(PEER, [PEER])
-  expect(await ask()).not.toBeNull()
+  expect(await query()).not.toBeNull()
 })
 
 test('a refused connection proves death, silence does not', async () => {
@@ -82,9 +82,9 @@ test('a refused connection proves death, silence does not', async () => {
 })
 
 test('a peer that was slow once is pinged, and called again when it replies', async () => {
-  const { verdicts, asked, ask } = peersOf({ there: ['silent', 'alive'] })
-  expect(await ask()).toEqual({})
-  expect([verdicts, asked]).toEqual([[], ['neighbours there', 'ping there', 'neighbours there']])
+  const { verdicts, asked: calls, ask: query } = peersOf({ there: ['silent', 'alive'] })
+  expect(await query()).toEqual({})
+  expect([verdicts, calls]).toEqual([[], ['neighbours there', 'ping there', 'neighbours there']])
 })
 
 test.each<[string, Fate]>([
@@ -92,8 +92,8 @@ test.each<[string, Fate]>([
   ['attempts to connect', 'refused']
 ])('a peer that answers after nine lost %s is not dead: messages get lost', async (_what, first) => {
   const lost = Array.from({ length: 9 }, (): Fate => 'silent')
-  const { verdicts, ask } = peersOf({ there: [first, ...lost, 'alive'] })
-  expect([await ask(), verdicts]).toEqual([{}, []])
+  const { verdicts, ask: query } = peersOf({ there: [first, ...lost, 'alive'] })
+  expect([await query(), verdicts]).toEqual([{}, []])
 })
 
 test('replies that suddenly exceed the timeout are waited for, and no peer is found dead', async () => {
@@ -105,7 +105,7 @@ test('replies that suddenly exceed the timeout are waited for, and no peer is fo
       new Promise((resolve, reject) => {
         const tookMs = takesMs
         clock.deadline(tookMs, () =>
-          tookMs < timeoutMs ? resolve({} as never) : late.forEach((tell) => tell(to, tookMs))
+          tookMs < timeoutMs ? resolve({} as never) : late.forEach((listener) => listener(to, tookMs))
         )
         clock.deadline(timeoutMs, () => reject(new ChordError('timeout', `${method} ${to.address}`)))
       }),
@@ -119,21 +119,21 @@ test('replies that suddenly exceed the timeout are waited for, and no peer is fo
   const peers = new Peers({ self: SELF, transport, clock, emit: () => undefined, timeoutMs: 300 })
   peers.onDown((_, evidence) => verdicts.push(evidence))
   peers.learn(PEER)
-  const ask = async (): Promise<unknown> => {
+  const query = async (): Promise<unknown> => {
     const answer = peers.callUntilDead(PEER.id, 'neighbours', {})
     await clock.run(5000)
     return answer
   }
-  for (let i = 0; i < 20; i++) await ask()
+  for (let i = 0; i < 20; i++) await query()
   expect(peers.timeoutMs).toBe(300)
   takesMs = 400
-  expect([await ask(), verdicts]).toEqual([{}, []])
+  expect([await query(), verdicts]).toEqual([{}, []])
   expect(peers.timeoutMs).toBeGreaterThan(400)
 })
 
 test('a peer that is heard from is alive, whatever the earlier verdict', async () => {
-  const { peers, ask } = peersOf({ there: ['silent'] })
-  await ask()
+  const { peers, ask: query } = peersOf({ there: ['silent'] })
+  await query()
   expect([peers.isDown('20'), peers.evidenceOf('20')]).toEqual([true, 'timeout'])
   peers.markAlive(PEER)
   expect([peers.isDown('20'), peers.evidenceOf('20'), peers.hasSilent]).toEqual([false, null, false])
@@ -142,17 +142,17 @@ test('a peer that is heard from is alive, whatever the earlier verdict', async (
 test('a new incarnation of a peer is reported once', () => {
   const { peers } = peersOf({})
   const ended: string[] = []
-  peers.onNewLife((id) => ended.push(id))
+  peers.onRestart((id) => ended.push(id))
   for (const life of ['a', 'a', 'b']) peers.onIncarnation('20', life)
   expect([ended, peers.incarnationOf('20')]).toEqual([['20'], { id: '20', life: 'b' }])
 })
 
 test('a peer is dead only if its alternate address fails too', async () => {
-  const { peers, verdicts, ask } = peersOf({ there: ['refused'], elsewhere: ['alive', 'refused'] })
+  const { peers, verdicts, ask: query } = peersOf({ there: ['refused'], elsewhere: ['alive', 'refused'] })
   peers.learn({ id: '20', address: 'elsewhere' })
-  expect(await ask()).toEqual({})
+  expect(await query()).toEqual({})
   expect([verdicts, peers.ref('20').address]).toEqual([[], 'elsewhere'])
-  expect(await ask()).toBeNull()
+  expect(await query()).toBeNull()
   expect(verdicts).toEqual(['refused'])
 })
 
@@ -167,12 +167,12 @@ test('a ring whose links suddenly slow down finds no node dead', async () => {
 })
 
 test('reports each call when it ends, successful or not', async () => {
-  const told: object[] = []
-  const { peers } = peersOf({ there: ['alive', 'refused'] }, (event) => told.push(event))
+  const events: object[] = []
+  const { peers } = peersOf({ there: ['alive', 'refused'] }, (event) => events.push(event))
   await peers.call(PEER.id, 'ping', {})
   await expect(peers.call(PEER.id, 'nudge', {})).rejects.toThrow('refused')
   const common = { type: 'rpc', from: SELF.id, to: PEER.id, startedMs: 0, tookMs: 0, parent: 0, kind: 'other' }
-  expect(told).toEqual([
+  expect(events).toEqual([
     { ...common, method: 'ping', ok: true, rpc: 1, trace: 1 },
     { ...common, method: 'nudge', ok: false, error: 'unavailable', rpc: 2, trace: 2 }
   ])

@@ -44,18 +44,18 @@ export class Peers {
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
   readonly #onCall: PeersDeps['onCall']
-  readonly #patience: AdaptiveTimeout
+  readonly #timeout: AdaptiveTimeout
   readonly #book: AddressBook
   readonly #down = new Map<Id, { sinceMs: number; evidence: Evidence }>()
   readonly #verdicts = new Map<Id, Promise<boolean>>()
   /** Peers whose late reply arrived while they were being probed. */
   readonly #late = new Set<Id>()
-  readonly #lives = new Map<Id, string>()
-  #onNewLife: (id: Id) => void = () => {}
+  readonly #incarnationIds = new Map<Id, string>()
+  #onRestart: (id: Id) => void = () => {}
   #onLife: (id: Id, life: string) => void = () => {}
   /** The last verdict on each peer that has not been heard from since. */
   readonly #lastVerdicts = new Map<Id, Evidence>()
-  #onDown: (id: Id, evidence: Evidence, isNews: boolean) => void = () => {}
+  #onDown: (id: Id, evidence: Evidence, isNew: boolean) => void = () => {}
   #closed = false
 
   constructor(deps: PeersDeps) {
@@ -67,45 +67,45 @@ export class Peers {
     this.#emit = (event) => deps.emit(event)
     this.#onCall = deps.onCall
     this.#book = new AddressBook(self, (ref) => deps.isGenuine?.(ref) ?? true)
-    this.#patience = new AdaptiveTimeout(deps.timeoutMs)
+    this.#timeout = new AdaptiveTimeout(deps.timeoutMs)
     transport.onLateAnswer((peer, tookMs) => this.#answeredLate(peer.id, tookMs))
     transport.onLinkLost((peer) => void this.suspect(peer.id, new ChordError('unavailable', 'link ended')))
   }
 
   /** The current RPC timeout. It exceeds `leastTimeoutMs` when replies are slow. */
   get timeoutMs(): number {
-    return this.#patience.timeoutMs
+    return this.#timeout.timeoutMs
   }
 
   /** How far an activity's deadlines are extended because the user held its messages. */
-  heldMs(by: Activity | null): number {
-    return by === null ? 0 : (this.#transport.heldMs?.(by.trace) ?? 0)
+  heldMs(activity: Activity | null): number {
+    return activity === null ? 0 : (this.#transport.heldMs?.(activity.trace) ?? 0)
   }
 
   /** Estimated upper bound on the round-trip time. */
   get answerMs(): number {
-    return this.#patience.answerMs
+    return this.#timeout.answerMs
   }
 
   get leastTimeoutMs(): number {
-    return this.#patience.leastMs
+    return this.#timeout.leastMs
   }
 
   set leastTimeoutMs(ms: number) {
-    this.#patience.leastMs = ms
+    this.#timeout.leastMs = ms
   }
 
   /**
    * Calls `listener` once per verdict that a peer is down. `isNew` is false if it repeats the previous verdict and the
    * peer has not been heard from in between.
    */
-  onDown(listener: (id: Id, evidence: Evidence, isNews: boolean) => void): void {
+  onDown(listener: (id: Id, evidence: Evidence, isNew: boolean) => void): void {
     this.#onDown = listener
   }
 
   /** Calls `listener` when a peer turns out to have restarted. */
-  onNewLife(listener: (id: Id) => void): void {
-    this.#onNewLife = listener
+  onRestart(listener: (id: Id) => void): void {
+    this.#onRestart = listener
   }
 
   /** Calls `listener` whenever a peer reports its incarnation id. */
@@ -121,16 +121,16 @@ export class Peers {
   /** Records the incarnation id that a peer reported. */
   onIncarnation(id: Id, life: string): void {
     this.#onLife(id, life)
-    const before = this.#lives.get(id)
+    const before = this.#incarnationIds.get(id)
     if (before === life) return
-    this.#lives.set(id, life)
-    keepNewest(this.#lives, ADDRESS_BOOK_SIZE)
-    if (before !== undefined) this.#onNewLife(id)
+    this.#incarnationIds.set(id, life)
+    keepNewest(this.#incarnationIds, ADDRESS_BOOK_SIZE)
+    if (before !== undefined) this.#onRestart(id)
   }
 
   /** The peer's last reported incarnation. An empty `life` means unknown. */
   incarnationOf(id: Id): Incarnation {
-    return { id, life: this.#lives.get(id) ?? '' }
+    return { id, life: this.#incarnationIds.get(id) ?? '' }
   }
 
   /** Whether an earlier call showed the peer to be a foreign node, which has no views (proto/own-node.proto). */
@@ -228,7 +228,7 @@ export class Peers {
 
   /** A late reply still shows that the peer is alive, and is a round-trip sample. */
   #answeredLate(id: Id, tookMs: number): void {
-    this.#patience.answered(tookMs)
+    this.#timeout.answered(tookMs)
     this.#noteAlive(id)
     if (this.#verdicts.has(id)) this.#late.add(id)
   }
@@ -239,9 +239,9 @@ export class Peers {
     method: M,
     request: RequestOf<M>,
     timeoutMs = this.timeoutMs,
-    by = this.tracing.current
+    activity = this.tracing.current
   ): Promise<ResponseOf<M>> {
-    return this.#call(this.ref(id), method, request, timeoutMs, by, true)
+    return this.#call(this.ref(id), method, request, timeoutMs, activity, true)
   }
 
   /** Calls an address once, without updating the address book or the failure detector. Throws ChordError. */
@@ -250,9 +250,9 @@ export class Peers {
     method: M,
     request: RequestOf<M>,
     timeoutMs: number,
-    by: Activity | null = this.tracing.current
+    activity: Activity | null = this.tracing.current
   ): Promise<ResponseOf<M>> {
-    return this.#call(ref, method, request, timeoutMs, by, false)
+    return this.#call(ref, method, request, timeoutMs, activity, false)
   }
 
   #call<M extends Method>(
@@ -260,18 +260,18 @@ export class Peers {
     method: M,
     request: RequestOf<M>,
     timeoutMs: number,
-    by: Activity | null,
+    activity: Activity | null,
     isPeer: boolean
   ): Promise<ResponseOf<M>> {
     if (ref.address === '') return Promise.reject(new ChordError('unavailable', `address unknown: ${ref.id}`))
     const startedMs = this.#clock.now()
-    const trace = this.tracing.call(by)
+    const trace = this.tracing.call(activity)
     const answered = this.#transport.call(ref, method, request, timeoutMs, trace)
     const ended = (error: ChordError | null): void => {
       const tookMs = this.#clock.now() - startedMs
       if (error === null) {
-        if (by !== null) by.last = trace.rpc
-        if (PROMPT_METHODS.has(method)) this.#patience.answered(tookMs)
+        if (activity !== null) activity.last = trace.rpc
+        if (PROMPT_METHODS.has(method)) this.#timeout.answered(tookMs)
         if (isPeer) this.#noteAlive(ref.id)
         if (isPeer) this.#book.used(ref)
       }
@@ -291,16 +291,16 @@ export class Peers {
    * last error after `MAX_ATTEMPTS`.
    */
   async callUntilDead<M extends Method>(id: Id, method: M, request: RequestOf<M>): Promise<ResponseOf<M> | null> {
-    const by = this.tracing.current
+    const activity = this.tracing.current
     if ((await this.#verdicts.get(id)) === true) return null
     if (this.isDown(id) && (this.#wasJustSilent(id) || !(await this.#isBack(id)))) return null
     for (let attempt = 1; ; attempt++) {
       try {
-        return await this.call(id, method, request, this.timeoutMs, by)
+        return await this.call(id, method, request, this.timeoutMs, activity)
       } catch (cause) {
         const error = ChordError.from(cause)
         if (!isSignOfDeath(error)) throw error
-        if (await this.suspect(id, error, by)) return null
+        if (await this.suspect(id, error, activity)) return null
         if (attempt === MAX_ATTEMPTS) throw error
       }
     }
@@ -312,16 +312,16 @@ export class Peers {
 
   /** Probes a peer that another node's request suggests is down. */
   check(id: Id): void {
-    if (this.isKnown(id)) void this.suspect(id, new ChordError('timeout', 'said to be silent'))
+    if (this.isKnown(id)) void this.suspect(id, new ChordError('timeout', 'reported as silent'))
   }
 
   /** Probes a peer after a failed call, and resolves to whether it is down. Concurrent callers share one verdict. */
-  suspect(id: Id, error: ChordError, by = this.tracing.current): Promise<boolean> {
+  suspect(id: Id, error: ChordError, activity = this.tracing.current): Promise<boolean> {
     if (id === this.#self.id) return Promise.resolve(false)
     if (this.isDown(id)) return Promise.resolve(true)
     let verdict = this.#verdicts.get(id)
     if (verdict === undefined) {
-      verdict = this.#judge(id, error, this.tracing.begin('probe', by)).finally(() => {
+      verdict = this.#detect(id, error, this.tracing.begin('probe', activity)).finally(() => {
         this.#verdicts.delete(id)
         this.#late.delete(id)
       })
@@ -330,20 +330,20 @@ export class Peers {
     return verdict
   }
 
-  async #judge(id: Id, error: ChordError, by: Activity): Promise<boolean> {
+  async #detect(id: Id, error: ChordError, activity: Activity): Promise<boolean> {
     const ref = this.ref(id)
     if (this.#closed) return false
     if (ref.address === '') return true
     // The peer itself said so: it is restarting or leaving.
-    if (error.code === 'off-ring') return this.#foundDown(id, 'told', by)
+    if (error.code === 'off-ring') return this.#foundDown(id, 'told', activity)
     if (error.code === 'unavailable') {
       const found = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#probe(ref, leftMs))
       if (found === 'alive') return false
-      return this.#foundDown(id, found ?? 'timeout', by)
+      return this.#foundDown(id, found ?? 'timeout', activity)
     }
-    const answer = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#ping(ref, leftMs, by))
-    if (answer === null) return !this.#late.has(id) && this.#foundDown(id, 'timeout', by)
-    return answer !== 'alive' && isSignOfDeath(answer) && this.#judge(id, answer, by)
+    const answer = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#ping(ref, leftMs, activity))
+    if (answer === null) return !this.#late.has(id) && this.#foundDown(id, 'timeout', activity)
+    return answer !== 'alive' && isSignOfDeath(answer) && this.#detect(id, answer, activity)
   }
 
   #probe(ref: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | null> {
@@ -352,9 +352,9 @@ export class Peers {
   }
 
   /** Resolves to `alive` on a reply, null on a timeout, or else the error. */
-  #ping(ref: NodeRef, timeoutMs: number, by: Activity): Promise<'alive' | ChordError | null> {
+  #ping(ref: NodeRef, timeoutMs: number, activity: Activity): Promise<'alive' | ChordError | null> {
     if (this.#closed) return Promise.resolve('alive')
-    return this.callAt(ref, 'ping', {}, timeoutMs, by).then(
+    return this.callAt(ref, 'ping', {}, timeoutMs, activity).then(
       () => 'alive',
       (cause) => {
         const error = ChordError.from(cause)
@@ -365,21 +365,21 @@ export class Peers {
 
   /** Records that the peer announced its leave. */
   onGoodbye(id: Id): void {
-    this.#book.dropOther(id)
+    this.#book.dropAlternate(id)
     this.#foundDown(id, 'told', this.tracing.current)
   }
 
-  #foundDown(id: Id, evidence: Evidence, by: Activity | null): boolean {
+  #foundDown(id: Id, evidence: Evidence, activity: Activity | null): boolean {
     if (this.#closed) return false
     // The peer may be alive at its alternate address.
-    if (this.#book.turnToOther(id)) return false
+    if (this.#book.promoteAlternate(id)) return false
     this.#down.set(id, { sinceMs: this.#clock.now(), evidence })
-    const isNews = this.#lastVerdicts.get(id) !== evidence
+    const isNew = this.#lastVerdicts.get(id) !== evidence
     this.#lastVerdicts.set(id, evidence)
     keepNewest(this.#lastVerdicts, ADDRESS_BOOK_SIZE)
-    this.tracing.within(by, () => {
+    this.tracing.within(activity, () => {
       this.#emit({ type: 'peer-dead', node: this.#self.id, peer: id, evidence })
-      this.#onDown(id, evidence, isNews)
+      this.#onDown(id, evidence, isNew)
     })
     return true
   }

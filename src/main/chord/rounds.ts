@@ -19,7 +19,7 @@ export class Rounds {
   readonly #parts: NodeParts
   readonly #fingers: FixFingers
   #cancelSweep: Cancel = () => {}
-  #isOver = false
+  #isStopped = false
 
   constructor(parts: NodeParts) {
     this.#parts = parts
@@ -42,7 +42,7 @@ export class Rounds {
   }
 
   stop(): void {
-    this.#isOver = true
+    this.#isStopped = true
     this.#parts.maintenance.stop()
     this.#cancelSweep()
   }
@@ -63,12 +63,12 @@ export class Rounds {
     const { ring, peers, tracing, fingerInvalidation, environment, emit, self } = this.#parts
     const { clock } = environment
     const startedMs = clock.now()
-    const by = tracing.current
+    const activity = tracing.current
     try {
       const { head } = ring
-      const changed = await this.#stabilize(pace === 'calm', by)
+      const changed = await this.#stabilize(pace === 'calm', activity)
       const tookMs = clock.now() - startedMs
-      tracing.within(by, () => {
+      tracing.within(activity, () => {
         emit({ type: 'stabilized', node: self.id, successor: ring.head, changed, tookMs })
         void fingerInvalidation.spread()
         if (changed || pace === 'hurried') this.#fingers.unsettle()
@@ -84,18 +84,18 @@ export class Rounds {
   }
 
   /** Updates the pointers, then the views, then probes lost peers. True if the list changed and its head is up. */
-  async #stabilize(calm: boolean, by: Activity | null): Promise<boolean> {
+  async #stabilize(calm: boolean, activity: Activity | null): Promise<boolean> {
     const { membership, tracing, ranges, peers, ring } = this.#parts
     let changed = await membership.stabilize()
     if (!membership.takesPart) return changed
-    tracing.within(by, () => ranges.check(calm))
-    if (calm && !changed) changed = await tracing.within(by, () => membership.visitLost())
+    tracing.within(activity, () => ranges.check(calm))
+    if (calm && !changed) changed = await tracing.within(activity, () => membership.visitLost())
     return changed && !peers.isDown(ring.head)
   }
 
   #sweepLater(): void {
     // A founding node may be stopped before its first round.
-    if (this.#isOver) return
+    if (this.#isStopped) return
     const { environment, storage } = this.#parts
     this.#cancelSweep = environment.clock.schedule(SWEEP_INTERVAL_MS, () => {
       storage.sweep()

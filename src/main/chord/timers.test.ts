@@ -28,9 +28,9 @@ test('withTimeout passes on a timely result or error, and returns null otherwise
 
 test('on a slow link the last of ten attempts still has time for its reply', async () => {
   const clock = new SimClock()
-  let asked = 0
+  let attempts = 0
   const answer = insist(clock, 500, () => {
-    const isLost = ++asked < 10
+    const isLost = ++attempts < 10
     return pause(clock, 250).then(() => (isLost ? null : 'alive'))
   })
   await clock.run(1000)

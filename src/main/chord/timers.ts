@@ -25,7 +25,7 @@ const TRIES = 10
  * Starts overlapping attempts until one yields a reply; resolves to null if none does within `ms`. `send` resolves to
  * null when it times out.
  */
-export function insist<T>(clock: Timer, ms: number, ask: (leftMs: number) => Promise<T | null>): Promise<T | null> {
+export function insist<T>(clock: Timer, ms: number, send: (leftMs: number) => Promise<T | null>): Promise<T | null> {
   return new Promise((resolve, reject) => {
     // Start all attempts in the first half of the time: on a slow link, a later one could not be answered.
     const pauseMs = ms / 2 / TRIES
@@ -38,7 +38,7 @@ export function insist<T>(clock: Timer, ms: number, ask: (leftMs: number) => Pro
     }
     const attempt = (tries: number): void => {
       const leftMs = ms - tries * pauseMs
-      const answered = ask(leftMs).then((answer) => {
+      const answered = send(leftMs).then((answer) => {
         if (!isOver && answer !== null) end(() => resolve(answer))
       })
       answered.catch((cause: Error) => {

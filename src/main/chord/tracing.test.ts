@@ -22,21 +22,21 @@ test("a trace caused by another refers to that one's last call", () => {
 
 test('a request without a trace starts one, and no tick inherits the activity of another', async () => {
   const tracing = new Tracing()
-  const kept = await tracing.serve(undefined, 'request', async () => {
+  const saved = await tracing.serve(undefined, 'request', async () => {
     const by = tracing.current
     await Promise.resolve()
     return { by, after: tracing.current }
   })
-  expect(kept.by?.kind).toBe('request')
-  expect(kept.after).toBeNull()
+  expect(saved.by?.kind).toBe('request')
+  expect(saved.after).toBeNull()
 })
 
 test('Lamport stamps grow along messages and between events', () => {
   const [a, b] = [new Tracing(), new Tracing()]
   for (let i = 0; i < 5; i++) b.tick()
   const call = a.call(null)
-  const heard = b.receive(call.lamportSent)
-  expect(heard).toBe(6)
+  const received = b.receive(call.lamportSent)
+  expect(received).toBe(6)
   call.answered({ arrivedMs: 1, queueMs: 0, handlerMs: 2, lamport: b.tick() })
   expect(call.lamportReceived).toBe(8)
   expect(a.stamp({ type: 'x' }).lamport).toBe(9)

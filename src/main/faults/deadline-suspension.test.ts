@@ -37,7 +37,7 @@ test('a caller keeps waiting while a nested call of its request is held, and no 
   const transport = faultyTransport(inner, { self: A, faults, clock, emit: () => undefined })
   const tracing = new Tracing()
   const request = tracing.begin('request')
-  const ask = async (): Promise<() => string> => {
+  const startCall = async (): Promise<() => string> => {
     let outcome = 'waits'
     transport.call(B, 'read', {} as never, 300, tracing.call(request)).then(
       () => (outcome = 'ok'),
@@ -46,7 +46,7 @@ test('a caller keeps waiting while a nested call of its request is held, and no 
     await clock.run(100)
     return () => outcome
   }
-  const first = await ask()
+  const first = await startCall()
   const message = { from: 'b', to: 'c', method: 'confirm', isAnswer: false, fields: {}, call: tracing.call(request) }
   void faults.heldMessages.hold(message, true)
   await clock.run(8000)
@@ -55,7 +55,7 @@ test('a caller keeps waiting while a nested call of its request is held, and no 
   answer()
   await clock.run(1)
   expect(first()).toBe('ok')
-  const second = await ask()
+  const second = await startCall()
   await clock.run(250)
   expect(second()).toMatch('no answer in time')
 })

@@ -39,7 +39,7 @@ export class FaultyClock implements Clock {
     const run = (): void => {
       if (isOver) return
       if (this.#faults.quiet || !this.#faults.isPaused(this.#id)) return task()
-      this.#faults.whenGoing(this.#id, run)
+      this.#faults.whenResumed(this.#id, run)
     }
     const cancel = arm(run)
     return () => {
@@ -52,18 +52,18 @@ export class FaultyClock implements Clock {
 /** Wraps a Handler so that incoming requests queue while the node is paused or slow. */
 export function faultyHandler(inner: Handler, id: Id, faults: FaultTable, clock: Clock): Handler {
   let freeAtMs = 0
-  const turn = async (): Promise<void> => {
+  const enqueue = async (): Promise<void> => {
     const workMs = faults.workMs(id)
     if (workMs > 0) {
       freeAtMs = Math.max(clock.now(), freeAtMs) + workMs
       await new Promise<void>((resolve) => clock.deadline(freeAtMs - clock.now(), resolve))
     }
-    if (faults.isPaused(id)) await new Promise<void>((resolve) => faults.whenGoing(id, resolve))
+    if (faults.isPaused(id)) await new Promise<void>((resolve) => faults.whenResumed(id, resolve))
   }
   return {
     handle: (method, request, timeoutMs, trace) =>
       faults.quiet
         ? inner.handle(method, request, timeoutMs, trace)
-        : turn().then(() => inner.handle(method, request, timeoutMs, trace))
+        : enqueue().then(() => inner.handle(method, request, timeoutMs, trace))
   }
 }

@@ -18,7 +18,7 @@ export interface FaultyOptions {
 }
 
 /** Extra time that a callee gets when its caller's deadline may be suspended by held messages. */
-const STILL_MS = 120_000
+const HOLD_GRACE_MS = 120_000
 
 /**
  * Faults apply to the request and the reply independently. Delays count against the deadline; a request that misses it
@@ -30,11 +30,11 @@ export function faultyTransport(transport: Transport, options: FaultyOptions): T
   const { faults, self } = options
   const lateListeners: ((peer: NodeRef, tookMs: number) => void)[] = []
   const late = (peer: NodeRef, tookMs: number): void => {
-    for (const tell of lateListeners) tell(peer, tookMs)
+    for (const listener of lateListeners) listener(peer, tookMs)
   }
   const lostListeners: ((peer: NodeRef) => void)[] = []
   const broken = (to: NodeRef): ChordError => {
-    for (const tell of lostListeners) tell(to)
+    for (const listener of lostListeners) listener(to)
     return new ChordError('unavailable', `link ended: ${to.address}`)
   }
   const isClear = (to: NodeRef): boolean => faults.quiet || faults.isClear(self.id, to.id)
@@ -130,29 +130,29 @@ class FaultyCall<M extends Method> {
     if (fate.isBroken) throw this.#broken(to)
     if (fate.isDoubled) copies++
     if (fate.hold !== null) {
-      const outcome = await this.#held(message, fate.hold.freeze, () => void this.#askInVain(request))
+      const outcome = await this.#held(message, fate.hold.freeze, () => void this.#sendAbandoned(request))
       if (outcome === 'drop') return this.#lost()
       if (outcome === 'duplicate') copies++
     }
     if (delayMs >= this.#leftMs()) {
       clock.deadline(delayMs, () => {
-        for (; copies > 0; copies--) void this.#askInVain(request)
+        for (; copies > 0; copies--) void this.#sendAbandoned(request)
       })
       return this.#lost()
     }
     await wait(clock, delayMs)
-    for (; copies > 1; copies--) void this.#ask(request, Math.max(1, this.#leftMs())).catch(ignore)
+    for (; copies > 1; copies--) void this.#send(request, Math.max(1, this.#leftMs())).catch(ignore)
     let answer: ResponseOf<M>
     try {
       answer = await this.#answered(request)
     } catch (cause) {
       // An error from the peer travels back like any other reply.
       const error = ChordError.from(cause)
-      if (HERE.has(error.code)) throw error
-      await this.#comeBack({ error: error.code, message: error.message })
+      if (LOCAL_ERRORS.has(error.code)) throw error
+      await this.#deliverReply({ error: error.code, message: error.message })
       throw error
     }
-    await this.#comeBack(answer)
+    await this.#deliverReply(answer)
     return answer
   }
 
@@ -160,35 +160,35 @@ class FaultyCall<M extends Method> {
   #answered(request: RequestOf<M>): Promise<ResponseOf<M>> {
     const leftMs = Math.max(1, this.#leftMs())
     const { faults, clock } = this.#options
-    if (!faults.freezes) return this.#ask(request, leftMs)
+    if (!faults.freezes) return this.#send(request, leftMs)
     return new Promise((resolve, reject) => {
-      const look = (): void => {
-        if (this.#leftMs() > 0) cancel = clock.deadline(this.#leftMs(), look)
+      const checkDeadline = (): void => {
+        if (this.#leftMs() > 0) cancel = clock.deadline(this.#leftMs(), checkDeadline)
         else reject(timeout(this.#method, this.#to))
       }
-      let cancel = clock.deadline(leftMs, look)
-      void this.#ask(request, leftMs + STILL_MS)
+      let cancel = clock.deadline(leftMs, checkDeadline)
+      void this.#send(request, leftMs + HOLD_GRACE_MS)
         .then(resolve, reject)
         .finally(() => cancel())
     })
   }
 
-  #ask(request: RequestOf<M>, timeoutMs: number): Promise<ResponseOf<M>> {
+  #send(request: RequestOf<M>, timeoutMs: number): Promise<ResponseOf<M>> {
     return this.#transport.call(this.#to, this.#method, request, timeoutMs, this.#trace)
   }
 
   /** Delivers a request whose caller has timed out. Its reply, unless lost, is still a round-trip sample. */
-  async #askInVain(request: RequestOf<M>): Promise<void> {
+  async #sendAbandoned(request: RequestOf<M>): Promise<void> {
     try {
       // The peer cannot know about the delay, so it gets the original timeout.
-      const { delayMs, isLost } = this.#options.faults.fate(this.#answerOf(await this.#ask(request, this.#timeoutMs)))
+      const { delayMs, isLost } = this.#options.faults.fate(this.#answerOf(await this.#send(request, this.#timeoutMs)))
       if (!isLost) this.#arrivesLate(delayMs)
     } catch {
       // No caller is waiting for the error.
     }
   }
 
-  async #comeBack(answer: unknown): Promise<void> {
+  async #deliverReply(answer: unknown): Promise<void> {
     const { self, faults, clock } = this.#options
     const message = this.#answerOf(answer)
     const caught = faults.catch(message)
@@ -202,15 +202,20 @@ class FaultyCall<M extends Method> {
       return this.#lost()
     }
     await wait(clock, fate.delayMs)
-    if (faults.isPaused(self.id)) await going(faults, self)
+    if (faults.isPaused(self.id)) await resumed(faults, self)
   }
 
   /** Waits for a decision on a held message. If the call times out first, `late` runs on its eventual release. */
-  async #held(message: FaultableMessage, freeze: boolean, late: () => void, caughtBy?: string): Promise<HeldOutcome> {
+  async #held(
+    message: FaultableMessage,
+    suspendsDeadline: boolean,
+    late: () => void,
+    caughtBy?: string
+  ): Promise<HeldOutcome> {
     const { faults, clock } = this.#options
     const sinceMs = clock.now()
-    const decided = faults.heldMessages.hold(message, freeze, caughtBy)
-    if (freeze) {
+    const decided = faults.heldMessages.hold(message, suspendsDeadline, caughtBy)
+    if (suspendsDeadline) {
       const outcome = await decided
       if (this.#trace === undefined) this.#deadlineMs += clock.now() - sinceMs
       return outcome
@@ -261,7 +266,7 @@ class FaultyCall<M extends Method> {
 }
 
 /** Errors that arise locally and not from a reply. */
-const HERE: ReadonlySet<string> = new Set(['unavailable', 'timeout', 'cancelled'])
+const LOCAL_ERRORS: ReadonlySet<string> = new Set(['unavailable', 'timeout', 'cancelled'])
 
 async function faultyProbe(
   transport: Transport,
@@ -296,8 +301,8 @@ function timeout(method: string, to: NodeRef): ChordError {
   return new ChordError('timeout', `no answer in time: ${method} at ${to.address}`)
 }
 
-function going(faults: FaultTable, self: NodeRef): Promise<void> {
-  return new Promise((resolve) => faults.whenGoing(self.id, resolve))
+function resumed(faults: FaultTable, self: NodeRef): Promise<void> {
+  return new Promise((resolve) => faults.whenResumed(self.id, resolve))
 }
 
 function wait(clock: Clock, ms: number): Promise<void> | undefined {

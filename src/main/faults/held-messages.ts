@@ -44,7 +44,7 @@ export class HeldMessages {
   }
 
   /** Resolves to the decision, or immediately to `deliver` if `MAX_HELD` messages are already held. */
-  hold(message: FaultableMessage, frozen: boolean, caughtBy: string | null = null): Promise<HeldOutcome> {
+  hold(message: FaultableMessage, suspendsDeadline: boolean, caughtBy: string | null = null): Promise<HeldOutcome> {
     if (this.#all.size >= MAX_HELD) return Promise.resolve('deliver')
     const held = `h${++this.#count}`
     const { from, to, method, isAnswer, fields, call } = message
@@ -52,8 +52,20 @@ export class HeldMessages {
     const sinceMs = this.#clock.now() + this.zeroMs
     const shown = fieldsOf(fields)
     const deliverAtMs = null
-    const view = { held, from, to, method, isAnswer, trace, fields: shown, sinceMs, frozen, caughtBy, deliverAtMs }
-    if (frozen && trace !== null) this.standstill.begin(trace.trace)
+    const view = {
+      held,
+      from,
+      to,
+      method,
+      isAnswer,
+      trace,
+      fields: shown,
+      sinceMs,
+      frozen: suspendsDeadline,
+      caughtBy,
+      deliverAtMs
+    }
+    if (suspendsDeadline && trace !== null) this.standstill.begin(trace.trace)
     return new Promise((release) => {
       this.#all.set(held, { view, release })
       this.#changed(view)

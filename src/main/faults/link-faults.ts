@@ -85,9 +85,9 @@ export class LinkFaults {
     const wire = this.#one('bandwidth', nowMs)
     if (wire === null) return delayMs
     wire.met(true)
-    const kept = wire.stateOf(this.#from, this.#to)
-    kept.freeAtMs = Math.max(nowMs, kept.freeAtMs) + (bytesOf(message.fields) / wire.what.bytesPerSecond) * 1000
-    return delayMs + kept.freeAtMs - nowMs
+    const state = wire.stateOf(this.#from, this.#to)
+    state.freeAtMs = Math.max(nowMs, state.freeAtMs) + (bytesOf(message.fields) / wire.what.bytesPerSecond) * 1000
+    return delayMs + state.freeAtMs - nowMs
   }
 
   #hold(message: FaultableMessage, nowMs: number): OfKind<'hold'> | null {

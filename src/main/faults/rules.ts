@@ -74,7 +74,7 @@ export class LinkRule extends Rule<LinkFault> {
   readonly #from: End
   readonly #to: End
   readonly #seed: number
-  readonly #kept = new Map<Id, Map<Id, LinkState>>()
+  readonly #states = new Map<Id, Map<Id, LinkState>>()
   /** How many more messages a hold may take. */
   left: number
   /** Messages affected, and messages checked, since the last `takeTouched`. */
@@ -107,14 +107,14 @@ export class LinkRule extends Rule<LinkFault> {
 
   /** The state for one directed link, which lives as long as the rule. */
   stateOf(from: Id, to: Id): LinkState {
-    let row = this.#kept.get(from)
-    if (row === undefined) this.#kept.set(from, (row = new Map()))
-    let kept = row.get(to)
-    if (kept === undefined) {
-      kept = { random: new SeededRandom(`${this.#seed}/${this.what.kind}/${from}>${to}`), freeAtMs: 0 }
-      row.set(to, kept)
+    let row = this.#states.get(from)
+    if (row === undefined) this.#states.set(from, (row = new Map()))
+    let state = row.get(to)
+    if (state === undefined) {
+      state = { random: new SeededRandom(`${this.#seed}/${this.what.kind}/${from}>${to}`), freeAtMs: 0 }
+      row.set(to, state)
     }
-    return kept
+    return state
   }
 
   /** The sender outweighs the receiver: a rule that names the sender is more specific. */

@@ -32,7 +32,7 @@ export interface ScheduleDeps {
 
 interface Entry {
   view: FaultView
-  readonly place: string
+  readonly target: string
   readonly afterMs: number
   readonly forMs: number | undefined
   cancel: Cancel
@@ -55,16 +55,16 @@ export class FaultSchedule {
   }
 
   /** Sets faults, replacing those of the same kind and target. Resolves once the immediate ones have started. */
-  async set(order: FaultOrder): Promise<FaultView[]> {
+  async set(request: FaultOrder): Promise<FaultView[]> {
     const group = `g${++this.#groups}`
-    const places = new Set(order.faults.map(targetOf))
-    const replaced = [...this.#entries.values()].filter(({ place }) => places.has(place))
+    const targets = new Set(request.faults.map(targetOf))
+    const replaced = [...this.#entries.values()].filter(({ target }) => targets.has(target))
     // Do not end their effects here: the replacements continue them without a gap.
     for (const entry of replaced) this.#drop(entry, 'cleared')
-    const entries = order.faults.map((fault) => this.#enter(fault, group, order))
-    const begun = order.when === undefined && order.afterMs === undefined ? entries : []
+    const entries = request.faults.map((fault) => this.#enter(fault, group, request))
+    const begun = request.when === undefined && request.afterMs === undefined ? entries : []
     await Promise.all(begun.map((entry) => this.#begin(entry)))
-    if (order.when === undefined && order.afterMs !== undefined) for (const entry of entries) this.#wait(entry)
+    if (request.when === undefined && request.afterMs !== undefined) for (const entry of entries) this.#wait(entry)
     this.#changed()
     const acted = replaced.filter(({ view }) => view.state === 'on' && !entries.some((one) => sameAct(one.view, view)))
     await Promise.all(acted.map(({ view }) => this.#deps.end(view.what)))
@@ -133,8 +133,8 @@ export class FaultSchedule {
     for (const entry of this.#entries.values()) entry.cancel()
   }
 
-  #enter(what: Fault, group: string, order: FaultOrder): Entry {
-    const { title, when = null, afterMs = 0, forMs, flap = null } = order
+  #enter(what: Fault, group: string, request: FaultOrder): Entry {
+    const { title, when = null, afterMs = 0, forMs, flap = null } = request
     const fault = `f${++this.#faults}`
     const view: FaultView = {
       fault,
@@ -149,7 +149,7 @@ export class FaultSchedule {
       when,
       flap
     }
-    const entry: Entry = { view, place: targetOf(what), afterMs, forMs, cancel: () => undefined, isActing: false }
+    const entry: Entry = { view, target: targetOf(what), afterMs, forMs, cancel: () => undefined, isActing: false }
     this.#entries.set(fault, entry)
     this.#deps.onPhase('set', view)
     return entry

@@ -19,17 +19,17 @@ export interface MessageWatch {
 type OfKind<K extends NodeFault['kind']> = Extract<NodeFault, { kind: K }>
 
 /** Maximum number of cached links: all pairs of 256 nodes. */
-const MAX_WAYS = 65_536
+const MAX_LINKS = 65_536
 
 export class FaultTable {
   readonly heldMessages: HeldMessages
   readonly #clock: Pick<Clock, 'now' | 'deadline'>
   #seed = 0
-  #links: LinkRule[] = []
-  #nodes: NodeRule[] = []
+  #linkRules: LinkRule[] = []
+  #nodeRules: NodeRule[] = []
   readonly #rules = new Map<string, LinkRule | NodeRule>()
-  #ways = new Map<Id, Map<Id, LinkFaults>>()
-  #wayCount = 0
+  #links = new Map<Id, Map<Id, LinkFaults>>()
+  #linkCount = 0
   readonly #hung = new Set<Id>()
   readonly #watches = new Map<string, MessageWatch>()
   readonly #waiting = new Map<Id, (() => void)[]>()
@@ -54,10 +54,10 @@ export class FaultTable {
     for (const active of faults)
       if (!this.#rules.has(active.fault)) this.#rules.set(active.fault, ruleOf(active, nowMs, seed))
     const rules = faults.map(({ fault }) => this.#rules.get(fault) as LinkRule | NodeRule)
-    this.#links = rules.filter((rule) => rule instanceof LinkRule)
-    this.#nodes = rules.filter((rule) => rule instanceof NodeRule)
+    this.#linkRules = rules.filter((rule) => rule instanceof LinkRule)
+    this.#nodeRules = rules.filter((rule) => rule instanceof NodeRule)
     this.#seed = seed
-    this.#forgetWays()
+    this.#clearLinks()
     this.#update()
     this.#wake()
   }
@@ -69,20 +69,20 @@ export class FaultTable {
 
   /** Whether any message may be held with its caller's deadline suspended. */
   get freezes(): boolean {
-    return this.#watches.size > 0 || this.#links.some(({ what }) => what.kind === 'hold' && what.freeze)
+    return this.#watches.size > 0 || this.#linkRules.some(({ what }) => what.kind === 'hold' && what.freeze)
   }
 
   /** Whether no fault affects a call between two nodes, in either direction. */
   isClear(from: Id, to: Id): boolean {
-    if (this.freezes || this.#hung.size > 0 || this.#nodes.length > 0) return false
-    return this.#way(from, to).isClear && this.#way(to, from).isClear
+    if (this.freezes || this.#hung.size > 0 || this.#nodeRules.length > 0) return false
+    return this.#link(from, to).isClear && this.#link(to, from).isClear
   }
 
   /** Decides the fate of a message that is sent now. */
   fate(message: FaultableMessage): Fate {
     const { from, to } = message
     if (this.#hung.has(from) || this.#hung.has(to) || this.isGone(to)) return LOST
-    return this.#way(from, to).fate(message, this.#clock.now())
+    return this.#link(from, to).fate(message, this.#clock.now())
   }
 
   /** The watch that wants this message held before its fate is decided; null if there is none. */
@@ -117,7 +117,7 @@ export class FaultTable {
   }
 
   /** Runs `task` when the paused node resumes. */
-  whenGoing(id: Id, task: () => void): void {
+  whenResumed(id: Id, task: () => void): void {
     const waiting = this.#waiting.get(id)
     if (waiting !== undefined) return void waiting.push(task)
     this.#waiting.set(id, [task])
@@ -150,8 +150,8 @@ export class FaultTable {
 
   /** For each link fault that saw messages since the last call: how many it affected, and of how many. */
   takeTouched(): { fault: string; messages: number; of: number }[] {
-    if (this.#links.length === 0) return []
-    return this.#links.map((rule) => ({ fault: rule.fault, ...rule.takeTouched() })).filter(({ of }) => of > 0)
+    if (this.#linkRules.length === 0) return []
+    return this.#linkRules.map((rule) => ({ fault: rule.fault, ...rule.takeTouched() })).filter(({ of }) => of > 0)
   }
 
   /** Clears all faults and delivers all held messages. */
@@ -164,10 +164,10 @@ export class FaultTable {
 
   /** The newest active rule of a kind for a node. */
   #ruleOn<K extends NodeFault['kind']>(id: Id, kind: K): (NodeRule & { what: OfKind<K> }) | null {
-    if (this.#nodes.length === 0) return null
+    if (this.#nodeRules.length === 0) return null
     const nowMs = this.#clock.now()
-    for (let i = this.#nodes.length - 1; i >= 0; i--) {
-      const rule = this.#nodes[i] as NodeRule
+    for (let i = this.#nodeRules.length - 1; i >= 0; i--) {
+      const rule = this.#nodeRules[i] as NodeRule
       if (rule.what.kind === kind && rule.has(id) && rule.isOn(nowMs)) return rule as NodeRule & { what: OfKind<K> }
     }
     return null
@@ -187,27 +187,27 @@ export class FaultTable {
     return caughtBy
   }
 
-  #way(from: Id, to: Id): LinkFaults {
-    const known = this.#ways.get(from)?.get(to)
+  #link(from: Id, to: Id): LinkFaults {
+    const known = this.#links.get(from)?.get(to)
     if (known !== undefined) return known
-    if (this.#wayCount >= MAX_WAYS) this.#forgetWays()
-    const way = new LinkFaults(from, to, this.#links, (fault, message) => this.onSpent(fault, message))
-    const row = this.#ways.get(from)
-    if (row === undefined) this.#ways.set(from, new Map([[to, way]]))
-    else row.set(to, way)
-    this.#wayCount++
-    return way
+    if (this.#linkCount >= MAX_LINKS) this.#clearLinks()
+    const link = new LinkFaults(from, to, this.#linkRules, (fault, message) => this.onSpent(fault, message))
+    const row = this.#links.get(from)
+    if (row === undefined) this.#links.set(from, new Map([[to, link]]))
+    else row.set(to, link)
+    this.#linkCount++
+    return link
   }
 
-  #forgetWays(): void {
-    this.#ways = new Map()
-    this.#wayCount = 0
+  #clearLinks(): void {
+    this.#links = new Map()
+    this.#linkCount = 0
   }
 
   /** A flapping pause ends on its own, so a timer has to resume the node. */
   #wakeLater(): void {
     const nowMs = this.#clock.now()
-    const turnsInMs = Math.min(...this.#nodes.map((rule) => rule.turnsInMs(nowMs)))
+    const turnsInMs = Math.min(...this.#nodeRules.map((rule) => rule.turnsInMs(nowMs)))
     if (this.#waiting.size === 0 || turnsInMs === Infinity) return
     this.#clock.deadline(turnsInMs, () => {
       this.#wake()
@@ -232,7 +232,7 @@ export class FaultTable {
 
   #update(): void {
     const before = this.#active
-    this.#active = this.#links.length + this.#nodes.length + this.#hung.size + this.#watches.size > 0
-    if (before !== this.#active) for (const tell of this.#listeners) tell()
+    this.#active = this.#linkRules.length + this.#nodeRules.length + this.#hung.size + this.#watches.size > 0
+    if (before !== this.#active) for (const listener of this.#listeners) listener()
   }
 }

@@ -73,8 +73,8 @@ export class SimDisk implements Disk {
   }
 
   #refusal(): string | null {
-    const trouble = [...this.errors].find(({ why }) => why !== STALLED)
-    if (trouble !== undefined) return trouble.why
+    const error = [...this.errors].find(({ why }) => why !== STALLED)
+    if (error !== undefined) return error.why
     if (!this.failsOnce) return null
     this.failsOnce = false
     return IO_ERROR

@@ -118,7 +118,7 @@ export class MemoryTransport implements Transport {
       clock.deadline(latencyMs, () => {
         if (this.#isCut(to) || this.#network.lose(method, to.address)) return
         const server = this.#serverAt(to)
-        if (server === undefined) return pending.fail(new Unsent(`nobody listens: ${to.address}`))
+        if (server === undefined) return pending.fail(new Unsent(`connection refused: ${to.address}`))
         this.#link(to)
         answer(server, method, request, timeoutMs - latencyMs, this.#network.checkWire).then(
           (response) =>

@@ -60,11 +60,11 @@ export interface Sending {
   /** Called if the connection is reset. */
   broken?: () => void
   /** The waiting call, whose deadline may be suspended while the message is held. */
-  waiter?: { standStill(): void; goOn(): void }
+  waiter?: { suspendDeadline(): void; resumeDeadline(): void }
 }
 
 /** Expired announcements are pruned once per this many new ones. */
-const TELLINGS_LOOK = 256
+const PRUNE_EVERY = 256
 
 export class SimNetwork {
   readonly clock: SimClock
@@ -82,7 +82,7 @@ export class SimNetwork {
   messages = 0
   /** Counts blackouts. No connection or message survives one. */
   era = 0
-  #tellings = 0
+  #announcements = 0
   readonly #lastAtMs = new Map<string, number>()
 
   constructor(clock: SimClock, random: SimRandom, trace: TraceHash, faults: FaultTable, conditions: Conditions) {
@@ -102,9 +102,9 @@ export class SimNetwork {
   }
 
   /** Records an announcement (`changed`) as a pending adoption. */
-  noteTelling(adoption: Adoption): void {
+  noteAnnouncement(adoption: Adoption): void {
     this.adoptions.add(adoption)
-    if (++this.#tellings % TELLINGS_LOOK === 0) this.forgetOldTellings()
+    if (++this.#announcements % PRUNE_EVERY === 0) this.forgetOldTellings()
   }
 
   /** Drops announcements that are too old for any node to use. */
@@ -133,8 +133,8 @@ export class SimNetwork {
   /** A reset travels like a message, and can be lost like one. */
   #reset(endpoint: Endpoint, peer: NodeRef): void {
     if (!endpoint.transport.isLinked(peer.id)) return
-    const news = { from: peer.id, to: endpoint.ref.id, method: 'probe', isAnswer: true, fields: {} }
-    this.send(news, { arrive: () => endpoint.process.reach(() => endpoint.transport.lose(peer)) })
+    const reset = { from: peer.id, to: endpoint.ref.id, method: 'probe', isAnswer: true, fields: {} }
+    this.send(reset, { arrive: () => endpoint.process.reach(() => endpoint.transport.lose(peer)) })
   }
 
   /** Sends a message, subject to the active faults. */
@@ -143,11 +143,11 @@ export class SimNetwork {
     const { faults } = this
     if (faults.quiet) return this.#deliver(message, sending)
     const caught = faults.catch(message)
-    if (caught === null) return this.#suffer(message, sending, 1)
-    this.#hold(message, sending, { freeze: true, ...caught }, (copies) => this.#suffer(message, sending, copies))
+    if (caught === null) return this.#applyFaults(message, sending, 1)
+    this.#hold(message, sending, { freeze: true, ...caught }, (copies) => this.#applyFaults(message, sending, copies))
   }
 
-  #suffer(message: FaultableMessage, sending: Sending, copies: number): void {
+  #applyFaults(message: FaultableMessage, sending: Sending, copies: number): void {
     const { isLost, isBroken, isDoubled, delayMs, hold } = this.faults.fate(message)
     if (isLost) return sending.lost?.()
     if (isBroken) {
@@ -172,9 +172,9 @@ export class SimNetwork {
     { freeze, caughtBy = null }: { freeze: boolean; caughtBy?: string | null },
     then: (copies: number) => void
   ): void {
-    if (freeze) waiter?.standStill()
+    if (freeze) waiter?.suspendDeadline()
     void this.faults.heldMessages.hold(message, freeze, caughtBy).then((outcome) => {
-      if (freeze) waiter?.goOn()
+      if (freeze) waiter?.resumeDeadline()
       if (outcome === 'drop') lost?.()
       else then(outcome === 'duplicate' ? 2 : 1)
     })

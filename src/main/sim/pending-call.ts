@@ -30,7 +30,7 @@ export class Pending {
     this.to = to.address
     this.sinceMs = process.now()
     this.#leftMs = timeoutMs
-    this.goOn()
+    this.resumeDeadline()
   }
 
   /** Ends the call with `finish`, unless it has already ended. */
@@ -52,12 +52,12 @@ export class Pending {
   }
 
   /** Suspends the deadline while a message of the call is held. */
-  standStill(): void {
+  suspendDeadline(): void {
     this.#cancel()
     this.#leftMs -= this.#options.process.now() - this.#armedMs
   }
 
-  goOn(): void {
+  resumeDeadline(): void {
     if (this.#isOver) return
     const { process, timeoutMs, what } = this.#options
     this.#armedMs = process.now()

@@ -43,7 +43,7 @@ export class Process implements Clock {
     if (!this.#alive) return
     const { faults, id, onEvent } = this.#options
     // Deferred tasks run in the order in which they came due, each as a separate event.
-    if (this.isPaused) return faults.whenGoing(id, () => this.#clock.deadline(0, () => this.reach(task)))
+    if (this.isPaused) return faults.whenResumed(id, () => this.#clock.deadline(0, () => this.reach(task)))
     onEvent?.()
     task()
   }

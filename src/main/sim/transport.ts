@@ -40,7 +40,7 @@ export class SimTransport implements Transport {
       const pending = this.#begin(to, timeoutMs, `${method} at ${to.address}`, reject)
       if (pending === null) return
       this.#network.checkWire(method, 'request', request)
-      if (method === 'changed') this.#noteTelling(to.id, request as RequestOf<'changed'>, timeoutMs)
+      if (method === 'changed') this.#noteAnnouncement(to.id, request as RequestOf<'changed'>, timeoutMs)
       if (method === 'install') this.#network.onViews((request as RequestOf<'install'>).views)
       this.#network.send(this.#message(to, method, request, trace), {
         arrive: () =>
@@ -84,7 +84,7 @@ export class SimTransport implements Transport {
     if (server === undefined) {
       if (vanished.has(to.address)) return
       const refusal = { from: to.id, to: this.#self.id, method: 'probe', isAnswer: true, fields: {} }
-      const refused = new Unsent(`nobody listens: ${to.address}`)
+      const refused = new Unsent(`connection refused: ${to.address}`)
       this.#network.send(refusal, { arrive: () => this.#process.reach(() => pending.fail(refused)) })
       return
     }
@@ -140,8 +140,8 @@ export class SimTransport implements Transport {
   }
 
   /** The same for an announcement, which the peer may use until it is too old. */
-  #noteTelling(to: Id, answer: RequestOf<'changed'>, timeoutMs: number): void {
-    this.#network.noteTelling({ asker: to, answer, untilMs: this.#network.clock.now() + 2 * timeoutMs })
+  #noteAnnouncement(to: Id, answer: RequestOf<'changed'>, timeoutMs: number): void {
+    this.#network.noteAnnouncement({ asker: to, answer, untilMs: this.#network.clock.now() + 2 * timeoutMs })
   }
 
   probe(to: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | 'silent'> {
@@ -213,6 +213,6 @@ async function answer<M extends Method>(
 }
 
 function required(server: Endpoint): NonNullable<Endpoint['handler']> {
-  if (server.handler === null) throw new ChordError('unavailable', `nobody listens yet: ${server.ref.address}`)
+  if (server.handler === null) throw new ChordError('unavailable', `server not ready: ${server.ref.address}`)
   return server.handler
 }

@@ -5,7 +5,7 @@
 import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
 
-export type WhyNot =
+export type DiskErrorReason =
   /** Another program has it open. */
   | 'in-use'
   /** A disk, system or permission error. The folder is unchanged, and the caller may retry. */
@@ -20,9 +20,9 @@ export type WhyNot =
   | 'sealed'
 
 export class DiskError extends ChordError {
-  readonly why: WhyNot
+  readonly why: DiskErrorReason
 
-  constructor(why: WhyNot, message: string, options?: ErrorOptions) {
+  constructor(why: DiskErrorReason, message: string, options?: ErrorOptions) {
     super('invalid', message, options)
     this.name = 'DiskError'
     this.why = why
@@ -31,19 +31,19 @@ export class DiskError extends ChordError {
 
 /** Advice by system error. LevelDB passes on only the message; Node also has the code. */
 const REMEDIES: readonly [RegExp, string][] = [
-  [/no space left|ENOSPC|quota|EDQUOT/i, 'make room there: space, or files where it has no more of those'],
+  [/no space left|ENOSPC|quota|EDQUOT/i, 'make room there: free some space or inodes'],
   [/too many open files|EMFILE|ENFILE/i, 'allow more open files (ulimit -n), or run fewer nodes'],
   [/read-only|EROFS/i, 'make it writable'],
-  [/permission denied|not permitted|EACCES|EPERM/i, 'give this user the right to write there'],
-  [/input\/output error|EIO\b/i, 'look after the disk, for it may be failing']
+  [/permission denied|not permitted|EACCES|EPERM/i, 'give this user write permission'],
+  [/input\/output error|EIO\b/i, 'check the disk: it may be failing']
 ]
 
 /** The system's error message, with advice if there is any. */
 export function reasonOf(error: unknown): string {
   const cause = causeOf(error)
-  const said = messageOf(cause)
-  const remedy = REMEDIES.find(([words]) => words.test(said))?.[1]
-  return remedy === undefined ? said : `${said} (${remedy})`
+  const message = messageOf(cause)
+  const remedy = REMEDIES.find(([words]) => words.test(message))?.[1]
+  return remedy === undefined ? message : `${message} (${remedy})`
 }
 
 /** Unwraps LevelDB's original error. */
@@ -57,12 +57,12 @@ export function diskError(folder: string, error: unknown): DiskError {
   if (error instanceof DiskError) return error
   const cause = causeOf(error)
   const { code } = cause as { code?: string }
-  const said = messageOf(cause)
+  const message = messageOf(cause)
   // LevelDB reports every lock failure this way, even on a file system that has no locks.
-  if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(said))
+  if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(message))
     return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })
-  if (code === 'LEVEL_CORRUPTION' || GONE.test(said))
-    return new DiskError('damaged', `data folder is damaged: ${folder}: ${said}`, { cause })
+  if (code === 'LEVEL_CORRUPTION' || GONE.test(message))
+    return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
   return new DiskError('trouble', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
     cause
   })

@@ -17,8 +17,8 @@ function newFolder(): string {
   return join(folder, 'node')
 }
 
-async function opened(folder: string, trouble: string[] = []): Promise<DiskStore> {
-  const { store } = await openDiskStore(folder, 'a1', { onError: (text) => trouble.push(text) })
+async function opened(folder: string, errors: string[] = []): Promise<DiskStore> {
+  const { store } = await openDiskStore(folder, 'a1', { onError: (text) => errors.push(text) })
   stores.push(store)
   return store
 }
@@ -103,12 +103,12 @@ describe('a folder that is opened again', () => {
       await level.put('r4key 4', (await level.get('r1key 1')) ?? new Uint8Array())
     })
 
-    const trouble: string[] = []
-    const again = await opened(folder, trouble)
+    const errors: string[] = []
+    const again = await opened(folder, errors)
     expect([...again.range('0', '0')]).toEqual([recordOf('1')])
     // What is missing now was not deleted.
     expect(again.forgotten).toEqual([])
-    expect(trouble).toEqual(['records damaged on disk and set aside: 3: "2key 2", "3key 3", "4key 4"'])
+    expect(errors).toEqual(['records damaged on disk and set aside: 3: "2key 2", "3key 3", "4key 4"'])
     await again.end()
     await tamper(folder, async (level) => expect(Uint8Array.from((await level.get('x3key 3')) ?? [])).toEqual(torn))
     const thirdTime: string[] = []
@@ -134,8 +134,8 @@ describe('a folder that cannot be used', () => {
     first.set(recordOf('1'))
     await first.end()
     const identities: [object, string][] = [
-      [{ kind: 'torus-lab node', version: 2, of: 'a1' }, `data folder is of version 2, not 1: ${folder}`],
-      [{ kind: 'something', version: 1, of: 'a1' }, `data folder is of another kind: something: ${folder}`],
+      [{ kind: 'torus-lab node', version: 2, of: 'a1' }, `data folder has version 2, not 1: ${folder}`],
+      [{ kind: 'something', version: 1, of: 'a1' }, `data folder has the wrong kind: something: ${folder}`],
       [{ kind: 'torus-lab node', version: 1, of: 'b2' }, `data folder belongs to b2, not to a1: ${folder}`]
     ]
     for (const [identity, message] of identities) {
@@ -186,19 +186,19 @@ describe('a disk that is full', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     try {
       const disk = new FakeDisk()
-      const trouble: string[] = []
-      const store = await loadStore(disk, { onError: (text) => trouble.push(text) })
+      const errors: string[] = []
+      const store = await loadStore(disk, { onError: (text) => errors.push(text) })
       stores.push(store)
       store.set(recordOf('1'))
       await store.flushed()
       disk.isFull = true
       store.set(recordOf('2'))
       const reason = expect.stringMatching(
-        /^disk takes no writes: no space left on device \(make room there: /
+        /^disk is refusing writes: no space left on device \(make room there: /
       ) as string
       await expect(store.flushed()).rejects.toMatchObject({ code: 'full', message: reason })
-      expect(() => store.check(1)).toThrow('disk takes no writes')
-      expect(trouble).toEqual([reason])
+      expect(() => store.check(1)).toThrow('disk is refusing writes')
+      expect(errors).toEqual([reason])
       expect(store.get('1', 'key 1')).toEqual(recordOf('1'))
 
       disk.isFull = false

@@ -20,7 +20,7 @@ export const DAMAGED = 'x'
 /** Key of `Store.forgotten`. */
 export const FORGOTTEN = 'forgotten'
 /** Key prefix of the services' durable state, and the entry that holds its disk id. */
-const CELLS = 'cell/'
+const DURABLE_STATE = 'cell/'
 const NAME = ''
 export const KIND = 'torus-lab node'
 /** Delay before retrying a failed write. */
@@ -45,7 +45,7 @@ export async function openDiskStore(
 ): Promise<{ store: DiskStore; node: Id | null }> {
   const { disk, identity } = await openDisk(folder, KIND, node, options.onError)
   try {
-    const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, CELLS], folder)
+    const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, DURABLE_STATE], folder)
     return { store: await loadStore(open, options), node: identity?.of ?? node ?? null }
   } catch (cause) {
     await disk.close()
@@ -59,17 +59,17 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
   const store = new DiskStore(disk, options)
   const damaged: string[] = []
   const moves: DiskWrite[] = []
-  for await (const [place, bytes] of disk.entries(RECORDS)) {
-    const record = decodeRecord(place, bytes)
+  for await (const [diskKey, bytes] of disk.entries(RECORDS)) {
+    const record = decodeRecord(diskKey, bytes)
     if (record !== null) store.restore(record)
     else {
-      damaged.push(place)
+      damaged.push(diskKey)
       // Quarantine it: the user may want to inspect it, but the store never reads it again.
-      moves.push({ type: 'put', key: DAMAGED + place, value: bytes }, { type: 'del', key: RECORDS + place })
+      moves.push({ type: 'put', key: DAMAGED + diskKey, value: bytes }, { type: 'del', key: RECORDS + diskKey })
     }
   }
   if (damaged.length > 0) {
-    const named = damaged.slice(0, NAMED).map((place) => JSON.stringify(place))
+    const named = damaged.slice(0, NAMED).map((diskKey) => JSON.stringify(diskKey))
     onError(`records damaged on disk and set aside: ${damaged.length}: ${named.join(', ')}`)
   }
   const sum = sumOf(store)
@@ -90,22 +90,22 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
 /** Count and digest of all records. */
 const sumOf = ({ tree }: MemoryStore): string => tree.digest('', '')
 
-const FROM_COPIES = 'what other nodes have copies of comes back'
+const FROM_COPIES = 'records with copies on other nodes will be restored'
 
 /** Describes the loss relative to the last write's summary. `isSound`: no damaged record explains the difference. */
 function missingOf(sum: string, found: number, isSound: boolean): string | null {
   const wanted = Number.parseInt(sum)
   if (found < wanted) return `records missing on disk: ${wanted - found} of ${wanted}; ${FROM_COPIES}`
   return isSound
-    ? `newest writes missing on disk: its ${found} records are not those that were there last; ${FROM_COPIES}`
+    ? `newest writes missing on disk: its ${found} records differ from the last saved state; ${FROM_COPIES}`
     : null
 }
 
 /** A timer that does not keep the process alive. */
 function inRealTime(delayMs: number, task: () => void): Cancel {
   if (delayMs === 0) {
-    const turn = setImmediate(task)
-    return () => clearImmediate(turn)
+    const immediate = setImmediate(task)
+    return () => clearImmediate(immediate)
   }
   const timer = setTimeout(task, delayMs)
   timer.unref()
@@ -125,8 +125,8 @@ export class DiskStore extends MemoryStore {
   #refusal: string | null = null
   #cancelRetry: Cancel = () => {}
   #ended: Promise<void> | null = null
-  #hasLetGo = false
-  #cells = new MemoryDurableState(randomUUID(), undefined, (cell, text) => this.#keep(cell, text))
+  #isReleased = false
+  #durableState = new MemoryDurableState(randomUUID(), undefined, (slot, text) => this.#saveState(slot, text))
 
   constructor(disk: Disk, { onError, later = inRealTime }: DiskStoreOptions) {
     super()
@@ -147,26 +147,27 @@ export class DiskStore extends MemoryStore {
   /** Loads the services' state. If any part is missing or damaged, all of it is discarded and the disk id changes. */
   async restoreDurableState(): Promise<void> {
     const texts = new Map<string, string | null>()
-    for await (const [name, bytes] of this.#disk.entries(CELLS)) texts.set(name, decodeJson(CELLS + name, bytes))
+    for await (const [name, bytes] of this.#disk.entries(DURABLE_STATE))
+      texts.set(name, decodeJson(DURABLE_STATE + name, bytes))
     const name = texts.get(NAME)
     const isWhole = name != null && ![...texts.values()].includes(null)
-    this.#cells = new MemoryDurableState(
+    this.#durableState = new MemoryDurableState(
       isWhole ? name : randomUUID(),
       isWhole ? (texts as Map<string, string>) : undefined,
-      (cell, text) => this.#keep(cell, text)
+      (slot, text) => this.#saveState(slot, text)
     )
   }
 
   override get durableState(): DurableState {
-    return this.#cells
+    return this.#durableState
   }
 
-  #keep(name: string, text: string): Promise<void> | null {
-    for (const [cell, value] of [
-      [NAME, this.#cells.disk],
+  #saveState(name: string, text: string): Promise<void> | null {
+    for (const [slot, value] of [
+      [NAME, this.#durableState.disk],
       [name, text]
     ] as const)
-      this.#wait({ type: 'put', key: CELLS + cell, value: encodeJson(CELLS + cell, value) })
+      this.#enqueue({ type: 'put', key: DURABLE_STATE + slot, value: encodeJson(DURABLE_STATE + slot, value) })
     return this.flushed()
   }
 
@@ -183,7 +184,7 @@ export class DiskStore extends MemoryStore {
   override set forgotten(all: readonly Forgotten[]) {
     if (this.isClosed) return
     super.forgotten = all
-    this.#wait({ type: 'put', key: FORGOTTEN, value: encodeJson(FORGOTTEN, all) })
+    this.#enqueue({ type: 'put', key: FORGOTTEN, value: encodeJson(FORGOTTEN, all) })
   }
 
   /** Marks the folder as belonging to this node. */
@@ -195,12 +196,12 @@ export class DiskStore extends MemoryStore {
     if (this.isClosed) return
     super.set(record)
     const key = RECORDS + diskKeyOf(record)
-    this.#wait({ type: 'put', key, value: encodeRecord(record) })
+    this.#enqueue({ type: 'put', key, value: encodeRecord(record) })
   }
 
   override delete(keyId: Id, key: string): boolean {
     const had = super.delete(keyId, key)
-    if (had) this.#wait({ type: 'del', key: RECORDS + diskKeyOf({ keyId, key }) })
+    if (had) this.#enqueue({ type: 'del', key: RECORDS + diskKeyOf({ keyId, key }) })
     return had
   }
 
@@ -222,13 +223,13 @@ export class DiskStore extends MemoryStore {
   async #end(): Promise<void> {
     await this.flushed()?.catch(() => undefined)
     // Otherwise a flush retried on a full disk would reopen the folder, and nothing would close it.
-    this.#hasLetGo = true
+    this.#isReleased = true
     await this.#writing?.catch(() => undefined)
     this.#cancelRetry()
     await this.#disk.close()
   }
 
-  #wait(write: DiskWrite): void {
+  #enqueue(write: DiskWrite): void {
     if (this.#ended !== null) return
     this.#waiting.set(write.key, write)
     // Errors reach the callers that await `flushed`.
@@ -245,7 +246,7 @@ export class DiskStore extends MemoryStore {
     await this.#writing?.catch(() => undefined)
     await new Promise<void>((resolve) => this.#later(0, resolve))
     this.#next = null
-    if (this.#hasLetGo) throw new ChordError('cancelled', 'data folder is closed')
+    if (this.#isReleased) throw new ChordError('cancelled', 'data folder is closed')
     const batch = this.#waiting
     this.#waiting = new Map()
     this.#writing = this.#write(batch, sumOf(this))
@@ -265,9 +266,9 @@ export class DiskStore extends MemoryStore {
   }
 
   #refused(reason: string): void {
-    const isNews = this.#refusal === null
-    this.#refusal = `disk takes no writes: ${reason}`
-    if (isNews) this.#onError(this.#refusal)
+    const isNew = this.#refusal === null
+    this.#refusal = `disk is refusing writes: ${reason}`
+    if (isNew) this.#onError(this.#refusal)
     this.#cancelRetry()
     this.#cancelRetry = this.#later(RETRY_MS, () => void this.#flush().catch(() => undefined))
   }

@@ -50,10 +50,10 @@ export async function openDisk(
   onError?: (text: string) => void
 ): Promise<{ disk: Disk; identity: DiskIdentity | null }> {
   const content = checkFolder(folder)
-  const mended = await repairFiles(folder, 'all').catch((cause: unknown) => {
+  const repaired = await repairFiles(folder, 'all').catch((cause: unknown) => {
     throw diskError(folder, cause)
   })
-  if (mended > 0) onError?.(`damaged places on disk and put right: ${mended}: ${folder}`)
+  if (repaired > 0) onError?.(`damaged bytes repaired on disk: ${repaired}: ${folder}`)
   // Loaded lazily: most rings have no data folder, and the module takes 7 MB.
   const { ClassicLevel: LevelDB } = await import('classic-level')
   // The constructor starts opening the database.
@@ -113,7 +113,7 @@ class LevelDisk implements Disk {
     }
     if (next === null) return
     this.#last = next
-    noteBeside(this.#folder, next)
+    writeSumFile(this.#folder, next)
   }
 
   async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
@@ -172,9 +172,9 @@ async function identityOf(level: Level, folder: string, kind: string): Promise<D
   } catch (cause) {
     throw new DiskError('damaged', `data folder is damaged: ${folder}: ${reasonOf(cause)}`, { cause })
   }
-  if (found.kind !== kind) throw new DiskError('foreign', `data folder is of another kind: ${found.kind}: ${folder}`)
+  if (found.kind !== kind) throw new DiskError('foreign', `data folder has the wrong kind: ${found.kind}: ${folder}`)
   if (found.version !== VERSION)
-    throw new DiskError('version', `data folder is of version ${found.version}, not ${VERSION}: ${folder}`)
+    throw new DiskError('version', `data folder has version ${found.version}, not ${VERSION}: ${folder}`)
   return { kind, of: String(found.of) }
 }
 
@@ -185,8 +185,8 @@ interface Sum {
 
 /** Includes a checksum, so that a damaged summary does not raise a false alarm. */
 function textOf({ number, text }: Sum): string {
-  const said = Buffer.from(`${number} ${text}`)
-  return `${said.toString()} ${crcOf(said, 0, said.length)}\n`
+  const body = Buffer.from(`${number} ${text}`)
+  return `${body.toString()} ${crcOf(body, 0, body.length)}\n`
 }
 
 /** The newer of the summaries in the database and in the file. */
@@ -207,7 +207,7 @@ function parsed(text: string): Sum {
 }
 
 /** Best effort: a missing or stale file only means that fewer losses are detected. */
-function noteBeside(folder: string, sum: Sum): void {
+function writeSumFile(folder: string, sum: Sum): void {
   const [file, text] = [join(folder, SUM_FILE), textOf(sum).padEnd(SUM_CHARS)]
   try {
     writeFileSync(file, text, { flag: existsSync(file) ? 'r+' : 'w' })

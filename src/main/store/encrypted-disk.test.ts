@@ -19,9 +19,9 @@ async function within(
   passphrase: string | undefined,
   work: (store: Awaited<ReturnType<typeof openDiskStore>>['store']) => void = () => undefined
 ): Promise<string[]> {
-  const trouble: string[] = []
+  const errors: string[] = []
   const { store } = await openDiskStore(join(folder, name), 'a1', {
-    onError: (text) => trouble.push(text),
+    onError: (text) => errors.push(text),
     passphrase
   })
   try {
@@ -30,7 +30,7 @@ async function within(
   } finally {
     await store.end()
   }
-  return trouble
+  return errors
 }
 
 const bytesOf = (name: string): string =>
@@ -44,12 +44,12 @@ test('returns its records with the passphrase, and stores no value in plain text
   // The test would find the value if it were stored in plain text.
   expect([bytesOf('open').includes(SECRET), bytesOf('sealed').includes(SECRET)]).toEqual([true, false])
   let found: string | undefined
-  const trouble = await within('sealed', 'right', (store) => {
+  const errors = await within('sealed', 'right', (store) => {
     found = Buffer.from(store.get(record.keyId, record.key)!.value).toString()
   })
-  expect([found, trouble]).toEqual([SECRET, []])
+  expect([found, errors]).toEqual([SECRET, []])
   await expect(within('sealed', 'wrong')).rejects.toThrow(`passphrase is wrong: ${join(folder, 'sealed')}`)
-  await expect(within('sealed', undefined)).rejects.toThrow('data folder wants its passphrase: ')
+  await expect(within('sealed', undefined)).rejects.toThrow('data folder needs its passphrase: ')
   await expect(within('open', 'right')).rejects.toThrow('data folder holds records without a passphrase: ')
   expect(await within('open', undefined)).toEqual([])
 })
@@ -61,6 +61,6 @@ test('serves no record that was moved to another disk key', async () => {
   await level.put(`${place}2`, (await level.get(place))!)
   await level.close()
   const sizes: number[] = []
-  const trouble = await within('moved', 'right', (store) => sizes.push(store.size))
-  expect([sizes, trouble]).toEqual([[1], [expect.stringContaining('records damaged on disk and set aside: 1: ')]])
+  const errors = await within('moved', 'right', (store) => sizes.push(store.size))
+  expect([sizes, errors]).toEqual([[1], [expect.stringContaining('records damaged on disk and set aside: 1: ')]])
 })

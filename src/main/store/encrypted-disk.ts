@@ -25,15 +25,15 @@ export async function unsealed(
   const seal = await first(disk, SEAL)
   if (passphrase === undefined) {
     if (seal === null) return disk
-    throw new DiskError('sealed', `data folder wants its passphrase: ${folder}`)
+    throw new DiskError('sealed', `data folder needs its passphrase: ${folder}`)
   }
   if (seal === null && !(await isBlank(disk, prefixes)))
     throw new DiskError('sealed', `data folder holds records without a passphrase: ${folder}`)
   const salt = seal?.subarray(0, SALT_BYTES) ?? randomBytes(SALT_BYTES)
   const key = await keyOf(passphrase, salt)
   if (seal === null) {
-    await disk.write([{ type: 'put', key: SEAL, value: Buffer.concat([salt, close(key, SEAL, KNOWN)]) }])
-  } else if (open(key, SEAL, seal.subarray(SALT_BYTES)) === null) {
+    await disk.write([{ type: 'put', key: SEAL, value: Buffer.concat([salt, encrypt(key, SEAL, KNOWN)]) }])
+  } else if (decrypt(key, SEAL, seal.subarray(SALT_BYTES)) === null) {
     throw new DiskError('sealed', `passphrase is wrong: ${folder}`)
   }
   return new EncryptedDisk(disk, key, prefixes)
@@ -64,7 +64,7 @@ class EncryptedDisk implements Disk {
     const isSealed = (key: string): boolean => this.#prefixes.some((prefix) => key.startsWith(prefix))
     return this.#disk.write(
       batch.map((one) =>
-        one.type === 'put' && isSealed(one.key) ? { ...one, value: close(this.#key, one.key, one.value) } : one
+        one.type === 'put' && isSealed(one.key) ? { ...one, value: encrypt(this.#key, one.key, one.value) } : one
       ),
       sum
     )
@@ -73,7 +73,7 @@ class EncryptedDisk implements Disk {
   async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
     // An entry that fails to decrypt was altered or moved. It is yielded empty, which the reader treats as damage.
     for await (const [key, value] of this.#disk.entries(prefix))
-      yield [key, open(this.#key, prefix + key, value) ?? new Uint8Array()]
+      yield [key, decrypt(this.#key, prefix + key, value) ?? new Uint8Array()]
   }
 
   close(): Promise<void> {
@@ -92,17 +92,17 @@ function keyOf(passphrase: string, salt: Uint8Array): Promise<Buffer> {
   )
 }
 
-function close(key: Buffer, place: string, value: Uint8Array): Buffer {
+function encrypt(key: Buffer, diskKey: string, value: Uint8Array): Buffer {
   const nonce = randomBytes(NONCE_BYTES)
-  const cipher = createCipheriv('aes-256-gcm', key, nonce).setAAD(Buffer.from(place))
+  const cipher = createCipheriv('aes-256-gcm', key, nonce).setAAD(Buffer.from(diskKey))
   return Buffer.concat([nonce, cipher.update(value), cipher.final(), cipher.getAuthTag()])
 }
 
-function open(key: Buffer, place: string, stored: Uint8Array): Buffer | null {
+function decrypt(key: Buffer, diskKey: string, stored: Uint8Array): Buffer | null {
   if (stored.length < NONCE_BYTES + TAG_BYTES) return null
   const end = stored.length - TAG_BYTES
   const decipher = createDecipheriv('aes-256-gcm', key, stored.subarray(0, NONCE_BYTES), { authTagLength: TAG_BYTES })
-  decipher.setAAD(Buffer.from(place)).setAuthTag(stored.subarray(end))
+  decipher.setAAD(Buffer.from(diskKey)).setAuthTag(stored.subarray(end))
   try {
     return Buffer.concat([decipher.update(stored.subarray(NONCE_BYTES, end)), decipher.final()])
   } catch {

@@ -15,7 +15,7 @@ export interface RecordSlot extends RecordPosition {
 }
 
 /** Maximum queued slots, because they are applied in one blocking step. */
-const MOST_WAITING = 4096
+const MAX_WAITING = 4096
 
 /** A write only queues its slot, so a key that is written repeatedly is hashed once. */
 export class LazyMerkleTree implements RangeTree {
@@ -23,10 +23,10 @@ export class LazyMerkleTree implements RangeTree {
   #waiting: RecordSlot[] = []
 
   /** Notes that the slot's record was replaced or removed. */
-  changed(shelf: RecordSlot): void {
-    if (shelf.isChanged) return
-    shelf.isChanged = true
-    if (this.#waiting.push(shelf) >= MOST_WAITING) this.#settled()
+  changed(slot: RecordSlot): void {
+    if (slot.isChanged) return
+    slot.isChanged = true
+    if (this.#waiting.push(slot) >= MAX_WAITING) this.#settled()
   }
 
   clear(): void {
@@ -51,11 +51,11 @@ export class LazyMerkleTree implements RangeTree {
   }
 
   #settled(): MerkleTree {
-    for (const shelf of this.#waiting) {
-      const { keyId, key, record, summed } = shelf
+    for (const slot of this.#waiting) {
+      const { keyId, key, record, summed } = slot
       this.#tree.changed(summed === null ? undefined : { keyId, key, version: summed }, record ?? undefined)
-      shelf.summed = record?.version ?? null
-      shelf.isChanged = false
+      slot.summed = record?.version ?? null
+      slot.isChanged = false
     }
     this.#waiting = []
     return this.#tree

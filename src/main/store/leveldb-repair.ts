@@ -25,7 +25,7 @@ const FOOTER = 48
 /** The magic number that ends a complete table. */
 const TABLE_END = 0xdb4775248b80fb57n
 /** How far to search for the block after a damaged one, and the maximum length of that block. */
-const MOST_BLOCK = 16_384
+const MAX_BLOCK = 16_384
 
 /** Classifies a folder. `begun`: empty, or a LevelDB without data. `headless`: a LevelDB that lost `CURRENT`. */
 export function contentOf(folder: string, own: string): 'begun' | 'level' | 'headless' | 'other' {
@@ -39,21 +39,21 @@ export function contentOf(folder: string, own: string): 'begun' | 'level' | 'hea
 }
 
 /** Repairs `bytes` in place, and returns the ranges that changed. */
-type Mend = (bytes: Buffer) => [from: number, to: number][]
+type Repair = (bytes: Buffer) => [from: number, to: number][]
 
 /** Corrects damaged bytes in the logs, or in the tables too. Returns the number of repairs. Throws I/O errors. */
 export async function repairFiles(folder: string, what: 'logs' | 'all'): Promise<number> {
   let count = 0
   for (const name of readdirSync(folder)) {
-    const mend = LOG.test(name) ? mendLog : what === 'all' && TABLE.test(name) ? mendTable : null
-    if (mend === null) continue
+    const repair = LOG.test(name) ? repairLog : what === 'all' && TABLE.test(name) ? repairTable : null
+    if (repair === null) continue
     const file = join(folder, name)
     const bytes = await readFile(file).catch((cause: NodeJS.ErrnoException) => {
       // Another process that has the folder open deleted it. LevelDB itself reports files that are really missing.
       if (cause.code === 'ENOENT') return Buffer.alloc(0)
       throw cause
     })
-    const changed = mend(bytes)
+    const changed = repair(bytes)
     if (changed.length === 0) continue
     const handle = await open(file, 'r+')
     try {
@@ -67,7 +67,7 @@ export async function repairFiles(folder: string, what: 'logs' | 'all'): Promise
   return count
 }
 
-const mendLog: Mend = (bytes) => {
+const repairLog: Repair = (bytes) => {
   const changed: [number, number][] = []
   for (let block = 0; block < bytes.length; block += LOG_BLOCK) {
     const end = Math.min(block + LOG_BLOCK, bytes.length)
@@ -79,10 +79,10 @@ const mendLog: Mend = (bytes) => {
       const next = at + LOG_HEADER + length
       if (next > end || crcOf(bytes, at + 6, next) !== bytes.readUInt32LE(at)) {
         // A torn write at the end of a log cannot be repaired, but it was never acknowledged either.
-        const mended = mendLogRecord(bytes, at, end)
-        if (mended === null) break
-        changed.push([at, mended])
-        at = mended
+        const repairedEnd = repairLogRecord(bytes, at, end)
+        if (repairedEnd === null) break
+        changed.push([at, repairedEnd])
+        at = repairedEnd
       } else at = next
     }
   }
@@ -90,23 +90,23 @@ const mendLog: Mend = (bytes) => {
 }
 
 /** Returns where the record ends, or null when more than one byte is damaged. */
-function mendLogRecord(bytes: Buffer, at: number, end: number): number | null {
+function repairLogRecord(bytes: Buffer, at: number, end: number): number | null {
   const next = at + LOG_HEADER + bytes.readUInt16LE(at + 4)
   if (next <= end && repairByte(bytes, at + 6, next, at)) return next
   const stored = bytes.readUInt32LE(at)
-  for (const place of [at + 4, at + 5]) {
-    const before = bytes[place]!
+  for (const offset of [at + 4, at + 5]) {
+    const before = bytes[offset]!
     for (let byte = 0; byte < 256; byte++) {
-      bytes[place] = byte
+      bytes[offset] = byte
       const other = at + LOG_HEADER + bytes.readUInt16LE(at + 4)
       if (other <= end && crcOf(bytes, at + 6, other) === stored) return other
     }
-    bytes[place] = before
+    bytes[offset] = before
   }
   return null
 }
 
-const mendTable: Mend = (bytes) => {
+const repairTable: Repair = (bytes) => {
   const changed: [number, number][] = []
   const end = bytes.length - FOOTER
   if (end < 0 || bytes.readBigUInt64LE(bytes.length - 8) !== TABLE_END) return changed
@@ -114,7 +114,7 @@ const mendTable: Mend = (bytes) => {
   while (at < end) {
     let next = blockEnd(bytes, at, end)
     if (next === null) {
-      next = mendTableBlock(bytes, at, end)
+      next = repairTableBlock(bytes, at, end)
       if (next === null) break
       changed.push([at, next])
     }
@@ -134,12 +134,12 @@ function blockEnd(bytes: Buffer, at: number, end: number): number | null {
 }
 
 /** A damaged block ends where an intact one begins, or at the end of the table. */
-function mendTableBlock(bytes: Buffer, at: number, end: number): number | null {
+function repairTableBlock(bytes: Buffer, at: number, end: number): number | null {
   const isEnd = (next: number): boolean =>
-    next === end || blockEnd(bytes, next, Math.min(end, next + MOST_BLOCK)) !== null
+    next === end || blockEnd(bytes, next, Math.min(end, next + MAX_BLOCK)) !== null
   // The compression type before the checksum rules out most offsets, but that byte may itself be the damaged one.
   for (const isKind of [(byte: number) => byte <= 1, (byte: number) => byte > 1])
-    for (let next = at + TRAILER + 1; next <= Math.min(end, at + MOST_BLOCK); next++) {
+    for (let next = at + TRAILER + 1; next <= Math.min(end, at + MAX_BLOCK); next++) {
       const checksum = next - TRAILER + 1
       if (isKind(bytes[checksum - 1]!) && isEnd(next) && repairByte(bytes, at, checksum, checksum)) return next
     }

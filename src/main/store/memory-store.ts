@@ -17,7 +17,7 @@ export class MemoryStore implements ManagedStore {
   readonly tree = new LazyMerkleTree()
   protected isClosed = false
   #deletions: readonly Forgotten[] = []
-  readonly #shelves = new Map<string, RecordSlot>()
+  readonly #slots = new Map<string, RecordSlot>()
   /** May still contain slots that have since been emptied. */
   #sorted: RecordSlot[] = []
   #added: RecordSlot[] = []
@@ -28,7 +28,7 @@ export class MemoryStore implements ManagedStore {
   }
 
   get size(): number {
-    return this.#shelves.size
+    return this.#slots.size
   }
 
   check(bytes: number): void {
@@ -44,7 +44,7 @@ export class MemoryStore implements ManagedStore {
   }
 
   get(keyId: Id, key: string): StoredRecord | undefined {
-    const record = this.#shelves.get(key)?.record
+    const record = this.#slots.get(key)?.record
     if (record != null || this.beside === null) return record ?? undefined
     const found = this.beside.adopt(keyId, key)
     if (found !== undefined) this.set(found)
@@ -54,26 +54,26 @@ export class MemoryStore implements ManagedStore {
   set(record: StoredRecord): void {
     if (this.isClosed) return
     const { keyId, key } = record
-    let shelf = this.#shelves.get(key)
-    if (shelf === undefined) {
-      shelf = { keyId, key, record: null, summed: null, isChanged: false }
-      this.#shelves.set(key, shelf)
-      this.#added.push(shelf)
+    let slot = this.#slots.get(key)
+    if (slot === undefined) {
+      slot = { keyId, key, record: null, summed: null, isChanged: false }
+      this.#slots.set(key, slot)
+      this.#added.push(slot)
     }
-    const before = shelf.record ?? undefined
-    shelf.record = record
-    this.tree.changed(shelf)
+    const before = slot.record ?? undefined
+    slot.record = record
+    this.tree.changed(slot)
     this.beside?.outrank(keyId)
     this.onChange(before, record)
   }
 
   delete(_keyId: Id, key: string): boolean {
-    const shelf = this.#shelves.get(key)
-    if (shelf === undefined) return false
-    const before = shelf.record ?? undefined
-    shelf.record = null
-    this.tree.changed(shelf)
-    this.#shelves.delete(key)
+    const slot = this.#slots.get(key)
+    if (slot === undefined) return false
+    const before = slot.record ?? undefined
+    slot.record = null
+    this.tree.changed(slot)
+    this.#slots.delete(key)
     this.#deleted++
     this.onChange(before, undefined)
     return true
@@ -84,22 +84,22 @@ export class MemoryStore implements ManagedStore {
    * keys.
    */
   *range(start: Id, end: Id, after?: RecordPosition): Iterable<StoredRecord> {
-    const shelves = this.#ordered()
-    const first = firstAbove(shelves, start, idOf)
-    const last = firstAbove(shelves, end, idOf)
-    const from = after === undefined ? first : firstBehind(shelves, after)
+    const slots = this.#ordered()
+    const first = firstAbove(slots, start, idOf)
+    const last = firstAbove(slots, end, idOf)
+    const from = after === undefined ? first : firstAfter(slots, after)
     // (start, end] wraps past zero unless end is above start; start = end is the whole circle.
-    if (start < end) yield* slice(shelves, Math.max(first, from), last)
+    if (start < end) yield* slice(slots, Math.max(first, from), last)
     else {
       const hasWrapped = after !== undefined && after.keyId <= start
-      if (!hasWrapped) yield* slice(shelves, from, shelves.length)
-      yield* slice(shelves, hasWrapped ? from : 0, last)
+      if (!hasWrapped) yield* slice(slots, from, slots.length)
+      yield* slice(slots, hasWrapped ? from : 0, last)
     }
   }
 
   clear(): void {
-    for (const shelf of this.#shelves.values()) shelf.record = null
-    this.#shelves.clear()
+    for (const slot of this.#slots.values()) slot.record = null
+    this.#slots.clear()
     this.tree.clear()
     this.#deletions = []
     this.#sorted = []
@@ -123,50 +123,50 @@ export class MemoryStore implements ManagedStore {
   /** Builds a new array after each change, so that running iterations keep their snapshot. */
   #ordered(): readonly RecordSlot[] {
     if (this.#added.length === 0 && this.#deleted === 0) return this.#sorted
-    this.#sorted = merged(this.#sorted, this.#added.sort(byPlace))
+    this.#sorted = merged(this.#sorted, this.#added.sort(byPosition))
     this.#added = []
     this.#deleted = 0
     return this.#sorted
   }
 }
 
-function* slice(shelves: readonly RecordSlot[], from: number, to: number): Iterable<StoredRecord> {
+function* slice(slots: readonly RecordSlot[], from: number, to: number): Iterable<StoredRecord> {
   for (let i = from; i < to; i++) {
-    const { record } = shelves[i]!
+    const { record } = slots[i]!
     if (record !== null) yield record
   }
 }
 
 /** Merges two sorted lists, dropping empty slots. */
 function merged(known: readonly RecordSlot[], added: readonly RecordSlot[]): RecordSlot[] {
-  const shelves: RecordSlot[] = []
+  const slots: RecordSlot[] = []
   let i = 0
   let j = 0
   while (i < known.length || j < added.length) {
-    const takeKnown = j === added.length || (i < known.length && byPlace(known[i]!, added[j]!) <= 0)
-    const shelf = takeKnown ? known[i++]! : added[j++]!
-    if (shelf.record !== null) shelves.push(shelf)
+    const takeKnown = j === added.length || (i < known.length && byPosition(known[i]!, added[j]!) <= 0)
+    const slot = takeKnown ? known[i++]! : added[j++]!
+    if (slot.record !== null) slots.push(slot)
   }
-  return shelves
+  return slots
 }
 
 /** The index of the first slot after a position, which need not hold a record any more. */
-function firstBehind(shelves: readonly RecordSlot[], place: RecordPosition): number {
+function firstAfter(slots: readonly RecordSlot[], position: RecordPosition): number {
   let low = 0
-  let high = shelves.length
+  let high = slots.length
   while (low < high) {
     const middle = (low + high) >>> 1
-    if (byPlace(shelves[middle]!, place) <= 0) low = middle + 1
+    if (byPosition(slots[middle]!, position) <= 0) low = middle + 1
     else high = middle
   }
   return low
 }
 
-function byPlace(a: RecordPosition, b: RecordPosition): number {
+function byPosition(a: RecordPosition, b: RecordPosition): number {
   if (a.keyId !== b.keyId) return a.keyId < b.keyId ? -1 : 1
   return a.key < b.key ? -1 : a.key > b.key ? 1 : 0
 }
 
-function idOf(shelf: RecordSlot): Id {
-  return shelf.keyId
+function idOf(slot: RecordSlot): Id {
+  return slot.keyId
 }

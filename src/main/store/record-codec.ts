@@ -50,16 +50,16 @@ export function encodeRecord(record: StoredRecord): Uint8Array {
 }
 
 /** The record stored under a disk key, or null if the checksum does not match. */
-export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | null {
+export function decodeRecord(diskKey: string, stored: Uint8Array): StoredRecord | null {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength)
   const rest = bytes.subarray(CHECKSUM_BYTES)
-  if (rest.length < LENGTH_BYTES || !checksumOf(place, rest).equals(bytes.subarray(0, CHECKSUM_BYTES))) return null
+  if (rest.length < LENGTH_BYTES || !checksumOf(diskKey, rest).equals(bytes.subarray(0, CHECKSUM_BYTES))) return null
   const end = LENGTH_BYTES + rest.readUInt16BE(0)
   const fields = JSON.parse(rest.subarray(LENGTH_BYTES, end).toString()) as Head
   const [wallMs, counter, writer, expiresAtMs, deleted, operation, idDigits, existed = 0, partedMs = 0] = fields
   return {
-    keyId: place.slice(0, idDigits),
-    key: place.slice(idDigits),
+    keyId: diskKey.slice(0, idDigits),
+    key: diskKey.slice(idDigits),
     // Copy the value: the disk returns a view of a larger buffer.
     value: Uint8Array.from(rest.subarray(end)),
     version: { wallMs, counter, writer },
@@ -72,19 +72,19 @@ export function decodeRecord(place: string, stored: Uint8Array): StoredRecord | 
 }
 
 /** Encodes metadata other than records, with a checksum bound to its disk key. */
-export function encodeJson(place: string, value: unknown): Uint8Array {
+export function encodeJson(diskKey: string, value: unknown): Uint8Array {
   const rest = Buffer.from(JSON.stringify(value))
-  return Buffer.concat([checksumOf(place, rest), rest])
+  return Buffer.concat([checksumOf(diskKey, rest), rest])
 }
 
 /** The inverse of `encodeJson`; null if the checksum does not match. */
-export function decodeJson<T>(place: string, stored: Uint8Array): T | null {
+export function decodeJson<T>(diskKey: string, stored: Uint8Array): T | null {
   const bytes = Buffer.from(stored.buffer, stored.byteOffset, stored.byteLength)
   const rest = bytes.subarray(CHECKSUM_BYTES)
-  if (!checksumOf(place, rest).equals(bytes.subarray(0, CHECKSUM_BYTES))) return null
+  if (!checksumOf(diskKey, rest).equals(bytes.subarray(0, CHECKSUM_BYTES))) return null
   return JSON.parse(rest.toString()) as T
 }
 
-function checksumOf(place: string, rest: Uint8Array): Buffer {
-  return createHash('sha256').update(place).update('\0').update(rest).digest().subarray(0, CHECKSUM_BYTES)
+function checksumOf(diskKey: string, rest: Uint8Array): Buffer {
+  return createHash('sha256').update(diskKey).update('\0').update(rest).digest().subarray(0, CHECKSUM_BYTES)
 }

@@ -34,15 +34,15 @@ export async function openOrRecover(
     return await openDiskStore(folder, node, options)
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
-    const isMended = await mend(real, copy, node).catch((why: unknown) => {
-      throw new DiskError('trouble', `${cause.message}; not mended, and left as it is: ${reasonOf(why)}`, {
+    const isRepaired = await repairCopy(real, copy, node).catch((why: unknown) => {
+      throw new DiskError('trouble', `${cause.message}; not repaired, and left unchanged: ${reasonOf(why)}`, {
         cause: why
       })
     })
-    const place = quarantine(real, 'damaged')
-    if (isMended) renameSync(copy, real)
-    const fate = isMended ? 'what can be read of it goes on' : 'nothing of it can be read'
-    options.onError(`${cause.message}; set aside as ${place}; ${fate}`, isMended ? undefined : basename(place))
+    const path = quarantine(real, 'damaged')
+    if (isRepaired) renameSync(copy, real)
+    const fate = isRepaired ? 'its readable records were recovered' : 'none of it is readable'
+    options.onError(`${cause.message}; set aside as ${path}; ${fate}`, isRepaired ? undefined : basename(path))
     return openDiskStore(real, node, options)
   }
 }
@@ -51,7 +51,7 @@ export async function openOrRecover(
  * Copies the folder and runs LevelDB's repair on the copy. Returns whether the copy holds records of the node. Throws
  * I/O errors if it cannot be made.
  */
-async function mend(folder: string, copy: string, node: Id | undefined): Promise<boolean> {
+async function repairCopy(folder: string, copy: string, node: Id | undefined): Promise<boolean> {
   const discard = (): Promise<void> => rm(copy, { recursive: true, force: true })
   await discard()
   await cp(folder, copy, { recursive: true, dereference: true }).catch(async (cause: unknown) => {
@@ -73,15 +73,15 @@ async function mend(folder: string, copy: string, node: Id | undefined): Promise
 
 /** Renames a folder out of the way, and returns its new path. */
 export function quarantine(folder: string, why: string): string {
-  const place = free(`${folder}.${why}-1`)
-  renameSync(folder, place)
-  return place
+  const path = free(`${folder}.${why}-1`)
+  renameSync(folder, path)
+  return path
 }
 
 /** Returns `path` or, if it exists, the next unused numbered name. */
-export function free(place: string): string {
-  if (!existsSync(place)) return place
-  const [, name = place, number = '1'] = /^(.*)-(\d+)$/.exec(place) ?? []
+export function free(path: string): string {
+  if (!existsSync(path)) return path
+  const [, name = path, number = '1'] = /^(.*)-(\d+)$/.exec(path) ?? []
   return free(`${name}-${Number(number) + 1}`)
 }
 
@@ -94,7 +94,7 @@ export async function holdsRecords(folder: string, node: Id | undefined): Promis
 export async function firstDiskKeyIn(folder: string, node: Id | undefined): Promise<string | null> {
   const { disk } = await openDisk(folder, KIND, node)
   try {
-    for (const prefix of [RECORDS, DAMAGED]) for await (const [place] of disk.entries(prefix)) return place
+    for (const prefix of [RECORDS, DAMAGED]) for await (const [diskKey] of disk.entries(prefix)) return diskKey
     return null
   } finally {
     await disk.close()
@@ -125,14 +125,14 @@ export async function checkPassphrase(folders: readonly string[], options: DiskS
 export async function keysIn(folder: string, passphrase: string | undefined): Promise<string[] | null> {
   const inPlace = await liveKeys(folder, passphrase).catch(() => null)
   if (inPlace !== null) return inPlace
-  const place = await mkdtemp(join(tmpdir(), 'torus-lab-'))
+  const path = await mkdtemp(join(tmpdir(), 'torus-lab-'))
   try {
-    const copy = join(place, 'copy')
-    return (await mend(folder, copy, undefined)) ? await liveKeys(copy, passphrase) : null
+    const copy = join(path, 'copy')
+    return (await repairCopy(folder, copy, undefined)) ? await liveKeys(copy, passphrase) : null
   } catch {
     return null
   } finally {
-    await rm(place, { recursive: true, force: true })
+    await rm(path, { recursive: true, force: true })
   }
 }
 
@@ -143,8 +143,8 @@ async function liveKeys(folder: string, passphrase: string | undefined): Promise
     const open = await unsealed(disk, passphrase, [RECORDS, DAMAGED], folder)
     const now = Date.now()
     const live: string[] = []
-    for await (const [place, bytes] of open.entries(RECORDS)) {
-      const record = decodeRecord(place, bytes) ?? undefined
+    for await (const [diskKey, bytes] of open.entries(RECORDS)) {
+      const record = decodeRecord(diskKey, bytes) ?? undefined
       if (isVisible(record, now)) live.push(record.key)
     }
     return live

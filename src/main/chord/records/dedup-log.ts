@@ -12,18 +12,18 @@ export const RETRY_MS = 10_000
 /** Capacity. When the log is full, overwrites are rejected rather than entries evicted early. */
 export const MAX_REPLACED = 200_000
 /** Interval between scans for expired entries. */
-const TIDY_MS = 1000
+const EXPIRE_EVERY_MS = 1000
 /** Entries per message. */
 export const PAGE = 10_000
 
-interface Kept extends ReplacedWrite {
+interface Entry extends ReplacedWrite {
   readonly atMs: number
 }
 
 /** The overwritten writes of one id. */
-interface Past {
+interface History {
   /** Sorted by `by`. Which write a version replaced never changes, so entries can arrive from any node in any order. */
-  readonly writes: Kept[]
+  readonly writes: Entry[]
   /**
    * The hash of each write's operation id. Almost every operation is new, and these show it without a scan of `writes`.
    */
@@ -31,23 +31,23 @@ interface Past {
 }
 
 export class DedupLog {
-  readonly #pasts = new Map<Id, Past>()
+  readonly #histories = new Map<Id, History>()
   #size = 0
-  #tidyAtMs = 0
+  #expireAtMs = 0
 
   /**
    * The result of this operation, if it is an ancestor of `held`. A write stored only on a node that the others had
    * given up on is not an ancestor, and has to be applied again.
    */
   find(operation: string, keyId: Id, held: StoredRecord | undefined): ReplacedWrite | undefined {
-    if (this.#pasts.get(keyId)?.hashes.includes(textHash(operation)) !== true) return undefined
+    if (this.#histories.get(keyId)?.hashes.includes(textHash(operation)) !== true) return undefined
     for (const write of this.past(keyId, held)) if (write.operation === operation) return write
     return undefined
   }
 
   /** The chain of overwritten writes that led to `held`, newest first. */
   *past(keyId: Id, held: StoredRecord | undefined): Generator<ReplacedWrite, void> {
-    const writes = this.#pasts.get(keyId)?.writes ?? []
+    const writes = this.#histories.get(keyId)?.writes ?? []
     // Where the chain breaks, a tombstone may have been collected: it precedes the write that came next.
     let dropped = replacedBy(writes, null)
     let at = held?.version ?? null
@@ -61,47 +61,47 @@ export class DedupLog {
   }
 
   add({ operation, keyId, version, existed, by }: ReplacedWrite, nowMs: number): void {
-    this.#forget(nowMs)
-    const past = this.#pasts.get(keyId)
+    this.#expire(nowMs)
+    const history = this.#histories.get(keyId)
     // Saves memory over many entries: those of a key share its id string, and an integer needs no boxing.
-    const kept = { operation, keyId: past?.writes[0]?.keyId ?? keyId, version, existed, by, atMs: Math.ceil(nowMs) }
-    if (past === undefined) this.#pasts.set(keyId, { writes: [kept], hashes: [textHash(operation)] })
-    else if (!insert(past, kept)) return
+    const entry = { operation, keyId: history?.writes[0]?.keyId ?? keyId, version, existed, by, atMs: Math.ceil(nowMs) }
+    if (history === undefined) this.#histories.set(keyId, { writes: [entry], hashes: [textHash(operation)] })
+    else if (!insert(history, entry)) return
     this.#size++
   }
 
   /** Whether the write is still in the log. Older writes are no longer retried. */
   remembers({ keyId, by }: ReplacedWrite): boolean {
-    return replacedBy(this.#pasts.get(keyId)?.writes ?? [], by) !== undefined
+    return replacedBy(this.#histories.get(keyId)?.writes ?? [], by) !== undefined
   }
 
   isFull(nowMs: number): boolean {
-    this.#forget(nowMs)
+    this.#expire(nowMs)
     return this.#size >= MAX_REPLACED
   }
 
   /** The entries of (start, end] that follow `after`, or all of them if `after` has expired. */
   *of(start: Id, end: Id, nowMs: number, after: ReplacedWrite | null = null): Generator<ReplacedWrite, void> {
-    this.#forget(nowMs)
+    this.#expire(nowMs)
     let skips = after !== null && this.remembers(after) ? after : null
-    for (const [keyId, { writes }] of this.#pasts) {
+    for (const [keyId, { writes }] of this.#histories) {
       if (!inArc(start, keyId, end) || (skips !== null && skips.keyId !== keyId)) continue
-      yield* skips === null ? writes : writes.slice(placeOf(writes, skips.by) + 1)
+      yield* skips === null ? writes : writes.slice(lowerBound(writes, skips.by) + 1)
       skips = null
     }
   }
 
-  #forget(nowMs: number): void {
-    if (nowMs < this.#tidyAtMs) return
-    this.#tidyAtMs = nowMs + TIDY_MS
-    for (const [keyId, { writes, hashes }] of this.#pasts) {
+  #expire(nowMs: number): void {
+    if (nowMs < this.#expireAtMs) return
+    this.#expireAtMs = nowMs + EXPIRE_EVERY_MS
+    for (const [keyId, { writes, hashes }] of this.#histories) {
       const young = writes.findIndex(({ atMs }) => atMs + RETRY_MS > nowMs)
       if (young === 0) continue
       const count = young < 0 ? writes.length : young
       this.#size -= count
       writes.splice(0, count)
       hashes.splice(0, count)
-      if (young < 0) this.#pasts.delete(keyId)
+      if (young < 0) this.#histories.delete(keyId)
     }
   }
 }
@@ -112,31 +112,31 @@ export function replaced({ operation, keyId, version, existed }: StoredRecord, b
 }
 
 /** Returns false if the entry was already present. */
-function insert({ writes, hashes }: Past, kept: Kept): boolean {
-  if (compare((writes.at(-1) as Kept).by, kept.by) < 0) {
-    writes.push(kept)
-    hashes.push(textHash(kept.operation))
+function insert({ writes, hashes }: History, entry: Entry): boolean {
+  if (compare((writes.at(-1) as Entry).by, entry.by) < 0) {
+    writes.push(entry)
+    hashes.push(textHash(entry.operation))
     return true
   }
-  const at = placeOf(writes, kept.by)
-  if (compare((writes[at] as Kept).by, kept.by) === 0) return false
-  writes.splice(at, 0, kept)
-  hashes.splice(at, 0, textHash(kept.operation))
+  const at = lowerBound(writes, entry.by)
+  if (compare((writes[at] as Entry).by, entry.by) === 0) return false
+  writes.splice(at, 0, entry)
+  hashes.splice(at, 0, textHash(entry.operation))
   return true
 }
 
-function replacedBy(writes: readonly Kept[], by: Version | null): Kept | undefined {
-  const found = writes[placeOf(writes, by)]
+function replacedBy(writes: readonly Entry[], by: Version | null): Entry | undefined {
+  const found = writes[lowerBound(writes, by)]
   return found !== undefined && compare(found.by, by) === 0 ? found : undefined
 }
 
 /** Index of the first write whose `by` is not less than the given one. */
-function placeOf(writes: readonly Kept[], by: Version | null): number {
+function lowerBound(writes: readonly Entry[], by: Version | null): number {
   let low = 0
   let high = writes.length
   while (low < high) {
     const middle = (low + high) >>> 1
-    if (compare((writes[middle] as Kept).by, by) < 0) low = middle + 1
+    if (compare((writes[middle] as Entry).by, by) < 0) low = middle + 1
     else high = middle
   }
   return low

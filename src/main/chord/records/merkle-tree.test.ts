@@ -54,15 +54,15 @@ function holding(steps: readonly { id: Id; name: string; counter: number; gone: 
 }
 
 /** Counts the requests to a peer, and the bytes in both directions. */
-function asking(peer: Held, start: Id, end: Id) {
+function countingPeer(peer: Held, start: Id, end: Id) {
   const spent = { bytes: 0, questions: 0 }
-  const ask = (prefixes: readonly string[]): Promise<Uint8Array[]> => {
+  const fetchBranches = (prefixes: readonly string[]): Promise<Uint8Array[]> => {
     const branches = prefixes.map((prefix) => peer.tree.branch(prefix, start, end))
     spent.questions++
     for (const bytes of [...prefixes, ...branches]) spent.bytes += bytes.length + 2
     return Promise.resolve(branches)
   }
-  return { ask, spent }
+  return { fetchBranches, spent }
 }
 
 /** Ids of 40 digits, evenly spread: what hashes look like. */
@@ -101,8 +101,8 @@ describe('two trees', () => {
     await fc.assert(
       fc.asyncProperty(writes, writes, arc, async (a, b, { start, end }) => {
         const [mine, theirs] = [holding(a), holding(b)]
-        const { ask } = asking(theirs, start, end)
-        const found = await differingIds(mine.tree, { start, end }, ask)
+        const { fetchBranches } = countingPeer(theirs, start, end)
+        const found = await differingIds(mine.tree, { start, end }, fetchBranches)
         const ofId = (held: Held, one: Id): string =>
           digestOf(held.within(start, end).filter(({ keyId }) => keyId === one))
         const all = new Set([...mine.within(start, end), ...theirs.within(start, end)].map(({ keyId }) => keyId))
@@ -115,8 +115,8 @@ describe('two trees', () => {
   test('that agree cost one request', async () => {
     const [mine, theirs] = [new Held(), new Held()]
     for (let i = 0; i < 1000; i++) for (const held of [mine, theirs]) held.write(recordOf(spread(i), 'a'))
-    const { ask, spent } = asking(theirs, spread(0), spread(0))
-    expect(await differingIds(mine.tree, { start: spread(0), end: spread(0) }, ask)).toEqual([])
+    const { fetchBranches, spent } = countingPeer(theirs, spread(0), spread(0))
+    expect(await differingIds(mine.tree, { start: spread(0), end: spread(0) }, fetchBranches)).toEqual([])
     expect(spent.questions).toBe(1)
   })
 
@@ -127,8 +127,8 @@ describe('two trees', () => {
       for (const differences of [1, 10, 100]) {
         const changed = Array.from({ length: differences }, (_, i) => spread(i * Math.floor(records / differences)))
         for (const one of changed) theirs.write(recordOf(one, 'a', differences))
-        const { ask, spent } = asking(theirs, spread(0), spread(0))
-        const found = await differingIds(mine.tree, { start: spread(0), end: spread(0) }, ask)
+        const { fetchBranches, spent } = countingPeer(theirs, spread(0), spread(0))
+        const found = await differingIds(mine.tree, { start: spread(0), end: spread(0) }, fetchBranches)
         expect(found.sort()).toEqual(changed.sort())
         expect(spent.bytes / (differences * Math.log2(records))).toBeLessThan(48)
         for (const one of changed) mine.write(recordOf(one, 'a', differences))
@@ -147,13 +147,13 @@ describe('two trees', () => {
 
     const long = { start: spread(1), end: spread(1) }
     const made = Uint8Array.from([0, 255, 255, ...Array(128).keys()])
-    let asked = 0
-    const ask = async (prefixes: readonly string[]): Promise<Uint8Array[]> => {
-      asked += prefixes.length
+    let queried = 0
+    const fetchBranches = async (prefixes: readonly string[]): Promise<Uint8Array[]> => {
+      queried += prefixes.length
       return prefixes.map((prefix) => (prefix.length < 38 ? made : Uint8Array.of(1)))
     }
-    await expect(differingIds(new MerkleTree(), long, ask, 10_000)).rejects.toMatchObject({ code: 'invalid' })
-    expect(asked).toBeLessThanOrEqual(10_000)
+    await expect(differingIds(new MerkleTree(), long, fetchBranches, 10_000)).rejects.toMatchObject({ code: 'invalid' })
+    expect(queried).toBeLessThanOrEqual(10_000)
   })
 
   test('find all ids that differ, however many they are', async () => {
@@ -167,8 +167,8 @@ describe('two trees', () => {
       theirs.changed(undefined, recordOf(one, 'a', 2))
     }
     const whole = { start: spread(0), end: spread(0) }
-    const ask = async (prefixes: readonly string[]): Promise<Uint8Array[]> =>
+    const fetchBranches = async (prefixes: readonly string[]): Promise<Uint8Array[]> =>
       prefixes.map((prefix) => theirs.branch(prefix, whole.start, whole.end))
-    expect((await differingIds(mine, whole, ask)).length).toBe(ids.length)
+    expect((await differingIds(mine, whole, fetchBranches)).length).toBe(ids.length)
   })
 })

@@ -172,7 +172,7 @@ function change(
     leaves.splice(at, 1)
     branch.tags.splice(at, 1)
     const few = path.find(({ ids }) => ids <= FEW_LEAVES)
-    if (few !== undefined) gather(few)
+    if (few !== undefined) collapse(few)
   }
 }
 
@@ -198,7 +198,7 @@ function split(branch: Branch, leaves: readonly Leaf[], depth: number): void {
 }
 
 /** Collapses a branch with few ids into a flat list of leaves. */
-function gather(branch: Branch): void {
+function collapse(branch: Branch): void {
   const leaves: Leaf[] = []
   collect(branch, leaves)
   branch.leaves = leaves

@@ -5,23 +5,23 @@ import type { WriteRequest } from '../messages'
 import { DedupLog, RETRY_MS } from './dedup-log'
 
 /** A range that was restarted because its previous owner's state was lost. */
-interface BegunAnew extends Arc {
+interface Restart extends Arc {
   readonly atMs: number
 }
 
 export class RecentWrites {
   readonly replaced = new DedupLog()
-  #begunAnew: readonly BegunAnew[] = []
+  #restarts: readonly Restart[] = []
 
   /** Records that a range was restarted: no surviving node knows which writes it recently applied. */
   beganAnew({ start, end }: Arc, nowMs: number): void {
-    this.#begunAnew = [...this.#begunAnew.filter((one) => one.atMs + RETRY_MS > nowMs), { start, end, atMs: nowMs }]
+    this.#restarts = [...this.#restarts.filter((one) => one.atMs + RETRY_MS > nowMs), { start, end, atMs: nowMs }]
   }
 
   /** Whether a write first sent `ageMs` ago may have been applied, and then overwritten, before such a restart. */
   isDoubtful(keyId: Id, ageMs: number, nowMs: number): boolean {
-    if (ageMs === 0 || this.#begunAnew.length === 0) return false
-    return this.#begunAnew.some(({ start, end, atMs }) => nowMs - ageMs < atMs && inArc(start, keyId, end))
+    if (ageMs === 0 || this.#restarts.length === 0) return false
+    return this.#restarts.some(({ start, end, atMs }) => nowMs - ageMs < atMs && inArc(start, keyId, end))
   }
 }
 

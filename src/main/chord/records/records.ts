@@ -4,7 +4,7 @@ import { MAX_COUNTER } from '../../../shared/limits'
 import type { StoredRecord, Version } from '../messages'
 
 const NO_BYTES = new Uint8Array(0)
-/** How long deletions are remembered for members that a view dropped and that may return. */
+/** How long deletions are remembered after a view ended without a majority, whose absent members may return. */
 const PARTED_MS = 7 * 24 * 3_600_000
 
 /** Orders two versions of one key: wall time, then counter, then writer. Positive when `a` is newer. */
@@ -49,7 +49,7 @@ export function isExpired(record: StoredRecord, wallMs: number): boolean {
   return record.expiresAtMs !== 0 && record.expiresAtMs <= wallMs
 }
 
-/** Until when the members dropped at `partedMs` may return; 0 if none were dropped. */
+/** Until when the members left behind at `partedMs` may return; 0 if there were none. */
 export function partedUntilMs({ partedMs }: { readonly partedMs: number }): number {
   return partedMs === 0 ? 0 : partedMs + PARTED_MS
 }

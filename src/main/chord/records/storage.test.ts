@@ -10,7 +10,7 @@ import { deferred } from '../timers'
 const SELF = '80'
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
-interface Shelf {
+interface Fixture {
   clock: SimClock
   store: MemoryStore
   storage: Storage
@@ -20,12 +20,12 @@ interface Shelf {
 
 let operations = 0
 
-function shelf(): Shelf {
+function fixture(): Fixture {
   const clock = new SimClock()
   const store = new MemoryStore()
   const events: NodeEvent[] = []
   const storage = new Storage(SELF, store, clock, (event) => events.push(event))
-  const write: Shelf['write'] = async (keyId, value, more) =>
+  const write: Fixture['write'] = async (keyId, value, more) =>
     storage.write({
       keyId,
       key: `key ${keyId}`,
@@ -45,7 +45,7 @@ function versionOf(reply: DataReply): Version {
   return reply.version
 }
 
-const valueAt = ({ storage }: Shelf, keyId: string): string | null => {
+const valueAt = ({ storage }: Fixture, keyId: string): string | null => {
   const reply = storage.read(keyId, `key ${keyId}`)
   return reply.kind === 'found' && reply.record !== null ? new TextDecoder().decode(reply.record.value) : null
 }
@@ -58,21 +58,21 @@ function foreign(keyId: string, wallMs: number, value: string): StoredRecord {
 
 describe('writes', () => {
   test('the later write wins, even within one millisecond and with a stopped clock', async () => {
-    const one = shelf()
+    const one = fixture()
     for (const value of ['a', 'b', 'c']) await one.write('50', value)
     expect(valueAt(one, '50')).toBe('c')
     expect(one.store.size).toBe(1)
   })
 
   test('a write is newer than what the key has, even from a writer whose clock is ahead (L5)', async () => {
-    const one = shelf()
+    const one = fixture()
     one.storage.keepCopy(foreign('50', one.clock.wall() + 60_000, 'ahead'))
     await one.write('50', 'mine')
     expect(valueAt(one, '50')).toBe('mine')
   })
 
   test('a retry with the same operation id is not applied twice (L10)', async () => {
-    const one = shelf()
+    const one = fixture()
     const first = versionOf(await one.write('50', 'a', { operation: 'retried' }))
     await one.write('50', 'b')
     const again = versionOf(await one.write('50', 'a', { operation: 'retried' }))
@@ -81,14 +81,14 @@ describe('writes', () => {
   })
 
   test('a late record does not overwrite a newer one (L8)', async () => {
-    const one = shelf()
+    const one = fixture()
     await one.write('50', 'new')
     one.storage.keepCopy(foreign('50', 1, 'old'))
     expect(valueAt(one, '50')).toBe('new')
   })
 
   test('a delete is a tombstone: it is held, not read, and an older record does not undo it (L6)', async () => {
-    const one = shelf()
+    const one = fixture()
     await one.write('50', 'v')
     await one.write('50', '', { deleted: true })
     expect(valueAt(one, '50')).toBeNull()
@@ -98,7 +98,7 @@ describe('writes', () => {
   })
 
   test('each change is reported once, and a copy that changes nothing is not', async () => {
-    const one = shelf()
+    const one = fixture()
     await one.write('50', 'v')
     one.storage.keepCopy(foreign('50', 1, 'old'))
     const written = one.events.filter((event) => event.type === 'record-written')
@@ -110,7 +110,7 @@ describe('writes', () => {
 
 describe('operations', () => {
   test('a retry is recognised by its record, wherever that has moved', async () => {
-    const one = shelf()
+    const one = fixture()
     one.storage.keepCopy({ ...foreign('50', 7, 'a'), operation: 'moved' })
     expect(versionOf(await one.write('50', 'a', { operation: 'moved', ageMs: 5, consistency: 'quorum' })).wallMs).toBe(
       7
@@ -118,7 +118,7 @@ describe('operations', () => {
   })
 
   test('a retry is recognised by the log that moved with the range, even after a later write (L10)', async () => {
-    const one = shelf()
+    const one = fixture()
     const version = { wallMs: 7, counter: 0, writer: '99' }
     const later = foreign('50', 8, 'later')
     const by = later.version
@@ -131,7 +131,7 @@ describe('operations', () => {
   })
 
   test('a retry that may have been applied at a node that is gone is not applied here', async () => {
-    const one = shelf()
+    const one = fixture()
     await one.clock.run(100)
     one.storage.recent.beganAnew({ start: '40', end: '60' }, 100)
     await one.clock.run(10)
@@ -144,7 +144,7 @@ describe('operations', () => {
 
 describe('expiry', () => {
   test('a key is unreadable from its expiry time, and becomes a tombstone of the same version', async () => {
-    const one = shelf()
+    const one = fixture()
     const version = versionOf(await one.write('50', 'v', { expiresAtMs: one.clock.wall() + 100 }))
     await one.write('51', 'w')
     await one.clock.run(99)
@@ -161,7 +161,7 @@ describe('expiry', () => {
 })
 
 test('a retry is not acknowledged before the disk has the first attempt', async () => {
-  const one = shelf()
+  const one = fixture()
   const { promise: flushed, resolve: flush } = deferred()
   one.store.flushed = () => flushed
   let answered = 0

@@ -1,8 +1,8 @@
 /**
  * A node's local records: reads, versioned writes, and copies received from other replicas. The newer version of a key
  * always wins, and a delete writes a tombstone. Each write carries a unique operation id, so that a retry is not
- * applied twice. replication/request-router.ts decides whether this node may serve a key; the served arc (servedFrom,
- * self] is tracked here only to report it to neighbours and the UI.
+ * applied twice. replication/request-router.ts decides whether this node may serve a key; the served arc of ids is
+ * tracked here only to report it to neighbours and the UI.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeEvent, RecordCause } from '../../../shared/events'
@@ -19,7 +19,7 @@ export const TOMBSTONE_MS = 10 * 60_000
 const MAX_FORGOTTEN = 64
 const NO_BYTES = new Uint8Array(0)
 
-type StoredListener = (record: StoredRecord, past: ReplacedWrite | null) => void
+type StoredListener = (record: StoredRecord, overwritten: ReplacedWrite | null) => void
 
 export class Storage {
   readonly store: Store
@@ -36,7 +36,7 @@ export class Storage {
   /** Cache for `latestMs`; null until first used. */
   #latestMs: number | null = null
   #onServed: () => void = () => {}
-  #onKept: StoredListener = () => {}
+  #onStored: StoredListener = () => {}
 
   constructor(self: Id, store: Store, clock: Clock, emit: (event: NodeEvent) => void) {
     this.#self = self
@@ -56,7 +56,7 @@ export class Storage {
 
   /** Calls `listener` with every stored record or copy and, for a local write, the write that it replaced. */
   onStored(listener: StoredListener): void {
-    this.#onKept = listener
+    this.#onStored = listener
   }
 
   /** Start of the contiguous arc that this node serves, which ends at its own id; null if it serves none. */
@@ -74,8 +74,8 @@ export class Storage {
 
   /** An upper bound on the wall time of the key's next version. */
   nextWallMs(keyId: Id, key: string): number {
-    const held = this.store.get(keyId, key)
-    return Math.max(Math.floor(this.#clock.wall()), this.#lastVersion.wallMs, held?.version.wallMs ?? 0)
+    const current = this.store.get(keyId, key)
+    return Math.max(Math.floor(this.#clock.wall()), this.#lastVersion.wallMs, current?.version.wallMs ?? 0)
   }
 
   /** The wall time of the last version that this node issued. */
@@ -108,22 +108,22 @@ export class Storage {
 
   /**
    * Applies a write to a key that this node serves; returns a promise only if the store must flush to disk first.
-   * `wallMs` is the time for the new version. `partedMs` is when the key's replica set last dropped a member that may
-   * return (0: never); the record carries it to delay garbage collection. Returns `doubtful` for a retry that cannot be
+   * `wallMs` is the time for the new version. `partedMs` is when the key's replica set last changed without a majority
+   * (0: never); the absent members may return, so the record ages later. Returns `doubtful` for a retry that cannot be
    * checked for duplicates because the previous owner's state was lost. Throws ChordError `full`.
    */
   write(request: WriteRequest, partedMs = 0, wallMs = this.#clock.wall()): DataReply | Promise<DataReply> {
     const { keyId, key, value, operation } = request
-    const held = this.store.get(keyId, key)
+    const current = this.store.get(keyId, key)
     // Prefer the stored id string: Map lookups are faster with it than with an equal string from the wire.
-    const done = operation === '' ? undefined : this.#doneBefore(operation, held?.keyId ?? keyId, held)
-    if (done !== undefined) return this.#acknowledge(done)
-    this.store.check(held === undefined ? key.length + value.length : value.length - held.value.length)
+    const previous = operation === '' ? undefined : this.#previousResult(operation, current?.keyId ?? keyId, current)
+    if (previous !== undefined) return this.#acknowledge(previous)
+    this.store.check(current === undefined ? key.length + value.length : value.length - current.value.length)
     const nowMs = this.#clock.now()
     if (this.recent.isDoubtful(keyId, request.ageMs, nowMs)) return { kind: 'doubtful' }
-    if (held !== undefined && this.recent.replaced.isFull(nowMs))
-      throw new ChordError('full', `too many keys were written again in the last ${RETRY_MS / 1000} s: ${key}`)
-    return this.#acknowledge(this.#apply(request, held, Math.max(partedMs, held?.partedMs ?? 0), wallMs))
+    if (current !== undefined && this.recent.replaced.isFull(nowMs))
+      throw new ChordError('full', `too many overwrites in the last ${RETRY_MS / 1000} s: ${key}`)
+    return this.#acknowledge(this.#apply(request, current, Math.max(partedMs, current?.partedMs ?? 0), wallMs))
   }
 
   /** A retry also waits for the flush, because its first attempt may not be on disk yet. */
@@ -134,19 +134,19 @@ export class Storage {
   }
 
   /** The earlier result of this operation, or undefined if it has not been applied. */
-  #doneBefore(operation: string, keyId: Id, held: StoredRecord | undefined): Written | undefined {
-    return held?.operation === operation ? held : this.recent.replaced.find(operation, keyId, held)
+  #previousResult(operation: string, keyId: Id, current: StoredRecord | undefined): Written | undefined {
+    return current?.operation === operation ? current : this.recent.replaced.find(operation, keyId, current)
   }
 
-  #apply(request: WriteRequest, held: StoredRecord | undefined, partedMs: number, wallMs: number): StoredRecord {
+  #apply(request: WriteRequest, current: StoredRecord | undefined, partedMs: number, wallMs: number): StoredRecord {
     const { value, expiresAtMs, deleted, operation } = request
     // Reuse the stored strings, so that all versions of a key share them.
-    const { keyId, key } = held ?? request
-    const version = nextVersion(this.#self, Math.floor(wallMs), this.#lastVersion, held?.version)
+    const { keyId, key } = current ?? request
+    const version = nextVersion(this.#self, Math.floor(wallMs), this.#lastVersion, current?.version)
     this.#lastVersion = version
-    const existed = isVisible(held, this.#clock.wall())
+    const existed = isVisible(current, this.#clock.wall())
     const record: StoredRecord = { keyId, key, value, version, expiresAtMs, deleted, operation, existed, partedMs }
-    this.#keep(record, held, deleted ? 'delete' : 'put')
+    this.#persist(record, current, deleted ? 'delete' : 'put')
     return record
   }
 
@@ -155,26 +155,26 @@ export class Storage {
    * key's tombstone has already been garbage-collected, stores and returns a new tombstone instead.
    */
   keepCopy(record: StoredRecord): StoredRecord | null {
-    const held = this.store.get(record.keyId, record.key)
-    if (held !== undefined && !replaces(record, held)) {
-      if (this.#fromDisk.has(held) && replaces(held, record)) this.#noteReplaced(record, held)
+    const current = this.store.get(record.keyId, record.key)
+    if (current !== undefined && !replaces(record, current)) {
+      if (this.#fromDisk.has(current) && replaces(current, record)) this.#logReplaced(record, current)
       return null
     }
-    const kept = held === undefined && this.#isLongDeleted(record) ? buried(record, this.#self) : record
-    this.#keep(kept, held, 'copy')
-    return kept
+    const stored = current === undefined && this.#isLongDeleted(record) ? buried(record, this.#self) : record
+    this.#persist(stored, current, 'copy')
+    return stored
   }
 
   /** Stores an orphan (a record found on a node outside its replica set) if it is newer than the local one. */
   storeOrphan(record: StoredRecord): void {
-    const held = this.store.get(record.keyId, record.key)
-    if (!replaces(record, held)) return
-    if (held !== undefined) this.#noteReplaced(held, record)
+    const current = this.store.get(record.keyId, record.key)
+    if (!replaces(record, current)) return
+    if (current !== undefined) this.#logReplaced(current, record)
     this.keepCopy(record)
   }
 
   /** Logs that `by` replaced `record`, so that a retry of `record` is not applied again. */
-  #noteReplaced(record: StoredRecord, by: StoredRecord): void {
+  #logReplaced(record: StoredRecord, by: StoredRecord): void {
     this.recent.replaced.add(replaced(record, by.version), this.#clock.now())
   }
 
@@ -187,39 +187,40 @@ export class Storage {
 
   /** Whether a record that is missing here was deleted and its tombstone collected. */
   #isLongDeleted(record: StoredRecord): boolean {
-    return !record.deleted && this.#knownDeleted(record).length > 0
+    return !record.deleted && this.#forgottenCovering(record).length > 0
   }
 
   /** The entries of `store.forgotten` that cover this record's id and age. */
-  #knownDeleted(record: StoredRecord): readonly Forgotten[] {
+  #forgottenCovering(record: StoredRecord): readonly Forgotten[] {
     const { forgotten } = this.store
     if (forgotten.length === 0) return forgotten
     // Ignore entries for the whole ring: the node was alone then, and may since have joined a different ring.
     const covers = ({ start, end }: Forgotten): boolean => start !== end && inArc(start, record.keyId, end)
-    return forgotten.filter((one) => forgettableMs(record) <= one.wallMs && covers(one))
+    return forgotten.filter((entry) => forgettableMs(record) <= entry.wallMs && covers(entry))
   }
 
-  #keep(record: StoredRecord, before: StoredRecord | undefined, cause: RecordCause): void {
+  #persist(record: StoredRecord, before: StoredRecord | undefined, cause: RecordCause): void {
     // A copy may replace a write that never reached a majority. Such a write must not be remembered as applied.
-    const past = cause !== 'copy' && before !== undefined ? replaced(before, record.version) : null
-    if (past !== null) this.recent.replaced.add(past, this.#clock.now())
+    const overwritten = cause !== 'copy' && before !== undefined ? replaced(before, record.version) : null
+    if (overwritten !== null) this.recent.replaced.add(overwritten, this.#clock.now())
     this.store.set(record)
     if (this.#latestMs !== null) this.#latestMs = Math.max(this.#latestMs, record.version.wallMs)
-    this.#onKept(record, past)
+    this.#onStored(record, overwritten)
     const { keyId, key, deleted } = record
     this.#emit({ type: 'record-written', node: this.#self, keyId, key, size: record.value.length, deleted, cause })
   }
 
   drop(record: StoredRecord, cause: 'handed-off' | 'collected'): void {
     // Another node holds the record now, so its absence here no longer implies that it was deleted.
-    const untrue = cause === 'handed-off' && !record.deleted ? this.#knownDeleted(record) : []
-    if (untrue.length > 0) this.store.forgotten = this.store.forgotten.filter((one) => !untrue.includes(one))
+    const invalidated = cause === 'handed-off' && !record.deleted ? this.#forgottenCovering(record) : []
+    if (invalidated.length > 0)
+      this.store.forgotten = this.store.forgotten.filter((entry) => !invalidated.includes(entry))
     // After a clock jump, a tombstone may be collected while a retry of its delete is still in flight.
     if (cause === 'collected') this.recent.replaced.add(replaced(record, null), this.#clock.now())
-    if (this.store.delete(record.keyId, record.key)) this.#dropped(record, cause)
+    if (this.store.delete(record.keyId, record.key)) this.#emitDropped(record, cause)
   }
 
-  #dropped({ keyId, key }: StoredRecord, cause: 'handed-off' | 'expired' | 'collected'): void {
+  #emitDropped({ keyId, key }: StoredRecord, cause: 'handed-off' | 'expired' | 'collected'): void {
     this.#emit({ type: 'record-dropped', node: this.#self, keyId, key, cause })
   }
 
@@ -238,7 +239,7 @@ export class Storage {
     for (const record of [...this.store.range(this.#self, this.#self)]) {
       if (record.deleted || !isExpired(record, wallMs)) continue
       this.store.set({ ...record, value: NO_BYTES, deleted: true })
-      this.#dropped(record, 'expired')
+      this.#emitDropped(record, 'expired')
     }
   }
 }

@@ -102,5 +102,5 @@ function digestAt(view: DataView, at: number): Digest {
 }
 
 function malformed(bytes: number): ChordError {
-  return new ChordError('invalid', `branch of a tree is malformed: ${bytes} bytes`)
+  return new ChordError('invalid', `Merkle tree branch is malformed: ${bytes} bytes`)
 }

@@ -11,7 +11,7 @@ export const MAX_PREFIXES = 256
  * Maximum prefixes per comparison. A million records with scattered differences need fewer, but a peer that invents
  * differences could go on forever.
  */
-const MAX_ASKED = 2 ** 20
+const MAX_QUERIED = 2 ** 20
 const DIGITS = [...'0123456789abcdef']
 
 /** The arc (start, end]. */
@@ -28,20 +28,20 @@ interface Arc {
 export async function differingIds(
   mine: RangeTree,
   arc: Arc,
-  ask: (prefixes: readonly string[]) => Promise<readonly Uint8Array[]>,
-  maxAsked = MAX_ASKED
+  fetchBranches: (prefixes: readonly string[]) => Promise<readonly Uint8Array[]>,
+  maxQueried = MAX_QUERIED
 ): Promise<Id[]> {
   const ids: Id[] = []
   // Depth first, which keeps the list of open prefixes short.
   const open = ['']
-  for (let asked = 0; open.length > 0;) {
+  for (let queried = 0; open.length > 0;) {
     const prefixes = open.splice(-MAX_PREFIXES)
-    asked += prefixes.length
+    queried += prefixes.length
     // Never return a partial result: the caller would drop the other records, or assume that both sides hold them.
-    if (asked > maxAsked) throw new ChordError('invalid', `trees differ in too many places: ${ids.length}`)
-    const branches = await ask(prefixes)
+    if (queried > maxQueried) throw new ChordError('invalid', `Merkle trees have too many differences: ${ids.length}`)
+    const branches = await fetchBranches(prefixes)
     if (branches.length !== prefixes.length)
-      throw new ChordError('invalid', `branches of a tree are not as many as asked for: ${branches.length}`)
+      throw new ChordError('invalid', `wrong number of Merkle tree branches: ${branches.length}`)
     for (const [i, prefix] of prefixes.entries()) {
       const found = compareBranch(mine, arc, prefix, branches[i] as Uint8Array)
       for (const id of found.ids) ids.push(id)
@@ -64,19 +64,19 @@ function compareBranch(
   if (theirs.kind === 'ids') {
     const known = new Map(mine.idsOf(prefix, start, end).map((one) => [one.id, one]))
     for (const one of theirs.ids) {
-      const own = known.get(one.id)
+      const local = known.get(one.id)
       known.delete(one.id)
-      if (own === undefined || !isSame(own, one)) ids.push(one.id)
+      if (local === undefined || !isSame(local, one)) ids.push(one.id)
     }
     return { ids: [...ids, ...known.keys()], deeper }
   }
   if (prefix.length >= start.length) throw new ChordError('invalid', `prefix is as long as an id: ${prefix}`)
   for (const [i, digest] of theirs.digests.entries()) {
     const longer = prefix + (DIGITS[i] as string)
-    const own = mine.sumOf(longer, start, end)
+    const local = mine.sumOf(longer, start, end)
     if (digest === null) {
       for (const { id } of mine.idsOf(longer, start, end)) ids.push(id)
-    } else if (own.ids === 0 || !isSame(own, digest)) deeper.push(longer)
+    } else if (local.ids === 0 || !isSame(local, digest)) deeper.push(longer)
   }
   return { ids, deeper }
 }

@@ -19,8 +19,8 @@ const CEILING_MARGIN_MS = 60_000
 
 /** A key is 1 to 1,024 bytes of UTF-8, without lone surrogates, which UTF-8 cannot encode. */
 export function checkKey(key: string): void {
-  const flaw = keyError(key)
-  if (flaw !== null) throw new ChordError('invalid', flaw)
+  const error = keyError(key)
+  if (error !== null) throw new ChordError('invalid', error)
 }
 
 /** A value is at most 1 MiB. */
@@ -39,7 +39,7 @@ export function checkTtl(ttlMs: number): void {
 export function checkExpiry(expiresAtMs: number, wallMs: number): void {
   const latestMs = wallMs + MAX_TTL_MS + MAX_VERSION_AHEAD_MS
   if (!Number.isInteger(expiresAtMs) || expiresAtMs < 0 || expiresAtMs > latestMs) {
-    throw invalid('expiry is no time that can be stored', expiresAtMs)
+    throw invalid('expiry is out of range', expiresAtMs)
   }
 }
 
@@ -57,13 +57,13 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
   checkExpiry(record.expiresAtMs, wallMs)
   checkOperation(record.operation)
   if (!Number.isInteger(version.wallMs) || version.wallMs < 0 || version.wallMs > wallMs + MAX_VERSION_AHEAD_MS) {
-    throw invalid('version is too far ahead of the clock here', version.wallMs)
+    throw invalid('version is too far ahead of the local clock', version.wallMs)
   }
   if (record.partedMs > wallMs + MAX_VERSION_AHEAD_MS) {
-    throw invalid('time of the parting is too far ahead of the clock here', record.partedMs)
+    throw invalid('partedMs is too far ahead of the local clock', record.partedMs)
   }
   if (!Number.isInteger(version.counter) || version.counter < 0 || version.counter > MAX_COUNTER) {
-    throw invalid(`counter of the version not in 0..${MAX_COUNTER}`, version.counter)
+    throw invalid(`version counter not in 0..${MAX_COUNTER}`, version.counter)
   }
 }
 

@@ -27,9 +27,10 @@ test('a ring with 3 copies refuses a neighbour that reports no replication facto
   const node = { id: ring.hash('stranger'), address: 'stranger' }
   const before = inOrder(ring).map((one) => one.beliefs().predecessor)
   const notify = { node, life: 'a1', copies: 0 }
-  const sentence = /ring keeps 3 copies .* the node at stranger one copy: start the ring with --replicas 1 to let it in/
+  const message =
+    /ring keeps 3 copies .* the node at stranger keeps one copy: start the ring with --replicas 1 to let it in/
   for (const one of inOrder(ring)) {
-    expect(() => one.handle('notify', notify, 500)).toThrow(sentence)
+    expect(() => one.handle('notify', notify, 500)).toThrow(message)
   }
   await ring.settle()
   expect(inOrder(ring).map((one) => one.beliefs().predecessor)).toEqual(before)

@@ -10,7 +10,7 @@ const FIRST_PAUSE_MS = 20
 /** Minimum time between the starts of two rounds, so that one round handles a whole burst of hints. */
 const SPACING_MS = 1
 /** A pause is at least this multiple of the previous round's duration, so that slow peers get fewer calls. */
-const REST = 3
+const PAUSE_FACTOR = 3
 /** Relative jitter of a pause, so that nodes do not synchronise. */
 const JITTER = 0.2
 
@@ -126,17 +126,17 @@ export class Maintenance {
   async #once(): Promise<void> {
     const quiet = this.#pauseMs < this.#slowMs ? 'thorough' : 'calm'
     const pace = this.#woken ? 'hurried' : quiet
-    const by = this.#tracing.begin('maintenance', this.#wokenBy)
+    const activity = this.#tracing.begin('maintenance', this.#wokenBy)
     this.#woken = false
     this.#wokenBy = null
     this.#lastStartMs = this.#clock.now()
-    const again = await this.#tracing.within(by, () => this.#round(pace))
+    const again = await this.#tracing.within(activity, () => this.#round(pace))
     this.#tookMs = this.#clock.now() - this.#lastStartMs
-    if (again) this.#tracing.within(by, () => this.wake())
+    if (again) this.#tracing.within(activity, () => this.wake())
   }
 
   #nextPauseMs(): number {
-    const pauseMs = Math.min(Math.max(this.#pauseMs, REST * this.#tookMs), this.#slowMs)
+    const pauseMs = Math.min(Math.max(this.#pauseMs, PAUSE_FACTOR * this.#tookMs), this.#slowMs)
     this.#pauseMs = Math.min(this.#pauseMs, this.#slowMs) * 2
     return pauseMs * (1 + JITTER * (2 * this.#random.next() - 1))
   }

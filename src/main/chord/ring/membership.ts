@@ -37,14 +37,14 @@ export class Membership {
   readonly #deps: MembershipDeps
   #state: MembershipState = 'starting'
   #whenServing: Deferred<void> | null = null
-  readonly #reunion: RingMerge
-  #saysGoodbye = false
+  readonly #ringMerge: RingMerge
+  #hasAnnouncedLeave = false
   /** The tracing context of the current join, leave or round; these never overlap. */
-  #by: Activity | null = null
+  #activity: Activity | null = null
 
   constructor(deps: MembershipDeps) {
     this.#deps = deps
-    this.#reunion = new RingMerge({ ...deps.lookup, transport: deps.transport })
+    this.#ringMerge = new RingMerge({ ...deps.lookup, transport: deps.transport })
   }
 
   get state(): MembershipState {
@@ -58,7 +58,7 @@ export class Membership {
 
   /** Peers that timed out and may still come back. */
   get silent(): Id[] {
-    return this.#reunion.silent
+    return this.#ringMerge.silent
   }
 
   bootstrap(): void {
@@ -82,7 +82,7 @@ export class Membership {
       for (const contact of others) {
         try {
           if (!(await this.#joinThrough(contact))) continue
-          this.#reunion.leftOut(others.filter((ref) => ref !== contact))
+          this.#ringMerge.leftOut(others.filter((ref) => ref !== contact))
           return this.#within(() => this.enter('joined'))
         } catch (cause) {
           last = ChordError.from(cause)
@@ -106,43 +106,43 @@ export class Membership {
     }
     const member = found.predecessor
     if (member === self.id) return false
-    const answer: Neighbours | null = await this.unlessStopped(this.#placeBefore(found))
+    const answer: Neighbours | null = await this.unlessStopped(this.#queryPredecessor(found))
     if (answer === null) return false
     peers.learn(answer.node)
     return this.#within(() => {
-      const hasPlace = ring.joinAfter(answer.node.id, answer)
+      const hasJoined = ring.joinAfter(answer.node.id, answer)
       // Make the predecessor stabilize: it has a new successor, or still points to this node's previous incarnation.
       peers.send(answer.node.id, 'nudge', {})
-      return hasPlace
+      return hasJoined
     })
   }
 
   /** Queries the future predecessor. If its address is unknown, gets it from `from` or from the owner. */
-  async #placeBefore({ owner, predecessor: member, from }: Found): Promise<Neighbours | null> {
+  async #queryPredecessor({ owner, predecessor: member, from }: Found): Promise<Neighbours | null> {
     const { peers } = this.#deps
     if (peers.ref(member).address === '') {
-      const named = await this.#ask(from)
+      const named = await this.#queryNeighbours(from)
       if (named !== null) peers.learn(...named.successors)
     }
-    const told = peers.ref(member).address === '' ? null : await this.#ask(member)
-    if (told !== null) return told
+    const reply = peers.ref(member).address === '' ? null : await this.#queryNeighbours(member)
+    if (reply !== null) return reply
     peers.learn(owner)
-    const answer = await this.#ask(owner.id)
+    const answer = await this.#queryNeighbours(owner.id)
     if (answer === null || answer.predecessor.id === owner.id) return answer
     peers.learn(answer.predecessor)
-    return this.#ask(answer.predecessor.id)
+    return this.#queryNeighbours(answer.predecessor.id)
   }
 
-  #ask(id: Id): Promise<Neighbours | null> {
+  #queryNeighbours(id: Id): Promise<Neighbours | null> {
     return this.#within(() => this.#deps.peers.callUntilDead(id, 'neighbours', {}))
   }
 
   #begin(): void {
-    this.#by = this.#deps.peers.tracing.current ?? this.#by
+    this.#activity = this.#deps.peers.tracing.current ?? this.#activity
   }
 
   #within<T>(work: () => T): T {
-    return this.#deps.peers.tracing.within(this.#by, work)
+    return this.#deps.peers.tracing.within(this.#activity, work)
   }
 
   /** Resolves when this node serves its range; rejects if it stops first. */
@@ -161,11 +161,11 @@ export class Membership {
   async stabilize(): Promise<boolean> {
     const { ring } = this.#deps
     // A node that has announced its leave must not send notify again.
-    if (this.#state === 'stopped' || this.#saysGoodbye) return false
-    this.#by = this.#deps.peers.tracing.current
-    if (this.#reunion.isIsolated && !(await this.#reunion.seek())) return false
+    if (this.#state === 'stopped' || this.#hasAnnouncedLeave) return false
+    this.#activity = this.#deps.peers.tracing.current
+    if (this.#ringMerge.isIsolated && !(await this.#ringMerge.seek())) return false
     const changed = await this.unlessStopped(this.#within(() => this.#stabilizeRing()))
-    if (!ring.isAlone && !this.#reunion.isIsolated) this.#reunion.remember()
+    if (!ring.isAlone && !this.#ringMerge.isIsolated) this.#ringMerge.remember()
     return changed
   }
 
@@ -174,19 +174,19 @@ export class Membership {
       return await this.#deps.ring.stabilize()
     } catch (cause) {
       if (ChordError.from(cause).code !== 'unavailable' || this.#state === 'stopped') throw cause
-      await this.#within(() => this.#reunion.seek())
+      await this.#within(() => this.#ringMerge.seek())
       return true
     }
   }
 
   /** Checks whether a failed peer is back; for calm rounds only. Returns whether the successor list changed. */
   visitLost(): Promise<boolean> {
-    return this.#state === 'stopped' ? Promise.resolve(false) : this.#reunion.visitLost()
+    return this.#state === 'stopped' ? Promise.resolve(false) : this.#ringMerge.visitLost()
   }
 
   /** Records that the failure detector gave up on a peer. */
   gaveUp(id: Id): void {
-    this.#reunion.gaveUp(id)
+    this.#ringMerge.gaveUp(id)
   }
 
   /** Records that this node now serves its range. */
@@ -202,15 +202,15 @@ export class Membership {
     const successors = ring.state.succ.map((id) => peers.ref(id))
     const request = { node: self, predecessor: peers.ref(ring.state.pred), successors }
     const linked = peers.known().filter(({ id }) => peers.isLinked(id))
-    const everybody = new Set([ring.state.pred, ...ring.state.succ, ...linked.map((ref) => ref.id)])
-    everybody.delete(self.id)
+    const recipients = new Set([ring.state.pred, ...ring.state.succ, ...linked.map((ref) => ref.id)])
+    recipients.delete(self.id)
     this.#begin()
-    this.#saysGoodbye = true
+    this.#hasAnnouncedLeave = true
     ring.exit()
-    const told = [...everybody].filter((id) => peers.ref(id).address !== '' && !peers.isDown(id))
-    const tell = (id: Id): Promise<unknown> => peers.call(id, 'leaving', request).catch(() => null)
+    const reachable = [...recipients].filter((id) => peers.ref(id).address !== '' && !peers.isDown(id))
+    const announce = (id: Id): Promise<unknown> => peers.call(id, 'leaving', request).catch(() => null)
     // A silent peer must not block the leave.
-    const all = this.#within(() => Promise.all(told.map(tell)))
+    const all = this.#within(() => Promise.all(reachable.map(announce)))
     await this.unlessStopped(withTimeout(clock, all, peers.leastTimeoutMs))
   }
 
@@ -220,7 +220,7 @@ export class Membership {
     const others = [predecessor, ...successors].filter(({ id, address }) => id !== self.id && address !== '')
     peers.learn(...others)
     // The leaving node may be the only one in its ring that knows this node.
-    if (ring.isAlone) this.#reunion.leftOut(others.filter(({ id }) => id !== node.id))
+    if (ring.isAlone) this.#ringMerge.leftOut(others.filter(({ id }) => id !== node.id))
     peers.onGoodbye(node.id)
     ring.dropLeaver(node.id)
     wake()

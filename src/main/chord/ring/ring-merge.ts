@@ -13,11 +13,11 @@ import type { Transport } from '../ports'
 /** Maximum number of lost peers to remember; the oldest are evicted first. */
 const MAX_LOST = 64
 /** Maximum number of peers to probe when no successor replies. */
-const MAX_ASKED = 64
+const MAX_PROBED = 64
 /** Lost peers to probe per visit. */
 const BATCH = 4
 /** Peers that refused a connection are almost always dead, so they are probed only once in this many visits. */
-const SELDOM = 16
+const REFUSED_EVERY = 16
 
 export class RingMerge {
   readonly #deps: LookupDeps & { readonly transport: Transport }
@@ -80,31 +80,31 @@ export class RingMerge {
    */
   async seek(): Promise<boolean> {
     const { ring, self, peers } = this.#deps
-    const by = peers.tracing.current
-    const within = <T>(work: () => T): T => peers.tracing.within(by, work)
+    const activity = peers.tracing.current
+    const within = <T>(work: () => T): T => peers.tracing.within(activity, work)
     // Any known peer will do, but the number of probes is limited, so recent pointers come first.
-    const everybody = [...this.#known, peers.ref(ring.state.pred), ...this.#lost.values(), ...peers.known()]
+    const candidates = [...this.#known, peers.ref(ring.state.pred), ...this.#lost.values(), ...peers.known()]
       .filter((ref) => ref.address !== '' && ref.id !== self.id)
-      .slice(0, MAX_ASKED)
-    const asked = await this.#probe(new Map(everybody.map((ref) => [ref.id, ref])).values())
+      .slice(0, MAX_PROBED)
+    const probed = await this.#probe(new Map(candidates.map((ref) => [ref.id, ref])).values())
     const clockwise = clockwiseFrom(self.id)
-    const those = (found: Found): NodeRef[] =>
-      asked
+    const withResult = (found: ProbeResult): NodeRef[] =>
+      probed
         .filter((one) => one.found === found)
         .map((one) => one.ref)
         .sort((a, b) => clockwise(a.id, b.id))
-    const alive = those('alive')
-    const silent = those('silent')
+    const alive = withResult('alive')
+    const silent = withResult('silent')
     this.#isolated = alive.length === 0 && silent.length > 0
     if (alive.length === 0 && silent.length === 0) {
       // A refusal can be misleading, so the lone node keeps probing these peers.
-      for (const { ref } of [...asked].reverse()) this.#lose(ref)
+      for (const { ref } of [...probed].reverse()) this.#lose(ref)
       within(() => ring.becomeAlone())
     } else within(() => ring.replaceList(alive.length > 0 ? alive : silent))
     const [nearest] = alive
     if (nearest === undefined) return false
     // The live peers may all lie far beyond this node's true successor.
-    await within(() => this.#takePlace(nearest)).catch(() => {})
+    await within(() => this.#joinVia(nearest)).catch(() => {})
     return true
   }
 
@@ -112,19 +112,19 @@ export class RingMerge {
   async visitLost(): Promise<boolean> {
     const { ring, peers } = this.#deps
     const { tracing } = peers
-    const by = tracing.current
-    const asksAll = ring.isAlone || ++this.#visits % SELDOM === 0
-    const due = [...this.#lost.values()].filter(({ id }) => asksAll || !this.#refused.has(id))
-    const asked = await this.#probe(due.slice(0, BATCH))
-    for (const { ref, found } of asked) {
+    const activity = tracing.current
+    const probesAll = ring.isAlone || ++this.#visits % REFUSED_EVERY === 0
+    const due = [...this.#lost.values()].filter(({ id }) => probesAll || !this.#refused.has(id))
+    const probed = await this.#probe(due.slice(0, BATCH))
+    for (const { ref, found } of probed) {
       this.#lose(ref)
       if (found === 'refused') this.#refused.add(ref.id)
     }
     let changed = false
-    const meet = (ref: NodeRef): Promise<boolean> => tracing.within(by, () => this.#meet(ref))
-    for (const { ref, found } of asked) {
+    const merge = (ref: NodeRef): Promise<boolean> => tracing.within(activity, () => this.#mergeWith(ref))
+    for (const { ref, found } of probed) {
       if (found !== 'alive') continue
-      const met = await meet(ref).catch(() => null)
+      const met = await merge(ref).catch(() => null)
       if (met === null) this.#lose(ref)
       else changed ||= met
     }
@@ -132,26 +132,26 @@ export class RingMerge {
   }
 
   /** Merges with the ring of a live peer, unless this ring already contains it. Returns whether the list changed. */
-  async #meet(ref: NodeRef): Promise<boolean> {
+  async #mergeWith(ref: NodeRef): Promise<boolean> {
     const { peers } = this.#deps
-    const by = peers.tracing.current
-    const isThere = await this.#answers(ref)
+    const activity = peers.tracing.current
+    const isThere = await this.#isAtAddress(ref)
     // Forget it only after a reply: a paused process accepts connections, and may know views that no other node does.
     this.#forget(ref.id)
     if (!isThere) return false
     peers.markAlive(ref)
-    const within = <T>(work: () => T): T => peers.tracing.within(by, work)
+    const within = <T>(work: () => T): T => peers.tracing.within(activity, work)
     // A maintenance round is waiting for this, so use the same timeout as for a lookup.
     const owner = await resolve(this.#deps, ref.id, undefined, peers.timeoutMs).catch(() => null)
     const here = owner ?? (await within(() => find(this.#deps, ref.id, [], null, peers.timeoutMs))).owner
     if (here.id === ref.id) return false
     // Keep remembering the peer until each ring contains the other's node.
     this.#lose(ref)
-    return within(() => this.#takePlace(ref))
+    return within(() => this.#joinVia(ref))
   }
 
   /** Whether this peer still listens at its address, and not another node. Throws if there is no reply. */
-  async #answers(ref: NodeRef): Promise<boolean> {
+  async #isAtAddress(ref: NodeRef): Promise<boolean> {
     const { peers } = this.#deps
     try {
       return (await peers.callAt(ref, 'ping', {}, peers.timeoutMs)).node.id === ref.id
@@ -162,10 +162,10 @@ export class RingMerge {
   }
 
   /** Joins the ring of `ref` before the owner of this node's id there or, if already listed, before the next node. */
-  async #takePlace(ref: NodeRef): Promise<boolean> {
+  async #joinVia(ref: NodeRef): Promise<boolean> {
     const { self, peers, ring } = this.#deps
-    const by = peers.tracing.current
-    const within = <T>(work: () => T): T => peers.tracing.within(by, work)
+    const activity = peers.tracing.current
+    const within = <T>(work: () => T): T => peers.tracing.within(activity, work)
     const { owner, from } = await find(this.#deps, self.id, [], ref, peers.timeoutMs)
     if (owner.id !== self.id) return within(() => ring.joinRingOf(owner))
     const before = await within(() => peers.callUntilDead(from, 'neighbours', {}))
@@ -176,10 +176,10 @@ export class RingMerge {
       : within(() => ring.joinRingOf(next))
   }
 
-  #probe(refs: Iterable<NodeRef>): Promise<{ ref: NodeRef; found: Found }[]> {
+  #probe(refs: Iterable<NodeRef>): Promise<{ ref: NodeRef; found: ProbeResult }[]> {
     const { transport, peers } = this.#deps
     return Promise.all([...refs].map(async (ref) => ({ ref, found: await transport.probe(ref, peers.timeoutMs) })))
   }
 }
 
-type Found = Awaited<ReturnType<Transport['probe']>>
+type ProbeResult = Awaited<ReturnType<Transport['probe']>>

@@ -31,14 +31,14 @@ export class Ring {
   readonly #clock: Pick<Clock, 'now'>
   readonly #emit: (event: NodeEvent) => void
   #state: steps.RingState
-  #member = false
+  #isOnRing = false
   /** The latest pointers that a peer announced (`changed`), and when they arrived. */
   #announced: { answer: Neighbours; atMs: number } | null = null
   /** The sender and serial number of the last reply used. An announcement must be newer. */
-  #used: { node: NodeRef; life: string; serial: number } | null = null
+  #lastUsed: { node: NodeRef; life: string; serial: number } | null = null
   #serial = 0
   /** The tracing context of the current round. */
-  #by: Activity | null = null
+  #activity: Activity | null = null
   /** The predecessor reported by the last peer that replied. */
   #knownPredecessorOf: { id: Id; predecessor: NodeRef } | null = null
   #onChange: (pointer: 'predecessor' | 'successors', before: steps.RingState) => void = () => {}
@@ -65,7 +65,7 @@ export class Ring {
 
   /** A node answers queries about its pointers only while it is on a ring. */
   get isOnRing(): boolean {
-    return this.#member
+    return this.#isOnRing
   }
 
   get isAlone(): boolean {
@@ -90,38 +90,38 @@ export class Ring {
    * Merges a neighbour's replication factor: the later change wins, and the higher factor breaks a tie. A joining node
    * always adopts the ring's factor, which is 1 if the neighbour is a foreign node.
    */
-  #heardCopies({ copies, copiesChanges: changes }: Neighbours, joins = false): void {
+  #mergeCopies({ copies, copiesChanges: changes }: Neighbours, joins = false): void {
     const isLater = changes > this.#copies.changes || (changes === this.#copies.changes && copies > this.copies)
     if (joins || (copies > 0 && isLater)) this.#copies = { count: Math.max(1, copies), changes }
   }
 
   /** Makes this node the first of a new ring. */
   bootstrap(): void {
-    this.#member = true
+    this.#isOnRing = true
     this.#set(steps.alone(this.#options.self.id), 'bootstrap')
   }
 
   /** Installs precomputed pointers, as at the start of a simulation or when restoring a snapshot. */
   place(predecessor: NodeRef, successors: readonly NodeRef[]): void {
     this.#peers.learn(predecessor, ...successors)
-    this.#member = true
+    this.#isOnRing = true
     const succ = successors.map((ref) => ref.id)
     this.#set({ self: this.#options.self.id, succ, pred: predecessor.id }, 'restore')
   }
 
   /** Joins directly after `member`, given its reply. False if that is no longer the right position. */
   joinAfter(member: Id, answer: Neighbours): boolean {
-    const joined = steps.join(this.#options.self.id, member, this.#believed(answer), this.#options.successors)
+    const joined = steps.join(this.#options.self.id, member, this.#learnFrom(answer), this.#options.successors)
     if (joined === null) return false
-    this.#heardCopies(answer, true)
-    this.#member = true
+    this.#mergeCopies(answer, true)
+    this.#isOnRing = true
     this.#set(joined, 'join')
     return true
   }
 
   /** Leaves the ring. The pointers stay readable for observers. */
   exit(): void {
-    this.#member = false
+    this.#isOnRing = false
   }
 
   /** Saves a peer's announcement, so that the next round can skip its query. */
@@ -138,9 +138,9 @@ export class Ring {
   /** Runs both of Zave's stabilize steps and the final notify. Returns whether the successor list changed. */
   async stabilize(): Promise<boolean> {
     const before = this.#state.succ
-    this.#by = this.#peers.tracing.current
+    this.#activity = this.#peers.tracing.current
     const notified = await this.#stabilizeOnSuccessor()
-    if (notified !== this.#options.self.id && !this.#isPredecessorOf(notified)) await this.#offerTo(notified)
+    if (notified !== this.#options.self.id && !this.#isPredecessorOf(notified)) await this.#notify(notified)
     return !steps.sameList(before, this.#state.succ)
   }
 
@@ -148,25 +148,25 @@ export class Ring {
    * Notifies `id`, unless this node left while the round was waiting for a silent peer: `id` would then readopt it as
    * predecessor and hand it a range, which would be lost.
    */
-  async #offerTo(id: Id): Promise<void> {
-    if (this.#member) await this.#within(() => this.#peers.callUntilDead(id, 'notify', this.introduction))
+  async #notify(id: Id): Promise<void> {
+    if (this.#isOnRing) await this.#within(() => this.#peers.callUntilDead(id, 'notify', this.introduction))
   }
 
   /** Whether `id` just reported this node (same id and address) as its predecessor, which makes notify redundant. */
   #isPredecessorOf(id: Id): boolean {
     const { self } = this.#options
-    const told = this.#knownPredecessorOf
-    return told?.id === id && sameNode(told.predecessor, self)
+    const reported = this.#knownPredecessorOf
+    return reported?.id === id && sameNode(reported.predecessor, self)
   }
 
   /** Repeats step 1 while the head is down, then runs step 2 if it applies. Returns the node to notify. */
   async #stabilizeOnSuccessor(): Promise<Id> {
     const { space, successors: r } = this.#options
     for (;;) {
-      const asked = this.#state
+      const before = this.#state
       const head = this.head
-      const answer = await this.#askAbout(head)
-      if (this.#state.succ !== asked.succ) continue
+      const answer = await this.#pointersOf(head)
+      if (this.#state.succ !== before.succ) continue
       const { state, next } = steps.stabilizeFromSuccessor(space, this.#state, answer, r)
       this.#within(() => this.#set(state, answer === 'down' ? 'dead' : 'stabilize'))
       if (next.do === 'retry') {
@@ -178,9 +178,9 @@ export class Ring {
   }
 
   async #stabilizeOnPredecessor(peer: Id): Promise<Id> {
-    const asked = this.#state
-    const answer = await this.#askAbout(peer)
-    if (this.#state.succ !== asked.succ) return this.head
+    const before = this.#state
+    const answer = await this.#pointersOf(peer)
+    if (this.#state.succ !== before.succ) return this.head
     // This step would leave the node alone; ring-merge.ts checks whether it really is.
     if (answer === 'down' && this.isAlone) throw this.#allDead()
     const { state, next } = steps.stabilizeFromPredecessor(this.#state, peer, answer, this.#options.successors)
@@ -189,16 +189,16 @@ export class Ring {
   }
 
   /** Gets a peer's pointers in the form that the steps take. Querying this node itself needs no message. */
-  async #askAbout(id: Id): Promise<steps.NeighboursReply> {
+  async #pointersOf(id: Id): Promise<steps.NeighboursReply> {
     if (id === this.#options.self.id) return { pred: this.#state.pred, succ: this.#state.succ }
     if (!this.#peers.isKnown(id) && !(await this.#locate(id))) return 'down'
-    const answer = this.#takeAnnounced(id) ?? (await this.#ask(id))
+    const answer = this.#takeAnnounced(id) ?? (await this.#queryNeighbours(id))
     if (answer === null) return 'down'
     this.#peers.onIncarnation(answer.node.id, answer.life)
-    this.#heardCopies(answer)
-    this.#used = answer
+    this.#mergeCopies(answer)
+    this.#lastUsed = answer
     this.#knownPredecessorOf = { id, predecessor: answer.predecessor }
-    return this.#believed(answer)
+    return this.#learnFrom(answer)
   }
 
   /**
@@ -207,7 +207,7 @@ export class Ring {
    * peer when it was sent.
    */
   #takeAnnounced(id: Id): Neighbours | null {
-    const [announced, used] = [this.#announced, this.#used]
+    const [announced, used] = [this.#announced, this.#lastUsed]
     if (announced === null || announced.answer.node.id !== id) return null
     this.#announced = null
     const isLate = this.#clock.now() - announced.atMs > this.#peers.leastTimeoutMs
@@ -224,7 +224,7 @@ export class Ring {
     const { succ } = this.#state
     for (let next of succ.slice(succ.indexOf(id) + 1).filter((one) => this.#peers.isKnown(one))) {
       for (;;) {
-        const answer = await this.#ask(next)
+        const answer = await this.#queryNeighbours(next)
         if (answer === null) break
         const { predecessor } = answer
         this.#peers.learn(predecessor)
@@ -235,7 +235,7 @@ export class Ring {
     return false
   }
 
-  #believed(answer: Neighbours): { pred: Id; succ: Id[] } {
+  #learnFrom(answer: Neighbours): { pred: Id; succ: Id[] } {
     this.#peers.learnFromRing(answer.predecessor, ...answer.successors)
     this.#peers.markAlive(answer.node)
     return { pred: answer.predecessor.id, succ: answer.successors.map((ref) => ref.id) }
@@ -264,10 +264,10 @@ export class Ring {
    */
   async joinRingOf(owner: NodeRef): Promise<boolean> {
     const before = this.#state.succ
-    this.#by = this.#peers.tracing.current ?? this.#by
+    this.#activity = this.#peers.tracing.current ?? this.#activity
     this.#peers.markAlive(owner)
     await this.#stabilizeOnPredecessor(owner.id)
-    await this.#offerTo(owner.id)
+    await this.#notify(owner.id)
     return !steps.sameList(before, this.#state.succ)
   }
 
@@ -279,23 +279,23 @@ export class Ring {
   /** rectify, on notify from `candidate`. */
   async rectify(candidate: NodeRef): Promise<void> {
     this.#peers.markAlive(candidate)
-    const asked = this.#state.pred
+    const pred = this.#state.pred
     const { tracing } = this.#peers
-    const by = tracing.current
+    const activity = tracing.current
     // Not a ping: a predecessor that has restarted but not yet rejoined must count as dead.
     const alive =
       !steps.rectifyNeedsPing(this.#state, candidate.id) ||
-      (asked !== this.#options.self.id && (await this.#peers.callUntilDead(asked, 'neighbours', {})) !== null)
-    if (this.#state.pred !== asked) return
-    tracing.within(by, () => this.#set(steps.rectify(this.#state, candidate.id, alive), 'notify'))
+      (pred !== this.#options.self.id && (await this.#peers.callUntilDead(pred, 'neighbours', {})) !== null)
+    if (this.#state.pred !== pred) return
+    tracing.within(activity, () => this.#set(steps.rectify(this.#state, candidate.id, alive), 'notify'))
   }
 
-  #ask(id: Id): Promise<Neighbours | null> {
+  #queryNeighbours(id: Id): Promise<Neighbours | null> {
     return this.#within(() => this.#peers.callUntilDead(id, 'neighbours', {}))
   }
 
   #within<T>(work: () => T): T {
-    return this.#peers.tracing.within(this.#by, work)
+    return this.#peers.tracing.within(this.#activity, work)
   }
 
   /** Drops a head that announced its leave, without waiting for the failure detector. */

@@ -12,11 +12,11 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 function founders(ring: MemoryRing, count: number): ChordNode[] {
   const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
   const { space, successors, replicas } = ring
-  const founding = new StaticBootstrap(
+  const bootstrap = new StaticBootstrap(
     nodes.map(({ self, life }) => ({ ...self, life })),
     { space, successors, replicas }
   )
-  for (const node of nodes) node.placeAsFounder(founding.pointersOf(node.self.id))
+  for (const node of nodes) node.placeAsFounder(bootstrap.pointersOf(node.self.id))
   return nodes
 }
 
@@ -29,13 +29,13 @@ describe('the initial state of a founder', () => {
 
   test('has the neighbours, fingers and views that a scan of all founders gives', () => {
     fc.assert(
-      fc.property(ids, fc.integer({ min: 1, max: 4 }), (places, replicas) => {
-        const all = places.map((place) => toId(space, BigInt(place)))
+      fc.property(ids, fc.integer({ min: 1, max: 4 }), (positions, replicas) => {
+        const all = positions.map((place) => toId(space, BigInt(place)))
         const members = all.map((id) => ({ id, life: `life of ${id}`, address: `host:${id}` }))
-        const founding = new StaticBootstrap(members, { space, successors: 3, replicas })
+        const bootstrap = new StaticBootstrap(members, { space, successors: 3, replicas })
         for (const id of all) {
           const others = [...all].sort(clockwiseFrom(id)).slice(1)
-          const { predecessor, successors, others: fingers, servedFrom, views = [] } = founding.pointersOf(id)
+          const { predecessor, successors, others: fingers, servedFrom, views = [] } = bootstrap.pointersOf(id)
           expect([predecessor.id, servedFrom]).toEqual([others.at(-1), others.at(-1)])
           expect(successors.map((one) => one.id)).toEqual(others.slice(0, 3))
           const known = [...fingers, ...successors].map((one) => one.id)

@@ -38,34 +38,34 @@ export class StaticBootstrap {
   readonly #rules: BootstrapRules
   /** Sorted by id. */
   readonly #founders: readonly ViewMember[]
-  readonly #places: ReadonlyMap<Id, number>
+  readonly #indexes: ReadonlyMap<Id, number>
   readonly #views: (View | undefined)[] = []
 
   /** `founders` are the current incarnations of at least two nodes with distinct ids. */
   constructor(founders: readonly ViewMember[], rules: BootstrapRules) {
     this.#rules = rules
     this.#founders = [...founders].sort((a, b) => (a.id < b.id ? -1 : 1))
-    this.#places = new Map(this.#founders.map(({ id }, place) => [id, place]))
+    this.#indexes = new Map(this.#founders.map(({ id }, index) => [id, index]))
   }
 
   /** The initial state of the founder with this id. */
   pointersOf(id: Id): Placed {
-    const place = this.#places.get(id) as number
-    const predecessor = this.#at(place - 1)
+    const index = this.#indexes.get(id) as number
+    const predecessor = this.#at(index - 1)
     const { successors } = this.#rules
     const others = this.#founders.length - 1
     return {
       predecessor,
-      successors: Array.from({ length: Math.min(successors, others) }, (_, i) => this.#at(place + 1 + i)),
+      successors: Array.from({ length: Math.min(successors, others) }, (_, i) => this.#at(index + 1 + i)),
       others: this.#fingersOf(id),
       servedFrom: predecessor.id,
-      views: this.#viewsAround(place)
+      views: this.#viewsAround(index)
     }
   }
 
-  #at(place: number): ViewMember {
+  #at(index: number): ViewMember {
     const { length } = this.#founders
-    return this.#founders[(place + length) % length] as ViewMember
+    return this.#founders[(index + length) % length] as ViewMember
   }
 
   #fingersOf(self: Id): ViewMember[] {
@@ -92,23 +92,23 @@ export class StaticBootstrap {
   }
 
   /** The views that the founder at this index belongs to or must know about. */
-  #viewsAround(place: number): View[] {
+  #viewsAround(index: number): View[] {
     const { replicas, successors } = this.#rules
     const others = this.#founders.length - 2
     const before = Math.min(replicas - 1 + AUDIENCE, others)
-    const { id } = this.#at(place)
+    const { id } = this.#at(index)
     // With several virtual nodes per machine, the members of a view may lie farther apart.
     return Array.from({ length: Math.min(Math.max(before, successors), others) + 2 }, (_, i) =>
-      this.#viewAt(place + 1 - i)
+      this.#viewAt(index + 1 - i)
     ).filter(({ members }, i) => i < before + 2 || members.some((one) => one.id === id))
   }
 
   #viewAt(at: number): View {
     const { length } = this.#founders
-    const place = (at + length) % length
-    const near = Array.from({ length: Math.min(this.#rules.successors + 1, length) }, (_, i) => this.#at(place + i))
+    const index = (at + length) % length
+    const near = Array.from({ length: Math.min(this.#rules.successors + 1, length) }, (_, i) => this.#at(index + i))
     const members = apart(near, this.#rules.replicas, ({ life }) => machineOf(life))
-    const [start, end] = [this.#at(place - 1).id, this.#at(place).id]
-    return (this.#views[place] ??= { start, end, epoch: 1, members, ...NO_PAST })
+    const [start, end] = [this.#at(index - 1).id, this.#at(index).id]
+    return (this.#views[index] ??= { start, end, epoch: 1, members, ...NO_PAST })
   }
 }

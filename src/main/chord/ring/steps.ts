@@ -46,25 +46,25 @@ export function alone(self: Id): RingState {
  * if the head does not know `self` yet. So no list wraps around the ring more than once.
  */
 function listThrough(self: Id, head: Id, list: readonly Id[], r: number): Id[] {
-  const through: Id[] = []
+  const result: Id[] = []
   let last = self
   for (const id of [head, ...list]) {
-    if (through.length === r || id === self || !between(last, id, self)) break
-    through.push(id)
+    if (result.length === r || id === self || !between(last, id, self)) break
+    result.push(id)
     last = id
   }
-  return through.length === 0 ? [self] : through
+  return result.length === 0 ? [self] : result
 }
 
 /**
  * join: if the joining node lies between `contact` and its successor, it takes the contact's successor list, and the
  * contact as its predecessor. Otherwise returns null, and the caller must look up its position again.
  */
-export function join(self: Id, contact: Id, answer: NeighboursReply, r: number): RingState | null {
-  if (answer === 'down') return null
-  const head = answer.succ[0]
+export function join(self: Id, contact: Id, reply: NeighboursReply, r: number): RingState | null {
+  if (reply === 'down') return null
+  const head = reply.succ[0]
   if (head === undefined || contact === self || !between(contact, self, head)) return null
-  return { self, succ: listThrough(self, head, answer.succ.slice(1), r), pred: contact }
+  return { self, succ: listThrough(self, head, reply.succ.slice(1), r), pred: contact }
 }
 
 /**
@@ -84,11 +84,11 @@ export function dropHead(space: IdSpace, state: RingState, r: number): RingState
  * stabilize, step 1, given the head's reply. If the head is down, drop it and try the next. Otherwise adopt its list;
  * then query its predecessor if that lies between this node and the head, or else notify the head.
  */
-export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer: NeighboursReply, r: number): Stepped {
+export function stabilizeFromSuccessor(space: IdSpace, state: RingState, reply: NeighboursReply, r: number): Stepped {
   const head = state.succ[0] ?? state.self
-  if (answer === 'down') return { state: dropHead(space, state, r), next: { do: 'retry' } }
-  const adopted = { ...state, succ: listThrough(state.self, head, answer.succ, r) }
-  if (between(state.self, answer.pred, head)) return { state: adopted, next: { do: 'ask', peer: answer.pred } }
+  if (reply === 'down') return { state: dropHead(space, state, r), next: { do: 'retry' } }
+  const adopted = { ...state, succ: listThrough(state.self, head, reply.succ, r) }
+  if (between(state.self, reply.pred, head)) return { state: adopted, next: { do: 'ask', peer: reply.pred } }
   return { state: adopted, next: { do: 'notify', peer: head } }
 }
 
@@ -96,11 +96,11 @@ export function stabilizeFromSuccessor(space: IdSpace, state: RingState, answer:
  * stabilize, step 2, given the reply of `peer`, the head's predecessor. Adopt it as successor only if it replied and
  * still lies between this node and the head. A node whose list is [self] and whose predecessor is down is alone.
  */
-export function stabilizeFromPredecessor(state: RingState, peer: Id, answer: NeighboursReply, r: number): Stepped {
+export function stabilizeFromPredecessor(state: RingState, peer: Id, reply: NeighboursReply, r: number): Stepped {
   const head = state.succ[0] ?? state.self
-  if (answer === 'down' && head === state.self) return { state: alone(state.self), next: { do: 'notify', peer: head } }
-  if (answer === 'down' || !between(state.self, peer, head)) return { state, next: { do: 'notify', peer: head } }
-  return { state: { ...state, succ: listThrough(state.self, peer, answer.succ, r) }, next: { do: 'notify', peer } }
+  if (reply === 'down' && head === state.self) return { state: alone(state.self), next: { do: 'notify', peer: head } }
+  if (reply === 'down' || !between(state.self, peer, head)) return { state, next: { do: 'notify', peer: head } }
+  return { state: { ...state, succ: listThrough(state.self, peer, reply.succ, r) }, next: { do: 'notify', peer } }
 }
 
 /** rectify has to check that the predecessor is alive only if the candidate is farther away than it. */

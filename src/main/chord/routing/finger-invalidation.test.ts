@@ -23,9 +23,9 @@ beforeEach(async () => {
 test.each([
   ['apart', [3, 17, 29, 41, 58]],
   ['side by side', [20, 21, 22, 40, 41]]
-])('five that crash at once, %s, are on nobody’s finger a second later', async (_, places) => {
+])('five that crash at once, %s, are in no finger table a second later', async (_, indexes) => {
   const nodes = inOrder(ring)
-  for (const place of places) ring.crash(nodes[place] as ChordNode)
+  for (const place of indexes) ring.crash(nodes[place] as ChordNode)
   expect(wrong(ring).length).toBeGreaterThan(0)
   await ring.clock.run(1000)
   expect(ring.wrong()).toEqual([])

@@ -10,7 +10,7 @@ import type { NodeRef } from '../../../shared/model'
 import { type Activity, Tracing } from '../tracing'
 
 /** Maximum nodes notified per exponent. More would mean that the dead node owned a large part of the ring. */
-const MOST_HOLDERS = 8
+const MAX_HOLDERS = 8
 /** Other nodes' successor lists may span less than this node's, so this many lower exponents are included too. */
 const MARGIN = 2
 
@@ -46,23 +46,23 @@ export class FingerInvalidation {
     if (gone === null) return
     this.#gone = null
     const { space, firstFar, tracing } = this.#deps
-    const by = tracing?.begin('fingers') ?? null
+    const activity = tracing?.begin('fingers') ?? null
     const first = Math.max(0, firstFar() - MARGIN)
     const exponents = Array.from({ length: space.bits - first }, (_, i) => first + i)
     // A holder that cannot be reached will discover the failure itself.
-    await Promise.all(exponents.map((exponent) => this.#tellHolders(exponent, gone, by).catch(() => {})))
+    await Promise.all(exponents.map((exponent) => this.#nudgeHolders(exponent, gone, activity).catch(() => {})))
   }
 
-  async #tellHolders(exponent: number, gone: Id, by: Activity | null): Promise<void> {
+  async #nudgeHolders(exponent: number, gone: Id, activity: Activity | null): Promise<void> {
     const { space, self, owner, nudge, tracing = new Tracing() } = this.#deps
     const back = (id: Id): Id => addToId(space, id, space.size - (1n << BigInt(exponent)))
     const [after, upTo] = [back(self), back(gone)]
     let from = after
-    for (let told = 0; told < MOST_HOLDERS; told++) {
+    for (let count = 0; count < MAX_HOLDERS; count++) {
       const target = addToId(space, from, 1n)
-      const { id } = await tracing.within(by, () => owner(target))
+      const { id } = await tracing.within(activity, () => owner(target))
       if (!inArc(after, id, upTo) || (from !== after && !between(from, id, after))) return
-      if (id !== self) tracing.within(by, () => nudge(id))
+      if (id !== self) tracing.within(activity, () => nudge(id))
       if (id === upTo) return
       from = id
     }

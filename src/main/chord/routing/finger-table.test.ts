@@ -9,13 +9,13 @@ import type { Transport } from '../ports'
 const IDS: readonly Id[] = ['0e', '15', '20', '2a', '33']
 
 /** The table of node 08 in a space of 64 ids, with known peers; `queries` logs the calls about them. */
-function table(linked: readonly Id[] = [], asked: string[] = []): FingerTable {
+function table(linked: readonly Id[] = [], queries: string[] = []): FingerTable {
   const unused = {
     onLinkLost: () => {},
     onLateAnswer: () => {},
     isLinked: (id: Id) => linked.includes(id),
     call: async ({ id }: NodeRef) => {
-      asked.push(`finger ${id}`)
+      queries.push(`finger ${id}`)
       return { predecessor: { id: '08', address: 'n08' } }
     }
   } as unknown as Transport
@@ -33,7 +33,7 @@ function table(linked: readonly Id[] = [], asked: string[] = []): FingerTable {
     peers,
     () => {},
     async (target) => {
-      asked.push(`others about ${target}`)
+      queries.push(`others about ${target}`)
       return '33'
     }
   )
@@ -69,21 +69,21 @@ describe('the successor list is authoritative for its arc', () => {
 })
 
 describe('a finger is checked with as few new links as possible', () => {
-  const look = async (...linked: Id[]): Promise<string[]> => {
-    const asked: string[] = []
-    const fingers = table(linked, asked)
+  const check = async (...linked: Id[]): Promise<string[]> => {
+    const queries: string[] = []
+    const fingers = table(linked, queries)
     fingers.setSuccessors(['0e', '15'])
     fingers.consider('33')
     await fingers.fixNext()
-    return asked
+    return queries
   }
 
   test('it is queried directly if it is linked, or if no next hop is', async () => {
-    expect(await look('33', '15')).toEqual(['finger 33'])
-    expect(await look()).toEqual(['finger 33'])
+    expect(await check('33', '15')).toEqual(['finger 33'])
+    expect(await check()).toEqual(['finger 33'])
   })
 
   test('the next hops are queried if one of them is linked', async () => {
-    expect(await look('15')).toEqual(['others about 18'])
+    expect(await check('15')).toEqual(['others about 18'])
   })
 })

@@ -24,7 +24,7 @@ export class FingerTable {
   #spans: FingerSpan[]
   #routes: Route[] = []
   /** The tracing context of the current check. */
-  #by: Activity | null = null
+  #activity: Activity | null = null
   /** Where `fixNext` continues. */
   #nextExponent = 0
 
@@ -90,7 +90,7 @@ export class FingerTable {
   /** fix_fingers (§4.4): checks every far finger. Returns whether all were correct. */
   async fixAll(): Promise<boolean> {
     const { bits } = this.#space
-    this.#by = this.#peers.tracing.current ?? this.#by
+    this.#activity = this.#peers.tracing.current ?? this.#activity
     let right = true
     for (let exponent = this.firstFar(); exponent < bits; exponent = this.#spanAt(exponent).to + 1) {
       if (!(await this.#fix(exponent))) right = false
@@ -101,7 +101,7 @@ export class FingerTable {
   /** fix_fingers for the next far finger. Returns whether it was correct. */
   async fixNext(): Promise<boolean> {
     const firstFar = this.firstFar()
-    this.#by = this.#peers.tracing.current ?? this.#by
+    this.#activity = this.#peers.tracing.current ?? this.#activity
     if (firstFar === this.#space.bits) return true
     if (this.#nextExponent < firstFar || this.#nextExponent >= this.#space.bits) this.#nextExponent = firstFar
     const exponent = this.#nextExponent
@@ -135,7 +135,7 @@ export class FingerTable {
 
   /** Seeds the table from a neighbour's (§4.4), whose fingers start close to this node's. */
   async copy(neighbour: Id): Promise<void> {
-    this.#by = this.#peers.tracing.current
+    this.#activity = this.#peers.tracing.current
     const answer = await this.#peers.callUntilDead(neighbour, 'fingers', {})
     if (answer === null) return
     const nodes = answer.nodes.filter(({ address }) => address !== '')
@@ -174,7 +174,7 @@ export class FingerTable {
   }
 
   #within<T>(work: () => T): T {
-    return this.#peers.tracing.within(this.#by, work)
+    return this.#peers.tracing.within(this.#activity, work)
   }
 
   #fold(far: Iterable<Id>): void {

@@ -89,7 +89,7 @@ describe('foldFingers (§4.2)', () => {
 })
 
 describe('closestPreceding (§4.3)', () => {
-  const asked = fc.record({
+  const query = fc.record({
     self: id6,
     known: ids6,
     successors: ids6,
@@ -100,7 +100,7 @@ describe('closestPreceding (§4.3)', () => {
 
   test('names what a scan of the whole table names, nearest to the target first', () => {
     fc.assert(
-      fc.property(asked, ({ self, known, successors, target, dead, limit }) => {
+      fc.property(query, ({ self, known, successors, target, dead, limit }) => {
         const spans = foldFingers(space6, self, [...known, ...successors])
         const routes = routesOf(self, spans, successors)
         const avoid = (id: Id): boolean => dead.includes(id)

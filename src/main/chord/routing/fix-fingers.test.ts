@@ -2,88 +2,88 @@ import { describe, expect, test } from 'vitest'
 import { FixFingers } from './fix-fingers'
 
 /** A table of four far fingers that logs its calls, and is correct or not according to `right`. */
-function upkeep(right: () => boolean = () => true) {
-  const asked: string[] = []
+function fixture(right: () => boolean = () => true) {
+  const calls: string[] = []
   const failures: unknown[] = []
   let gate = Promise.resolve()
   const answer = (what: string) => async (): Promise<boolean> => {
-    asked.push(what)
+    calls.push(what)
     await gate
     return right()
   }
   const table = {
     farCount: 4,
-    copy: async (from: string) => void asked.push(`copy ${from}`),
+    copy: async (from: string) => void calls.push(`copy ${from}`),
     fixAll: answer('all'),
     fixNext: answer('next')
   }
-  const care = new FixFingers(
+  const fixFingers = new FixFingers(
     table,
     () => 'n8',
     (cause) => failures.push(cause)
   )
-  const look = async (pace: 'thorough' | 'calm', busy = false): Promise<string[]> => {
-    asked.length = 0
-    care.check(pace, busy)
-    await care.whenDone()
-    return [...asked]
+  const runCheck = async (pace: 'thorough' | 'calm', busy = false): Promise<string[]> => {
+    calls.length = 0
+    fixFingers.check(pace, busy)
+    await fixFingers.whenDone()
+    return [...calls]
   }
   const hold = (): (() => void) => {
     let open = (): void => {}
     gate = new Promise((resolve) => (open = resolve))
     return open
   }
-  return { care, look, asked, failures, hold }
+  return { fixFingers, runCheck, calls, failures, hold }
 }
 
 describe('when fingers are checked', () => {
   test('all of them until three passes were clean, the last in a calm round; then one by one', async () => {
-    const { look } = upkeep()
-    expect(await look('thorough')).toEqual(['copy n8', 'all'])
-    expect(await look('thorough')).toEqual(['all'])
-    expect(await look('thorough')).toEqual([])
-    expect(await look('calm')).toEqual(['all'])
-    for (let round = 0; round < 3; round++) expect(await look('calm')).toEqual([])
-    expect(await look('calm')).toEqual(['next'])
+    const { runCheck } = fixture()
+    expect(await runCheck('thorough')).toEqual(['copy n8', 'all'])
+    expect(await runCheck('thorough')).toEqual(['all'])
+    expect(await runCheck('thorough')).toEqual([])
+    expect(await runCheck('calm')).toEqual(['all'])
+    for (let round = 0; round < 3; round++) expect(await runCheck('calm')).toEqual([])
+    expect(await runCheck('calm')).toEqual(['next'])
   })
 
   test('as long as any is wrong, all of them again', async () => {
     let wrong = 5
-    const { look } = upkeep(() => wrong-- <= 0)
-    for (let round = 0; round < 7; round++) expect(await look('thorough')).toContain('all')
-    expect(await look('thorough')).toEqual([])
+    const { runCheck } = fixture(() => wrong-- <= 0)
+    for (let round = 0; round < 7; round++) expect(await runCheck('thorough')).toContain('all')
+    expect(await runCheck('thorough')).toEqual([])
   })
 
   test('a nearby change restarts the count, even in the middle of a pass', async () => {
-    const { care, look, asked, hold } = upkeep()
-    await look('thorough')
-    await look('thorough')
-    care.unsettle()
-    expect(await look('thorough')).toEqual(['all'])
+    const { fixFingers, runCheck, calls, hold } = fixture()
+    await runCheck('thorough')
+    await runCheck('thorough')
+    fixFingers.unsettle()
+    expect(await runCheck('thorough')).toEqual(['all'])
     const open = hold()
-    care.check('thorough', false)
-    care.unsettle()
+    fixFingers.check('thorough', false)
+    fixFingers.unsettle()
     open()
-    await care.whenDone()
-    asked.length = 0
+    await fixFingers.whenDone()
+    calls.length = 0
     // Three more: the pass during which the change happened does not count.
-    expect(await look('thorough')).toEqual(['all'])
-    expect(await look('thorough')).toEqual(['all'])
-    expect(await look('thorough')).toEqual([])
+    expect(await runCheck('thorough')).toEqual(['all'])
+    expect(await runCheck('thorough')).toEqual(['all'])
+    expect(await runCheck('thorough')).toEqual([])
   })
 
   test('a busy ring postpones the check, but not forever', async () => {
-    const { look } = upkeep()
-    for (let round = 0; round < 4; round++) expect(await look('thorough', true)).toEqual([])
-    expect(await look('thorough', true)).toEqual(['copy n8', 'all'])
+    const { runCheck } = fixture()
+    for (let round = 0; round < 4; round++) expect(await runCheck('thorough', true)).toEqual([])
+    expect(await runCheck('thorough', true)).toEqual(['copy n8', 'all'])
   })
 
   test('with four far fingers, one calm round in four checks one; a wrong one triggers a full pass', async () => {
     let right = true
-    const { look } = upkeep(() => right)
+    const { runCheck } = fixture(() => right)
     const calm = async (rounds: number): Promise<number[]> => {
       const counts: number[] = []
-      for (let round = 0; round < rounds; round++) counts.push((await look('calm')).length)
+      for (let round = 0; round < rounds; round++) counts.push((await runCheck('calm')).length)
       return counts
     }
     await calm(3)
@@ -91,23 +91,23 @@ describe('when fingers are checked', () => {
     right = false
     expect(await calm(3)).toEqual([0, 0, 1])
     right = true
-    expect(await look('calm')).toEqual(['all'])
+    expect(await runCheck('calm')).toEqual(['all'])
     expect(await calm(4)).toEqual([0, 0, 0, 1])
   })
 
   test('one check at a time, and a failed one is reported and retried', async () => {
-    const { care, look, asked, failures, hold } = upkeep(() => {
+    const { fixFingers, runCheck, calls, failures, hold } = fixture(() => {
       if (failures.length === 0) throw new Error('no way')
       return true
     })
     const open = hold()
-    care.check('thorough', false)
-    care.check('thorough', false)
+    fixFingers.check('thorough', false)
+    fixFingers.check('thorough', false)
     await Promise.resolve()
     open()
-    await care.whenDone()
-    expect(asked).toEqual(['copy n8', 'all'])
+    await fixFingers.whenDone()
+    expect(calls).toEqual(['copy n8', 'all'])
     expect(failures).toHaveLength(1)
-    expect(await look('thorough')).toEqual(['all'])
+    expect(await runCheck('thorough')).toEqual(['all'])
   })
 })

@@ -32,9 +32,9 @@ describe('lookups in an ideal ring', () => {
       expect(owner.id).toBe(ring.ids[at])
       expect(predecessor).toBe(placeAfter(ring.ids, at, -1))
       expect([path.length, timeouts]).toEqual([hops, 0])
-      const way = [from, ...path.map((hop) => hop.to)]
-      if (owner.id !== from) expect(way).toEqual([...way].sort(clockwiseFrom(from)))
-      if (owner.id !== from) expect(way.at(-1)).toBe(predecessor)
+      const visited = [from, ...path.map((hop) => hop.to)]
+      if (owner.id !== from) expect(visited).toEqual([...visited].sort(clockwiseFrom(from)))
+      if (owner.id !== from) expect(visited.at(-1)).toBe(predecessor)
     }
   })
 
@@ -87,8 +87,8 @@ describe('lookups after half of the nodes died, before any stabilize', () => {
 
   test('the path never goes backwards', () => {
     for (const { from, outcome } of found) {
-      const way = outcome.path.filter((hop) => hop.ok && hop.via !== 'owner').map((hop) => hop.to)
-      expect(way).toEqual([...way].sort(clockwiseFrom(from)))
+      const visited = outcome.path.filter((hop) => hop.ok && hop.via !== 'owner').map((hop) => hop.to)
+      expect(visited).toEqual([...visited].sort(clockwiseFrom(from)))
     }
   })
 })

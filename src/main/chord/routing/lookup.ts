@@ -19,7 +19,7 @@ const MAX_CONTACTS = 64
 /** Maximum hops of a recursive lookup. */
 const MAX_RESOLVE_HOPS = 32
 /** A forwarding node waits for the rest of the path, so its timeout is this multiple of the RPC timeout. */
-const RESOLVE_PATIENCE = 8
+const RESOLVE_TIMEOUT_FACTOR = 8
 
 /** The result of a lookup. */
 export interface Found {
@@ -102,13 +102,13 @@ export async function resolve(
   deps: LookupDeps,
   target: Id,
   hopsLeft = MAX_RESOLVE_HOPS,
-  timeoutMs = RESOLVE_PATIENCE * deps.peers.timeoutMs
+  timeoutMs = RESOLVE_TIMEOUT_FACTOR * deps.peers.timeoutMs
 ): Promise<NodeRef> {
   const { peers } = deps
   const reply = route(deps, target, [], true)
   if (reply.kind === 'owner') return reply.owner
   const next = reply.nodes.find(({ id }) => peers.isLinked(id)) ?? reply.nodes[0]
-  if (next === undefined || hopsLeft === 0) throw new ChordError('unavailable', `no way to the owner: ${target}`)
+  if (next === undefined || hopsLeft === 0) throw new ChordError('unavailable', `no route to the owner: ${target}`)
   const request = { id: target, hopsLeft: Math.min(hopsLeft, MAX_RESOLVE_HOPS) - 1 }
   const { owner } = await peers.call(next.id, 'resolve', request, timeoutMs)
   peers.learn(owner)
@@ -130,10 +130,10 @@ export async function find(
 ): Promise<Found> {
   const search = new Search(deps, target, avoid, near)
   const deadlineMs = deps.clock.now() + timeoutMs
-  const by = deps.peers.tracing.current
-  const heldMs = deps.peers.heldMs(by)
+  const activity = deps.peers.tracing.current
+  const heldMs = deps.peers.heldMs(activity)
   const leftMs = (): number => {
-    const left = deadlineMs + deps.peers.heldMs(by) - heldMs - deps.clock.now()
+    const left = deadlineMs + deps.peers.heldMs(activity) - heldMs - deps.clock.now()
     if (left <= 0) throw new ChordError('timeout', `lookup unfinished after ${timeoutMs} ms: ${shortId(target)}`)
     return left
   }
@@ -156,7 +156,7 @@ class Search {
   readonly #avoid: Id[]
   readonly #near: boolean
   /** The tracing context of the lookup. */
-  readonly #by: Activity | null
+  readonly #activity: Activity | null
   /** The next hops from the closest node that replied, best last. */
   #candidates: Candidate[] = []
   /** Nodes that replied, closest last. If all their candidates fail, they are queried again with `avoid`. */
@@ -172,7 +172,7 @@ class Search {
     this.#target = target
     this.#avoid = avoid
     this.#near = near
-    this.#by = deps.peers.tracing.current
+    this.#activity = deps.peers.tracing.current
   }
 
   /** Starts at `start`, or from the local tables. */
@@ -194,21 +194,21 @@ class Search {
 
   async query(candidate: Candidate, leftMs: number): Promise<Found | null> {
     const { peers, self } = this.#deps
-    if (candidate.id === self.id) return this.#take(candidate, this.#ownReply())
+    if (candidate.id === self.id) return this.#onReply(candidate, this.#localReply())
     const request = { id: this.#target, avoid: this.#avoid, near: this.#near }
     const via = candidate.exponent < 0 ? 'successor' : 'finger'
     const hop: Hop = { from: candidate.from, to: candidate.id, via, tookMs: 0, ok: true }
     if (candidate.exponent >= 0) hop.exponent = candidate.exponent
     const reply = await this.#contact(hop, () =>
-      peers.call(candidate.id, 'route', request, Math.min(leftMs, peers.timeoutMs), this.#by)
+      peers.call(candidate.id, 'route', request, Math.min(leftMs, peers.timeoutMs), this.#activity)
     )
     if (reply === null) return null
     this.#visited.add(candidate.id)
-    peers.tracing.within(this.#by, () => this.#deps.met(candidate.id))
-    return this.#take(candidate, reply)
+    peers.tracing.within(this.#activity, () => this.#deps.met(candidate.id))
+    return this.#onReply(candidate, reply)
   }
 
-  #ownReply(): RouteReply {
+  #localReply(): RouteReply {
     return route(this.#deps, this.#target, this.#avoid, this.#near)
   }
 
@@ -218,7 +218,7 @@ class Search {
     if (owner.id === self.id) return true
     const hop: Hop = { from, to: owner.id, via: 'owner', tookMs: 0, ok: true }
     const inMs = Math.min(leftMs, peers.timeoutMs)
-    const reply = await this.#contact(hop, () => peers.call(owner.id, 'ping', {}, inMs, this.#by))
+    const reply = await this.#contact(hop, () => peers.call(owner.id, 'ping', {}, inMs, this.#activity))
     return reply !== null
   }
 
@@ -240,27 +240,27 @@ class Search {
       this.#timeouts++
       this.#avoid.push(hop.to)
       // The failure detector runs in the background while the lookup tries the next candidate.
-      void peers.suspect(hop.to, error, this.#by)
+      void peers.suspect(hop.to, error, this.#activity)
       return null
     }
   }
 
   /** Processes a reply: the owner, or candidates strictly between the responder and the target. */
-  #take(asked: Candidate, reply: RouteReply): Found | null {
+  #onReply(responder: Candidate, reply: RouteReply): Found | null {
     // Earlier candidates are farther from the target than this responder, so they are discarded.
     const avoided = this.#avoid.length
-    this.#candidates = reply.kind === 'closer' ? this.#usable(asked.id, reply) : []
+    this.#candidates = reply.kind === 'closer' ? this.#usable(responder.id, reply) : []
     if (reply.kind === 'closer' && this.#candidates.length === 0 && this.#avoid.length === avoided) {
       // A dead end: it would give the same reply again, so no other node may route there.
-      this.#avoid.push(asked.id)
+      this.#avoid.push(responder.id)
       return null
     }
-    this.#answered.push(asked)
+    this.#answered.push(responder)
     if (reply.kind === 'closer') return null
     this.#deps.peers.learn(reply.owner)
     const { owner, predecessor } = reply
     const hops = this.#visited.size
-    return { owner, from: asked.id, predecessor, path: this.path, hops, timeouts: this.#timeouts }
+    return { owner, from: responder.id, predecessor, path: this.path, hops, timeouts: this.#timeouts }
   }
 
   #usable(from: Id, { nodes, exponents }: RouteReply & { kind: 'closer' }): Candidate[] {

@@ -42,7 +42,7 @@ export interface RequestOutcome {
 }
 
 /** The data fields of an outcome that read and wrote nothing. */
-const NOTHING = { record: null, version: null, existed: false, copies: 0, members: 0 } as const
+const NO_DATA = { record: null, version: null, existed: false, copies: 0, members: 0 } as const
 
 /** A read or write to be routed. `target` is the id of `key`. */
 export interface OwnerRequest {
@@ -66,23 +66,23 @@ export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean
   const found = await find(deps, target, [], null, REQUEST_TIMEOUT_MS, { confirm })
   const { owner, predecessor, path, hops, timeouts } = found
   const tookMs = deps.clock.now() - startedMs
-  return { target, owner, predecessor, path, hops, timeouts, tookMs, ...NOTHING }
+  return { target, owner, predecessor, path, hops, timeouts, tookMs, ...NO_DATA }
 }
 
 /**
- * Runs `send` against the key's owner, with retries. Throws ChordError: `unavailable` if the only replica or too many
- * replicas are unreachable; `timeout` if no owner replied in time, or if the outcome of a write is unknown.
+ * Runs `send` against the key's owner, with retries. Throws ChordError: `unavailable` if too few replicas are reachable
+ * or the owner is full; `timeout` if no owner replied in time, or if the outcome of a write is unknown.
  */
-export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: CallOwner): Promise<RequestOutcome> {
+export async function atOwner(deps: LookupDeps, request: OwnerRequest, send: CallOwner): Promise<RequestOutcome> {
   const { clock } = deps
   const { target, mayAnswerHere = false } = request
-  const attempts = new Attempts(deps, request, ask)
+  const attempts = new Attempts(deps, request, send)
   try {
     for (let retryMs = FIRST_RETRY_MS; ; retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)) {
-      const known = mayAnswerHere ? here(deps) : guess(deps, target, attempts.avoid())
+      const known = mayAnswerHere ? foundAtSelf(deps) : ownerFromSuccessors(deps, target, attempts.avoid())
       const outcome = await attempts.orLateAnswer(known === null ? attempts.findAndCall() : attempts.callOwner(known))
       if (outcome !== null) return outcome
-      if (clock.now() + retryMs >= attempts.deadlineMs) throw attempts.gaveUp()
+      if (clock.now() + retryMs >= attempts.deadlineMs) throw attempts.deadlineError()
       await pause(clock, retryMs)
     }
   } catch (cause) {
@@ -91,14 +91,14 @@ export async function atOwner(deps: LookupDeps, request: OwnerRequest, ask: Call
 }
 
 /** A lookup result that names this node. */
-function here({ self, ring, peers }: LookupDeps): Found {
+function foundAtSelf({ self, ring, peers }: LookupDeps): Found {
   return { owner: peers.ref(self.id), from: self.id, predecessor: ring.state.pred, path: [], hops: 0, timeouts: 0 }
 }
 
 /** Reads the owner from the local successor list, which saves a lookup. A wrong guess is safe: that node redirects. */
-function guess(deps: LookupDeps, target: Id, avoid: readonly Id[]): Found | null {
+function ownerFromSuccessors(deps: LookupDeps, target: Id, avoid: readonly Id[]): Found | null {
   const { ring, self, peers } = deps
-  if (ring.owns(target)) return here(deps)
+  if (ring.owns(target)) return foundAtSelf(deps)
   let before = self.id
   for (const id of ring.state.succ) {
     if (avoid.includes(id) || !peers.isKnown(id)) return null
@@ -110,7 +110,7 @@ function guess(deps: LookupDeps, target: Id, avoid: readonly Id[]): Found | null
   return null
 }
 
-type Done = Extract<DataReply, { kind: 'found' | 'written' }>
+type SuccessReply = Extract<DataReply, { kind: 'found' | 'written' }>
 
 /** Whether a write may have taken effect although this reply does not acknowledge it. */
 export function mayBeStored(reply: DataReply): boolean {
@@ -120,7 +120,7 @@ export function mayBeStored(reply: DataReply): boolean {
 const MAX_EXCERPT = 60
 
 /** Quotes and truncates a key for an error message. */
-function excerpt(key: string): string {
+function quoteKey(key: string): string {
   return JSON.stringify(key.length <= MAX_EXCERPT ? key : `${key.slice(0, MAX_EXCERPT)}…`)
 }
 
@@ -128,28 +128,28 @@ function excerpt(key: string): string {
 class Attempts {
   readonly #deps: LookupDeps
   readonly #request: OwnerRequest
-  readonly #ask: CallOwner
+  readonly #send: CallOwner
   readonly #startedMs: number
   /** The tracing context of this request's calls. */
-  readonly #by: Activity | null
+  readonly #activity: Activity | null
   /** When the first attempt was sent that may have been stored without an acknowledgement; null if there was none. */
-  #unknownSinceMs: number | null = null
+  #maybeStoredSinceMs: number | null = null
   /** The most recent reply that reported too few reachable replicas. */
   #lastUnreachable: Extract<DataReply, { kind: 'unreachable' }> | null = null
   readonly path: Hop[] = []
   /** Owners that did not reply: the failure detector is still probing them, or found them down. */
-  #silent: Map<Id, 'judging' | 'down'> | null = null
+  #suspects: Map<Id, 'probing' | 'down'> | null = null
   /** Resolves if a call that already timed out succeeds after all; null if there is no such call. */
-  #late: Promise<RequestOutcome> | null = null
+  #lateOutcome: Promise<RequestOutcome> | null = null
   #hops = 0
   #timeouts = 0
 
-  constructor(deps: LookupDeps, request: OwnerRequest, ask: CallOwner) {
+  constructor(deps: LookupDeps, request: OwnerRequest, send: CallOwner) {
     this.#deps = deps
     this.#request = request
-    this.#ask = ask
+    this.#send = send
     this.#startedMs = deps.clock.now()
-    this.#by = deps.peers.tracing.current
+    this.#activity = deps.peers.tracing.current
   }
 
   /**
@@ -158,15 +158,15 @@ class Attempts {
    */
   get deadlineMs(): number {
     const { timeoutMs } = this.#request
-    const laterMs = this.#startedMs + timeoutMs + this.#deps.peers.heldMs(this.#by)
-    return this.#unknownSinceMs === null ? laterMs : Math.min(laterMs, this.#unknownSinceMs + timeoutMs)
+    const extendedMs = this.#startedMs + timeoutMs + this.#deps.peers.heldMs(this.#activity)
+    return this.#maybeStoredSinceMs === null ? extendedMs : Math.min(extendedMs, this.#maybeStoredSinceMs + timeoutMs)
   }
 
   /** Owners to skip: those being probed, and those that still count as down. */
   avoid(): Id[] {
-    if (this.#silent === null) return []
-    return [...this.#silent]
-      .filter(([id, verdict]) => verdict === 'judging' || this.#deps.peers.isDown(id))
+    if (this.#suspects === null) return []
+    return [...this.#suspects]
+      .filter(([id, verdict]) => verdict === 'probing' || this.#deps.peers.isDown(id))
       .map(([id]) => id)
   }
 
@@ -177,7 +177,7 @@ class Attempts {
     let found: Found
     try {
       const { target } = this.#request
-      found = await peers.tracing.within(this.#by, () => find(this.#deps, target, this.avoid(), null, leftMs))
+      found = await peers.tracing.within(this.#activity, () => find(this.#deps, target, this.avoid(), null, leftMs))
     } catch (cause) {
       const error = ChordError.from(cause)
       this.path.push(...error.path)
@@ -191,10 +191,10 @@ class Attempts {
   }
 
   /** The error to throw at the deadline: the last `unreachable` reply, or else a timeout. */
-  gaveUp(): ChordError {
+  deadlineError(): ChordError {
     const { target, key, timeoutMs } = this.#request
     if (this.#lastUnreachable !== null)
-      return new ChordError('unavailable', `${this.#whyUnreachable(this.#lastUnreachable)}: ${excerpt(key)}`)
+      return new ChordError('unavailable', `${this.#whyUnreachable(this.#lastUnreachable)}: ${quoteKey(key)}`)
     return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${shortId(target)}`)
   }
 
@@ -217,17 +217,17 @@ class Attempts {
       const hop: Hop = { from, to: owner, via: redirects === 0 ? 'owner' : 'predecessor', tookMs: 0, ok: true }
       let reply: DataReply
       try {
-        reply = await this.#askOnce(owner, startedMs)
+        reply = await this.#sendOnce(owner, startedMs)
       } catch (cause) {
-        this.#failed(hop, startedMs, ChordError.from(cause))
+        this.#recordFailure(hop, startedMs, ChordError.from(cause))
         return null
       }
       hop.tookMs = clock.now() - startedMs
       if (owner !== self.id || from !== self.id) this.path.push(hop)
       if (reply.kind === 'found' || reply.kind === 'written')
         return this.#outcome(owner, reply, redirects > 0 || this.#request.mayAnswerHere ? null : found.predecessor)
-      if (mayBeStored(reply)) this.#unknownSinceMs ??= startedMs
-      const hint = this.#next(reply)
+      if (mayBeStored(reply)) this.#maybeStoredSinceMs ??= startedMs
+      const hint = this.#redirectOf(reply)
       if (hint === null || hint.id === owner || this.avoid().includes(hint.id)) return null
       peers.learn(hint)
       from = owner
@@ -236,19 +236,19 @@ class Attempts {
     return null
   }
 
-  #askOnce(owner: Id, nowMs: number): Promise<DataReply> | DataReply {
+  #sendOnce(owner: Id, nowMs: number): Promise<DataReply> | DataReply {
     const { peers, ring } = this.#deps
-    const ageMs = this.#unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(nowMs - this.#unknownSinceMs))
+    const ageMs = this.#maybeStoredSinceMs === null ? 0 : Math.max(1, Math.ceil(nowMs - this.#maybeStoredSinceMs))
     const leftMs = this.deadlineMs - nowMs
     const callMs = Math.min(peers.timeoutMs, leftMs)
     // With replication the owner has to wait for its replicas, so it gets all the remaining time.
-    const givenMs = ring.copies > 1 ? leftMs : callMs
-    const asked = peers.tracing.within(this.#by, () => this.#ask(owner, givenMs, ageMs))
-    return callMs < givenMs ? this.#withinOneCall(owner, asked, callMs) : asked
+    const ownerTimeoutMs = ring.copies > 1 ? leftMs : callMs
+    const pending = peers.tracing.within(this.#activity, () => this.#send(owner, ownerTimeoutMs, ageMs))
+    return callMs < ownerTimeoutMs ? this.#withRpcTimeout(owner, pending, callMs) : pending
   }
 
-  #outcome(owner: Id, reply: Done, predecessor: Id | null): RequestOutcome {
-    const { version, existed, copies, members } = reply.kind === 'written' ? reply : NOTHING
+  #outcome(owner: Id, reply: SuccessReply, predecessor: Id | null): RequestOutcome {
+    const { version, existed, copies, members } = reply.kind === 'written' ? reply : NO_DATA
     return {
       target: this.#request.target,
       owner: this.#deps.peers.ref(owner),
@@ -266,44 +266,44 @@ class Attempts {
   }
 
   /** Stops waiting after one RPC timeout, to detect a silent owner. A late reply still counts (`orLateAnswer`). */
-  #withinOneCall(owner: Id, asked: Promise<DataReply> | DataReply, ms: number): Promise<DataReply> | DataReply {
-    if (!(asked instanceof Promise)) return asked
+  #withRpcTimeout(owner: Id, pending: Promise<DataReply> | DataReply, ms: number): Promise<DataReply> | DataReply {
+    if (!(pending instanceof Promise)) return pending
     const { clock, peers } = this.#deps
-    const untilMs = clock.now() + ms - peers.heldMs(this.#by)
+    const untilMs = clock.now() + ms - peers.heldMs(this.#activity)
     return new Promise((resolve, reject) => {
-      const look = (): void => {
-        const leftMs = untilMs + peers.heldMs(this.#by) - clock.now()
-        if (leftMs > 0) return void (cancel = clock.deadline(leftMs, look))
-        this.#awaitLate(owner, asked)
+      const checkDeadline = (): void => {
+        const leftMs = untilMs + peers.heldMs(this.#activity) - clock.now()
+        if (leftMs > 0) return void (cancel = clock.deadline(leftMs, checkDeadline))
+        this.#watchLateReply(owner, pending)
         reject(new ChordError('timeout', `no answer in ${ms} ms: ${shortId(owner)}`))
       }
-      let cancel = clock.deadline(ms, look)
+      let cancel = clock.deadline(ms, checkDeadline)
       const stop = (): void => cancel()
-      asked.then(resolve, reject)
-      asked.then(stop, stop)
+      pending.then(resolve, reject)
+      pending.then(stop, stop)
     })
   }
 
-  #awaitLate(owner: Id, asked: Promise<DataReply>): void {
-    const before = this.#late
-    this.#late = new Promise((resolve) => {
+  #watchLateReply(owner: Id, pending: Promise<DataReply>): void {
+    const before = this.#lateOutcome
+    this.#lateOutcome = new Promise((resolve) => {
       void before?.then(resolve)
-      const take = (reply: DataReply): void => {
+      const onReply = (reply: DataReply): void => {
         if (reply.kind === 'found' || reply.kind === 'written') resolve(this.#outcome(owner, reply, null))
         else if (reply.kind === 'unreachable') this.#lastUnreachable = reply
       }
-      asked.then(take, () => {})
+      pending.then(onReply, () => {})
     })
   }
 
   /** Races `awaited` against late replies to earlier calls. */
   orLateAnswer(awaited: Promise<RequestOutcome | null>): Promise<RequestOutcome | null> {
-    return this.#late === null ? awaited : Promise.race([this.#late, awaited])
+    return this.#lateOutcome === null ? awaited : Promise.race([this.#lateOutcome, awaited])
   }
 
   /** The node to call next, or null to look the owner up again. Throws if no node can serve the request now. */
-  #next(reply: Exclude<DataReply, Done>): NodeRef | null {
-    const key = excerpt(this.#request.key)
+  #redirectOf(reply: Exclude<DataReply, SuccessReply>): NodeRef | null {
+    const key = quoteKey(this.#request.key)
     switch (reply.kind) {
       case 'moved':
         return reply.hint
@@ -321,19 +321,19 @@ class Attempts {
   }
 
   /** Records a failed call. The owner is skipped until the failure detector finds it alive. */
-  #failed(hop: Hop, startedMs: number, error: ChordError): void {
+  #recordFailure(hop: Hop, startedMs: number, error: ChordError): void {
     throwIfFinal(error)
     // An unsent or rejected request was not applied. After a broken connection or a timeout, it may have been.
     const wasNotApplied = error instanceof Unsent || error.code === 'refused' || error.code === 'off-ring'
-    if (!wasNotApplied) this.#unknownSinceMs ??= startedMs
+    if (!wasNotApplied) this.#maybeStoredSinceMs ??= startedMs
     this.path.push({ ...hop, tookMs: this.#deps.clock.now() - startedMs, ok: false, ...endOf(error) })
     this.#timeouts++
     const owner = hop.to
-    const silent = (this.#silent ??= new Map())
-    silent.set(owner, 'judging')
-    void this.#deps.peers.suspect(owner, error, this.#by).then((isDown) => {
-      if (isDown) silent.set(owner, 'down')
-      else silent.delete(owner)
+    const suspects = (this.#suspects ??= new Map())
+    suspects.set(owner, 'probing')
+    void this.#deps.peers.suspect(owner, error, this.#activity).then((isDown) => {
+      if (isDown) suspects.set(owner, 'down')
+      else suspects.delete(owner)
     })
   }
 }

@@ -57,9 +57,9 @@ async function historiesOf(seed: number): Promise<Operation[][]> {
       const { key, history } = random.pick(keys)
       const startMs = ring.clock.now()
       const value = random.chance(0.5) ? `${++writes}` : null
-      const asked = value === null ? node.get(key) : node.put(key, bytes(value), 0)
+      const request = value === null ? node.get(key) : node.put(key, bytes(value), 0)
       // A node that is gone serves no client.
-      const outcome = await Promise.race([asked.catch(() => null), pause(20_000).then(() => null)])
+      const outcome = await Promise.race([request.catch(() => null), pause(20_000).then(() => null)])
       const endMs = outcome === null ? Infinity : ring.clock.now()
       if (value !== null) history.push({ kind: 'write', value, startMs, endMs })
       else if (outcome !== null)
@@ -70,12 +70,12 @@ async function historiesOf(seed: number): Promise<Operation[][]> {
   const clients = Promise.all(Array.from({ length: 6 }, client))
   for (let turn = 0; turn < 12; turn++) {
     const node = random.pick(inOrder(ring))
-    const trouble = random.pick(['hang', 'join', 'leave', 'none'] as const)
-    if (trouble === 'hang') {
+    const fault = random.pick(['hang', 'join', 'leave', 'none'] as const)
+    if (fault === 'hang') {
       ring.network.hang(node.self.address)
       ring.clock.deadline(random.magnitude(10, 3000), () => ring.network.resume(node.self.address))
-    } else if (trouble === 'join') void ring.make(`joiner-${turn}`).join([node.self])
-    else if (trouble === 'leave' && ring.nodes.size > 4 && node.state === 'running')
+    } else if (fault === 'join') void ring.make(`joiner-${turn}`).join([node.self])
+    else if (fault === 'leave' && ring.nodes.size > 4 && node.state === 'running')
       void node.leave(5000).then(
         ({ stays }) => stays || ring.crash(node),
         () => {}

@@ -19,7 +19,7 @@ import { wireCheck } from '../../sim/wire-check'
 import { hashId } from '../../rpc/wire/hash'
 
 /** Checking the whole ring after every event would cost more than running it. */
-const LOOK_EVERY_MS = 1
+const CHECK_EVERY_MS = 1
 
 export interface MemoryRingOptions {
   space?: IdSpace
@@ -42,7 +42,7 @@ export class MemoryRing {
   /** The services' durable state for each id, across restarts. */
   readonly durableState = new Map<Id, DurableState>()
   /** How many nodes have been created with each id. */
-  readonly #lives = new Map<Id, number>()
+  readonly #starts = new Map<Id, number>()
   readonly space: IdSpace
   readonly successors: number
   /** The replication factor of nodes created from now on. */
@@ -70,8 +70,8 @@ export class MemoryRing {
   make(address: string, id: Id = this.hash(address), store: Store = new MemoryStore()): ChordNode {
     const self: NodeRef = { id, address }
     // A restarted node is a new incarnation.
-    const life = this.#lives.get(id) ?? 0
-    this.#lives.set(id, life + 1)
+    const life = this.#starts.get(id) ?? 0
+    this.#starts.set(id, life + 1)
     const node: ChordNode = new ChordNode(
       {
         self,
@@ -124,7 +124,7 @@ export class MemoryRing {
     const endMs = this.clock.now() + limitMs
     while (this.wrong().length > 0) {
       if (this.clock.now() >= endMs) throw new Error(`ring not right after ${limitMs} ms: ${this.wrong().join('; ')}`)
-      await this.clock.run(LOOK_EVERY_MS)
+      await this.clock.run(CHECK_EVERY_MS)
     }
   }
 

@@ -59,8 +59,8 @@ export async function setting(latencyMs = 5, nodes = 6, replicas = 3): Promise<S
     heldAt: ({ self }) => text(ring.stores.get(self.id)?.get(ring.hash(KEY), KEY)?.value),
     read: async (at) => text((await ring.finish(at.get(KEY))).record?.value)
   }
-  const nobody = 'nobody'
-  ring.network.hang(nobody)
+  const unused = 'nobody'
+  ring.network.hang(unused)
   for (const from of inOrder(ring)) {
     const transport = ring.network.transports.get(from.self.address)
     if (transport === undefined) continue
@@ -68,7 +68,7 @@ export async function setting(latencyMs = 5, nodes = 6, replicas = 3): Promise<S
     transport.call = (to, method, request, timeoutMs) => {
       const message = { from, to: ring.nodes.get(to.id), method }
       if (all.breaks(message)) return Promise.reject(new ChordError('unavailable', 'connection broke'))
-      const send = () => call(all.lose(message) ? { ...to, address: nobody } : to, method, request, timeoutMs)
+      const send = () => call(all.lose(message) ? { ...to, address: unused } : to, method, request, timeoutMs)
       const ms = all.delayMs(message)
       if (ms === 0) return send()
       return new Promise<void>((resolve) => ring.clock.deadline(ms, () => resolve())).then(send)

@@ -35,13 +35,13 @@ const recordAt = (i: number): StoredRecord => ({
 interface Found {
   /** The intact records. */
   readonly whole: number
-  readonly trouble: string[]
+  readonly errors: string[]
   readonly forgotten: number
 }
 
 async function found(folder: string): Promise<Found> {
-  const trouble: string[] = []
-  const { store } = await openDiskStore(folder, 'a1', { onError: (text) => trouble.push(text) })
+  const errors: string[] = []
+  const { store } = await openDiskStore(folder, 'a1', { onError: (text) => errors.push(text) })
   const same = (i: number): boolean => {
     const { keyId, key, value } = recordAt(i)
     return Buffer.from(value).equals(store.get(keyId, key)?.value ?? Buffer.alloc(0))
@@ -49,7 +49,7 @@ async function found(folder: string): Promise<Found> {
   const whole = Array.from({ length: RECORDS }, (_, i) => i).filter(same).length
   const forgotten = store.forgotten.length
   await store.end()
-  return { whole, trouble, forgotten }
+  return { whole, errors, forgotten }
 }
 
 /** A copy of the prepared folder, with the file of the given kind that holds the records. */
@@ -67,7 +67,7 @@ function change(file: string, at: number, byte: (before: number) => number, coun
   writeFileSync(file, bytes)
 }
 
-const ALL: Found = { whole: RECORDS, trouble: [], forgotten: 1 }
+const ALL: Found = { whole: RECORDS, errors: [], forgotten: 1 }
 
 beforeAll(async () => {
   const { store } = await openDiskStore(join(parent, 'log'), 'a1', { onError: () => undefined })
@@ -92,21 +92,21 @@ describe.each([
   test('one damaged byte, wherever it is, is repaired and reported', async () => {
     const { size } = statSync(copyOf(made, kind).file)
     // The first bytes cover every header field; the rest is sampled.
-    const places = [0, 3, 4, 5, 6, 7, ...Array.from({ length: 12 }, (_, i) => Math.floor((size * (i + 0.5)) / 12))]
-    for (const at of places.filter((one) => one < size - (kind === '.ldb' ? 48 : 0))) {
+    const offsets = [0, 3, 4, 5, 6, 7, ...Array.from({ length: 12 }, (_, i) => Math.floor((size * (i + 0.5)) / 12))]
+    for (const at of offsets.filter((one) => one < size - (kind === '.ldb' ? 48 : 0))) {
       const { folder, file } = copyOf(made, kind)
       change(file, at, (byte) => byte ^ (1 << (at % 8)))
-      const told = [`damaged places on disk and put right: 1: ${folder}`]
-      expect({ at, ...(await found(folder)) }).toEqual({ at, ...ALL, trouble: told })
+      const reported = [`damaged bytes repaired on disk: 1: ${folder}`]
+      expect({ at, ...(await found(folder)) }).toEqual({ at, ...ALL, errors: reported })
       expect(await found(folder)).toEqual(ALL)
     }
   })
 })
 
 describe('unrepairable damage is reported once, and not mistaken for a deletion', () => {
-  const told = (missing: number): Found => ({
+  const reported = (missing: number): Found => ({
     whole: RECORDS - missing,
-    trouble: [`records missing on disk: ${missing} of ${RECORDS}; what other nodes have copies of comes back`],
+    errors: [`records missing on disk: ${missing} of ${RECORDS}; records with copies on other nodes will be restored`],
     forgotten: 0
   })
 
@@ -115,19 +115,19 @@ describe('unrepairable damage is reported once, and not mistaken for a deletion'
     change(file, 40_000, () => 0x55, 512)
     const { whole, ...rest } = await found(folder)
     expect(whole).toBeLessThan(RECORDS)
-    expect(rest).toEqual({ trouble: told(RECORDS - whole).trouble, forgotten: 0 })
-    expect(await found(folder)).toEqual({ whole, trouble: [], forgotten: 0 })
+    expect(rest).toEqual({ errors: reported(RECORDS - whole).errors, forgotten: 0 })
+    expect(await found(folder)).toEqual({ whole, errors: [], forgotten: 0 })
   })
 
   test('the end of a log, and all of it', async () => {
     const half = copyOf('log', '.log')
     truncateSync(half.file, Math.floor(statSync(half.file).size / 2))
-    const { whole, trouble } = await found(half.folder)
+    const { whole, errors } = await found(half.folder)
     expect(whole).toBeGreaterThan(0)
-    expect(trouble).toEqual(told(RECORDS - whole).trouble)
+    expect(errors).toEqual(reported(RECORDS - whole).errors)
     const none = copyOf('log', '.log')
     rmSync(none.file)
-    expect(await found(none.folder)).toEqual(told(RECORDS))
+    expect(await found(none.folder)).toEqual(reported(RECORDS))
   })
 
   test.each([1, 3])('the write after one that failed %i times but reached the disk', async (times) => {
@@ -146,14 +146,14 @@ describe('unrepairable damage is reported once, and not mistaken for a deletion'
     }
     // A crash at this point loses nothing.
     cpSync(folder, `${folder}-crashed`, { recursive: true })
-    expect(await found(`${folder}-crashed`)).toEqual({ whole: 1, trouble: [], forgotten: 0 })
+    expect(await found(`${folder}-crashed`)).toEqual({ whole: 1, errors: [], forgotten: 0 })
     store.set(recordAt(1))
     await store.flushed()
     await store.end()
     // Reopening moved the failed write into a table; only the next write is in the log.
     for (const name of readdirSync(folder)) if (name.endsWith('.log')) rmSync(join(folder, name))
-    const trouble = ['records missing on disk: 1 of 2; what other nodes have copies of comes back']
-    expect(await found(folder)).toEqual({ whole: 1, trouble, forgotten: 0 })
+    const errors = ['records missing on disk: 1 of 2; records with copies on other nodes will be restored']
+    expect(await found(folder)).toEqual({ whole: 1, errors, forgotten: 0 })
   })
 })
 
@@ -168,14 +168,17 @@ test('a crash in the middle of a write raises no alarm', async () => {
   expect(await found(early.folder)).toEqual(ALL)
 })
 
-test.each(['/', '/.', '-link'])('a folder that is named with %s is recovered, and the original is kept', async (end) => {
-  const { folder } = copyOf('log', '.log')
-  symlinkSync(folder, `${folder}-link`, 'junction')
-  writeFileSync(join(folder, 'CURRENT'), 'nonsense')
-  await (await openOrRecover(folder + end, 'a1', { onError: () => undefined })).store.end()
-  expect(await found(folder + end)).toEqual(ALL)
-  expect(readFileSync(`${folder}.damaged-1/CURRENT`, 'utf8')).toBe('nonsense')
-})
+test.each(['/', '/.', '-link'])(
+  'a folder that is named with %s is recovered, and the original is kept',
+  async (end) => {
+    const { folder } = copyOf('log', '.log')
+    symlinkSync(folder, `${folder}-link`, 'junction')
+    writeFileSync(join(folder, 'CURRENT'), 'nonsense')
+    await (await openOrRecover(folder + end, 'a1', { onError: () => undefined })).store.end()
+    expect(await found(folder + end)).toEqual(ALL)
+    expect(readFileSync(`${folder}.damaged-1/CURRENT`, 'utf8')).toBe('nonsense')
+  }
+)
 
 describe('an I/O error is not damage: the folder stays, the message gives advice, and the next start has everything', () => {
   const expectRefused = async (folder: string, help: RegExp): Promise<void> => {
@@ -185,22 +188,22 @@ describe('an I/O error is not damage: the folder stays, the message gives advice
   }
 
   test.each([
-    ['EIO: input/output error, read', /look after the disk/],
+    ['EIO: input/output error, read', /check the disk/],
     ['EMFILE: too many open files, open', /ulimit -n/],
-    ['EACCES: permission denied, open', /right to write/]
-  ])('as its files are read: %s', async (said, help) => {
+    ['EACCES: permission denied, open', /write permission/]
+  ])('as its files are read: %s', async (message, help) => {
     const { folder } = copyOf('log', '.log')
-    vi.mocked(files.readFile).mockRejectedValueOnce(new Error(said))
+    vi.mocked(files.readFile).mockRejectedValueOnce(new Error(message))
     await expectRefused(folder, help)
   })
 
   test.each([
     ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Too many open files', /ulimit -n/],
-    ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Input/output error', /look after the disk/],
+    ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Input/output error', /check the disk/],
     ['LEVEL_LOCKED', 'IO error: lock LOCK: No locks available', /No locks available/]
-  ])('as LevelDB opens it: %s, %s', async (code, said, help) => {
+  ])('as LevelDB opens it: %s, %s', async (code, message, help) => {
     const { folder } = copyOf('log', '.log')
-    const cause = Object.assign(new Error(said), { code })
+    const cause = Object.assign(new Error(message), { code })
     vi.spyOn(ClassicLevel.prototype, 'open').mockRejectedValueOnce(new Error('Database failed to open', { cause }))
     await expectRefused(folder, help)
   })

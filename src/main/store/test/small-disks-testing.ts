@@ -22,27 +22,27 @@ export class SmallDisks {
 
   /** Mounts a new tmpfs with these options, and returns its path. */
   make(options: string): string {
-    const place = join(this.#parent, `disk-${this.#mounted.length}`)
-    mkdirSync(place)
-    execFileSync('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', place], { stdio: 'ignore' })
-    this.#mounted.push(place)
-    return place
+    const path = join(this.#parent, `disk-${this.#mounted.length}`)
+    mkdirSync(path)
+    execFileSync('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', path], { stdio: 'ignore' })
+    this.#mounted.push(path)
+    return path
   }
 
   end(): void {
-    for (const place of this.#mounted) execFileSync('umount', [place])
+    for (const path of this.#mounted) execFileSync('umount', [path])
     rmSync(this.#parent, { recursive: true, force: true })
   }
 }
 
 /** Fills the disk, leaving `leftBytes` free. */
 export function fill(disk: string, leftBytes = 0): void {
-  const [file, room] = [join(disk, 'filler'), join(disk, 'room')]
-  if (leftBytes > 0) writeFileSync(room, Buffer.alloc(leftBytes))
+  const [file, reserve] = [join(disk, 'filler'), join(disk, 'room')]
+  if (leftBytes > 0) writeFileSync(reserve, Buffer.alloc(leftBytes))
   expect(() => {
     for (;;) writeFileSync(file, Buffer.alloc(4096), { flag: 'a' })
   }).toThrow('ENOSPC')
-  rmSync(room, { force: true })
+  rmSync(reserve, { force: true })
 }
 
 export const clear = (disk: string): void => rmSync(join(disk, 'filler'), { force: true })

@@ -63,7 +63,7 @@ describe('a retry', () => {
 })
 
 describe('requests from an unknown caller', () => {
-  const party = (node: ChordNode): { id: string; life: string } => ({ id: node.self.id, life: node.life })
+  const incarnation = (node: ChordNode): { id: string; life: string } => ({ id: node.self.id, life: node.life })
   const call = <M extends Method>(
     ring: MemoryRing,
     node: ChordNode,
@@ -89,7 +89,7 @@ describe('requests from an unknown caller', () => {
       partedMs: 0
     }
     const far = { ...base, version: { wallMs: 2 ** 53 - 1, counter: 2 ** 53 - 1, writer: owner.self.id } }
-    const from = party(inOrder(ring)[0] as ChordNode)
+    const from = incarnation(inOrder(ring)[0] as ChordNode)
     expect(await call(ring, owner, 'bringHome', { from, records: [far], range: null })).toBe('invalid')
     expect(
       await call(ring, owner, 'write', { ...base, expiresAtMs: 2 ** 53 - 1, ageMs: 0, consistency: 'quorum' })
@@ -145,12 +145,12 @@ describe('ranges', () => {
       const version = { wallMs: ring.clock.wall() - 1000, counter: i, writer: holder.self.id }
       store?.set(recordWith({ keyId: ring.hash(key), key, value: bytes('v'), version }))
     }
-    await until(ring, () => [...ring.nodes.values()].every((node) => strays(ring, node) === 0), 10_000)
+    await until(ring, () => [...ring.nodes.values()].every((node) => orphans(ring, node) === 0), 10_000)
     expect([...ring.stores.values()].reduce((sum, one) => sum + one.size, 0)).toBe(10_000)
   })
 })
 
-function strays(ring: MemoryRing, node: ChordNode): number {
+function orphans(ring: MemoryRing, node: ChordNode): number {
   const store = ring.stores.get(node.self.id)
   return [...(store?.range('', '') ?? [])].filter((record) => !covers(node, record.keyId)).length
 }
