@@ -28,17 +28,17 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      # The Go client of the tests is built with it.
+      # Needed to build the tests' Go client.
       - if: runner.os == 'Linux'
         run: go version
       - run: npm ci
-      # Ubuntu lets only programs with a profile make the namespaces of Chromium's sandbox.
+      # Ubuntu requires an AppArmor profile to create the namespaces that Chromium's sandbox needs.
       - if: runner.os == 'Linux'
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # Format, lint, types, dead code, signatures of the packages; then every suite, the packaged program included.
+      # Format, lint, types, dead code, package signatures; then every suite, the packaged program included.
       - if: runner.os == 'Linux'
         run: bash .ci/run
-      # The suites of the window look at processes in Linux's way: elsewhere the unit tests run, and the program is packed.
+      # The window suites inspect processes in Linux-specific ways, so other systems only run the unit tests and package the app.
       - if: runner.os != 'Linux'
         run: npm run check -- --no-tests
       - if: runner.os != 'Linux'

@@ -1,6 +1,6 @@
-# The command line as a container image, from the root of the repository:
+# Container image of the CLI. Build it from the repository root:
 #   docker build -f resources/kubernetes/Dockerfile -t torus-lab .
-# It needs no root and writes nowhere but to folders that it is given:
+# It runs as non-root and writes only to the folders that it is given:
 #   docker run --read-only --hostname node-1 torus-lab node --listen node-1:8440
 ARG NODE_IMAGE=docker.io/library/node:22-bookworm-slim
 
@@ -26,7 +26,7 @@ RUN printf '#!/bin/sh\nexec node /app/out/main/cli.cjs "$@"\n' > /usr/local/bin/
   && chmod 755 /usr/local/bin/torus-lab
 USER 1000:1000
 EXPOSE 8440
-# Of a node at port 8440 of the container's own name. Kubernetes has probes of its own.
+# Checks the node at port 8440 of the container's hostname. Kubernetes uses its own probes.
 HEALTHCHECK --start-period=60s CMD ["node", "/app/resources/kubernetes/health.mjs"]
 ENTRYPOINT ["torus-lab"]
 CMD ["--help"]

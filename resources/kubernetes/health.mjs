@@ -1,4 +1,4 @@
-// Exit code 0 when the node at the address given is on its ring, by default port 8440 of this container's own name; 1 when not.
+// Exits with 0 if the node at the given address (default: this container's hostname, port 8440) is on its ring, else with 1.
 import { hostname } from 'node:os'
 import { credentials, loadPackageDefinition } from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'

@@ -1,15 +1,15 @@
-// Starts the node of a pod: `torus-lab node` with the arguments given, and with the nodes to join by. Pod 0 begins the ring where no
-// pod is ready; whoever else starts, pod 0 on a later day included, joins those that are.
+// Starts a pod's node: `torus-lab node` with the given arguments plus contacts to join through. Pod 0 starts a new ring if no
+// pod is ready; in every other case a pod, including a restarted pod 0, joins the ready ones.
 import { lookup } from 'node:dns/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 
-/** Nodes that one is given to join by. */
+/** How many contacts a joining node gets. */
 const CONTACTS = 3
-/** Pods of a set are numbered from 0 on; so many names are tried. */
+/** StatefulSet pods are numbered from 0; this many names are tried. */
 const MAX_PODS = 256
 
-/** The addresses behind a name; none where the name is known to have none. Rejects when nobody could be asked. */
+/** Resolves a name; empty if DNS says that it has no addresses. Rejects if DNS is unreachable. */
 async function addressesOf(name) {
   try {
     return (await lookup(name, { all: true })).map(({ address }) => address)
@@ -20,8 +20,8 @@ async function addressesOf(name) {
 }
 
 /**
- * Whom the pod joins by: names of ready pods, none when it is to begin the ring, null when it has to wait for others.
- * `addresses` tells the addresses of a name.
+ * The pod's contacts: names of ready pods, none if it should start the ring, or null if it must wait for other pods.
+ * `addresses` resolves a name.
  */
 export async function contactsOf({ pod, domain, readyService }, addresses = addressesOf) {
   const own = new Set(await addresses(`${pod}.${domain}`))
@@ -33,11 +33,11 @@ export async function contactsOf({ pod, domain, readyService }, addresses = addr
     const name = `${set}-${index}.${domain}`
     if ((await addresses(name)).some((address) => ready.has(address))) contacts.push(name)
   }
-  // Ready by its address and without a name: a pod that has just gone.
+  // A ready address without a name belongs to a pod that has just stopped.
   return contacts.length === 0 ? null : contacts
 }
 
-/** Asks `find` once a second until it tells contacts. Why the pod waits is said once, and again when the reason is another. */
+/** Polls `find` every second until it returns contacts. Logs the reason for waiting whenever it changes. */
 export async function waitForContacts(
   place,
   { find = contactsOf, sleep = () => pause(1000), say = console.error } = {}
@@ -57,7 +57,7 @@ export async function waitForContacts(
 
 async function main() {
   const { POD_NAME: pod, RING_DOMAIN: domain, READY_SERVICE: readyService, RING_PORT: port } = process.env
-  // The first process of a container hears of no signal that it did not ask for.
+  // PID 1 in a container receives only the signals that it has handlers for.
   const stop = () => process.exit(0)
   process.on('SIGTERM', stop)
   const contacts = await waitForContacts({ pod, domain, readyService })

@@ -1,4 +1,4 @@
-# Of three copies one may be away.
+# With three replicas, one may be unavailable.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,4 +1,4 @@
-# Nodes talk to each other and ask for names, and to nobody else. Programs of the namespace reach them with the label torus-lab/client: "true".
+# Nodes may reach only each other and DNS. Client pods in the namespace need the label torus-lab/client: "true".
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

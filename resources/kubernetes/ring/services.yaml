@@ -1,4 +1,4 @@
-# Names of the pods, by which nodes know each other. A node is dialled by others before it is ready, so all of them have one.
+# Pod DNS names, by which nodes address each other. Peers dial a node before it is ready, so unready pods have names too.
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,7 +13,7 @@ spec:
       port: 8440
       targetPort: ring
 ---
-# The nodes that are on the ring: for programs, and for nodes that look for somebody to join by.
+# The nodes that are on the ring: for clients, and for joining nodes that need a contact.
 apiVersion: v1
 kind: Service
 metadata:

@@ -5,7 +5,7 @@ metadata:
 spec:
   serviceName: torus-lab
   replicas: 3
-  # One after the other, up and down: a node that goes hands its keys to those that stay.
+  # Scale one pod at a time, so that a leaving node can hand its keys to the remaining ones.
   podManagementPolicy: OrderedReady
   selector:
     matchLabels:
@@ -17,7 +17,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Longer than the pause before the signal and --leave-within together.
+      # Must exceed the preStop delay plus --leave-within.
       terminationGracePeriodSeconds: 90
       securityContext:
         runAsNonRoot: true
@@ -47,7 +47,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # A cluster with a domain of its own changes these two.
+            # Change these two if the cluster domain is not cluster.local.
             - name: RING_DOMAIN
               value: torus-lab.$(POD_NAMESPACE).svc.cluster.local
             - name: READY_SERVICE
@@ -83,7 +83,7 @@ spec:
             timeoutSeconds: 5
           lifecycle:
             preStop:
-              # Programs that look for a ready node find another one first. Then SIGTERM makes the node leave the ring.
+              # Gives clients time to switch to another ready node. Then SIGTERM makes the node leave the ring.
               exec:
                 command: [sleep, '5']
           resources:

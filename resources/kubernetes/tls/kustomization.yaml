@@ -1,4 +1,4 @@
-# The ring with certificates of its own authority. Probes of the kubelet speak no TLS: they only see whether the port is open.
+# The ring with TLS and its own certificate authority. Kubelet probes cannot use TLS, so they only check that the port is open.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

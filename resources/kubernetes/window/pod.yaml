@@ -1,4 +1,4 @@
-# The lab's window on the ring, for `kubectl port-forward`. It takes no part in the ring.
+# A lab window attached to the ring, for `kubectl port-forward`. It is not a ring member.
 apiVersion: v1
 kind: Pod
 metadata:
