@@ -1,4 +1,4 @@
-/** A lab to measure: the whole of it as the app runs it, the nodes in a host thread, the recorder in this one. */
+/** A lab for benchmarks, set up as in the app: the nodes in a host thread, the recorder in this thread. */
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { clockwiseFrom, type Id, SPACE_160 } from '../src/shared/ids'
@@ -30,7 +30,7 @@ export async function benchLab(replicas = 1): Promise<BenchLab> {
     atMs: () => performance.timeOrigin + performance.now() - startedAt,
     connect: (settings) => (host = new WorkerHost(HOST_ENTRY, { settings, startedAt, protoDir: PROTO_DIR }))
   })
-  // The host comes with the first thing asked of it.
+  // The first call creates the host.
   await lab.callHost('keys', { search: '', node: null, offset: 0, limit: 1, sort: 'key', descending: false })
   if (host === null) throw new Error('no host was made')
   return { lab, host, close: () => lab.close() }
@@ -42,7 +42,7 @@ interface Truth {
   fingers: FingerSpan[]
 }
 
-/** What each of these nodes should believe. Worked out once for a set of nodes: the looking must not slow the ring. */
+/** The correct pointers of each node, cached per set of nodes so that polling does not slow the ring. */
 const truths = new Map<string, Map<Id, Truth>>()
 
 function truthOf(ids: readonly Id[]): Map<Id, Truth> {
@@ -63,7 +63,7 @@ function truthOf(ids: readonly Id[]): Map<Id, Truth> {
   return truth
 }
 
-/** How many of the live nodes do not believe exactly what is true. */
+/** The number of live nodes with an incorrect pointer. */
 export function wrongBeliefs(views: readonly NodeView[], withFingers: boolean): number {
   const live = views.filter((view) => LIVE_STATES.includes(view.state))
   const truth = truthOf(live.map((view) => view.id).sort())
@@ -74,14 +74,14 @@ export function wrongBeliefs(views: readonly NodeView[], withFingers: boolean): 
   }).length
 }
 
-/** Waits until all live nodes are exactly right; throws after `limitMs`. */
+/** Waits until all live nodes have correct pointers. Throws after `limitMs`. */
 export async function untilRight(host: HostConnection, withFingers: boolean, limitMs = 60_000): Promise<void> {
   const endMs = performance.now() + limitMs
   for (;;) {
     const { nodes } = await host.call('views', {})
     if (wrongBeliefs(nodes, withFingers) === 0) return
     if (performance.now() > endMs) throw new Error(`ring not right after ${limitMs} ms`)
-    // Looking costs the host about 10 µs a node: seldom enough to take no more than a few per cent of it.
+    // A poll costs the host about 10 µs per node, so poll rarely enough to use only a few per cent of its time.
     await new Promise((resolve) => setTimeout(resolve, Math.max(4, nodes.length / 4)))
   }
 }

@@ -1,4 +1,4 @@
-/** A ring beyond one thread and beyond one process: what threads, TLS and observers give and take. */
+/** Rings that span threads and processes: the gains and costs of threads, TLS and observers. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -28,18 +28,18 @@ const IN_FLIGHT = 64
 const SECRET = 'secret-of-the-benchmark'
 const HOUR_MS = 3_600_000
 
-/** A lab as the app has it, with so many threads for its nodes. */
+/** A lab set up as in the app, with `threads` threads for its nodes. */
 function labOver(threads: number | 'auto'): Lab {
   return createLab({ connect: threadedHost(HOST_ENTRY), protoDir: PROTO_DIR, threads })
 }
 
-/** The node processes of `--remote`, all in one. */
+/** Standalone nodes, as for `--remote`, but all in one process. */
 interface Remote {
   addresses: string[]
   close(): Promise<void>
 }
 
-/** Puts of a ring of 16 with its nodes in one thread and in two, turn by turn. */
+/** Put throughput of 16 nodes in one thread and in two, in alternating runs. */
 export async function threadFigures(report: Report, runs: number, count: number): Promise<void> {
   const perSecond = new Map<number, number[]>([
     [1, []],
@@ -69,14 +69,14 @@ export async function threadFigures(report: Report, runs: number, count: number)
   report.add({ name: 'threads_put_ratio/2', value: two / one, unit: '×', aim: { atLeast: 1.5 }, note })
 }
 
-/** A ring of a thousand: until it is ideal, and what it weighs then. */
+/** A ring of a thousand nodes: the time until it is ideal, and its memory use then. */
 export async function thousandFigures(report: Report): Promise<void> {
   const { tookMs, rssMb } = await inChild<{ tookMs: number; rssMb: number }>(['--thousand', '1000'])
   report.add({ name: 'converge_ms/1000', value: tookMs, unit: 'ms', aim: { atMost: 30_000 } })
   report.add({ name: 'rss_mb/1000', value: rssMb, unit: 'MB', aim: { atMost: 1200 }, note: 'all threads, no window' })
 }
 
-/** The part of `thousandFigures` that has a process for itself. */
+/** The part of `thousandFigures` that runs in its own process. */
 export async function runThousand(nodes: number): Promise<{ tookMs: number; rssMb: number }> {
   const lab = labOver('auto')
   const startMs = performance.now()
@@ -95,12 +95,12 @@ async function untilIdeal(lab: Lab, nodes: number, limitMs: number): Promise<voi
     if (live === nodes && joining + behind.length + broken.length === 0) return
     if (performance.now() > endMs)
       throw new Error(`ring not ideal after ${limitMs} ms: ${live} live, ${behind.length} behind`)
-    // A look at a large ring takes its time: seldom enough to take no more than a few per cent.
+    // Checking a large ring is slow, so poll rarely enough to use only a few per cent of the time.
     await new Promise((resolve) => setTimeout(resolve, Math.max(20, nodes / 2)))
   }
 }
 
-/** Puts of programs over a ring with a token and a certificate on each side, beside the same ring with neither. */
+/** Client puts with tokens and mutual TLS, compared with the same ring without them. */
 export async function securityFigures(report: Report, runs: number, count: number): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-bench-'))
   try {
@@ -166,7 +166,7 @@ async function remoteRing(
   }
 }
 
-/** Until a lab shows 64 nodes of another process, and what observing a node costs it. */
+/** The time a lab takes to attach to 64 standalone nodes. */
 export async function attachFigures(report: Report, runs: number): Promise<void> {
   const ring = await remoteRing(64, () => undefined, Credentials.ofRing(SECRET))
   const tookMs: number[] = []
@@ -188,7 +188,7 @@ export async function attachFigures(report: Report, runs: number): Promise<void>
   report.add({ name: 'attach_ms/64', value: median(tookMs), unit: 'ms', aim: { atMost: 2000 }, note })
 }
 
-/** Processor time of a busy node with an observer in another process, beside the same without. */
+/** CPU time of a busy node with and without an observer in another process. */
 export async function observerFigures(report: Report, runs: number, count: number): Promise<void> {
   const ring = await remoteRing(1, () => undefined, Credentials.ofRing(SECRET))
   const [address = ''] = ring.addresses
@@ -217,25 +217,25 @@ export async function observerFigures(report: Report, runs: number, count: numbe
   report.add({ name: 'observe_cost_pct', value: cost, unit: '%', aim: { atMost: 10 }, note })
 }
 
-/** Time for the process of an observer to begin, and the key that ends it. */
+/** The time allowed for the observer's process to start, and the key that stops it. */
 const WATCHER_STARTS_MS = 1500
 const OVER = 'the observer may go'
 
-/** The observer's side, in its own process: how many batches it heard. */
+/** The observer's side, in its own process. Returns the number of batches received. */
 export async function runObserver(address: string): Promise<number> {
-  let heard = 0
+  let batches = 0
   await new Promise<void>((resolve) => {
     const line = new RemoteNode({
       address,
       credentials: Credentials.showing(mintToken(SECRET, 'observer')),
       zeroMs: 0,
       batch: ({ events }) => {
-        heard++
+        batches++
         if (!events.some((event) => event.type === 'record-written' && event.key === OVER)) return
         line.close()
         resolve()
       }
     })
   })
-  return heard
+  return batches
 }

@@ -1,4 +1,4 @@
-/** What three copies of each record cost, and how long they take to be there again. */
+/** Three replicas per record: the time to restore them after a crash, and the cost of a join. */
 import { performance } from 'node:perf_hooks'
 import type { CopiesView } from '../src/shared/model'
 import type { BenchLab } from './bench-lab'
@@ -9,7 +9,7 @@ import { pick, startedRing } from './ring'
 const COPIES = 3
 const LIMIT_MS = 120_000
 
-/** A ring with three copies of `keys` records, all of them in place. */
+/** A ring with `keys` fully replicated records. */
 async function filledRing(nodes: number, keys: number): Promise<{ bench: BenchLab; copies: () => CopiesView | null }> {
   const bench = await startedRing(nodes, COPIES)
   let copies: CopiesView | null = null
@@ -28,7 +28,7 @@ export async function copiesRestored(report: Report, nodes: number, keys: number
   for (let run = 0; run < runs; run++) {
     const victim = await pick(bench)
     const startMs = performance.now()
-    // The batch with what went is here before the answer.
+    // The batch that reports the missing replicas arrives before the reply.
     await bench.host.call('crash', { node: victim })
     await until(() => copies()?.short === 0)
     tookMs.push(performance.now() - startMs)
@@ -41,7 +41,7 @@ export async function copiesRestored(report: Report, nodes: number, keys: number
   report.add({ name: `copies_restored_ms/${nodes}`, value: median(tookMs), unit: 'ms', aim: { atMost: 300 }, note })
 }
 
-/** A node joins a ring with many keys: how long until it serves its range, and the longest that the host stood still. */
+/** A node joins a ring with many keys: the time until it serves its range, and the host's longest stall. */
 export async function joinWithKeys(report: Report, nodes: number, keys: number): Promise<void> {
   const { bench } = await filledRing(nodes, keys)
   let worstMs = 0
@@ -54,7 +54,7 @@ export async function joinWithKeys(report: Report, nodes: number, keys: number):
     if (!isUp) await pause(5)
   }
   const tookMs = performance.now() - startMs
-  // The second in which it came up is told of when it is over.
+  // The host reports the lag of each second only after it ends.
   await pause(1100)
   await bench.close()
   const name = `${keys / 1000}k`

@@ -1,4 +1,4 @@
-/** Counts frames for `ms` in the page, as text because the page has types of its own. */
+/** A script that counts frames for `ms` in the page. It is a string because the page has different types. */
 export const COUNT_FRAMES = (ms: number): string => `(async () => {
   const startMs = performance.now()
   let frames = 0

@@ -1,4 +1,4 @@
-/** How long a group of nodes is without a leader when it crashes. */
+/** How long a Raft group has no leader after its leader crashes. */
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeRef, NodeView } from '../src/shared/model'
@@ -7,7 +7,7 @@ import { median, quantile, type Report } from './figures'
 
 const LIMIT_MS = 60_000
 
-/** Crashes the leader of five again and again; each comes back before the next one goes. */
+/** Repeatedly crashes the leader of five nodes, restarting each before the next crash. */
 export async function elections(report: Report, runs: number): Promise<void> {
   const bench = await benchLab()
   await bench.host.call('start', { count: 8, ids: [] })
@@ -44,7 +44,7 @@ export async function elections(report: Report, runs: number): Promise<void> {
   })
 }
 
-/** Who leads a later term than this. */
+/** Waits for the leader of a term later than `after`. */
 function leader(bench: BenchLab, after: number): Promise<{ id: string; term: number }> {
   return until(bench, (views) => {
     for (const { id, state, services } of views) {
@@ -55,10 +55,10 @@ function leader(bench: BenchLab, after: number): Promise<{ id: string; term: num
   })
 }
 
-async function until<T>(bench: BenchLab, look: (views: readonly NodeView[]) => T | null): Promise<T> {
+async function until<T>(bench: BenchLab, check: (views: readonly NodeView[]) => T | null): Promise<T> {
   const endMs = performance.now() + LIMIT_MS
   for (;;) {
-    const found = look((await bench.host.call('views', {})).nodes)
+    const found = check((await bench.host.call('views', {})).nodes)
     if (found !== null) return found
     if (performance.now() > endMs) throw new Error(`nothing of it after ${LIMIT_MS} ms`)
     await sleep(4)

@@ -1,6 +1,6 @@
 /**
- * What each export costs that a thread of its own writes, up to the most calls that it may have; and how long the main thread
- * is held up at most, which sends its parts. In processor time: other work on the machine does not count.
+ * The cost of each export that a worker thread writes, up to the limit on calls, and the longest stall of the main
+ * thread, which sends the parts. Measured in CPU time, so other work on the machine does not count.
  */
 import { jsonParts, LongText } from '../src/shared/formats/json-parts'
 import { MAX_EXPORT_CALLS, writeSpan } from '../src/main/recorder/exports/formats'
@@ -10,20 +10,20 @@ import { longRecord, takeOf } from './record'
 
 const FORMATS = ['otlp', 'csv', 'shiviz', 'html'] as const
 
-/** Adds the figures of exports with `shares` of the most calls. */
+/** Adds the figures for exports at each of `shares` of the call limit. */
 export async function exportFigures(report: Report, shares: readonly number[]): Promise<void> {
-  const record = await longRecord(await takeOf(8), ({ info }) => info.rpcs > MAX_EXPORT_CALLS)
-  const { fromMs, toMs: endMs, rpcs } = record.info
+  const recording = await longRecord(await takeOf(8), ({ info }) => info.rpcs > MAX_EXPORT_CALLS)
+  const { fromMs, toMs: endMs, rpcs } = recording.info
   for (const share of shares)
     for (const format of FORMATS) {
-      // As many calls a second all along.
+      // The call rate is constant throughout the recording.
       const toMs = fromMs + (endMs - fromMs) * ((share * 0.97 * MAX_EXPORT_CALLS) / rpcs)
-      const blocks = (await record.packed(fromMs, toMs)).map(packedParts)
+      const blocks = (await recording.packed(fromMs, toMs)).map(packedParts)
       globalThis.gc?.()
       const before = process.memoryUsage().rss
       const texts: string[] = []
       let [calls, most] = [0, before]
-      const usedMs = processorMs(() =>
+      const usedMs = cpuMs(() =>
         writeSpan({ format, blocks, fromMs, toMs }, (part) => {
           texts.push(part.text)
           calls = part.total
@@ -35,7 +35,7 @@ export async function exportFigures(report: Report, shares: readonly number[]): 
       while (!isDone)
         heldMs = Math.max(
           heldMs,
-          processorMs(() => (isDone = parts.next().done === true))
+          cpuMs(() => (isDone = parts.next().done === true))
         )
       report.add({
         name: `export_ms/${format}_${Math.round(calls / 1000)}k`,
@@ -46,7 +46,7 @@ export async function exportFigures(report: Report, shares: readonly number[]): 
     }
 }
 
-function processorMs(work: () => unknown): number {
+function cpuMs(work: () => unknown): number {
   const before = process.cpuUsage()
   work()
   const { user, system } = process.cpuUsage(before)

@@ -1,4 +1,6 @@
-/** What the table of faults costs: a quiet one, which every call passes, and one with faults that concern somebody else. */
+/**
+ * The cost of the fault table, which every call passes: when it is empty, and when its faults affect only other nodes.
+ */
 import { performance } from 'node:perf_hooks'
 import type { NodeRef } from '../src/shared/model'
 import type { Transport } from '../src/main/chord/ports'
@@ -10,10 +12,10 @@ import { startedRing } from './ring'
 
 const NODES = 5
 const CALLS = 1_000_000
-/** Faults of the busy table: between nodes that are not there. */
+/** The number of faults in the busy table, all between nodes that do not exist. */
 const OTHERS = 64
 
-/** Puts with a quiet and with a busy table by turns, and what the quiet one takes of a put. */
+/** Put throughput with an empty and a busy table in alternating runs, and the empty table's share of a put. */
 export async function faultFigures(report: Report, runs: number, count: number): Promise<void> {
   const bench = await startedRing(NODES)
   let rpcs = 0
@@ -49,7 +51,7 @@ export async function faultFigures(report: Report, runs: number, count: number):
   })
 }
 
-/** What a quiet table adds to one call, ns. */
+/** The time that an empty table adds to a call, in ns. */
 async function quietNs(): Promise<number> {
   const clock = new SystemClock()
   const to: NodeRef = { id: idOf(1), address: '127.0.0.1:1' }

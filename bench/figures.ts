@@ -19,7 +19,7 @@ export interface Figure {
   readonly name: string
   readonly value: number
   readonly unit: string
-  /** What it should reach, as a bound on `value`. */
+  /** The target, as a bound on `value`. */
   readonly aim?: { atMost: number } | { atLeast: number }
   readonly note?: string
 }

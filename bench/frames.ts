@@ -1,4 +1,6 @@
-/** The window in a real browser without a GPU: frames, script and memory over time, first paint, and answers to clicks. */
+/**
+ * The window in a real browser without a GPU: frame rate, script time, memory growth, first paint and click latency.
+ */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,10 +14,10 @@ import { COUNT_FRAMES } from './count-frames'
 
 const ROOT = join(__dirname, '..', '..')
 const SYSTEM_CHROMIUM = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
-/** Gets a second that make about 400 RPCs a second on 256 nodes. */
-const GETS_FOR_400_PULSES = 100
+/** The rate of gets that causes about 400 RPCs per second on 256 nodes. */
+const GETS_FOR_400_RPCS = 100
 const CLICKS = 40
-/** The door lets go of whoever asks for more at once. */
+/** The gateway disconnects a client with more calls in flight. */
 const MOST_IN_FLIGHT = 200
 
 interface Reply {
@@ -32,7 +34,7 @@ export interface FramesOptions {
   keys: number
 }
 
-/** A lab in a process of its own, behind the browser's door. */
+/** A lab in its own process, served to a browser. */
 export class ServedLab {
   readonly link: string
   readonly origin: string
@@ -46,7 +48,7 @@ export class ServedLab {
     this.origin = new URL(link).origin
   }
 
-  /** `prepare` may put something into the folder of its settings before it starts. */
+  /** `prepare` may write to the settings folder before the lab starts. */
   static async start(nodes: number, prepare: (settings: string) => Promise<void> = async () => {}): Promise<ServedLab> {
     const config = mkdtempSync(join(tmpdir(), 'torus-lab-bench-'))
     await prepare(join(config, 'torus-lab'))
@@ -54,16 +56,16 @@ export class ServedLab {
     const env = { ...process.env, XDG_CONFIG_HOME: config }
     // The channel ends the lab when this process is gone.
     const child = spawn(process.execPath, args, { cwd: ROOT, env, stdio: ['ignore', 'pipe', 'inherit', 'ipc'] })
-    let said = ''
+    let output = ''
     const link = await new Promise<string>((found, failed) => {
       child.stdout?.on('data', (data: Buffer) => {
-        said += String(data)
-        const match = /http:\/\/\S+token=\S+/.exec(said)
-        if (match !== null && /nodes run/.test(said)) found(match[0])
-        const problem = /[^\n]*did not start[^\n]*/.exec(said)?.[0]
+        output += String(data)
+        const match = /http:\/\/\S+token=\S+/.exec(output)
+        if (match !== null && /nodes are running/.test(output)) found(match[0])
+        const problem = /[^\n]*did not start[^\n]*/.exec(output)?.[0]
         if (problem !== undefined) failed(new Error(problem))
       })
-      child.once('exit', () => failed(new Error(`lab ended: ${said}`)))
+      child.once('exit', () => failed(new Error(`lab ended: ${output}`)))
     })
     return new ServedLab(child, config, link)
   }
@@ -76,13 +78,13 @@ export class ServedLab {
   }
 }
 
-/** What lets a second window in. */
+/** The credentials for a second connection. */
 interface Session {
   cookie: string
   secret: string
 }
 
-/** Asks the lab beside the window: fills it with keys, and gets them at a steady rate. */
+/** A second connection to the lab, which fills it with keys and gets them at a steady rate. */
 class Client {
   readonly #socket: WebSocket
   readonly #waiting = new Map<number, (reply: Reply) => void>()
@@ -92,7 +94,7 @@ class Client {
     this.#socket = socket
     socket.on('message', (data: Buffer) => {
       const frame = JSON.parse(String(data)) as { t: 'reply'; id: number; reply: Reply } | { t: 'update'; n: number }
-      // An update is taken in, or the lab would let go of us.
+      // Acknowledge each update, or the lab would drop this client.
       if (frame.t === 'update') return socket.send(JSON.stringify({ t: 'ack', n: frame.n }))
       this.#waiting.get(frame.id)?.(frame.reply)
       this.#waiting.delete(frame.id)
@@ -112,10 +114,10 @@ class Client {
     return new Promise((resolve) => this.#waiting.set(id, resolve))
   }
 
-  /** Writes keys through one node: a ring that has just begun would spend its time on links from all nodes to all. */
+  /** Writes keys through one node, because a new ring would spend its time opening links between all pairs. */
   async fill(keys: number): Promise<void> {
     const state = async () => (await this.call('lab.state', {})).value as LabState
-    // Before the fingers are right each lookup goes from neighbour to neighbour.
+    // Until the fingers are correct, each lookup walks from neighbour to neighbour.
     while ((await state()).health.behind.length > 0) await new Promise((resolve) => setTimeout(resolve, 250))
     const from = (await state()).nodes[0]?.id
     const { ok, error } = await this.call('key.generate', { count: keys, prefix: 'user:', from })
@@ -159,7 +161,7 @@ class Load {
   }
 }
 
-/** Measures in a browser without a GPU; says why it does not where there is none. */
+/** Measures in a browser without a GPU, or prints why it cannot. */
 export async function inBrowser(what: string, measure: (browser: Browser) => Promise<void>): Promise<void> {
   try {
     const executablePath = process.env['CHROMIUM_PATH'] ?? SYSTEM_CHROMIUM.find((path) => existsSync(path))
@@ -180,7 +182,7 @@ export async function framesFigures(report: Report, options: FramesOptions): Pro
   await inBrowser('frames', (browser) => crowdedRing(report, browser, options))
 }
 
-/** Adds how soon the window answers while its ring is busy. */
+/** Adds the window's click latency while its ring is busy. */
 export async function clickFigures(report: Report): Promise<void> {
   await inBrowser('clicks', (browser) => busyClicks(report, browser))
 }
@@ -201,7 +203,7 @@ async function crowdedRing(report: Report, browser: Browser, options: FramesOpti
       aim: { atMost: 1000 },
       note: `from opening the page to ${nodes} nodes on screen, median of 3`
     })
-    const load = new Load(client, GETS_FOR_400_PULSES, keys)
+    const load = new Load(client, GETS_FOR_400_RPCS, keys)
     await watch(report, page, options)
     load.stop()
     client.close()
@@ -214,7 +216,7 @@ async function crowdedRing(report: Report, browser: Browser, options: FramesOpti
 async function watch(report: Report, page: Page, { watchMs, nodes, keys }: FramesOptions): Promise<void> {
   const session = await page.context().newCDPSession(page)
   await session.send('Performance.enable')
-  // What the window keeps is bounded, and filled first.
+  // The window's buffers are bounded; let them fill first.
   await page.evaluate<number>(COUNT_FRAMES(Math.min(30_000, watchMs)))
   const heapBefore = await heapBytes(session)
   const before = await metrics(session)
@@ -272,7 +274,7 @@ async function busyClicks(report: Report, browser: Browser): Promise<void> {
   }
 }
 
-/** A page that the lab knows, without the first steps. */
+/** A signed-in page with the first steps hidden. */
 export async function openPage(browser: Browser, lab: ServedLab): Promise<{ page: Page; session: Session }> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } })
   const page = await context.newPage()
@@ -283,7 +285,7 @@ export async function openPage(browser: Browser, lab: ServedLab): Promise<{ page
   return { page, session: { cookie, secret } }
 }
 
-/** Opens the page anew; ms until so many running nodes are on screen, by the page's own clock. */
+/** Reloads the page and returns the ms until `nodes` nodes are on screen, by the page's clock. */
 async function firstRing(page: Page, lab: ServedLab, nodes: number): Promise<number> {
   await page.goto(lab.origin)
   return page.evaluate<number>(`new Promise((resolve) => {

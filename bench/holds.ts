@@ -1,4 +1,4 @@
-/** How long exports, reports and opened files hold up the lab on a ring with many keys: its main thread, and the thread of its nodes. */
+/** How long exports, reports and file opens block the main thread and the host thread, on a ring with many keys. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,35 +11,35 @@ import { HOST_ENTRY, PROTO_DIR } from './bench-lab'
 import { median, type Report } from './figures'
 
 const NODES = 5
-/** What is longer than this is felt, ms. */
+/** Users notice a longer stall, in ms. */
 const AIM_MS = 50
-/** How often the main thread is looked at, ms. */
-const LOOK_MS = 2
-/** The nodes' thread tells once a second how late it ran. */
-const TOLD_MS = 1100
+/** The sampling interval of the main thread, in ms. */
+const POLL_MS = 2
+/** The host thread reports its lag once a second. */
+const LAG_REPORT_MS = 1100
 
-/** Adds the longest turn of both threads for each command, medians of `runs`. */
+/** Adds the longest stall of both threads for each command, as medians of `runs`. */
 export async function holdFigures(report: Report, runs: number, keys: number): Promise<void> {
   const settingsFolder = mkdtempSync(join(tmpdir(), 'torus-lab-holds-'))
   try {
     const first = labIn(settingsFolder)
-    await ask(first, 'settings.set', { keepRecord: true })
-    await ask(first, 'lab.start', { count: NODES, sampleKeys: 0 })
-    await ask(first, 'key.generate', { count: keys })
+    await call(first, 'settings.set', { keepRecord: true })
+    await call(first, 'lab.start', { count: NODES, sampleKeys: 0 })
+    await call(first, 'key.generate', { count: keys })
     await until(() => first.model.tasks.at(-1)?.state === 'done')
-    const document = await ask(first, 'snapshot.export', {})
+    const document = await call(first, 'snapshot.export', {})
     const text = JSON.stringify(document)
     const holds = new Holds(report, first, runs, keys)
-    await holds.add('snapshot.export', () => ask(first, 'snapshot.export', {}))
-    await holds.add('record.export', () => ask(first, 'record.export', { format: 'snapshot' }))
-    await holds.add('snapshot.read', () => ask(first, 'snapshot.read', { text }))
+    await holds.add('snapshot.export', () => call(first, 'snapshot.export', {}))
+    await holds.add('record.export', () => call(first, 'record.export', { format: 'snapshot' }))
+    await holds.add('snapshot.read', () => call(first, 'snapshot.read', { text }))
     await first.close()
     const lab = labIn(settingsFolder)
-    const { runs: kept } = await ask(lab, 'record.kept', {})
+    const { runs: saved } = await call(lab, 'record.kept', {})
     const later = new Holds(report, lab, runs, keys)
-    await later.add('record.open', () => ask(lab, 'record.open', { run: kept[0]?.run ?? '' }))
-    const restore = (): Promise<unknown> => ask(lab, 'snapshot.restore', { text, confirm: true })
-    // So that there is a ring to be replaced.
+    await later.add('record.open', () => call(lab, 'record.open', { run: saved[0]?.run ?? '' }))
+    const restore = (): Promise<unknown> => call(lab, 'snapshot.restore', { text, confirm: true })
+    // The first restore creates a ring for the measured ones to replace.
     await restore()
     await later.add('snapshot.restore', restore)
     await lab.close()
@@ -58,7 +58,7 @@ function labIn(settingsFolder: string): Lab {
   })
 }
 
-async function ask<C extends CommandName>(lab: Lab, command: C, request: Request<C>): Promise<Responses[C]> {
+async function call<C extends CommandName>(lab: Lab, command: C, request: Request<C>): Promise<Responses[C]> {
   const parsed = parseRequest(command, request)
   const reply = parsed.ok ? await lab.handle(command, parsed.request) : parsed
   if (!reply.ok) throw new Error(`${command}: ${reply.error.message}`)
@@ -66,7 +66,7 @@ async function ask<C extends CommandName>(lab: Lab, command: C, request: Request
 }
 
 async function until(holds: () => boolean): Promise<void> {
-  while (!holds()) await pause(LOOK_MS)
+  while (!holds()) await pause(POLL_MS)
 }
 
 class Holds {
@@ -85,22 +85,22 @@ class Holds {
   async add(name: CommandName, work: () => Promise<unknown>): Promise<void> {
     const [main, nodes, took]: [number[], number[], number[]] = [[], [], []]
     for (let run = 0; run < this.#runs; run++) {
-      await pause(TOLD_MS)
+      await pause(LAG_REPORT_MS)
       const startMs = performance.now()
-      let [lookedMs, longestMs, lateMs] = [ownMs(), 0, 0]
-      const look = setInterval(() => {
-        const now = ownMs()
-        longestMs = Math.max(longestMs, now - lookedMs)
-        lookedMs = now
-      }, LOOK_MS)
-      const deafen = this.#lab.subscribe((update) => {
+      let [polledMs, longestMs, lateMs] = [mainThreadMs(), 0, 0]
+      const timer = setInterval(() => {
+        const now = mainThreadMs()
+        longestMs = Math.max(longestMs, now - polledMs)
+        polledMs = now
+      }, POLL_MS)
+      const unsubscribe = this.#lab.subscribe((update) => {
         if (update.kind === 'batch') lateMs = Math.max(lateMs, update.load?.lag?.maxMs ?? 0)
       })
       await work()
       took.push(performance.now() - startMs)
-      await pause(TOLD_MS)
-      clearInterval(look)
-      deafen()
+      await pause(LAG_REPORT_MS)
+      clearInterval(timer)
+      unsubscribe()
       main.push(longestMs)
       nodes.push(lateMs)
     }
@@ -116,8 +116,8 @@ class Holds {
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
 
-/** Processor time of the main thread, ms, where the system tells: other work on the machine does not count. */
-function ownMs(): number {
+/** CPU time of the main thread in ms, where the system reports it, so other work on the machine does not count. */
+function mainThreadMs(): number {
   if (process.platform !== 'linux') return performance.now()
   return Number(readFileSync(`/proc/self/task/${process.pid}/schedstat`, 'latin1').split(' ')[0]) / 1e6
 }

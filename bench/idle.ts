@@ -1,10 +1,10 @@
-/** What a quiet ring costs: measured in a process of its own that does nothing else. */
+/** The cost of an idle ring, measured in a dedicated process. */
 import { performance } from 'node:perf_hooks'
 import type { Report } from './figures'
 import { inChild, ofCopies } from './load'
 import { startedRing } from './ring'
 
-/** Time for the pauses of maintenance to grow to the slow period. */
+/** Time for maintenance to back off to its slow period. */
 const CALM_MS = 8000
 const MEASURE_MS = 10_000
 

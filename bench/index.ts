@@ -28,8 +28,7 @@ Parts: `
 
 const options = readOptions()
 
-// A browser's driver, the gateway and certificates are loaded only where they are used: they would weigh on the memory that
-// other parts measure.
+// Load Playwright, the gateway and certificates lazily, or they would inflate the memory that other parts measure.
 const beyond = () => import('./beyond')
 const rest = () => import('./rest')
 

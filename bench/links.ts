@@ -1,4 +1,4 @@
-/** Raw round trips between two servers of one process, without a protocol: what lookups are measured against. */
+/** Raw round trips between two servers in one process, without a protocol: the baseline for lookups. */
 import { SPACE_160 } from '../src/shared/ids'
 import type { NodeRef } from '../src/shared/model'
 import type { Method, ResponseOf } from '../src/main/chord/messages'
@@ -9,13 +9,13 @@ import { SystemClock } from '../src/main/host/system-clock'
 import { LinkTransport } from '../src/main/rpc/link/link-transport'
 import { RingServer } from '../src/main/rpc/server/server'
 
-/** Medians over all calls of one way to ask. */
+/** Medians over all calls of one transport. */
 export interface RoundTrips {
   /** One call at a time, µs. */
   readonly oneUs: number
   /** Calls a second, by number of calls in flight. */
   readonly perSecond: Record<number, number>
-  /** Processor time of both ends for one call, µs, by number of calls in flight. */
+  /** CPU time of both ends per call, µs, by number of calls in flight. */
   readonly cpuUs: Record<number, number>
 }
 
@@ -31,9 +31,9 @@ export interface LinkBenchOptions {
   budgetMs?: number
 }
 
-type Ask = () => Promise<unknown>
+type Call = () => Promise<unknown>
 
-/** Measures link and unary round trips of the same small question, one at a time and many in flight. */
+/** Measures link and unary round trips of the same small request, one at a time and with many in flight. */
 export async function benchLinks(options: LinkBenchOptions = {}): Promise<LinkFigures> {
   const { inFlight = [16, 64], budgetMs = 1000 } = options
   const a = await echoNode('1'.repeat(40))
@@ -50,7 +50,7 @@ export async function benchLinks(options: LinkBenchOptions = {}): Promise<LinkFi
   }
 }
 
-/** A server that has one answer for each question. */
+/** A server with a fixed response for each method. */
 export async function echoNode(
   id: string,
   valueBytes = 0
@@ -79,39 +79,43 @@ export async function echoNode(
   }
 }
 
-async function roundTrips(ask: Ask, inFlight: number[], budgetMs: number): Promise<RoundTrips> {
-  // The compiler needs some thousands of calls before it shows what it can do.
-  await flood(ask, 16, budgetMs)
-  const oneUs = await median(ask, budgetMs)
+async function roundTrips(call: Call, inFlight: number[], budgetMs: number): Promise<RoundTrips> {
+  // The JIT needs a few thousand calls to warm up.
+  await flood(call, 16, budgetMs)
+  const oneUs = await median(call, budgetMs)
   const perSecond: Record<number, number> = {}
   const cpuUs: Record<number, number> = {}
   for (const n of inFlight) {
-    const { calls, tookMs, cpuMs } = await flood(ask, n, budgetMs)
+    const { calls, tookMs, cpuMs } = await flood(call, n, budgetMs)
     perSecond[n] = Math.round((calls / tookMs) * 1000)
     cpuUs[n] = round((cpuMs / calls) * 1000)
   }
   return { oneUs: round(oneUs), perSecond, cpuUs }
 }
 
-/** The median time of a call while nothing else is asked, µs. */
-async function median(ask: Ask, budgetMs: number): Promise<number> {
+/** The median time of a call with no others in flight, µs. */
+async function median(call: Call, budgetMs: number): Promise<number> {
   const tookMs: number[] = []
   const endMs = performance.now() + budgetMs
   for (let startMs = performance.now(); startMs < endMs; startMs = performance.now()) {
-    await ask()
+    await call()
     tookMs.push(performance.now() - startMs)
   }
   tookMs.sort((x, y) => x - y)
   return tookMs[Math.floor(tookMs.length / 2)]! * 1000
 }
 
-async function flood(ask: Ask, n: number, budgetMs: number): Promise<{ calls: number; tookMs: number; cpuMs: number }> {
+async function flood(
+  call: Call,
+  n: number,
+  budgetMs: number
+): Promise<{ calls: number; tookMs: number; cpuMs: number }> {
   const startMs = performance.now()
   const cpuBefore = process.cpuUsage()
   let calls = 0
   const loop = async (): Promise<void> => {
     while (performance.now() - startMs < budgetMs) {
-      await ask()
+      await call()
       calls++
     }
   }

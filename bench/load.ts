@@ -10,7 +10,7 @@ import { startedRing } from './ring'
 export const NODES = 5
 export const VALUE_BYTES = 100
 
-/** Begins the names of figures about several copies. */
+/** The prefix for the names of figures with several replicas. */
 export const ofCopies = (replicas: number): string => (replicas === 1 ? '' : `n${replicas}_`)
 
 /** Requests that start and end inside the host, as the lab's own do. */
@@ -41,7 +41,7 @@ export async function insideLoad(report: Report, runs: number, count: number, re
         ...(inFlight === 64 ? { aim: { atLeast: replicas === 1 ? 50_000 : op === 'put' ? 30_000 : 40_000 } } : {}),
         note: `p99 ${p99} ms, ${failed} failed of ${count * runs}`
       })
-      // What this process used, the nodes' thread and the recorder's, whoever else was on the machine.
+      // CPU time of this process (host thread and recorder), which excludes other work on the machine.
       const { user, system } = process.cpuUsage(before)
       report.add({
         name: `${op}_cpu_us/${ofCopies(replicas)}inside${inFlight}`,
@@ -107,19 +107,19 @@ export async function unaryLoad(report: Report, count: number, replicas = 1): Pr
   }
 }
 
-/** The same loads on servers that have no node behind them: no ring can be faster than these. */
+/** The same loads on servers with no node behind them, as an upper bound for any ring. */
 export async function bareLoad(report: Report, count: number): Promise<void> {
   const nodes = await Promise.all(
     Array.from({ length: NODES }, (_, i) => echoNode(String(i + 1).repeat(40), VALUE_BYTES))
   )
   const anyNode = () => nodes[Math.floor(Math.random() * NODES)]!
   const request = { keyId: '0'.repeat(40), key: 'load-1000', consistency: 'quorum' } as const
-  const ask = async (): Promise<unknown> => {
+  const send = async (): Promise<unknown> => {
     const [from, to] = [anyNode(), anyNode()]
     return from === to ? null : from.links.call(to.ref, 'read', request, 5000)
   }
-  await flood(ask, 10 * count, 64)
-  const { perSecond } = await flood(ask, 30 * count, 64)
+  await flood(send, 10 * count, 64)
+  const { perSecond } = await flood(send, 30 * count, 64)
   report.add({ name: 'bare_per_s/inside64', value: perSecond, unit: '/s' })
   const addresses = nodes.map(({ ref }) => ref.address).join(',')
   const [put] = await inChild<[ClientResult]>(['--client', addresses, '--count', String(count)])
@@ -133,20 +133,20 @@ export async function runClient(addresses: string[], count: number): Promise<Cli
   const value = new Uint8Array(VALUE_BYTES).fill(120)
   const results: ClientResult[] = []
   for (const op of ['put', 'get'] as const) {
-    const ask = (i: number): Promise<unknown> => {
+    const send = (i: number): Promise<unknown> => {
       const client = clients[i % clients.length] as RingClient
       return op === 'put' ? client.put(`u-${i % 5000}`, value) : client.get(`u-${i % 5000}`)
     }
-    await flood(ask, Math.floor(count / 4), 16)
-    results.push({ op, ...(await flood(ask, count, 16)) })
+    await flood(send, Math.floor(count / 4), 16)
+    results.push({ op, ...(await flood(send, count, 16)) })
   }
   for (const client of clients) client.close()
   return results
 }
 
-/** Asks `count` times with so many in flight. */
+/** Makes `count` calls, `inFlight` at a time. */
 export async function flood(
-  ask: (i: number) => Promise<unknown>,
+  send: (i: number) => Promise<unknown>,
   count: number,
   inFlight: number
 ): Promise<Omit<ClientResult, 'op'>> {
@@ -156,7 +156,7 @@ export async function flood(
   const worker = async (): Promise<void> => {
     while (next < count) {
       const startMs = performance.now()
-      await ask(next++).catch(() => failed++)
+      await send(next++).catch(() => failed++)
       tookMs.push(performance.now() - startMs)
     }
   }
@@ -166,7 +166,7 @@ export async function flood(
   return { perSecond, p50Ms: median(tookMs), p99Ms: quantile(tookMs, 0.99), failed }
 }
 
-/** Runs this program with other arguments and takes its one message. */
+/** Runs this program with other arguments and resolves with its single message. */
 export function inChild<T>(args: string[]): Promise<T> {
   return new Promise((resolve, reject) => {
     const child = fork(__filename, args, { execArgv: ['--expose-gc'] })

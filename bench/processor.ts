@@ -1,4 +1,4 @@
-/** What processes cost, read from the system: only where there is a /proc. */
+/** CPU use of processes, read from /proc where it exists. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 
@@ -7,11 +7,11 @@ const TICKS_PER_S = 100
 
 interface Process {
   parent: number
-  /** Seconds of processor time. */
+  /** CPU time in seconds. */
   used: number
 }
 
-/** Percent of a core that a process and all that it started used over `ms`; null where the system does not tell. */
+/** Percent of a core that a process and its descendants used over `ms`, or null without /proc. */
 export async function processorShare(root: number, ms: number): Promise<number | null> {
   const before = family(root)
   if (before === null) return null
@@ -39,7 +39,7 @@ function family(root: number): Map<number, Process> | null {
   return new Map([...all].filter(([id]) => isOurs(id)))
 }
 
-/** Null when it ended meanwhile. */
+/** Null if the process has exited. */
 function processOf(id: string): Process | null {
   try {
     const stat = readFileSync(`/proc/${id}/stat`, 'utf8')

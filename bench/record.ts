@@ -1,6 +1,6 @@
 /**
- * The record of half an hour with 64 nodes and 200 requests a second: its size, what it takes of a put, and how soon the
- * window shows a moment of it. Some seconds of a real run are repeated until the time is full: a record knows no difference.
+ * A half-hour recording of 64 nodes at 200 requests per second: its size, its cost per put, and the window's seek time.
+ * A few seconds of a real run are repeated to fill the time, which makes no difference to a recording.
  */
 import { join } from 'node:path'
 import type { LabState } from '../src/shared/model'
@@ -28,16 +28,16 @@ export interface RecordingOptions {
   runs: number
   /** Puts of each run. */
   puts: number
-  /** How much of a record is made. */
+  /** The length of the recording. */
   minutes: number
 }
 
-/** Adds the figures of the record. */
+/** Adds the figures of the recording. */
 export async function recordFigures(report: Report, { runs, puts, minutes }: RecordingOptions): Promise<void> {
   await putCost(report, runs, puts)
   const take = await takeOf(NODES)
-  const record = await longRecord(take, ({ info }) => info.toMs >= minutes * 60_000)
-  const { bytes, fromMs, toMs, rpcs, stretches } = record.info
+  const recording = await longRecord(take, ({ info }) => info.toMs >= minutes * 60_000)
+  const { bytes, fromMs, toMs, rpcs, stretches } = recording.info
   const whole = stretches.find(({ detail }) => detail === 'whole')
   const moments = stretches.find(({ detail }) => detail !== 'coarse')
   const back = (ms: number | undefined): string => `${((toMs - (ms ?? toMs)) / 60_000).toFixed(1)} min`
@@ -50,11 +50,11 @@ export async function recordFigures(report: Report, { runs, puts, minutes }: Rec
   })
   const { inBrowser, openPage, ServedLab } = await import('./frames')
   await inBrowser('seeking', async (browser) => {
-    const lab = await ServedLab.start(2, (settings) => keepOnDisk(record, join(settings, 'record')))
+    const lab = await ServedLab.start(2, (settings) => keepOnDisk(recording, join(settings, 'record')))
     try {
       const { page } = await openPage(browser, lab)
       await page.getByRole('button', { name: 'Export', exact: true }).click()
-      await page.getByRole('menuitem', { name: 'Records…' }).click()
+      await page.getByRole('menuitem', { name: 'Recordings…' }).click()
       await page.getByRole('button', { name: /^Open the run of/ }).click()
       await page.locator('.banner.past').waitFor({ timeout: 120_000 })
       const tookMs = await page.evaluate<number[]>(SEEK(SEEKS))
@@ -79,7 +79,7 @@ export async function recordFigures(report: Report, { runs, puts, minutes }: Rec
   })
 }
 
-/** Puts with and without the recorder taking them in, by turns. */
+/** Puts with the recorder on and off, in alternating runs. */
 async function putCost(report: Report, runs: number, count: number): Promise<void> {
   const bench = await startedRing(5)
   const { record } = bench.lab.model
@@ -87,16 +87,16 @@ async function putCost(report: Report, runs: number, count: number): Promise<voi
   const perSecond = { on: [] as number[], off: [] as number[] }
   const cpuUs = { on: [] as number[], off: [] as number[] }
   for (let run = 0; run <= runs; run++)
-    for (const way of ['on', 'off'] as const) {
-      record.append = way === 'on' ? append : () => undefined
+    for (const mode of ['on', 'off'] as const) {
+      record.append = mode === 'on' ? append : () => undefined
       const request = { op: 'put' as const, count, inFlight: 16, valueBytes: 100, prefix: 'record-' }
       const before = process.cpuUsage()
       const result = await bench.host.call('workload', request)
       const { user, system } = process.cpuUsage(before)
       // The first run warms up.
       if (run === 0) continue
-      perSecond[way].push(result.perSecond)
-      cpuUs[way].push((user + system) / count)
+      perSecond[mode].push(result.perSecond)
+      cpuUs[mode].push((user + system) / count)
     }
   record.append = append
   await bench.close()
@@ -119,7 +119,7 @@ export async function takeOf(nodes: number): Promise<Take> {
   const parts: Take['parts'] = []
   let calls: RpcColumns[] = []
   let state: LabState | null = null
-  const deafen = lab.listenCalls((columns) => void calls.push(columns))
+  const unsubscribe = lab.listenCalls((columns) => void calls.push(columns))
   const mix = { get: 50, put: 45, delete: 5 }
   const load = { asks: 'keys', mix, keys: 1000, distribution: 'uniform', valueBytes: 64 } as const
   const begun = { ...load, inFlight: 64, ratePerSecond: PER_SECOND, forMs: TAKEN_MS + 5000, seed: 1 }
@@ -132,7 +132,7 @@ export async function takeOf(nodes: number): Promise<Take> {
   })
   await new Promise((resolve) => setTimeout(resolve, TAKEN_MS))
   stop()
-  deafen()
+  unsubscribe()
   const stopped = await lab.handle('load.stop', {})
   if (!stopped.ok) throw new Error(stopped.error.message)
   const { answered, tookMs } = stopped.value.workload
@@ -141,11 +141,14 @@ export async function takeOf(nodes: number): Promise<Take> {
   return { state, parts, perSecond: (answered * 1000) / tookMs }
 }
 
-/** The take again and again, each later than the one before, until the record is long enough. */
-export async function longRecord({ state, parts }: Take, isLong: (record: Recording) => boolean): Promise<Recording> {
-  const record = new Recording({ ...state, seq: 0, atMs: 0 })
+/** Repeats the take, shifted in time, until the recording is long enough. */
+export async function longRecord(
+  { state, parts }: Take,
+  isLong: (recording: Recording) => boolean
+): Promise<Recording> {
+  const recording = new Recording({ ...state, seq: 0, atMs: 0 })
   let [seq, atMs, call] = [0, 0, 1]
-  while (!isLong(record)) {
+  while (!isLong(recording)) {
     const [seqShift, msShift] = [seq - state.seq, atMs - state.atMs]
     for (const { batch, calls } of parts) {
       const events = batch.events.map((event) => ({ ...event, seq: event.seq + seqShift, atMs: event.atMs + msShift }))
@@ -162,24 +165,24 @@ export async function longRecord({ state, parts }: Take, isLong: (record: Record
       })
       seq = lastSeq + seqShift
       atMs = batch.atMs + msShift
-      record.append({ ...batch, firstSeq: firstSeq + seqShift, lastSeq: seq, atMs, events }, numbered)
+      recording.append({ ...batch, firstSeq: firstSeq + seqShift, lastSeq: seq, atMs, events }, numbered)
     }
-    // Blocks are packed beside the event loop, which must turn for that.
-    await record.settled()
+    // Blocks are compressed asynchronously, so yield to the event loop.
+    await recording.settled()
   }
-  return record
+  return recording
 }
 
-async function keepOnDisk(record: Recording, folder: string): Promise<void> {
+async function keepOnDisk(recording: Recording, folder: string): Promise<void> {
   const refuse = (reason: string): never => {
     throw new Error(reason)
   }
   const bounds = { mostBytes: Infinity, fileBytes: 8 * 1024 * 1024 }
-  await record.keepIn(new RunWriter(folder, runName(Date.now() - 3_600_000, 1), bounds, refuse))
-  await record.keepIn(null)
+  await recording.keepIn(new RunWriter(folder, runName(Date.now() - 3_600_000, 1), bounds, refuse))
+  await recording.keepIn(null)
 }
 
-/** Presses the session strip at places that a seed decides; ms from each press until the moment is on screen. */
+/** Clicks the session strip at fixed pseudo-random positions; ms from each click until the moment is on screen. */
 const SEEK = (seeks: number): string => `(async () => {
   const strip = document.querySelector('[data-testid="session-strip"]')
   const box = strip.getBoundingClientRect()

@@ -1,4 +1,4 @@
-/** What it costs two members of a group to find out which of their records differ. */
+/** The cost for two replicas of finding the records in which they differ. */
 import { SPACE_160 } from '../src/shared/ids'
 import type { StoredRecord } from '../src/main/chord/messages'
 import { differingIds } from '../src/main/chord/records/tree-compare'
@@ -7,10 +7,10 @@ import type { Report } from './figures'
 import { recordWith } from '../src/main/chord/test/testing'
 import { hashId } from '../src/main/rpc/wire/hash'
 
-/** A tag and a length stand before each prefix and each branch in a message. */
+/** A tag and a length precede each prefix and each branch in a message. */
 const FRAME_BYTES = 2
 
-/** Bytes both ways, over differences times log2 of the records; the worst of 1, 10, 100 and 1,000 differences. */
+/** Bytes in both directions, divided by differences × log2(records); the worst of 1, 10, 100 and 1,000 differences. */
 export async function repair(report: Report, records: number): Promise<void> {
   const [mine, theirs] = [new MemoryStore(), new MemoryStore()]
   const written = Array.from({ length: records }, (_, i) => recordOf(`user:${i}`, 1))

@@ -1,4 +1,4 @@
-/** The REST door: requests of another process, and what a scrape of the metrics costs. */
+/** The REST API: request throughput from another process, and the cost of a metrics scrape. */
 import { Agent, request } from 'node:http'
 import { performance } from 'node:perf_hooks'
 import { labRest } from '../src/main/gateway/rest/lab-rest'
@@ -33,35 +33,35 @@ export async function restLoad(report: Report, count: number): Promise<void> {
     const before = process.cpuUsage()
     const result = await inChild<RestResult>(['--rest', String(port), '--op', op, '--count', String(count)])
     const { user, system } = process.cpuUsage(before)
-    const { perSecond, p50Ms, p99Ms, failed, asked } = result
+    const { perSecond, p50Ms, p99Ms, failed, sent } = result
     const note = `p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms, ${failed} failed of ${count}`
     report.add({ name: `${op}_per_s/rest16`, value: perSecond, unit: '/s', aim: { atLeast: AIMS[op] }, note })
-    // What the lab's own process used, whoever else was on the machine.
-    report.add({ name: `${op}_cpu_us/rest16`, value: (user + system) / asked, unit: 'µs' })
+    // CPU time of the lab's process, which excludes other work on the machine.
+    report.add({ name: `${op}_cpu_us/rest16`, value: (user + system) / sent, unit: 'µs' })
   }
   await close()
 }
 
-type RestResult = ClientResult & { asked: number }
+type RestResult = ClientResult & { sent: number }
 
 /** The client's side, in its own process. */
 export async function runRestClient(port: number, op: ClientResult['op'], count: number): Promise<RestResult> {
   const agent = new Agent({ keepAlive: true, maxSockets: IN_FLIGHT })
   const value = Buffer.alloc(VALUE_BYTES, 120).toString('base64')
-  const ask = (i: number): Promise<unknown> => {
+  const send = (i: number): Promise<unknown> => {
     const key = `r-${i % 5000}`
     return op === 'put'
       ? call(agent, port, 'POST', '/api/keys', JSON.stringify({ key, value }))
       : call(agent, port, 'GET', `/api/keys/${key}`)
   }
   const warmUp = Math.floor(count / 4)
-  await flood(ask, warmUp, IN_FLIGHT)
-  const result = await flood(ask, count, IN_FLIGHT)
+  await flood(send, warmUp, IN_FLIGHT)
+  const result = await flood(send, count, IN_FLIGHT)
   agent.destroy()
-  return { op, asked: warmUp + count, ...result }
+  return { op, sent: warmUp + count, ...result }
 }
 
-/** Time of one scrape of a lab with so many nodes. */
+/** The time of one scrape of a lab with `nodes` nodes. */
 export async function scrape(report: Report, nodes: number): Promise<void> {
   const { port, close } = await open(await startedRing(nodes))
   const agent = new Agent({ keepAlive: true })
@@ -84,7 +84,7 @@ function call(agent: Agent, port: number, method: string, path: string, body?: s
       authorization: `Bearer ${TOKEN}`,
       ...(body === undefined ? {} : { 'content-length': body.length })
     }
-    const asked = request({ agent, host: '127.0.0.1', port, method, path, headers }, (response) => {
+    const outgoing = request({ agent, host: '127.0.0.1', port, method, path, headers }, (response) => {
       let text = ''
       response.on('data', (chunk) => (text += String(chunk)))
       response.on('end', () => {
@@ -92,7 +92,7 @@ function call(agent: Agent, port: number, method: string, path: string, body?: s
         else reject(new Error(`status ${response.statusCode}: ${text}`))
       })
     })
-    asked.on('error', reject)
-    asked.end(body)
+    outgoing.on('error', reject)
+    outgoing.end(body)
   })
 }

@@ -5,7 +5,7 @@ import { benchLab, type BenchLab, untilRight } from './bench-lab'
 import { median, quantile, type Report } from './figures'
 import { benchLinks } from './links'
 
-/** All nodes started at once, until predecessors, lists and fingers are all exactly right. */
+/** The time from starting all nodes at once until predecessors, successor lists and fingers are correct. */
 export async function converge(report: Report, nodes: number, runs: number, aimMs?: number): Promise<void> {
   const tookMs: number[] = []
   const rpcs: number[] = []
@@ -30,7 +30,7 @@ export async function converge(report: Report, nodes: number, runs: number, aimM
   })
 }
 
-/** One crash, until predecessors and lists of all others are exactly right. */
+/** The time from one crash until all other predecessors and successor lists are correct. */
 export async function crashRepair(report: Report, nodes: number, runs: number, aimMs?: number): Promise<void> {
   const bench = await startedRing(nodes)
   const tookMs: number[] = []
@@ -53,10 +53,10 @@ export async function crashRepair(report: Report, nodes: number, runs: number, a
   })
 }
 
-/** Nodes that crash at once, until predecessors, lists and fingers of all others are exactly right. */
+/** The number of nodes that crash at once. */
 const CRASHES = 5
 
-/** Several crashes at once, until nobody's finger names the dead. */
+/** The time from several simultaneous crashes until no finger points to a dead node. */
 export async function fingersRight(report: Report, nodes: number, runs: number, aimMs: number): Promise<void> {
   const bench = await startedRing(nodes)
   const tookMs: number[] = []
@@ -83,7 +83,7 @@ export async function fingersRight(report: Report, nodes: number, runs: number, 
   })
 }
 
-/** Lookups before those that are measured, in multiples of them: until every node has its links. */
+/** Warm-up lookups, as a multiple of the measured ones, so that every node has opened its links. */
 const WARM_UP = 5
 
 /** Hops and latency of lookups one at a time, beside raw round trips of the same run. */
@@ -102,7 +102,7 @@ export async function lookups(report: Report, nodes: number, count: number): Pro
     })
     if (i >= warmUp) views.push(lookup)
   }
-  // Between the same nodes, and after the same warm-up: what a lookup of this run could not do without.
+  // The baseline for a hop: a round trip between the same nodes, after the same warm-up.
   const { oneUs: ringLinkUs } = await bench.host.call('ringLink', { count: Math.max(count, 2000) })
   await bench.close()
   const raw = await benchLinks({ inFlight: [16], budgetMs: 700 })

@@ -1,6 +1,6 @@
 import { defineConfig } from 'vite'
 
-// Bundled apart from the app, so that nothing of the benchmark gets into it. Packages stay outside, as for the app.
+// Bundled separately, so that no benchmark code ends up in the app. Packages stay external, as in the app.
 export default defineConfig({
   publicDir: false,
   build: {

@@ -1,4 +1,4 @@
-/** The real program: from the start of its process to a live ring on screen, and frames a second under load. */
+/** The desktop app: the time from process start to a live ring on screen, and the frame rate under load. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -13,14 +13,14 @@ const ROOT = join(__dirname, '..', '..')
 const FRAMES_MS = 5000
 /** How long a thousand nodes may take until they are on screen. */
 const CROWD_MS = 90_000
-/** Longer than a window stays awake when nobody is at it. */
+/** Longer than the window stays active without user input. */
 const COME_TO_REST_MS = 20_000
 const REST_MS = 20_000
 
-/** Runs `look` in the desktop program's window, once all nodes are on screen. Throws without an Electron or a display. */
+/** Runs `measure` in the desktop app's window once all nodes are on screen. Throws without Electron or a display. */
 async function inWindow<T>(
   nodes: number,
-  look: (page: Page, startMs: number, processId: number) => Promise<T>,
+  measure: (page: Page, startMs: number, processId: number) => Promise<T>,
   timeoutMs = 30_000
 ): Promise<T> {
   const data = mkdtempSync(join(tmpdir(), 'torus-lab-bench-'))
@@ -33,18 +33,18 @@ async function inWindow<T>(
     const page = await app.firstWindow()
     const last = page.locator('[data-node][data-state="running"]').nth(nodes - 1)
     await last.waitFor({ state: 'attached', timeout: timeoutMs })
-    return await look(page, performance.now() - startMs, app.process().pid ?? 0)
+    return await measure(page, performance.now() - startMs, app.process().pid ?? 0)
   } finally {
     await app.close()
     rmSync(data, { recursive: true, force: true })
   }
 }
 
-async function framesUnderLoad(page: Page, framesMs: number): Promise<{ asked: number; flooded: number }> {
-  await page.evaluate(ASK_NOW_AND_THEN(framesMs))
-  const asked = await framesPerSecondIn(page, framesMs)
+async function framesUnderLoad(page: Page, framesMs: number): Promise<{ steady: number; flooded: number }> {
+  await page.evaluate(PERIODIC_LOOKUPS(framesMs))
+  const steady = await framesPerSecondIn(page, framesMs)
   await page.evaluate(FLOOD)
-  return { asked, flooded: await framesPerSecondIn(page, framesMs) }
+  return { steady, flooded: await framesPerSecondIn(page, framesMs) }
 }
 
 async function framesPerSecondIn(page: Page, ms: number): Promise<number> {
@@ -52,7 +52,7 @@ async function framesPerSecondIn(page: Page, ms: number): Promise<number> {
 }
 
 /** Looks a key up every 125 ms, each drawn hop by hop. */
-const ASK_NOW_AND_THEN = (ms: number): string => `{
+const PERIODIC_LOOKUPS = (ms: number): string => `{
   const timer = setInterval(() => {
     const key = 'frames-' + Math.random()
     void window.torusLab.call('key.lookup', { key }).catch(() => {})
@@ -85,7 +85,7 @@ export async function windowFigures(report: Report, runs: number): Promise<void>
     const frames = await inWindow(64, (page) => framesUnderLoad(page, FRAMES_MS))
     report.add({
       name: 'frames_per_s/64',
-      value: frames.asked,
+      value: frames.steady,
       unit: '/s',
       aim: { atLeast: 55 },
       note: 'live ring, eight lookups a second, no GPU'

@@ -1,4 +1,4 @@
-/** The alert rules on what the program exports: a first trouble is an increase of a series that was there before it. */
+/** Alert rules against the exported metrics. To alert on a first failure, its series must exist before it increases. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -58,7 +58,7 @@ withPrometheus('three failures at once, the first ever', () => {
     const before = await scraped(metrics)
     for (let i = 0; i < 3; i++) fail(metrics)
     const after = await scraped(metrics)
-    // Four scrapes before it, and all others after.
+    // Four scrapes before the failures, and the rest after them.
     const input_series = [...after].map(([series, value]) => {
       const old = before.get(series)
       return { series, values: `${old === undefined ? '_x3' : `${old}x3`} ${value}x20` }

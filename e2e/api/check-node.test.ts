@@ -1,4 +1,4 @@
-/** `torus-lab check-node` as a program. What it finds is tested beside its code, on many wrong nodes. */
+/** `torus-lab check-node` end to end. Its individual checks have unit tests against many faulty nodes. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -21,7 +21,7 @@ afterAll(() => {
   for (const one of nodes) one.stop()
 })
 
-/** The node of examples/, changed; resolves with its address. */
+/** Starts a modified copy of the example node and resolves with its address. */
 async function node(changes: readonly Change[], contact = ''): Promise<string> {
   const one = await startChanged(changes, contact)
   nodes.push(one)
@@ -29,7 +29,7 @@ async function node(changes: readonly Change[], contact = ''): Promise<string> {
 }
 
 const DEAF: Change = ['pred = node\n', 'pred = before\n']
-const FLAW = { method: 'Notify', field: 'predecessor', says: 'answers notify but never takes a predecessor' }
+const VIOLATION = { method: 'Notify', field: 'predecessor', says: 'answers notify but never takes a predecessor' }
 
 describe('check-node', () => {
   it.concurrent('names it when a node is wrong, and ends with 1', async () => {
@@ -39,7 +39,7 @@ describe('check-node', () => {
       ok: false,
       node: { id: hashId(SPACE_160, address), address },
       checked: ['identity', 'place', 'routes', 'keys', 'owner', 'bad input', 'neighbours and hand-off'],
-      flaws: [{ ...FLAW, expected: expect.any(String), got: expect.any(String) }]
+      flaws: [{ ...VIOLATION, expected: expect.any(String), got: expect.any(String) }]
     })
     expect(code).toBe(1)
   })
@@ -48,7 +48,7 @@ describe('check-node', () => {
     const rings: CliRing[] = [await cliRing(1), await cliRing(2)]
     try {
       const [alone, member] = rings.map((ring) => ring.addresses[0] as string)
-      // Whoever writes a node has it checked again and again.
+      // A node's author runs the check repeatedly.
       for (const address of [alone, alone, alone, member, await node([], member)]) {
         const { code, out } = await ran('check-node', address as string)
         expect(out).toMatch(new RegExp(`^right {2}${address} · checked: identity, place, `))
@@ -65,12 +65,12 @@ describe('check-node', () => {
       await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
       const [contact] = (await settled(lab, 3)).nodes
       const address = await node([DEAF], contact?.address)
-      // Its first predecessor is the one that it took itself; of the next one it hears by Notify alone.
+      // It found its first predecessor itself, but can learn of the next one only through Notify.
       const before = addToId(SPACE_160, hashId(SPACE_160, address), SPACE_160.size - 1n)
       await vi.waitFor(() => expect(lab.model.state().health.strangers).toHaveLength(1), WAIT)
       await ok(lab, 'node.add', { id: before })
-      const flaws = () => lab.model.state().health.strangers?.find((one) => one.address === address)?.flaws
-      await vi.waitFor(() => expect(flaws()).toContainEqual(expect.objectContaining(FLAW)), WAIT)
+      const violations = () => lab.model.state().health.strangers?.find((one) => one.address === address)?.flaws
+      await vi.waitFor(() => expect(violations()).toContainEqual(expect.objectContaining(VIOLATION)), WAIT)
     } finally {
       await lab.close()
     }
@@ -81,7 +81,7 @@ describe('check-node', () => {
       code: 2,
       err: expect.stringContaining('host:port: nowhere')
     })
-    // Nobody listens at the one, and something else than gRPC at the other.
+    // Nothing listens on the first address, and the second is not a gRPC server.
     const other = createServer().listen(0, '127.0.0.1')
     await once(other, 'listening')
     const { port } = other.address() as AddressInfo

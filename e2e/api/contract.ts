@@ -4,17 +4,17 @@ import type { CommandName, ConnectionStatus, LabConnection } from '../../src/sha
 import { MAX_UPDATES_AHEAD } from '../../src/shared/api/connection'
 import type { Update } from '../../src/shared/api/stream'
 
-/** One door, open to `lab`, as its own test file builds it. */
+/** An open connection to `lab`, as each transport's test file builds it. */
 export interface OpenConnection {
   connection: LabConnection
   close(): Promise<void>
 }
 
-/** Keeps what a subscription delivers, and waits for more of it. */
-export function record(door: LabConnection) {
+/** Collects the updates and statuses that a subscription delivers. */
+export function record(connection: LabConnection) {
   const updates: Update[] = []
   const statuses: ConnectionStatus[] = []
-  const stop = door.subscribe(
+  const stop = connection.subscribe(
     (update) => updates.push(update),
     (status) => statuses.push(status)
   )
@@ -22,7 +22,7 @@ export function record(door: LabConnection) {
   return { updates, statuses, kinds, stop }
 }
 
-/** What every door does, whatever its wire: run by the test file of each. */
+/** The contract of every connection, whatever its transport. Each transport's test file runs it. */
 export function describeConnection(name: string, open: (lab: FakeLab) => Promise<OpenConnection>): void {
   describe(`${name} door`, () => {
     let opened: OpenConnection | undefined
@@ -36,14 +36,14 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
       const seen = record(opened.connection)
       await expect.poll(() => seen.statuses.at(-1)).toEqual({ state: 'open' })
       await expect.poll(seen.kinds).toContain('state')
-      return { lab, door: opened.connection, seen }
+      return { lab, connection: opened.connection, seen }
     }
 
     it('answers commands with what the lab says', async () => {
-      const { lab, door } = await setUp()
+      const { lab, connection } = await setUp()
       const request = { rate: 0.5, paused: true }
-      expect(await door.call('clock.set', request)).toEqual({ ok: true, value: request })
-      expect(await door.call('node.crash', { node: 'zz' })).toEqual({
+      expect(await connection.call('clock.set', request)).toEqual({ ok: true, value: request })
+      expect(await connection.call('node.crash', { node: 'zz' })).toEqual({
         ok: false,
         error: { code: 'not-found', message: 'unknown node: {"node":"zz","confirm":false}' }
       })
@@ -51,12 +51,12 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
     })
 
     it('refuses what is not in the contract, and does not ask the lab', async () => {
-      const { lab, door } = await setUp()
-      expect(await door.call('no.such' as CommandName, {})).toMatchObject({
+      const { lab, connection } = await setUp()
+      expect(await connection.call('no.such' as CommandName, {})).toMatchObject({
         ok: false,
         error: { code: 'invalid', message: 'unknown command: no.such' }
       })
-      expect(await door.call('node.addMany', { count: 1e9 })).toMatchObject({
+      expect(await connection.call('node.addMany', { count: 1e9 })).toMatchObject({
         ok: false,
         error: { code: 'invalid', message: expect.stringContaining('1000000000') }
       })
@@ -64,9 +64,9 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
     })
 
     it('pairs many commands at once with their answers', async () => {
-      const { door } = await setUp()
+      const { connection } = await setUp()
       const rates = Array.from({ length: 100 }, (_, i) => (i + 1) / 100)
-      const replies = await Promise.all(rates.map((rate) => door.call('clock.set', { rate })))
+      const replies = await Promise.all(rates.map((rate) => connection.call('clock.set', { rate })))
       expect(replies).toEqual(rates.map((rate) => ({ ok: true, value: { rate } })))
     })
 
@@ -81,15 +81,15 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
     })
 
     it('sends a fresh state when asked for one', async () => {
-      const { lab, door, seen } = await setUp()
+      const { lab, connection, seen } = await setUp()
       lab.seq = 41
-      door.resync()
+      connection.resync()
       await expect.poll(() => seen.updates.at(-1)).toMatchObject({ kind: 'state', state: { seq: 41 } })
     })
 
     it('gives a second listener a state first, and stops when told to', async () => {
-      const { lab, door, seen } = await setUp()
-      const second = record(door)
+      const { lab, connection, seen } = await setUp()
+      const second = record(connection)
       lab.emit()
       await expect.poll(() => lastSeq(second.updates)).toBe(1)
       expect(second.kinds()[0]).toBe('state')
@@ -102,7 +102,7 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
 
     it('never has more under way than the bound, and catches up with a state', async () => {
       const { lab, seen } = await setUp()
-      // One turn of the event loop: the window cannot acknowledge anything in between.
+      // All in one event-loop tick, so the window cannot acknowledge anything in between.
       for (let i = 0; i < 10 * MAX_UPDATES_AHEAD; i++) lab.emit()
       await expect.poll(() => lastSeq(seen.updates)).toBe(10 * MAX_UPDATES_AHEAD)
       expect(seen.updates.length).toBeLessThanOrEqual(2 * MAX_UPDATES_AHEAD)

@@ -1,4 +1,4 @@
-/** Nodes of the lab and the own node of examples/typescript, which join and leave at the same time. */
+/** Lab nodes and the custom node of examples/typescript, joining and leaving concurrently. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { deferred } from '../../src/main/chord/timers'
@@ -12,10 +12,10 @@ import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingClient } from '../../src/main/rpc/client/client'
 import { addToId, distance, inArc, SPACE_160 } from '../../src/shared/ids'
 
-/** Random runs: `npm run nightly` asks for them. */
+/** The number of random runs, set by `npm run nightly`. */
 const CHURNS = Number(process.env['TORUS_LAB_CHURNS'] ?? 0)
 
-/** A lab of one node, with a client there that knows what each key may hold. */
+/** A lab of one node, with a client that tracks the values each key may hold. */
 async function start() {
   const lab = inlineLab()
   onTestFinished(() => lab.close())
@@ -27,10 +27,10 @@ async function start() {
   return {
     lab,
     first,
-    async addOwn(...changes: Change[]): Promise<CustomNode> {
-      const own = await startChanged(changes, first.address)
-      onTestFinished(() => own.stop())
-      return own
+    async addCustom(...changes: Change[]): Promise<CustomNode> {
+      const custom = await startChanged(changes, first.address)
+      onTestFinished(() => custom.stop())
+      return custom
     },
     async put(key: string, value: string): Promise<void> {
       // A write that failed may have taken effect.
@@ -48,12 +48,12 @@ async function start() {
 }
 
 test('a leaver hands its range over when a node joins between it and an own node during the last call', async () => {
-  const { lab, first, addOwn, put, wrong } = await start()
-  const own = await addOwn([
+  const { lab, first, addCustom, put, wrong } = await start()
+  const custom = await addCustom([
     '  bringHome({ records: brought, range }) {',
     '  async bringHome({ records: brought, range }) {\n if (range?.whole) await globalThis.beforeWhole?.()'
   ])
-  const arc = distance(SPACE_160, first.id, hashId(SPACE_160, own.address))
+  const arc = distance(SPACE_160, first.id, hashId(SPACE_160, custom.address))
   const [leaver, joiner] = [1n, 2n].map((thirds) => addToId(SPACE_160, first.id, (arc * thirds) / 3n)) as [
     string,
     string
@@ -80,16 +80,16 @@ test('a leaver hands its range over when a node joins between it and an own node
 })
 
 test.each(Array.from({ length: CHURNS }, (_, run) => run))('waves of joins and leaves lose no write: %i', async () => {
-  const { lab, addOwn, put, wrong } = await start()
-  const [ours, own]: [string[], CustomNode[]] = [[], []]
+  const { lab, addCustom, put, wrong } = await start()
+  const [ours, custom]: [string[], CustomNode[]] = [[], []]
   const draw = <T>(from: T[]): T => from.splice(Math.random() * from.length, 1)[0] as T
   const joins = [
     async () => ours.push((await ok(lab, 'node.add', {})).node.id),
-    async () => own.push(await addOwn(['MAX_HOPS] = [20,', 'MAX_HOPS] = [50,']))
+    async () => custom.push(await addCustom(['MAX_HOPS] = [20,', 'MAX_HOPS] = [50,']))
   ]
   const leaves = [
     async () => expect((await ok(lab, 'node.leave', { node: draw(ours) })).unfinished).toBeUndefined(),
-    () => draw(own).leave()
+    () => draw(custom).leave()
   ]
   for (let n = 0; n < 60; n++) await put(`key ${n}`, '')
   for (const join of [...joins, ...joins, ...joins]) await join()

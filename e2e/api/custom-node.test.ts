@@ -1,4 +1,4 @@
-/** The small nodes of examples/, each in its language, as members of a lab's ring. */
+/** The custom nodes of examples/, in each language, as members of a lab's ring. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -29,16 +29,16 @@ afterEach(async () => {
   await lab?.close()
 })
 
-/** Starts a node of its own; resolves with its address when it says so. */
+/** Starts a custom node and resolves with the address that it prints. */
 function started({ command, args: first, cwd }: Program, args: string[]): Promise<string> {
   child = spawn(command, [...first, ...args], { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
   children.push(child)
-  let said = ''
+  let output = ''
   return new Promise((found, failed) => {
-    child?.on('exit', (code) => failed(new Error(`node ended with ${code}: ${said}`)))
+    child?.on('exit', (code) => failed(new Error(`node ended with ${code}: ${output}`)))
     child?.stdout?.on('data', (bytes: Buffer) => {
-      said += bytes.toString()
-      const at = / at (\S+:\d+)/.exec(said)
+      output += bytes.toString()
+      const at = / at (\S+:\d+)/.exec(output)
       if (at !== null) found(at[1] as string)
     })
   })
@@ -60,7 +60,7 @@ interface Program {
   cwd: string
 }
 
-/** The compiler of the repository makes a program of it. */
+/** Compiles the example with the repository's TypeScript compiler. */
 async function inTypeScript(): Promise<Program> {
   const cwd = join(CACHE, 'typescript')
   mkdirSync(cwd, { recursive: true })
@@ -85,7 +85,7 @@ async function inPython(): Promise<Program> {
   return { command: python, args: [join(cwd, 'node.py')], cwd }
 }
 
-/** Go's generated code lies in the repository, so the compiler is all that is needed. */
+/** Go's generated code is committed, so only the compiler is needed. */
 async function inGo(): Promise<Program> {
   mkdirSync(CACHE, { recursive: true })
   const program = join(CACHE, 'go-node')
@@ -93,14 +93,14 @@ async function inGo(): Promise<Program> {
   return { command: program, args: [], cwd: CACHE }
 }
 
-/** What each language needs, and how to see that it is on the machine. */
+/** What each language needs, and how to check that it is installed. */
 const LANGUAGES = {
   TypeScript: { tool: [process.execPath, '--version'], made: null, build: inTypeScript },
   Python: { tool: ['python3', '--version'], made: join(CACHE, 'venv/made'), build: inPython },
   Go: { tool: ['go', 'version'], made: join(CACHE, 'go-node'), build: inGo }
 } as const
 
-/** Why a language is left out here: it is not on the machine, or would have to be fetched first. */
+/** Why a language is skipped: its tool is not installed, or its packages would have to be downloaded. */
 async function whyNot({
   tool: [command, ...args],
   made
@@ -129,33 +129,33 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
       const { nodes } = await settled(lab, 3)
       const contact = nodes[0]?.address ?? ''
       const address = await started(program, ['127.0.0.1:0', contact, ...(language === 'TypeScript' ? [PROTO] : [])])
-      const own = clientOf(address)
-      const { node } = await own.ping()
+      const custom = clientOf(address)
+      const { node } = await custom.ping()
       // It takes its range from its successor, and both neighbours know it.
-      await expect.poll(async () => (await own.neighbours()).servedFrom, WAIT).not.toBeNull()
+      await expect.poll(async () => (await custom.neighbours()).servedFrom, WAIT).not.toBeNull()
       await expect
         .poll(() => lab?.model.state().health, WAIT)
         .toMatchObject({
           level: 'ideal',
           strangers: [{ ...node, kind: 'own', flaws: [] }],
-          sentence: expect.stringContaining('1 node of another kind: no promise for its keys')
+          sentence: expect.stringContaining('1 foreign node: no guarantees for its keys')
         })
       const ours = clientOf(contact)
-      await own.put('from outside', Buffer.from('1'))
+      await custom.put('from outside', Buffer.from('1'))
       expect(Buffer.from((await ours.get('from outside')).value).toString()).toBe('1')
       for (let i = 0; i < KEYS; i++) {
         await ours.put(`key ${i}`, Buffer.from(String(i)))
-        expect(Buffer.from((await own.get(`key ${i}`)).value).toString()).toBe(String(i))
+        expect(Buffer.from((await custom.get(`key ${i}`)).value).toString()).toBe(String(i))
       }
-      // One that is the node's own, however small its arc is.
-      const from = (await own.neighbours()).servedFrom ?? ''
+      // Find a key that the custom node owns, however small its arc is.
+      const from = (await custom.neighbours()).servedFrom ?? ''
       let n = 0
       while (!inArc(from, hashId(SPACE_160, `own ${n}`), node.id)) n++
       expect(await ours.put(`own ${n}`, Buffer.from('mine'))).toMatchObject({ owner: node })
       expect(Buffer.from((await ours.get(`own ${n}`)).value).toString()).toBe('mine')
-      expect((await own.delete('key 0')).existed).toBe(true)
+      expect((await custom.delete('key 0')).existed).toBe(true)
       expect((await ours.get('key 0')).found).toBe(false)
-      // A node of ours joins anywhere, and the ring stays one.
+      // A lab node joins at a random position, and the ring stays intact.
       await ok(lab, 'node.add', {})
       await expect.poll(() => lab?.model.state().health, WAIT).toMatchObject({ level: 'ideal', live: 4 })
       const left = new Promise((resolve) => child?.on('exit', resolve))
@@ -171,14 +171,16 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
     it('takes over from a neighbour that dies, and is alone again', async () => {
       const rest = language === 'TypeScript' ? [PROTO] : []
       const first = await started(program, ['127.0.0.1:0', '', ...rest])
-      const own = clientOf(first)
-      const { node } = await own.ping()
+      const custom = clientOf(first)
+      const { node } = await custom.ping()
       const second = await started(program, ['127.0.0.1:0', first, ...rest])
       const other = (await clientOf(second).ping()).node
-      const place = () => own.neighbours()
-      await expect.poll(place, WAIT).toMatchObject({ predecessor: other, successors: [other], servedFrom: other.id })
+      const neighbours = () => custom.neighbours()
+      await expect
+        .poll(neighbours, WAIT)
+        .toMatchObject({ predecessor: other, successors: [other], servedFrom: other.id })
       child?.kill('SIGKILL')
-      await expect.poll(place, WAIT).toMatchObject({ predecessor: node, successors: [node], servedFrom: node.id })
+      await expect.poll(neighbours, WAIT).toMatchObject({ predecessor: node, successors: [node], servedFrom: node.id })
     })
 
     it('has nothing wrong with it, says check-node', async () => {

@@ -5,8 +5,8 @@ import { OpenedFiles } from '../../src/main/desktop/opened-files'
 import type { LabConnection } from '../../src/shared/api/contract'
 import { describeConnection } from './contract'
 
-// Electron's wire, played by Node: the same two ends as in the app, over Node's own message channel. Real Electron runs
-// through both ends in the end-to-end suite.
+// Electron's IPC, mocked in Node: the app's two ends, connected by a Node message channel. The end-to-end suite runs
+// both ends in real Electron.
 type Handler = (event: unknown, ...args: unknown[]) => unknown
 
 const wire = vi.hoisted(() => ({
@@ -25,7 +25,7 @@ function pageEvent() {
   return { senderFrame: frame, sender: { mainFrame: frame } }
 }
 
-/** Node's port under the names that a page's port has. */
+/** Adapts a Node port to the DOM's `MessagePort` API. */
 function asDomPort(port: MessagePort) {
   return {
     addEventListener: (type: string, listener: (event: { data: unknown }) => void) =>
@@ -35,7 +35,7 @@ function asDomPort(port: MessagePort) {
   }
 }
 
-/** Node's port under the names that Electron's main process gives it. */
+/** Adapts a Node port to the port API of Electron's main process. */
 function asMainPort(port: MessagePort) {
   return {
     on: (type: string, listener: (event: { data: unknown }) => void) => port.on(type, (data) => listener({ data })),

@@ -14,7 +14,7 @@ const FOLDER = resolve(import.meta.dirname, '../../node_modules/.cache/torus-lab
 const BUILD_MS = 600_000
 const exec = promisify(execFile)
 
-/** The client: as `GRPCURL` says, as built before, or in CI built now; or why there is none. */
+/** Finds grpcurl through `GRPCURL` or an earlier build, or builds it in CI. Otherwise says why it is missing. */
 async function findClient(): Promise<{ path: string } | { missing: string }> {
   const given = process.env['GRPCURL']
   if (given !== undefined && given !== '')
@@ -36,9 +36,9 @@ const client = await findClient()
 if ('missing' in client)
   process.stderr.write(`The Go client is ${process.env['CI'] ? 'missing' : 'left out'}: ${client.missing}\n`)
 
-/** What a call may end with that says "understood": its answer, or a refusal by the node itself. */
+/** Status codes that show the request was understood, and refused by the node itself. */
 const UNDERSTOOD = /Code: (InvalidArgument|FailedPrecondition|PermissionDenied|Aborted|Unavailable|NotFound|Canceled)\b/
-/** As Torus's nodes do, ours refuse with UNKNOWN in Torus's service. */
+/** In Torus's service, lab nodes refuse with UNKNOWN, as Torus nodes do. */
 const REFUSED_BY_TORUS = /Code: Unknown\b/
 
 describe.skipIf('missing' in client && !process.env['CI'])('gRPC’s Go client', () => {

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** Why there is no Prometheus here, or null when there is one. In CI it is installed, and its absence is an error. */
+/** Why Prometheus is unavailable, or null if it is available. In CI this installs it, and throws if that fails. */
 export function missingPrometheus(): string | null {
   if (isThere()) return null
   if (!process.env['CI']) return 'Prometheus is not installed: apt-get install prometheus'
@@ -22,7 +22,7 @@ export function missingPrometheus(): string | null {
 
 const isThere = (): boolean => ['prometheus', 'promtool'].every((name) => spawnSync(name, ['--version']).status === 0)
 
-/** What promtool says of its arguments and of a text; throws when it finds a fault. */
+/** Runs promtool and returns its output. Throws if promtool reports a problem. */
 export function promtool(args: string[], input = ''): string {
   const { status, stdout, stderr } = spawnSync('promtool', args, { input, encoding: 'utf8' })
   if (status !== 0) throw new Error(`promtool ${args.join(' ')} found: ${stdout}${stderr}`)
@@ -70,9 +70,9 @@ export class Prometheus {
     return new Prometheus(child, folder, port)
   }
 
-  /** The samples of a query; throws what Prometheus finds wrong with it, and while it does not answer yet. */
+  /** The samples of a query. Throws if Prometheus rejects the query or is not ready yet. */
   async query(text: string): Promise<{ metric: Record<string, string>; value: number }[]> {
-    const { data } = await this.#ask<{ result: { metric: Record<string, string>; value: [number, string] }[] }>(
+    const { data } = await this.#get<{ result: { metric: Record<string, string>; value: [number, string] }[] }>(
       `/api/v1/query?query=${encodeURIComponent(text)}`
     )
     return data.result.map(({ metric, value }) => ({ metric, value: Number(value[1]) }))
@@ -80,7 +80,7 @@ export class Prometheus {
 
   /** The rules with their state. */
   async rules(): Promise<{ name: string; state: string; health: string; lastError?: string }[]> {
-    const { data } = await this.#ask<{ groups: { rules: { name: string; state: string; health: string }[] }[] }>(
+    const { data } = await this.#get<{ groups: { rules: { name: string; state: string; health: string }[] }[] }>(
       '/api/v1/rules'
     )
     return data.groups.flatMap((group) => group.rules)
@@ -93,7 +93,7 @@ export class Prometheus {
     rmSync(this.#folder, { recursive: true, force: true })
   }
 
-  async #ask<T>(path: string): Promise<{ data: T }> {
+  async #get<T>(path: string): Promise<{ data: T }> {
     const response = await fetch(this.#url + path)
     const body = (await response.json()) as { status: string; error?: string; data: T }
     if (body.status !== 'success') throw new Error(`${body.error}: ${decodeURIComponent(path)}`)
@@ -101,7 +101,7 @@ export class Prometheus {
   }
 }
 
-/** Prometheus does not tell which port it got. */
+/** Prometheus does not report the port that it bound. */
 function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const server = createServer().listen(0, '127.0.0.1', () => {

@@ -1,4 +1,4 @@
-/** The lines of docs/rest.md that ask a lab with curl, as somebody pastes them. */
+/** Runs the curl commands of docs/rest.md as a reader would paste them. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,7 +10,7 @@ import { ring, restOf, TOKEN } from './rest-harness'
 
 const PAGE = new URL('../../docs/rest.md', import.meta.url)
 
-/** The last block of the chapter: what is typed while the lab runs. */
+/** The last code block of the section, which holds the commands to type while the lab runs. */
 function pasted(): string {
   const chapter = /### curl and Prometheus\n([\s\S]*?)\n##/.exec(readFileSync(PAGE, 'utf8'))?.[1] ?? ''
   return [...chapter.matchAll(/```\n([\s\S]*?)```/g)].at(-1)?.[1] ?? ''
@@ -26,14 +26,14 @@ it('all get an answer', async () => {
   const lines = pasted().replaceAll(':8080', `:${port}`)
   const { stdout, stderr } = await promisify(execFile)('bash', ['--norc', '-eu', '-c', lines], { cwd: folder })
   expect(stderr).toBe('')
-  const said = stdout.split('\n')
-  expect(said[0]).toMatch(/^\{"node":\{"id":"/)
-  expect(said.slice(1, 3)).toEqual(['{"success":true}', '{"value":"QWRh","found":true}'])
-  expect(said[3]).toMatch(/^\{"key":"user:1","keyHash":"q8Oke4rRi4VcaH2cosYJHucxLbU=","responsibleNode":/)
-  expect(said[4]).toBe('{"success":true}')
-  expect(said[5]).toMatch(/^\{"nodes":\["[0-9a-f]{40}",/)
-  expect(said[6]).toBe('torus_keys 0')
-  expect(said.slice(7).join('\n')).toMatch(/^id: 1\nevent: state\ndata: \{"kind":"state"/)
+  const output = stdout.split('\n')
+  expect(output[0]).toMatch(/^\{"node":\{"id":"/)
+  expect(output.slice(1, 3)).toEqual(['{"success":true}', '{"value":"QWRh","found":true}'])
+  expect(output[3]).toMatch(/^\{"key":"user:1","keyHash":"q8Oke4rRi4VcaH2cosYJHucxLbU=","responsibleNode":/)
+  expect(output[4]).toBe('{"success":true}')
+  expect(output[5]).toMatch(/^\{"nodes":\["[0-9a-f]{40}",/)
+  expect(output[6]).toBe('torus_keys 0')
+  expect(output.slice(7).join('\n')).toMatch(/^id: 1\nevent: state\ndata: \{"kind":"state"/)
   expect(lab.model.live()).toHaveLength(6)
   await rest.close()
   await lab.close()

@@ -1,4 +1,4 @@
-/** Whatever is sent to the REST door: a right status, a well-formed answer, and no change that was not asked for well. */
+/** Fuzzes the REST API: every request gets a valid status and a well-formed body, and invalid ones change nothing. */
 import { Agent, request } from 'node:http'
 import { connect } from 'node:net'
 import fc from 'fast-check'
@@ -13,13 +13,13 @@ const STATUSES = [200, 204, 400, 401, 403, 404, 409, 428, 429, 500, 501, 503, 50
 
 const lab = new FakeLab()
 const agent = new Agent({ keepAlive: true, maxSockets: 1 })
-let door: RestOfLab
+let api: RestOfLab
 beforeAll(async () => {
-  door = await restOf(lab, { allowOrigins: ['http://pages.example'], trustOrigins: ['http://torus.example'] })
+  api = await restOf(lab, { allowOrigins: ['http://pages.example'], trustOrigins: ['http://torus.example'] })
 })
 afterAll(async () => {
   agent.destroy()
-  await door.rest.close()
+  await api.rest.close()
 })
 
 const word = fc.oneof(
@@ -78,11 +78,11 @@ const mostlyAllowed = fc.oneof({ weight: 3, arbitrary: fc.constant(BEARER as Rec
 const method = fc.constantFrom('GET', 'POST', 'DELETE', 'PUT', 'PATCH', 'HEAD', 'OPTIONS')
 
 function send(how: string, where: string, more: Record<string, string>, what: string | Buffer) {
-  // Without a length the bytes of a GET would be a request of their own.
+  // Without a length, the body of a GET would be parsed as another request.
   const framed = { ...more, 'content-length': Buffer.byteLength(what) }
   return new Promise<{ status: number; text: string }>((resolve, reject) => {
     const call = request(
-      { agent, host: '127.0.0.1', port: door.port, method: how, path: where, headers: framed },
+      { agent, host: '127.0.0.1', port: api.port, method: how, path: where, headers: framed },
       (answer) => {
         let text = ''
         answer.on('data', (chunk) => (text += String(chunk)))
@@ -98,11 +98,11 @@ function send(how: string, where: string, more: Record<string, string>, what: st
 
 it('gets a status of the table and a body that says why', async () => {
   await fc.assert(
-    fc.asyncProperty(method, path, query, mostlyAllowed, body, async (how, where, asked, more, what) => {
+    fc.asyncProperty(method, path, query, mostlyAllowed, body, async (how, where, search, more, what) => {
       lab.requests.length = 0
-      const { status, text } = await send(how, where + asked, more as Record<string, string>, what)
+      const { status, text } = await send(how, where + search, more as Record<string, string>, what)
       expect(STATUSES).toContain(status)
-      // The lab is made of paper: whatever reached it had been found sound, and is a command of the table.
+      // Every request that reached the fake lab must be a valid command of the contract.
       for (const { command, request: accepted } of lab.requests) expect(parseRequest(command, accepted).ok).toBe(true)
       if (status < 300 || how === 'HEAD') return
       expect(errorBody.safeParse(JSON.parse(text)).error).toBeUndefined()
@@ -111,7 +111,7 @@ it('gets a status of the table and a body that says why', async () => {
     }),
     { numRuns: RUNS, seed: 20261127 }
   )
-  expect((await httpRequest(door.port, 'GET', '/health')).status).toBe(200)
+  expect((await httpRequest(api.port, 'GET', '/health')).status).toBe(200)
 })
 
 it('survives bytes that are no HTTP, and requests that break off', async () => {
@@ -128,7 +128,7 @@ it('survives bytes that are no HTTP, and requests that break off', async () => {
       ),
       async (bytes) => {
         await new Promise<void>((resolve) => {
-          const socket = connect(door.port, '127.0.0.1', () => socket.write(bytes, () => socket.end()))
+          const socket = connect(api.port, '127.0.0.1', () => socket.write(bytes, () => socket.end()))
           socket.on('error', () => undefined)
           socket.on('close', () => resolve())
           socket.resume()
@@ -137,5 +137,5 @@ it('survives bytes that are no HTTP, and requests that break off', async () => {
     ),
     { numRuns: 100, seed: 20261127 }
   )
-  expect((await httpRequest(door.port, 'GET', '/health')).status).toBe(200)
+  expect((await httpRequest(api.port, 'GET', '/health')).status).toBe(200)
 })

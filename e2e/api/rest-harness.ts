@@ -1,4 +1,4 @@
-/** A lab with a REST door, and requests to it as any program would make them: nothing tidies the path up. */
+/** A lab with a REST API, and raw HTTP requests to it that do not normalize the path. */
 import { type IncomingHttpHeaders, request } from 'node:http'
 import { createLab } from '../../src/main/lab/create-lab'
 import type { Lab } from '../../src/main/lab/lab'
@@ -17,7 +17,7 @@ export interface Answer {
   status: number
   headers: IncomingHttpHeaders
   text: string
-  /** The body as JSON, or undefined when it is none. */
+  /** The parsed body, or undefined if it is not JSON. */
   json: unknown
 }
 
@@ -56,7 +56,7 @@ function parsed(text: string): unknown {
   }
 }
 
-/** A ring in this process, with as many copies of each record as a lab keeps when nobody says how many. */
+/** A lab in this process, with the default replication factor unless `replicas` is given. */
 export function ring(settingsFolder?: string, replicas?: number): Lab {
   const program = { command: process.execPath, args: [] }
   const connect = (options: HostOptions): InlineHost => new InlineHost(options)
@@ -68,7 +68,7 @@ export interface RestOfLab {
   port: number
 }
 
-/** What the command line says when it says nothing, with a token that is known. */
+/** The command line's defaults, with a known token. */
 export const NO_SETTINGS: ApiSettings = {
   token: TOKEN,
   tokenFrom: null,
@@ -79,7 +79,7 @@ export const NO_SETTINGS: ApiSettings = {
   otlp: null
 }
 
-/** Opens the REST door of a lab on a free port. */
+/** Opens a lab's REST API on a free port. */
 export async function restOf(lab: LabApi, settings: Partial<LabRestOptions> = {}): Promise<RestOfLab> {
   const rest = labRest(lab, { ...NO_SETTINGS, ...settings, host: '127.0.0.1', version: 'test' })
   return { rest, port: await rest.listen(0) }

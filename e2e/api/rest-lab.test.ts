@@ -1,4 +1,4 @@
-/** The lab's commands and its stream over HTTP, by a lab that only counts. */
+/** The lab's commands and update stream over HTTP, against a fake lab. */
 import { type ClientRequest, get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -7,12 +7,12 @@ import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { httpRequest, BEARER, type RestOfLab, restOf, TOKEN } from './rest-harness'
 
 let lab: FakeLab
-let door: RestOfLab
+let api: RestOfLab
 let listening = 0
 const opened: (WebSocket | ClientRequest)[] = []
 beforeEach(async () => {
   lab = new FakeLab()
-  door = await restOf(lab)
+  api = await restOf(lab)
   listening = lab.listeners.size
 })
 afterEach(async () => {
@@ -20,13 +20,13 @@ afterEach(async () => {
     if (one instanceof WebSocket) one.terminate()
     else one.destroy()
   }
-  await door.rest.close()
+  await api.rest.close()
 })
 
-/** Who listens to the lab beside the door itself. */
+/** The number of subscribers to the lab, not counting the REST API itself. */
 const readers = (): number => lab.listeners.size - listening
 
-const run = (command: string, body: string) => httpRequest(door.port, 'POST', `/api/lab/${command}`, { body })
+const run = (command: string, body: string) => httpRequest(api.port, 'POST', `/api/lab/${command}`, { body })
 
 describe('commands', () => {
   it('are those of the contract, with its schemas and its defaults', async () => {
@@ -44,14 +44,14 @@ describe('commands', () => {
     ['clock.set', '{"rate":7}', 400, 3, 'INVALID', 'clock.set rate'],
     ['clock.set', '{"speed":1}', 400, 3, 'INVALID', 'speed'],
     ['clock.set', 'null', 400, 3, 'INVALID', 'clock.set'],
-    ['lab.reset', '{}', 428, 9, 'CONFIRM', 'wants "confirm": true'],
+    ['lab.reset', '{}', 428, 9, 'CONFIRM', 'requires "confirm": true'],
     ['lab.reset', '{"confirm":true}', 500, 13, 'INTERNAL', 'lab is made of paper'],
     ['node.detail', '{"node":"x"}', 404, 5, 'NOT_FOUND', 'unknown node'],
     ['clock.set', `{"rate":"${'x'.repeat(4 * 1024 * 1024)}"}`, 429, 8, null, 'body too large']
-  ])('%s %s is %d', async (command, body, status, code, reason, says) => {
+  ])('%s %s is %d', async (command, body, status, code, reason, message) => {
     const answer = await run(command, body)
     const details = reason === null ? [] : [expect.objectContaining({ reason, domain: 'torus-lab' })]
-    expect(answer.json).toEqual({ code, message: expect.stringContaining(says), details })
+    expect(answer.json).toEqual({ code, message: expect.stringContaining(message), details })
     expect(answer.status).toBe(status)
     if (status === 400 || status === 428 || status === 429) expect(lab.requests).toEqual([])
   })
@@ -59,9 +59,9 @@ describe('commands', () => {
   it('need one host: two would be read by each reader in its own way', async () => {
     const answer = await new Promise<string>((resolve, reject) => {
       let text = ''
-      const host = `Host: 127.0.0.1:${door.port}`
+      const host = `Host: 127.0.0.1:${api.port}`
       const lines = ['GET /api/lab/stream HTTP/1.1', host, 'Host: evil.example', `Authorization: Bearer ${TOKEN}`]
-      const socket = connect(door.port, '127.0.0.1', () =>
+      const socket = connect(api.port, '127.0.0.1', () =>
         socket.write([...lines, 'Connection: close', '', ''].join('\r\n'))
       )
       socket.on('data', (data) => (text += String(data)))
@@ -73,8 +73,8 @@ describe('commands', () => {
   })
 
   it('need the token, and POST', async () => {
-    expect((await httpRequest(door.port, 'POST', '/api/lab/clock.set', { headers: {}, body: '{}' })).status).toBe(401)
-    expect((await httpRequest(door.port, 'GET', '/api/lab/lab.state')).status).toBe(501)
+    expect((await httpRequest(api.port, 'POST', '/api/lab/clock.set', { headers: {}, body: '{}' })).status).toBe(401)
+    expect((await httpRequest(api.port, 'GET', '/api/lab/lab.state')).status).toBe(501)
     expect(lab.requests).toEqual([])
   })
 })
@@ -88,7 +88,7 @@ interface Sse {
 function events(headers: Record<string, string> = BEARER, query = ''): Promise<Sse> {
   return new Promise((resolve, reject) => {
     const path = `/api/lab/stream${query}`
-    const call = get({ host: '127.0.0.1', port: door.port, path, headers, agent: false }, (response) => {
+    const call = get({ host: '127.0.0.1', port: api.port, path, headers, agent: false }, (response) => {
       const sse: Sse = { response, events: [] }
       let text = ''
       response.on('data', (chunk) => {
@@ -109,21 +109,21 @@ function events(headers: Record<string, string> = BEARER, query = ''): Promise<S
 }
 
 function socket(query = '', headers: Record<string, string> = BEARER): WebSocket {
-  const one = new WebSocket(`ws://127.0.0.1:${door.port}/api/lab/stream${query}`, { headers })
+  const one = new WebSocket(`ws://127.0.0.1:${api.port}/api/lab/stream${query}`, { headers })
   opened.push(one)
   return one
 }
 
 const HEAVY = 'x'.repeat(256 * 1024)
-/** Heavy batches that a reader is told which reads none of them: more than every buffer on the way holds. */
+/** The number of large batches sent to a stalled reader: more than all buffers on the path can hold. */
 const MANY = 400
 
 describe('the stream', () => {
   it('begins with a state and goes on with batches, as server-sent events and as a WebSocket', async () => {
     const sse = await events()
     expect(sse.response.headers['content-type']).toBe('text/event-stream; charset=utf-8')
-    const told: { kind: string }[] = []
-    socket().on('message', (data) => told.push(JSON.parse(String(data)) as { kind: string }))
+    const received: { kind: string }[] = []
+    socket().on('message', (data) => received.push(JSON.parse(String(data)) as { kind: string }))
     await vi.waitFor(() => expect(readers()).toBe(2))
     lab.emit()
     await vi.waitFor(() => {
@@ -131,7 +131,7 @@ describe('the stream', () => {
         ['1', 'state', 'state'],
         ['2', 'batch', 'batch']
       ])
-      expect(told.map(({ kind }) => kind)).toEqual(['state', 'batch'])
+      expect(received.map(({ kind }) => kind)).toEqual(['state', 'batch'])
     })
   })
 
@@ -179,7 +179,7 @@ describe('the stream', () => {
     await vi.waitFor(() => expect(readers()).toBe(0))
     const last = await events()
     const ended = new Promise((resolve) => last.response.on('close', resolve))
-    await door.rest.close()
+    await api.rest.close()
     await ended
     expect(lab.listeners.size).toBe(0)
   })
@@ -197,7 +197,7 @@ describe('the stream', () => {
 
   it('is open to so many readers and no more', async () => {
     for (let i = 0; i < 128; i++) expect((await events()).response.statusCode).toBe(200)
-    expect(await httpRequest(door.port, 'GET', '/api/lab/stream')).toMatchObject({
+    expect(await httpRequest(api.port, 'GET', '/api/lab/stream')).toMatchObject({
       status: 429,
       json: { code: 8, message: 'too many streams at once: 129' }
     })

@@ -10,22 +10,22 @@ const FOLDER = new URL('../../resources/metrics/', import.meta.url)
 const ALERTS = new URL('alerts.yml', FOLDER).pathname
 
 let lab: Lab
-let door: RestOfLab
+let api: RestOfLab
 beforeAll(async () => {
-  // One copy: a stream that is busy enough to drop events takes many writes.
+  // One replica, because it takes many writes to make the stream drop events.
   lab = ring(undefined, 1)
-  door = await restOf(lab)
+  api = await restOf(lab)
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 50 })
   await settled(lab, 5)
 })
 afterAll(async () => {
-  await door.rest.close()
+  await api.rest.close()
   await lab.close()
 })
 
-/** The samples of a text of Prometheus: name with labels, and value. */
+/** Scrapes the metrics and returns the values by name and labels. */
 async function scrape(): Promise<Map<string, number>> {
-  const { status, text, headers } = await httpRequest(door.port, 'GET', '/metrics')
+  const { status, text, headers } = await httpRequest(api.port, 'GET', '/metrics')
   expect(status).toBe(200)
   expect(headers['content-type']).toBe('text/plain; version=0.0.4; charset=utf-8')
   const lines = text.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
@@ -53,7 +53,7 @@ describe('what is counted', () => {
       const { rpcs } = await ok(lab, 'record.info', {})
       const samples = await scrape()
       expect(sum(samples, 'torus_rpc_duration_seconds_count')).toBe(rpcs)
-      // Four of five keys belong to another node than the one that was asked.
+      // Four out of five keys belong to a node other than the one that received the request.
       expect(sum(samples, 'torus_rpc_duration_seconds_count{method="write"') - before).toBeGreaterThan(7000)
     })
     await ok(lab, 'clock.set', { paused: false })
@@ -76,8 +76,8 @@ describe('what is counted', () => {
   })
 
   it('is no secret, but not for everybody', async () => {
-    expect((await httpRequest(door.port, 'GET', '/metrics', { headers: {} })).status).toBe(401)
-    expect((await httpRequest(door.port, 'POST', '/metrics')).status).toBe(501)
+    expect((await httpRequest(api.port, 'GET', '/metrics', { headers: {} })).status).toBe(401)
+    expect((await httpRequest(api.port, 'POST', '/metrics')).status).toBe(501)
   })
 })
 
@@ -88,16 +88,16 @@ if (missing !== null) console.warn(`Prometheus is not asked: ${missing}`)
 withPrometheus('Prometheus', () => {
   let prometheus: Prometheus
   beforeAll(async () => {
-    prometheus = await Prometheus.start(`127.0.0.1:${door.port}`, TOKEN, ALERTS)
+    prometheus = await Prometheus.start(`127.0.0.1:${api.port}`, TOKEN, ALERTS)
     await vi.waitFor(async () => expect(await prometheus.query('up')).toMatchObject([{ value: 1 }]), { interval: 200 })
   })
   afterAll(() => prometheus.stop())
 
   it('finds text and rules well formed, and the rules as their own tests say', async () => {
-    const { text } = await httpRequest(door.port, 'GET', '/metrics')
-    // The client library's own names are not ours to mend.
-    const said = promtool(['check', 'metrics'], withoutLibrary(text))
-    expect(said).toBe('')
+    const { text } = await httpRequest(api.port, 'GET', '/metrics')
+    // The client library's metric names are outside this project's control.
+    const output = promtool(['check', 'metrics'], withoutLibrary(text))
+    expect(output).toBe('')
     expect(promtool(['check', 'rules', ALERTS])).toContain('10 rules found')
     expect(promtool(['test', 'rules', new URL('alerts.test.yml', FOLDER).pathname])).toContain('SUCCESS')
   })
@@ -106,7 +106,7 @@ withPrometheus('Prometheus', () => {
     const names = new Set(
       (await prometheus.query('count by (__name__) ({__name__=~".+"})')).map(({ metric }) => metric['__name__'])
     )
-    // What comes only with trouble or with work that this ring has not had.
+    // These appear only after failures or work that this ring has not seen.
     for (const name of ['torus_transfer_keys_total', 'torus_records_dropped_total']) names.add(name)
     for (const expression of expressions()) {
       const used = expression.match(/\b(torus|process|nodejs)_\w+/g) ?? []
@@ -134,7 +134,7 @@ withPrometheus('Prometheus', () => {
   })
 })
 
-/** The families of ours alone. */
+/** Keeps only this project's metric families. */
 function withoutLibrary(text: string): string {
   return `${text
     .split('\n\n')

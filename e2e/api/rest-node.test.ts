@@ -1,4 +1,4 @@
-/** The REST door of nodes alone: two of them on one ring, each with a door of its own. */
+/** The REST API of standalone nodes: two nodes on one ring, each with its own API. */
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { NodeProcess } from '../../src/main/cli/node/process'
@@ -114,11 +114,11 @@ it('counts the calls that its node makes', async () => {
 
 it('tells of its rounds and of changes around it by WebSocket', async () => {
   const socket = new WebSocket(`ws://127.0.0.1:${first.port}/api/ws`, { headers: BEARER })
-  const told: { type: string; node_id: string; nodes?: object[] }[] = []
-  socket.on('message', (data) => told.push(JSON.parse(String(data)) as (typeof told)[0]))
+  const received: { type: string; node_id: string; nodes?: object[] }[] = []
+  socket.on('message', (data) => received.push(JSON.parse(String(data)) as (typeof received)[0]))
   await vi.waitFor(() => {
-    expect(told[0]).toMatchObject({ type: 'ring_update', nodes: [{ id: idOf(first.self.id) }] })
-    expect(told.some(({ type, node_id }) => type === 'stabilization' && first.self.id.includes(node_id))).toBe(true)
+    expect(received[0]).toMatchObject({ type: 'ring_update', nodes: [{ id: idOf(first.self.id) }] })
+    expect(received.some(({ type, node_id }) => type === 'stabilization' && first.self.id.includes(node_id))).toBe(true)
   })
   socket.terminate()
 })

@@ -1,4 +1,4 @@
-/** The OpenAPI document against what the door really answers: every operation, every status that it promises. */
+/** Checks the OpenAPI document against the API's real responses, for every operation and every documented status. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -24,10 +24,10 @@ interface Document {
   components: { schemas: Record<string, object> }
 }
 
-/** A ring that fails every request as it is told to. */
+/** A lab that fails every request in the configured way. */
 class FailingLab implements LabApi {
   failure: FailureCode | 'throws' = 'conflict'
-  readonly #paper = new FakeLab()
+  readonly #fake = new FakeLab()
 
   async handle<C extends CommandName>(): Promise<Reply<C>> {
     if (this.failure === 'throws') throw new Error('lab is made of paper')
@@ -35,12 +35,12 @@ class FailingLab implements LabApi {
   }
 
   subscribe(listener: (update: Update) => void): () => void {
-    return this.#paper.subscribe(listener)
+    return this.#fake.subscribe(listener)
   }
 }
 
 let lab: Lab
-let door: RestOfLab
+let api: RestOfLab
 const failing = new FailingLab()
 let broken: RestOfLab
 let document: Document
@@ -53,27 +53,27 @@ const seen = new Set<string>()
 const folder = mkdtempSync(join(tmpdir(), 'torus-lab-openapi-'))
 
 beforeAll(async () => {
-  // Of a run before this one there is a record.
+  // Leave a saved recording of an earlier run.
   const before = ring(folder)
   await ok(before, 'settings.set', { keepRecord: true })
   await ok(before, 'lab.start', { count: 1, sampleKeys: 0 })
   await before.close()
   lab = ring(folder)
-  door = await restOf(lab)
+  api = await restOf(lab)
   broken = await restOf(failing)
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
-  document = (await httpRequest(door.port, 'GET', '/openapi.json')).json as Document
+  document = (await httpRequest(api.port, 'GET', '/openapi.json')).json as Document
   ajv.addSchema({ $id: 'doc', components: document.components })
 })
 afterAll(async () => {
-  await door.rest.close()
+  await api.rest.close()
   await broken.rest.close()
   await lab.close()
   rmSync(folder, { recursive: true, force: true })
 })
 
-/** Checks an answer against the schema that the document has for this operation and this status. */
+/** Validates a response against the documented schema for its operation and status. */
 function expectFit(path: string, method: string, answer: Answer): void {
   const operation = document.paths[path]?.[method.toLowerCase()]
   if (operation === undefined) throw new Error(`no operation: ${method} ${path}`)
@@ -111,7 +111,7 @@ it("fits the answers of Torus's routes", async () => {
       if (path.startsWith('/api/lab/')) continue
       const isPost = method === 'POST'
       const good = isPost ? { body: '{"key":"user:0001","value":"YQ=="}' } : {}
-      const to = (query: string, more = {}, port = door.port) =>
+      const to = (query: string, more = {}, port = api.port) =>
         httpRequest(port, method, fill(path) + query, { ...good, ...more })
       const node = lab.model.live()[0]?.id
       for (const answer of [
@@ -134,10 +134,10 @@ it("fits the answers of Torus's routes", async () => {
     }
 })
 
-/** A life of a lab in which every command succeeds. */
+/** Runs a lab session in which every command succeeds. */
 async function expectFitOfEveryCommand(): Promise<void> {
   const run = async (command: CommandName, request: object): Promise<unknown> => {
-    const answer = await httpRequest(door.port, 'POST', `/api/lab/${command}`, { body: JSON.stringify(request) })
+    const answer = await httpRequest(api.port, 'POST', `/api/lab/${command}`, { body: JSON.stringify(request) })
     expect(answer.status, `${command} ${answer.text.slice(0, 300)}`).toBe(200)
     expectFit(`/api/lab/${command}`, 'POST', answer)
     return answer.json
@@ -226,23 +226,23 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('lab.start', { count: 2 })
 }
 
-/** It does not end by itself before it is stopped. */
+/** A scenario that runs until it is stopped. */
 const SCENARIO = JSON.stringify({ name: 'Waits', nodes: 1, steps: [{ after: 60_000 }] })
 
 it('fits the answers of every command', () => expectFitOfEveryCommand())
 
 it('fits the refusals of every command', async () => {
-  // A request that every schema lets through to the lab, as its own schema describes it.
+  // `REQUESTS` holds requests that pass validation and so reach the lab.
   for (const command of COMMANDS) {
     const path = `/api/lab/${command}`
     const post = (port: number, body: string, more = {}) => httpRequest(port, 'POST', path, { body, ...more })
-    // Asked to confirm first, or refused as it is.
+    // An empty body either needs confirmation or is invalid.
     const isRefused = [400, 428].includes((await post(broken.port, '')).status)
     expect(document.paths[path]?.['post']?.requestBody?.required, command).toBe(isRefused)
-    expectFit(path, 'POST', await post(door.port, '{"colour":1}'))
-    expectFit(path, 'POST', await post(door.port, '{}', { headers: {} }))
-    expectFit(path, 'POST', await post(door.port, '{}', { headers: { ...BEARER, host: 'evil.example' } }))
-    expectFit(path, 'POST', await post(door.port, '{}', { headers: { ...BEARER, 'content-length': String(2 ** 30) } }))
+    expectFit(path, 'POST', await post(api.port, '{"colour":1}'))
+    expectFit(path, 'POST', await post(api.port, '{}', { headers: {} }))
+    expectFit(path, 'POST', await post(api.port, '{}', { headers: { ...BEARER, host: 'evil.example' } }))
+    expectFit(path, 'POST', await post(api.port, '{}', { headers: { ...BEARER, 'content-length': String(2 ** 30) } }))
     for (const failure of ['not-found', 'conflict', 'confirm', 'unavailable', 'timeout', 'internal'] as const) {
       failing.failure = failure
       expectFit(path, 'POST', await post(broken.port, JSON.stringify(REQUESTS[command] ?? {})))
@@ -250,7 +250,7 @@ it('fits the refusals of every command', async () => {
   }
 })
 
-/** The least that a command takes, where that is something. */
+/** The minimal request for each command that has required fields. */
 const REQUESTS: Partial<Record<CommandName, object>> = {
   'lab.start': { count: 1 },
   'lab.reset': { confirm: true },

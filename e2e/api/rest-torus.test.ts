@@ -1,4 +1,4 @@
-/** Torus's routes over a real ring, as TORUS's own clients use them. */
+/** Torus's routes over a real ring, as Torus's own clients use them. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Lab } from '../../src/main/lab/lab'
@@ -9,12 +9,12 @@ import { httpRequest, BEARER, ring, type RestOfLab, restOf, TOKEN } from './rest
 
 const torus = new TorusClient('')
 let lab: Lab
-let door: RestOfLab
+let api: RestOfLab
 beforeAll(async () => {
   lab = ring()
   await ok(lab, 'lab.start', { count: 4 })
   await settled(lab, 4)
-  door = await restOf(lab, {
+  api = await restOf(lab, {
     nodePorts: true,
     onPorts: (ports) => void lab.setHttpPorts(ports),
     allowOrigins: ['http://pages.example'],
@@ -23,11 +23,11 @@ beforeAll(async () => {
 })
 afterAll(async () => {
   torus.close()
-  await door.rest.close()
+  await api.rest.close()
   await lab.close()
 })
 
-const get = (path: string, port = door.port) => httpRequest(port, 'GET', path)
+const get = (path: string, port = api.port) => httpRequest(port, 'GET', path)
 const base64 = (text: string): string => Buffer.from(text).toString('base64')
 const idOf = (hex: string): string => Buffer.from(hex.replace(/^(00)+/, ''), 'hex').toString('base64')
 
@@ -40,7 +40,7 @@ interface NodeJson {
   replicaCount: number
 }
 
-const set = (body: unknown) => httpRequest(door.port, 'POST', '/api/keys', { body: JSON.stringify(body) })
+const set = (body: unknown) => httpRequest(api.port, 'POST', '/api/keys', { body: JSON.stringify(body) })
 
 it('a request that comes while the first ring is starting waits for it', async () => {
   const young = ring()
@@ -52,16 +52,16 @@ it('a request that comes while the first ring is starting waits for it', async (
       httpRequest(port, 'POST', '/api/keys', { body: '{"key":"early","value":"MQ=="}' })
     ])
     expect([info.status, put.status], `${info.text} ${put.text}`).toEqual([200, 200])
-    expect(await started).toBe('3 nodes run and hold 0 sample keys.')
+    expect(await started).toBe('3 nodes are running with 0 sample keys.')
   } finally {
     await rest.close()
     await young.close()
   }
-  // Nobody waits for a ring that nobody starts.
+  // A request does not wait if no ring is starting.
   const empty = ring()
-  const door = await restOf(empty)
-  expect(await httpRequest(door.port, 'GET', '/api/node/info')).toMatchObject({ status: 503, json: { code: 14 } })
-  await door.rest.close()
+  const api = await restOf(empty)
+  expect(await httpRequest(api.port, 'GET', '/api/node/info')).toMatchObject({ status: 503, json: { code: 14 } })
+  await api.rest.close()
   await empty.close()
 })
 
@@ -92,18 +92,18 @@ describe('a node', () => {
   it("has a port of its own, by which the ring can be walked as Torus's page walks it", async () => {
     await vi.waitFor(async () => {
       const { node } = (await get('/api/node/info')).json as { node: NodeJson }
-      expect(node.httpPort).not.toBe(door.port)
+      expect(node.httpPort).not.toBe(api.port)
     })
     const seen: string[] = []
-    let port = door.port
+    let port = api.port
     for (;;) {
       const { node } = (await get('/api/node/info', port)).json as { node: NodeJson }
       if (seen.includes(node.id)) break
       seen.push(node.id)
-      // Nodes of Torus are told the same.
+      // Torus nodes get the same answer over gRPC.
       await vi.waitFor(async () => {
-        const { node: told } = await torus.call(`127.0.0.1:${node.port}`, 'GetNodeInfo', {}, 5000)
-        expect(told).toMatchObject({ httpPort: node.httpPort, keyCount: node.keyCount, replicaCount: 0 })
+        const { node: overGrpc } = await torus.call(`127.0.0.1:${node.port}`, 'GetNodeInfo', {}, 5000)
+        expect(overGrpc).toMatchObject({ httpPort: node.httpPort, keyCount: node.keyCount, replicaCount: 0 })
       })
       const { successors } = (await get('/api/node/successors', port)).json as { successors: NodeJson[] }
       port = successors[0]?.httpPort ?? 0
@@ -146,8 +146,8 @@ describe('keys', () => {
     expect(lookup.hops).toBe(lookup.path.length - 1)
     const owner = (await ok(lab, 'key.lookup', { key: 'user:1' })).owner ?? ''
     expect(lookup.responsibleNode.id).toBe(idOf(owner))
-    expect((await httpRequest(door.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
-    expect((await httpRequest(door.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
+    expect((await httpRequest(api.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
+    expect((await httpRequest(api.port, 'DELETE', '/api/keys/user:1')).json).toEqual({ success: true })
     expect((await get('/api/keys/user:1')).json).toEqual({ value: '', found: false })
   })
 
@@ -156,7 +156,7 @@ describe('keys', () => {
     const path = encodeURIComponent(key)
     for (const form of [path, path.replaceAll('%2F', '/')])
       expect((await get(`/api/keys/${form}`)).json).toEqual({ value: base64(key), found: true })
-    await httpRequest(door.port, 'DELETE', `/api/keys/${path}`)
+    await httpRequest(api.port, 'DELETE', `/api/keys/${path}`)
     expect((await get(`/api/keys/${path}`)).json).toEqual({ value: '', found: false })
   })
 
@@ -166,11 +166,11 @@ describe('keys', () => {
     expect((await get('/api/keys/bytes')).json).toEqual({ value: bytes.toString('base64'), found: true })
     const { rows } = await ok(lab, 'key.list', { search: 'bytes' })
     expect(rows[0]?.expiresAt).toBeGreaterThan(Date.now())
-    await httpRequest(door.port, 'DELETE', '/api/keys/bytes')
+    await httpRequest(api.port, 'DELETE', '/api/keys/bytes')
   })
 })
 
-/** What every refusal must leave alone. */
+/** The keys, which a refused request must not change. */
 const keysNow = async (): Promise<string[]> => (await ok(lab, 'key.list', {})).rows.map(({ key }) => key)
 const big = base64('x'.repeat(1024 * 1024 + 3))
 
@@ -202,10 +202,10 @@ describe('bad input', () => {
     ['GET', '/api/nodes', undefined, 404, 5, 'no such path: "/api/nodes"'],
     ['GET', '/api', undefined, 404, 5, 'no such path: "/api"'],
     ['GET', '/api/lookup/a?node=zz', undefined, 404, 5, 'unknown node: zz']
-  ])('%s %s %s is %d', async (method, path, body, status, code, says) => {
+  ])('%s %s %s is %d', async (method, path, body, status, code, message) => {
     const before = await keysNow()
-    const answer = await httpRequest(door.port, method, path, body === undefined ? {} : { body })
-    expect(answer.json).toEqual({ code, message: expect.stringContaining(says), details: [] })
+    const answer = await httpRequest(api.port, method, path, body === undefined ? {} : { body })
+    expect(answer.json).toEqual({ code, message: expect.stringContaining(message), details: [] })
     expect(answer.status).toBe(status)
     expect(await keysNow()).toEqual(before)
   })
@@ -222,7 +222,7 @@ describe('bad input', () => {
 
 describe('the token', () => {
   it.each(['/api/node/info', '/api/keys/a', '/openapi.json', '/api/nothing'])('is needed for %s', async (path) => {
-    expect(await httpRequest(door.port, 'GET', path, { headers: {} })).toMatchObject({
+    expect(await httpRequest(api.port, 'GET', path, { headers: {} })).toMatchObject({
       status: 401,
       json: { code: 16 }
     })
@@ -230,17 +230,17 @@ describe('the token', () => {
       ['authorization', `Bearer ${TOKEN}x`],
       ['x-auth-token', 'wrong']
     ] as const)
-      expect(await httpRequest(door.port, 'GET', path, { headers: { [name]: value } })).toMatchObject({
+      expect(await httpRequest(api.port, 'GET', path, { headers: { [name]: value } })).toMatchObject({
         status: 401,
         json: { code: 16, message: 'wrong token' }
       })
   })
 
   it("comes as Torus's own header too, and health needs none", async () => {
-    expect((await httpRequest(door.port, 'GET', '/api/node/info', { headers: { 'x-auth-token': TOKEN } })).status).toBe(
+    expect((await httpRequest(api.port, 'GET', '/api/node/info', { headers: { 'x-auth-token': TOKEN } })).status).toBe(
       200
     )
-    expect(await httpRequest(door.port, 'GET', '/health', { headers: {} })).toMatchObject({
+    expect(await httpRequest(api.port, 'GET', '/health', { headers: {} })).toMatchObject({
       status: 200,
       json: { status: 'ok' }
     })
@@ -249,13 +249,13 @@ describe('the token', () => {
   it('is no use at a foreign host or from a foreign page', async () => {
     for (const headers of [{ host: 'evil.example' }, { origin: 'http://evil.example' }, { origin: 'null' }])
       expect(
-        await httpRequest(door.port, 'GET', '/api/node/info', { headers: { ...BEARER, ...(headers as object) } })
+        await httpRequest(api.port, 'GET', '/api/node/info', { headers: { ...BEARER, ...(headers as object) } })
       ).toMatchObject({ status: 403, json: { code: 7 } })
   })
 
   it("is needed by the pages that are allowed, and not on Torus's routes by those that are trusted", async () => {
     const asPage = (origin: string, path: string, more = {}) =>
-      httpRequest(door.port, 'GET', path, { headers: { origin, ...more } })
+      httpRequest(api.port, 'GET', path, { headers: { origin, ...more } })
     expect((await asPage('http://pages.example', '/api/node/info')).status).toBe(401)
     const allowed = await asPage('http://pages.example', '/api/node/info', BEARER)
     expect(allowed).toMatchObject({
@@ -264,22 +264,22 @@ describe('the token', () => {
     })
     expect((await asPage('http://torus.example', '/api/node/info')).status).toBe(200)
     expect((await asPage('http://torus.example', '/openapi.json')).status).toBe(401)
-    const command = await httpRequest(door.port, 'POST', '/api/lab/lab.state', {
+    const command = await httpRequest(api.port, 'POST', '/api/lab/lab.state', {
       headers: { origin: 'http://torus.example' },
       body: '{}'
     })
     expect(command.status).toBe(401)
-    const preflight = await httpRequest(door.port, 'OPTIONS', '/api/keys', {
+    const preflight = await httpRequest(api.port, 'OPTIONS', '/api/keys', {
       headers: { origin: 'http://torus.example', 'access-control-request-method': 'POST' }
     })
     expect(preflight).toMatchObject({ status: 204, headers: { 'access-control-allow-origin': 'http://torus.example' } })
-    const foreign = await httpRequest(door.port, 'OPTIONS', '/api/keys', { headers: { origin: 'http://evil.example' } })
+    const foreign = await httpRequest(api.port, 'OPTIONS', '/api/keys', { headers: { origin: 'http://evil.example' } })
     expect(foreign.status).toBe(403)
     expect(foreign.headers['access-control-allow-origin']).toBeUndefined()
   })
 })
 
-interface Told {
+interface RingMessage {
   type: string
   node_id: string
   timestamp: number
@@ -289,31 +289,31 @@ interface Told {
 
 describe('the WebSocket', () => {
   const open = (query = '', headers: Record<string, string> = BEARER) =>
-    new WebSocket(`ws://127.0.0.1:${door.port}/api/ws${query}`, { headers })
+    new WebSocket(`ws://127.0.0.1:${api.port}/api/ws${query}`, { headers })
 
   it('tells who came, who went and what the ring is', async () => {
     const socket = open()
-    const told: Told[] = []
-    socket.on('message', (data) => told.push(JSON.parse(String(data)) as Told))
-    await vi.waitFor(() => expect(told[0]).toMatchObject({ type: 'ring_update' }))
-    expect(told[0]?.nodes).toHaveLength(4)
+    const received: RingMessage[] = []
+    socket.on('message', (data) => received.push(JSON.parse(String(data)) as RingMessage))
+    await vi.waitFor(() => expect(received[0]).toMatchObject({ type: 'ring_update' }))
+    expect(received[0]?.nodes).toHaveLength(4)
     const { node } = await ok(lab, 'node.add', {})
     const short = node.id.replace(/^0+/, '').slice(0, 16)
     await vi.waitFor(() => {
-      expect(told).toContainEqual({
+      expect(received).toContainEqual({
         type: 'node_join',
         node_id: short,
         timestamp: expect.any(Number),
         message: `Node joined Chord ring: ${node.address}`
       })
-      expect(told.some(({ type, nodes }) => type === 'ring_update' && nodes?.length === 5)).toBe(true)
-      expect(told.some(({ type }) => type === 'stabilization')).toBe(true)
+      expect(received.some(({ type, nodes }) => type === 'ring_update' && nodes?.length === 5)).toBe(true)
+      expect(received.some(({ type }) => type === 'stabilization')).toBe(true)
     })
     await ok(lab, 'node.leave', { node: node.id })
     await ok(lab, 'node.forget', { node: node.id })
     await vi.waitFor(() => {
-      expect(told).toContainEqual(expect.objectContaining({ type: 'node_leave', node_id: short }))
-      expect(told.filter(({ type }) => type === 'ring_update').at(-1)?.nodes).toHaveLength(4)
+      expect(received).toContainEqual(expect.objectContaining({ type: 'node_leave', node_id: short }))
+      expect(received.filter(({ type }) => type === 'ring_update').at(-1)?.nodes).toHaveLength(4)
     })
     socket.terminate()
     await settled(lab, 4)
@@ -322,12 +322,12 @@ describe('the WebSocket', () => {
   it('hears of the rounds of one node only', async () => {
     const [one] = lab.model.live()
     const socket = open(`?node=${one?.id}`)
-    const told: Told[] = []
-    socket.on('message', (data) => told.push(JSON.parse(String(data)) as Told))
-    await vi.waitFor(() => expect(told.length).toBeGreaterThan(0))
+    const received: RingMessage[] = []
+    socket.on('message', (data) => received.push(JSON.parse(String(data)) as RingMessage))
+    await vi.waitFor(() => expect(received.length).toBeGreaterThan(0))
     await ok(lab, 'clock.step', {})
-    await vi.waitFor(() => expect(told.some(({ type }) => type === 'stabilization')).toBe(true))
-    const rounds = told.filter(({ type }) => type === 'stabilization')
+    await vi.waitFor(() => expect(received.some(({ type }) => type === 'stabilization')).toBe(true))
+    const rounds = received.filter(({ type }) => type === 'stabilization')
     expect(new Set(rounds.map(({ node_id }) => node_id))).toEqual(new Set([one?.id.replace(/^0+/, '').slice(0, 16)]))
     await ok(lab, 'clock.set', { paused: false })
     socket.terminate()

@@ -1,4 +1,4 @@
-/** Traces, taken by a stand-in of a collector that holds what arrives to the schema of OTLP. */
+/** Trace export, received by a fake collector that validates it against the OTLP schema. */
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Ajv2020 } from 'ajv/dist/2020.js'
@@ -58,18 +58,18 @@ let status = 200
 let requests = 0
 const faults: string[] = []
 const spans: Span[] = []
-let door: RestOfLab
+let api: RestOfLab
 const lab = ring()
 
 beforeEach(async () => {
-  collector = createServer((asked, response) => {
+  collector = createServer((incoming, response) => {
     let body = ''
-    asked.on('data', (chunk) => (body += String(chunk)))
-    asked.on('end', () => {
+    incoming.on('data', (chunk) => (body += String(chunk)))
+    incoming.on('end', () => {
       requests++
       const data = JSON.parse(body) as unknown
-      if (asked.method !== 'POST' || asked.url !== '/v1/traces') faults.push(`${asked.method} ${asked.url}`)
-      if (asked.headers['content-type'] !== 'application/json') faults.push('content type')
+      if (incoming.method !== 'POST' || incoming.url !== '/v1/traces') faults.push(`${incoming.method} ${incoming.url}`)
+      if (incoming.headers['content-type'] !== 'application/json') faults.push('content type')
       if (!validate(data)) faults.push(JSON.stringify(validate.errors))
       else if (status === 200)
         for (const one of data.resourceSpans) {
@@ -80,12 +80,12 @@ beforeEach(async () => {
     })
   })
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve))
-  door = await restOf(lab, { otlp: `http://127.0.0.1:${(collector.address() as AddressInfo).port}` })
+  api = await restOf(lab, { otlp: `http://127.0.0.1:${(collector.address() as AddressInfo).port}` })
   await ok(lab, 'lab.start', { count: 5 })
   await settled(lab, 5)
 })
 afterEach(async () => {
-  await door.rest.close()
+  await api.rest.close()
   await lab.close()
   collector.closeAllConnections()
   collector.close()
@@ -95,10 +95,10 @@ it('are a span for each request with its hops, and for each hand-off; a collecto
   status = 503
   const before = Date.now()
   await ok(lab, 'node.add', {})
-  await httpRequest(door.port, 'POST', '/api/keys', { body: '{"key":"traced","value":"YQ=="}' })
+  await httpRequest(api.port, 'POST', '/api/keys', { body: '{"key":"traced","value":"YQ=="}' })
   const lookup = await ok(lab, 'key.lookup', { key: 'traced' })
   await vi.waitFor(() => expect(requests).toBeGreaterThan(0))
-  // Those of the ring's start may have gone before.
+  // Spans of the ring's start may have been sent already.
   expect(spans.map(({ name }) => name)).not.toContain('put')
   status = 200
   await vi.waitFor(() =>
@@ -118,8 +118,8 @@ it('are a span for each request with its hops, and for each hand-off; a collecto
   const hops = spans.filter(({ parentSpanId }) => parentSpanId === root.spanId)
   expect(hops).toHaveLength(lookup.path.length)
   expect(hops.every(({ traceId }) => traceId === root.traceId)).toBe(true)
-  // The same trace as in the record, where all of its calls are.
+  // The trace id matches the recording's, which holds all its calls.
   expect(root.traceId).toBe(traceIdOf(lookup.trace as number))
-  const { text: metrics } = await httpRequest(door.port, 'GET', '/metrics')
+  const { text: metrics } = await httpRequest(api.port, 'GET', '/metrics')
   expect(metrics).toContain(`torus_spans_sent_total ${spans.length}`)
 })

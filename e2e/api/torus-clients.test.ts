@@ -1,4 +1,4 @@
-/** Torus's service as clients see it whose stubs come from Python's and Go's official tools, made from our torus.proto. */
+/** Torus's service, called by clients whose stubs the official Python and Go tools generate from torus.proto. */
 import { execFile } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -38,7 +38,7 @@ async function setUpPython(): Promise<string> {
   return join(folder, 'client.py')
 }
 
-/** The Go client, built from its stubs; Python brings the compiler of .proto files for both. */
+/** Builds the Go client from its stubs. Python's package provides protoc for both languages. */
 async function setUpGo(): Promise<string> {
   const bin = join(CACHE, 'bin')
   const env = { ...process.env, GOBIN: bin }
@@ -72,7 +72,7 @@ async function setUpGo(): Promise<string> {
   return join(bin, 'torus-client')
 }
 
-/** What is missing here is a reason to leave the clients out, and in CI a failure. */
+/** Sets up the clients. If something is missing, the tests are skipped locally and fail in CI. */
 async function clients(): Promise<{ script: string; program: string } | { missing: string }> {
   const made = existsSync(join(CACHE, 'bin/torus-client'))
   if (!process.env['CI'] && !made) return { missing: `CI=1 sets them up: python3, ${PYTHON_PACKAGES.join(' ')}, go` }

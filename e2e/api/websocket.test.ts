@@ -9,7 +9,7 @@ import { socketConnection } from '../../src/renderer/connection/websocket'
 import { SECRET_HEADER, socketProtocols, secretIn } from '../../src/shared/api/connection'
 import { describeConnection, lastSeq, record } from './contract'
 
-// The browser's door runs in Node here, over the same wire.
+// The browser's connection runs in Node here, over a real WebSocket.
 Object.assign(globalThis, { WebSocket: Socket })
 
 const gateways: Gateway[] = []
@@ -44,7 +44,7 @@ function dial(port: number, headers: Record<string, string>, secret = ''): Socke
   return new Socket(`ws://127.0.0.1:${port}/door`, socketProtocols(secret), { headers })
 }
 
-function doorTo(gateway: Gateway, { cookie, secret }: Session) {
+function connectionTo(gateway: Gateway, { cookie, secret }: Session) {
   const { port } = gateway
   return socketConnection({
     connect: () => dial(port, { cookie, origin: `http://127.0.0.1:${port}` }, secret) as unknown as WebSocket,
@@ -58,11 +58,11 @@ function doorTo(gateway: Gateway, { cookie, secret }: Session) {
 
 describeConnection('browser', async (lab) => {
   const gateway = await gatewayTo(lab)
-  const door = doorTo(gateway, await sessionOf(gateway))
-  return { connection: door, close: async () => door.close() }
+  const connection = connectionTo(gateway, await sessionOf(gateway))
+  return { connection, close: async () => connection.close() }
 })
 
-/** How the gateway turns a WebSocket away: its HTTP status and sentence. */
+/** The HTTP status and message with which the gateway refuses a WebSocket. */
 function refusalOf(socket: Socket): Promise<[number | undefined, string]> {
   return new Promise((resolve, reject) => {
     socket.on('open', () => reject(new Error('socket was let in')))
@@ -75,7 +75,7 @@ function refusalOf(socket: Socket): Promise<[number | undefined, string]> {
   })
 }
 
-/** Code and reason with which the gateway ends a socket that is open. */
+/** The code and reason with which the gateway closes an open socket. */
 function endOf(socket: Socket): Promise<[number, string]> {
   return new Promise((resolve) => socket.on('close', (code, reason) => resolve([code, String(reason)])))
 }
@@ -124,7 +124,7 @@ describe('who comes in', () => {
     expect((await refusalOf(dial(port, { origin }, secret)))[0]).toBe(401)
     expect((await refusalOf(dial(port, { origin, cookie: `torus_lab_${port}=x` }, secret)))[0]).toBe(401)
     const elsewhere = new Socket(`ws://127.0.0.1:${port}/other`, { headers: { cookie, origin } })
-    expect(await refusalOf(elsewhere)).toEqual([404, 'no such door: /other'])
+    expect(await refusalOf(elsewhere)).toEqual([404, 'no such socket: /other'])
   })
 
   it('names a port that is in use', async () => {
@@ -145,7 +145,7 @@ describe('bad frames', () => {
 
   it.each([
     ['not json', 1008, 'frame is not JSON: not json'],
-    ['{"t":"hi"}', 1008, 'frame of unknown kind: "hi"'],
+    ['{"t":"hi"}', 1008, 'unknown frame type: "hi"'],
     [Buffer.from('{"t":"resync"}'), 1003, 'frame is not text']
   ])('ends the connection on %s with the reason', async (frame, code, reason) => {
     const { lab, socket } = await dialIn()
@@ -182,7 +182,7 @@ describe('a lost connection', () => {
     const gateway = await gatewayTo(lab)
     const sockets: Socket[] = []
     const { cookie, secret } = await sessionOf(gateway)
-    const door = socketConnection({
+    const connection = socketConnection({
       connect: () => {
         const socket = dial(gateway.port, { cookie, origin: `http://127.0.0.1:${gateway.port}` }, secret)
         sockets.push(socket)
@@ -190,26 +190,26 @@ describe('a lost connection', () => {
       },
       checkSession: async () => 'valid'
     })
-    const seen = record(door)
+    const seen = record(connection)
     await expect.poll(seen.kinds).toContain('state')
-    const underWay = door.call('clock.set', {})
+    const pending = connection.call('clock.set', {})
     sockets[0]?.terminate()
-    expect(await underWay).toMatchObject({
+    expect(await pending).toMatchObject({
       ok: false,
-      error: { code: 'unavailable', message: expect.stringContaining('clock.set may or may not have been done') }
+      error: { code: 'unavailable', message: expect.stringContaining('clock.set may or may not have run') }
     })
-    expect(await door.call('clock.set', {})).toMatchObject({ ok: false, error: { code: 'unavailable' } })
+    expect(await connection.call('clock.set', {})).toMatchObject({ ok: false, error: { code: 'unavailable' } })
     lab.seq = 7
     await expect.poll(() => lastSeq(seen.updates)).toBe(7)
     expect(seen.statuses.map(({ state }) => state)).toEqual(['open', 'closed', 'open'])
-    door.close()
+    connection.close()
   })
 
   it('waits for a lab that comes back, but not for one that forgot the page', async () => {
     const gateway = await gatewayTo(new FakeLab())
     const { port } = gateway
-    const door = doorTo(gateway, await sessionOf(gateway))
-    const seen = record(door)
+    const connection = connectionTo(gateway, await sessionOf(gateway))
+    const seen = record(connection)
     await expect.poll(() => seen.statuses.at(-1)).toEqual({ state: 'open' })
     await gateway.close()
     await expect
@@ -217,6 +217,6 @@ describe('a lost connection', () => {
       .toEqual({ state: 'closed', reason: 'the lab has stopped; trying again', final: false })
     await gatewayTo(new FakeLab(), port)
     await expect.poll(() => seen.statuses.at(-1)).toMatchObject({ state: 'closed', final: true })
-    door.close()
+    connection.close()
   })
 })

@@ -6,7 +6,7 @@ import { expect, test } from '../window/test'
 const [A = '', B = ''] = RING_8.ids
 
 for (const colorScheme of ['dark', 'light'] as const)
-  // The colours differ, and little else: one of the two is for the nightly run.
+  // The themes differ in little but colour, so one of them runs only at night.
   test.describe(colorScheme, { tag: colorScheme === 'light' ? ['@night'] : [] }, () => {
     test.use({ colorScheme, contextOptions: { reducedMotion: 'reduce' } })
 
@@ -52,7 +52,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await expectClean(win, 'dialog')
       await win.escape()
       await page.keyboard.press('?')
-      await expect(win.dialog('Keys')).toBeVisible()
+      await expect(win.dialog('Keyboard shortcuts')).toBeVisible()
       await expectClean(win, 'sheet of keys')
       await win.escape()
       await win.button('More').click()

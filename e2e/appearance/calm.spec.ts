@@ -1,10 +1,10 @@
-/** The window at rest: how much is there to be read and pressed, and how much room the ring has. */
+/** The idle window: how many words and controls it shows, and how much space the ring gets. */
 import { RING_16, sampleKeys } from '../window/ring'
 import { expect, test } from '../window/test'
 
 test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40) } })
 
-/** Most controls and words, and the least share of the window's height that the circle's diameter has. */
+/** Upper limits on controls and words, and the ring's minimum diameter as a share of the window's height. */
 const MOST_CONTROLS = 26
 const MOST_WORDS = 170
 const SIZES = [
@@ -56,13 +56,13 @@ test.describe('with copies', () => {
   test('a split is two coloured sides, says who can write what, and is healed by one click', async ({ win, lab }) => {
     const { page } = win
     await win.barButton('Experiments').click()
-    await page.getByRole('button', { name: /^Cut the network in two/ }).click()
-    await expect(win.health).toHaveText('Split: 7 nodes cannot reach 9')
-    await expect(win.outcome).toContainText('Split: 7 nodes cannot reach 9.')
+    await page.getByRole('button', { name: /^Partition the network/ }).click()
+    await expect(win.health).toHaveText('Partition: 7 nodes cannot reach 9')
+    await expect(win.outcome).toContainText('Partition: 7 nodes cannot reach 9.')
     await expect(win.ring.getByText('7 nodes', { exact: true })).toBeVisible()
     await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
     await page.getByRole('button', { name: 'Heal', exact: true }).click()
-    await expect(win.outcome).toContainText('The split is healed.')
+    await expect(win.outcome).toContainText('The partition healed.')
     expect((await lab.call('lab.state', {})).faults).toEqual([])
   })
 })

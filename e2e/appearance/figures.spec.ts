@@ -1,9 +1,9 @@
-/** Figures that were measured: each with a chart, a table and CSV. */
+/** Statistics: each measure has a chart, a table and a CSV export. */
 import type { LabWindow } from '../window/lab-window'
 import { RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
-// All lookups of the lab are counted here, so nobody else may have asked it anything.
+// This test counts all lookups of the lab, so it cannot share one with other tests.
 test.use({ permissions: ['clipboard-read', 'clipboard-write'], labOf: 'figures' })
 
 const CARDS = [
@@ -11,10 +11,10 @@ const CARDS = [
   'Latency',
   'Forward hops',
   'Keys per node',
-  'Requests a second',
-  'Calls a second',
-  'Bytes a second',
-  'Host late',
+  'Requests per second',
+  'Calls per second',
+  'Bytes per second',
+  'Host lag',
   'Events not sent'
 ]
 const card = (win: LabWindow, name: string) => win.page.getByRole('region', { name, exact: true })

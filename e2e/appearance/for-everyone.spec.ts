@@ -1,4 +1,4 @@
-/** The window for everyone: 200 % zoom, forced colours, reduced motion by choice, and axe in states that come and go. */
+/** Accessibility: 200 % zoom, forced colours, the reduced-motion setting, and axe in transient states. */
 import { steadyDelay } from '../../src/shared/api/fault'
 import { expectClean } from '../window/axe'
 import { cutControls } from '../window/cut'
@@ -75,7 +75,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await win.showTab('Nodes')
       expect(await outline('.data-row[aria-selected="true"]')).toBe('solid')
       expect(await outline('.drawer-tabs [role="tab"][aria-selected="true"]')).toBe('solid')
-      // The picture takes the person's colours, not ours.
+      // The ring uses the system's colours, not the theme's.
       const canvasText = await page.evaluate(() => {
         const probe = document.body.appendChild(document.createElement('i'))
         probe.style.color = 'CanvasText'

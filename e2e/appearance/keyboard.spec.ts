@@ -1,4 +1,4 @@
-/** The main job with the keyboard alone: the mouse is never touched. */
+/** The main workflow by keyboard only. */
 import type { Page } from '@playwright/test'
 import { RING_8, hashId, keysOf, ownerOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -105,7 +105,7 @@ test('Escape belongs to an input method that composes: no dialog closes, no fiel
     await page.keyboard.press('Escape')
   }
   await page.keyboard.press('p')
-  // The field has the focus with the next frame, and only then takes a composition.
+  // The field gets the focus on the next frame, and only then accepts a composition.
   await expect(focused(page)).toHaveAccessibleName('Key')
   await compose('に')
   await expect(focused(page)).toHaveValue('に')
@@ -157,11 +157,11 @@ test('the ring is walked as a list, with a menu for each node', async ({ win }) 
   await expect(focused(page)).toHaveRole('menuitem')
   await keyboard.press('Escape')
   await expect(menu).toBeHidden()
-  // The menu gives the focus back; only then may it go elsewhere.
+  // Wait for the menu to restore the focus before moving it elsewhere.
   await expect(ring).toBeFocused()
 })
 
-/** Whether the focus is in the dialog, or between the page and the browser's own controls: nowhere behind it. */
+/** Whether the focus is in the dialog or on the body (on its way to the browser's controls), not behind the dialog. */
 const holdsFocus = (dialog: Element) =>
   dialog.contains(document.activeElement) || document.activeElement === document.body
 
@@ -244,9 +244,9 @@ test('tabs, theme, spacing, pause and the sheet of keys', async ({ win }) => {
   await expect(win.button('Pause maintenance')).toBeVisible()
 
   await keyboard.press('?')
-  const sheet = win.dialog('Keys')
+  const sheet = win.dialog('Keyboard shortcuts')
   await expect(sheet).toContainText('Crash selected node')
-  await sheet.getByRole('checkbox', { name: 'Single keys act outside of text fields' }).focus()
+  await sheet.getByRole('checkbox', { name: 'Single-key shortcuts outside text fields' }).focus()
   await keyboard.press('Space')
   await keyboard.press('Escape')
   await expect(sheet).toBeHidden()
@@ -289,11 +289,11 @@ test('a whole request from a chosen node', async ({ win }) => {
   await keyboard.press('g')
   await expect(focused(page)).toHaveAccessibleName('Key')
   await keyboard.type(key)
-  await win.button('More of the request').press('Enter')
+  await win.button('Request options').press('Enter')
   const from = page.getByRole('form', { name: 'Request' }).getByRole('combobox', { name: 'Ask' })
   await from.focus()
   await keyboard.press('Enter')
-  // One letter is enough; between several a busy machine may take so long that each begins a new search.
+  // Type one letter only: on a busy machine, the delay between letters can restart the search.
   const start = RING_8.ids[6] ?? ''
   await keyboard.press(start.charAt(0))
   await keyboard.press('Enter')

@@ -1,4 +1,4 @@
-/** The picture: a ring drawn in place, lookups along their real path, who owns what after a join, the pace of the protocol. */
+/** The drawing of the ring: in-place updates, lookup paths, ownership after a join, and the protocol clock. */
 import { steadyDelay } from '../../src/shared/api/fault'
 import type { Hop, LookupView } from '../../src/shared/model'
 import type { SocketClient } from '../window/client'
@@ -12,18 +12,18 @@ test('nodes stand at their true angles, or evenly', async ({ win }) => {
   const { ids } = RING_8
   const circle = await win.circle(ids[0] ?? '', ids[4] ?? '')
   for (const id of ids) {
-    const place = await win.centreOf(id)
-    const turn = (Math.atan2(place.x - circle.x, circle.y - place.y) / (2 * Math.PI) + 1) % 1
+    const centre = await win.centreOf(id)
+    const turn = (Math.atan2(centre.x - circle.x, circle.y - centre.y) / (2 * Math.PI) + 1) % 1
     expect(Math.abs(turn - turnOf(id)), short(id)).toBeLessThan(0.002)
-    expect(Math.abs(Math.hypot(place.x - circle.x, place.y - circle.y) - circle.radius), short(id)).toBeLessThan(1)
+    expect(Math.abs(Math.hypot(centre.x - circle.x, centre.y - circle.y) - circle.radius), short(id)).toBeLessThan(1)
   }
   await win.chooseFromMenuRadio('View', 'Even spacing')
   const gap = 2 * circle.radius * Math.sin(Math.PI / ids.length)
   await expect
     .poll(async () => {
-      const places = await Promise.all(ids.map((id) => win.centreOf(id)))
-      const gaps = places.map((p, i) => {
-        const q = places[(i + 1) % places.length] ?? p
+      const centres = await Promise.all(ids.map((id) => win.centreOf(id)))
+      const gaps = centres.map((p, i) => {
+        const q = centres[(i + 1) % centres.length] ?? p
         return Math.hypot(p.x - q.x, p.y - q.y)
       })
       return Math.max(...gaps.map((one) => Math.abs(one - gap)))
@@ -32,8 +32,8 @@ test('nodes stand at their true angles, or evenly', async ({ win }) => {
 })
 
 test('the ring is changed in place: what was drawn stays the same element', async ({ win, lab }) => {
-  const kept = RING_8.ids[3] ?? ''
-  const element = await win.disc(kept).elementHandle()
+  const unchanged = RING_8.ids[3] ?? ''
+  const element = await win.disc(unchanged).elementHandle()
   const ring = await win.ring.elementHandle()
   await lab.call('node.add', { id: idOf('7000') })
   await expect(win.disc(idOf('7000'))).toHaveAttribute('data-state', 'running')
@@ -45,7 +45,7 @@ test('the ring is changed in place: what was drawn stays the same element', asyn
       const now = document.querySelector(`[data-testid="ring"] [data-node="${String(id)}"]`)
       return node === now && svg === document.querySelector('[data-testid="ring"]')
     },
-    [element, ring, kept] as const
+    [element, ring, unchanged] as const
   )
   expect(same).toBe(true)
 })
@@ -66,7 +66,7 @@ test('where keys lie shows as bars that grow', async ({ win, lab }) => {
 
 test('what is drawn is as sharp as the screen that the window moves to', async ({ win }) => {
   const { page } = win
-  // A browser without a screen has other pixel ratios, and tells nobody of them.
+  // A headless browser changes its pixel ratio without firing the media query's event.
   await page.addInitScript(() => {
     const real = window.matchMedia.bind(window)
     const screens = new EventTarget()
@@ -159,7 +159,7 @@ test.describe('lookups', () => {
     const moved = keysOf({ ids: after, keys: RING_16.keys }, joiner).length
     expect(moved).toBeGreaterThan(0)
     await lab.call('node.add', { id: joiner })
-    await expect(win.page.getByRole('main', { name: 'Ring' })).toContainText('Changes hands')
+    await expect(win.page.getByRole('main', { name: 'Ring' })).toContainText('Changing owner')
     await expect(win.outcome).toContainText(
       `4200 joined. ${moved} of 200 keys belong to it now; before, ${short(giver)} owned them.`
     )
@@ -196,7 +196,7 @@ test('the protocol clock is slowed down', async ({ win, lab }) => {
   await expect(win.button('Speed 1×')).toBeVisible()
 })
 
-// With one copy an owner asks others before it answers: longer latencies on a busy machine leave it no time.
+// With one copy, an owner calls other nodes before it answers, so longer delays time out on a busy machine.
 test('injected latency holds messages back, on every link or on one', async ({ win, lab, calls }) => {
   await win.chooseFromMenu('Speed 1×', 'Delay messages…')
   const dialog = win.dialog('Delay messages')
@@ -210,8 +210,8 @@ test('injected latency holds messages back, on every link or on one', async ({ w
   const lookup = await replyOf(calls)
   expect(lookup.path.length).toBeGreaterThan(0)
   expect(lookup.tookMs).toBeGreaterThan(50 * lookup.path.length)
-  await win.chooseFromMenu('Speed 1×, 1 delay', '1 delay on…')
-  await dialog.getByRole('button', { name: 'Take back the delay any node → any node' }).click()
+  await win.chooseFromMenu('Speed 1×, 1 delay', '1 delay active…')
+  await dialog.getByRole('button', { name: 'Undo the delay any node → any node' }).click()
   await expect(dialog).toContainText('No message is delayed.')
   await dialog.getByRole('combobox', { name: 'Delay from' }).click()
   await win.page.getByRole('option', { name: short(from), exact: true }).click()
@@ -233,7 +233,7 @@ async function farKey(lab: SocketClient, from: string): Promise<string> {
   return best
 }
 
-/** The lookup that the lab answered to the window's request. */
+/** The lab's reply to the window's last get. */
 async function replyOf(calls: readonly Call[]): Promise<LookupView> {
   const answered = () => calls.filter(({ command }) => command === 'key.get').at(-1)?.reply
   await expect.poll(answered).toMatchObject({ ok: true })

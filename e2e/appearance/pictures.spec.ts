@@ -1,10 +1,10 @@
 /**
- * Pictures of every scene of the window, compared with those in e2e/pictures: dark at 1440 × 900, light at 1024 × 700, dark
- * at 880 × 600. `npm run shots -- --pictures` takes them anew.
+ * Screenshots of every scene of the window, compared with those in e2e/pictures: dark at 1440 × 900, light at 1024 ×
+ * 700, dark at 880 × 600. `npm run shots -- --pictures` retakes them.
  *
- * Where nothing has to happen the ring is read from a snapshot document; where something does it is real, and figures that
- * depend on the moment are pinned on their way to the window (window/still.ts). Letters may be drawn a shade differently by
- * another Chromium: a few pixels may differ, fewer than a small button has.
+ * Static scenes read the ring from a snapshot. The others use a real ring, and time-dependent values are pinned on
+ * their way to the window (window/still.ts). Another Chromium may render text slightly differently, so a few pixels may
+ * differ, but fewer than a small button covers.
  */
 import type { Page } from '@playwright/test'
 import { steadyDelay } from '../../src/shared/api/fault'
@@ -16,7 +16,7 @@ import { NO_RING, RING_16, RING_8, type RingSeed, idOf, ownerOf, ringOf, sampleK
 import { type StillOptions, fixFigures } from '../window/still'
 import { expect, test } from '../window/test'
 
-/** Letters without the machine's own hinting, colours without its profile. */
+/** Disables the machine's font hinting and colour profile. */
 const STEADY = ['--font-render-hinting=none', '--disable-lcd-text', '--force-color-profile=srgb', '--hide-scrollbars']
 test.describe.configure({ timeout: 300_000 })
 test.use({
@@ -33,7 +33,7 @@ const VIEWS = [
   { width: 880, height: 600, colorScheme: 'dark' }
 ] as const
 
-/** What the clock says, how long something lasts, and whatever else goes on while the picture is taken. */
+/** Clocks, durations and anything else that changes while the screenshot is taken. */
 const moving = (page: Page) => [
   page.locator('.lab-clock'),
   page.locator('.session'),
@@ -49,7 +49,7 @@ const moving = (page: Page) => [
   page.locator('.truth span').filter({ hasText: /^crashed \d/ })
 ]
 
-/** `point`: where the pointer rests, which the size of the window moves. */
+/** `point` positions the pointer. It runs again for each window size. */
 async function compare({ page }: LabWindow, name: string, point?: () => Promise<void>): Promise<void> {
   for (const { width, height, colorScheme } of VIEWS) {
     await page.mouse.move(0, 0)
@@ -68,7 +68,7 @@ async function compare({ page }: LabWindow, name: string, point?: () => Promise<
   await page.setViewportSize(VIEWS[0])
 }
 
-/** Loads the window anew on a stream that stands still. */
+/** Reloads the window with a pinned stream. */
 async function still({ page }: LabWindow, options: StillOptions, callout = 7): Promise<void> {
   await fixFigures(page, options)
   await page.evaluate(
@@ -78,11 +78,11 @@ async function still({ page }: LabWindow, options: StillOptions, callout = 7): P
   await page.reload()
 }
 
-/** As the lab is by default. */
+/** The lab's default ring. */
 const USUAL: RingSeed = { ...RING_16, copies: 3 }
 
-/** What a lab tells that has this ring; it is read from a document, for servers would make the picture wait for the machine. */
-async function told(lab: SocketClient, seed: RingSeed = USUAL): Promise<LabState> {
+/** The lab state for a seed. It is read from a snapshot, because real servers would make the test wait. */
+async function stateOf(lab: SocketClient, seed: RingSeed = USUAL): Promise<LabState> {
   return (await lab.call('snapshot.read', { text: JSON.stringify(snapshotOf(seed)) })).state
 }
 
@@ -95,13 +95,13 @@ const rings: [string, RingSeed][] = [
 
 for (const [name, seed] of rings)
   test(name, async ({ win, lab }) => {
-    await still(win, { ids: seed.ids, instead: await told(lab, seed) })
+    await still(win, { ids: seed.ids, instead: await stateOf(lab, seed) })
     await expect(win.health).toContainText(`${seed.ids.length} node`)
     await compare(win, name)
   })
 
 test('first, point, ask', async ({ win, lab }) => {
-  await still(win, { ids: USUAL.ids, instead: await told(lab) }, 0)
+  await still(win, { ids: USUAL.ids, instead: await stateOf(lab) }, 0)
   await expect(win.page.getByRole('region', { name: 'Three things to try' })).toBeVisible()
   await compare(win, 'first')
   await win.button('Hide').click()
@@ -120,13 +120,13 @@ test('first, point, ask', async ({ win, lab }) => {
 })
 
 test('experiments, split, messages, faults, scenarios', async ({ win, lab }) => {
-  const state = await told(lab)
+  const state = await stateOf(lab)
   await still(win, { ids: USUAL.ids, instead: { ...state, ...splitOf(state) } })
-  await expect(win.health).toContainText('Split: 7 nodes cannot reach 9')
+  await expect(win.health).toContainText('Partition: 7 nodes cannot reach 9')
   await compare(win, 'split')
   await win.barButton('Experiments').click()
   await compare(win, 'experiments')
-  const eight = await told(lab, RING_8)
+  const eight = await stateOf(lab, RING_8)
   await still(win, {
     ids: RING_8.ids,
     instead: { ...eight, ...BROKEN },
@@ -139,14 +139,14 @@ test('experiments, split, messages, faults, scenarios', async ({ win, lab }) => 
   await expect(win.page.getByRole('region', { name: 'Held messages' }).first()).toBeVisible()
   await compare(win, 'faults')
   await win.showTab('Scenarios')
-  const shipped = win.page.getByRole('list', { name: 'Scenarios of the lab' })
+  const shipped = win.page.getByRole('list', { name: 'Built-in scenarios' })
   await shipped.getByRole('button', { name: 'A hung owner comes back' }).click()
-  await expect(win.page.getByRole('group', { name: 'Flaws and run' })).toContainText('No flaw found.')
+  await expect(win.page.getByRole('group', { name: 'Errors and run' })).toContainText('No errors found.')
   await compare(win, 'scenario')
 })
 
 test('tables, rewound, fork', async ({ win, lab }) => {
-  const then = { ...(await told(lab, RING_8)), atMs: 60_000 }
+  const then = { ...(await stateOf(lab, RING_8)), atMs: 60_000 }
   const gone = then.nodes.map((node, i) => (i === 3 ? { ...node, state: 'crashed' as const, keys: 0 } : node))
   const changed = { ...then, nodes: gone, health: { ...then.health, live: 7 } }
   await still(win, {
@@ -183,8 +183,8 @@ test.describe('on a real ring', () => {
   test('node, get, crash', async ({ win, lab }) => {
     const [origin = '', , victim = '', , , witness = ''] = RING_8.ids
     await lab.call('clock.set', { paused: true })
-    // The lookup is explained by the ring as it was then, and the times that the picture shows are not the record's.
-    const state = await told(lab, RING_8)
+    // The window explains a lookup from the ring at that moment, and the pinned times are not in the recording.
+    const state = await stateOf(lab, RING_8)
     await still(win, { ids: RING_8.ids, answers: { 'record.moment': { state, detail: 'whole', events: [] } } })
     await win.select(witness)
     await expect(win.inspector.getByRole('table', { name: 'Neighbours' }).getByLabel('agrees').first()).toBeVisible()
@@ -225,7 +225,7 @@ test.describe('on a real ring', () => {
     await page.keyboard.press('Shift+L')
     await expect(win.button('Start: Hashing on a circle')).toBeVisible()
     await compare(win, 'lessons')
-    // Which of its keys the lesson's ring stores last is chance.
+    // The caption names the last key that the lesson stored, which varies.
     await page.evaluate(() => {
       const hidden = new CSSStyleSheet()
       hidden.replaceSync('.caption { visibility: hidden }')
@@ -244,7 +244,7 @@ test.describe('on a real ring', () => {
   })
 })
 
-/** A key whose lookup from the node takes the most hops; the first in order of names. */
+/** The key whose lookup from the node takes the most hops. Ties go to the first by name. */
 async function farKey(lab: SocketClient, from: string): Promise<string> {
   const found: { key: string; hops: number }[] = []
   for (const key of Object.keys(RING_8.keys).slice(0, 30)) {

@@ -1,10 +1,10 @@
-/** Traffic on the ring: every message is drawn while they are few; of many the window says how many it draws. */
+/** Traffic on the ring: the window draws every message at low rates, and at high rates says how many it draws. */
 import { RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'
 
 test.use({ seed: RING_16 })
 
-/** As many messages a second as are drawn one by one. */
+/** The most messages per second that are drawn individually. */
 const MOST_DRAWN = 400
 /** The window counts in tenths of a second. */
 const COUNTED_LATE = 1.1
@@ -17,7 +17,7 @@ test('above 400 messages a second flows are summed, and the window says how many
   await expect(note).toHaveCount(0)
   const seen: { drawn: number; happened: number }[] = []
   let hasSummed = false
-  const look = async () => {
+  const sample = async () => {
     const text = (await note.textContent({ timeout: 200 }).catch(() => null)) ?? ''
     const [, drawn, happened] = /^([\d,]+) of ([\d,]+) drawn$/.exec(text.trim()) ?? []
     if (drawn === undefined || happened === undefined) return
@@ -28,9 +28,9 @@ test('above 400 messages a second flows are summed, and the window says how many
   await expect
     .poll(
       async () => {
-        await look()
+        await sample()
         const { tasks } = await lab.call('lab.state', {})
-        // A quick machine is through before the window has counted a whole second: it gets more to do.
+        // A fast machine finishes before the window has counted a full second, so give it more work.
         if (!hasSummed && tasks.find((one) => one.task === task.task)?.state === 'done')
           task = (await lab.call('key.generate', { count: 20_000, prefix: `flood${seen.length}:` })).task
         return hasSummed

@@ -9,10 +9,10 @@ test('the window answers programs over HTTP when it is asked to', async () => {
   const token = 'a-token-that-is-in-a-file'
   writeFileSync(join(folder, 'token'), token)
   const profile = ['--nodes=2', '--sample-keys=7', `--user-data-dir=${folder}`]
-  const door = ['--api-port=0', `--token-file=${join(folder, 'token')}`]
-  const program = startProgram('npm', ['start', '--', ...profile, ...door])
-  const [, origin] = await program.prints(/Programs ask (http:\/\/127\.0\.0\.1:\d+)\/api with the token of /)
-  await program.prints(/2 nodes run and hold 7 sample keys\./)
+  const api = ['--api-port=0', `--token-file=${join(folder, 'token')}`]
+  const program = startProgram('npm', ['start', '--', ...profile, ...api])
+  const [, origin] = await program.prints(/REST API: (http:\/\/127\.0\.0\.1:\d+)\/api \(token from /)
+  await program.prints(/2 nodes are running with 7 sample keys\./)
   const get = (path: string, headers = {}) => fetch(`${origin}${path}`, { headers })
   expect((await get('/api/node/info')).status).toBe(401)
   const metrics = await get('/metrics', { authorization: `Bearer ${token}` })

@@ -1,4 +1,4 @@
-/** The desktop window on a ring of other processes, with a process of its own beside them. */
+/** The desktop window attached to a ring of other processes, to which it adds a node process of its own. */
 import { rmSync } from 'node:fs'
 import { expect, labState, test } from '../harness/electron'
 import { startProgram, stopProgram } from '../harness/process'
@@ -17,8 +17,8 @@ test('a ring of processes is shown, asked, joined by a process of the app, and s
   try {
     const [, address = ''] = await ring.prints(/"ring","nodes":3,"at":"([^"]+)"/)
     const [, pid = ''] = /"pid":(\d+)/.exec(ring.output()) ?? []
-    const asked = startProgram(process.execPath, [CLI, 'token', '--ring-secret', secret, '--role', 'admin'])
-    const [token] = await asked.prints(/torus\.\S+/)
+    const minter = startProgram(process.execPath, [CLI, 'token', '--ring-secret', secret, '--role', 'admin'])
+    const [token] = await minter.prints(/torus\.\S+/)
     await win.command('Attach to a ring')
     const dialog = win.dialog('Attach to a ring')
     await dialog.getByLabel('Address').fill(address)
@@ -26,7 +26,7 @@ test('a ring of processes is shown, asked, joined by a process of the app, and s
     await dialog.getByRole('button', { name: 'Attach' }).click()
     await expect(dialog).toBeHidden()
     await win.expectIdeal(3)
-    await win.chooseFromMenu('More ways to add nodes', 'One, in a process of its own')
+    await win.chooseFromMenu('More ways to add nodes', 'One, in its own process')
     await win.expectIdeal(4)
     process.kill(Number(pid), 'SIGKILL')
     await expect

@@ -1,4 +1,4 @@
-/** What a desktop program owes its person: what it does when a part of it dies, and what it keeps. */
+/** Desktop conventions: recovery when the host thread dies, the log file, the Help menu and saved window bounds. */
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type workerThreads from 'node:worker_threads'
@@ -18,7 +18,7 @@ test('when the thread of the nodes dies the window says so, restarts the lab and
   const before = await labState(page)
   await endHostThread(desktop.app)
   await expect(win.banner).toContainText('The host has ended')
-  await expect(win.banner).toContainText('4 nodes stopped with it; all that was recorded is still here.')
+  await expect(win.banner).toContainText('4 nodes stopped with it; the recording is still available.')
   await win.button('Export recording').click()
   const exported = () => readdirSync(desktop.downloads).filter((name) => name.endsWith('.torus.json'))
   await expect.poll(exported).toHaveLength(1)
@@ -50,7 +50,7 @@ test('the log file tells of the start, of what a person did, and of the end', as
     await page.evaluate(() => window.torusLab?.call('node.add', {}))
     await expect.poll(() => logOf(desktop)).toContain('info user: ')
     expect(logOf(desktop)).toContain(`Electron ${version}`)
-    expect(logOf(desktop)).toContain('4 nodes run and hold 20 sample keys.')
+    expect(logOf(desktop)).toContain('4 nodes are running with 20 sample keys.')
     await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close()).catch(() => {})
     expect(await desktop.ended).toBe(0)
     expect(logOf(desktop)).toContain('info lab is closed')
@@ -62,26 +62,26 @@ test('the log file tells of the start, of what a person did, and of the end', as
 test('Help shows the log file, and About tells the versions', async ({ desktop }) => {
   const seen = await desktop.app.evaluate(async ({ Menu, dialog, shell }) => {
     let shown = ''
-    let said = ''
+    let about = ''
     shell.showItemInFolder = (path) => void (shown = path)
     dialog.showMessageBox = (async (options: Electron.MessageBoxOptions) => {
-      said = `${options.message}\n${options.detail}`
+      about = `${options.message}\n${options.detail}`
       return { response: 0, checkboxChecked: false }
     }) as typeof dialog.showMessageBox
     for (const id of ['show-logs', 'about']) Menu.getApplicationMenu()?.getMenuItemById(id)?.click()
-    return { shown, said, versions: process.versions }
+    return { shown, about, versions: process.versions }
   })
   expect(seen.shown).toBe(logFile(desktop))
   expect(existsSync(seen.shown)).toBe(true)
   const { electron, chrome, node } = seen.versions
   for (const part of [`Torus Lab ${manifest.version}`, `Electron ${electron}`, `Chromium ${chrome}`, `Node ${node}`])
-    expect(seen.said).toContain(part)
+    expect(seen.about).toContain(part)
 })
 
 test('the window opens where it was, in the size that it had', async ({ nodes, sampleKeys }) => {
   const first = await launchDesktop({ nodes, sampleKeys })
   const wanted = { x: 120, y: 80, width: 1000, height: 700 }
-  // A window that is not on the screen yet is put where it likes when it gets there.
+  // A window that is not yet visible may be moved when it appears.
   await expect.poll(() => isOnScreen(first.app)).toBe(true)
   await first.app.evaluate(({ BrowserWindow }, bounds) => BrowserWindow.getAllWindows()[0]?.setBounds(bounds), wanted)
   await expect.poll(() => boundsOf(first.app)).toEqual(wanted)
@@ -104,7 +104,7 @@ const boundsOf = (app: ElectronApplication) =>
 const logFile = ({ userDataDir }: DesktopApp) => join(userDataDir, 'logs', 'torus-lab.log')
 const logOf = (desktop: DesktopApp) => readFileSync(logFile(desktop), 'utf8')
 
-/** Ends the thread as a fault in it would: it is caught at its next message from the main thread. */
+/** Simulates a crash of the host thread by terminating it at the next message from the main thread. */
 async function endHostThread(app: ElectronApplication): Promise<void> {
   await app.evaluate(() => {
     const main = process.mainModule as NodeJS.Module

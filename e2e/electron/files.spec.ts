@@ -1,4 +1,4 @@
-/** Files and folders that the desktop lab is pointed at: odd names, relative paths, and what is no file at all. */
+/** Paths given to the desktop app: unusual names, relative paths, and things that are not regular files. */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -37,7 +37,7 @@ test('a profile that cannot be written is named with the true reason, and nothin
   const program = start(`--user-data-dir=${join(file, 'profile')}`)
   expect(await program.ended).toBe(1)
   expect(program.output()).toContain(`torus-lab: profile folder cannot be written: ${join(file, 'profile')}: ENOTDIR`)
-  expect(program.output()).not.toContain('already runs')
+  expect(program.output()).not.toContain('already running')
 })
 
 test('a second start opens a file whose name has letters beyond Latin-1 and spaces', async ({ desktop, page }) => {
@@ -56,7 +56,7 @@ test('a pipe that is opened holds up neither start, lab nor end', async ({ nodes
   expect(await alone.ended).toBe(2)
   expect(alone.output()).toContain(`torus-lab: not a regular file: ${fifo}`)
 
-  // Settings, the window's place and the log are pipes too.
+  // The settings, the window bounds and the log are pipes too.
   const profile = join(folder, 'profile')
   mkdirSync(join(profile, 'logs'), { recursive: true })
   for (const name of [['settings.json'], ['window.json'], ['logs', 'torus-lab.log']]) pipe('profile', ...name)
@@ -68,15 +68,15 @@ test('a pipe that is opened holds up neither start, lab nor end', async ({ nodes
   await closeDesktop(desktop)
 })
 
-// Each way of bringing a window back has its case in window-place.test.
+// Unit tests cover each way of moving a window back on screen.
 test('a window that was left beside every screen, and larger than any, comes back where it can be reached', async ({
   nodes,
   sampleKeys
 }) => {
   const profile = join(folder, 'profile')
   mkdirSync(profile)
-  const place = { x: 90_000, y: -90_000, width: 9000, height: 7000, maximized: false }
-  writeFileSync(join(profile, 'window.json'), JSON.stringify(place))
+  const saved = { x: 90_000, y: -90_000, width: 9000, height: 7000, maximized: false }
+  writeFileSync(join(profile, 'window.json'), JSON.stringify(saved))
   const desktop = await launchDesktop({ nodes, sampleKeys }, [], profile)
   await expect
     .poll(() => desktop.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible()))

@@ -1,4 +1,4 @@
-/** Links of the lab's own scheme, as the system hands them over: with the first start, and with a later one. */
+/** `torus-lab://` links as the system passes them, on the first start and on a later one. */
 import { closeDesktop, electronPath, expect, labState, launchDesktop, test } from '../harness/electron'
 import { ROOT, startProgram } from '../harness/process'
 import { LabWindow } from '../window/lab-window'
@@ -27,14 +27,14 @@ test('a link followed later goes to the window that runs, and one that names not
     const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : []
     const second = startProgram(electronPath(), [ROOT, ...sandbox, `--user-data-dir=${desktop.userDataDir}`, link])
     expect(await second.ended).toBe(0)
-    expect(second.output()).toContain('Torus Lab already runs')
+    expect(second.output()).toContain('Torus Lab is already running')
   }
   const id = (await labState(page)).nodes[2]?.id ?? ''
   await follow(`torus-lab://node/${id}`)
   await expect(win.inspector.getByRole('heading', { name: id.slice(0, 4) })).toBeVisible()
 
   await follow('torus-lab://planet/earth')
-  await expect(messages).toContainText('Link is none of the lab’s: torus-lab://planet/earth')
+  await expect(messages).toContainText('Not a Torus Lab link: torus-lab://planet/earth')
   await follow(`torus-lab://key/${'k'.repeat(5000)}`)
   await expect(messages).toContainText('link is too long: 5016 characters (limit 4096)')
   await expect(win.inspector.getByRole('heading', { name: id.slice(0, 4) })).toBeVisible()

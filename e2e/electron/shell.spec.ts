@@ -21,10 +21,10 @@ import { processesMentioning, startProgram } from '../harness/process'
 
 const RING = { nodes: 3, sampleKeys: 5 }
 test.use(RING)
-// One after the other, for one app.
+// Run in sequence, because the tests share one app.
 test.describe.configure({ mode: 'default' })
 
-/** Tests that leave the app as it was have one together. */
+/** Tests that leave the app unchanged share one instance. */
 const together = test.extend<object, { shared: DesktopApp }>({
   shared: [
     async ({ playwright: _playwright }, use) => {
@@ -70,8 +70,8 @@ together('an inline script is blocked by the policy', async ({ page }) => {
 })
 
 together('navigation, new windows and permissions are denied', async ({ page, desktop }) => {
-  const asked: unknown[] = []
-  const other = createServer((request, answer) => answer.end(void asked.push(request.url))).unref()
+  const requested: unknown[] = []
+  const other = createServer((request, answer) => answer.end(void requested.push(request.url))).unref()
   await once(other.listen(0, '127.0.0.1'), 'listening')
   const site = `http://127.0.0.1:${(other.address() as AddressInfo).port}/`
   expect(await page.evaluate((url) => window.open(url) === null, site)).toBe(true)
@@ -92,7 +92,7 @@ together('navigation, new windows and permissions are denied', async ({ page, de
   expect(page.url()).toBe('app://lab/')
   expect(desktop.app.windows()).toHaveLength(1)
   other.close()
-  expect(asked).toEqual([])
+  expect(requested).toEqual([])
 })
 
 together('the page cannot leave for about:blank', async ({ page }) => {
@@ -131,7 +131,7 @@ together('a page that left all the same is brought back', async ({ page, desktop
       ?.loadURL('about:blank')
       .catch(() => {})
   )
-  // Between two pages there is nobody to ask.
+  // Evaluation fails while the page is navigating.
   const there = () => page.evaluate(() => [location.href, 'isFirst' in window]).catch(() => null)
   await expect.poll(there).toEqual(['app://lab/', false])
   await expect.poll(() => runningNodes(page)).toBe(3)
@@ -157,7 +157,7 @@ together('the window keeps its smallest size, and takes others exactly', async (
   await expect.poll(() => page.evaluate(() => [innerWidth, innerHeight])).toEqual([1024, 700])
 })
 
-// Last, for it adds nodes.
+// This test runs last because it adds nodes.
 together('updates arrive through the door: a state, then batches', async ({ page }) => {
   const kinds = await page.evaluate(
     () =>
@@ -178,7 +178,7 @@ together('updates arrive through the door: a state, then batches', async ({ page
   expect(kinds).toEqual(['state', 'batch', 'batch'])
 })
 
-// The end by a closed window is in main-job.spec, that by SIGTERM in files.spec.
+// main-job.spec covers closing the window, and files.spec covers SIGTERM.
 for (const [how, end] of [
   ['app.quit', (app) => app.evaluate(({ app: electron }) => electron.quit())],
   ['SIGINT', async (app) => void app.process().kill('SIGINT')]
@@ -187,7 +187,7 @@ for (const [how, end] of [
     const desktop = await launchDesktop({ nodes, sampleKeys })
     await expect.poll(() => runningNodes(desktop.page)).toBe(nodes)
     expect(processesMentioning(desktop.userDataDir)).not.toEqual([])
-    // The answer may be cut off by the end that it brings about.
+    // The app may exit before it replies.
     await end(desktop.app).catch(() => {})
     expect(await desktop.ended).toBe(0)
     await expect.poll(() => processesMentioning(desktop.userDataDir)).toEqual([])

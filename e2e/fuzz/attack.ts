@@ -1,4 +1,4 @@
-/** Sends what a seed says to the port of a node and to the browser's door, as programs that mean no good would. */
+/** Sends seeded hostile input to node ports and to the browser gateway. */
 import { connect } from 'node:net'
 import { Client, credentials } from '@grpc/grpc-js'
 import fc from 'fast-check'
@@ -15,9 +15,8 @@ import { idWidth } from '../../src/main/rpc/wire/protobuf'
 import { type Chance, below, mutate, oneOf, rubbish } from './mutate'
 import type { MethodSpec } from '../../src/main/rpc/wire/method-spec'
 
-/** What is attacked. */
 export interface Target {
-  /** The nodes that live. */
+  /** The live nodes. */
   nodes: readonly NodeRef[]
   /** Ids of keys that are stored. */
   keyIds: readonly Id[]
@@ -26,14 +25,14 @@ export interface Target {
 }
 
 const NAMES = Object.keys(METHODS) as Method[]
-/** Samples of each method, made once for a seed: fast-check is slower than what is tried. */
+/** Samples per method, generated once per seed because fast-check is slower than the code under test. */
 const SAMPLES = 60
 const AT_ONCE = 128
-/** A call or connection that is not answered ends by itself, ms. */
-const PATIENCE_MS = 500
-/** One attempt in so many is raw bytes. */
+/** The timeout of an unanswered call or connection, in ms. */
+const TIMEOUT_MS = 500
+/** One in this many attempts sends raw bytes. */
 const RAW_SHARE = 20
-/** One attempt in so many goes over a link. */
+/** One in this many attempts uses a link. */
 const LINK_SHARE = 8
 
 /** Makes `messages` attempts; resolves with how many each method got. */
@@ -83,7 +82,7 @@ function samplesOf(seed: number): Map<Method, unknown[]> {
   )
 }
 
-/** Puts living nodes and stored keys' ids in the place of some that were made up. */
+/** Replaces some generated values with live nodes and the ids of stored keys. */
 function withKnown(chance: Chance, value: unknown, target: Target): unknown {
   if (Array.isArray(value)) return value.map((one) => withKnown(chance, one, target))
   if (value === null || typeof value !== 'object' || value instanceof Uint8Array) return value
@@ -98,7 +97,7 @@ function withKnown(chance: Chance, value: unknown, target: Target): unknown {
 
 function sendUnary(client: Client, path: string, message: Buffer): Promise<void> {
   return new Promise((resolve) => {
-    client.makeUnaryRequest(path, asIs, asIs, message, { deadline: Date.now() + PATIENCE_MS }, () => resolve())
+    client.makeUnaryRequest(path, asIs, asIs, message, { deadline: Date.now() + TIMEOUT_MS }, () => resolve())
   })
 }
 
@@ -117,7 +116,7 @@ function sendOverLink(
   if (chance() < 0.3) frames.goodbye()
   const message = frames.take()
   return new Promise((resolve) => {
-    const call = client.makeBidiStreamRequest(LINK_PATH, asIs, asIs, { deadline: Date.now() + PATIENCE_MS })
+    const call = client.makeBidiStreamRequest(LINK_PATH, asIs, asIs, { deadline: Date.now() + TIMEOUT_MS })
     call.on('data', () => call.cancel())
     call.on('error', () => undefined)
     call.on('status', () => resolve())
@@ -144,7 +143,7 @@ const TARGETS = [
   '/../..'
 ]
 
-/** Raw bytes for a socket: whole, halved or wrong. */
+/** Writes raw bytes to a socket: intact, truncated or corrupted. */
 function sendRaw(chance: Chance, { nodes, httpPorts }: Target): Promise<void> {
   const toHttp = chance() < 0.5
   const port = toHttp ? oneOf(chance, httpPorts) : Number(oneOf(chance, nodes).address.split(':')[1])
@@ -165,7 +164,7 @@ function sendRaw(chance: Chance, { nodes, httpPorts }: Target): Promise<void> {
   })
 }
 
-/** An HTTP/2 frame of any type, mostly with a true length. */
+/** An HTTP/2 frame of a random type, usually with the correct length. */
 function frame(chance: Chance): Buffer {
   const body = rubbish(chance, 100)
   const head = Buffer.alloc(9)

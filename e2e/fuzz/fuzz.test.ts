@@ -1,7 +1,7 @@
 /**
- * A living ring and both of its doors under messages that mean no good. What must hold: nothing ends the process, the ring
- * is afterwards what it was before, every key has its value, memory is bounded, and the event loop goes on.
- * `npm run fuzz -- --messages N --seed S` runs more of it.
+ * Fuzzes a live ring through its gRPC ports and its gateway. The process must survive, the ring and every value must be
+ * unchanged, memory must stay bounded, and the event loop must stay responsive.
+ * `npm run fuzz -- --messages N --seed S` runs it for longer.
  */
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -17,9 +17,9 @@ const NODES = 6
 const KEYS = 100
 const MESSAGES = Number(process.env['FUZZ_MESSAGES'] ?? (process.env['CI'] ? 6000 : 2000))
 const SEED = Number(process.env['FUZZ_SEED'] ?? 20_011)
-/** More than the ring, its keys and the garbage of the moment need; what grows with the messages passes it soon. */
+/** More than the ring, its keys and pending garbage need. A per-message leak soon exceeds it. */
 const MAX_GROWTH_BYTES = 400 * 1024 * 1024
-/** No message may keep everybody else waiting for so long, ms: far above what a busy machine adds. */
+/** The longest that a message may block the event loop, in ms. Far more than a busy machine adds. */
 const MAX_LAG_MS = 5000
 
 let lab: Lab | undefined

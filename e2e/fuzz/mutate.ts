@@ -1,27 +1,27 @@
-/** Seeded changes to messages: some of their bytes, some of their fields, so that much of what arrives is almost right. */
+/** Seeded mutations of a message's bytes or fields, so that much of the input is almost valid. */
 
-/** A source of numbers from 0 to 1 that a seed repeats. */
+/** A seeded source of random numbers from 0 to 1. */
 export type Chance = () => number
 
-/** A whole number from 0 to `below` − 1. */
+/** An integer from 0 to `limit` − 1. */
 export const below = (chance: Chance, limit: number): number => Math.floor(chance() * limit)
 
-/** One of a list. */
+/** A random element. */
 export const oneOf = <T>(chance: Chance, list: readonly T[]): T => list[below(chance, list.length)] as T
 
-/** So many bytes of anything. */
+/** Up to `most` random bytes. */
 export function rubbish(chance: Chance, most: number): Buffer {
   return Buffer.from(Array.from({ length: below(chance, most + 1) }, () => below(chance, 256)))
 }
 
-/** Numbers at which readers go wrong. */
+/** Boundary values that break parsers. */
 const EDGES = [0, 1, 127, 128, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, 2 ** 53, 2 ** 63]
 
 interface Field {
   tag: number
-  /** With its length in front, where it has one. */
+  /** Includes the length prefix, if there is one. */
   body: Buffer
-  /** What stands behind the length. */
+  /** The bytes after the length prefix. */
   content: Buffer | null
 }
 
@@ -66,7 +66,7 @@ function mutateBytes(chance: Chance, message: Buffer): Buffer {
   }
 }
 
-/** The fields of a message, or null when it is none. */
+/** The fields of a message, or null if it is malformed. */
 function fieldsOf(message: Buffer): Field[] | null {
   const fields: Field[] = []
   let at = 0

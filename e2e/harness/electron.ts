@@ -4,7 +4,7 @@ import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type ElectronApplication, type Page, _electron, test as base, expect } from '@playwright/test'
-// Brings the type of `window.torusLab`.
+// Declares the type of `window.torusLab`.
 import type {} from '../../src/renderer/connection'
 import type { LabState } from '../../src/shared/model'
 import type { HarnessOptions } from './options'
@@ -20,7 +20,7 @@ export interface DesktopApp {
   readonly page: Page
   /** Its profile, named on the command line of each of its processes. */
   readonly userDataDir: string
-  /** Where its exports land. */
+  /** The folder that receives its exports. */
   readonly downloads: string
   /** Resolves with the exit code when the app has ended. */
   readonly ended: Promise<number | null>
@@ -34,8 +34,8 @@ export async function launchDesktop(
 ): Promise<DesktopApp> {
   const userDataDir = profile ?? mkdtempSync(join(tmpdir(), 'torus-lab-profile-'))
   const downloads = mkdtempSync(join(tmpdir(), 'torus-lab-downloads-'))
-  // Without a path Playwright finds the same Electron, and has the app wait until it holds it: a window that opens while
-  // Playwright takes hold may never answer, and the launch then never returns.
+  // Without an explicit path, Playwright finds the same Electron and holds the app until it has attached. A window that
+  // opens during the attach may never respond, which hangs the launch.
   const app = await _electron.launch({
     cwd: ROOT,
     args: [
@@ -55,7 +55,7 @@ export async function launchDesktop(
     await page.waitForLoadState('domcontentloaded')
     return { app, page, userDataDir, downloads, ended }
   } catch (cause) {
-    // An app that nobody has in hand would run on.
+    // No caller has a handle on the app, so it would keep running.
     app.process().kill('SIGKILL')
     throw cause
   }
@@ -68,7 +68,7 @@ export async function closeDesktop({ app, ended, userDataDir, downloads }: Deskt
   for (const folder of [userDataDir, downloads]) rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
 }
 
-/** The lab's state as the app's window is told it. */
+/** The lab's state, as the app's window receives it. */
 export function labState(page: Page): Promise<LabState> {
   return page.evaluate(async () => {
     const reply = await window.torusLab?.call('lab.state', {})
@@ -77,7 +77,7 @@ export function labState(page: Page): Promise<LabState> {
   })
 }
 
-/** How many nodes run. */
+/** The number of running nodes. */
 export async function runningNodes(page: Page): Promise<number> {
   return (await labState(page)).nodes.filter(({ state }) => state === 'running').length
 }

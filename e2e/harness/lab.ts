@@ -1,6 +1,6 @@
 /**
- * Tests of the window through the browser's door: each test gets a lab of its own, served by the built command line,
- * and `page` already open on it.
+ * Fixtures for window tests in a browser. Each test gets its own lab, served by the built CLI, with `page` already open
+ * on it.
  */
 import { test as base, expect } from '@playwright/test'
 import type { HarnessOptions } from './options'
@@ -10,14 +10,14 @@ export interface ServedLab {
   /** `http://127.0.0.1:port`, without a token. */
   readonly origin: string
   readonly port: number
-  /** The link that lets one browser in; `page` has used it. */
+  /** The single-use sign-in link, which `page` has already used. */
   readonly link: string
   readonly program: Running
   /** Stops the lab and returns its exit code. */
   stop(): Promise<number | NodeJS.Signals>
 }
 
-/** Starts a lab behind the browser's door and waits until its ring runs. */
+/** Starts a lab with `serve` and waits until its ring is running. */
 export async function serveLab(
   { nodes, sampleKeys }: HarnessOptions,
   more: string[] = [],
@@ -26,7 +26,7 @@ export async function serveLab(
   const args = ['out/main/cli.cjs', 'serve', '--no-open', '--port=0', `--nodes=${nodes}`, `--sample-keys=${sampleKeys}`]
   const program = startProgram(process.execPath, [...args, ...more], env)
   const [link = '', origin = '', port = ''] = await program.prints(/(http:\/\/127\.0\.0\.1:(\d+))\/\?token=\S+/)
-  await program.prints(/holds? \d+ sample keys?\.|The lab is empty|did not start/)
+  await program.prints(/running with \d+ sample keys?\.|The lab is empty|did not start/)
   let stopped: Promise<number | NodeJS.Signals> | undefined
   const stop = () => (stopped ??= stopProgram(program))
   return { origin, port: Number(port), link, program, stop }

@@ -1,4 +1,7 @@
-/** The main job of the desktop lab, step by step: a live ring, nodes added and crashed, keys put and looked up, a snapshot on disk. */
+/**
+ * The desktop app's main workflow: a live ring, adding and crashing nodes, putting and getting keys, and exporting a
+ * snapshot.
+ */
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from '@playwright/test'
@@ -17,7 +20,7 @@ export interface StartedLab {
   closeWindow(): Promise<unknown>
 }
 
-/** Does the whole job, up to the end of the last process. */
+/** Runs the whole workflow, until the last process has exited. */
 export async function doMainJob(lab: StartedLab): Promise<void> {
   const { page } = lab
   const win = new LabWindow(page)
@@ -32,7 +35,7 @@ export async function doMainJob(lab: StartedLab): Promise<void> {
   await test.step('a snapshot is written to disk', () => exportsSnapshot(win, lab.downloads))
   await test.step('quits cleanly', async () => {
     expect(processesMentioning(lab.userDataDir)).not.toEqual([])
-    // The answer may be cut off by the end that it brings about.
+    // The app may exit before it replies.
     await lab.closeWindow().catch(() => {})
     expect(await lab.ended).toBe(0)
     await expect.poll(() => processesMentioning(lab.userDataDir)).toEqual([])
@@ -58,7 +61,7 @@ async function crashes(win: LabWindow): Promise<void> {
   await win.expectState(id, 'crashed')
   await expect.poll(async () => (await labState(page)).health.behind).toEqual([])
   expect((await labState(page)).nodes.filter(({ successors }) => successors.includes(id))).toEqual([])
-  // Others have copies of all that it held.
+  // Other nodes hold replicas of all its keys.
   const { keys, health } = await labState(page)
   expect([keys, health.lostKeys]).toEqual([200, 0])
 }
@@ -68,7 +71,7 @@ async function goesBack(win: LabWindow): Promise<void> {
   const { nodes } = await labState(page)
   const id = nodes.find(({ state }) => state === 'crashed')?.id ?? ''
   await win.escape()
-  // Second by second: before it crashed the node had run for a while.
+  // Rewind a second at a time: the node ran for a while before it crashed.
   await expect(async () => {
     await page.keyboard.press('Shift+ArrowLeft')
     await expect(win.row(id)).toHaveAccessibleName(/, running\b/, { timeout: 1000 })
@@ -78,7 +81,7 @@ async function goesBack(win: LabWindow): Promise<void> {
   await page.keyboard.press('l')
   await win.expectState(id, 'crashed')
   await expect(win.button('Add node')).toBeEnabled()
-  // The living ring went on as it was.
+  // Rewinding did not affect the live ring.
   expect((await labState(page)).nodes.map(({ id: one, state }) => [one, state])).toEqual(
     nodes.map(({ id: one, state }) => [one, state])
   )

@@ -1,6 +1,6 @@
 /**
- * Tests of the packaged program as people get it. Its fuses keep debuggers out, so it is driven through Chromium's
- * protocol alone; a copy with that one fuse on lets a test look into the main process.
+ * Helpers for testing the packaged app as users receive it. Its fuses block debuggers, so tests drive it only through
+ * the Chrome DevTools Protocol. A copy with the inspector fuse enabled lets a test look into the main process.
  */
 import { copyFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { execFileSync } from 'node:child_process'
@@ -25,7 +25,7 @@ export interface PackagedApp extends Running {
   closeWindow(): Promise<unknown>
 }
 
-/** Starts the packaged program and takes hold of its window. */
+/** Starts the packaged app and connects to its window. */
 export async function launchPackaged(
   { nodes, sampleKeys }: HarnessOptions,
   more: string[] = [],
@@ -60,7 +60,9 @@ export async function closePackaged({ child, ended, userDataDir, downloads }: Pa
   for (const folder of [userDataDir, downloads]) rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
 }
 
-/** A copy of the unpacked app: all of it linked but the program and its archive, which a test may change. */
+/**
+ * A copy of the unpacked app. Everything is hard-linked except the program and its archive, which a test may change.
+ */
 export function copyPackaged(): { folder: string; program: string } {
   const folder = join(mkdtempSync(join(dirname(PACKAGED.folder), 'copy-')), 'torus-lab')
   execFileSync('cp', ['-al', PACKAGED.folder, folder])

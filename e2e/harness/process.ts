@@ -3,17 +3,17 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 
-/** Settings of the labs under test: never those of whoever runs the tests. */
+/** A temporary settings folder, so that tests never touch the developer's settings. */
 const CONFIG_HOME = mkdtempSync(join(tmpdir(), 'torus-lab-config-'))
 process.once('exit', () => rmSync(CONFIG_HOME, { recursive: true, force: true }))
 
 export const ROOT = resolve(import.meta.dirname, '..', '..')
 
-/** A program under test and all that it said so far. */
+/** A program under test and its output so far. */
 export interface Running {
   readonly child: ChildProcess
   output(): string
-  /** The first match in what it says; rejects with its output when it ends before. */
+  /** The first match in its output. Rejects with the output if the program exits first. */
   prints(pattern: RegExp): Promise<RegExpExecArray>
   /** Its exit code when it has ended by itself, or the signal that ended it. */
   readonly ended: Promise<number | NodeJS.Signals>
@@ -24,7 +24,7 @@ export function startProgram(command: string, args: string[], env: Record<string
   const child = spawn(command, args, {
     cwd: ROOT,
     env: { ...process.env, XDG_CONFIG_HOME: CONFIG_HOME, ...env },
-    // The channel tells a program of ours that the tests have ended without stopping it.
+    // The IPC channel lets the program notice when the tests exit without stopping it.
     stdio: command === process.execPath ? ['ignore', 'pipe', 'pipe', 'ipc'] : ['ignore', 'pipe', 'pipe'],
     detached: process.platform !== 'win32'
   })
@@ -40,31 +40,33 @@ export function startProgram(command: string, args: string[], env: Record<string
     child.on('close', (code, signal) => done(code ?? signal ?? 1))
     child.on('error', () => done(127))
   })
-  const says = (pattern: RegExp) =>
+  const prints = (pattern: RegExp) =>
     new Promise<RegExpExecArray>((found, failed) => {
-      const look = () => {
+      const check = () => {
         const match = pattern.exec(output)
         if (match === null) return
-        listeners.delete(look)
+        listeners.delete(check)
         found(match)
       }
-      listeners.add(look)
-      look()
+      listeners.add(check)
+      check()
       void ended.then((how) => {
-        look()
-        if (listeners.delete(look)) failed(new Error(`program ended (${how}) without saying ${pattern}:\n${output}`))
+        check()
+        if (listeners.delete(check)) failed(new Error(`program ended (${how}) without saying ${pattern}:\n${output}`))
       })
     })
-  return { child, output: () => output, prints: says, ended }
+  return { child, output: () => output, prints, ended }
 }
 
-/** Asks a program to stop by SIGTERM and waits for its end. */
+/** Sends SIGTERM and waits for the program to exit. */
 export async function stopProgram({ child, ended }: Running): Promise<number | NodeJS.Signals> {
   child.kill('SIGTERM')
   return ended
 }
 
-/** Command lines of the living processes that mention `text`: a program's orphans, when `text` is its own alone. */
+/**
+ * Command lines of running processes that contain `text`. With a text unique to one program, this finds its orphans.
+ */
 export function processesMentioning(text: string): string[] {
   const found: string[] = []
   for (const entry of readdirSync('/proc')) {
@@ -75,7 +77,7 @@ export function processesMentioning(text: string): string[] {
         .trim()
       if (line.includes(text)) found.push(`${entry} ${line}`)
     } catch {
-      // It ended while we looked.
+      // The process exited during the scan.
     }
   }
   return found

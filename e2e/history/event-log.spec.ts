@@ -22,7 +22,7 @@ test('joins, crashes, pointer changes, moves, lookups and actions are told', asy
   await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)
   await win.request('Get', 'user:0001')
-  // Its way may lead by the node that crashes next.
+  // The lookup's route may pass through the node that crashes next.
   await expect(win.outcome).toContainText('found at')
   await lab.call('node.crash', { node: DEAD })
   await expect(win.row(DEAD)).toHaveAccessibleName(/crashed/)
@@ -32,7 +32,7 @@ test('joins, crashes, pointer changes, moves, lookups and actions are told', asy
     ['You', 'get user:0001'],
     ['Membership', `${short(JOINER)} was joining, now running`],
     ['Membership', `${short(DEAD)} was running, now crashed`],
-    ['Membership', `takes ${short(DEAD)} for dead`],
+    ['Membership', `considers ${short(DEAD)} dead`],
     ['Pointers', `→ ${short(JOINER)}`],
     ['Pointers', `− ${short(DEAD)}`],
     ['Keys', `→ ${short(JOINER)}`],
@@ -49,7 +49,7 @@ test('joins, crashes, pointer changes, moves, lookups and actions are told', asy
   await expect(win.rows('Events')).toHaveCount(0)
   await search(win).fill('')
   await expect(win.rows('Events').first()).toContainText('get user:0001')
-  // The record goes on when a ring is restored: lookups of earlier tests may stand below.
+  // The recording continues across a restore, so lookups of earlier tests may follow.
   for (const row of await win.rows('Events').allTextContents()) expect(row).toMatch(/(get|put|delete|find) /)
 })
 
@@ -70,7 +70,7 @@ test('the newest stands first, and a search narrows the list', async ({ win, lab
   await win.showTab('Events')
   await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)
-  // Asked at its owner, the joiner has no part in it.
+  // Send the request to the key's owner, so that the new node is not involved.
   const from = ownerOf(RING_8.ids, hashId('newest'))
   await win.request('Put', 'newest', { value: '1', from })
   await expect(win.outcome).toContainText('stored')

@@ -1,4 +1,4 @@
-/** Why: each answer within two clicks, of the present and of any moment of the record. */
+/** Explanations of keys, nodes and lookups, each within two clicks, for the present and for any recorded moment. */
 import { hashId, ownerOf, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -23,14 +23,14 @@ test('a key tells its life; in the past it is where it was, with the value that 
   await win.page.getByLabel('Search keys').fill(key)
   await expect(win.rows('Keys')).toHaveCount(1)
   await win.rows('Keys').first().click()
-  const life = win.inspector.getByRole('list', { name: 'Life of the key' })
-  await expect(life).toContainText(`copied here from ${short(owner)}`)
-  await expect(life).toContainText(`${short(owner)} written anew here`)
+  const history = win.inspector.getByRole('list', { name: 'History of the key' })
+  await expect(history).toContainText(`copied here from ${short(owner)}`)
+  await expect(history).toContainText(`${short(owner)} overwritten here`)
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('green')
   await expect(win.rows('Keys').first()).toContainText(short(heir))
 
-  // The time of the second step is the moment of the second write: a little before it the value was the first one.
-  await life
+  // The second step is the second write, so just before it the key had its first value.
+  await history
     .getByRole('button', { name: /^Show the moment/ })
     .last()
     .click()
@@ -51,20 +51,20 @@ test('a crash tells what it set off; a node since when it was wrong; a lookup wh
   await win.expectState(SECOND, 'crashed')
   await win.select(FIRST)
   const wrong = win.inspector.getByRole('list', { name: 'Wrong beliefs' })
-  await expect(wrong).toContainText(`names ${short(SECOND)}, which crashed`)
-  // What it names leads to the crash itself, and that to what it set off.
+  await expect(wrong).toContainText(`points to ${short(SECOND)}, which crashed`)
+  // The stale pointer links to the crash, and the crash links to its effects.
   await lab.call('clock.set', { paused: false })
   await win.acknowledgeLosses()
   await win.expectIdeal(7)
   await win.page.keyboard.press('Alt+4')
   await win.inspector
     .getByRole('list', { name: 'History of the node' })
-    .getByRole('button', { name: /takes .* for dead/ })
+    .getByRole('button', { name: /considers .* dead/ })
     .first()
     .click()
   await win.inspector.getByRole('button', { name: /now crashed$/ }).click()
-  const tree = win.inspector.getByRole('region', { name: 'Tree of what followed' })
-  await expect(tree).toContainText(/over after \d/)
+  const tree = win.inspector.getByRole('region', { name: 'Tree of effects' })
+  await expect(tree).toContainText(/ended after \d/)
   await expect(tree.getByRole('listitem').filter({ hasText: 'dead' }).first()).toBeVisible()
 
   const key = Object.keys(RING_8.keys).find((one) => ownerOf(RING_8.ids, hashId(one)) !== SECOND) ?? ''

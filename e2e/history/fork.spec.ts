@@ -1,4 +1,4 @@
-/** A moment run on with something changed, and a moment made the living ring. */
+/** Forks: simulating from a past moment with a change, and restoring a past moment as the live ring. */
 import { expectClean } from '../window/axe'
 import { RING_8, keysOf } from '../window/ring'
 import { stepBackToRunning } from '../window/step-back'
@@ -27,7 +27,7 @@ for (const colorScheme of ['dark', 'light'] as const)
     await form.getByLabel('Runs for').press('Enter')
     const table = win.page.getByRole('table', { name: 'What differs' })
     await expect(table.getByRole('row', { name: /^Live nodes/ })).toContainText(/7.*7/)
-    // One copy, and it was there: as many in the run that was real as in both that are simulated.
+    // The node held the only copy, so the real run and both simulations lose the same keys.
     const lost = keysOf(RING_8, FIRST).length
     await expect(table.getByRole('row', { name: /^Keys lost/ }).getByRole('cell')).toHaveText(Array(3).fill(`${lost}`))
     await expect(win.page.getByRole('img', { name: /^What if, simulated: .*7 nodes/ })).toBeVisible()

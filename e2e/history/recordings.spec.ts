@@ -1,4 +1,4 @@
-/** Records as files: written from the window, opened, gone back in, compared with the living one, filmed. */
+/** Recordings as files: exported, opened, rewound, compared with the live recording, and rendered as video. */
 import { readFile } from 'node:fs/promises'
 import { expectClean } from '../window/axe'
 import type { LabWindow } from '../window/lab-window'
@@ -10,12 +10,12 @@ test.use({ seed: RING_8 })
 
 const [FIRST = ''] = RING_8.ids
 
-/** Exports a span by the sheet *Records*, and returns the file's bytes. */
+/** Exports a span from the Recordings dialog and returns the file's bytes. */
 async function exported(win: LabWindow, format: string): Promise<Buffer> {
-  await win.chooseFromMenu('More', 'Records…')
-  const sheet = win.page.getByRole('dialog', { name: 'Records' })
+  await win.chooseFromMenu('More', 'Recordings…')
+  const sheet = win.page.getByRole('dialog', { name: 'Recordings' })
   await expect(sheet).toContainText(/This run is recorded from \d\d:\d\d\.\d to /)
-  await sheet.getByRole('combobox', { name: 'Written as' }).click()
+  await sheet.getByRole('combobox', { name: 'Format' }).click()
   await win.page.getByRole('option', { name: format }).click()
   await sheet.getByRole('combobox', { name: 'Span' }).click()
   await win.page.getByRole('option', { name: 'the last 5 s' }).click()
@@ -36,7 +36,7 @@ test('a span opens as a file, with every moment in it, and is compared with the 
   await win.expectIdeal(8)
   await lab.call('node.crash', { node: FIRST })
   await win.expectState(FIRST, 'crashed')
-  const text = await exported(win, 'Snapshot with its record')
+  const text = await exported(win, 'Snapshot with recording')
   await lab.call('node.restart', { node: FIRST })
   await win.expectState(FIRST, 'running')
 
@@ -45,15 +45,15 @@ test('a span opens as a file, with every moment in it, and is compared with the 
   await (await chosen).setFiles({ name: 'crash.torus.json', mimeType: 'application/json', buffer: text })
   await expect(win.banner).toContainText('Viewing crash.torus.json')
   await win.expectState(FIRST, 'crashed')
-  // The record has the keys too.
+  // The recording includes the keys.
   await win.showTab('Keys')
   await win.rows('Keys').first().click()
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('value of user:')
   await stepBackToRunning(win, calls, FIRST)
   await expect(win.banner).toContainText(/Viewing \d\d:\d\d\.\d of crash\.torus\.json · it ends at .* — read-only/)
 
-  await win.chooseFromMenu('More', 'Records…')
-  const sheet = win.page.getByRole('dialog', { name: 'Records' })
+  await win.chooseFromMenu('More', 'Recordings…')
+  const sheet = win.page.getByRole('dialog', { name: 'Recordings' })
   await sheet.getByRole('button', { name: 'Compare', exact: true }).click()
   await expect(sheet.getByRole('status').last()).toContainText('Compared from the start of each')
   await expectClean(win, 'records')
@@ -65,8 +65,8 @@ test('a span opens as a file, with every moment in it, and is compared with the 
 
 test('a span becomes a film that the browser plays', async ({ win }) => {
   await win.expectIdeal(8)
-  const film = await exported(win, 'Film of the ring (WebM)')
-  // The lab's own page loads no media from anywhere.
+  const film = await exported(win, 'Video of the ring (WebM)')
+  // The lab's page is not allowed to load media.
   const blank = await win.page.context().newPage()
   const size = await blank.evaluate(async (base64) => {
     const video = document.createElement('video')

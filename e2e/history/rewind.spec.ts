@@ -1,4 +1,4 @@
-/** Going back: the whole window shows a moment of the record, and nothing of the living ring is touched by it. */
+/** Rewinding: the whole window shows a recorded moment, and the live ring is unaffected. */
 import { expectClean } from '../window/axe'
 import { RING_8 } from '../window/ring'
 import { stepBackToRunning } from '../window/step-back'

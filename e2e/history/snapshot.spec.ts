@@ -11,9 +11,9 @@ const short = (id: string) => id.slice(0, 4)
 
 async function exported(win: LabWindow, item: string): Promise<{ download: Download; bytes: Buffer }> {
   const waiting = win.page.waitForEvent('download')
-  const told = expect(win.messages).toContainText(/Exported torus-lab-[\d-]+\./)
+  const announced = expect(win.messages).toContainText(/Exported torus-lab-[\d-]+\./)
   await win.chooseFromMenu('More', item)
-  const [download] = await Promise.all([waiting, told])
+  const [download] = await Promise.all([waiting, announced])
   return { download, bytes: await readFile(await download.path()) }
 }
 
@@ -45,13 +45,13 @@ test('the ring is exported as a document of the schema', { tag: '@first' }, asyn
       expect(node.successors.slice(0, 6)).toEqual(successorsOf(live, node.id))
       expect(node.fingers.map(({ to }) => to)).toContain(159)
     }
-  const kept = snapshot.keys.filter(({ deleted }) => !deleted)
-  expect(kept).toHaveLength((await lab.call('lab.state', {})).keys)
-  for (const { key, id, holders } of kept) {
+  const stored = snapshot.keys.filter(({ deleted }) => !deleted)
+  expect(stored).toHaveLength((await lab.call('lab.state', {})).keys)
+  for (const { key, id, holders } of stored) {
     expect(id).toBe(hashId(key))
     expect(holders).toContain(ownerOf(live, id))
   }
-  const raw = kept.find(({ key }) => key === 'raw')
+  const raw = stored.find(({ key }) => key === 'raw')
   expect(raw).toMatchObject({ encoding: 'base64', value: '/wAB' })
   expect(raw?.expiresAt).toBeGreaterThan(Date.now())
   expect(snapshot.latency).toEqual([{ from: null, to: null, ms: 1 }])
@@ -138,7 +138,7 @@ test.describe('files', () => {
     await open(win, 'ring.torus.json', JSON.stringify(snapshotOf(RING_8)))
     await win.button('Restore as live ring').click()
     const question = win.page.getByRole('alertdialog', { name: 'Restore as live ring?' })
-    await expect(question).toContainText('The living ring of 2 nodes and 6 keys stops')
+    await expect(question).toContainText('The live ring of 2 nodes and 6 keys will be stopped')
     await question.getByRole('button', { name: 'Cancel' }).click()
     expect((await lab.call('lab.state', {})).nodes.map(({ id }) => id)).toEqual(RING_2.ids)
 

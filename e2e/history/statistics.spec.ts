@@ -1,4 +1,4 @@
-/** What the lab measures of itself, and what the window says of a host that cannot keep up. */
+/** The lab's measurements of itself, and the window's warning about an overloaded host. */
 import type { SocketToWindow } from '../../src/shared/api/connection'
 import type { LagView } from '../../src/shared/model'
 import { violationsOf } from '../window/axe'
@@ -20,10 +20,10 @@ test('bytes, requests and lateness are those of the lab', async ({ win, lab }) =
   await expect.poll(async () => (await lab.call('lab.state', {})).load.requests).toBe(before.requests + 10)
   await expect.poll(async () => (await lab.call('lab.state', {})).load.bytes).toBeGreaterThan(before.bytes + 40_000)
   await expect(card(win, 'Now')).toContainText(/bytes moved since the start[\d.]+ (KiB|MiB)/)
-  await expect(card(win, 'Now')).toContainText(/worst of the last second[\d.]+ (ms|s)/)
+  await expect(card(win, 'Now')).toContainText(/worst in the last second[\d.]+ (ms|s)/)
   await win.page.getByRole('radio', { name: 'Tables' }).click()
   await expect(
-    card(win, 'Requests a second')
+    card(win, 'Requests per second')
       .getByRole('cell', { name: /^([1-9]|10)$/ })
       .first()
   ).toBeVisible()
@@ -33,7 +33,7 @@ test('a host that cannot keep up is said to be, with a way forward', async ({ wi
   const { page } = win
   const late = (atMs: number): LagView => ({ atMs, p50Ms: 80, p99Ms: 640, maxMs: 640 })
   let isLate = true
-  // What the lab says is passed on as it is, but for the lateness of its host.
+  // Forward every frame, changing only the host's lag.
   await page.routeWebSocket(/\/door$/, (socket) => {
     const server = socket.connectToServer()
     server.onMessage((data) => {
@@ -65,7 +65,7 @@ test('messages hide no label of the ring', async ({ win, lab }) => {
     { width: 1024, height: 700 }
   ]) {
     await page.setViewportSize({ width, height })
-    // Three different ones: the same message again is counted, not repeated.
+    // Use three different messages: a repeated one is counted, not shown again.
     for (let i = 0; i < 3; i++) {
       await page.evaluate((last) => void (location.hash = `#/node/ffff000${last}`), i)
       await expect(win.messages.getByRole('listitem')).toHaveCount(i + 1)

@@ -1,4 +1,4 @@
-/** Traces: what a request set off, call by call, and the hops of many lookups. */
+/** Traces: the calls that a request caused, and the hop counts of many lookups. */
 import { expectClean } from '../window/axe'
 import { hashId, ownerOf, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -17,7 +17,7 @@ test('a request is a waterfall and a diagram of its calls; each call tells what 
   const read = waterfall.getByRole('button', { name: new RegExp(`^read ${FIRST.slice(0, 4)} to `) })
   await read.focus()
   await win.page.keyboard.press('Enter')
-  await expect(win.page.getByRole('status').filter({ hasText: /asked .* answered after .* p99/ })).toBeVisible()
+  await expect(win.page.getByRole('status').filter({ hasText: /sent .* answered after .* p99/ })).toBeVisible()
   await expectClean(win, 'waterfall')
   await win.page.getByRole('radio', { name: 'Space–time' }).click()
   await expect(win.page.getByRole('img', { name: /calls? between \d nodes; the waterfall lists them/ })).toBeVisible()

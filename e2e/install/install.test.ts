@@ -1,4 +1,4 @@
-/** What npm installs, from a package and from git: every command runs from there, in any folder. */
+/** Installs with npm, from a tarball and from git, and runs the installed commands from another folder. */
 import { execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,9 +8,9 @@ import { version } from '../../package.json'
 import { npmCommand } from '../../scripts/lib/project.mjs'
 
 const ROOT = resolve(import.meta.dirname, '..', '..')
-/** Installing from git brings all that the program is built with, and builds it: minutes, where others keep the machine busy. */
+/** A git install fetches all build dependencies and builds, which takes minutes on a busy machine. */
 const MOST_MS = 600_000
-/** That of a person, not of the npm that runs the tests. */
+/** A user's environment, without the variables of the npm that runs the tests. */
 const ENV = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_|^INIT_CWD$/i.test(name)))
 
 let folder = ''
@@ -32,32 +32,32 @@ interface Packed {
   files: { path: string }[]
 }
 
-/** Plays a ring from its first node to its last, by the program at `path` alone. */
+/** Runs a ring from start to finish using only the installed `program`. */
 async function expectToRun(program: string): Promise<void> {
   const cwd = join(folder, 'elsewhere')
   mkdirSync(cwd, { recursive: true })
   const run = (...args: string[]) =>
     execFileSync(process.execPath, [program, ...args], { cwd, env: { ...ENV, XDG_CONFIG_HOME: cwd }, encoding: 'utf8' })
-  /** The first match in what a command says that goes on; it is stopped then, once `then` is done. */
+  /** Starts a long-running command, passes the first match in its output to `then`, and stops it. */
   const during = async (args: string[], pattern: RegExp, then: (found: string) => unknown) => {
     const child = spawn(process.execPath, [program, ...args], { cwd, env: { ...ENV, XDG_CONFIG_HOME: cwd } })
     const ended = new Promise((done) => child.on('close', done))
-    let said = ''
-    child.stderr.on('data', (chunk) => (said += String(chunk)))
+    let output = ''
+    child.stderr.on('data', (chunk) => (output += String(chunk)))
     const found = new Promise<string>((answer, fail) => {
       child.stdout.on('data', (chunk) => {
-        said += String(chunk)
-        const match = pattern.exec(said)
+        output += String(chunk)
+        const match = pattern.exec(output)
         if (match?.[1] !== undefined) answer(match[1])
       })
-      void ended.then(() => fail(new Error(`ended without saying ${pattern}: ${said}`)))
+      void ended.then(() => fail(new Error(`ended without saying ${pattern}: ${output}`)))
     })
     try {
       await then(await found)
     } finally {
       child.kill('SIGTERM')
     }
-    expect(await ended, said).toBe(0)
+    expect(await ended, output).toBe(0)
   }
 
   expect(run('--version')).toBe(`torus-lab ${version}\n`)
@@ -65,7 +65,7 @@ async function expectToRun(program: string): Promise<void> {
   await during(['node', '--listen', '0'], /begins a ring: (\S+)/, (at) => {
     run('put', 'user:1', 'Ada', '--at', at)
     expect(run('get', 'user:1', '--at', at)).toBe('Ada')
-    // A key that nobody is left to take would be lost, and said to be.
+    // Delete the key, or the last node would report it as lost when it leaves.
     run('delete', 'user:1', '--at', at)
   })
   await during(['serve', '--no-open', '--nodes=1'], /Torus Lab is at (\S+)/, async (link) => {
@@ -92,7 +92,7 @@ test('a package holds what runs, and nothing else of the folder', async () => {
   )
 })
 
-// Of the last commit: what is not committed yet, nobody can install from git.
+// Tests the last commit, because git cannot install uncommitted changes.
 test(
   'git gives the same program',
   async () => {

@@ -53,7 +53,7 @@ test('the bytes of a file are put as they are', async ({ win, lab }) => {
   const buffer = Buffer.from([0, 255, 1, 254, ...Buffer.from('file')])
   const chosen = win.page.waitForEvent('filechooser')
   await win.page.keyboard.press('p')
-  await win.chooseFromMenuRadio('Value given as text', 'Bytes of a file…')
+  await win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…')
   await (await chosen).setFiles({ name: 'bytes.bin', mimeType: 'application/octet-stream', buffer })
   const form = win.page.getByRole('form', { name: 'Request' })
   await expect(form).toContainText('bytes.bin · 8 B')

@@ -1,4 +1,7 @@
-/** Load from the window: clients ask from the chosen nodes, what they see is shown as it comes, and judged in the end. */
+/**
+ * Load generation from the window: clients use the chosen nodes, results show live, and histories are checked at the
+ * end.
+ */
 import { expectClean } from '../window/axe'
 import { RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -22,19 +25,19 @@ test('load is typed, started and stopped by keyboard, from the chosen nodes, and
   await expect(start).toBeDisabled()
   await keys.fill('7')
   await form.getByRole('textbox', { name: 'For, s' }).fill('600')
-  await form.getByRole('textbox', { name: 'Requests a second' }).fill('50')
+  await form.getByRole('textbox', { name: 'Requests per second' }).fill('50')
   await form.getByRole('combobox', { name: 'From' }).click()
   await page.getByRole('option', { name: 'the 2 chosen nodes' }).click()
   await keys.press('Enter')
 
   const seen = page.getByRole('group', { name: 'What clients see' })
-  const own = seen.getByRole('region', { name: 'Load' })
-  await expect(own).toHaveAttribute('data-state', 'running')
-  await expect(own).toContainText(/p99[\d.]+ ms/)
-  await expect(own).toContainText('stale reads0')
+  const card = seen.getByRole('region', { name: 'Load' })
+  await expect(card).toHaveAttribute('data-state', 'running')
+  await expect(card).toContainText(/p99[\d.]+ ms/)
+  await expect(card).toContainText('stale reads0')
   await expectClean(win, 'load is running')
   await form.getByRole('button', { name: 'Stop' }).press('Enter')
-  await expect(own).toHaveAttribute('data-state', 'stopped')
+  await expect(card).toHaveAttribute('data-state', 'stopped')
   await expect(page.getByTestId('load-verdict')).toContainText(
     /Linearizable: one order explains the [\d,]+ operations on 7 keys/
   )

@@ -1,4 +1,4 @@
-/** Copies of each key: how many a request has to do with, what that promises, and what a person sees of them. */
+/** Replication in the window: consistency levels, their guarantees, and where a key's replicas are. */
 import { steadyDelay } from '../../src/shared/api/fault'
 import { hashId, ownerOf, RING_8, successorsOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -11,10 +11,10 @@ test('a request says how many copies it has to do with, and the window what that
   const promise = form.getByTestId('promise')
   await win.page.keyboard.press('p')
   await expect(promise).toContainText('Linearizable')
-  await form.getByRole('radio', { name: 'one copy' }).click()
+  await form.getByRole('radio', { name: 'one', exact: true }).click()
   await expect(promise).toContainText('Stale reads and lost updates are possible')
   await win.request('Put', 'colour', { value: 'blue' })
-  await expect(win.outcome).toContainText(/stored at .* (All 3|[12] of 3) copies were there when it answered/)
+  await expect(win.outcome).toContainText(/stored at .* (All 3|[12] of 3) copies were written before the reply/)
   await win.page.keyboard.press('Escape')
   await win.page.keyboard.press('p')
   await form.getByRole('radio', { name: 'W+R' }).click()
@@ -37,7 +37,7 @@ test('a copy that comes late is told of as late', async ({ win, lab }) => {
   await lab.call('fault.set', { faults: [steadyDelay(owner, last, 250)] })
   await win.request('Put', 'colour', { value: 'blue', from: owner })
   await expect(win.outcome).toContainText(
-    /2 of 3 copies were there when it answered, and the last (\d{3} ms|\d\.\d s) later/
+    /2 of 3 copies were written before the reply, and the last (\d{3} ms|\d\.\d s) later/
   )
 })
 
@@ -73,7 +73,7 @@ test('a cut ring shows which side can write where, and what a node keeps for oth
 
   await lab.call('fault.preset', { preset: 'isolated', nodes: [first] })
   await win.showTab('Faults')
-  const sides = win.page.getByRole('list', { name: 'Sides of the cut' }).getByRole('listitem')
+  const sides = win.page.getByRole('list', { name: 'Sides of the partition' }).getByRole('listitem')
   await expect(sides).toHaveCount(2)
   await expect(sides.filter({ hasText: first.slice(0, 4) })).toContainText('alonecannot write')
   await expect(sides.filter({ hasText: second.slice(0, 4) })).toContainText('can write 60 of 60 keys')

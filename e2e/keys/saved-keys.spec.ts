@@ -1,4 +1,4 @@
-/** A lab that keeps its keys on disk loses none of them but on a person's word, which is asked for with their number. */
+/** A lab that saves keys to disk deletes them only after the user confirms a prompt that gives their number. */
 import { expectClean } from '../window/axe'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
@@ -11,8 +11,8 @@ const [A = ''] = RING_8.ids
 const KEYS_OF_A = keysOf(RING_8, A).length
 const BRING_BACK = 'Bring it back'
 
-/** Nodes with the keys in their folders, and every key with its value. */
-async function ownRing(lab: SocketClient) {
+/** The number of saved keys of each node, and every key with its value. */
+async function savedRing(lab: SocketClient) {
   const { nodes } = await lab.call('lab.state', {})
   const { rows } = await lab.call('key.list', { limit: 1000 })
   const value = async (key: string) => [key, (await lab.call('key.get', { key })).value?.data]
@@ -23,14 +23,14 @@ async function ownRing(lab: SocketClient) {
 }
 
 const SEEDED = { nodes: RING_8.ids.map((id) => [id, keysOf(RING_8, id).length]), keys: RING_8.keys }
-const expectSeeded = (lab: SocketClient) => expect.poll(() => ownRing(lab)).toEqual(SEEDED)
+const expectSeeded = (lab: SocketClient) => expect.poll(() => savedRing(lab)).toEqual(SEEDED)
 
 async function beginLesson({ page }: LabWindow): Promise<void> {
   await page.keyboard.press('Shift+L')
   await page.getByRole('button', { name: 'Start: Hashing on a circle' }).press('Enter')
   const question = page.getByRole('alertdialog')
   await expect(question).toContainText(
-    'Yours with 8 nodes and 60 keys is set aside as it is until you close the lesson.'
+    'Your ring (8 nodes and 60 keys) is set aside unchanged until you close the lesson.'
   )
   await question.getByRole('button', { name: 'Begin' }).press('Enter')
   await expect(page.getByRole('region', { name: 'Lesson: Hashing on a circle' })).toContainText('Answer first')
@@ -49,9 +49,9 @@ test('a lesson leaves the ring on disk as it is, also when the page is loaded an
   await beginLesson(win)
   await page.reload()
   await expect(win.banner).toContainText(
-    'This ring is for trying out, in memory only; yours with 8 nodes and 60 keys waits.'
+    'This is a temporary ring, in memory only; yours (8 nodes and 60 keys) is set aside.'
   )
-  await win.command('Bring your own ring back')
+  await win.command('Return to your ring')
   await expect(win.messages).toContainText('Your ring is back: 8 nodes')
   await expect(win.banner).toHaveCount(0)
   await expectSeeded(lab)
@@ -63,10 +63,10 @@ const SCENARIO =
 test('a scenario has a ring in memory, and one’s own comes back when it has ended', async ({ win, lab }) => {
   const { page } = win
   await win.showTab('Scenarios')
-  await page.getByRole('textbox', { name: 'Text of the scenario' }).fill(SCENARIO)
+  await page.getByRole('textbox', { name: 'Scenario text' }).fill(SCENARIO)
   await page.getByRole('group', { name: 'Scenario' }).getByRole('button', { name: 'Run' }).click()
   const question = page.getByRole('alertdialog', { name: 'Run “Mine”?' })
-  await expect(question).toContainText('Yours with 8 nodes and 60 keys is set aside as it is until it has ended.')
+  await expect(question).toContainText('Your ring (8 nodes and 60 keys) is set aside unchanged until it has ended.')
   await question.getByRole('button', { name: 'Run' }).click()
   await expect(page.getByRole('region', { name: 'Run' })).toHaveAttribute('data-state', 'passed')
   await expect(win.messages).toContainText('Your ring is back: 8 nodes')
@@ -76,15 +76,13 @@ test('a scenario has a ring in memory, and one’s own comes back when it has en
 test('where a program ran a scenario, the way back stands under the top bar', async ({ win, lab }) => {
   const { page } = win
   await lab.call('scenario.run', { text: SCENARIO, confirm: true })
-  await expect(win.banner).toContainText('yours with 8 nodes and 60 keys waits')
+  await expect(win.banner).toContainText('yours (8 nodes and 60 keys) is set aside')
   await expect.poll(async () => (await lab.call('lab.state', {})).scenario?.state).toBe('passed')
   await expectClean(win, 'one’s own ring waits')
 
   await win.command('Reset the lab')
   const reset = page.getByRole('alertdialog', { name: 'Reset the lab?' })
-  await expect(reset).toContainText(
-    'Your own ring, which waits, is deleted too, with what it keeps on disk: 8 nodes and 60 keys.'
-  )
+  await expect(reset).toContainText('The ring you set aside is deleted too, with its saved data: 8 nodes and 60 keys.')
   await expect(reset.getByRole('button', { name: BRING_BACK })).toBeVisible()
   await win.escape()
   await win.banner.getByRole('button', { name: BRING_BACK }).press('Enter')
@@ -100,7 +98,7 @@ test('forgetting a node and resetting the lab say how many kept keys that delete
   await expectSeeded(lab)
   await win.select(A)
   await win.button('Crash').click()
-  await expect(win.inspector).toContainText(`nothing; ${KEYS_OF_A} keys kept on disk`)
+  await expect(win.inspector).toContainText(`nothing; ${KEYS_OF_A} keys saved on disk`)
   await win.button('Forget').press('Enter')
   const forget = page.getByRole('alertdialog', { name: `Forget ${A.slice(0, 4)}?` })
   await expect(forget).toContainText(`deleted with the ${KEYS_OF_A} keys that it keeps`)
@@ -110,7 +108,7 @@ test('forgetting a node and resetting the lab say how many kept keys that delete
   await win.command('Reset the lab')
   const reset = page.getByRole('alertdialog', { name: 'Reset the lab?' })
   await expect(reset).toContainText(
-    `What is kept on disk is deleted: ${60 - KEYS_OF_A} keys, and ${KEYS_OF_A} keys of 1 node that is down.`
+    `Saved keys are deleted from disk: ${60 - KEYS_OF_A} keys, and ${KEYS_OF_A} keys on 1 node that is down.`
   )
   await win.escape()
   await win.inspector.getByRole('button', { name: 'Restart' }).press('Enter')
@@ -121,7 +119,7 @@ test('forgetting a node and resetting the lab say how many kept keys that delete
   await win.button('Forget').press('Enter')
   await forget.getByRole('button', { name: 'Forget' }).press('Enter')
   await expect(win.row(A)).toHaveCount(0)
-  // At the same id again: what its folder held is gone.
+  // Add a node with the same id, to show that the folder's keys are gone.
   await lab.call('node.add', { id: A })
   await win.expectState(A, 'running')
   expect((await lab.call('lab.state', {})).keys).toBe(60 - KEYS_OF_A)
@@ -129,7 +127,7 @@ test('forgetting a node and resetting the lab say how many kept keys that delete
   await win.command('Reset the lab')
   await reset.getByRole('button', { name: 'Reset', exact: true }).press('Enter')
   await expect(win.health).toHaveText('No nodes running')
-  // The lab is busy for a moment longer than that takes to see.
+  // The lab stays busy for a moment after the window shows it as empty.
   const reopened = { ok: true, value: { nodes: [], down: 0 } }
   await expect.poll(() => lab.reply('lab.reopen', {})).toEqual(reopened)
 })

@@ -1,4 +1,6 @@
-/** Zoomed in, keys are drawn one by one: named under the pointer, selected by a click, shown waiting while they move. */
+/**
+ * When zoomed in, keys are drawn individually: named on hover, selected by a click, and marked while waiting to move.
+ */
 import { steadyDelay } from '../../src/shared/api/fault'
 import { type LabWindow, type Point, pointOn, turnOf } from '../window/lab-window'
 import { RING_8, hashId, idOf, ownerOf } from '../window/ring'
@@ -7,7 +9,7 @@ import { expect, test } from '../window/test'
 const keysCanvas = (win: LabWindow) => win.page.getByTestId('ring-keys')
 const note = (win: LabWindow) => win.page.getByTestId('sight-note')
 
-/** Zooms in by the wheel until keys stand one by one. */
+/** Zooms in with the wheel until keys are drawn individually. */
 async function zoomAt(win: LabWindow, { x, y }: Point): Promise<void> {
   await win.page.mouse.move(x, y)
   await expect(async () => {
@@ -24,9 +26,9 @@ test('keys in sight are drawn one by one, and as bars when they are too many', a
   const shown = Number(await keysCanvas(win).getAttribute('data-single'))
   expect(shown).toBeGreaterThan(0)
   expect(shown).toBeLessThan(60)
-  await expect(note(win)).toHaveText(new RegExp(`^${shown} keys? in sight$`))
+  await expect(note(win)).toHaveText(new RegExp(`^${shown} keys? in view$`))
   await lab.call('key.generate', { count: 20_000, prefix: 'many:' })
-  await expect(note(win)).toHaveText(/keys in sight, as bars$/)
+  await expect(note(win)).toHaveText(/keys in view, as bars$/)
   await expect(keysCanvas(win)).not.toHaveAttribute('data-single', /\d/)
   await page.keyboard.press('0')
   await expect(note(win)).toBeHidden()
@@ -37,7 +39,7 @@ test('a key under the pointer is named, and a click selects it', async ({ win })
   await zoomAt(win, await win.centreOf(id))
   const name = win.ring.locator('.ring-key-name text')
   const { x, y } = await win.centreOf(id)
-  // Somewhere near the node, over the band outside of the ring, a key lies.
+  // Search for a key in the band outside the ring, near the node.
   await expect(async () => {
     for (let dx = -220; dx <= 220 && !(await name.isVisible()); dx += 5)
       for (let dy = 10; dy <= 60 && !(await name.isVisible()); dy += 6) await win.page.mouse.move(x + dx, y + dy)
@@ -53,7 +55,7 @@ test('a key under the pointer is named, and a click selects it', async ({ win })
 test('keys that are to move wait, and are held when they have', async ({ win, lab }) => {
   const joiner = idOf('7000')
   const giver = ownerOf(RING_8.ids, joiner)
-  // The middle of the arc that changes hands.
+  // The middle of the arc that changes owner.
   const circle = await win.circle(RING_8.ids[0] ?? '', RING_8.ids[4] ?? '')
   await zoomAt(win, pointOn(circle, (turnOf(idOf('5e91')) + turnOf(joiner)) / 2))
   const ink = (tone: string) =>
@@ -71,7 +73,7 @@ test('keys that are to move wait, and are held when they have', async ({ win, la
       return found
     }, tone)
   expect(await ink('--move')).toBe(0)
-  // Slow enough that a window on a busy machine sees the move under way.
+  // Slow enough for a window on a busy machine to show the move in progress.
   await lab.call('settings.set', { rpcTimeoutMs: 5000 })
   await lab.call('fault.set', { faults: [steadyDelay(giver, null, 1000)] })
   const joined = lab.call('node.add', { id: joiner })

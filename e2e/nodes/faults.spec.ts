@@ -1,4 +1,4 @@
-/** Breaking it on purpose: the matrix, what is on, and messages in hand; by keyboard, and taken back at once. */
+/** Fault injection by keyboard: the matrix, active faults, held messages, and undoing all faults at once. */
 import { expectClean } from '../window/axe'
 import { RING_8, keysOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -22,7 +22,7 @@ test('a way is cut in the matrix by keyboard, a brain is split by name, and all 
   const form = page.getByRole('form', { name: 'New fault' })
   await expect(form.getByRole('combobox', { name: 'From' })).toHaveText(short(B))
   await form.getByRole('button', { name: 'Set', exact: true }).press('Enter')
-  const on = page.getByRole('region', { name: 'Faults that are on' })
+  const on = page.getByRole('region', { name: 'Active faults' })
   await expect(on.getByRole('listitem')).toHaveText([`cut · ${short(B)} → ${short(C)}`])
   await expect(reading).toContainText('cut')
   await expect(page.getByTestId('ring-faults')).toBeAttached()
@@ -31,10 +31,10 @@ test('a way is cut in the matrix by keyboard, a brain is split by name, and all 
 
   await win.click(A)
   await win.click(C, { modifiers: ['Shift'] })
-  await page.getByRole('group', { name: 'Faults by name' }).getByRole('button', { name: 'Split brain' }).click()
+  await page.getByRole('group', { name: 'Fault presets' }).getByRole('button', { name: 'Split brain' }).click()
   await expect(win.messages).toContainText('Split brain: 3 nodes')
   await expect.poll(async () => (await lab.call('fault.list', {})).faults.length).toBeGreaterThan(1)
-  await expect(win.health).toContainText('Split: 3 nodes cannot reach 5')
+  await expect(win.health).toContainText('Partition: 3 nodes cannot reach 5')
   await page.setViewportSize({ width: 880, height: 600 })
   await expect.poll(() => page.evaluate(() => document.querySelector('.top')?.scrollWidth)).toBe(880)
   await page.setViewportSize({ width: 1440, height: 900 })
@@ -42,7 +42,7 @@ test('a way is cut in the matrix by keyboard, a brain is split by name, and all 
   await expect(page.getByTestId('lanes').locator('[data-fault]').last()).toHaveAttribute('data-fault', /cut 2b3c/)
   await page.getByRole('button', { name: '3 faults on', exact: true }).press('Enter')
   await page.getByRole('button', { name: 'Heal', exact: true }).press('Enter')
-  await expect(on).toContainText('Nothing is wrong on purpose.')
+  await expect(on).toContainText('No faults are injected.')
   expect((await lab.call('fault.list', {})).faults).toEqual([])
   await win.expectIdeal(8)
 })
@@ -56,19 +56,19 @@ test('a message waits in the tray and on its chord, with its fields, until it is
   await form.getByRole('combobox', { name: 'Kind of fault' }).click()
   await page.getByRole('option', { name: 'Hold' }).click()
   await form.getByRole('textbox', { name: 'Only next' }).fill('none')
-  await expect(form).toContainText('Number of messages is not 1 to 1000: none')
+  await expect(form).toContainText('Number of messages is not from 1 to 1000: none')
   await form.getByRole('textbox', { name: 'Only next' }).fill('')
   await form.getByRole('textbox', { name: 'Key' }).fill(key)
   await form.getByRole('combobox', { name: 'Part of' }).click()
   await page.getByRole('option', { name: 'a request', exact: true }).click()
   await form.getByRole('button', { name: 'Set', exact: true }).press('Enter')
-  await expect(page.getByRole('region', { name: 'Faults that are on' })).toContainText(
+  await expect(page.getByRole('region', { name: 'Active faults' })).toContainText(
     `hold requests for ${key} of a request · any → any`
   )
-  const tray = page.getByRole('region', { name: 'Held messages' })
-  await expect(tray).toContainText('No message waits.')
+  const heldList = page.getByRole('region', { name: 'Held messages' })
+  await expect(heldList).toContainText('None yet.')
   await win.request('Get', key, { from: A })
-  const first = tray.getByRole('listitem').first()
+  const first = heldList.getByRole('listitem').first()
   await expect(first).toContainText(`${short(A)} → `)
   await first.getByRole('button', { expanded: false }).click()
   await expect(first.locator('.held-fields')).not.toBeEmpty()
@@ -76,24 +76,24 @@ test('a message waits in the tray and on its chord, with its fields, until it is
   await expectClean(win, 'a message in hand')
   const name = await first.getAttribute('data-held')
   await first.getByRole('button', { name: /^Deliver: / }).click()
-  await expect(tray.locator(`[data-held="${name}"]`)).toHaveCount(0)
+  await expect(heldList.locator(`[data-held="${name}"]`)).toHaveCount(0)
   expect((await lab.call('held.list', {})).held.map(({ held }) => held)).not.toContain(name)
-  // What the request asks next would wait as well.
+  // The request's next call would be held too.
   await lab.call('fault.clear', {})
-  await expect(tray).toContainText('No message waits.')
+  await expect(heldList).toContainText('None yet.')
   await win.request('Get', key, { from: A })
   await expect(win.outcome).toContainText(`found at ${short(C)}`)
 
-  // The clock stops again when a node is about to look after its neighbours, with that message in hand.
-  const breaks = page.getByRole('region', { name: 'Breaks' })
+  // A breakpoint pauses the clock and holds the message when a node is about to send `neighbours`.
+  const breaks = page.getByRole('region', { name: 'Breakpoints' })
   await breaks.getByRole('textbox', { name: 'Method' }).fill('neighbours')
   await breaks.getByRole('button', { name: 'Set' }).press('Enter')
   await lab.call('clock.set', { paused: false })
   await expect(breaks.getByRole('listitem')).toContainText(/stopped: \w{4} is about to send neighbours to \w{4}/)
-  await expect(tray.getByRole('listitem')).toHaveCount(1)
+  await expect(heldList.getByRole('listitem')).toHaveCount(1)
   expect((await lab.call('lab.state', {})).clock.paused).toBe(true)
-  await breaks.getByRole('button', { name: /^Take back: / }).click()
+  await breaks.getByRole('button', { name: /^Remove breakpoint: / }).click()
   await expect(breaks.getByRole('listitem')).toHaveCount(0)
-  await tray.getByRole('button', { name: 'Deliver all' }).click()
+  await heldList.getByRole('button', { name: 'Deliver all' }).click()
   await lab.call('clock.set', { paused: false })
 })

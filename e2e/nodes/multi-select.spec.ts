@@ -1,4 +1,4 @@
-/** Several nodes at once: chosen by pointer and by keyboard, told what an act will do, and brought back. */
+/** Bulk actions: choosing nodes by pointer and keyboard, confirming an action, and undoing it. */
 import { expectClean } from '../window/axe'
 import { pointOn, turnOf } from '../window/lab-window'
 import { RING_8, keysOf } from '../window/ring'
@@ -40,8 +40,8 @@ test('nodes chosen by clicks and by a line around them crash at once, and come b
   const lost = keysOf(RING_8, B).length + keysOf(RING_8, C).length
   await inspector.getByRole('button', { name: 'Crash' }).click()
   const question = page.getByRole('alertdialog', { name: 'Crash 2 nodes?' })
-  await expect(question).toContainText(`${lost} keys have their only copies there and are lost.`)
-  await expect(question).toContainText('2 stand in a row; a successor list of 8 bears 7. 6 live nodes are left.')
+  await expect(question).toContainText(`${lost} keys have no copies elsewhere and are lost.`)
+  await expect(question).toContainText('2 are adjacent; a successor list of 8 tolerates 7. 6 live nodes are left.')
   await expectClean(win, 'question about several nodes')
   await question.getByRole('button', { name: 'Cancel' }).click()
   expect((await lab.call('lab.state', {})).nodes.map(({ state }) => state)).toEqual(IDS.map(() => 'running'))
@@ -57,8 +57,8 @@ test('nodes chosen by clicks and by a line around them crash at once, and come b
     .getByRole('alertdialog', { name: 'Cut off 2 nodes?' })
     .getByRole('button', { name: 'Cut off 2 nodes' })
     .click()
-  await expect(win.health).toContainText('Split: 2 nodes cannot reach 6')
-  await win.messages.getByRole('button', { name: 'Mend' }).click()
+  await expect(win.health).toContainText('Partition: 2 nodes cannot reach 6')
+  await win.messages.getByRole('button', { name: 'Repair' }).click()
   await win.expectIdeal(8)
   expect((await lab.call('fault.list', {})).faults).toEqual([])
   const acts = calls.filter(({ command }) => /^node\.(?!stake|detail)/.test(command))
@@ -86,16 +86,16 @@ test('by keyboard alone every third node is chosen, frozen and woken', async ({ 
   await expect(dialog).toContainText('3 nodes: ')
   await dialog.getByRole('button', { name: 'Choose', exact: true }).press('Enter')
   await expect(inspector.getByRole('heading', { name: '3 nodes chosen' })).toBeVisible()
-  // Keys act on the ring once the dialog is gone.
+  // Shortcuts reach the ring only once the dialog is gone.
   await expect(dialog).toHaveCount(0)
   await page.keyboard.press('h')
-  await expect(page.getByRole('alertdialog', { name: 'Freeze 3 nodes?' })).toContainText('out of reach until they wake')
-  await page.getByRole('button', { name: 'Freeze 3 nodes' }).press('Enter')
-  await expect(win.messages).toContainText('3 nodes are frozen')
+  await expect(page.getByRole('alertdialog', { name: 'Hang 3 nodes?' })).toContainText('unreachable until they resume')
+  await page.getByRole('button', { name: 'Hang 3 nodes' }).press('Enter')
+  await expect(win.messages).toContainText('3 nodes are hung')
   const states = async () => (await lab.call('lab.state', {})).nodes.filter(({ state }) => state === 'hung').length
   expect(await states()).toBe(3)
   await page.keyboard.press('h')
-  await page.getByRole('button', { name: 'Wake 3 nodes' }).press('Enter')
+  await page.getByRole('button', { name: 'Resume 3 nodes' }).press('Enter')
   await win.expectIdeal(8)
   expect(await states()).toBe(0)
 })

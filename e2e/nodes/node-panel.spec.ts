@@ -1,4 +1,4 @@
-/** The panel of a node: what it is, what it believes beside what is true, its keys and its calls. */
+/** The node inspector: identity, pointers beside their correct values, keys and calls. */
 import type { LabWindow } from '../window/lab-window'
 import { RING_16, fingersOf, hashId, keysOf, successorsOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -10,8 +10,8 @@ const NODE = ids[5] ?? ''
 const short = (id: string) => id.slice(0, 4)
 
 async function clickDisc(win: LabWindow, id: string): Promise<void> {
-  const place = await win.centreOf(id)
-  await win.page.mouse.click(place.x, place.y)
+  const centre = await win.centreOf(id)
+  await win.page.mouse.click(centre.x, centre.y)
   await expect(win.inspector.getByRole('heading', { name: short(id), exact: true })).toBeVisible()
 }
 

@@ -37,8 +37,8 @@ test('a click on the ring puts a node there', async ({ win, lab }) => {
   const circle = await win.circle(A, IDS[4] ?? '')
   await win.chooseFromMenu('More ways to add nodes', 'Place on the ring…')
   await expect(win.page.getByText('Click the ring to place a node.')).toBeVisible()
-  const place = pointOn(circle, turnOf('d500'))
-  await win.page.mouse.click(place.x, place.y)
+  const point = pointOn(circle, turnOf('d500'))
+  await win.page.mouse.click(point.x, point.y)
   await win.expectIdeal(9)
   const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
   expect(Math.abs(turnOf(added?.id ?? '') - turnOf('d500'))).toBeLessThan(0.004)
@@ -46,8 +46,8 @@ test('a click on the ring puts a node there', async ({ win, lab }) => {
 
 test('the menu of a bare place on the ring adds a node there', async ({ win, lab }) => {
   const circle = await win.circle(A, IDS[4] ?? '')
-  const place = pointOn(circle, turnOf('7700'))
-  await win.page.mouse.click(place.x, place.y, { button: 'right' })
+  const point = pointOn(circle, turnOf('7700'))
+  await win.page.mouse.click(point.x, point.y, { button: 'right' })
   await win.page.getByRole('menuitem', { name: 'Add a node here' }).click()
   await win.expectIdeal(9)
   const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
@@ -83,8 +83,8 @@ test('a crashed node stops answering at once, loses its keys, and the ring heals
   await expect(win.outcome).toContainText(`${lost} keys are lost`)
   expect(await answers(port)).toBe(false)
   await win.expectState(B, 'crashed')
-  await expect(win.inspector).toContainText('its memory is gone')
-  // News for a while, a count from then on.
+  await expect(win.inspector).toContainText('lost its memory')
+  // The loss is announced for a while, then shown only as a count.
   await expect(win.health).toContainText(new RegExp(`\\b${lost} (keys )?lost`))
   await expect
     .poll(async () => {
@@ -115,7 +115,7 @@ test('a loss is told, explained, acknowledged, and then no more than a count', a
   await expect(win.health).toContainText(new RegExp(`\\b${keys.length} (keys lost: all copies crashed|lost)`))
   await win.showTab('Events')
   await win.page.getByRole('searchbox', { name: 'Filter events by text or node' }).fill(`lost with ${B.slice(0, 4)}`)
-  // The newest stands first; the log may tell of rings before this one.
+  // Newest first: the log may also hold events of earlier rings.
   await win.rows('Events').filter({ hasText: 'lost with' }).first().click()
   const { inspector } = win
   await expect(inspector.getByRole('heading', { name: 'keys lost' })).toBeVisible()
@@ -127,9 +127,9 @@ test('a loss is told, explained, acknowledged, and then no more than a count', a
   expect(listed.length).toBeGreaterThan(0)
   expect(keys).toEqual(expect.arrayContaining(listed))
   if (keys.length > listed.length) await expect(named).toContainText(`and ${keys.length - listed.length} more key`)
-  // Why it happened is a link, and what followed from that is told there.
+  // The cause is a link to the crash, which lists its effects.
   await facts.getByRole('button', { name: /^Event \d+: .*now crashed/ }).click()
-  const effects = inspector.getByRole('region', { name: 'What it set off' })
+  const effects = inspector.getByRole('region', { name: 'Effects', exact: true })
   for (const kind of ['keys lost', 'dead peer', 'successors', 'predecessor']) await expect(effects).toContainText(kind)
 
   await win.escape()
@@ -138,7 +138,7 @@ test('a loss is told, explained, acknowledged, and then no more than a count', a
   await expect(win.button(/^Acknowledge/)).toBeHidden()
   await win.page.keyboard.press('i')
   const losses = win.page.getByRole('region', { name: 'Lost keys' })
-  await expect(losses).toContainText(`${keys.length} keys lost${keys.length} crashed with their node`)
+  await expect(losses).toContainText(`${keys.length} keys lost${keys.length} on crashed nodes`)
   expect(keys).toContain(await losses.getByRole('listitem').first().getByRole('button').first().textContent())
   await win.escape()
   await win.showTab('Timeline')
@@ -164,7 +164,7 @@ test('a node that leaves hands its keys over first', async ({ win, lab }) => {
   const handed = keysOf(RING_8, C).length
   await win.select(C)
   await win.page.keyboard.press('v')
-  await expect(win.outcome).toContainText(`${C.slice(0, 4)} left. First it gave its ${handed} keys to`)
+  await expect(win.outcome).toContainText(`${C.slice(0, 4)} left. It handed its ${handed} keys to`)
   await win.expectState(C, 'left')
   await win.expectIdeal(7)
   await expect(win.health).toContainText('60 keys')
@@ -242,7 +242,7 @@ test('the table is filtered by id, port or state, pinned beside the ring, and fo
   const pinned = page.getByRole('complementary', { name: 'Nodes' })
   await page.reload()
   await expect(pinned.getByRole('grid', { name: 'Nodes' })).toBeVisible()
-  // It makes room for another panel, and nothing but its own button takes it away.
+  // It gives way to another panel, but only its own button unpins it.
   await win.barButton('Experiments').click()
   await expect(pinned).toBeHidden()
   for (let steps = 0; steps < 3; steps++) await page.keyboard.press('Escape')

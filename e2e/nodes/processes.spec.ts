@@ -1,4 +1,4 @@
-/** A node in a process of its own, as the window shows it. */
+/** Nodes in separate processes, as the window shows them. */
 import { rmSync } from 'node:fs'
 import { startProgram, stopProgram } from '../harness/process'
 import { NO_RING } from '../window/ring'
@@ -8,7 +8,7 @@ test('a node gets a process of its own, which is shown, stopped, killed from out
   win,
   lab
 }) => {
-  await win.chooseFromMenu('More ways to add nodes', 'One, in a process of its own')
+  await win.chooseFromMenu('More ways to add nodes', 'One, in its own process')
   await win.expectIdeal(9)
   const node = (await lab.call('lab.state', {})).nodes.find(({ process }) => process !== undefined)
   const [id, pid] = [node?.id ?? '', node?.process?.pid ?? 0]
@@ -16,11 +16,11 @@ test('a node gets a process of its own, which is shown, stopped, killed from out
   const facts = win.page.locator('.facts').last()
   await expect(facts).toContainText(new RegExp(`pid ${pid} · [\\d.]+ % CPU · [\\d.]+ MiB`))
   await win.page.keyboard.press('h')
-  await win.expectState(id, 'frozen')
+  await win.expectState(id, 'hung')
   await expect(facts).toContainText(`pid ${pid} · stopped`)
   await win.page.keyboard.press('h')
   await win.expectState(id, 'running')
-  // Its id falls at random: there may be no key in its range.
+  // Its id is random, so its range may hold no keys.
   const held = (await lab.call('lab.state', {})).nodes.find((one) => one.id === id)?.keys ?? 0
   process.kill(pid, 'SIGKILL')
   await win.expectState(id, 'crashed')
@@ -41,9 +41,9 @@ test.describe('a ring of other processes', () => {
       return { program, id, address }
     }
     const secret = `${outputDir}-secret`
-    const told = await node('--observers', secret)
-    const silent = await node('--join', told.address)
-    const asked = startProgram(process.execPath, [
+    const observed = await node('--observers', secret)
+    const silent = await node('--join', observed.address)
+    const minter = startProgram(process.execPath, [
       'out/main/cli.cjs',
       'token',
       '--ring-secret',
@@ -51,7 +51,7 @@ test.describe('a ring of other processes', () => {
       '--role',
       'admin'
     ])
-    const [token] = await asked.prints(/torus\.\S+/)
+    const [token] = await minter.prints(/torus\.\S+/)
     try {
       await win.command('Attach to a ring')
       const dialog = win.dialog('Attach to a ring')
@@ -64,14 +64,14 @@ test.describe('a ring of other processes', () => {
       await expect(dialog).toBeHidden()
       await win.expectIdeal(2)
       await expect(win.row(silent.id)).toHaveAccessibleName(/keys \?/)
-      await expect(win.row(told.id)).toHaveAccessibleName(/keys \d/)
+      await expect(win.row(observed.id)).toHaveAccessibleName(/keys \d/)
       await win.click(silent.id)
       await expect(win.page.getByText('Seen from outside: its fingers')).toBeVisible()
-      // It is a process of somebody else: what becomes of it is seen all the same.
-      told.program.child.kill('SIGKILL')
-      await win.expectState(told.id, 'crashed')
+      // The lab does not own this process, but still notices its crash.
+      observed.program.child.kill('SIGKILL')
+      await win.expectState(observed.id, 'crashed')
     } finally {
-      await Promise.all([told, silent].map(({ program }) => stopProgram(program)))
+      await Promise.all([observed, silent].map(({ program }) => stopProgram(program)))
       rmSync(secret, { force: true })
     }
   })

@@ -1,6 +1,6 @@
 /**
- * The calls that Torus's own web page makes, from a page of another origin in a real browser: it knows no token, asks one
- * node after the other at their own HTTP ports, and hears of changes by WebSocket.
+ * The calls of Torus's web page, made from another origin in a real browser. The page has no token, queries each node
+ * on its own HTTP port, and receives changes over a WebSocket.
  */
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -105,7 +105,7 @@ test("Torus's page stores, reads, looks up and deletes a key", async ({ page }) 
 
 test("Torus's page hears by WebSocket that the ring is another one", async ({ page }) => {
   await open(page)
-  const told = page.evaluate(
+  const received = page.evaluate(
     async (url) =>
       new Promise<string[]>((resolve, reject) => {
         const types: string[] = []
@@ -116,7 +116,7 @@ test("Torus's page hears by WebSocket that the ring is another one", async ({ pa
           const { type, nodes } = JSON.parse(String(event.data)) as { type: string; nodes?: unknown[] }
           types.push(type)
           if (types.length === 1) document.title = 'listening'
-          // A node has its place before it serves, or a moment after.
+          // `ring_update` and `node_join` may arrive in either order.
           isWhole ||= type === 'ring_update' && nodes?.length === 6
           if (isWhole && types.includes('node_join')) resolve(types)
         }
@@ -124,13 +124,13 @@ test("Torus's page hears by WebSocket that the ring is another one", async ({ pa
     lab.origin.replace('http', 'ws') + '/api/ws'
   )
   await expect(page).toHaveTitle('listening')
-  const token = /with the token (\S+)/.exec(lab.program.output())?.[1] ?? ''
+  const token = /\(token: (\S+)\)/.exec(lab.program.output())?.[1] ?? ''
   const added = await page.request.post(`${lab.origin}/api/lab/node.add`, {
     headers: { authorization: `Bearer ${token}` },
     data: {}
   })
   expect(added.status()).toBe(200)
-  expect(await told).toContain('node_join')
+  expect(await received).toContain('node_join')
   await page.waitForFunction(async (base) => (await fetch(`${base}/api/node/info`)).ok, lab.origin)
   await expect.poll(async () => (await page.evaluate(walk, lab.origin)).length).toBe(6)
 })
@@ -139,7 +139,7 @@ test('another address is for programs, and the window stays at 127.0.0.1', async
   test.skip(process.platform !== 'linux', 'only Linux has more addresses of its own than one')
   const token = 'a-token-in-the-environment'
   const other = await serveLab({ nodes: 1, sampleKeys: 1 }, ['--host', '127.0.0.2'], { TORUS_LAB_TOKEN: token })
-  expect(other.program.output()).toContain(`http://127.0.0.2:${other.port}/api with the token of TORUS_LAB_TOKEN`)
+  expect(other.program.output()).toContain(`http://127.0.0.2:${other.port}/api (token from TORUS_LAB_TOKEN)`)
   const status = async (host: string, path: string) =>
     (await fetch(`http://${host}:${other.port}${path}`, { headers: { authorization: `Bearer ${token}` } })).status
   expect(await status('127.0.0.2', '/api/node/info')).toBe(200)

@@ -1,4 +1,6 @@
-/** What the ring could not finish: a leave that nobody takes over, and a write of which nobody knows. By the keyboard. */
+/**
+ * Operations that did not finish, by keyboard: a leave whose keys no node takes, and a write with an unknown outcome.
+ */
 import type { Page } from '@playwright/test'
 import type { Reply } from '../../src/shared/api/contract'
 import type { SocketClient } from '../window/client'
@@ -10,7 +12,7 @@ const LEAVER = RING_8.ids[4] ?? ''
 const keys = keysOf(RING_8, LEAVER).length
 const REASON = 'no successor took the range'
 
-/** From the next load on, a command is answered so, so many times, and never reaches the lab. */
+/** From the next page load on, answers a command with `reply` for `times` calls, without forwarding it to the lab. */
 async function answerInstead(page: Page, command: string, times: number, reply: Reply): Promise<void> {
   let left = times
   await page.routeWebSocket(/\/door$/, (socket) => {
@@ -43,8 +45,8 @@ for (const colorScheme of ['dark', 'light'] as const)
       const question = page.getByRole('alertdialog', { name: `${LEAVER.slice(0, 4)} cannot leave` })
       await win.select(LEAVER)
       await keyboard.press('v')
-      await expect(question).toContainText(`${REASON}. It runs and serves as before`)
-      await expect(question).toContainText(`${keys} keys are lost`)
+      await expect(question).toContainText(`${REASON}. It is still serving`)
+      await expect(question).toContainText(`${keys} keys will be lost`)
       await expectClean(win, 'question')
       await keyboard.press('Escape')
       await expect(question).toBeHidden()
@@ -53,7 +55,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await keyboard.press('v')
       await question.getByRole('button', { name: 'Try again' }).press('Enter')
       await expect(question).toBeVisible()
-      await question.getByRole('button', { name: `Go and lose ${keys} keys` }).press('Enter')
+      await question.getByRole('button', { name: `Leave and lose ${keys} keys` }).press('Enter')
       await win.expectState(LEAVER, 'crashed')
       await expect(win.health).toContainText(new RegExp(`\\b${keys} (keys )?lost`))
     })
@@ -65,7 +67,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await page.keyboard.press('v')
       await page.getByRole('alertdialog').getByRole('button', { name: 'Try again' }).press('Enter')
       await win.expectState(LEAVER, 'left')
-      await expect(win.outcome).toContainText(`${LEAVER.slice(0, 4)} left. First it gave its ${keys} keys to`)
+      await expect(win.outcome).toContainText(`${LEAVER.slice(0, 4)} left. It handed its ${keys} keys to`)
     })
   })
 

@@ -1,4 +1,6 @@
-/** How the packaged program behaves towards its system: it mends its window, calls nobody, and ends quickly and wholly. */
+/**
+ * The packaged app as a good citizen: it reloads a dead window, contacts no other host, and exits quickly and fully.
+ */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,20 +21,20 @@ const logText = () => {
 
 test('when the process of the page is killed, the page is loaded anew', async () => {
   const program = start('--nodes=2')
-  await program.prints(/2 nodes run/)
+  await program.prints(/2 nodes are running/)
   await program.prints(/The window is open\./)
   const renderer = () => processesMentioning('--type=renderer').find((line) => line.includes(profile))
   await expect.poll(renderer).toBeDefined()
   process.kill(Number(renderer()?.split(' ')[0]), 'SIGKILL')
-  await expect.poll(logText).toContain('info window is loaded anew')
-  expect(logText()).toContain('error process of the window is gone: killed')
+  await expect.poll(logText).toContain('info window reloaded')
+  expect(logText()).toContain('error window process is gone: killed')
   expect(await stopProgram(program)).toBe(0)
 })
 
 test('it calls nobody: every address it asks for is its own or of this machine', async () => {
   const netLog = join(profile, 'net-log.json')
   const program = start('--nodes=4', `--log-net-log=${netLog}`)
-  await program.prints(/4 nodes run/)
+  await program.prints(/4 nodes are running/)
   await program.prints(/The window is open\./)
   expect(await stopProgram(program)).toBe(0)
   const urls = [...readFileSync(netLog, 'utf8').matchAll(/"(?:url|host|hostname)":"([^"]+)"/g)].map(([, url]) => url)
@@ -50,10 +52,10 @@ test('it ends wholly and with exit code 0 while it has the most to do', async ()
     await app.page.evaluate(() => window.torusLab?.call('key.generate', { count: 100_000 }))
     await expect.poll(async () => (await labState(app.page)).keys).toBeGreaterThan(0)
     expect((await labState(app.page)).tasks[0]?.state).toBe('running')
-    const askedMs = performance.now()
+    const signalledMs = performance.now()
     app.child.kill('SIGTERM')
     expect(await app.ended).toBe(0)
-    console.log(`quit under load: ${(performance.now() - askedMs).toFixed(0)} ms`)
+    console.log(`quit under load: ${(performance.now() - signalledMs).toFixed(0)} ms`)
     expect(processesMentioning(profile)).toEqual([])
     expect(logText()).toContain('info lab is closed')
   } finally {
@@ -67,7 +69,7 @@ test('window and ring come up', async () => {
   const program = start()
   const [window, ring] = await Promise.all([
     program.prints(/The window is open\./).then(took),
-    program.prints(/16 nodes run and hold 200 sample keys\.|did not start/).then(took)
+    program.prints(/16 nodes are running with 200 sample keys\.|did not start/).then(took)
   ])
   expect(program.output()).not.toContain('did not start')
   console.log(`window painted after ${window} ms, 16 nodes and 200 keys after ${ring} ms`)

@@ -15,9 +15,9 @@ test.afterEach(() => rmSync(folder, { recursive: true, force: true, maxRetries: 
 
 test('--version and --help are answered without a display', async () => {
   const env = { DISPLAY: undefined, WAYLAND_DISPLAY: undefined }
-  const asked = startProgram(PACKAGED.program, [...ROOT_FLAGS, '--version'], env)
-  expect(await asked.ended).toBe(0)
-  expect(asked.output()).toContain(`torus-lab ${manifest.version}\n`)
+  const version = startProgram(PACKAGED.program, [...ROOT_FLAGS, '--version'], env)
+  expect(await version.ended).toBe(0)
+  expect(version.output()).toContain(`torus-lab ${manifest.version}\n`)
   const help = startProgram(PACKAGED.program, [...ROOT_FLAGS, '--help'], env)
   expect(await help.ended).toBe(0)
   expect(help.output()).toContain('torus-lab COMMAND')
@@ -43,7 +43,7 @@ test('serve serves the lab to a browser, and SIGTERM ends it with exit code 0', 
   const [, link = ''] = await program.prints(/Torus Lab is at (\S+)/)
   const answer = await fetch(link, { redirect: 'manual' })
   expect([answer.status, answer.headers.get('set-cookie')]).toEqual([303, expect.stringContaining('HttpOnly')])
-  await program.prints(/2 nodes run and hold 3 sample keys\./)
+  await program.prints(/2 nodes are running with 3 sample keys\./)
   expect(await stopProgram(program)).toBe(0)
 })
 
@@ -69,7 +69,7 @@ test('--open shows a snapshot, and a second start hands its file to the first an
     const profile = `--user-data-dir=${first.userDataDir}`
     const second = run(profile, file)
     expect(await second.ended).toBe(0)
-    expect(second.output()).toContain('Torus Lab already runs: its window comes to the front.')
+    expect(second.output()).toContain('Torus Lab is already running: bringing its window to the front.')
     await expect(win.banner).toContainText('Viewing mine.torus.json')
     expect(first.child.exitCode).toBeNull()
 

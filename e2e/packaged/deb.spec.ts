@@ -1,4 +1,4 @@
-/** The .deb, installed by dpkg into an empty root: its files, its entry in the menu, the type of its documents, its program. */
+/** The .deb, installed by dpkg into an empty root: its files, menu entry, MIME type and program. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +16,7 @@ test.skip(DEB === '', 'there is no deb: it is made where dpkg-deb is')
 let root = ''
 const at = (path: string) => join(root, path)
 const text = (path: string) => readFileSync(at(path), 'utf8')
-/** dpkg owns what it installs to root, and can do so only as root; anybody can unpack. */
+/** Installing sets root as the owner, so it requires root. Any user can unpack. */
 const isRoot = process.getuid?.() === 0
 const dpkg = (...args: string[]) =>
   execFileSync('dpkg', [`--root=${root}`, '--force-script-chrootless', '--force-depends', ...args], {
@@ -83,7 +83,7 @@ function desktopEntry(entry: string): Record<string, string> {
   return Object.fromEntries(lines.map((line) => [line.slice(0, line.indexOf('=')), line.slice(line.indexOf('=') + 1)]))
 }
 
-/** Width and height, which stand at a fixed place of every PNG. */
+/** Width and height, which are at fixed offsets in every PNG. */
 function pngSize(file: string): [number, number] {
   const bytes = readFileSync(file)
   return [bytes.readUInt32BE(16), bytes.readUInt32BE(20)]

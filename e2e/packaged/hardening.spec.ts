@@ -1,4 +1,4 @@
-/** The switches in the binary: read back, and each one tried. */
+/** The Electron fuses of the binary: read back, and each one exercised. */
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -107,7 +107,7 @@ test('with the fuse for debuggers on, a look inside: packaged, from the archive,
     await expect.poll(() => runningNodes(page)).toBe(3)
     const inside = await app.evaluate(({ app: electron, BrowserWindow }) => {
       const contents = BrowserWindow.getAllWindows()[0]?.webContents
-      // Real, and missing in Electron's types.
+      // The method exists, but Electron's types omit it.
       const { getLastWebPreferences } = contents as unknown as { getLastWebPreferences(): Electron.WebPreferences }
       const last = getLastWebPreferences.call(contents)
       return {

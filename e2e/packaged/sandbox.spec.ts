@@ -1,4 +1,4 @@
-/** Chromium's sandbox, which an ordinary user gets: what the page runs in may ask the system for next to nothing. */
+/** For an ordinary user, the renderer runs in Chromium's sandbox, which blocks nearly all system calls. */
 import { spawnSync } from 'node:child_process'
 import { chmodSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,7 +7,7 @@ import { expect, test } from '../harness/electron'
 import { PACKAGED } from '../harness/packaged'
 import { processesMentioning, startProgram } from '../harness/process'
 
-/** As root we become somebody else: Chromium has no sandbox for root. */
+/** Chromium has no sandbox for root, so root runs the app as another user. */
 const AS_USER = process.getuid?.() === 0 ? ['runuser', '-u', 'nobody', '--'] : ['env']
 const [as = '', ...asArgs] = AS_USER
 const can = (...command: string[]) => spawnSync(as, [...asArgs, ...command], { stdio: 'ignore' }).status === 0
@@ -16,7 +16,7 @@ test.skip(process.platform !== 'linux', 'looks at processes as Linux shows them'
 test.skip(!can('test', '-x', PACKAGED.program), 'an ordinary user cannot reach the program here')
 test.skip(!can('unshare', '--user', 'true'), 'an ordinary user cannot make the namespaces of the sandbox here')
 
-/** The key to the display, where there is one, for somebody else to read. */
+/** Copies the X authority file, if there is one, so that another user can read it. */
 function displayKey(home: string): Record<string, string> {
   const key = process.env['XAUTHORITY']
   if (!key) return {}
@@ -32,13 +32,13 @@ test('the page runs in the sandbox, and the lab works around it', async () => {
   try {
     const args = [...asArgs, PACKAGED.program, `--user-data-dir=${join(home, 'profile')}`, '--nodes=3']
     const program = startProgram(as, args, { HOME: home, XDG_RUNTIME_DIR: home, TMPDIR: home, ...displayKey(home) })
-    await program.prints(/3 nodes run/)
+    await program.prints(/3 nodes are running/)
     await program.prints(/The window is open\./)
     const running = processesMentioning(home)
     const renderer = running.find((line) => line.includes('--type=renderer'))
     expect(renderer).toBeDefined()
     const status = readFileSync(join('/proc', renderer?.split(' ')[0] ?? '', 'status'), 'utf8')
-    // 2: each of its calls to the system goes through a filter.
+    // Mode 2 filters every system call.
     expect(status).toMatch(/^Seccomp:\t2$/m)
     expect(status).toMatch(/^NoNewPrivs:\t1$/m)
     expect(status).toMatch(/^CapEff:\t0+$/m)

@@ -1,4 +1,4 @@
-/** Clocks of nodes: turned, compared, and put right. */
+/** Node clocks: skewed, compared and synchronized. */
 import { RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -19,7 +19,7 @@ test('a clock that was turned is put right when all follow another one', async (
   await expect(win.page.getByTestId('ring-clocks')).toContainText(/All within [\d.]+ ms/)
   await win.page.screenshot({ path: info.outputPath('following.png') })
 
-  // Whatever is selected, the panel stays.
+  // The panel stays open when the selection changes.
   await panel.getByRole('button', { name: second.slice(0, 4) }).click()
   await expect(panel).toBeVisible()
   await win.button('Stop').click()

@@ -4,7 +4,7 @@ import { idOf } from '../window/ring'
 import { expect, test } from '../window/test'
 
 const STARTS = '055f 0dd7 0f38 12da 3237 4e90 5457 6682 7e4e 81e1 82fb 8fb0 9521 b07c c6b2 f360'
-/** To d24e, the id of the key, with the first digits of their distances. */
+/** The nodes nearest to the key's id, d24e, with the first digits of their XOR distances. */
 const NEAREST = [
   ['c6b2', '14'],
   ['f360', '21'],
@@ -17,13 +17,13 @@ test('a lookup is done again by Kademlia; looking back shows what was compared t
   await win.expectIdeal(16)
   await win.request('Get', 'user:0077', { from: idOf('12da') })
   await win.page.screenshot({ path: info.outputPath('lookup.png') })
-  await win.button('Same by Kademlia').click()
-  const both = win.inspector.getByRole('table', { name: 'Both ways' })
+  await win.button('Compare with Kademlia').click()
+  const both = win.inspector.getByRole('table', { name: 'Chord and Kademlia' })
   await expect(both.getByRole('row', { name: /^12da knows/ })).toBeVisible()
   const reply = () => calls.find(({ command }) => command === 'node.order')?.reply
   await expect.poll(reply).toMatchObject({ ok: true })
   const search = (reply() as unknown as { value: { answer: SearchView } }).value.answer
-  // A search may end without a node that is slow, as any is now and then on a busy machine.
+  // A search may end without a slow node, and any node can be slow on a busy machine.
   const isSlow = (id: string) => search.questions.some(({ node, answer }) => node === idOf(id) && answer === 'open')
   const [end, distance] = NEAREST.find(([id]) => !isSlow(id))!
   await expect(both.getByRole('row', { name: /^Ends at/ })).toHaveText(new RegExp(`f360.*${end}`))

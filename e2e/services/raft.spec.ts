@@ -1,4 +1,4 @@
-/** Nodes that keep one log by Raft: formed, written to, and without their leader. */
+/** A Raft group in the window: forming it, writing to it, and losing its leader. */
 import { presetFaults } from '../../src/shared/api/fault'
 import { leaderOf } from '../../src/shared/services/raft-members'
 import { expectClean } from '../window/axe'
@@ -8,17 +8,17 @@ import { expect, test } from '../window/test'
 const short = (id = ''): string => id.slice(0, 4)
 
 test('five nodes keep one log, and elect another leader when theirs crashes', async ({ win, lab }, info) => {
-  await win.chooseFromMenu('View', 'Group')
-  await win.button('Form a group of 5').click()
+  await win.chooseFromMenu('View', 'Raft group')
+  await win.button('Form a Raft group of 5').click()
   const log = win.inspector.getByRole('table', { name: 'Logs of the members' })
   await expect(log.getByRole('row')).toHaveCount(7)
-  await expect(win.inspector).toContainText('3 of 5 decide')
+  await expect(win.inspector).toContainText('A majority is 3 of 5')
   await expect(win.page.getByTestId('ring-group')).toContainText('Term 1')
 
   await win.button('Send a command').click()
   await win.inspector.getByRole('button', { name: 'Write' }).click()
   await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('config/colour = red')
-  await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('it is committed, and stays')
+  await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('it is committed and permanent')
   await win.button('Send a command').click()
   await win.inspector.getByRole('button', { name: 'Read' }).click()
   await expect(win.page.getByRole('status').filter({ hasText: 'config/colour = red' })).toBeVisible()
@@ -39,9 +39,9 @@ test('five nodes keep one log, and elect another leader when theirs crashes', as
 })
 
 test('the others count down when their leader is cut off', async ({ win, lab }) => {
-  await win.chooseFromMenu('View', 'Group')
-  await win.button('Form a group of 5').click()
-  await expect(win.inspector).toContainText('3 of 5 decide')
+  await win.chooseFromMenu('View', 'Raft group')
+  await win.button('Form a Raft group of 5').click()
+  await expect(win.inspector).toContainText('A majority is 3 of 5')
   await lab.call('clock.set', { paused: true })
   const leader = leaderOf((await lab.call('lab.state', {})).nodes) as string
   const others = RING_8.ids.filter((id) => id !== leader)

@@ -44,7 +44,7 @@ class Film {
   }
 }
 
-/** One frame for each moment of the film: the newest one drawn by then. Equal neighbours become one, shown for longer. */
+/** The newest frame drawn by each tick of the film. Consecutive equal frames merge into one longer frame. */
 function paced(frames: readonly Frame[]): { png: Buffer; ms: number }[] {
   const first = frames[0]?.atMs ?? 0
   const shown: { png: Buffer; ms: number }[] = []
@@ -68,7 +68,7 @@ test('film', async ({ win, lab }) => {
   await expect(win.disc(giver)).toBeVisible()
   const film = await Film.begin(page)
   const startMs = Date.now()
-  /** A film is the one place where a moment counts: waits until this second of it. */
+  /** Waits until this second of the film. Unlike a test, a film depends on wall-clock timing. */
   const until = (second: number) => sleep(Math.max(0, startMs + second * 1000 - Date.now()))
 
   await until(1.5)

@@ -10,7 +10,7 @@ import { expect, test } from '../window/test'
 test.use({ seed: { ...RING_16, copies: 3 } })
 test.describe.configure({ timeout: 180_000 })
 
-/** Dark and light, once fonts are there, the pointer is nowhere, and what moved has arrived. */
+/** Takes a dark and a light screenshot, once fonts have loaded, the pointer is away and animations have finished. */
 async function picture({ page }: LabWindow, name: string): Promise<void> {
   await page.mouse.move(0, 0)
   for (const colorScheme of ['dark', 'light'] as const) {
@@ -55,11 +55,11 @@ test('rest, live', async ({ win }) => {
 })
 
 test('join', async ({ win, lab }) => {
-  // Real keys move in a few milliseconds: latency on the giver's messages leaves time to look.
+  // Keys move in a few milliseconds, so delay the old owner's messages to leave time for the screenshot.
   await lab.call('settings.set', { rpcTimeoutMs: 5000 })
   await lab.call('fault.set', { faults: [steadyDelay(ownerOf(RING_16.ids, joiner), null, 1000)] })
   const joined = lab.call('node.add', { id: joiner })
-  await expect(win.outcome).toContainText('still answers for them')
+  await expect(win.outcome).toContainText('still serves them')
   await picture(win, 'join')
   await lab.call('fault.clear', {})
   await joined
@@ -99,7 +99,7 @@ test('crash, past, fork', async ({ win, lab, calls }) => {
 
 test('split, experiments', async ({ win }) => {
   await win.barButton('Experiments').click()
-  await win.button(/^Cut the network in two/).click()
+  await win.button(/^Partition the network/).click()
   await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
   await picture(win, 'experiments')
   await win.barButton('Experiments').click()
@@ -108,7 +108,7 @@ test('split, experiments', async ({ win }) => {
 
 test('messages', async ({ win, lab }) => {
   await win.barButton('Experiments').click()
-  await win.button(/^Hold the messages of requests/).click()
+  await win.button(/^Hold request messages/).click()
   await win.request('Get', 'user:0007', { from: origin })
   const other = lab.reply('key.get', { key: 'user:0042', from: victim })
   await expect(win.page.getByRole('region', { name: 'Held messages' }).getByRole('listitem')).toHaveCount(2)
@@ -143,7 +143,7 @@ test('statistics', async ({ win, lab }) => {
   await win.showTab('Statistics')
   for (const key of Object.keys(RING_16.keys)) {
     await lab.call('key.get', { key })
-    // Rates over time need some of it.
+    // Spread the requests out, so that the rate charts have something to show.
     await sleep(60)
   }
   await expect(page.getByRole('region', { name: 'Forward hops' }).getByRole('img')).toBeVisible()

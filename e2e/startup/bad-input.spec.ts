@@ -51,8 +51,8 @@ test('ids, ports and numbers that are none stay in their dialogs', async ({ win,
     ['xyz', '', 'id is not hexadecimal: "xyz'],
     ['', '', 'Id is empty.'],
     ['f'.repeat(41), '', 'id does not fit in 160 bits'],
-    ['80', '70000', 'Port is not 0 to 65535: 70000'],
-    ['80', 'many', 'Port is not 0 to 65535: many']
+    ['80', '70000', 'Port is not from 0 to 65535: 70000'],
+    ['80', 'many', 'Port is not from 0 to 65535: many']
   ] as const) {
     const dialog = await addAt(win, id, port)
     await expect(dialog).toContainText(message)
@@ -91,7 +91,7 @@ test('keys, values and times that cannot be are named', async ({ win, lab }) => 
   await expect(win.outcome).toContainText('Value is not base64')
 
   const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenuRadio('Value given as base64', 'Bytes of a file…')
+  await win.chooseFromMenuRadio('Value given as base64', 'Bytes from a file…')
   await (await chosen).setFiles({ name: 'big.bin', mimeType: 'text/plain', buffer: Buffer.alloc(1024 * 1024 + 1024) })
   const form = win.page.getByRole('form', { name: 'Request' })
   await expect(form).toContainText('big.bin')
@@ -106,7 +106,7 @@ test('the last node is asked about first', async ({ win, lab }) => {
   await win.select(A)
   await win.page.keyboard.press('x')
   const question = win.page.getByRole('alertdialog', { name: 'Crash the last node?' })
-  await expect(question).toContainText(`${short(A)} is the only live node. Its 60 keys are lost`)
+  await expect(question).toContainText(`${short(A)} is the only live node. Its 60 keys will be lost`)
   await question.getByRole('button', { name: 'Cancel' }).click()
   await expect(question).toBeHidden()
   expect((await lab.call('node.detail', { node: A })).view).toMatchObject({ state: 'running', keys: 60 })
@@ -130,7 +130,7 @@ test('a dead node takes no commands', async ({ win, lab }) => {
   await win.page.keyboard.press('r')
   await expect(win.messages).toContainText(`${short(A)} is still up.`)
   const form = win.page.getByRole('form', { name: 'Request' })
-  await win.button('More of the request').click()
+  await win.button('Request options').click()
   await form.getByRole('combobox', { name: 'Ask' }).click()
   await expect(win.page.getByRole('option', { name: new RegExp(`^${short(A)} ·`) })).toBeVisible()
   await expect(win.page.getByRole('option', { name: new RegExp(`^${short(B)} ·`) })).toHaveCount(0)
@@ -194,11 +194,11 @@ test.describe('a foreign page', () => {
 
   test('a wrong token opens nothing', async ({ win, shared, browser }) => {
     await win.expectIdeal(2)
-    const stranger = await browser.newPage()
-    expect((await stranger.goto(`${shared.served.origin}/?token=wrong`))?.status()).toBe(401)
-    await expect(stranger.getByText('wrong token')).toBeVisible()
-    expect((await stranger.goto(shared.served.origin))?.status()).toBe(401)
-    await stranger.close()
+    const outsider = await browser.newPage()
+    expect((await outsider.goto(`${shared.served.origin}/?token=wrong`))?.status()).toBe(401)
+    await expect(outsider.getByText('wrong token')).toBeVisible()
+    expect((await outsider.goto(shared.served.origin))?.status()).toBe(401)
+    await outsider.close()
     await win.expectIdeal(2)
   })
 })

@@ -5,8 +5,12 @@ import { ROOT, startProgram } from '../harness/process'
 
 test.use({ nodes: 3, sampleKeys: 5 })
 
-/** A request as another program would make it, with the headers of its choice. */
-function ask(port: number, path: string, headers: Record<string, string>): Promise<{ status?: number; body: string }> {
+/** A raw HTTP request with arbitrary headers, as another program would send it. */
+function rawRequest(
+  port: number,
+  path: string,
+  headers: Record<string, string>
+): Promise<{ status?: number; body: string }> {
   return new Promise((resolve, reject) => {
     const call = request({ host: '127.0.0.1', port, path, headers }, (response) => {
       let body = ''
@@ -30,13 +34,13 @@ test('the link lets one browser in and leaves the address bar', async ({ page, l
   await page.reload()
   await expect(page).toHaveTitle('Torus Lab')
 
-  const stranger = await browser.newContext()
-  const second = await stranger.newPage()
+  const outsider = await browser.newContext()
+  const second = await outsider.newPage()
   expect((await second.goto(lab.link))?.status()).toBe(401)
   await expect(second.getByText('token already used')).toBeVisible()
   expect((await second.goto(`${lab.origin}/?token=wrong`))?.status()).toBe(401)
   await expect(second.getByText('wrong token')).toBeVisible()
-  await stranger.close()
+  await outsider.close()
 })
 
 test('foreign hosts, foreign origins and strangers stay outside', async ({ lab, page }) => {
@@ -44,16 +48,18 @@ test('foreign hosts, foreign origins and strangers stay outside', async ({ lab, 
   expect(cookie).toMatchObject({ httpOnly: true, sameSite: 'Strict' })
   const session = { cookie: `${cookie?.name}=${cookie?.value}` }
   const host = `127.0.0.1:${lab.port}`
-  expect(await ask(lab.port, '/', { ...session, host: 'evil.example' })).toMatchObject({
+  expect(await rawRequest(lab.port, '/', { ...session, host: 'evil.example' })).toMatchObject({
     status: 403,
     body: expect.stringContaining('host not allowed: evil.example')
   })
-  expect(await ask(lab.port, '/door', { ...UPGRADE, ...session, host, origin: 'http://evil.example' })).toMatchObject({
+  expect(
+    await rawRequest(lab.port, '/door', { ...UPGRADE, ...session, host, origin: 'http://evil.example' })
+  ).toMatchObject({
     status: 403,
     body: expect.stringContaining('origin not allowed: http://evil.example')
   })
   const origin = `http://${host}`
-  expect(await ask(lab.port, '/door', { ...UPGRADE, host, origin })).toMatchObject({
+  expect(await rawRequest(lab.port, '/door', { ...UPGRADE, host, origin })).toMatchObject({
     status: 401,
     body: expect.stringContaining('no session')
   })
@@ -67,7 +73,7 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const)
   test(`serve ends with exit code 0 on ${signal}`, async ({ lab }) => {
     lab.program.child.kill(signal)
     expect(await lab.program.ended).toBe(0)
-    await expect(ask(lab.port, '/', {})).rejects.toThrow('ECONNREFUSED')
+    await expect(rawRequest(lab.port, '/', {})).rejects.toThrow('ECONNREFUSED')
   })
 
 for (const [args, message] of [

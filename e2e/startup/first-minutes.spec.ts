@@ -1,6 +1,6 @@
 /**
- * The first five minutes of somebody new, by mouse and by keyboard alone: look at a node, crash it, get a key, cut the
- * network and heal it, go back, and do a lesson to its end with one wrong answer.
+ * A new user's first five minutes, by mouse and by keyboard: inspect a node, crash it, get a key, partition and heal
+ * the network, rewind, and finish a lesson with one wrong answer.
  */
 import type { Locator } from '@playwright/test'
 import type { LabWindow } from '../window/lab-window'
@@ -12,7 +12,7 @@ test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(50), copies: 3 } })
 /** More controls than any state of the window has. */
 const MOST_TABS = 200
 
-/** Moves the focus by Tab, as far as it takes, and among radio buttons by the arrows. */
+/** Moves the focus to a control with Tab, and with the arrow keys among radio buttons. */
 async function reach({ page }: LabWindow, control: Locator): Promise<void> {
   await expect(control).toBeEnabled()
   for (let tabs = 0; tabs < MOST_TABS; tabs++) {
@@ -28,10 +28,10 @@ async function reach({ page }: LabWindow, control: Locator): Promise<void> {
   throw new Error(`not within reach by Tab: ${String(control)}`)
 }
 
-for (const way of ['mouse', 'keyboard'] as const)
-  test(`by ${way}`, async ({ win, lab }) => {
+for (const input of ['mouse', 'keyboard'] as const)
+  test(`by ${input}`, async ({ win, lab }) => {
     const { page } = win
-    const isMouse = way === 'mouse'
+    const isMouse = input === 'mouse'
     const [first = ''] = RING_16.ids
     const press = async (control: Locator, key = 'Enter'): Promise<void> => {
       if (isMouse) return control.click()
@@ -58,10 +58,10 @@ for (const way of ['mouse', 'keyboard'] as const)
     await (isMouse ? press(win.button('Close the inspector')) : page.keyboard.press('Escape'))
 
     await press(win.barButton('Experiments'))
-    await press(page.getByRole('button', { name: /^Cut the network in two/ }))
-    await expect(win.health).toContainText('Split: 6 nodes cannot reach 9')
+    await press(page.getByRole('button', { name: /^Partition the network/ }))
+    await expect(win.health).toContainText('Partition: 6 nodes cannot reach 9')
     await (isMouse ? press(win.button('Heal')) : page.keyboard.press('Shift+M'))
-    await expect(win.outcome).toContainText('The split is healed.')
+    await expect(win.outcome).toContainText('The partition healed.')
     await win.expectIdeal(15)
 
     if (isMouse) await page.getByTestId('session-strip').click({ position: { x: 40, y: 10 } })
@@ -75,10 +75,10 @@ for (const way of ['mouse', 'keyboard'] as const)
     await press(page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }))
     const lesson = page.getByRole('region', { name: 'Lesson: Hashing on a circle' })
     const answered = async (): Promise<void> => press(lesson.getByRole('button', { name: 'Next' }))
-    await press(lesson.getByLabel('Place, in hex digits'), '9')
+    await press(lesson.getByLabel('Position, in hex digits'), '9')
     if (isMouse) await page.keyboard.type('9')
     await press(lesson.getByRole('button', { name: 'Show' }))
-    await expect(lesson).toContainText('You said 9000; it is 2bd8')
+    await expect(lesson).toContainText('You said “9000”; the answer is “2bd8”')
     await answered()
     await press(lesson.getByRole('combobox', { name: 'Node' }))
     await page.keyboard.type('5e91')
@@ -90,7 +90,7 @@ for (const way of ['mouse', 'keyboard'] as const)
     await press(lesson.getByRole('button', { name: 'Answer' }))
     await answered()
     await press(lesson.getByRole('button', { name: 'Put “hello”' }))
-    await press(lesson.getByRole('button', { name: 'Go on' }))
+    await press(lesson.getByRole('button', { name: 'Continue' }))
     await press(lesson.getByLabel('5e91', { exact: true }), 'Space')
     await press(lesson.getByLabel('So that nodes spread'), 'Space')
     await press(lesson.getByRole('button', { name: 'Check' }))

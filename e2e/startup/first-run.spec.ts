@@ -1,4 +1,4 @@
-/** The first run: three things to try inside the ring, each ticked off when it was done, hidden on demand, brought back on request. */
+/** The first run: a checklist of three things to try, which ticks itself off and can be hidden and shown again. */
 import { violationsOf } from '../window/axe'
 import { RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -18,7 +18,7 @@ test('each thing is ticked off when the person does it, and none comes back by i
     expect(await violationsOf(page)).toEqual([])
   }
   await win.select(A)
-  // What one looks at has the ring to itself.
+  // The list hides while something is selected.
   await expect(things).toBeHidden()
   await page.keyboard.press('Escape')
   await expect(done).toHaveText([/Click a node/])
@@ -56,8 +56,8 @@ test('the list does not lie over the nodes of a small ring', async ({ win }) => 
 test('the list does not lie over the term of a group', async ({ win }) => {
   const things = win.page.getByRole('region', { name: 'Three things to try' })
   await expect(things).toBeVisible()
-  await win.chooseFromMenu('View', 'Group')
-  await win.button('Form a group of 5').click()
+  await win.chooseFromMenu('View', 'Raft group')
+  await win.button('Form a Raft group of 5').click()
   await expect(win.page.getByTestId('ring-group')).toContainText('elected before the others joined')
   await expect(things).toBeHidden()
 })

@@ -86,7 +86,7 @@ test('the palette opens a link of either kind', async ({ win }) => {
 
 test('what is not there is named', async ({ win }) => {
   for (const [path, words] of [
-    ['node/ffff0000', 'Node is not on the list: ffff0000'],
+    ['node/ffff0000', 'Unknown node: ffff0000'],
     ['key/nobody', 'No node holds the key: nobody'],
     ['event/1@other', 'The link belongs to another run of the lab: event 1'],
     ['lookup/7@other', 'The link belongs to another run of the lab: lookup 7']

@@ -1,4 +1,4 @@
-/** One sheet of settings: kept between runs, resettable, within reach of the keyboard. */
+/** The settings dialog: saved between runs, resettable, and usable by keyboard. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -53,7 +53,7 @@ test('what the window keeps holds at once and after a reload, and can be reset a
   await expect(html).toHaveAttribute('data-motion', 'reduced')
   await choose('Labels', 'None')
   await sheet(page)
-    .getByRole('checkbox', { name: /Single keys/ })
+    .getByRole('checkbox', { name: /Single-key shortcuts/ })
     .uncheck()
   await page.reload()
   await win.expectIdeal(8)
@@ -88,7 +88,7 @@ test('what the lab keeps is validated, kept by the lab, and holds for the living
   }
   expect((await lab.call('settings.get', {})).kept).toEqual(DEFAULTS)
   await field('Nodes').fill('3')
-  await sheet(win.page).getByRole('checkbox', { name: 'Keep nodes and keys on disk' }).click()
+  await sheet(win.page).getByRole('checkbox', { name: 'Save nodes and keys to disk' }).click()
   await field('Sample keys').fill('7')
   await field('Maintenance period').fill('500')
   await field('Maintenance period').press('Enter')
@@ -100,11 +100,11 @@ test('what the lab keeps is validated, kept by the lab, and holds for the living
   await field('RPC timeout').press('Enter')
   const wanted = { ...DEFAULTS, nodes: 3, sampleKeys: 7, keepData: true, stabilizeIntervalMs: 500, rpcTimeoutMs: 800 }
   await expect.poll(async () => (await lab.call('settings.get', {})).kept).toEqual(wanted)
-  const livingPeriodMs = async () => (await lab.call('lab.state', {})).settings.stabilizeIntervalMs
-  await expect.poll(livingPeriodMs).toBe(500)
+  const livePeriodMs = async () => (await lab.call('lab.state', {})).settings.stabilizeIntervalMs
+  await expect.poll(livePeriodMs).toBe(500)
   await sheet(page).getByRole('button', { name: 'Reset all' }).click()
   await expect.poll(async () => (await lab.call('settings.get', {})).kept).toEqual(DEFAULTS)
-  await expect.poll(livingPeriodMs).toBe(2000)
+  await expect.poll(livePeriodMs).toBe(2000)
 })
 
 test.describe('an empty lab', () => {
@@ -135,12 +135,12 @@ test('a lab starts as its settings say, the command line comes first, a bad file
     expect(() => readFileSync(file)).toThrow('ENOENT')
     mkdirSync(join(folder, 'torus-lab'))
     writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":2,"sampleKeys":3}')
-    const kept = serve()
-    await kept.prints(/2 nodes run and hold 3 sample keys\./)
-    expect(await stopProgram(kept)).toBe(0)
-    const told = serve('--nodes=1')
-    await told.prints(/1 node runs and holds 3 sample keys\./)
-    expect(await stopProgram(told)).toBe(0)
+    const saved = serve()
+    await saved.prints(/2 nodes are running with 3 sample keys\./)
+    expect(await stopProgram(saved)).toBe(0)
+    const overridden = serve('--nodes=1')
+    await overridden.prints(/1 node is running with 3 sample keys\./)
+    expect(await stopProgram(overridden)).toBe(0)
     writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":"two"}')
     const bad = serve('--nodes=0')
     await bad.prints(/Settings file set aside as .*settings\.bad\.json: line 1, column \d+: nodes: .*The lab is empty/)

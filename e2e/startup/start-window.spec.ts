@@ -1,4 +1,4 @@
-/** What is there when the lab starts, and what happens when it ends. */
+/** What the window shows when the lab starts and when it stops. */
 import { expect, test } from '../harness/lab'
 import { LabWindow } from '../window/lab-window'
 
@@ -27,7 +27,7 @@ test.describe('when the lab ends', () => {
     const win = new LabWindow(page)
     await win.expectIdeal(3)
     lab.program.child.kill('SIGSTOP')
-    await expect(win.health).toContainText(/^The lab does not answer · for \d+\.\d s; the ring is as it was last$/)
+    await expect(win.health).toContainText(/^The lab is not responding · for \d+\.\d s; showing the last known state$/)
     await expect(page.getByTestId('live-pill')).toHaveText('OFFLINE')
     await expect(win.button('Add node')).toBeDisabled()
     lab.program.child.kill('SIGCONT')

@@ -1,4 +1,4 @@
-/** Lessons: predicted on the living ring, checked at the end, kept for the class; and the ring of before comes back. */
+/** Lessons: predictions on a live ring, the final quiz, exported results, and the return of the previous ring. */
 import { readFile } from 'node:fs/promises'
 import { expectClean } from '../window/axe'
 import { pointOn, turnOf } from '../window/lab-window'
@@ -11,7 +11,7 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   const { page } = win
   await page.keyboard.press('Shift+L')
   const panel = page.getByRole('complementary', { name: 'Lessons' })
-  await panel.getByLabel('Who learns').fill('Ada')
+  await panel.getByLabel('Your name').fill('Ada')
   const { lessons } = await lab.call('lesson.list', {})
   await expect(panel.getByRole('list', { name: 'Lessons' }).getByRole('listitem')).toHaveCount(lessons.length)
   await expectClean(win, 'list of lessons')
@@ -20,17 +20,17 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   const lesson = page.getByRole('region', { name: 'Lesson: Hashing on a circle' })
   const show = lesson.getByRole('button', { name: 'Show' })
   const next = lesson.getByRole('button', { name: 'Next' })
-  await expect(lesson).toContainText('Answer first: then you see it.')
+  await expect(lesson).toContainText('Answer first, then watch.')
   await expect(show).toBeDisabled()
-  // Where the keys were stored, one after the other, is what the lesson asks next.
+  // Captions of stored keys would give away the next answer.
   await expect(win.outcome).toBeHidden()
   await expect(page.getByTestId('live-region')).not.toContainText('stored')
 
-  // A place: 2bd8, a little off.
+  // A position question: the answer is 2bd8, and the click is slightly off.
   const [first = '', , , , fifth = ''] = (await lab.call('lab.state', {})).nodes.map(({ id }) => id)
   const circle = await win.circle(first, fifth)
-  const place = pointOn(circle, turnOf('2f80'))
-  await page.mouse.click(place.x, place.y)
+  const point = pointOn(circle, turnOf('2f80'))
+  await page.mouse.click(point.x, point.y)
   await expect(lesson).toContainText('Marked at 2f')
   await show.click()
   await expect(lesson.getByText('Right: 2bd8')).toBeVisible()
@@ -39,11 +39,11 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   await expectClean(win, 'question answered')
   await next.click()
 
-  // A node: a wrong one, and the right one is told.
+  // A node question: a wrong answer reveals the right one.
   const wrong = await win.centreOf('47d0'.padEnd(40, '0'))
   await page.mouse.click(wrong.x, wrong.y)
   await show.click()
-  await expect(lesson.getByText('You said 47d0; it is 5e91')).toBeVisible()
+  await expect(lesson.getByText('You said “47d0”; the answer is “5e91”')).toBeVisible()
   await next.click()
   await lesson.getByLabel('0a1f, the next one clockwise').check()
   await lesson.getByRole('button', { name: 'Answer' }).click()
@@ -51,7 +51,7 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   await next.click()
   await lesson.getByRole('button', { name: 'Put “hello”' }).click()
   await expect(lesson).toContainText('Stored at 47d0')
-  await lesson.getByRole('button', { name: 'Go on' }).click()
+  await lesson.getByRole('button', { name: 'Continue' }).click()
   await lesson.getByLabel('5e91', { exact: true }).check()
   await lesson.getByLabel('So that nodes spread').check()
   await lesson.getByRole('button', { name: 'Check' }).click()
@@ -71,7 +71,7 @@ test('a lesson is answered on the ring, and the ring of before comes back', asyn
   const [heads, predicted, missed] = csv.split('\n')
   expect(heads).toBe('learner,lesson,question,answer,truth,right,at')
   expect(predicted).toMatch(/^Ada,hashing,A circle of numbers,'?[23][0-9a-f]{3},2bd8,yes,/)
-  // The mark keeps it from being read as a number by a spreadsheet.
+  // The apostrophe stops a spreadsheet from reading the id as a number.
   expect(missed).toMatch(/^Ada,hashing,The next node clockwise owns it,47d0,'5e91,no,/)
 })
 
@@ -86,14 +86,14 @@ test('how many keys move by mod N is drawn once it is answered; a wrong answer c
   const lesson = page.getByRole('region', { name: 'Lesson: Why not mod N' })
   const figure = lesson.getByRole('figure', { name: 'Keys that move' })
   await expect(figure).toContainText('120 keys')
-  await lesson.getByLabel('about half').check()
+  await lesson.getByLabel('About half').check()
   await expect(figure.locator('[data-lit]')).toHaveCount(0)
-  await expect(figure).not.toContainText('120 keys move')
+  await expect(figure).not.toContainText('120 keys would move')
   await lesson.getByRole('button', { name: 'Answer' }).click()
-  await expect(lesson).toContainText('You said about half; it is about eight in nine')
+  await expect(lesson).toContainText('You said “About half”; the answer is “About eight in nine”')
   await expect(lesson).toContainText('A key stays only if its hash has the same remainder')
   await expect(lesson).toContainText('0 of 1 right')
-  await expect(figure).toContainText(/1\d\d of 120 keys move/)
+  await expect(figure).toContainText(/1\d\d of 120 keys would move/)
 })
 
 test('a lesson that a teacher wrote is opened and done by keyboard alone; flaws are named with their places', async ({
@@ -120,10 +120,10 @@ test('a lesson that a teacher wrote is opened and done by keyboard alone; flaws 
   await number.focus()
   await page.keyboard.type('9')
   await lesson.getByRole('button', { name: 'Go' }).press('Enter')
-  await expect(lesson).toContainText(/You said 9; it is [0-4] keys/)
+  await expect(lesson).toContainText(/You said “9”; the answer is “[0-4] keys”/)
   await expect(lesson).toContainText('2 live')
-  await lesson.getByRole('button', { name: 'Go on' }).press('Enter')
-  await expect(lesson).toContainText('That was all.')
+  await lesson.getByRole('button', { name: 'Continue' }).press('Enter')
+  await expect(lesson).toContainText('End of the lesson.')
   await lesson.getByRole('button', { name: 'Close', exact: true }).press('Enter')
   await win.expectIdeal(8)
 })
@@ -133,7 +133,7 @@ test.describe('an empty lab', () => {
 
   test('is empty again when the lesson is closed, also while its ring starts', async ({ win }) => {
     const { page } = win
-    for (const ready of ['The ring gets ready.', 'Answer first: then you see it.']) {
+    for (const ready of ['Preparing the ring.', 'Answer first, then watch.']) {
       await page.keyboard.press('Shift+L')
       await page
         .getByRole('complementary', { name: 'Lessons' })

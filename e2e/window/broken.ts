@@ -1,4 +1,4 @@
-/** A ring that somebody breaks on purpose, as a lab would tell of it at one moment, for pictures. */
+/** Fixed lab states with injected faults, for screenshots. */
 import { type Fault, faultWords, type LinkView, type FaultView } from '../../src/shared/api/fault'
 import type { HeldView } from '../../src/shared/api/held-messages'
 import type { LabState } from '../../src/shared/model'
@@ -41,7 +41,7 @@ const notify = (from: string, to: string, i: number): HeldView => ({
   deliverAtMs: null
 })
 
-/** What is on, what waits in the tray, and how a scenario goes. */
+/** Active faults, held messages, a breakpoint and a failed scenario. */
 export const BROKEN: Pick<LabState, 'faults' | 'held' | 'breaks' | 'scenario'> = {
   faults: FAULTS.map(fault),
   held: [notify(a, b, 0), notify(c, d, 1)],
@@ -59,7 +59,7 @@ export const BROKEN: Pick<LabState, 'faults' | 'held' | 'breaks' | 'scenario'> =
   }
 }
 
-/** A ring of sixteen that is cut in two, in one piece each. */
+/** A ring of sixteen, partitioned into two contiguous sides. */
 export function splitOf({ nodes, health }: LabState): Pick<LabState, 'faults' | 'health'> {
   const ids = nodes.map(({ id }) => id)
   const [few, many] = [ids.slice(8, 15), [...ids.slice(15), ...ids.slice(0, 8)]]
@@ -68,12 +68,12 @@ export function splitOf({ nodes, health }: LabState): Pick<LabState, 'faults' | 
     { kind: 'cut', from: many, to: few }
   ]
   return {
-    faults: cuts.map((what, i) => ({ ...fault(what, i), title: 'Cut the network in two' })),
+    faults: cuts.map((what, i) => ({ ...fault(what, i), title: 'Partition the network' })),
     health: {
       ...health,
       level: 'healing',
-      sentence: 'Split: 7 nodes cannot reach 9',
-      short: 'Split: 7 | 9',
+      sentence: 'Partition: 7 nodes cannot reach 9',
+      short: 'Partition: 7 | 9',
       sides: [
         { nodes: many, writes: 121 },
         { nodes: few, writes: 79 }
@@ -82,7 +82,7 @@ export function splitOf({ nodes, health }: LabState): Pick<LabState, 'faults' | 
   }
 }
 
-/** Round trips of every pair, the farther apart the longer. */
+/** Round-trip times for every pair of nodes, growing with their distance. */
 export const MEASURED: LinkView[] = RING_8.ids.flatMap((from, i) =>
   RING_8.ids.flatMap((to, j) =>
     i === j ? [] : [{ from, to, roundTripMs: 0.2 * 2 ** Math.abs(i - j), loss: 0, calls: 20, atMs: 89_000 }]

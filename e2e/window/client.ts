@@ -1,15 +1,15 @@
-/** A second way into a lab, beside the window under test: to seed it, and to ask what is true. */
+/** A second connection to a lab, beside the window under test, to seed the lab and query its true state. */
 import { WebSocket } from 'ws'
 import type { CommandName, Reply, Request, Responses } from '../../src/shared/api/contract'
 import { type SocketToWindow, socketProtocols, secretIn } from '../../src/shared/api/connection'
 
-/** What lets a window in: the cookie as a browser context takes it, and the secret that the page keeps. */
+/** A window's credentials: the cookie in the form a browser context takes, and the secret that the page stores. */
 export interface LabSession {
   cookie: { name: string; value: string; url: string }
   secret: string
 }
 
-/** Trades the link of a lab for its session. */
+/** Exchanges a lab's link for a session. */
 export async function enterLab(link: string, origin: string): Promise<LabSession> {
   const response = await fetch(link, { redirect: 'manual' })
   const [pair = ''] = (response.headers.get('set-cookie') ?? '').split(';')
@@ -20,7 +20,7 @@ export async function enterLab(link: string, origin: string): Promise<LabSession
   return { cookie: { name, value, url: origin }, secret }
 }
 
-/** Asks a lab over its WebSocket, as any window does. */
+/** Calls a lab over its WebSocket, as a window does. */
 export class SocketClient {
   readonly #socket: WebSocket
   readonly #waiting = new Map<number, (reply: Reply) => void>()
@@ -53,7 +53,7 @@ export class SocketClient {
     return new Promise((resolve) => this.#waiting.set(id, (reply) => resolve(reply as Reply<C>)))
   }
 
-  /** What the lab answers; throws when it refuses. */
+  /** The lab's response. Throws if the lab refuses. */
   async call<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
     const reply = await this.reply(command, request)
     if (!reply.ok) throw new Error(`${command}: ${reply.error.message}`)

@@ -1,10 +1,10 @@
-/** What a person cannot see whole: controls that reach under the panel beside their own, or out of the window. */
+/** Finds clipped controls: those that extend under a neighbouring panel or out of the window. */
 import type { Page } from '@playwright/test'
 
-/** Names each control of which the left or the right end is hidden. What has scrolled out of sight is left out. */
+/** Names each control whose left or right end is hidden. Ignores controls that are scrolled out of view. */
 export function cutControls(page: Page): Promise<string[]> {
   return page.evaluate(() => {
-    /** Whether a height lies within all that scrolls or clips around an element. */
+    /** Whether `y` is inside every ancestor that scrolls or clips the element. */
     const isInSight = (element: Element, y: number): boolean => {
       for (let at = element.parentElement; at !== null; at = at.parentElement) {
         const { top, bottom } = at.getBoundingClientRect()
@@ -16,7 +16,7 @@ export function cutControls(page: Page): Promise<string[]> {
     for (const control of document.querySelectorAll('button, input, select, [role="tab"], [role="radio"]')) {
       const { left, right, top, bottom } = control.getBoundingClientRect()
       const y = (top + bottom) / 2
-      // What only a screen reader meets is a pixel wide.
+      // Controls meant only for screen readers are one pixel wide.
       if (right - left < 8 || !isInSight(control, y)) continue
       for (const x of [left + 3, right - 3]) {
         const seen = document.elementFromPoint(x, y)

@@ -1,10 +1,10 @@
-/** The window as a person finds their way in it: by roles and names. */
+/** Page object for the window. It locates elements as a user does, by role and name. */
 import { type Locator, type Page, expect } from '@playwright/test'
 
 type Operation = 'Put' | 'Get' | 'Delete'
 
-/** What leads to a panel of the drawer besides its tab: a button of the bar, or one of the experiments. */
-const WAYS: Readonly<Record<string, string>> = {
+/** The button in the bottom bar that leads to each panel of the drawer. */
+const OPENERS: Readonly<Record<string, string>> = {
   Timeline: 'Timeline',
   Statistics: 'Statistics',
   Nodes: 'Tables',
@@ -22,7 +22,7 @@ export class LabWindow {
   readonly nodeList: Locator
   readonly ring: Locator
   readonly inspector: Locator
-  /** What just happened, a request of one's own included. */
+  /** The caption, which shows the latest event or the result of the user's request. */
   readonly outcome: Locator
   readonly messages: Locator
   readonly banner: Locator
@@ -46,7 +46,7 @@ export class LabWindow {
     return this.page.getByRole('dialog', { name, exact: true })
   }
 
-  /** A node as the ring tells of it to those who do not see it. */
+  /** A node's entry in the ring's screen-reader list. */
   row(id: string): Locator {
     return this.nodeList.getByRole('option', { name: new RegExp(`^${id.slice(0, 4)}\\b`) })
   }
@@ -65,7 +65,7 @@ export class LabWindow {
     return this.page.getByRole('grid', { name, exact: true })
   }
 
-  /** Rows of a table without its head. */
+  /** The rows of a table, without its header. */
   rows(name: string): Locator {
     return this.grid(name).getByRole('rowgroup').getByRole('row')
   }
@@ -74,32 +74,32 @@ export class LabWindow {
     await expect(this.health).toContainText(`${nodes} nodes · ring ideal`)
   }
 
-  /** Says that lost keys were seen; until then they come before all else that there is to say of the ring. */
+  /** Acknowledges lost keys. Until then, the health summary reports the loss ahead of anything else. */
   async acknowledgeLosses(): Promise<void> {
     await expect(this.health).toContainText('lost')
     await this.page.keyboard.press('k')
   }
 
-  /** A button of the bar at the foot of the window. */
+  /** A button in the bottom bar. */
   barButton(name: string): Locator {
     return this.page.getByRole('navigation', { name: 'Panels' }).getByRole('button', { name, exact: true })
   }
 
-  /** What the drawer shows under a name. */
+  /** A panel of the drawer, by name. */
   panel(name: string): Locator {
     return this.page.getByRole('region', { name: 'Drawer' }).locator(`.drawer-body[aria-label="${name}"]`)
   }
 
-  /** Opens a panel of the drawer, by the way that a person takes. */
+  /** Opens a panel of the drawer as a user would. */
   async showTab(name: string): Promise<void> {
     const tab = this.page.getByRole('tab', { name, exact: true })
-    const way = this.barButton(WAYS[name] ?? name)
+    const opener = this.barButton(OPENERS[name] ?? name)
     if ((await tab.count()) === 0) {
-      if ((await way.getAttribute('aria-expanded')) === 'false') await way.click()
-      if (WAYS[name] === 'Experiments') {
-        await this.button('All links, one by one').click()
-        // Beside a drawer full of figures the list has done its work.
-        await way.click()
+      if ((await opener.getAttribute('aria-expanded')) === 'false') await opener.click()
+      if (OPENERS[name] === 'Experiments') {
+        await this.button('Faults per link').click()
+        // Close the list of experiments, now that the drawer is open.
+        await opener.click()
       }
     }
     await expect(this.page.getByRole('region', { name: 'Drawer' })).toBeVisible()
@@ -107,7 +107,7 @@ export class LabWindow {
     await expect(this.panel(name)).toBeVisible()
   }
 
-  /** Runs a command from the palette, by the words that its name begins with. */
+  /** Runs a command from the palette, given the start of its name. */
   async command(name: string): Promise<void> {
     await this.page.keyboard.press('Control+k')
     const palette = this.page.getByRole('dialog', { name: 'Search or run a command' })
@@ -122,13 +122,13 @@ export class LabWindow {
     await this.page.getByRole('menuitem', { name: item }).click()
   }
 
-  /** Opens the menu of a button and takes one of its choices. */
+  /** Opens the menu of a button and selects a radio item. */
   async chooseFromMenuRadio(button: string | RegExp, choice: string): Promise<void> {
     await this.button(button).click()
     await this.page.getByRole('menuitemradio', { name: choice, exact: true }).click()
   }
 
-  /** Closes what lies over the window, and waits until it is gone: until then it keeps the keys that are pressed. */
+  /** Closes the open dialog or menu and waits until it is gone, since it captures key presses until then. */
   async escape(): Promise<void> {
     await this.page.keyboard.press('Escape')
     await expect(
@@ -159,8 +159,8 @@ export class LabWindow {
     await form.getByLabel('Key', { exact: true }).fill(key)
     if (operation === 'Get' && from === '')
       return form.getByRole('button', { name: 'Get', exact: true }).first().click()
-    const more = form.getByRole('group', { name: 'More of the request' })
-    if (!(await more.isVisible())) await form.getByRole('button', { name: 'More of the request' }).click()
+    const more = form.getByRole('group', { name: 'Request options' })
+    if (!(await more.isVisible())) await form.getByRole('button', { name: 'Request options' }).click()
     if (from !== '') {
       await more.getByRole('combobox', { name: 'Ask' }).click()
       await this.page.getByRole('option', { name: new RegExp(`^${from.slice(0, 4)} ·`) }).click()
@@ -173,7 +173,7 @@ export class LabWindow {
     await more.getByRole('button', { name: 'Put', exact: true }).click()
   }
 
-  /** Where the centre and the radius of the ring are in the window, worked out from two nodes at their true angles. */
+  /** The ring's centre and radius in the window, computed from two nodes drawn at their true angles. */
   async circle(a: string, b: string): Promise<Circle> {
     const [p, q] = [await this.centreOf(a), await this.centreOf(b)]
     const [u, v] = [direction(turnOf(a)), direction(turnOf(b))]
@@ -199,7 +199,7 @@ export interface Circle extends Point {
   radius: number
 }
 
-/** Place of an id on the circle as a fraction of a turn. */
+/** An id's position on the circle, as a fraction of a turn. */
 export const turnOf = (id: string): number => Number.parseInt(id.slice(0, 12).padEnd(12, '0'), 16) / 2 ** 48
 
 const direction = (turn: number): Point => ({ x: Math.sin(turn * 2 * Math.PI), y: -Math.cos(turn * 2 * Math.PI) })

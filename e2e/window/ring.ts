@@ -1,4 +1,4 @@
-/** Rings with chosen ids, so that every run sees the same one, and the truth about them worked out apart from the lab. */
+/** Rings with fixed ids, so that runs are repeatable, and their expected state, computed independently of the lab. */
 import { createHash } from 'node:crypto'
 import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION } from '../../src/shared/formats/snapshot'
 
@@ -7,7 +7,7 @@ export interface RingSeed {
   ids: readonly string[]
   /** Text values by key. */
   keys: Readonly<Record<string, string>>
-  /** Copies of each key; one where it is left out: most tests are about one node's keys, which a crash then loses. */
+  /** The replication factor. Defaults to 1, because most tests need a crash to lose a node's keys. */
   copies?: number
 }
 
@@ -27,7 +27,7 @@ export const RING_8: RingSeed = { ids: IDS_8, keys: sampleKeys(60) }
 
 const IDS_16 = '0d3e 1f82 2e9b 3c04 4d71 5a3c 68f0 7b15 8fb0 9a47 a2c8 b07c c6b2 d8e1 e7aa f360'.split(' ').map(idOf)
 
-/** Sixteen nodes, two hundred keys: the ring that the lab starts with, at chosen places. */
+/** Sixteen nodes, two hundred keys: the lab's default ring, at fixed positions. */
 export const RING_16: RingSeed = { ids: IDS_16, keys: sampleKeys(200) }
 
 /** Two nodes and a few keys. */
@@ -51,14 +51,14 @@ export function ownerOf(ids: readonly string[], id: string): string {
   return sorted.find((one) => one >= id) ?? sorted[0] ?? ''
 }
 
-/** The next nodes clockwise from a node, without itself. */
+/** The other nodes in clockwise order from a node. */
 export function successorsOf(ids: readonly string[], id: string): string[] {
   const sorted = [...ids].sort()
   const at = sorted.indexOf(id)
   return [...sorted.slice(at + 1), ...sorted.slice(0, at)]
 }
 
-/** The finger table of a node, the farthest first, equal neighbours folded together. */
+/** A node's finger table, farthest first, with runs of equal entries merged. */
 export function fingersOf(ids: readonly string[], id: string): { from: number; to: number; node: string }[] {
   const spans: { from: number; to: number; node: string }[] = []
   for (let exponent = 159; exponent >= 0; exponent--) {
@@ -71,7 +71,7 @@ export function fingersOf(ids: readonly string[], id: string): { from: number; t
   return spans
 }
 
-/** Keys of a seed by the node that owns them. */
+/** The keys of a seed that a node owns. */
 export const keysOf = (seed: RingSeed, id: string): string[] =>
   Object.keys(seed.keys).filter((key) => ownerOf(seed.ids, hashId(key)) === id)
 

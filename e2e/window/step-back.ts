@@ -1,10 +1,10 @@
-/** Going back from event to event, as one does with the key `[`. */
+/** Steps back through events with the `[` key. */
 import { expect } from '@playwright/test'
 import type { Responses } from '../../src/shared/api/contract'
 import type { LabWindow } from './lab-window'
 import type { Call } from './test'
 
-/** Goes back event by event until the window shows a node as running; how many events that takes differs from run to run. */
+/** Steps back until the window shows a node as running. The number of events varies between runs. */
 export async function stepBackToRunning(win: LabWindow, calls: readonly Call[], id: string): Promise<void> {
   const moments = () =>
     calls.flatMap(({ command, reply }) =>
@@ -17,7 +17,7 @@ export async function stepBackToRunning(win: LabWindow, calls: readonly Call[], 
   do {
     const before = moments().length
     await win.page.keyboard.press('[')
-    // The answer says whether to go on: the window draws it a moment later, and one more step would lead too far.
+    // Decide from the reply: the window draws it slightly later, and one more step would go too far.
     await expect.poll(() => moments().length, { intervals: [20] }).toBeGreaterThan(before)
   } while (isRunning() !== true)
   await expect(

@@ -1,6 +1,6 @@
 /**
- * Makes the stream of a real lab repeat itself, for pictures: what depends on the machine and the moment (ports, times,
- * rates) is told as fixed figures, everything else as the lab tells it. The stream can be held at a chosen moment.
+ * Makes a real lab's update stream repeatable, for screenshots. Values that depend on the machine or the moment (ports,
+ * times, rates) are replaced by fixed ones; the rest passes through. The stream can be stopped at a chosen batch.
  */
 import type { Page } from '@playwright/test'
 import type { NodeDetail } from '../../src/shared/api/responses'
@@ -13,19 +13,19 @@ import type { Update, Batch } from '../../src/shared/api/stream'
 const AT_MS = 90_000
 
 export interface StillOptions {
-  /** Ids in ring order: they give the ports. */
+  /** Ids in ring order, which determine the ports. */
   ids: readonly string[]
   /** The stream ends with the first batch for which this holds. */
   holdAt?: (batch: Batch) => boolean
-  /** Nobody is told to be behind: how far repair is at that moment depends on the machine. */
+  /** Reports no node as behind, because the progress of repair depends on the machine. */
   noneBehind?: boolean
-  /** A ring to tell of instead of the lab's own: one too large for the machine to run beside others. */
+  /** A state to show instead of the lab's, such as a ring too large to run beside other tests. */
   instead?: LabState
-  /** What commands are answered with, instead of by the lab. */
+  /** Canned responses. These commands never reach the lab. */
   answers?: { readonly [C in CommandName]?: Responses[C] }
 }
 
-/** From the next load on, the window is told fixed figures. */
+/** From the next page load on, the window receives fixed values. */
 export async function fixFigures(
   page: Page,
   { ids, holdAt, noneBehind, instead, answers = {} }: StillOptions
@@ -47,14 +47,17 @@ export async function fixFigures(
         if (held) return
         const update = instead === undefined ? frame.update : inPlaceOf(frame.update, instead)
         held = update.kind === 'batch' && holdAt?.(update) === true
-        const told = steady.update(update)
-        socket.send(JSON.stringify({ ...frame, update: noneBehind === true ? withoutBehind(told) : told }))
+        const pinned = steady.update(update)
+        socket.send(JSON.stringify({ ...frame, update: noneBehind === true ? withoutBehind(pinned) : pinned }))
       } else socket.send(JSON.stringify(steady.reply(frame)))
     })
   })
 }
 
-/** A read that may start at any node starts at the fourth: the lab takes the nodes in turn, and how many reads came before is chance. */
+/**
+ * Starts a read at the fourth node unless it names one. The lab rotates through nodes, and the number of earlier reads
+ * varies.
+ */
 function fromOneNode(frame: CallFrame, ids: readonly string[]): CallFrame {
   if (frame.command !== 'key.get') return frame
   return { ...frame, request: { from: ids[3], ...(frame.request as object) } }
@@ -80,8 +83,8 @@ const NO_CHANGES = {
   density: undefined
 }
 
-/** What a caption tells of, and what says the same each time. */
-const TOLD: ReadonlySet<string> = new Set(['node-state', 'transfer', 'keys-put'])
+/** Events that produce a caption and read the same in every run. */
+const CAPTIONED: ReadonlySet<string> = new Set(['node-state', 'transfer', 'keys-put'])
 
 class Steady {
   readonly #ids: readonly string[]
@@ -114,7 +117,7 @@ class Steady {
       tasks: [],
       events: update.events.flatMap((event): Recorded[] => {
         if (event.type === 'lookup') return [{ ...event, atMs: AT_MS, lookup: lookup(event.lookup) }]
-        return TOLD.has(event.type) ? [{ ...event, atMs: AT_MS }] : []
+        return CAPTIONED.has(event.type) ? [{ ...event, atMs: AT_MS }] : []
       }),
       rpcs: 0,
       ...(update.health === undefined ? {} : { health: health(update.health) })
@@ -137,7 +140,7 @@ class Steady {
       ...node,
       port,
       address: `127.0.0.1:${port}`,
-      // Longer ago than labels tell of; but what ended so long ago is no longer on the ring.
+      // Too long ago for labels to mention. A crash stays recent, or the node would no longer be drawn.
       sinceMs: AT_MS - (node.state === 'crashed' ? 1_000 : 70_000),
       startedAtMs: AT_MS - 80_000,
       rpcPerSecond: 0
@@ -159,7 +162,7 @@ const lookup = <T extends LookupView>(view: T): T => ({
   path: view.path.map((hop, i) => ({ ...hop, tookMs: 0.5 + i / 4 }))
 })
 
-/** The sentences without their seconds, and every predicate since the same time. */
+/** Fixes the durations in the summaries and the start time of every predicate. */
 const health = (view: HealthView): HealthView => ({
   ...view,
   sinceMs: view.sinceMs === null ? null : AT_MS,

@@ -1,6 +1,6 @@
 /**
- * Tests of the window on a ring with chosen ids. One lab serves all tests of a worker; each test begins with its own
- * ring, and fresh servers; the record goes on, so what is told of earlier tests stays in the log.
+ * Fixtures for window tests on a ring with fixed ids. One lab serves all tests of a worker. Each test starts with its
+ * own ring and fresh servers, but the recording continues, so the log still holds events of earlier tests.
  */
 import { test as base, expect } from '@playwright/test'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -13,14 +13,14 @@ import { SocketClient, type LabSession, enterLab } from './client'
 import { LabWindow } from './lab-window'
 import { RING_8, type RingSeed, snapshotOf } from './ring'
 
-/** Workers of another `labOf` have another lab: for tests that count what happened since a lab began. */
+/** A different `labOf` gets a different lab, for tests that count events since the lab started. */
 interface SharedLab {
   served: ServedLab
   client: SocketClient
   session: LabSession
 }
 
-/** A command that the window sent, with what came back. */
+/** A command that the window sent, and its reply. */
 export interface Call {
   command: string
   request: unknown
@@ -30,11 +30,11 @@ export interface Call {
 interface Fixtures {
   /** The ring that the test begins with. */
   seed: RingSeed
-  /** Asks the lab beside the window. */
+  /** A connection to the lab that bypasses the window. */
   lab: SocketClient
   /** Commands that the window sent so far and that were answered. */
   calls: Call[]
-  /** Whether the window shows the first steps, as it does to a new person. */
+  /** Whether the window shows the first steps, as it does to a new user. */
   firstRun: boolean
   /** The window, open on the seeded ring. */
   win: LabWindow
@@ -43,7 +43,7 @@ interface Fixtures {
 interface Workers {
   shared: SharedLab
   labOf: string
-  /** Whether the lab keeps nodes and keys on disk. */
+  /** Whether the lab saves nodes and keys to disk. */
   keeps: boolean
 }
 
@@ -66,24 +66,24 @@ export const test = base.extend<Fixtures, Workers>({
   seed: [RING_8, { option: true }],
   firstRun: [false, { option: true }],
   lab: async ({ shared, seed }, use) => {
-    // What another test typed into the settings stays there.
+    // Settings would otherwise carry over from another test.
     await shared.client.call('settings.reset', {})
     await seedLab(shared.client, seed)
     await use(shared.client)
   },
   calls: async ({ page }, use) => {
     const calls: Call[] = []
-    const asked = new Map<number, CallFrame>()
-    // Listening from the start keeps file choosers intercepted; a listener that comes with the click may come too late.
+    const sent = new Map<number, CallFrame>()
+    // Listen from the start so that file choosers are intercepted; a listener added with the click may be too late.
     page.on('filechooser', () => undefined)
     page.on('websocket', (socket) => {
       socket.on('framesent', ({ payload }) => {
         const frame = JSON.parse(String(payload)) as CallFrame | { t: 'ack' }
-        if (frame.t === 'call') asked.set(frame.id, frame)
+        if (frame.t === 'call') sent.set(frame.id, frame)
       })
       socket.on('framereceived', ({ payload }) => {
         const frame = JSON.parse(String(payload)) as SocketToWindow
-        const call = frame.t === 'reply' ? asked.get(frame.id) : undefined
+        const call = frame.t === 'reply' ? sent.get(frame.id) : undefined
         if (frame.t === 'reply' && call !== undefined)
           calls.push({ command: call.command, request: call.request, reply: frame.reply })
       })
@@ -93,14 +93,14 @@ export const test = base.extend<Fixtures, Workers>({
   win: async ({ page, context, lab: _lab, shared, seed, firstRun, calls: _calls }, use) => {
     const errors: string[] = []
     page.on('pageerror', (error) => errors.push(error.stack ?? error.message))
-    // Somebody must listen from the start: told later, the browser may answer the first chooser by itself.
+    // Without a listener from the start, the browser may handle the first chooser itself.
     page.on('filechooser', () => {})
     await context.addCookies([shared.session.cookie])
     await page.addInitScript((secret) => localStorage.setItem('torus-lab.door', secret), shared.session.secret)
     if (!firstRun)
       await page.addInitScript(() => {
-        const place = 'torus-lab.preferences'
-        if (localStorage.getItem(place) === null) localStorage.setItem(place, '{"callout":7}')
+        const storageKey = 'torus-lab.preferences'
+        if (localStorage.getItem(storageKey) === null) localStorage.setItem(storageKey, '{"callout":7}')
       })
     await page.goto(shared.served.origin)
     const win = new LabWindow(page)
@@ -113,7 +113,7 @@ export const test = base.extend<Fixtures, Workers>({
 const startOfHealth = (nodes: number): string =>
   nodes === 0 ? 'No nodes running' : nodes === 1 ? '1 node' : `${nodes} nodes`
 
-/** Replaces the ring of a lab by the seed's, and waits until all of it is right. */
+/** Replaces the lab's ring with the seed's and waits until it has converged. */
 export async function seedLab(client: SocketClient, seed: RingSeed): Promise<void> {
   if (seed.ids.length === 0) {
     await client.call('lab.reset', { confirm: true, replicas: seed.copies ?? 1 })
@@ -123,15 +123,15 @@ export async function seedLab(client: SocketClient, seed: RingSeed): Promise<voi
   await expect
     .poll(async () => (await client.call('lab.state', {})).health, {
       message: 'the seeded ring, its fingers included',
-      // 256 nodes need a while where others compute too.
+      // 256 nodes take a while on a busy machine.
       timeout: 120_000,
-      // Every test waits here, and most rings are right within half a second.
+      // Every test waits here, and most rings converge within half a second.
       intervals: [50]
     })
     .toMatchObject({ sentence: expect.stringContaining('ring ideal'), behind: [] })
 }
 
-/** What must stay as it is when something is refused. */
+/** The state that a refused command must not change. */
 export async function fingerprint(client: SocketClient): Promise<object> {
   const { nodes, keys, clock, faults, settings } = await client.call('lab.state', {})
   const { rows } = await client.call('key.list', { limit: 1000 })
