@@ -80,7 +80,7 @@ export async function untilRight(host: HostConnection, withFingers: boolean, lim
   for (;;) {
     const { nodes } = await host.call('views', {})
     if (wrongBeliefs(nodes, withFingers) === 0) return
-    if (performance.now() > endMs) throw new Error(`ring not right after ${limitMs} ms`)
+    if (performance.now() > endMs) throw new Error(`ring did not converge after ${limitMs} ms`)
     // A poll costs the host about 10 µs per node, so poll rarely enough to use only a few per cent of its time.
     await new Promise((resolve) => setTimeout(resolve, Math.max(4, nodes.length / 4)))
   }

@@ -65,7 +65,7 @@ export async function threadFigures(report: Report, runs: number, count: number)
   }
   const [one = 0, two = 0] = [...perSecond.values()].map(median)
   const [oneUs = 0, twoUs = 0] = [...cpuUs.values()].map(median)
-  const note = `${Math.round(two)} puts/s over ${Math.round(one)}, ${Math.round(twoUs)} µs of processor time a put over ${Math.round(oneUs)}, medians of ${runs}`
+  const note = `${Math.round(two)} puts/s against ${Math.round(one)}, ${Math.round(twoUs)} µs of CPU time per put, against ${Math.round(oneUs)}, medians of ${runs}`
   report.add({ name: 'threads_put_ratio/2', value: two / one, unit: '×', aim: { atLeast: 1.5 }, note })
 }
 
@@ -112,7 +112,7 @@ export async function securityFigures(report: Report, runs: number, count: numbe
       found.secure.push(await putsOver(() => ringCredentials(flags), await programOf(flags.tls), count))
     }
     const ratio = median(found.secure) / median(found.plain)
-    const note = `${Math.round(median(found.secure))} puts/s over ${Math.round(median(found.plain))}, by unary calls`
+    const note = `${Math.round(median(found.secure))} puts/s against ${Math.round(median(found.plain))}, by unary calls`
     report.add({ name: 'mtls_put_ratio', value: ratio, unit: '×', aim: { atLeast: 0.75 }, note })
   } finally {
     rmSync(folder, { recursive: true, force: true })
@@ -184,7 +184,7 @@ export async function attachFigures(report: Report, runs: number): Promise<void>
     await lab.close()
   }
   await ring.close()
-  const note = `median of ${runs}; the nodes share a processor with the lab`
+  const note = `median of ${runs}; the nodes share a CPU with the lab`
   report.add({ name: 'attach_ms/64', value: median(tookMs), unit: 'ms', aim: { atMost: 2000 }, note })
 }
 
@@ -213,7 +213,7 @@ export async function observerFigures(report: Report, runs: number, count: numbe
   client.close()
   await ring.close()
   const cost = (median(observed) / median(alone) - 1) * 100
-  const note = `${median(observed).toFixed(0)} µs a put over ${median(alone).toFixed(0)}, the program's own part included`
+  const note = `${median(observed).toFixed(0)} µs per put against ${median(alone).toFixed(0)}, including the client`
   report.add({ name: 'observe_cost_pct', value: cost, unit: '%', aim: { atMost: 10 }, note })
 }
 

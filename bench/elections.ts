@@ -40,7 +40,7 @@ export async function elections(report: Report, runs: number): Promise<void> {
     value: Math.max(...terms),
     unit: '',
     aim: { atMost: 3 },
-    note: `terms until one had a leader, at most; the first had one in ${terms.filter((one) => one === 1).length} of ${runs}`
+    note: `most terms needed to elect a leader; one was enough in ${terms.filter((one) => one === 1).length} of ${runs}`
   })
 }
 
@@ -60,7 +60,7 @@ async function until<T>(bench: BenchLab, check: (views: readonly NodeView[]) => 
   for (;;) {
     const found = check((await bench.host.call('views', {})).nodes)
     if (found !== null) return found
-    if (performance.now() > endMs) throw new Error(`nothing of it after ${LIMIT_MS} ms`)
+    if (performance.now() > endMs) throw new Error(`timed out after ${LIMIT_MS} ms`)
     await sleep(4)
   }
 }

@@ -41,7 +41,7 @@ export async function exportFigures(report: Report, shares: readonly number[]): 
         name: `export_ms/${format}_${Math.round(calls / 1000)}k`,
         value: usedMs,
         unit: 'ms',
-        note: `${(texts.reduce((sum, { length }) => sum + length, 0) / 1e6).toFixed(0)} MB of text, ${((most - before) / 1e6).toFixed(0)} MB of memory more; the main thread is held up for ${heldMs.toFixed(0)} ms at most`
+        note: `${(texts.reduce((sum, { length }) => sum + length, 0) / 1e6).toFixed(0)} MB of text, ${((most - before) / 1e6).toFixed(0)} MB more memory; the main thread stalls for ${heldMs.toFixed(0)} ms at most`
       })
     }
 }

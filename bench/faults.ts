@@ -40,14 +40,19 @@ export async function faultFigures(report: Report, runs: number, count: number):
   const [quiet, busy] = [median(perSecond.quiet), median(perSecond.busy)]
   const idleNs = await quietNs()
   const share = (idleNs * callsOfPut * quiet * 100) / 1e9
-  report.add({ name: 'put_per_s/quiet_table', value: quiet, unit: '/s', note: `${callsOfPut.toFixed(1)} calls a put` })
+  report.add({
+    name: 'put_per_s/quiet_table',
+    value: quiet,
+    unit: '/s',
+    note: `${callsOfPut.toFixed(1)} calls per put`
+  })
   report.add({ name: 'put_per_s/busy_table', value: busy, unit: '/s', note: `${OTHERS} faults between other nodes` })
   report.add({
     name: 'faults_idle_percent',
     value: share,
     unit: '% of a put',
     aim: { atMost: 1 },
-    note: `${idleNs.toFixed(0)} ns a call`
+    note: `${idleNs.toFixed(0)} ns per call`
   })
 }
 

@@ -225,7 +225,7 @@ async function watch(report: Report, page: Page, { watchMs, nodes, keys }: Frame
   const heapAfter = await heapBytes(session)
   const of = (name: string) => (after.get(name) ?? 0) - (before.get(name) ?? 0)
   const seconds = Math.round(watchMs / 1000)
-  const note = `${nodes} nodes, ${keys.toLocaleString('en')} keys, about 400 RPCs a second, over ${seconds} s`
+  const note = `${nodes} nodes, ${keys.toLocaleString('en')} keys, about 400 RPCs per second, over ${seconds} s`
   report.add({
     name: `browser_frames_per_s/${nodes}`,
     value: (frames / watchMs) * 1000,
@@ -267,7 +267,7 @@ async function busyClicks(report: Report, browser: Browser): Promise<void> {
       value: quantile(tookMs, 0.95),
       unit: 'ms',
       aim: { atMost: 50 },
-      note: `${CLICKS} nodes selected while 64 nodes answer ${Math.round(served)} requests a second; median ${median(tookMs).toFixed(0)} ms`
+      note: `${CLICKS} nodes selected while 64 nodes answer ${Math.round(served)} requests per second; median ${median(tookMs).toFixed(0)} ms`
     })
   } finally {
     await lab.stop()

@@ -19,9 +19,9 @@ const HELP = `npm run bench -- [options]: measures the lab on this machine and p
   --only a,b     only these parts (all of them take about an hour)
   --quick        one run of each part, with less work in it
   --json FILE    writes the figures into a file, too
-  --against REF  measures this build and that of another commit in turns, and prints the ratios
-  --pairs N      against: turns of each build (3)
-  --minutes N    frames: watches the window's memory for so long (1)
+  --against REF  measures this build and that of another commit alternately, and prints the ratios
+  --pairs N      against: runs of each build (3)
+  --minutes N    frames: watches the window's memory for N minutes (1)
   --keys N       frames: keys in the crowded ring (100,000)
 
 Parts: `

@@ -46,14 +46,14 @@ export async function recordFigures(report: Report, { runs, puts, minutes }: Rec
     value: bytes / 1e6,
     unit: 'MB',
     aim: { atMost: 200 },
-    note: `${Math.round(take.perSecond)} requests a second, ${rpcs.toLocaleString('en')} calls; back ${back(fromMs)}, any moment ${back(moments?.fromMs)}, every call ${back(whole?.fromMs)}`
+    note: `${Math.round(take.perSecond)} requests per second, ${rpcs.toLocaleString('en')} calls; back ${back(fromMs)}, any moment ${back(moments?.fromMs)}, every call ${back(whole?.fromMs)}`
   })
   const { inBrowser, openPage, ServedLab } = await import('./frames')
   await inBrowser('seeking', async (browser) => {
     const lab = await ServedLab.start(2, (settings) => keepOnDisk(recording, join(settings, 'record')))
     try {
       const { page } = await openPage(browser, lab)
-      await page.getByRole('button', { name: 'Export', exact: true }).click()
+      await page.getByRole('button', { name: 'More', exact: true }).click()
       await page.getByRole('menuitem', { name: 'Recordings…' }).click()
       await page.getByRole('button', { name: /^Open the run of/ }).click()
       await page.locator('.banner.past').waitFor({ timeout: 120_000 })
@@ -64,7 +64,7 @@ export async function recordFigures(report: Report, { runs, puts, minutes }: Rec
         value: quantile(tookMs, 0.95),
         unit: 'ms',
         aim: { atMost: 100 },
-        note: `from a press on the session strip to the moment on screen, ${SEEKS} places at random; median ${median(tookMs).toFixed(0)} ms`
+        note: `from a press on the session strip to the moment on screen, ${SEEKS} random positions; median ${median(tookMs).toFixed(0)} ms`
       })
       report.add({
         name: `scrub_frames_per_s/${NODES}`,
@@ -107,8 +107,8 @@ async function putCost(report: Report, runs: number, count: number): Promise<voi
     unit: '%',
     aim: { atMost: 10 },
     note:
-      `${Math.round(on)} puts a second recorded, ${Math.round(off)} with a recorder that takes nothing in; ` +
-      `${median(cpuUs.on).toFixed(0)} and ${median(cpuUs.off).toFixed(0)} µs of all processors a put`
+      `${Math.round(on)} puts per second with recording, ${Math.round(off)} without; ` +
+      `${median(cpuUs.on).toFixed(0)} and ${median(cpuUs.off).toFixed(0)} µs of total CPU time per put`
   })
 }
 
@@ -137,7 +137,7 @@ export async function takeOf(nodes: number): Promise<Take> {
   if (!stopped.ok) throw new Error(stopped.error.message)
   const { answered, tookMs } = stopped.value.workload
   await bench.close()
-  if (state === null) throw new Error('lab told no state')
+  if (state === null) throw new Error('lab sent no state')
   return { state, parts, perSecond: (answered * 1000) / tookMs }
 }
 

@@ -26,7 +26,7 @@ export async function converge(report: Report, nodes: number, runs: number, aimM
     value: median(tookMs),
     unit: 'ms',
     ...(aimMs === undefined ? {} : { aim: { atMost: aimMs } }),
-    note: `median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms, ${Math.round(median(rpcs))} RPCs a node`
+    note: `median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms, ${Math.round(median(rpcs))} RPCs per node`
   })
 }
 

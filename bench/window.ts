@@ -88,13 +88,13 @@ export async function windowFigures(report: Report, runs: number): Promise<void>
       value: frames.steady,
       unit: '/s',
       aim: { atLeast: 55 },
-      note: 'live ring, eight lookups a second, no GPU'
+      note: 'live ring, eight lookups per second, no GPU'
     })
     report.add({
       name: 'flooded_frames_per_s/64',
       value: frames.flooded,
       unit: '/s',
-      note: 'while 20,000 keys are written as fast as they go'
+      note: 'while 20,000 keys are written as fast as possible'
     })
     const share = await inWindow(16, async (_, __, processId) => {
       await new Promise((resolve) => setTimeout(resolve, COME_TO_REST_MS))
@@ -106,7 +106,7 @@ export async function windowFigures(report: Report, runs: number): Promise<void>
       value: share,
       unit: '% of a core',
       aim: { atMost: 2 },
-      note: 'all processes of the desktop app, its nodes included; the window is visible and nobody is at it'
+      note: 'all processes of the desktop app, its nodes included; the window is visible and gets no input'
     })
   } catch (cause) {
     console.log(`window not measured: ${cause instanceof Error ? cause.message.split('\n')[0] : String(cause)}`)

@@ -44,7 +44,7 @@ describe('check-node', () => {
     expect(code).toBe(1)
   })
 
-  it.concurrent('finds nothing wrong with our own nodes, nor with a member of their ring', async () => {
+  it.concurrent('finds nothing wrong with lab nodes, nor with a member of their ring', async () => {
     const rings: CliRing[] = [await cliRing(1), await cliRing(2)]
     try {
       const [alone, member] = rings.map((ring) => ring.addresses[0] as string)
@@ -59,7 +59,7 @@ describe('check-node', () => {
     }
   })
 
-  it.concurrent('a lab names what a member of its ring does wrong, while it does it', async () => {
+  it.concurrent('a lab reports the current violations of a foreign node', async () => {
     const lab = inlineLab()
     try {
       await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })

@@ -24,7 +24,7 @@ export function record(connection: LabConnection) {
 
 /** The contract of every connection, whatever its transport. Each transport's test file runs it. */
 export function describeConnection(name: string, open: (lab: FakeLab) => Promise<OpenConnection>): void {
-  describe(`${name} door`, () => {
+  describe(`${name} connection`, () => {
     let opened: OpenConnection | undefined
     afterEach(async () => {
       await opened?.close()
@@ -100,7 +100,7 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
       expect(second.updates).toHaveLength(before)
     })
 
-    it('never has more under way than the bound, and catches up with a state', async () => {
+    it('never has more updates in flight than the limit, and catches up with a state', async () => {
       const { lab, seen } = await setUp()
       // All in one event-loop tick, so the window cannot acknowledge anything in between.
       for (let i = 0; i < 10 * MAX_UPDATES_AHEAD; i++) lab.emit()
@@ -112,7 +112,7 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
       await expect.poll(() => lastSeq(seen.updates)).toBe(10 * MAX_UPDATES_AHEAD + 1)
     })
 
-    it('lets go of the lab when the window is gone', async () => {
+    it('unsubscribes from the lab when the window is gone', async () => {
       const { lab } = await setUp()
       expect(lab.listeners.size).toBe(1)
       await opened?.close()

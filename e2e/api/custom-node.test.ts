@@ -115,9 +115,9 @@ async function whyNot({
 
 for (const [language, of] of Object.entries(LANGUAGES)) {
   const missing = await whyNot(of)
-  if (missing !== null) process.stderr.write(`The own node in ${language} is left out: ${missing}\n`)
+  if (missing !== null) process.stderr.write(`The custom node in ${language} is skipped: ${missing}\n`)
 
-  describe.skipIf(missing !== null)(`an own node in ${language}`, () => {
+  describe.skipIf(missing !== null)(`a custom node in ${language}`, () => {
     let program: Program
     beforeAll(async () => {
       program = await of.build()

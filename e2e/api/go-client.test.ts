@@ -18,7 +18,7 @@ const exec = promisify(execFile)
 async function findClient(): Promise<{ path: string } | { missing: string }> {
   const given = process.env['GRPCURL']
   if (given !== undefined && given !== '')
-    return existsSync(given) ? { path: given } : { missing: `GRPCURL holds nothing: ${given}` }
+    return existsSync(given) ? { path: given } : { missing: `GRPCURL does not exist: ${given}` }
   const built = join(FOLDER, process.platform === 'win32' ? 'grpcurl.exe' : 'grpcurl')
   if (existsSync(built)) return { path: built }
   const how = `GOBIN=${FOLDER} go install ${MODULE}`

@@ -17,7 +17,7 @@ export function missingPrometheus(): string | null {
     })
     if (status !== 0) throw new Error(`Prometheus cannot be installed: apt-get ${args[0]}: ${stderr}`)
   }
-  return isThere() ? null : 'Prometheus is not there after its installation'
+  return isThere() ? null : 'Prometheus is still missing after installation'
 }
 
 const isThere = (): boolean => ['prometheus', 'promtool'].every((name) => spawnSync(name, ['--version']).status === 0)

@@ -114,7 +114,7 @@ it('gets a status of the table and a body that says why', async () => {
   expect((await httpRequest(api.port, 'GET', '/health')).status).toBe(200)
 })
 
-it('survives bytes that are no HTTP, and requests that break off', async () => {
+it('survives bytes that are not HTTP, and truncated requests', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.oneof(

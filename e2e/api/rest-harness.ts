@@ -10,7 +10,7 @@ import type { Rest } from '../../src/main/gateway/rest/rest'
 import { InlineHost } from '../../src/main/host/inline-host'
 import type { HostOptions } from '../../src/main/host/protocol'
 
-export const TOKEN = 'a-token-for-the-tests-of-the-door'
+export const TOKEN = 'a-token-for-the-tests-of-the-api'
 export const BEARER = { authorization: `Bearer ${TOKEN}` }
 
 export interface Answer {

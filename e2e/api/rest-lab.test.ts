@@ -56,7 +56,7 @@ describe('commands', () => {
     if (status === 400 || status === 428 || status === 429) expect(lab.requests).toEqual([])
   })
 
-  it('need one host: two would be read by each reader in its own way', async () => {
+  it('need exactly one Host header, since parsers disagree about two', async () => {
     const answer = await new Promise<string>((resolve, reject) => {
       let text = ''
       const host = `Host: 127.0.0.1:${api.port}`
@@ -135,7 +135,7 @@ describe('the stream', () => {
     })
   })
 
-  it('lets go of a reader of events that does not read, and begins again with a state when it does', async () => {
+  it('unsubscribes a stalled event reader, and restarts with a state when it resumes', async () => {
     const sse = await events()
     await vi.waitFor(() => expect(sse.events).toHaveLength(1))
     sse.response.pause()
@@ -155,7 +155,7 @@ describe('the stream', () => {
     expect(sse.events.length).toBeLessThan(MANY)
   })
 
-  it('lets go of a socket that does not read', async () => {
+  it('unsubscribes a stalled socket', async () => {
     const one = socket()
     await new Promise((resolve) => one.once('message', resolve))
     one.pause()
@@ -170,7 +170,7 @@ describe('the stream', () => {
     await vi.waitFor(() => expect(readers()).toBe(1))
   })
 
-  it('forgets readers that go, and ends with the door', async () => {
+  it('forgets readers that disconnect, and ends when the API closes', async () => {
     const one = socket()
     const sse = await events()
     await vi.waitFor(() => expect(readers()).toBe(2))
@@ -184,7 +184,7 @@ describe('the stream', () => {
     expect(lab.listeners.size).toBe(0)
   })
 
-  it('needs the token, which a browser may show in the query', async () => {
+  it('needs the token, which a browser may pass in the query', async () => {
     expect((await events({})).response.statusCode).toBe(401)
     expect((await events({}, `?access_token=${TOKEN}`)).response.statusCode).toBe(200)
     const refused = socket('', {})
@@ -195,7 +195,7 @@ describe('the stream', () => {
     expect(status).toBe(401)
   })
 
-  it('is open to so many readers and no more', async () => {
+  it('limits the number of readers', async () => {
     for (let i = 0; i < 128; i++) expect((await events()).response.statusCode).toBe(200)
     expect(await httpRequest(api.port, 'GET', '/api/lab/stream')).toMatchObject({
       status: 429,

@@ -75,7 +75,7 @@ describe('what is counted', () => {
     })
   })
 
-  it('is no secret, but not for everybody', async () => {
+  it('needs the token, and GET', async () => {
     expect((await httpRequest(api.port, 'GET', '/metrics', { headers: {} })).status).toBe(401)
     expect((await httpRequest(api.port, 'POST', '/metrics')).status).toBe(501)
   })
@@ -83,7 +83,7 @@ describe('what is counted', () => {
 
 const missing = missingPrometheus()
 const withPrometheus = missing === null ? describe : describe.skip
-if (missing !== null) console.warn(`Prometheus is not asked: ${missing}`)
+if (missing !== null) console.warn(`Prometheus tests are skipped: ${missing}`)
 
 withPrometheus('Prometheus', () => {
   let prometheus: Prometheus
@@ -102,7 +102,7 @@ withPrometheus('Prometheus', () => {
     expect(promtool(['test', 'rules', new URL('alerts.test.yml', FOLDER).pathname])).toContain('SUCCESS')
   })
 
-  it('knows every metric and takes every expression of the dashboard and the alerts', async () => {
+  it('knows every metric and accepts every expression of the dashboard and the alerts', async () => {
     const names = new Set(
       (await prometheus.query('count by (__name__) ({__name__=~".+"})')).map(({ metric }) => metric['__name__'])
     )
@@ -116,7 +116,7 @@ withPrometheus('Prometheus', () => {
     expect(expressions().length).toBeGreaterThan(35)
   })
 
-  it('evaluates the rules: a crash that loses keys fires the alert of it, and no other critical one', async () => {
+  it('evaluates the rules: a crash that loses keys fires its alert, and no other critical one', async () => {
     const [victim] = [...lab.model.live()].sort((a, b) => b.keys - a.keys)
     const { keysLost } = await ok(lab, 'node.crash', { node: victim?.id ?? '' })
     expect(keysLost).toBeGreaterThan(0)

@@ -43,7 +43,7 @@ afterAll(async () => {
 
 const idOf = (id: string): string => Buffer.from(id.replace(/^(00)+/, ''), 'hex').toString('base64')
 
-it('tells of its own node, and of its neighbours as far as it knows them', async () => {
+it('describes its own node, and its neighbours as far as it knows them', async () => {
   for (const [one, other] of [
     [first, second],
     [second, first]
@@ -67,7 +67,7 @@ it('tells of its own node, and of its neighbours as far as it knows them', async
     })
 })
 
-it('stores, reads, looks up and deletes by either door', async () => {
+it('stores, reads, looks up and deletes through either node', async () => {
   for (let i = 0; i < 20; i++) {
     const put = { key: `k/${i}`, value: Buffer.from(`v${i}`).toString('base64'), ttl_seconds: 60 }
     expect((await httpRequest(first.port, 'POST', '/api/keys', { body: JSON.stringify(put) })).json).toEqual({
@@ -112,7 +112,7 @@ it('counts the calls that its node makes', async () => {
   })
 })
 
-it('tells of its rounds and of changes around it by WebSocket', async () => {
+it('reports its rounds and ring changes by WebSocket', async () => {
   const socket = new WebSocket(`ws://127.0.0.1:${first.port}/api/ws`, { headers: BEARER })
   const received: { type: string; node_id: string; nodes?: object[] }[] = []
   socket.on('message', (data) => received.push(JSON.parse(String(data)) as (typeof received)[0]))

@@ -98,7 +98,7 @@ function expectFit(path: string, method: string, answer: Answer): void {
 
 const fill = (path: string): string => path.replace(/\{\w+\}/, 'user:0001')
 
-it('is OpenAPI 3.1 with schemas that a strict validator takes', () => {
+it('is OpenAPI 3.1 with schemas that a strict validator accepts', () => {
   expect(document.openapi).toBe('3.1.0')
   for (const name of Object.keys(document.components.schemas))
     expect(ajv.getSchema(`doc#/components/schemas/${name}`), name).toBeDefined()

@@ -66,7 +66,7 @@ it('a request that comes while the first ring is starting waits for it', async (
 })
 
 describe('a node', () => {
-  it('tells of itself, of its neighbours and of its fingers', async () => {
+  it('describes itself, its neighbours and its fingers', async () => {
     const view = lab.model.live()[0]
     if (view === undefined) throw new Error('no node')
     const named = `?node=${view.port}`
@@ -291,7 +291,7 @@ describe('the WebSocket', () => {
   const open = (query = '', headers: Record<string, string> = BEARER) =>
     new WebSocket(`ws://127.0.0.1:${api.port}/api/ws${query}`, { headers })
 
-  it('tells who came, who went and what the ring is', async () => {
+  it('reports joins, leaves and the ring', async () => {
     const socket = open()
     const received: RingMessage[] = []
     socket.on('message', (data) => received.push(JSON.parse(String(data)) as RingMessage))
@@ -319,7 +319,7 @@ describe('the WebSocket', () => {
     await settled(lab, 4)
   })
 
-  it('hears of the rounds of one node only', async () => {
+  it('reports the rounds of one node only', async () => {
     const [one] = lab.model.live()
     const socket = open(`?node=${one?.id}`)
     const received: RingMessage[] = []

@@ -91,7 +91,7 @@ afterEach(async () => {
   collector.close()
 })
 
-it('are a span for each request with its hops, and for each hand-off; a collector that is busy is asked again', async () => {
+it('are a span for each request with its hops, and for each hand-off; export to a busy collector is retried', async () => {
   status = 503
   const before = Date.now()
   await ok(lab, 'node.add', {})

@@ -80,7 +80,7 @@ function endOf(socket: Socket): Promise<[number, string]> {
   return new Promise((resolve) => socket.on('close', (code, reason) => resolve([code, String(reason)])))
 }
 
-describe('who comes in', () => {
+describe('access', () => {
   it('serves the page to a session only', async () => {
     const gateway = await gatewayTo(new FakeLab())
     const base = `http://127.0.0.1:${gateway.port}`
@@ -107,7 +107,7 @@ describe('who comes in', () => {
     expect(await wrong.text()).toContain('wrong token')
   })
 
-  it('turns foreign hosts, foreign origins and strangers away', async () => {
+  it('refuses foreign hosts, foreign origins and clients without a session', async () => {
     const gateway = await gatewayTo(new FakeLab())
     const { port } = gateway
     const { cookie, secret } = await sessionOf(gateway)
@@ -177,7 +177,7 @@ describe('bad frames', () => {
 })
 
 describe('a lost connection', () => {
-  it('is told, fails what was under way, and opens again with a state', async () => {
+  it('is reported, fails pending calls, and reopens with a state', async () => {
     const lab = new FakeLab()
     const gateway = await gatewayTo(lab)
     const sockets: Socket[] = []

@@ -10,7 +10,7 @@ for (const colorScheme of ['dark', 'light'] as const)
   test.describe(colorScheme, { tag: colorScheme === 'light' ? ['@night'] : [] }, () => {
     test.use({ colorScheme, contextOptions: { reducedMotion: 'reduce' } })
 
-    test('the living ring and what is selected in it', async ({ win, lab }) => {
+    test('the live ring and what is selected in it', async ({ win, lab }) => {
       await expect(win.page.locator('html')).toHaveAttribute('data-theme', colorScheme)
       await expectClean(win, 'live')
       await win.select(A)
@@ -53,7 +53,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await win.escape()
       await page.keyboard.press('?')
       await expect(win.dialog('Keyboard shortcuts')).toBeVisible()
-      await expectClean(win, 'sheet of keys')
+      await expectClean(win, 'keyboard shortcuts')
       await win.escape()
       await win.button('More').click()
       await expect(page.getByRole('menu')).toBeVisible()

@@ -13,7 +13,7 @@ const SIZES = [
   [880, 600, 0.55]
 ] as const
 
-test('at rest there is little to read, little to press, and much of a ring', async ({ win }) => {
+test('the idle window has few words, few controls and a large ring', async ({ win }) => {
   const { page } = win
   const [first = '', , , , , , , , far = ''] = RING_16.ids
   for (const [width, height, share] of SIZES) {
@@ -53,7 +53,10 @@ test('panels that were left open are open at the next start', async ({ win }) =>
 test.describe('with copies', () => {
   test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40), copies: 3 } })
 
-  test('a split is two coloured sides, says who can write what, and is healed by one click', async ({ win, lab }) => {
+  test('a partition shows two coloured sides and what each can write, and heals with one click', async ({
+    win,
+    lab
+  }) => {
     const { page } = win
     await win.barButton('Experiments').click()
     await page.getByRole('button', { name: /^Partition the network/ }).click()

@@ -67,7 +67,7 @@ for (const colorScheme of ['dark', 'light'] as const)
   test.describe(`forced colours, ${colorScheme}`, () => {
     test.use({ colorScheme, contextOptions: { forcedColors: 'active' } })
 
-    test('what is selected and what is the matter stay visible', async ({ win, lab }) => {
+    test('selection and node states stay visible', async ({ win, lab }) => {
       const { page } = win
       await win.select(A)
       const outline = (selector: string) =>
@@ -132,7 +132,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await lab.call('fault.set', { faults: [steadyDelay(null, null, 100)] })
       const joined = lab.call('node.add', { id: idOf('7000') })
       await expect(win.outcome).toContainText('7000 is joining.')
-      await expectClean(win, 'keys on the move')
+      await expectClean(win, 'keys in transit')
       await lab.call('fault.clear', {})
       await joined
       await page.locator('#stage').focus()

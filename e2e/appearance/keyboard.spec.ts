@@ -130,7 +130,7 @@ test('Escape belongs to an input method that composes: no dialog closes, no fiel
   }
 })
 
-test('what is typed right after G belongs to the key, however slow the window draws', async ({ win, page }) => {
+test('text typed right after G goes to the key field, however slowly the window draws', async ({ win, page }) => {
   await win.select(A)
   await page.evaluate(() => {
     window.requestAnimationFrame = () => 0
@@ -201,7 +201,7 @@ test('arrows go from node to node after a click on a button, and scroll what scr
   await expect(win.row(A)).toHaveAttribute('aria-selected', 'true')
 })
 
-test('a dialog begins where Enter does what it is for', async ({ win }) => {
+test('a dialog focuses the control where Enter performs its main action', async ({ win }) => {
   const { page } = win
   await page.keyboard.press('Shift+O')
   await expect(win.dialog('Choose nodes').locator(':focus')).toHaveRole('radio')
@@ -216,7 +216,7 @@ test('a dialog begins where Enter does what it is for', async ({ win }) => {
   await win.expectIdeal(16)
 })
 
-test('tabs, theme, spacing, pause and the sheet of keys', async ({ win }) => {
+test('tabs, theme, spacing, pause and the list of shortcuts', async ({ win }) => {
   const { page } = win
   const { keyboard } = page
   for (const [key, tab] of [

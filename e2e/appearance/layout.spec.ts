@@ -8,7 +8,7 @@ import { type Call, expect, test } from '../window/test'
 
 const short = (id: string) => id.slice(0, 4)
 
-test('nodes stand at their true angles, or evenly', async ({ win }) => {
+test('nodes are drawn at their true angles, or evenly spaced', async ({ win }) => {
   const { ids } = RING_8
   const circle = await win.circle(ids[0] ?? '', ids[4] ?? '')
   for (const id of ids) {
@@ -50,7 +50,7 @@ test('the ring is changed in place: what was drawn stays the same element', asyn
   expect(same).toBe(true)
 })
 
-test('where keys lie shows as bars that grow', async ({ win, lab }) => {
+test('key density shows as bars that grow', async ({ win, lab }) => {
   const ink = () =>
     win.page.getByTestId('ring-keys').evaluate((canvas: HTMLCanvasElement) => {
       const { data } = canvas.getContext('2d')?.getImageData(0, 0, canvas.width, canvas.height) ?? { data: [] }
@@ -64,7 +64,7 @@ test('where keys lie shows as bars that grow', async ({ win, lab }) => {
   await expect.poll(ink).toBeGreaterThan(before * 1.2)
 })
 
-test('what is drawn is as sharp as the screen that the window moves to', async ({ win }) => {
+test('canvases follow the pixel ratio of the screen that the window moves to', async ({ win }) => {
   const { page } = win
   // A headless browser changes its pixel ratio without firing the media query's event.
   await page.addInitScript(() => {
@@ -149,10 +149,7 @@ test.describe('lookups', () => {
     )
   })
 
-  test('the arc of a joining node lights up, and the caption tells which keys are its own now', async ({
-    win,
-    lab
-  }) => {
+  test('the arc of a joining node lights up, and the caption says how many keys it now owns', async ({ win, lab }) => {
     const joiner = idOf('4200')
     const giver = ownerOf(RING_16.ids, joiner)
     const after = [...RING_16.ids, joiner]

@@ -9,7 +9,7 @@ const MOST_DRAWN = 400
 /** The window counts in tenths of a second. */
 const COUNTED_LATE = 1.1
 
-test('above 400 messages a second flows are summed, and the window says how many of how many it draws', async ({
+test('above 400 messages per second, flows are summed and the window says what share it draws', async ({
   win,
   lab
 }) => {
@@ -43,5 +43,5 @@ test('above 400 messages a second flows are summed, and the window says how many
     expect(happened).toBeGreaterThan(drawn)
   }
   await lab.call('task.cancel', { task: task.task }).catch(() => 'it was over')
-  await expect(note, 'the note goes with what it tells of').toHaveCount(0)
+  await expect(note, 'the note disappears with the traffic').toHaveCount(0)
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from '@playwright/test'
 import { startProgram, stopProgram } from '../harness/process'
 
-test('the window answers programs over HTTP when it is asked to', async () => {
+test('the desktop app serves the REST API on request', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-api-'))
   const token = 'a-token-that-is-in-a-file'
   writeFileSync(join(folder, 'token'), token)

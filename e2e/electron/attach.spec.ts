@@ -8,7 +8,7 @@ test.use({ nodes: 0, sampleKeys: 0 })
 
 const CLI = 'out/main/cli.cjs'
 
-test('a ring of processes is shown, asked, joined by a process of the app, and seen to lose one', async ({ page }, {
+test('a ring of processes is shown, queried, joined by a process of the app, and seen to lose one', async ({ page }, {
   outputDir
 }) => {
   const win = new LabWindow(page)

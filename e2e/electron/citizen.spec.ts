@@ -41,7 +41,7 @@ test('when the thread of the nodes dies the window says so, restarts the lab and
   await expect.poll(() => logOf(desktop)).toContain('error host ended: ')
 })
 
-test('the log file tells of the start, of what a person did, and of the end', async ({ nodes, sampleKeys }) => {
+test('the log file records the start, the user’s actions and the exit', async ({ nodes, sampleKeys }) => {
   const desktop = await launchDesktop({ nodes, sampleKeys })
   try {
     const { page, app } = desktop
@@ -59,7 +59,7 @@ test('the log file tells of the start, of what a person did, and of the end', as
   }
 })
 
-test('Help shows the log file, and About tells the versions', async ({ desktop }) => {
+test('Help shows the log file, and About lists the versions', async ({ desktop }) => {
   const seen = await desktop.app.evaluate(async ({ Menu, dialog, shell }) => {
     let shown = ''
     let about = ''

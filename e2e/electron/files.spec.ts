@@ -23,7 +23,7 @@ function pipe(...names: string[]): string {
   return path
 }
 
-test('a relative profile lies where it was typed', async ({ nodes, sampleKeys }) => {
+test('a relative profile path resolves against the working directory', async ({ nodes, sampleKeys }) => {
   const profile = join(folder, 'relprof')
   const desktop = await launchDesktop({ nodes, sampleKeys }, [], relative(ROOT, profile))
   await expect.poll(() => runningNodes(desktop.page)).toBe(2)
@@ -50,7 +50,7 @@ test('a second start opens a file whose name has letters beyond Latin-1 and spac
   await expect(win.banner).toContainText('Viewing я 1.torus.json')
 })
 
-test('a pipe that is opened holds up neither start, lab nor end', async ({ nodes, sampleKeys }) => {
+test('a pipe that is opened blocks neither startup, the lab nor shutdown', async ({ nodes, sampleKeys }) => {
   const fifo = pipe('pipe.torus.json')
   const alone = start(`--user-data-dir=${join(folder, 'alone')}`, `--open=${fifo}`)
   expect(await alone.ended).toBe(2)
@@ -69,10 +69,7 @@ test('a pipe that is opened holds up neither start, lab nor end', async ({ nodes
 })
 
 // Unit tests cover each way of moving a window back on screen.
-test('a window that was left beside every screen, and larger than any, comes back where it can be reached', async ({
-  nodes,
-  sampleKeys
-}) => {
+test('a window saved off screen and larger than any screen comes back within reach', async ({ nodes, sampleKeys }) => {
   const profile = join(folder, 'profile')
   mkdirSync(profile)
   const saved = { x: 90_000, y: -90_000, width: 9000, height: 7000, maximized: false }

@@ -124,7 +124,7 @@ together('the page cannot leave for about:blank', async ({ page }) => {
   await expect.poll(() => runningNodes(page)).toBe(3)
 })
 
-together('a page that left all the same is brought back', async ({ page, desktop }) => {
+together('a page that navigates away anyway is brought back', async ({ page, desktop }) => {
   await page.evaluate(() => Object.assign(window, { isFirst: true }))
   await desktop.app.evaluate(({ BrowserWindow }) =>
     BrowserWindow.getAllWindows()[0]
@@ -158,7 +158,7 @@ together('the window keeps its smallest size, and takes others exactly', async (
 })
 
 // This test runs last because it adds nodes.
-together('updates arrive through the door: a state, then batches', async ({ page }) => {
+together('updates arrive over IPC: a state, then batches', async ({ page }) => {
   const kinds = await page.evaluate(
     () =>
       new Promise<string[]>((resolve) => {

@@ -72,7 +72,7 @@ export async function closeDesktop({ app, ended, userDataDir, downloads }: Deskt
 export function labState(page: Page): Promise<LabState> {
   return page.evaluate(async () => {
     const reply = await window.torusLab?.call('lab.state', {})
-    if (!reply?.ok) throw new Error(`no state: ${reply?.error.message ?? 'no door'}`)
+    if (!reply?.ok) throw new Error(`no state: ${reply?.error.message ?? 'no connection'}`)
     return reply.value
   })
 }

@@ -52,7 +52,7 @@ export function startProgram(command: string, args: string[], env: Record<string
       check()
       void ended.then((how) => {
         check()
-        if (listeners.delete(check)) failed(new Error(`program ended (${how}) without saying ${pattern}:\n${output}`))
+        if (listeners.delete(check)) failed(new Error(`program ended (${how}) without printing ${pattern}:\n${output}`))
       })
     })
   return { child, output: () => output, prints, ended }

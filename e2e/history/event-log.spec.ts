@@ -17,7 +17,7 @@ const search = (win: LabWindow) => win.page.getByRole('searchbox', { name: 'Filt
 
 const event = (win: LabWindow, text: string | RegExp) => win.rows('Events').filter({ hasText: text }).first()
 
-test('joins, crashes, pointer changes, moves, lookups and actions are told', async ({ win, lab }) => {
+test('joins, crashes, pointer changes, moves, lookups and actions are logged', async ({ win, lab }) => {
   await win.showTab('Events')
   await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)
@@ -66,7 +66,7 @@ test('an error is an event', async ({ win, lab }) => {
   await new Promise((resolve) => server.close(resolve))
 })
 
-test('the newest stands first, and a search narrows the list', async ({ win, lab }) => {
+test('the newest event comes first, and a search narrows the list', async ({ win, lab }) => {
   await win.showTab('Events')
   await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)
@@ -90,7 +90,7 @@ test('the newest stands first, and a search narrows the list', async ({ win, lab
   await expect(win.page.getByText('No event matches.')).toBeVisible()
 })
 
-test('each stabilization round and each call is there when asked for', async ({ win }) => {
+test('stabilization rounds and calls are listed on request', async ({ win }) => {
   await win.showTab('Events')
   await win.page.getByRole('checkbox', { name: 'Calls and rounds' }).check()
   await win.button('Step one round').click()
@@ -103,7 +103,7 @@ test('each stabilization round and each call is there when asked for', async ({ 
   await expect(event(win, /call.* → .* ms/)).toBeVisible()
 })
 
-test('an event tells what it changed', async ({ win, lab }) => {
+test('an event shows what it changed', async ({ win, lab }) => {
   await win.showTab('Events')
   await lab.call('node.add', { id: JOINER })
   await chooseKind(win, 'Pointers')

@@ -7,7 +7,7 @@ test.use({ seed: RING_8 })
 const [FIRST = '', SECOND = ''] = RING_8.ids
 const short = (id: string) => id.slice(0, 4)
 
-test('a key tells its life; in the past it is where it was, with the value that it had', async ({ win, lab }) => {
+test('a key shows its history, and its past location and value', async ({ win, lab }) => {
   await win.expectIdeal(8)
   const key = 'colour'
   const owner = ownerOf(RING_8.ids, hashId(key))
@@ -41,7 +41,7 @@ test('a key tells its life; in the past it is where it was, with the value that 
   expect([then.value?.data, then.row?.holders]).toEqual(['blue', [owner]])
 })
 
-test('a crash tells what it set off; a node since when it was wrong; a lookup why it took its hops', async ({
+test('a crash shows its effects, a node its stale pointers, and a lookup the reason for its hops', async ({
   win,
   lab
 }) => {

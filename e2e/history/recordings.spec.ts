@@ -28,7 +28,7 @@ async function exported(win: LabWindow, format: string): Promise<Buffer> {
   return readFile(await download.path())
 }
 
-test('a span opens as a file, with every moment in it, and is compared with the living record', async ({
+test('a span opens as a file, with every moment in it, and is compared with the live recording', async ({
   win,
   lab,
   calls
@@ -56,14 +56,14 @@ test('a span opens as a file, with every moment in it, and is compared with the 
   const sheet = win.page.getByRole('dialog', { name: 'Recordings' })
   await sheet.getByRole('button', { name: 'Compare', exact: true }).click()
   await expect(sheet.getByRole('status').last()).toContainText('Compared from the start of each')
-  await expectClean(win, 'records')
+  await expectClean(win, 'recordings')
   await win.escape()
   await win.page.keyboard.press('l')
   await expect(win.banner).toHaveCount(0)
   await win.expectState(FIRST, 'running')
 })
 
-test('a span becomes a film that the browser plays', async ({ win }) => {
+test('a span becomes a video that the browser plays', async ({ win }) => {
   await win.expectIdeal(8)
   const film = await exported(win, 'Video of the ring (WebM)')
   // The lab's page is not allowed to load media.

@@ -30,7 +30,7 @@ test('a drag along the lanes shows what the ring was; L returns to the present',
   await win.page.keyboard.press('l')
   await expect(win.banner).toHaveCount(0)
   await expect(win.page.getByTestId('live-pill')).toHaveText('LIVE')
-  expect(await fingerprint(lab), 'the living ring is as it was').toEqual(truth)
+  expect(await fingerprint(lab), 'the live ring is unchanged').toEqual(truth)
 })
 
 test('from event to event by keyboard: the window is as it was when that event happened', async ({
@@ -67,7 +67,7 @@ test('played forward, the past becomes the present', { tag: '@first' }, async ({
   await expect(win.banner).toContainText('read-only')
 })
 
-test('a bookmark stands over the lanes and leads back, also after the window was opened anew', async ({ win, lab }) => {
+test('a bookmark appears above the lanes and rewinds to its moment, even after a reload', async ({ win, lab }) => {
   await win.expectIdeal(8)
   await win.page.keyboard.press('b')
   await win.showTab('Timeline')

@@ -108,7 +108,7 @@ test('the picture of a lookup is well-formed and drawn, whatever its key is made
 test.describe('files', () => {
   test.use({ seed: RING_2 })
 
-  test('a snapshot opens read-only beside the living ring', async ({ win, lab }) => {
+  test('a snapshot opens read-only beside the live ring', async ({ win, lab }) => {
     const before = await fingerprint(lab)
     await open(win, 'evidence.torus.json', JSON.stringify(snapshotOf(RING_8)))
     await expect(win.banner).toContainText('Viewing evidence.torus.json')
@@ -134,7 +134,7 @@ test.describe('files', () => {
     expect(await fingerprint(lab)).toEqual(before)
   })
 
-  test('a snapshot is restored as a living ring, once that is confirmed', async ({ win, lab }) => {
+  test('a snapshot is restored as a live ring after confirmation', async ({ win, lab }) => {
     await open(win, 'ring.torus.json', JSON.stringify(snapshotOf(RING_8)))
     await win.button('Restore as live ring').click()
     const question = win.page.getByRole('alertdialog', { name: 'Restore as live ring?' })
@@ -154,7 +154,7 @@ test.describe('files', () => {
     await win.expectIdeal(9)
   })
 
-  test('a file that is no snapshot of this version is refused by name', async ({ win, lab }) => {
+  test('a file that is not a snapshot of this version is refused, and the error names it', async ({ win, lab }) => {
     const before = await fingerprint(lab)
     const good = snapshotOf(RING_8) as Record<string, unknown>
     const nodes = good['nodes'] as Record<string, unknown>[]

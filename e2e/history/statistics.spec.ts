@@ -12,7 +12,7 @@ const touch = (a: Box, b: Box): boolean =>
 
 const card = (win: LabWindow, name: string) => win.page.getByRole('region', { name, exact: true })
 
-test('bytes, requests and lateness are those of the lab', async ({ win, lab }) => {
+test('bytes, requests and lag match the lab', async ({ win, lab }) => {
   await win.showTab('Statistics')
   const before = (await lab.call('lab.state', {})).load
   const data = 'x'.repeat(20_000)
@@ -29,7 +29,7 @@ test('bytes, requests and lateness are those of the lab', async ({ win, lab }) =
   ).toBeVisible()
 })
 
-test('a host that cannot keep up is said to be, with a way forward', async ({ win, lab }) => {
+test('an overloaded host is reported, with a remedy', async ({ win, lab }) => {
   const { page } = win
   const late = (atMs: number): LagView => ({ atMs, p50Ms: 80, p99Ms: 640, maxMs: 640 })
   let isLate = true

@@ -7,7 +7,7 @@ test.use({ seed: RING_8 })
 
 const [FIRST = ''] = RING_8.ids
 
-test('a request is a waterfall and a diagram of its calls; each call tells what of it was what', async ({ win }) => {
+test('a request is a waterfall and a diagram of its calls; each call shows its timing', async ({ win }) => {
   await win.expectIdeal(8)
   const key = Object.keys(RING_8.keys).find((one) => ownerOf(RING_8.ids, hashId(one)) !== FIRST) ?? ''
   await win.request('Get', key, { from: FIRST })
@@ -24,7 +24,9 @@ test('a request is a waterfall and a diagram of its calls; each call tells what 
   await expectClean(win, 'space and time')
 })
 
-test('a thousand lookups stand beside ½·log₂ N, and those with the most hops are one click away', async ({ win }) => {
+test('a thousand lookups are compared with ½·log₂ N, and those with the most hops are one click away', async ({
+  win
+}) => {
   await win.expectIdeal(8)
   await win.showTab('Traces')
   await win.page.getByRole('radio', { name: 'Hops' }).click()

@@ -50,7 +50,7 @@ async function expectToRun(program: string): Promise<void> {
         const match = pattern.exec(output)
         if (match?.[1] !== undefined) answer(match[1])
       })
-      void ended.then(() => fail(new Error(`ended without saying ${pattern}: ${output}`)))
+      void ended.then(() => fail(new Error(`ended without printing ${pattern}: ${output}`)))
     })
     try {
       await then(await found)

@@ -6,7 +6,7 @@ const IDS = RING_8.ids
 const short = (id: string) => id.slice(0, 4)
 const ownerOfKey = (key: string) => short(ownerOf(IDS, hashId(key)))
 
-test('a key is put, read and deleted from the node of one’s choice', { tag: '@first' }, async ({ win, lab, calls }) => {
+test('a key is put, read and deleted from a chosen node', { tag: '@first' }, async ({ win, lab, calls }) => {
   const from = IDS[6] ?? ''
   await win.request('Put', 'colour', { value: 'a deep blue', from })
   await expect(win.outcome).toContainText(`colour was stored at ${ownerOfKey('colour')}.`)
@@ -118,7 +118,10 @@ test('keys are searched by name, and one is inspected', async ({ win }) => {
   await expect(facts).toContainText((hashId('user:0013').match(/.{4}/g) ?? []).join(' '))
 })
 
-test('what is not seen of a key is shown in quotes, by which it is found and asked for', async ({ win, lab }) => {
+test('a key with invisible characters is shown quoted, and that form works in searches and requests', async ({
+  win,
+  lab
+}) => {
   await lab.call('key.put', { key: 'two\nlines ', value: { encoding: 'utf8', data: 'here' } })
   const shown = String.raw`"two\nlines "`
   await win.showTab('Keys')

@@ -8,7 +8,7 @@ import { expect, test } from '../window/test'
 
 const [A = '', B = ''] = RING_8.ids
 
-test('load is typed, started and stopped by keyboard, from the chosen nodes, and its histories are judged', async ({
+test('load is typed, started and stopped by keyboard, from the chosen nodes, and its histories are checked', async ({
   win,
   lab,
   calls

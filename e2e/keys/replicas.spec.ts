@@ -5,7 +5,7 @@ import { expect, test } from '../window/test'
 
 test.use({ seed: { ...RING_8, copies: 3 } })
 
-test('a request says how many copies it has to do with, and the window what that promises', async ({ win, calls }) => {
+test('a request sets its consistency level, and the window states the guarantee', async ({ win, calls }) => {
   const { page } = win
   const form = page.getByRole('form', { name: 'Request' })
   const promise = form.getByTestId('promise')
@@ -31,7 +31,7 @@ test('a request says how many copies it has to do with, and the window what that
   ])
 })
 
-test('a copy that comes late is told of as late', async ({ win, lab }) => {
+test('a late replica is reported as late', async ({ win, lab }) => {
   const owner = ownerOf(RING_8.ids, hashId('colour'))
   const last = successorsOf(RING_8.ids, owner)[1] ?? ''
   await lab.call('fault.set', { faults: [steadyDelay(owner, last, 250)] })
@@ -41,7 +41,7 @@ test('a copy that comes late is told of as late', async ({ win, lab }) => {
   )
 })
 
-test('a person sees where the copies of a key are, and that they are restored after a crash', async ({ win, lab }) => {
+test('the window shows where the replicas of a key are, and their repair after a crash', async ({ win, lab }) => {
   await expect(win.health).toContainText('60 keys, 3 copies each')
   const key = 'user:0007'
   const owner = ownerOf(RING_8.ids, hashId(key))
@@ -64,7 +64,7 @@ test('a person sees where the copies of a key are, and that they are restored af
   await expect(card).toContainText('keys with fewer than 3 copies0')
 })
 
-test('a cut ring shows which side can write where, and what a node keeps for others', async ({ win, lab }) => {
+test('a partitioned ring shows what each side can write, and the replicas that a node holds', async ({ win, lab }) => {
   await win.expectIdeal(8)
   const [first = '', second = ''] = RING_8.ids
   await win.select(first)

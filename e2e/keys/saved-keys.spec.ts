@@ -36,7 +36,7 @@ async function beginLesson({ page }: LabWindow): Promise<void> {
   await expect(page.getByRole('region', { name: 'Lesson: Hashing on a circle' })).toContainText('Answer first')
 }
 
-test('a lesson leaves the ring on disk as it is, also when the page is loaded anew meanwhile', async ({ win, lab }) => {
+test('a lesson leaves the ring on disk unchanged, even if the page is reloaded', async ({ win, lab }) => {
   const { page } = win
   await expectSeeded(lab)
   await beginLesson(win)
@@ -60,7 +60,7 @@ test('a lesson leaves the ring on disk as it is, also when the page is loaded an
 const SCENARIO =
   '{ "name": "Mine", "nodes": 3, "steps": [{ "crash": "n1" }, { "expect": { "live": 2, "withinMs": 20000 } }] }'
 
-test('a scenario has a ring in memory, and one’s own comes back when it has ended', async ({ win, lab }) => {
+test('a scenario runs on a temporary ring, and the user’s ring returns when it ends', async ({ win, lab }) => {
   const { page } = win
   await win.showTab('Scenarios')
   await page.getByRole('textbox', { name: 'Scenario text' }).fill(SCENARIO)
@@ -73,12 +73,12 @@ test('a scenario has a ring in memory, and one’s own comes back when it has en
   await expectSeeded(lab)
 })
 
-test('where a program ran a scenario, the way back stands under the top bar', async ({ win, lab }) => {
+test('after a program runs a scenario, a banner offers to bring the user’s ring back', async ({ win, lab }) => {
   const { page } = win
   await lab.call('scenario.run', { text: SCENARIO, confirm: true })
   await expect(win.banner).toContainText('yours (8 nodes and 60 keys) is set aside')
   await expect.poll(async () => (await lab.call('lab.state', {})).scenario?.state).toBe('passed')
-  await expectClean(win, 'one’s own ring waits')
+  await expectClean(win, 'the user’s ring is set aside')
 
   await win.command('Reset the lab')
   const reset = page.getByRole('alertdialog', { name: 'Reset the lab?' })
@@ -90,7 +90,7 @@ test('where a program ran a scenario, the way back stands under the top bar', as
   await expectSeeded(lab)
 })
 
-test('forgetting a node and resetting the lab say how many kept keys that deletes, and Escape deletes none', async ({
+test('forgetting a node and resetting the lab say how many saved keys that deletes, and Escape deletes none', async ({
   win,
   lab
 }) => {
@@ -102,7 +102,7 @@ test('forgetting a node and resetting the lab say how many kept keys that delete
   await win.button('Forget').press('Enter')
   const forget = page.getByRole('alertdialog', { name: `Forget ${A.slice(0, 4)}?` })
   await expect(forget).toContainText(`deleted with the ${KEYS_OF_A} keys that it keeps`)
-  await expectClean(win, 'a node with kept keys is to be forgotten')
+  await expectClean(win, 'forgetting a node with saved keys')
   await win.escape()
 
   await win.command('Reset the lab')

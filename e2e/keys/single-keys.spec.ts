@@ -18,7 +18,7 @@ async function zoomAt(win: LabWindow, { x, y }: Point): Promise<void> {
   }).toPass()
 }
 
-test('keys in sight are drawn one by one, and as bars when they are too many', async ({ win, lab }) => {
+test('keys in view are drawn individually, or as bars when there are too many', async ({ win, lab }) => {
   const { page } = win
   const id = RING_8.ids[4] ?? ''
   await expect(note(win)).toBeHidden()
@@ -52,7 +52,7 @@ test('a key under the pointer is named, and a click selects it', async ({ win })
   await expect(win.inspector.getByRole('heading', { name: key })).toBeVisible()
 })
 
-test('keys that are to move wait, and are held when they have', async ({ win, lab }) => {
+test('keys are marked while they wait to move, and unmarked once moved', async ({ win, lab }) => {
   const joiner = idOf('7000')
   const giver = ownerOf(RING_8.ids, joiner)
   // The middle of the arc that changes owner.

@@ -6,7 +6,7 @@ import { expect, test } from '../window/test'
 const [A = '', B = '', C = ''] = RING_8.ids
 const short = (id: string) => id.slice(0, 4)
 
-test('a way is cut in the matrix by keyboard, a brain is split by name, and all of it is taken back at once', async ({
+test('a link is cut in the matrix by keyboard, a preset splits the brain, and all faults are undone at once', async ({
   win,
   lab
 }) => {
@@ -26,7 +26,7 @@ test('a way is cut in the matrix by keyboard, a brain is split by name, and all 
   await expect(on.getByRole('listitem')).toHaveText([`cut · ${short(B)} → ${short(C)}`])
   await expect(reading).toContainText('cut')
   await expect(page.getByTestId('ring-faults')).toBeAttached()
-  await expectClean(win, 'a fault is on')
+  await expectClean(win, 'an active fault')
   expect((await lab.call('fault.list', {})).faults.map(({ what }) => what)).toEqual([{ kind: 'cut', from: B, to: C }])
 
   await win.click(A)
@@ -47,7 +47,10 @@ test('a way is cut in the matrix by keyboard, a brain is split by name, and all 
   await win.expectIdeal(8)
 })
 
-test('a message waits in the tray and on its chord, with its fields, until it is delivered', async ({ win, lab }) => {
+test('a held message shows in the list and on the ring, with its fields, until it is delivered', async ({
+  win,
+  lab
+}) => {
   const { page } = win
   await lab.call('clock.set', { paused: true })
   await win.showTab('Faults')
@@ -73,7 +76,7 @@ test('a message waits in the tray and on its chord, with its fields, until it is
   await first.getByRole('button', { expanded: false }).click()
   await expect(first.locator('.held-fields')).not.toBeEmpty()
   await expect(page.getByTestId('ring-faults')).toBeAttached()
-  await expectClean(win, 'a message in hand')
+  await expectClean(win, 'a held message')
   const name = await first.getAttribute('data-held')
   await first.getByRole('button', { name: /^Deliver: / }).click()
   await expect(heldList.locator(`[data-held="${name}"]`)).toHaveCount(0)

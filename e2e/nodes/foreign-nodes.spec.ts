@@ -7,7 +7,7 @@ import { expect, test } from '../window/test'
 /** The id right before another one. */
 const before = (id: string): string => (BigInt(`0x${id}`) - 1n).toString(16).padStart(40, '0')
 
-test('somebody’s own node is shown as what it is, and what it does wrong while it does it', async ({ win, lab }) => {
+test('a custom node is shown as foreign, with its current violations', async ({ win, lab }) => {
   const [contact] = (await lab.call('lab.state', {})).nodes
   const custom = await startChanged([['pred = node\n', 'pred = before\n']], contact?.address)
   try {
@@ -28,7 +28,7 @@ test('somebody’s own node is shown as what it is, and what it does wrong while
     await expect(violations).toContainText(named, { timeout: 90_000 })
     await expect(violations).toContainText(`expected ${id.slice(0, 4)}`)
     await expect(win.nodeList.getByRole('option', { name: /, foreign, faulty,/ })).toHaveCount(1)
-    await expectClean(win, 'a flawed stranger')
+    await expectClean(win, 'a faulty foreign node')
   } finally {
     custom.stop()
   }

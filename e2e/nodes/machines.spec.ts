@@ -1,7 +1,10 @@
 /** Machines with several virtual nodes: added, shown on the ring, and stopped as a unit. */
 import { expect, test } from '../window/test'
 
-test('machines are added, one place shows the others, and the machine stops as a whole', async ({ win, lab }) => {
+test('machines are added, one virtual node shows the others, and the machine stops as a whole', async ({
+  win,
+  lab
+}) => {
   const { page } = win
   await lab.call('lab.reset', { confirm: true, replicas: 3 })
   await lab.call('lab.start', { count: 3, places: 3, sampleKeys: 60 })

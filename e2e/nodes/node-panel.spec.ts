@@ -30,7 +30,7 @@ test('a click on a node shows its id, address, state and range', async ({ win, l
   await expect(win.row(NODE)).toHaveAttribute('aria-selected', 'true')
 })
 
-test('successor list and predecessor stand beside the truth', async ({ win }) => {
+test('successor list and predecessor are shown beside their correct values', async ({ win }) => {
   await win.select(NODE)
   const table = win.inspector.getByRole('table', { name: 'Neighbours' })
   await table.getByRole('button', { name: /more/ }).click()
@@ -46,7 +46,7 @@ test('successor list and predecessor stand beside the truth', async ({ win }) =>
   }
 })
 
-test('the whole finger table, equal neighbours folded together', async ({ win }) => {
+test('the whole finger table, with runs of equal entries merged', async ({ win }) => {
   await win.select(NODE)
   const expected = fingersOf(ids, NODE)
   await expect(win.inspector.getByRole('button', { name: /^Fingers/ })).toContainText(`160 in ${expected.length} rows`)
@@ -58,7 +58,7 @@ test('the whole finger table, equal neighbours folded together', async ({ win })
   }
 })
 
-test('a belief that is out of date is struck through beside the truth', async ({ win, lab }) => {
+test('a stale pointer is struck through beside its correct value', async ({ win, lab }) => {
   await lab.call('clock.set', { paused: true })
   const dead = successorsOf(ids, NODE)[2] ?? ''
   await win.select(NODE)

@@ -44,7 +44,7 @@ test('a click on the ring puts a node there', async ({ win, lab }) => {
   expect(Math.abs(turnOf(added?.id ?? '') - turnOf('d500'))).toBeLessThan(0.004)
 })
 
-test('the menu of a bare place on the ring adds a node there', async ({ win, lab }) => {
+test('the menu of an empty position on the ring adds a node there', async ({ win, lab }) => {
   const circle = await win.circle(A, IDS[4] ?? '')
   const point = pointOn(circle, turnOf('7700'))
   await win.page.mouse.click(point.x, point.y, { button: 'right' })
@@ -109,7 +109,7 @@ test('crash by key and by menu', { tag: '@first' }, async ({ win }) => {
   await expect(win.disc(C)).toHaveAttribute('data-state', 'crashed')
 })
 
-test('a loss is told, explained, acknowledged, and then no more than a count', async ({ win, lab }) => {
+test('a loss is announced, explained, acknowledged, and then shown only as a count', async ({ win, lab }) => {
   const keys = keysOf(RING_8, B)
   await lab.call('node.crash', { node: B })
   await expect(win.health).toContainText(new RegExp(`\\b${keys.length} (keys lost: all copies crashed|lost)`))
@@ -148,7 +148,7 @@ test('a loss is told, explained, acknowledged, and then no more than a count', a
   await expect(lane.locator(`[data-mark="${keys.length} keys lost"]`).last()).toBeVisible()
 })
 
-test('a hung node keeps its beliefs, and says what the ring did about it', async ({ win, lab }) => {
+test('a hung node keeps its pointers, and says what the ring did about it', async ({ win, lab }) => {
   await lab.call('node.hang', { node: B })
   await win.select(B)
   await expect(win.page.getByTestId('ring-answer')).toHaveText(
@@ -199,7 +199,7 @@ test('a crashed node is restarted on its port and gets its range back', async ({
   expect(after.servedFrom).toBe(predecessor)
 })
 
-test('the list tells id, port, state, keys, successor and predecessor of each node', async ({ win, lab }) => {
+test('the list shows id, port, state, keys, successor and predecessor of each node', async ({ win, lab }) => {
   const { nodes } = await lab.call('lab.state', {})
   const short = (id: string) => id.slice(0, 4)
   for (const { id, port, keys, successors, predecessor } of nodes) {
@@ -219,7 +219,7 @@ test('the list tells id, port, state, keys, successor and predecessor of each no
   await expect(first).toContainText(short(IDS.at(-1) ?? ''))
 })
 
-test('the table is filtered by id, port or state, pinned beside the ring, and forgets what has ended', async ({
+test('the table is filtered by id, port or state, pinned beside the ring, and forgets stopped nodes', async ({
   win,
   lab
 }) => {

@@ -32,7 +32,7 @@ test('a node gets a process of its own, which is shown, stopped, killed from out
 test.describe('a ring of other processes', () => {
   test.use({ seed: NO_RING })
 
-  test('is found from one address, and what its nodes do not tell is marked as unknown', async ({ win }, {
+  test('is found from one address, and what its nodes do not report is marked as unknown', async ({ win }, {
     outputDir
   }) => {
     const node = async (...args: string[]) => {

@@ -103,7 +103,7 @@ test("Torus's page stores, reads, looks up and deletes a key", async ({ page }) 
   expect(outcome.after).toEqual({ value: '', found: false })
 })
 
-test("Torus's page hears by WebSocket that the ring is another one", async ({ page }) => {
+test("Torus's page is notified of ring changes by WebSocket", async ({ page }) => {
   await open(page)
   const received = page.evaluate(
     async (url) =>
@@ -136,7 +136,7 @@ test("Torus's page hears by WebSocket that the ring is another one", async ({ pa
 })
 
 test('another address is for programs, and the window stays at 127.0.0.1', async () => {
-  test.skip(process.platform !== 'linux', 'only Linux has more addresses of its own than one')
+  test.skip(process.platform !== 'linux', 'only Linux has more than one loopback address')
   const token = 'a-token-in-the-environment'
   const other = await serveLab({ nodes: 1, sampleKeys: 1 }, ['--host', '127.0.0.2'], { TORUS_LAB_TOKEN: token })
   expect(other.program.output()).toContain(`http://127.0.0.2:${other.port}/api (token from TORUS_LAB_TOKEN)`)
@@ -149,7 +149,7 @@ test('another address is for programs, and the window stays at 127.0.0.1', async
   await other.stop()
 })
 
-test('a page of an origin that nobody named gets nothing', async ({ page }) => {
+test('a page from an unlisted origin gets nothing', async ({ page }) => {
   await open(page, origin.replace('127.0.0.1', 'localhost'))
   const outcomes = await page.evaluate(async (base) => {
     const read = (await fetch(`${base}/api/node/info`).catch(() => null)) === null

@@ -38,7 +38,7 @@ for (const colorScheme of ['dark', 'light'] as const)
   test.describe(colorScheme, () => {
     test.use({ colorScheme, contextOptions: { reducedMotion: 'reduce' } })
 
-    test(`a leave that nobody takes over is a question, ${colorScheme}`, async ({ win, lab, page }) => {
+    test(`a leave whose keys no node takes asks for confirmation, ${colorScheme}`, async ({ win, lab, page }) => {
       await leaveUnfinished(page, lab, 3)
       await win.expectIdeal(8)
       const { keyboard } = page
@@ -60,7 +60,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await expect(win.health).toContainText(new RegExp(`\\b${keys} (keys )?lost`))
     })
 
-    test(`what could not be finished is tried again, ${colorScheme}`, async ({ win, lab, page }) => {
+    test(`an unfinished leave can be retried, ${colorScheme}`, async ({ win, lab, page }) => {
       await leaveUnfinished(page, lab, 1)
       await win.expectIdeal(8)
       await win.select(LEAVER)
@@ -71,7 +71,7 @@ for (const colorScheme of ['dark', 'light'] as const)
     })
   })
 
-test('a write that may have taken effect is told apart from one that failed', async ({ win, page }) => {
+test('a write that may have taken effect is distinguished from one that failed', async ({ win, page }) => {
   const message = 'put maybe: no answer from its owner, which may have stored it'
   await answerInstead(page, 'key.put', 1, { ok: false, error: { code: 'in-doubt', message } })
   await win.expectIdeal(8)

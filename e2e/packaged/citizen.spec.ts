@@ -19,7 +19,7 @@ const logText = () => {
   return existsSync(file) ? readFileSync(file, 'utf8') : ''
 }
 
-test('when the process of the page is killed, the page is loaded anew', async () => {
+test('when the process of the page is killed, the page is reloaded', async () => {
   const program = start('--nodes=2')
   await program.prints(/2 nodes are running/)
   await program.prints(/The window is open\./)
@@ -31,7 +31,7 @@ test('when the process of the page is killed, the page is loaded anew', async ()
   expect(await stopProgram(program)).toBe(0)
 })
 
-test('it calls nobody: every address it asks for is its own or of this machine', async () => {
+test('it contacts no other host: every address it requests is its own or local', async () => {
   const netLog = join(profile, 'net-log.json')
   const program = start('--nodes=4', `--log-net-log=${netLog}`)
   await program.prints(/4 nodes are running/)
@@ -45,7 +45,7 @@ test('it calls nobody: every address it asks for is its own or of this machine',
   ).toEqual([])
 })
 
-test('it ends wholly and with exit code 0 while it has the most to do', async () => {
+test('it exits fully and with code 0 under heavy load', async () => {
   const app = await launchPackaged({ nodes: 32, sampleKeys: 0 }, [], profile)
   try {
     await expect.poll(() => runningNodes(app.page)).toBe(32)

@@ -58,7 +58,7 @@ test('installs, is in the menu, opens its documents, runs, and goes without a tr
       expect(text('usr/share/mime/subclasses').split('\n')).toContain(`${TYPE} application/json`)
     })
 
-    await test.step('its licences lie beside it', () => {
+    await test.step('its licences are installed beside it', () => {
       for (const name of ['LICENSE.txt', 'LICENSES.dependencies.txt', 'LICENSES.chromium.html'])
         expect(existsSync(at(`opt/torus-lab/${name}`)), name).toBe(true)
       expect(text('usr/share/doc/torus-lab/copyright')).toContain('MIT License')

@@ -13,7 +13,7 @@ const NEAREST = [
 ] as const
 test.use({ seed: { ids: STARTS.split(' ').map(idOf), keys: { 'user:0077': 'Ada', 'user:0078': 'Grace' } } })
 
-test('a lookup is done again by Kademlia; looking back shows what was compared then', async ({ win, calls }, info) => {
+test('a lookup is repeated with Kademlia, and rewinding shows the earlier comparison', async ({ win, calls }, info) => {
   await win.expectIdeal(16)
   await win.request('Get', 'user:0077', { from: idOf('12da') })
   await win.page.screenshot({ path: info.outputPath('lookup.png') })

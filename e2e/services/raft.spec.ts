@@ -7,7 +7,7 @@ import { expect, test } from '../window/test'
 
 const short = (id = ''): string => id.slice(0, 4)
 
-test('five nodes keep one log, and elect another leader when theirs crashes', async ({ win, lab }, info) => {
+test('five nodes replicate one log, and elect another leader when theirs crashes', async ({ win, lab }, info) => {
   await win.chooseFromMenu('View', 'Raft group')
   await win.button('Form a Raft group of 5').click()
   const log = win.inspector.getByRole('table', { name: 'Logs of the members' })
@@ -22,7 +22,7 @@ test('five nodes keep one log, and elect another leader when theirs crashes', as
   await win.button('Send a command').click()
   await win.inspector.getByRole('button', { name: 'Read' }).click()
   await expect(win.page.getByRole('status').filter({ hasText: 'config/colour = red' })).toBeVisible()
-  await expectClean(win, 'a group')
+  await expectClean(win, 'a Raft group')
   await win.page.screenshot({ path: info.outputPath('group.png') })
 
   await win.button('Stop the leader').click()

@@ -38,7 +38,7 @@ const origin = idOf('8fb0')
 const joiner = idOf('4a00')
 const victim = idOf('b07c')
 
-test.describe('somebody new', () => {
+test.describe('a new user', () => {
   test.use({ firstRun: true })
 
   test('first', async ({ win }) => {

@@ -45,7 +45,7 @@ test('a port that another program has is named', async ({ win, lab }) => {
   await new Promise((resolve) => server.close(resolve))
 })
 
-test('ids, ports and numbers that are none stay in their dialogs', async ({ win, lab }) => {
+test('invalid ids, ports and numbers are reported in their dialogs', async ({ win, lab }) => {
   const before = await fingerprint(lab)
   for (const [id, port, message] of [
     ['xyz', '', 'id is not hexadecimal: "xyz'],
@@ -74,7 +74,7 @@ test('ids, ports and numbers that are none stay in their dialogs', async ({ win,
   expect(await fingerprint(lab)).toEqual(before)
 })
 
-test('keys, values and times that cannot be are named', async ({ win, lab }) => {
+test('invalid keys, values and TTLs are named', async ({ win, lab }) => {
   const before = await fingerprint(lab)
   await win.request('Put', '', { value: 'x' })
   await expect(win.outcome).toHaveText('Key is empty.')
@@ -100,7 +100,7 @@ test('keys, values and times that cannot be are named', async ({ win, lab }) => 
   expect(await fingerprint(lab)).toEqual(before)
 })
 
-test('the last node is asked about first', async ({ win, lab }) => {
+test('crashing the last node needs confirmation', async ({ win, lab }) => {
   for (const id of RING_8.ids.slice(1)) await lab.call('node.leave', { node: id })
   await expect(win.health).toContainText('1 node ')
   await win.select(A)
@@ -136,7 +136,7 @@ test('a dead node takes no commands', async ({ win, lab }) => {
   await expect(win.page.getByRole('option', { name: new RegExp(`^${short(B)} ·`) })).toHaveCount(0)
 })
 
-test('commands that cannot be are refused by name at the door', async ({ lab }) => {
+test('the API refuses invalid commands and names the value', async ({ lab }) => {
   await lab.call('node.crash', { node: B })
   await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
   const before = await fingerprint(lab)

@@ -43,7 +43,7 @@ test('the link lets one browser in and leaves the address bar', async ({ page, l
   await outsider.close()
 })
 
-test('foreign hosts, foreign origins and strangers stay outside', async ({ lab, page }) => {
+test('foreign hosts, foreign origins and clients without a session are refused', async ({ lab, page }) => {
   const [cookie] = await page.context().cookies()
   expect(cookie).toMatchObject({ httpOnly: true, sameSite: 'Strict' })
   const session = { cookie: `${cookie?.name}=${cookie?.value}` }

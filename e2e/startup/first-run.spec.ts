@@ -7,7 +7,7 @@ test.use({ firstRun: true })
 
 const [A = ''] = RING_8.ids
 
-test('each thing is ticked off when the person does it, and none comes back by itself', async ({ win }) => {
+test('each thing is ticked off when the user does it, and none comes back by itself', async ({ win }) => {
   const { page } = win
   const things = page.getByRole('region', { name: 'Three things to try' })
   const done = things.getByRole('listitem').filter({ has: page.getByLabel('done') })
@@ -44,7 +44,7 @@ test('each thing is ticked off when the person does it, and none comes back by i
   await expect(things).toBeHidden()
 })
 
-test('the list does not lie over the nodes of a small ring', async ({ win }) => {
+test('the list does not cover the nodes of a small ring', async ({ win }) => {
   const { page } = win
   const things = page.getByRole('region', { name: 'Three things to try' })
   await page.setViewportSize({ width: 880, height: 600 })
@@ -53,7 +53,7 @@ test('the list does not lie over the nodes of a small ring', async ({ win }) => 
   await expect(things).toBeHidden()
 })
 
-test('the list does not lie over the term of a group', async ({ win }) => {
+test('the list does not cover the term of a Raft group', async ({ win }) => {
   const things = win.page.getByRole('region', { name: 'Three things to try' })
   await expect(things).toBeVisible()
   await win.chooseFromMenu('View', 'Raft group')

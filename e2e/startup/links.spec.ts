@@ -84,7 +84,7 @@ test('the palette opens a link of either kind', async ({ win }) => {
   }
 })
 
-test('what is not there is named', async ({ win }) => {
+test('a link to something missing names it', async ({ win }) => {
   for (const [path, words] of [
     ['node/ffff0000', 'Unknown node: ffff0000'],
     ['key/nobody', 'No node holds the key: nobody'],

@@ -21,7 +21,7 @@ const DEFAULTS = {
 }
 const sheet = (page: Page) => page.getByRole('dialog', { name: 'Settings', exact: true })
 
-test('the sheet opens by key, by palette and by button, and gives the focus back', async ({ win }) => {
+test('the dialog opens by key, by palette and by button, and gives the focus back', async ({ win }) => {
   const { page } = win
   await page.keyboard.press('Control+,')
   await expect(sheet(page)).toBeVisible()
@@ -41,7 +41,7 @@ test('the sheet opens by key, by palette and by button, and gives the focus back
   await expect(win.button('More')).toBeFocused()
 })
 
-test('what the window keeps holds at once and after a reload, and can be reset and brought back', async ({ win }) => {
+test('window preferences apply at once and after a reload, and a reset can be undone', async ({ win }) => {
   const { page } = win
   const html = page.locator('html')
   await win.chooseFromMenu('More', 'Settings…')
@@ -73,7 +73,7 @@ test('what the window keeps holds at once and after a reload, and can be reset a
   await expect(html).toHaveAttribute('data-theme', 'dark')
 })
 
-test('what the lab keeps is validated, kept by the lab, and holds for the living ring', async ({ win, lab }) => {
+test('lab settings are validated, saved, and applied to the live ring', async ({ win, lab }) => {
   const { page } = win
   await page.keyboard.press('Control+,')
   const field = (name: string) => sheet(page).getByRole('textbox', { name })
@@ -121,7 +121,7 @@ test.describe('an empty lab', () => {
   })
 })
 
-test('a lab starts as its settings say, the command line comes first, a bad file is set aside', async () => {
+test('a lab starts as its settings say, the command line overrides them, and a bad file is set aside', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-home-'))
   const file = join(folder, 'torus-lab', 'settings.json')
   const serve = (...args: string[]) =>

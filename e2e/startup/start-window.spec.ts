@@ -23,7 +23,7 @@ test.describe('as it starts by itself', () => {
 test.describe('when the lab ends', () => {
   test.use({ nodes: 3, sampleKeys: 5 })
 
-  test('or stands still, the window says that it does not answer, until it does', async ({ page, lab }) => {
+  test('or is paused, the window says that it is not responding until it resumes', async ({ page, lab }) => {
     const win = new LabWindow(page)
     await win.expectIdeal(3)
     lab.program.child.kill('SIGSTOP')

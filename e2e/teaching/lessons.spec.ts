@@ -7,7 +7,7 @@ import { expect, test } from '../window/test'
 
 const IDS = RING_8.ids
 
-test('a lesson is answered on the ring, and the ring of before comes back', async ({ win, lab }) => {
+test('a lesson is answered on the ring, and the previous ring comes back', async ({ win, lab }) => {
   const { page } = win
   await page.keyboard.press('Shift+L')
   const panel = page.getByRole('complementary', { name: 'Lessons' })
@@ -96,7 +96,7 @@ test('how many keys move by mod N is drawn once it is answered; a wrong answer c
   await expect(figure).toContainText(/1\d\d of 120 keys would move/)
 })
 
-test('a lesson that a teacher wrote is opened and done by keyboard alone; flaws are named with their places', async ({
+test('a lesson that a teacher wrote is opened and done by keyboard alone; errors are reported with line and column', async ({
   win
 }) => {
   const { page } = win

@@ -4,7 +4,7 @@
 import { expectClean } from '../window/axe'
 import { expect, test } from '../window/test'
 
-test('a scenario is edited with its flaws at their places, run to its verdict, and recorded by hand', async ({
+test('a scenario is edited with its errors located, run to its verdict, and recorded from the user’s actions', async ({
   win,
   lab
 }) => {
@@ -23,7 +23,7 @@ test('a scenario is edited with its flaws at their places, run to its verdict, a
   await expect(tools.getByRole('button', { name: 'Run' })).toBeDisabled()
   await errors.getByRole('button').first().press('Enter')
   await expect(text).toBeFocused()
-  await expectClean(win, 'a scenario with a flaw')
+  await expectClean(win, 'a scenario with an error')
 
   await text.fill(
     '{\n  "name": "Mine",\n  "nodes": 3,\n  "steps": [\n    { "caption": "One goes.", "crash": "n1" },\n    { "expect": { "live": 2, "withinMs": 20000 } }\n  ]\n}'
