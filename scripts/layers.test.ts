@@ -37,7 +37,7 @@ function lint(files: Record<string, string>): Map<string, string> {
   }
 }
 
-const violations: [path: string, text: string, says: string][] = [
+const violations: [path: string, text: string, message: string][] = [
   ['src/main/chord/x.ts', "import '../rpc/link'", 'imports point down only'],
   ['src/main/chord/x.ts', "import '../../renderer/main'", 'imports point down only'],
   ['src/main/chord/x.ts', "import 'node:crypto'", 'takes a Transport, Clock, Random or Store'],
@@ -111,8 +111,8 @@ beforeAll(() => {
   })
 })
 
-it.each(violations.map((one, i) => [...one, i] as const))('%s may not say %s', (path, _, says, i) => {
-  expect(found.get(fileOf(path, i))).toContain(says)
+it.each(violations.map((one, i) => [...one, i] as const))('%s may not say %s', (path, _, message, i) => {
+  expect(found.get(fileOf(path, i))).toContain(message)
 })
 
 it('finds circles', () => {

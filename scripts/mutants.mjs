@@ -59,8 +59,8 @@ const wrong = []
 for (const mutant of mutants) {
   const { file, fault, tests, maskedBy } = mutant
   const by = await firstToFail(mutant, tests)
-  const says = by !== null ? `caught by "${by}"` : maskedBy === undefined ? 'SURVIVES' : `masked by ${maskedBy}`
-  process.stdout.write(`${file.replace('src/main/chord/', '')}: ${fault}: ${says}\n`)
+  const result = by !== null ? `caught by "${by}"` : maskedBy === undefined ? 'SURVIVES' : `masked by ${maskedBy}`
+  process.stdout.write(`${file.replace('src/main/chord/', '')}: ${fault}: ${result}\n`)
   if ((by !== null) !== (maskedBy === undefined)) wrong.push(fault)
 }
 // What fails without a mutant proves nothing.

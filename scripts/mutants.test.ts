@@ -6,8 +6,8 @@ import { MUTANTS } from './mutants/table.mjs'
 
 test('every mutant changes one place of its file, and names tests that are there', () => {
   const wrong = MUTANTS.filter(({ file, find, put, tests }) => {
-    const places = readFileSync(inRoot(file), 'utf8').split(find).length - 1
-    return places !== 1 || find === put || !tests.every((one: string) => existsSync(inRoot('src/main/chord', one)))
+    const matches = readFileSync(inRoot(file), 'utf8').split(find).length - 1
+    return matches !== 1 || find === put || !tests.every((one: string) => existsSync(inRoot('src/main/chord', one)))
   })
   expect(wrong.map(({ file, fault }) => `${file}: ${fault}`)).toEqual([])
 })

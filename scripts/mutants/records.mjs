@@ -1,4 +1,4 @@
-/** Faults of what a node keeps of records. */
+/** Mutants of a node's record storage. */
 import { rowsOf } from './rows.mjs'
 
 export const RECORDS = [
@@ -11,37 +11,37 @@ export const RECORDS = [
     ],
     [
       'a retry is acknowledged before the disk has its first attempt',
-      'return this.#acknowledge(done)',
-      "return { kind: 'written', ...done, copies: 0, members: 0 }",
+      'return this.#acknowledge(previous)',
+      "return { kind: 'written', ...previous, copies: 0, members: 0 }",
       'records/storage'
     ],
     [
       'a record from a disk makes its node forget the write that it outranks',
-      'if (this.#fromDisk.has(held) && replaces(held, record)) this.#noteReplaced(record, held)',
+      'if (this.#fromDisk.has(current) && replaces(current, record)) this.#logReplaced(record, current)',
       '',
       'test/replication/retries'
     ],
     [
-      'a stray makes the coordinator forget the write that it outranks',
-      'if (held !== undefined) this.#noteReplaced(held, record)',
+      'an orphan makes the coordinator forget the write that it outranks',
+      'if (current !== undefined) this.#logReplaced(current, record)',
       '',
       'test/replication/retries'
     ],
     [
       'an older record replaces a newer one',
-      'if (held !== undefined && !replaces(record, held)) {',
-      'if (held === record) {',
+      'if (current !== undefined && !replaces(record, current)) {',
+      'if (current === record) {',
       'records/storage'
     ],
     [
       'a retry is applied twice',
-      'held?.operation === operation ? held : this.recent.replaced.find(operation, keyId, held)',
+      'current?.operation === operation ? current : this.recent.replaced.find(operation, keyId, current)',
       'undefined',
       'records/storage'
     ],
     ['a doubtful retry is applied', "return { kind: 'doubtful' }", 'void 0', 'records/storage'],
     [
-      'an expired record is dropped in place of kept as deleted',
+      'an expired record is dropped instead of becoming a tombstone',
       'this.store.set({ ...record, value: NO_BYTES, deleted: true })',
       'this.store.delete(record.keyId, record.key)',
       'records/storage'
@@ -49,16 +49,16 @@ export const RECORDS = [
   ]),
   ...rowsOf('records/dedup-log.ts', [
     [
-      'a write passes for done that was left behind',
+      'an abandoned write counts as applied',
       'for (const write of this.past(keyId, held)) if (write.operation === operation) return write',
-      'return this.#pasts.get(keyId)?.writes.find((one) => one.operation === operation)',
+      'return this.#histories.get(keyId)?.writes.find((one) => one.operation === operation)',
       'records/dedup-log test/replication/pasts'
     ]
   ]),
   ...rowsOf('records/records.ts', [
     ['a clock that runs behind loses a write', 'if (wallMs > floor.wallMs) return', 'return', 'records/records'],
     [
-      'what a minority wrote passes for deleted',
+      'a write by a minority counts as deleted',
       'Math.max(record.version.wallMs, partedUntilMs(record))',
       'record.version.wallMs',
       'test/replication/deletions'

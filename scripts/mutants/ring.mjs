@@ -1,4 +1,4 @@
-/** Faults of a node's life on the ring and of what it knows of its peers. */
+/** Mutants of ring membership and failure detection. */
 import { rowsOf } from './rows.mjs'
 
 export const RING = [
@@ -24,56 +24,61 @@ export const RING = [
       'test/records/takeover',
       'the table of states: nothing leads out of stopped'
     ],
-    ['a leaver says goodbye to nobody', 'Promise.all(told.map(tell))', 'Promise.resolve([])', 'test/records/departure'],
     [
-      'a leaver offers itself as predecessor again',
-      'this.#saysGoodbye = true',
+      'a leaving node does not notify its neighbours',
+      'Promise.all(reachable.map(announce))',
+      'Promise.resolve([])',
+      'test/records/departure'
+    ],
+    [
+      'a leaving node offers itself as predecessor again',
+      'this.#hasAnnouncedLeave = true',
       '',
       'test/records/departure',
       'the answer of a node that has left: it is not on the ring'
     ],
-    ['a farewell is not heard', 'peers.onGoodbye(node.id)', '', 'test/records/departure']
+    ['a leave announcement is ignored', 'peers.onGoodbye(node.id)', '', 'test/records/departure']
   ]),
   ...rowsOf('ring/ring-merge.ts', [
     [
-      'a node whose successors are silent is the ring',
+      'a node whose successors are silent considers itself the whole ring',
       'if (alive.length === 0 && silent.length === 0) {',
       'if (alive.length === 0) {',
       'ring/ring-merge'
     ],
     [
-      'a node that nobody answers does not look for others first',
+      'an isolated node does not search for other nodes first',
       'this.#isolated = alive.length === 0 && silent.length > 0',
       'this.#isolated = false',
       '../verify/test/partition',
       'the silent nodes, which are its list again, and are asked one after the other'
     ],
-    ['nobody who was given up is asked again', 'due.slice(0, BATCH)', '[]', '../verify/test/partition']
+    ['lost peers are never probed again', 'due.slice(0, BATCH)', '[]', '../verify/test/partition']
   ]),
   ...rowsOf('peers.ts', [
     ['silence is proof of death', "found ?? 'timeout'", "'refused'", 'peers'],
     [
       'a peer that is slow once is dead',
-      'const answer = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#ping(ref, leftMs, by))',
+      'const answer = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#ping(ref, leftMs, activity))',
       'const answer = null as ChordError | null',
       'peers'
     ],
-    ['an answer that comes too late says nothing of the peer', '!this.#late.has(id) && ', '', 'peers'],
+    ['an answer that comes too late is not a sign of life', '!this.#late.has(id) && ', '', 'peers'],
     ['a verdict of death is final', 'this.#lastVerdicts.delete(id)\n    this.#down.delete(id)', '', 'peers'],
-    ['another life of a peer is not noticed', 'if (before !== undefined) this.#onNewLife(id)', '', 'peers'],
-    ['a second address is never tried', 'if (this.#book.turnToOther(id)) return false', '', 'peers']
+    ['a restart of a peer is not noticed', 'if (before !== undefined) this.#onRestart(id)', '', 'peers'],
+    ['a second address is never tried', 'if (this.#book.promoteAlternate(id)) return false', '', 'peers']
   ]),
   ...rowsOf('ring/static-bootstrap.ts', [
     [
-      'a founder takes the node behind it for its predecessor',
-      'const predecessor = this.#at(place - 1)',
-      'const predecessor = this.#at(place + 1)',
+      'a founder takes its successor for its predecessor',
+      'const predecessor = this.#at(index - 1)',
+      'const predecessor = this.#at(index + 1)',
       'ring/static-bootstrap'
     ],
     [
-      'the copies of a founder lie before it in place of behind it',
-      '(_, i) => this.#at(place + i))',
-      '(_, i) => this.#at(place - i))',
+      'the replicas of a founder precede it instead of following it',
+      '(_, i) => this.#at(index + i))',
+      '(_, i) => this.#at(index - i))',
       'ring/static-bootstrap'
     ]
   ]),

@@ -1,35 +1,35 @@
-/** Faults of rings with several copies of each record. */
+/** Mutants of replication. */
 import { rowsOf } from './rows.mjs'
 
 export const VIEWS = [
   ...rowsOf('replication/coordinator.ts', [
     [
       'a retry does not grow older while it waits',
-      'aged(request, clock.now() - startedMs)',
+      'withRetryAge(request, clock.now() - startedMs)',
       'request',
       'test/replication/retries'
     ],
     [
-      'a view that ends does not say that it stored the write',
+      'an ending view does not report that it stored the write',
       "return 'stored'",
       'return null',
       'test/replication/retries'
     ],
     [
       'a write is read before a majority holds it',
-      'if (held === undefined || this.#holdings.isCommitted(held)) return',
+      'if (held === undefined || this.#commits.isCommitted(held)) return',
       'return',
       'test/replication/guards'
     ],
     [
-      'a record is committed by members that have promised the next view since',
-      "if ((await this.#send(member, [], []))?.verdict === 'granted') this",
+      'a record is committed by members that have since promised the next view',
+      "if ((await this.#sendRecords(member, [], []))?.verdict === 'granted') this",
       'this',
       'test/replication/guards',
-      'a coordinator whose members promised somebody else is fenced soon, and answers nothing'
+      'a coordinator whose members promised another proposer is fenced soon, and answers nothing'
     ],
     [
-      'a version is given that no majority has heard of, for the clock of its writer was ahead',
+      'a version exceeds the ceiling because the clock of the previous writer was ahead',
       'storage.nextWallMs(request.keyId, request.key)',
       "storage.nextWallMs('', '')",
       'test/replication/versions',
@@ -37,12 +37,12 @@ export const VIEWS = [
     ],
     [
       'versions run further ahead with each change of a view',
-      'storage.givenMs + 1',
+      'storage.issuedMs + 1',
       "storage.nextWallMs('', '') + CEILING_LEAD_MS",
       'test/replication/versions'
     ],
     [
-      'what came home goes on to the members without its past',
+      'an orphan is replicated without its deduplication history',
       'replaced === null ? [...recent.replaced.past(record.keyId, record)] : [replaced]',
       'replaced === null ? [] : [replaced]',
       'test/replication/retries'
@@ -51,52 +51,57 @@ export const VIEWS = [
   ...rowsOf('routing/requests.ts', [
     [
       'a write that a node stored without acknowledging it is sent again as a new one',
-      'if (mayBeStored(reply)) this.#unknownSinceMs ??= startedMs',
+      'if (mayBeStored(reply)) this.#maybeStoredSinceMs ??= startedMs',
       '',
       'test/replication/retries'
     ]
   ]),
   ...rowsOf('replication/range-manager.ts', [
-    ['strays of a range that began anew wait for calm', 'this.#sendToLost(before)', 'void 0', 'replication/orphans']
+    [
+      'orphans of a restarted range wait until the ring is quiet',
+      'this.#handOffAfterLoss(before)',
+      'void 0',
+      'replication/orphans'
+    ]
   ]),
   ...rowsOf('replication/commit-tracker.ts', [
-    ['the end of a view acknowledges what waits', "end('ended')", "end('enough')", 'test/replication/committed'],
+    ['the end of a view acknowledges pending writes', "end('ended')", "end('enough')", 'test/replication/committed'],
     [
-      'what lay at a coordinator when its view began passes for committed',
-      'holding === undefined ? this.#hasBegun :',
-      'holding === undefined ? true :',
+      'records inherited from the previous view count as committed',
+      'progress === undefined ? this.#isInheritedCommitted :',
+      'progress === undefined ? true :',
       'test/replication/committed'
     ]
   ]),
   ...rowsOf('replication/replication-queue.ts', [
     [
-      'a member does not hear which writes were replaced on their way to it',
-      'for (const write of past) waiting.replaced.push(write)',
+      'a member is not sent the writes that were replaced in its queue',
+      'for (const write of past) queued.replaced.push(write)',
       '',
       'test/replication/retries'
     ]
   ]),
   ...rowsOf('replication/anti-entropy.ts', [
     [
-      'who takes a view over does not ask which writes were replaced',
+      'a new coordinator does not fetch the replaced writes',
       'for (const write of page.replaced) storage.recent.replaced.add(write, clock.now())',
       '',
       'test/replication/retries'
     ],
     [
-      'a coordinator takes in what a member holds newer, and does not ask what that replaced',
-      'if (records.some(isNews)) await (pulled ??= this.#pullReplaced(peer, view))',
+      'a coordinator pulls a newer record without the writes that it replaced',
+      'if (records.some(isNewer)) await (pulled ??= this.#pullReplaced(peer, view))',
       '',
       'test/replication/pasts'
     ],
     [
-      'what a node handed over passes for deleted at a slow learner',
+      'a slow learner treats handed-off records as deleted',
       'if (!this.knowsDeleted({ ...view, end: record.keyId })) continue',
       '',
       'test/replication/deletions'
     ],
     [
-      'who gets records by a change of view does not hear what they replaced',
+      'a new member receives records without the writes that they replaced',
       'await this.pushReplaced(peer, arc)',
       '',
       'test/replication/pasts'
@@ -104,33 +109,33 @@ export const VIEWS = [
   ]),
   ...rowsOf('replication/acceptor-steps.ts', [
     [
-      'nobody asks what became of the other half of a range that was split',
+      'the other half of a split range is never queried',
       'ending: ending.filter(isOpen)',
       'ending: []',
       'test/replication/splits'
     ],
     [
-      'who hears of its view too late cannot be asked what became of it',
-      'ending = [...ending, ...own]',
+      'a member that learns of its view late cannot report how it ended',
+      'ending = [...ending, ...joined]',
       '',
       'replication/view-change-steps'
     ]
   ]),
   ...rowsOf('replication/takeover.ts', [
     [
-      'who begins a lost range anew takes what others own',
-      'for (const arc of common(one, this.#own)) this.#begin(arc, one.view)',
-      'this.#begin(one, one.view)',
+      'a node that restarts a lost range claims arcs of other owners',
+      'for (const arc of common(one, this.#ownRange)) this.#claim(arc, one.view)',
+      'this.#claim(one, one.view)',
       'test/replication/versions'
     ],
     [
-      'a range is begun anew though the heir of its leaver serves it',
-      'await this.#askHeirs(one)',
+      'a range is restarted although the successor of the node that left serves it',
+      'await this.#queryNextHolders(one)',
       '',
       'replication/takeover'
     ],
     [
-      'a range is begun anew below the versions that its members gave',
+      'a range is restarted below the versions that its members issued',
       'unknownPast(clock.wall(), Math.max(before?.floorMs ?? 0, replica.ceilingMs))',
       '{ ...unknownPast(clock.wall()), floorMs: before?.floorMs ?? 0 }',
       'test/replication/versions'
@@ -146,7 +151,7 @@ export const VIEWS = [
   ]),
   ...rowsOf('replication/request-router.ts', [
     [
-      'a record comes home by the word of members that have promised the next view since',
+      'an orphan is acknowledged by members that have since promised the next view',
       '[coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]',
       '[newest === undefined ? coordinator.confirm() : coordinator.awaitCopies(newest)]',
       'test/replication/guards'
@@ -166,8 +171,8 @@ export const VIEWS = [
       'test/replication/versions'
     ],
     [
-      'a coordinator serves on though it promised the next view',
-      '.filter((_, i) => own[i]?.promised === null)',
+      'a coordinator keeps serving although it promised the next view',
+      '.filter((_, i) => coordinated[i]?.promised === null)',
       '',
       'test/replication/guards',
       'the coordinator itself asks whether it is fenced'
@@ -175,15 +180,15 @@ export const VIEWS = [
   ]),
   ...rowsOf('replication/plan-steps.ts', [
     [
-      'a leaver alone knows of the view that follows on its own',
-      'decidesAlone(view, facts) || next.length === 0 ?',
+      'only the leaving node knows the view that replaces its own',
+      'decidesAlone(view, input) || next.length === 0 ?',
       'next.length === 0 ?',
       'replication/plan-steps'
     ]
   ]),
   ...rowsOf('replication/view-change.ts', [
     [
-      'a member that is left goes on alone without asking who replaced its view',
+      'the last member continues alone without checking for a newer view',
       'if (lacksMajority(this.#view, dead) &&',
       'if (false &&',
       'replication/range-manager'
@@ -191,13 +196,13 @@ export const VIEWS = [
   ]),
   ...rowsOf('replication/view-change-steps.ts', [
     [
-      'a change waits for members to come that died meanwhile',
+      'a view change waits for new members that have died',
       'isHopeless(state) ?',
       'false && isHopeless(state) ?',
       'replication/view-change-steps'
     ],
     [
-      'a view does not say that it was decided without a majority',
+      'a view does not record that it was decided without a majority',
       'next: decided(state)',
       'next: state.next',
       'test/replication/deletions'
@@ -210,12 +215,7 @@ export const VIEWS = [
       'undefined',
       'replication/merges'
     ],
-    [
-      'a merged view passes for a merge that failed',
-      'one.epoch < to.epoch + MERGE_EPOCHS',
-      'true',
-      'replication/merges'
-    ]
+    ['a merged view counts as a failed merge', 'one.epoch < to.epoch + MERGE_EPOCHS', 'true', 'replication/merges']
   ]),
   ...rowsOf('replication/merges.ts', [
     [
@@ -227,7 +227,7 @@ export const VIEWS = [
   ]),
   ...rowsOf('replication/request-router.ts', [
     [
-      'a coordinator goes on while its node says goodbye',
+      'a coordinator keeps serving while its node announces its leave',
       'for (const one of this.#coordinators) one.close()',
       '',
       'replication/decommission'
@@ -236,14 +236,14 @@ export const VIEWS = [
   ...rowsOf('replication/member-liveness.ts', [
     [
       'a member whose host is gone is not looked for elsewhere',
-      'else await this.#askElsewhere(member)',
+      'else await this.#pingElsewhere(member)',
       '',
       'replication/member-liveness'
     ]
   ]),
   ...rowsOf('replication/decommission.ts', [
     [
-      'a leaver takes for granted that the others have heard of its views',
+      'a leaving node assumes that the other members know its views',
       '(answer) => answer.life === life,\n            () => false',
       '(answer) => answer.life === life,\n            () => true',
       'replication/range-manager'

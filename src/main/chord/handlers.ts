@@ -100,14 +100,14 @@ function dataHandlers(parts: NodeParts): Pick<RpcHandlers, DataMethod> {
       checkValue(request.value)
       checkExpiry(request.expiresAtMs, clock.wall())
       checkOperation(request.operation)
-      return ranges.serving.write(request, timeoutMs)
+      return ranges.router.write(request, timeoutMs)
     },
-    read: (request, timeoutMs) => ranges.serving.read(request, timeoutMs),
+    read: (request, timeoutMs) => ranges.router.read(request, timeoutMs),
     bringHome: (request, timeoutMs) => {
       request.records.forEach(check)
       const { range } = request
       return range === null
-        ? ranges.serving.bringHome(request, timeoutMs)
+        ? ranges.router.bringHome(request, timeoutMs)
         : ranges.foreignImport.take({ ...request, range }, timeoutMs)
     }
   }

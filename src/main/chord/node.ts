@@ -6,7 +6,8 @@
  * (routing/requests.ts) finds the key's owner and sends it the write, with retries. The owner's router
  * (replication/request-router.ts) hands the write to the coordinator of the key's view, which stores it
  * (records/storage.ts), replicates it, and replies once a quorum holds it. A *view* is the replica configuration of a
- * range of ids: an epoch and a list of members, of which the first is the *coordinator*.
+ * range of ids: an epoch and a list of members, of which the first is the *coordinator*. The owner, by the ring
+ * pointers, is also the coordinator, except while the view catches up with a join, leave or crash.
  */
 import type { Id } from '../../shared/ids'
 import { type Consistency, countOf } from '../../shared/consistency'
@@ -359,7 +360,7 @@ export class ChordNode implements Handler {
     const request = { keyId: this.#environment.hash(key), key, consistency }
     const send = (owner: Id, leftMs: number): Promise<DataReply> | DataReply =>
       owner === this.self.id
-        ? this.#parts.ranges.serving.read(request, leftMs)
+        ? this.#parts.ranges.router.read(request, leftMs)
         : this.#parts.peers.call(owner, 'read', request, leftMs)
     const mayAnswerHere = this.#mayAnswerHere(request.keyId, consistency)
     return atOwner(this.#parts.lookup, { target: request.keyId, key, timeoutMs, consistency, mayAnswerHere }, send)
@@ -376,7 +377,7 @@ export class ChordNode implements Handler {
     const send = (owner: Id, leftMs: number, ageMs: number): Promise<DataReply> | DataReply => {
       const request = ageMs === 0 ? firstAttempt : { ...firstAttempt, ageMs }
       return owner === this.self.id
-        ? this.#parts.ranges.serving.write(request, leftMs)
+        ? this.#parts.ranges.router.write(request, leftMs)
         : this.#parts.peers.call(owner, 'write', request, leftMs)
     }
     const mayAnswerHere = this.#mayAnswerHere(keyId, consistency)

@@ -52,7 +52,7 @@ export class Peers {
   readonly #late = new Set<Id>()
   readonly #incarnationIds = new Map<Id, string>()
   #onRestart: (id: Id) => void = () => {}
-  #onLife: (id: Id, life: string) => void = () => {}
+  #onIncarnationSeen: (id: Id, life: string) => void = () => {}
   /** The last verdict on each peer that has not been heard from since. */
   readonly #lastVerdicts = new Map<Id, Evidence>()
   #onDown: (id: Id, evidence: Evidence, isNew: boolean) => void = () => {}
@@ -109,8 +109,8 @@ export class Peers {
   }
 
   /** Calls `listener` whenever a peer reports its incarnation id. */
-  onLife(listener: (id: Id, life: string) => void): void {
-    this.#onLife = listener
+  onIncarnationSeen(listener: (id: Id, life: string) => void): void {
+    this.#onIncarnationSeen = listener
   }
 
   /** Protects the addresses of neighbours from eviction. */
@@ -120,7 +120,7 @@ export class Peers {
 
   /** Records the incarnation id that a peer reported. */
   onIncarnation(id: Id, life: string): void {
-    this.#onLife(id, life)
+    this.#onIncarnationSeen(id, life)
     const before = this.#incarnationIds.get(id)
     if (before === life) return
     this.#incarnationIds.set(id, life)

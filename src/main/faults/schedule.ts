@@ -8,7 +8,7 @@ import type { Cancel, Clock } from '../chord/ports'
 import { type RingFacts, holds } from './conditions'
 
 /** A group of faults to set together. Nodes are given by id. */
-export interface FaultOrder {
+export interface FaultRequest {
   readonly faults: readonly Fault[]
   readonly title?: string | undefined
   /** Counted from when the condition became true, if there is one. */
@@ -55,7 +55,7 @@ export class FaultSchedule {
   }
 
   /** Sets faults, replacing those of the same kind and target. Resolves once the immediate ones have started. */
-  async set(request: FaultOrder): Promise<FaultView[]> {
+  async set(request: FaultRequest): Promise<FaultView[]> {
     const group = `g${++this.#groups}`
     const targets = new Set(request.faults.map(targetOf))
     const replaced = [...this.#entries.values()].filter(({ target }) => targets.has(target))
@@ -133,7 +133,7 @@ export class FaultSchedule {
     for (const entry of this.#entries.values()) entry.cancel()
   }
 
-  #enter(what: Fault, group: string, request: FaultOrder): Entry {
+  #enter(what: Fault, group: string, request: FaultRequest): Entry {
     const { title, when = null, afterMs = 0, forMs, flap = null } = request
     const fault = `f${++this.#faults}`
     const view: FaultView = {

@@ -225,7 +225,7 @@ export class FaultTable {
   }
 
   /** Calls `listener` whenever `quiet` changes. Returns a function that unsubscribes. */
-  onTurn(listener: () => void): () => void {
+  onQuietChange(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }

@@ -81,7 +81,7 @@ export class NodeSource {
   }
 
   /** The node exists before the API starts, so there is nothing to wait for. */
-  toCome(): null {
+  pendingStart(): null {
     return null
   }
 

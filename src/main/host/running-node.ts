@@ -154,7 +154,7 @@ export class RunningNode {
     this.#faulty = { call: this.#transport.call, handle: faultyHandler(this.node, self.id, faults, clock).handle }
     this.#handler = { handle: this.#direct.handle }
     this.#choose()
-    this.#endFaults = faults.onTurn(() => this.#choose())
+    this.#endFaults = faults.onQuietChange(() => this.#choose())
     server.serve(this.#handler, this.#links)
     server.serveTorus(speaksTorus ? this.#torusMethods(deps.index) : unsupportedMethods(space.bits))
   }

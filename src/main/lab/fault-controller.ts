@@ -5,7 +5,7 @@ import type { BreakView } from '../../shared/api/held-messages'
 import { shortId } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { type RingFacts, holds } from '../faults/conditions'
-import { type FaultOrder, FaultSchedule } from '../faults/schedule'
+import { type FaultRequest, FaultSchedule } from '../faults/schedule'
 import { failureOf } from '../host/failure'
 import {
   DEAD_STATES,
@@ -68,7 +68,7 @@ export class FaultController {
   }
 
   /** Schedules faults. Resolves once those that start now are in effect. */
-  async set(order: FaultOrder): Promise<FaultView[]> {
+  async set(order: FaultRequest): Promise<FaultView[]> {
     const views = await this.#schedule.set(order)
     await this.#sending
     this.#prune()

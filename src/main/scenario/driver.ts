@@ -1,5 +1,5 @@
 /** The interface through which a scenario controls a ring: real nodes in a lab, or simulated ones. */
-import type { FaultOrder } from '../faults/schedule'
+import type { FaultRequest } from '../faults/schedule'
 import type { RingFacts } from '../faults/conditions'
 import type { Condition } from '../../shared/formats/condition'
 import type { Accepted } from '../../shared/api/contract'
@@ -56,7 +56,7 @@ export interface ScenarioDriver {
   load(order: Accepted<'load.start'>): Promise<void>
   /** Stops the load; resolves to its checked results, or to null if there was no load. */
   endLoad(): Promise<WorkloadView | null>
-  setFaults(order: FaultOrder): Promise<void>
+  setFaults(order: FaultRequest): Promise<void>
   /** Clears the faults with the same target as those in `which`. By default, clears all and releases held messages. */
   clearFaults(which?: readonly Fault[]): Promise<void>
   decide(order: HeldOrder): Promise<void>

@@ -8,7 +8,7 @@ import { assignVirtualNodes, machineNumber, type VirtualNode } from '../../share
 import type { HeldOrder, Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { messageOf } from '../../shared/util/errors'
 import { holds } from '../faults/conditions'
-import type { FaultOrder } from '../faults/schedule'
+import type { FaultRequest } from '../faults/schedule'
 import { SeededRandom } from '../faults/seeded-random'
 import { checkFound, unmetExpectations } from './expect'
 import type { Film } from './film'
@@ -232,7 +232,7 @@ export class Engine {
     const here = all(preset.nodes)
     const others = preset.others === undefined ? null : all(preset.others)
     const rest = ring.all().filter((id) => !here.includes(id))
-    const order: FaultOrder = {
+    const order: FaultRequest = {
       ...timing,
       title: preset.preset,
       faults: presetFaults(preset.preset, here, others ?? (preset.preset === 'split-brain' ? rest : null)),

@@ -15,7 +15,7 @@ import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION, type Snapshot } from '../../shared/f
 import type { ServicesView } from '../../shared/services/views'
 import type { Update } from '../../shared/api/stream'
 import { type RingFacts, isRing } from '../faults/conditions'
-import type { FaultOrder } from '../faults/schedule'
+import type { FaultRequest } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
 import type { NodePicture } from '../recorder/exports/page'
 import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type DriverNode } from './driver'
@@ -198,7 +198,7 @@ export class LabDriver implements ScenarioDriver {
     return this.#state.workload
   }
 
-  async setFaults({ faults, title, afterMs, when, forMs, flap }: FaultOrder): Promise<void> {
+  async setFaults({ faults, title, afterMs, when, forMs, flap }: FaultRequest): Promise<void> {
     await this.#call('fault.set', {
       faults: [...faults],
       ...(title === undefined ? {} : { title }),

@@ -12,7 +12,7 @@ import { type Order, type OrderAnswer, partsOf, placed, type ServiceOrder } from
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
 import { type RingFacts, NO_FACTS } from '../faults/conditions'
 import { ServiceHealth } from '../lab/health/services'
-import type { FaultOrder } from '../faults/schedule'
+import type { FaultRequest } from '../faults/schedule'
 import { isVisible } from '../chord/records/records'
 import type { NodePicture } from '../recorder/exports/page'
 import { notIdeal } from '../invariants/predicates'
@@ -258,7 +258,7 @@ export class SimDriver implements ScenarioDriver {
     return clients.view('stopped')
   }
 
-  async setFaults(order: FaultOrder): Promise<void> {
+  async setFaults(order: FaultRequest): Promise<void> {
     if (order.when !== undefined) refuseUnknown(order.when)
     await this.#finished('setting faults', this.#faults.set(order))
   }

@@ -45,7 +45,7 @@ export interface Endpoint {
 
 /** A node's pointers, in flight to a node that will adopt them. */
 export interface Adoption {
-  readonly asker: Id
+  readonly adopter: Id
   readonly answer: Neighbours
   /** When they become too old to use. */
   readonly untilMs: number
@@ -104,11 +104,11 @@ export class SimNetwork {
   /** Records an announcement (`changed`) as a pending adoption. */
   noteAnnouncement(adoption: Adoption): void {
     this.adoptions.add(adoption)
-    if (++this.#announcements % PRUNE_EVERY === 0) this.forgetOldTellings()
+    if (++this.#announcements % PRUNE_EVERY === 0) this.pruneAnnouncements()
   }
 
   /** Drops announcements that are too old for any node to use. */
-  forgetOldTellings(): void {
+  pruneAnnouncements(): void {
     const now = this.clock.now()
     for (const adoption of this.adoptions) if (adoption.untilMs < now) this.adoptions.delete(adoption)
   }
@@ -118,7 +118,7 @@ export class SimNetwork {
     const { address } = endpoint.ref
     endpoint.process.kill()
     endpoint.transport.abandon()
-    for (const adoption of this.adoptions) if (adoption.asker === endpoint.ref.id) this.adoptions.delete(adoption)
+    for (const adoption of this.adoptions) if (adoption.adopter === endpoint.ref.id) this.adoptions.delete(adoption)
     if (this.endpoints.get(address) === endpoint) this.endpoints.delete(address)
     if (withHost) this.vanished.add(address)
     else for (const other of this.endpoints.values()) this.#reset(other, endpoint.ref)

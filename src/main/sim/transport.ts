@@ -134,14 +134,14 @@ export class SimTransport implements Transport {
   #noteAdoption<M extends Method>(method: M, response: ResponseOf<M> | null, pending: Pending): Adoption | null {
     if (method !== 'neighbours' || response === null || !this.#pending.has(pending)) return null
     const answer = response as ResponseOf<'neighbours'>
-    const adoption: Adoption = { asker: this.#self.id, answer, untilMs: Number.POSITIVE_INFINITY }
+    const adoption: Adoption = { adopter: this.#self.id, answer, untilMs: Number.POSITIVE_INFINITY }
     this.#network.adoptions.add(adoption)
     return adoption
   }
 
   /** The same for an announcement, which the peer may use until it is too old. */
   #noteAnnouncement(to: Id, answer: RequestOf<'changed'>, timeoutMs: number): void {
-    this.#network.noteAnnouncement({ asker: to, answer, untilMs: this.#network.clock.now() + 2 * timeoutMs })
+    this.#network.noteAnnouncement({ adopter: to, answer, untilMs: this.#network.clock.now() + 2 * timeoutMs })
   }
 
   probe(to: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | 'silent'> {

@@ -76,7 +76,7 @@ export const VIEW_COMMANDS: readonly Command[] = [
   })),
   ...SERVICES.map((service): Command => ({
     id: `view.service.${service}`,
-    title: `Show ${SERVICE_WORDS[service].title.toLowerCase()}`,
+    title: `Show ${SERVICE_WORDS[service].noun}`,
     group: 'View',
     run: () => showService(service)
   })),

@@ -71,7 +71,7 @@ export function ForkView({ atMs }: { atMs: number }) {
         )}
         {runs?.leftOut === undefined ? null : (
           <p className="fork-problem hint">
-            {`Services not simulated: ${runs.leftOut.map((one) => SERVICE_WORDS[one].title.toLowerCase()).join(', ')}`}
+            {`Services not simulated: ${runs.leftOut.map((one) => SERVICE_WORDS[one].noun).join(', ')}`}
           </p>
         )}
       </aside>

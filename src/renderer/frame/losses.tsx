@@ -11,7 +11,6 @@ import { isPast, useLab, useWindow } from '../state/lab'
 import { selectKey } from '../actions/window'
 import { clockTime } from '../text/format'
 import { lossLines, unnamedLosses } from '../text/losses'
-import { stateName } from '../text/node-status'
 
 /** How many lost keys are listed; the rest are shown as a count. */
 const NAMED_KEYS = 6
@@ -38,7 +37,7 @@ export function Losses() {
               {keyText(row.key)}
             </button>
             <span className="cut soft">
-              {stateName(row.cause)} with <NodeLink id={row.node} />
+              {row.cause} with <NodeLink id={row.node} />
             </span>
             <span className="mono hint">{clockTime(row.atMs)}</span>
           </li>

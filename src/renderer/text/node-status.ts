@@ -51,7 +51,7 @@ export const behindById = (behind: readonly BehindView[]): ReadonlyMap<Id, Behin
   new Map(behind.map((entry) => [entry.node, entry]))
 
 /** The window's name for a node state. */
-export const stateName = (state: string): string => (state === 'stranger' ? 'foreign' : state)
+const stateName = (state: string): string => (state === 'stranger' ? 'foreign' : state)
 
 /** The short status for a list. */
 export function stateWord(node: Pick<RingMember, 'state'>, behind: BehindView | undefined): string {

@@ -7,7 +7,7 @@ import { bytes, clockTime, expiry, fileName, groupId, longerId, millis, percent,
 import { farthestPath, hopReason, ownerReason, resultLine } from './lookups'
 import { unnamedLosses } from './losses'
 import { behindWords, statusOf, stateSummary, stateWord } from './node-status'
-import { splitSummary } from './sentence'
+import { splitSummary } from './summary'
 import { bytesOf, hexOf, jsonOf, textOf } from './value'
 
 const id = (short: string) => short.padEnd(40, '0')

@@ -331,8 +331,11 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
   if (question.kind === 'number' && guess.kind === 'number') {
     const truth = measured.numbers[question.of]
     if (truth === undefined) throw new LessonError(`nothing measured: ${question.of}`)
-    const unit = question.unit === '' ? '' : ` ${question.unit}`
-    return { isRight: Math.abs(guess.value - truth) <= question.within, truth: `${truth}${unit}`, at: null }
+    return {
+      isRight: Math.abs(guess.value - truth) <= question.within,
+      truth: withUnit(truth, question.unit),
+      at: null
+    }
   }
   if (question.kind === 'node' && guess.kind === 'node') {
     const truth = measured.nodes[question.of]
@@ -361,9 +364,16 @@ function apart(a: Id, b: Id): number {
 /** Fills in measures such as `{hops}`, `{owner}` and `{target}`. Unknown ones are left unchanged. */
 export function filledIn(text: string, { numbers, nodes, lookup, show }: Measured): string {
   const target = lookup?.target ?? (show !== null && 'key' in show ? show.id : null)
-  return text.replace(/\{([a-z]+)\}/g, (whole, name: string) => {
-    if (name === 'target' && target !== null) return shortId(target)
-    const value = nodes[name]
-    return value === undefined ? String(numbers[name] ?? whole) : shortId(value)
+  return text.replace(/\{([a-z]+)\}(?: ([a-z]+))?/g, (whole, name: string, next: string = '') => {
+    const id = name === 'target' ? target : nodes[name]
+    if (id != null) return `${shortId(id)} ${next}`.trimEnd()
+    const value = numbers[name]
+    return value === undefined ? whole : withUnit(value, next)
   })
+}
+
+/** A number followed by a word. Lessons name what the lab counts in the plural, so "1 keys" becomes "1 key". */
+export function withUnit(value: number, unit: string): string {
+  const isSingular = value === 1 && /^(key|node|hop|round|timeout)s$/.test(unit)
+  return `${value} ${isSingular ? unit.slice(0, -1) : unit}`.trimEnd()
 }

@@ -108,6 +108,8 @@ describe('an answer', () => {
 describe('texts and remainders', () => {
   it('are filled in by name; what is unknown stays', () => {
     expect(filledIn('{hops} to {owner} at {target}, {what}', MEASURED)).toBe('3 to 8f00 at 2b00, {what}')
+    expect(filledIn('{hops} hops, {owner} keeps it', MEASURED)).toBe('3 hops, 8f00 keeps it')
+    expect(filledIn('{hops} hops, {hops} is', { ...MEASURED, numbers: { hops: 1 } })).toBe('1 hop, 1 is')
   })
 
   it('are those of whole ids', () => {

@@ -66,6 +66,7 @@ export function roundsOf({ questions }: SearchView): number {
 
 export const kademliaWords: ServiceWords = {
   title: 'Kademlia',
+  noun: 'Kademlia',
   predicates: { B1: 'RightBucket', B2: 'WhoAnswersStays', B3: 'NearestFound' },
   quiet: ['contacts', 'search'],
   describe: (what, facts, short) => {

@@ -81,6 +81,7 @@ export type RaftView = z.output<typeof raftView>
 
 export const raftWords: ServiceWords = {
   title: 'Raft group',
+  noun: 'Raft group',
   predicates: {
     R1: 'ElectionSafety',
     R2: 'LeaderAppendOnly',

@@ -36,6 +36,7 @@ export type TimeView = z.output<typeof timeView>
 
 export const timeWords: ServiceWords = {
   title: 'Clocks',
+  noun: 'clocks',
   predicates: { T1: 'ErrorWithinBound' },
   describe: (what, { nodes, byMs }, short) => {
     const named = Array.isArray(nodes) ? nodes.map(short).join(', ') : ''

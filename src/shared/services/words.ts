@@ -6,6 +6,8 @@ export type EventFields = Readonly<Record<string, string | number | boolean | re
 
 export interface ServiceWords {
   readonly title: string
+  /** The title as it stands inside a sentence. */
+  readonly noun: string
   /** The titles of the service's invariants, by the names that conditions and files use. */
   readonly predicates: Readonly<Record<string, string>>
   /** Routine events, which are logged but get no caption. */

@@ -26,6 +26,6 @@ export class RecentWrites {
 }
 
 /** Adds a wait at this node to a retry's age. A first attempt that `wasStored` becomes a retry. */
-export function aged(request: WriteRequest, waitedMs: number, wasStored = false): WriteRequest {
+export function withRetryAge(request: WriteRequest, waitedMs: number, wasStored = false): WriteRequest {
   return request.ageMs === 0 && !wasStored ? request : { ...request, ageMs: Math.max(1, request.ageMs + waitedMs) }
 }

@@ -39,7 +39,7 @@ export function isVisible(record: StoredRecord | undefined, wallMs: number): rec
 }
 
 /** A tombstone for a stale copy of a long-deleted key, with a version just above the copy's. */
-export function buried(record: StoredRecord, writer: Id): StoredRecord {
+export function tombstoneFor(record: StoredRecord, writer: Id): StoredRecord {
   const version = nextVersion(writer, 0, record.version, undefined)
   return { ...record, value: NO_BYTES, version, expiresAtMs: 0, deleted: true, operation: '' }
 }

@@ -10,7 +10,7 @@ import type { DataReply, Forgotten, ReplacedWrite, StoredRecord, Version, WriteR
 import type { Clock, Store } from '../ports'
 import { RecentWrites } from './recent-writes'
 import { ChordError } from '../errors'
-import { buried, forgettableMs, isExpired, isVisible, nextVersion, replaces } from './records'
+import { tombstoneFor, forgettableMs, isExpired, isVisible, nextVersion, replaces } from './records'
 import { replaced, RETRY_MS } from './dedup-log'
 
 /** Minimum lifetime of a tombstone: longer than any change of a replica set, or any retry. */
@@ -79,7 +79,7 @@ export class Storage {
   }
 
   /** The wall time of the last version that this node issued. */
-  get givenMs(): number {
+  get issuedMs(): number {
     return this.#lastVersion.wallMs
   }
 
@@ -109,8 +109,9 @@ export class Storage {
   /**
    * Applies a write to a key that this node serves; returns a promise only if the store must flush to disk first.
    * `wallMs` is the time for the new version. `partedMs` is when the key's replica set last changed without a majority
-   * (0: never); the absent members may return, so the record ages later. Returns `doubtful` for a retry that cannot be
-   * checked for duplicates because the previous owner's state was lost. Throws ChordError `full`.
+   * (0: never); the absent members may return, so tombstone collection is postponed. A retry is recognized until
+   * `RETRY_MS` after its write was overwritten, and is `doubtful` if the previous owner's state was lost. Throws
+   * ChordError `full`.
    */
   write(request: WriteRequest, partedMs = 0, wallMs = this.#clock.wall()): DataReply | Promise<DataReply> {
     const { keyId, key, value, operation } = request
@@ -154,13 +155,13 @@ export class Storage {
    * Stores a copy from another node. Returns the stored record, or null if the local one is at least as new. If the
    * key's tombstone has already been garbage-collected, stores and returns a new tombstone instead.
    */
-  keepCopy(record: StoredRecord): StoredRecord | null {
+  storeCopy(record: StoredRecord): StoredRecord | null {
     const current = this.store.get(record.keyId, record.key)
     if (current !== undefined && !replaces(record, current)) {
       if (this.#fromDisk.has(current) && replaces(current, record)) this.#logReplaced(record, current)
       return null
     }
-    const stored = current === undefined && this.#isLongDeleted(record) ? buried(record, this.#self) : record
+    const stored = current === undefined && this.#isLongDeleted(record) ? tombstoneFor(record, this.#self) : record
     this.#persist(stored, current, 'copy')
     return stored
   }
@@ -170,7 +171,7 @@ export class Storage {
     const current = this.store.get(record.keyId, record.key)
     if (!replaces(record, current)) return
     if (current !== undefined) this.#logReplaced(current, record)
-    this.keepCopy(record)
+    this.storeCopy(record)
   }
 
   /** Logs that `by` replaced `record`, so that a retry of `record` is not applied again. */
@@ -201,6 +202,7 @@ export class Storage {
 
   #persist(record: StoredRecord, before: StoredRecord | undefined, cause: RecordCause): void {
     // A copy may replace a write that never reached a majority. Such a write must not be remembered as applied.
+    // `storeOrphan` logs it itself, because there the local record belongs to the view and may be acknowledged.
     const overwritten = cause !== 'copy' && before !== undefined ? replaced(before, record.version) : null
     if (overwritten !== null) this.recent.replaced.add(overwritten, this.#clock.now())
     this.store.set(record)

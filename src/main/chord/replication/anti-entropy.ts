@@ -9,7 +9,7 @@ import { CHUNK_BYTES, CHUNK_RECORDS, chunksOf } from '../records/chunks'
 import type { NodeEnvironment } from '../environment'
 import type { Incarnation } from '../incarnation'
 import { PAGE } from '../records/dedup-log'
-import { buried, replaces } from '../records/records'
+import { tombstoneFor, replaces } from '../records/records'
 import type { Storage } from '../records/storage'
 import { differingIds } from '../records/tree-compare'
 import type { Method, RecordPosition, ReplacedWrite, RequestOf, ResponseOf, StoredRecord } from '../messages'
@@ -86,7 +86,7 @@ export class AntiEntropy {
     const ids = await this.differing(peer, arc)
     await this.#pullReplaced(peer, arc)
     for await (const records of this.#fetch(peer, ids))
-      for (const record of records) this.#deps.storage.keepCopy(record)
+      for (const record of records) this.#deps.storage.storeCopy(record)
   }
 
   /** Fetches the recently replaced writes. They must precede the records, because a retry may arrive at any moment. */
@@ -131,7 +131,7 @@ export class AntiEntropy {
     let pulled: Promise<void> | undefined
     for await (const records of this.#fetch(peer, ids)) {
       if (records.some(isNewer)) await (pulled ??= this.#pullReplaced(peer, view))
-      for (const record of records) if (isNewer(record)) storage.keepCopy(record)
+      for (const record of records) if (isNewer(record)) storage.storeCopy(record)
     }
   }
 
@@ -196,7 +196,8 @@ export class AntiEntropy {
       for (const record of records) {
         if (!this.knowsDeleted({ ...view, end: record.keyId })) continue
         const isUnknown = storage.store.get(record.keyId, record.key) === undefined
-        if (isUnknown && !record.deleted && isForgotten(record, view)) tombstones.push(buried(record, incarnation.id))
+        if (isUnknown && !record.deleted && isForgotten(record, view))
+          tombstones.push(tombstoneFor(record, incarnation.id))
       }
     return tombstones
   }

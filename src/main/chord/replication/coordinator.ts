@@ -9,7 +9,7 @@
 import type { Id } from '../../../shared/ids'
 import { majorityOf } from '../../../shared/consistency'
 import type { Incarnation } from '../incarnation'
-import { aged } from '../records/recent-writes'
+import { withRetryAge } from '../records/recent-writes'
 import { isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
@@ -136,8 +136,8 @@ export class Coordinator {
     }
     if (this.#isClosedOrFenced) return null
     this.#raiseCeilingEarly()
-    // Storage calls back into `replicate`, which queues the record for every member. The disk write is awaited below.
-    const written = storage.write(aged(request, clock.now() - startedMs), this.view.partedMs, nextMs)
+    // range-manager.ts passes each stored record to `replicate`, which queues it. The disk write is awaited below.
+    const written = storage.write(withRetryAge(request, clock.now() - startedMs), this.view.partedMs, nextMs)
     const record = storage.store.get(request.keyId, request.key)
     // Nothing to replicate: the write is a retry with an unknown outcome, or repeats a delete whose tombstone is gone.
     if (record === undefined) return written
@@ -158,7 +158,7 @@ export class Coordinator {
   writeAlone(request: WriteRequest): DataReply | Promise<DataReply> {
     const { storage } = this.#deps
     const reply = storage.write(request, this.view.partedMs)
-    if (storage.givenMs > this.#neighboursCeilingMs) this.#sendCeilingToNeighbours()
+    if (storage.issuedMs > this.#neighboursCeilingMs) this.#sendCeilingToNeighbours()
     return reply
   }
 
@@ -237,7 +237,7 @@ export class Coordinator {
   /** The next ceiling to propose. If versions run ahead of the clock, it covers only one more version. */
   #nextCeilingMs(): number {
     const { storage, clock } = this.#deps
-    return Math.max(Math.floor(clock.wall()) + CEILING_LEAD_MS, storage.givenMs + 1, this.#neededWallMs + 1)
+    return Math.max(Math.floor(clock.wall()) + CEILING_LEAD_MS, storage.issuedMs + 1, this.#neededWallMs + 1)
   }
 
   /** Calls a member, installing the view first if the member has missed it. Resolves to null if there is no reply. */

@@ -54,7 +54,7 @@ export interface DecommissionDeps {
   readonly reconciler: ViewReconciler
   readonly takeover: Takeover
   readonly orphans: Orphans
-  readonly serving: RequestRouter
+  readonly router: RequestRouter
   readonly clock: Clock
   wake(): void
 }
@@ -77,7 +77,7 @@ export class Decommission {
   }
 
   /** Whether another node is leaving together with this one. */
-  isWithIt(id: Id): boolean {
+  leavesWith(id: Id): boolean {
     return this.#together.includes(id)
   }
 
@@ -91,7 +91,7 @@ export class Decommission {
   }
 
   async #leave(timeoutMs: number, abandonKeys: boolean): Promise<LeaveOutcome> {
-    const { membership, storage, clock, ring, peers, serving, wake } = this.#deps
+    const { membership, storage, clock, ring, peers, router, wake } = this.#deps
     const before = storage.liveKeys()
     const deadlineMs = clock.now() + timeoutMs
     await this.#awaitFirstView(clock.now() + timeoutMs / 2)
@@ -118,7 +118,7 @@ export class Decommission {
       return { complete: false, handedOver, keysAtRisk, stays: true, reason }
     }
     // The farewell takes a while, and any write accepted meanwhile would be lost with this node.
-    serving.close()
+    router.close()
     await membership.farewell()
     const outcome = { complete: keysAtRisk === 0, handedOver, keysAtRisk, stays: false }
     return reason === null || keysAtRisk === 0 ? outcome : { ...outcome, reason }

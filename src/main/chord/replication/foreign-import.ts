@@ -22,7 +22,7 @@ export interface ForeignImportDeps extends ViewDiscoveryDeps {
   readonly self: NodeRef
   readonly ring: Ring
   readonly storage: Storage
-  readonly serving: RequestRouter
+  readonly router: RequestRouter
   readonly clock: Clock
   leaves(): boolean
   /** The foreign node gave away everything because it is leaving, so it must not get the range back. */
@@ -60,7 +60,7 @@ export class ForeignImport {
 
   /** Stores a batch, and serves the range after the final one. Throws ChordError `unavailable` to request a retry. */
   async take({ from, records, range }: ImportRequest, timeoutMs: number): Promise<ResponseOf<'bringHome'>> {
-    const { replica, serving, storage, self, clock } = this.#deps
+    const { replica, router, storage, self, clock } = this.#deps
     this.#checkStays()
     // The reply to the final call was lost, and the range may since have moved on.
     if (range.end === from.id && clock.now() < (this.#left.get(from.life) ?? -Infinity) + GONE_MS)
@@ -68,7 +68,7 @@ export class ForeignImport {
     const acceptor = replica.acceptorAt(range.end)
     // The reply to the final call was lost, or another node had this range before. Older records replace nothing.
     if (acceptor !== undefined && replica.coordinates(acceptor)) {
-      const { refused } = await serving.bringHome({ from, records, range: null }, timeoutMs)
+      const { refused } = await router.bringHome({ from, records, range: null }, timeoutMs)
       // The sender drops what is acknowledged, and the range may be moving back to it.
       if (refused.length > 0 || acceptor.promised !== null)
         throw new ChordError('unavailable', `range is being handed over: ${range.end}`)
@@ -81,7 +81,7 @@ export class ForeignImport {
     for (const record of records) {
       if (!inArc(range.start, record.keyId, range.end))
         throw new ChordError('invalid', `record is outside the range: ${record.keyId}`)
-      storage.keepCopy(record)
+      storage.storeCopy(record)
     }
     await storage.store.flushed()
     if (range.whole) {

@@ -91,7 +91,7 @@ export class Merges {
 
   async #merge(first: View, second: View): Promise<boolean> {
     const { viewChange, storage } = this.#deps
-    return (await this.#tie(first, second)) && viewChange.change(second, [merged(first, second, storage.givenMs)])
+    return (await this.#tie(first, second)) && viewChange.change(second, [merged(first, second, storage.issuedMs)])
   }
 
   /** Resolves to whether every member has tied the view, and so is fenced in it. */
@@ -110,13 +110,13 @@ export class Merges {
   }
 }
 
-/** `givenMs` is the wall time of the last version that their coordinator assigned. */
-function merged(first: View, second: View, givenMs: number): View {
+/** `issuedMs` is the wall time of the last version that their coordinator assigned. */
+function merged(first: View, second: View, issuedMs: number): View {
   return {
     ...second,
     start: first.start,
     epoch: Math.max(first.epoch, second.epoch) + MERGE_EPOCHS,
-    floorMs: Math.max(first.floorMs, givenMs),
+    floorMs: Math.max(first.floorMs, issuedMs),
     lostMs: Math.max(first.lostMs, second.lostMs),
     partedMs: Math.max(first.partedMs, second.partedMs)
   }

@@ -75,7 +75,7 @@ export class RangeManager {
   /** Receives ranges from foreign nodes. */
   readonly foreignImport: ForeignImport
   /** Serves reads and writes. */
-  readonly serving: RequestRouter
+  readonly router: RequestRouter
   /** One for each view that this node coordinates. */
   #coordinators: readonly Coordinator[] = []
   #closed = false
@@ -99,7 +99,7 @@ export class RangeManager {
     })
     this.#liveness = liveness
     this.#suspects = suspects
-    peers.onLife((id, life) => {
+    peers.onIncarnationSeen((id, life) => {
       liveness.spoke(life)
       suspects.spoke(id)
     })
@@ -113,7 +113,7 @@ export class RangeManager {
       ...{ ...deps, self, replica, sync, liveness, tombstones: this.#tombstones },
       foreignExport: new ForeignExport({ ...deps, replica }),
       leaves: () => this.#decommission.leaves,
-      coordinatorOf: (view: View) => this.#coordinatorOf(view)
+      localCoordinatorFor: (view: View) => this.#localCoordinatorFor(view)
     }
     this.#viewChange = new ViewChange({ ...shared, suspects, audience: () => this.#audience })
     this.#learners = new Learners({ ...shared, self: self.id })
@@ -123,14 +123,14 @@ export class RangeManager {
       viewChange: this.#viewChange,
       learners: this.#learners,
       replicas: () => deps.ring.copies,
-      leavesWith: (id) => this.#decommission.isWithIt(id),
+      leavesWith: (id) => this.#decommission.leavesWith(id),
       recheck: () => this.recheck()
     })
     this.#takeover = new Takeover({ ...shared, suspects, mayClaim: () => this.#mayClaim })
-    this.serving = new RequestRouter(shared)
+    this.router = new RequestRouter(shared)
     this.foreignImport = new ForeignImport({
       ...shared,
-      serving: this.serving,
+      router: this.router,
       audience: () => this.#audience,
       gaveAll: (incarnation) => this.#reconciler.gave(incarnation)
     })
@@ -139,11 +139,11 @@ export class RangeManager {
       reconciler: this.#reconciler,
       takeover: this.#takeover,
       orphans: this.#orphans,
-      serving: this.serving
+      router: this.router
     })
     replica.onChange((before) => this.#onReplicaChanged(before))
     storage.onStored((record, past) => {
-      this.serving.coordinatorAt(record.keyId)?.replicate(record, past)
+      this.router.coordinatorAt(record.keyId)?.replicate(record, past)
       this.#reconciler.onStored(record)
     })
   }
@@ -163,7 +163,7 @@ export class RangeManager {
     return this.#decommission.leaves ? ring.isOnRing && !this.#orphans.none : membership.takesPart
   }
 
-  #coordinatorOf(view: View): Coordinator | undefined {
+  #localCoordinatorFor(view: View): Coordinator | undefined {
     return this.#coordinators.find((one) => one.view === view)
   }
 
@@ -235,7 +235,7 @@ export class RangeManager {
     this.#viewChange.close()
     this.#learners.close()
     for (const one of this.#coordinators) one.close()
-    this.serving.close()
+    this.router.close()
   }
 
   /** The views that this node coordinates. */
@@ -246,7 +246,7 @@ export class RangeManager {
   }
 
   #toRangeView({ view, promised }: Acceptor): RangeView {
-    const isReachable = this.#coordinatorOf(view)?.isReachable !== false && !this.#viewChange.isStuck(view)
+    const isReachable = this.#localCoordinatorFor(view)?.isReachable !== false && !this.#viewChange.isStuck(view)
     return {
       start: view.start,
       end: view.end,
@@ -296,11 +296,11 @@ export class RangeManager {
       const { start, end, epoch } = one.view
       emit({ type: 'view-ended', node: self.id, start, end, epoch })
     }
-    this.#coordinators = coordinated.map(({ view }) => this.#coordinatorOf(view) ?? this.#startCoordinator(view))
-    this.serving.setCoordinators(this.#coordinators.filter((_, i) => coordinated[i]?.promised === null))
+    this.#coordinators = coordinated.map(({ view }) => this.#localCoordinatorFor(view) ?? this.#startCoordinator(view))
+    this.router.setCoordinators(this.#coordinators.filter((_, i) => coordinated[i]?.promised === null))
     storage.serve(this.#servedFrom(), 'view changed')
     this.#reportIfServing()
-    this.serving.onViewsChanged()
+    this.router.onViewsChanged()
     // The new coordinator has all records in the range. Replicas left here would go stale.
     const gaveAway = before.acceptors.some(
       (one) => this.replica.coordinates(one) && acceptorOf(this.replica.state, one.view) === undefined

@@ -61,7 +61,7 @@ export interface ViewReconcilerDeps {
   leaves(): boolean
   /** Whether another node is leaving together with this one, and so cannot take anything over. */
   leavesWith(id: Id): boolean
-  coordinatorOf(view: View): Coordinator | undefined
+  localCoordinatorFor(view: View): Coordinator | undefined
   /**
    * Checks the ranges again without waking a maintenance round. A view may wait a long time for an unresponsive member,
    * and a node that is never calm would never hand off its orphans.
@@ -206,7 +206,7 @@ export class ViewReconciler {
       const isTheirs = this.#deps.ring.state.pred === plan.arc.end
       const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
       // Only the coordinator holds all records, so only it can tell which of a learner's records were deleted.
-      const epoch = this.#deps.coordinatorOf(view) === undefined ? 0 : view.epoch
+      const epoch = this.#deps.localCoordinatorFor(view) === undefined ? 0 : view.epoch
       const arc = { ...plan.arc, epoch, forgottenMs: view.forgottenMs }
       for (const id of plan.who) learners.catchUp(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
     }
@@ -345,7 +345,7 @@ export class ViewReconciler {
   /** Runs anti-entropy in both directions between the coordinator and each member. */
   #compare(view: View, calm: boolean): void {
     const name = textOf(view)
-    const coordinator = this.#deps.coordinatorOf(view)
+    const coordinator = this.#deps.localCoordinatorFor(view)
     if (coordinator === undefined || this.#comparing.has(name)) return
     if (view.members.length === 1) return this.#collectOrMerge(view, Number.POSITIVE_INFINITY)
     const inSyncAtMs = this.#inSyncAtMs.get(name)

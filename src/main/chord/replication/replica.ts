@@ -1,8 +1,8 @@
 /**
  * The member side of replication. A replica stores the records that a coordinator sends (`replicate`), confirms that a
  * view is still current (`confirm`), acts as a Paxos acceptor in view changes (`prepare`, `accept`), and serves
- * anti-entropy. The rules are pure functions in acceptor-steps.ts; this class holds their state, which other modules
- * read.
+ * anti-entropy. The rules are pure functions in acceptor-steps.ts; this class holds their state. Promises and ceilings
+ * live only in memory, which is safe because a restarted node is a new incarnation and no member of its old views.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -63,8 +63,8 @@ export class Replica {
     return Math.max(this.#reportedCeilingMs, this.#deps.storage.latestMs)
   }
 
-  /** Notes that another node may have assigned versions up to this wall time. */
-  raiseVersionFloor(untilMs: number): void {
+  /** Notes that another node may have assigned versions up to this wall time, unless its clock is a day ahead. */
+  noteCeiling(untilMs: number): void {
     this.#reportedCeilingMs = Math.max(this.#reportedCeilingMs, plausibleCeiling(untilMs, this.#deps.clock.wall()))
   }
 
@@ -127,7 +127,7 @@ export class Replica {
   #support(from: Incarnation, view: ViewName, ceilingMs: number): AcceptorReply {
     const { onContact, clock } = this.#deps
     onContact(from)
-    this.raiseVersionFloor(ceilingMs)
+    this.noteCeiling(ceilingMs)
     return this.#apply(member.support(this.#state, from, view, plausibleCeiling(ceilingMs, clock.wall())))
   }
 
@@ -178,7 +178,7 @@ export class Replica {
     const { storage, peers, clock } = this.#deps
     const tombstones: StoredRecord[] = []
     for (const record of records) {
-      const stored = storage.keepCopy(record)
+      const stored = storage.storeCopy(record)
       if (stored !== null && stored !== record) tombstones.push(stored)
     }
     const nowMs = clock.now()

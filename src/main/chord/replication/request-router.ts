@@ -7,7 +7,7 @@ import { countOf } from '../../../shared/consistency'
 import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { sameIncarnation } from '../incarnation'
-import { aged } from '../records/recent-writes'
+import { withRetryAge } from '../records/recent-writes'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
 import type { DataReply, RequestOf, ResponseOf, StoredRecord, WriteRequest } from '../messages'
@@ -34,7 +34,7 @@ export interface RequestRouterDeps {
   readonly membership: Membership
   readonly clock: Clock
   /** This node's coordinator for the view; undefined if another node coordinates it. */
-  coordinatorOf(view: View): Coordinator | undefined
+  localCoordinatorFor(view: View): Coordinator | undefined
 }
 
 export class RequestRouter {
@@ -83,7 +83,7 @@ export class RequestRouter {
     }
     const arrivedMs = this.#deps.clock.now()
     return this.#serveAsCoordinator(keyId, timeoutMs, (one, leftMs, wasStored) =>
-      one.write(aged(request, this.#deps.clock.now() - arrivedMs, wasStored), leftMs)
+      one.write(withRetryAge(request, this.#deps.clock.now() - arrivedMs, wasStored), leftMs)
     )
   }
 
@@ -174,7 +174,8 @@ export class RequestRouter {
       // A view change is in progress, or the coordinator is down and this node is about to replace it.
       if (!(await this.#awaitViewChange(leftMs * WAIT_SHARE))) {
         const { start, end, members } = acceptor.view
-        const reached = this.#deps.coordinatorOf(acceptor.view)?.reached ?? this.#liveMembers(acceptor.view).length
+        const reached =
+          this.#deps.localCoordinatorFor(acceptor.view)?.reached ?? this.#liveMembers(acceptor.view).length
         return { kind: 'unreachable', start, end, reached, copies: members.length }
       }
     }

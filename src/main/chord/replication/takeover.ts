@@ -147,7 +147,7 @@ export class Takeover {
   #learn({ views, ceilingMs }: ResponseOf<'viewsOf'>): void {
     const { replica } = this.#deps
     replica.install(views)
-    replica.raiseVersionFloor(ceilingMs)
+    replica.noteCeiling(ceilingMs)
   }
 
   async #queryAndClaim(): Promise<void> {

@@ -1,8 +1,12 @@
 /**
  * A view is a replica configuration, as in Viewstamped Replication: the nodes that store one range (arc) of the key
- * ring. The members of a view choose its successor by Paxos, so the views of a key form a sequence with rising epochs.
- * Two views with the same epoch overlap only if live members were wrongly declared dead; `outranks` in
- * acceptor-steps.ts then breaks the tie. See docs/replication.md.
+ * ring. When the ring pointers change or a member dies, the members choose the next view by Paxos, so the views of a key
+ * form a sequence with rising epochs. The proposer fences a majority, collects their records and pushes them to the new
+ * members before the next view is accepted (view-change-steps.ts); requests wait meanwhile.
+ *
+ * `quorum` and `all` requests are linearizable unless a majority of a view dies (see `lossy`) or the key is also written
+ * with a replica count. Two views with the same epoch overlap only if live members were wrongly declared dead;
+ * `outranks` in acceptor-steps.ts then breaks the tie. See docs/replication.md.
  */
 import type { Arc } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'

@@ -68,9 +68,9 @@ export function join(self: Id, contact: Id, reply: NeighboursReply, r: number): 
 }
 
 /**
- * Drops a failed head. The proof needs r entries, so a full list is padded with the id right after its last entry,
- * which skips no node. There is no padding if that id is this node's own, or in the bootstrap phase, where the list
- * just shrinks, down to [self].
+ * Drops a failed head. The proof needs r entries, so a full list is padded with a fictitious node at the id right after
+ * its last entry, which skips no node and counts as down. There is no padding if that id is this node's own, or in the
+ * bootstrap phase, where the list just shrinks, down to [self].
  */
 export function dropHead(space: IdSpace, state: RingState, r: number): RingState {
   const rest = state.succ.slice(1)

@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { clockwiseFrom, type Id, SPACE_160, toId } from '../../../shared/ids'
-import { firstAtOrAfter, placeAfter, PlacedRing } from '../../verify/paper/placed-ring'
+import { firstAtOrAfter } from '../../../shared/ideal-ring'
+import { placeAfter, PlacedRing } from '../../verify/paper/placed-ring'
 import { SimRandom } from '../../sim/random'
 import type { RequestOutcome } from './requests'
 

@@ -72,6 +72,7 @@ export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean
 /**
  * Runs `send` against the key's owner, with retries. Throws ChordError: `unavailable` if too few replicas are reachable
  * or the owner is full; `timeout` if no owner replied in time, or if the outcome of a write is unknown.
+ * A write that fails with either code may still have been stored.
  */
 export async function atOwner(deps: LookupDeps, request: OwnerRequest, send: CallOwner): Promise<RequestOutcome> {
   const { clock } = deps
@@ -153,7 +154,7 @@ class Attempts {
   }
 
   /**
-   * Time during which the lab's user holds a message does not count. However, a write that may have been applied is
+   * Time during which fault injection holds a message does not count. However, a write that may have been applied is
    * retried for one timeout at most, because nodes remember its operation id only briefly.
    */
   get deadlineMs(): number {

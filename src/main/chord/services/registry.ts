@@ -13,13 +13,13 @@ import { TimeInvariants } from './time/invariants'
 export type AnyServiceContext = ServiceContext<ServiceMethods, never>
 export type AnyService = Service<ServiceMethods, object, never, Record<string, unknown>>
 
-export const MAKE = {
+export const SERVICE_FACTORIES = {
   time: (context) => new TimeService(context as never) as unknown as AnyService,
   kademlia: (context) => new Kademlia(context as never) as unknown as AnyService,
   raft: (context) => new RaftGroup(context as never) as unknown as AnyService
 } satisfies { [S in ServiceName]: (context: AnyServiceContext) => AnyService }
 
-export const WATCHES = {
+export const INVARIANT_CHECKERS = {
   time: () => new TimeInvariants(),
   kademlia: () => new KademliaInvariants(),
   raft: () => new RaftInvariants()

@@ -9,7 +9,7 @@ import type { RequestOf, ResponseOf } from '../messages'
 import type { Peers } from '../peers'
 import type { DurableState, Random } from '../ports'
 import type { DisciplinedClock } from '../disciplined-clock'
-import { type AnyServiceContext, type AnyService, MAKE } from './registry'
+import { type AnyServiceContext, type AnyService, SERVICE_FACTORIES } from './registry'
 import { SERVICE_OF, type ServiceMethod } from './methods'
 
 export interface ServicesDeps {
@@ -73,7 +73,7 @@ export class Services {
     if (this.#isHalted) throw new ChordError('unavailable', `node stopped: ${this.#deps.self.id}`)
     let service = this.#running.get(name)
     if (service === undefined) {
-      service = MAKE[name](this.#contextOf(name))
+      service = SERVICE_FACTORIES[name](this.#contextOf(name))
       this.#running.set(name, service)
     }
     return service

@@ -3,6 +3,7 @@ import { execFile, spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { SPACE_160 } from '../../../shared/ids'
+import { idealNeighbours } from '../../../shared/ideal-ring'
 import { defineCommand, flag, OptionError, type Values } from '../../startup/options'
 import { RingClient } from '../../rpc/client/client'
 import { EXIT } from '../../startup/exit-codes'
@@ -189,15 +190,15 @@ class Ring {
 /** The first deviation from the ideal ring, or null. */
 async function wrongOf(nodes: readonly NetnsHost[]): Promise<string | null> {
   const sorted = [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1))
-  const at = (i: number): string => sorted[(i + sorted.length) % sorted.length]?.id as string
+  const ids = sorted.map(({ id }) => id)
   const found = await Promise.all(
-    sorted.map(async ({ address }, i) => {
+    sorted.map(async ({ id, address }) => {
       const client = new RingClient(address, { timeoutMs: 2000 })
       try {
         const { predecessor, successors } = await client.neighbours()
-        const expected = Array.from({ length: Math.min(SUCCESSORS, sorted.length - 1) }, (_, k) => at(i + k + 1))
-        if (predecessor.id !== at(i - 1)) return `${address} has the predecessor ${predecessor.id}, not ${at(i - 1)}`
-        const have = successors.map(({ id }) => id).slice(0, expected.length)
+        const { predecessor: before, successors: expected } = idealNeighbours(ids, id, SUCCESSORS)
+        if (predecessor.id !== before) return `${address} has the predecessor ${predecessor.id}, not ${before}`
+        const have = successors.map((one) => one.id).slice(0, expected.length)
         return have.join() === expected.join() ? null : `${address} has the successors ${have.join(' ')}`
       } catch (cause) {
         return `${address} does not answer: ${(cause as Error).message}`

@@ -146,7 +146,7 @@ export class Api {
 
   /** A request that arrives right after startup is meant for the initial ring, so wait for it. */
   async #untilStarted(): Promise<void> {
-    const starting = this.#options.source.toCome()
+    const starting = this.#options.source.pendingStart()
     if (starting === null) return
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<never>((_, reject) => {

@@ -22,7 +22,7 @@ export interface RestSource {
   /** `host:port` of any known node; undefined for others. */
   addressOf(id: Id): string | undefined
   /** Settles when the initial nodes have started or failed to; null if none are starting. */
-  toCome(): Promise<unknown> | null
+  pendingStart(): Promise<unknown> | null
   /** Runs one request. `from` names one of `nodes()`; by default any is used. */
   call<C extends KeyCommand>(command: C, request: Accepted<C>): Promise<Reply<C>>
   /**
@@ -68,7 +68,7 @@ export class LabSource implements RestSource {
     return this.#byId.get(id)?.address
   }
 
-  toCome(): Promise<unknown> | null {
+  pendingStart(): Promise<unknown> | null {
     return startingRing(this.#lab)
   }
 

@@ -15,7 +15,7 @@ import { type Id, shortId } from '../../../shared/ids'
 import { MAX_FAULTS } from '../../../shared/limits'
 import { latencyOf } from '../../../shared/formats/snapshot'
 import { plural } from '../../../shared/util/words'
-import type { FaultOrder } from '../../faults/schedule'
+import type { FaultRequest } from '../../faults/schedule'
 import { LabFailure } from '../../host/failure'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
@@ -26,9 +26,9 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
   const idOf = (text: string): string => findNode(model.nodes, text).id
 
   /** Sets faults whose nodes are named as the user typed them. Changes nothing if it throws. */
-  const set = (action: string, faults: readonly Fault[], order: Omit<FaultOrder, 'faults'>) => {
+  const set = (action: string, faults: readonly Fault[], order: Omit<FaultRequest, 'faults'>) => {
     const { when } = order
-    const ready: FaultOrder = {
+    const ready: FaultRequest = {
       ...order,
       faults: faults.map((fault) => renamedFault(fault, idOf)),
       when: when === undefined ? undefined : renamed(when, idOf)
@@ -104,7 +104,7 @@ function decide(lab: LabContext, { held, decision, ms }: Accepted<'held.decide'>
   return lab.act('held.decide', text, [], () => lab.host.call('decide', { held: held ?? null, decision, ms: ms ?? 0 }))
 }
 
-function check(lab: LabContext, { faults, when, flap }: FaultOrder): void {
+function check(lab: LabContext, { faults, when, flap }: FaultRequest): void {
   const error = faultsError(faults, when)
   if (error !== null) throw new LabFailure('invalid', error)
   const steady = flap === undefined || flap === null ? undefined : faults.find(({ kind }) => STEADY.has(kind))
@@ -116,7 +116,7 @@ function check(lab: LabContext, { faults, when, flap }: FaultOrder): void {
 /** Faults that cannot flap. */
 const STEADY: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>(['crash', 'hang', 'hold', 'clock'])
 
-function startWords({ when, afterMs, forMs }: FaultOrder): string {
+function startWords({ when, afterMs, forMs }: FaultRequest): string {
   const start = when === undefined ? '' : ` when ${wordsOf(when, shortId)}`
   const after = afterMs === undefined ? '' : ` after ${afterMs} ms`
   return `${start}${after}${forMs === undefined ? '' : ` for ${forMs} ms`}`

@@ -7,7 +7,7 @@ import { LIVE_STATES, type NodeState } from '../../../shared/model'
 import { type ServiceName, SERVICES } from '../../../shared/services'
 import type { ServicesView, ServiceViolation } from '../../../shared/services/views'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../../chord/services/service'
-import { WATCHES } from '../../chord/services/registry'
+import { INVARIANT_CHECKERS } from '../../chord/services/registry'
 
 /** How long a violation that can heal may last before it counts as broken. */
 const HEAL_MS = 4000
@@ -69,7 +69,7 @@ export class ServiceHealth {
   #checker(service: ServiceName): InvariantChecker<object> {
     let checker = this.#checkers.get(service)
     if (checker === undefined) {
-      checker = WATCHES[service]() as unknown as InvariantChecker<object>
+      checker = INVARIANT_CHECKERS[service]() as unknown as InvariantChecker<object>
       this.#checkers.set(service, checker)
     }
     return checker

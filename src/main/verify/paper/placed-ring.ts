@@ -11,8 +11,6 @@ import { MemoryNetwork } from '../../sim/memory-network'
 import { SimClock } from '../../sim/clock'
 import { SimRandom } from '../../sim/random'
 
-export { firstAtOrAfter } from '../../../shared/ideal-ring'
-
 /** One-way latency, ms: half the round trip measured between two nodes on one host. */
 const LATENCY_MS = 0.015
 const RPC_TIMEOUT_MS = 500

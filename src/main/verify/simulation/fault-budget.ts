@@ -30,15 +30,15 @@ export function mayFail(world: World, how: 'crash' | 'leave', ...victims: readon
  * the last that it applies before the next failure. Every state that a node may reach appears in one of the rings.
  */
 export function layers(world: World, now: ReadonlyMap<Id, Belief>): ReadonlyMap<Id, Belief>[] {
-  world.network.forgetOldTellings()
+  world.network.pruneAnnouncements()
   const beliefs = new Map([...now].map(([id, belief]) => [id, [belief]]))
   for (const adoption of world.network.adoptions) {
-    const known = beliefs.get(adoption.asker) ?? []
+    const known = beliefs.get(adoption.adopter) ?? []
     const [first, last] = [known[0], known[known.length - 1]]
     const next = [adopt(adoption, last, world.profile.successors)]
     if (first !== last) next.push(adopt(adoption, first, world.profile.successors))
     const added = next.filter((one) => one !== null)
-    if (added.length > 0) beliefs.set(adoption.asker, [...known, ...added])
+    if (added.length > 0) beliefs.set(adoption.adopter, [...known, ...added])
   }
   const depth = Math.max(1, ...[...beliefs.values()].map((one) => one.length))
   return Array.from(
@@ -62,7 +62,7 @@ function addressed(world: World): Map<Id, Set<Id>> {
     // A node that is alone in its list probes every peer that it knows of.
     add(id, node.successors()[0]?.id === id ? world.slots.map((slot) => node.ref(slot.id)) : node.successors())
   }
-  for (const { asker: caller, answer } of world.network.adoptions) add(caller, [answer.node, ...answer.successors])
+  for (const { adopter: caller, answer } of world.network.adoptions) add(caller, [answer.node, ...answer.successors])
   return known
 }
 
@@ -104,7 +104,7 @@ function survives(
 }
 
 /** A node's pointers after it applies a reply; null if the reply changes nothing. */
-function adopt({ asker: caller, answer }: Adoption, belief: Belief | undefined, r: number): Belief | null {
+function adopt({ adopter: caller, answer }: Adoption, belief: Belief | undefined, r: number): Belief | null {
   const head = answer.node.id
   const reported = { pred: answer.predecessor.id, succ: answer.successors.map((ref) => ref.id) }
   if (head === caller) return null

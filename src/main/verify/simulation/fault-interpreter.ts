@@ -7,7 +7,7 @@ import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from
 import type { Id } from '../../../shared/ids'
 import type { RingFacts } from '../../faults/conditions'
 import type { FaultableMessage } from '../../faults/message'
-import { type FaultOrder, FaultSchedule } from '../../faults/schedule'
+import { type FaultRequest, FaultSchedule } from '../../faults/schedule'
 import type { Slot } from './slot'
 import type { World } from './world'
 
@@ -44,7 +44,7 @@ export class SimFaults {
   }
 
   /** Sets faults. Immediate ones are in effect when it resolves, within the same simulation event. */
-  async set(order: FaultOrder): Promise<FaultView[]> {
+  async set(order: FaultRequest): Promise<FaultView[]> {
     const views = await this.#schedule.set(order)
     const [view] = views
     if (view !== undefined && order.when !== undefined && isMessage(order.when)) this.#await(order.when, view.group)

@@ -29,7 +29,7 @@ const MUTANTS: Readonly<Record<string, Mutant>> = {
     file: 'replication/decommission',
     change: (original) => {
       const { prototype } = original.Decommission as typeof Decommission
-      prototype.isWithIt = () => false
+      prototype.leavesWith = () => false
       return original
     },
     breaks: 'M2 a leaving machine gives to others'

@@ -151,10 +151,10 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
-        const { keepCopy } = prototype
-        prototype.keepCopy = function forgetful(this: Storage, record): ReturnType<Storage['keepCopy']> {
+        const { storeCopy } = prototype
+        prototype.storeCopy = function forgetful(this: Storage, record): ReturnType<Storage['storeCopy']> {
           this.store.forgotten = []
-          return keepCopy.call(this, record)
+          return storeCopy.call(this, record)
         }
         return original
       }
@@ -180,14 +180,14 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
-        const { write, keepCopy } = prototype
+        const { write, storeCopy } = prototype
         prototype.write = function forgetful(this: Storage, request): ReturnType<Storage['write']> {
           const reply = write.call(this, request)
           if (request.deleted) this.store.delete(request.keyId, request.key)
           return reply
         }
-        prototype.keepCopy = function forgetful(this: Storage, record): ReturnType<Storage['keepCopy']> {
-          const stored = keepCopy.call(this, record)
+        prototype.storeCopy = function forgetful(this: Storage, record): ReturnType<Storage['storeCopy']> {
+          const stored = storeCopy.call(this, record)
           if (record.deleted) this.store.delete(record.keyId, record.key)
           return stored
         }
@@ -229,9 +229,9 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
-        const { keepCopy } = prototype
-        prototype.keepCopy = function asItComes(this: Storage, record): ReturnType<Storage['keepCopy']> {
-          const stored = keepCopy.call(this, record)
+        const { storeCopy } = prototype
+        prototype.storeCopy = function asItComes(this: Storage, record): ReturnType<Storage['storeCopy']> {
+          const stored = storeCopy.call(this, record)
           this.store.set(record)
           return stored
         }
