@@ -70,5 +70,5 @@ test('the result of a Raft get is checked against `finds`', async () => {
   ]
   const { failures } = await new Engine(scenario({ steps }), new SimDriver()).run()
   expect(failures).toEqual(['step 4: config/colour expected to be "blue": "red"'])
-  expect(() => scenario({ steps: [order({ do: 'compact' }, { finds: {} })] })).toThrow('goes with the get of a group')
+  expect(() => scenario({ steps: [order({ do: 'compact' }, { finds: {} })] })).toThrow('valid only with a Raft get')
 })

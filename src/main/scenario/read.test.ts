@@ -60,7 +60,7 @@ describe('a scenario that cannot be played', () => {
       scenario({
         steps: [{ faults: [50, 60].map((percent) => ({ kind: 'drop', from: 'n0', to: null, percent })) }]
       }),
-      [/steps.0.faults: contradicting faults: drop n0>\*/]
+      [/steps.0.faults: conflicting faults: drop n0>\*/]
     ],
     [
       scenario({ mutants: { 'original-1999': 'D4' }, steps: [{ add: 1 }, { put: { a: 'b' } }] }),

@@ -44,9 +44,9 @@ test('a snapshot whose recording is damaged opens alone, and the window says so'
 })
 
 test('a document that changed since it was written opens, and the window says so until it is closed', async () => {
-  warning = 'document is not as it was written'
+  warning = 'document checksum does not match'
   await openSnapshotFile(new File([text], 'a.torus.json'))
-  expect(windowStore.get().toasts.map((one) => one.text)).toContain('a.torus.json: document is not as it was written')
+  expect(windowStore.get().toasts.map((one) => one.text)).toContain('a.torus.json: document checksum does not match')
   expect(windowStore.get().snapshot?.isChanged).toBe(true)
   restoreSnapshot()
   expect(windowStore.get().confirmation?.text).toMatch(/The file has changed since it was written\.$/)

@@ -15,7 +15,7 @@ const shown = (seen: Partial<WorkloadView>): string => {
 it('reports a load with no answers as not checked, even if an older recording has a verdict', () => {
   expect(shown({})).toBe('Not checked: nothing was answered.')
   expect(shown({ verdict: NOTHING })).toBe('Not checked: nothing was answered.')
-  expect(shown({ answered: 3 })).toBe('Not checked: no answered read could be judged.')
+  expect(shown({ answered: 3 })).toBe('Not checked: no read could be checked.')
 })
 
 it('says nothing before a load is over, and the verdict of one that was checked', () => {

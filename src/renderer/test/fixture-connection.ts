@@ -244,7 +244,7 @@ export class FixtureConnection implements LabConnection {
       return {}
     },
     'lab.reopen': () => {
-      if (this.parked === null) throw new Refused('conflict', `lab has nodes already: ${this.ring.nodes.size}`)
+      if (this.parked === null) throw new Refused('conflict', `lab already has nodes: ${this.ring.nodes.size}`)
       this.#replace(this.parked, null)
       const nodes = this.ring.liveIds()
       return { nodes, down: this.ring.nodes.size - nodes.length }

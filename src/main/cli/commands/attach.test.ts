@@ -85,7 +85,7 @@ test('nodes that refuse the token are seen from outside, and nothing about them 
   const [, id = ''] = ring.ids
   expect(nodeOf(lab, id)).toMatchObject({ outside: true, fingers: [] })
   expect((await refusal(lab, 'node.crash', { node: id })).message).toBe(
-    `node is seen from outside, and takes no commands: ${id}`
+    `node is only visible from outside and takes no commands: ${id}`
   )
 })
 
@@ -167,7 +167,7 @@ test("a TLS ring is shown to a certificate holder, within the certificate's role
   const missing = join(folder, 'missing')
   expect((await refusal(lab, 'ring.attach', { address, token: TOKEN, tls: missing })).message).toContain(missing)
   expect((await refusal(lab, 'ring.attach', { address, token: TOKEN })).message).toBe(
-    `node refuses: ${address}: it speaks TLS, and no certificate was shown`
+    `node refuses: ${address}: it uses TLS, but no certificate was presented`
   )
   const { outside } = await ok(lab, 'ring.attach', { address, token: TOKEN, tls: await certificate('admin') })
   expect(outside).toEqual([])
@@ -199,7 +199,7 @@ test("a TLS ring is shown to a certificate holder, within the certificate's role
     message: 'role may not ask for crash: observer'
   })
   expect(await refusal(looker, 'node.add', {})).toMatchObject({
-    message: 'no node of the ring vouches for one of this lab: role may not ask for enroll: observer'
+    message: 'no ring node will enroll a lab node: role may not ask for enroll: observer'
   })
 })
 
@@ -220,7 +220,7 @@ test('a ring that requires tokens admits lab nodes, which then admit only its no
     return client.ping().then(() => 'welcome', String)
   }
   expect(await errorOf(Credentials.none)).toContain('token is missing')
-  expect(await errorOf(Credentials.showing(TOKEN))).toContain('token is of no node of the ring')
+  expect(await errorOf(Credentials.showing(TOKEN))).toContain('token is not the peer token')
   expect(await errorOf(Credentials.ofRing(SECRET))).toBe('welcome')
 })
 
@@ -235,6 +235,6 @@ test('a bad address, a missing node, another ring or a second ring is named, and
   expect(await errorOf(node.address)).toBe(`ring with another id width: ${node.address} has ids of 2 bytes`)
   expect(lab.model.nodes.size).toBe(0)
   expect(await refusal(narrow, 'ring.attach', { address: node.address })).toMatchObject({
-    message: 'lab has a ring of its own: 1 node (reset it first)'
+    message: 'lab already has a ring: 1 node (reset it first)'
   })
 })

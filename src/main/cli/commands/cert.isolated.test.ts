@@ -34,10 +34,10 @@ test('nodes issue their own certificates, clients are issued one, and all others
   expect((await ran('status', ...at)).out).toContain('2 nodes · each names the next')
 
   const statusError = async (...args: string[]): Promise<string> => (await ran('status', '--at', first, ...args)).err
-  expect(await statusError()).toContain(`node refuses: ${first}: it speaks TLS, and no certificate was shown`)
+  expect(await statusError()).toContain(`node refuses: ${first}: it uses TLS, but no certificate was presented`)
   await ran('cert', '--tls', join(folder, 'foreign'), '--out', other)
   const foreign = await ran('status', '--at', first, '--tls', other)
-  const ofAnother = 'certificate is of another ring'
+  const ofAnother = 'certificate is for another ring'
   expect([foreign.code, foreign.err]).toEqual([2, expect.stringContaining(`node refuses: ${first}: ${ofAnother}`)])
   const join2 = await ran('node', '--join', first, '--tls', join(folder, 'foreign'))
   expect([join2.code, join2.err]).toEqual([
@@ -45,7 +45,7 @@ test('nodes issue their own certificates, clients are issued one, and all others
     expect.stringContaining(`join address refuses this node: ${first}: ${ofAnother}`)
   ])
   const plain = await ran('node', '--join', first)
-  expect(plain.err).toContain(`join address refuses this node: ${first}: it speaks TLS, and no certificate was shown`)
+  expect(plain.err).toContain(`join address refuses this node: ${first}: it uses TLS, but no certificate was presented`)
   const short = join(folder, 'short')
   await ran('cert', '--tls', ring, '--out', short, '--expires', '1s')
   await vi.waitFor(async () => expect(await statusError('--tls', short)).toContain('certificate.pem expired: 2'))
@@ -53,7 +53,7 @@ test('nodes issue their own certificates, clients are issued one, and all others
   expect((await ran('cert', '--tls', ring, '--revoke', serial)).code).toBe(0)
   expect(readFileSync(join(ring, 'revoked.txt'), 'utf8')).toBe(`${serial}\n`)
   await vi.waitFor(async () =>
-    expect(await statusError('--tls', client)).toContain(`certificate is not taken: ${serial}`)
+    expect(await statusError('--tls', client)).toContain(`certificate is not accepted: ${serial}`)
   )
 }, 120_000)
 

@@ -63,7 +63,7 @@ test("a caller without the ring's token is rejected with a one-line error", asyn
     expect.stringMatching(/join address refuses this node: .*token is missing/)
   ])
   const other = await ran('node', '--join', first, '--ring-secret', join(folder, 'other'))
-  expect([other.code, other.err]).toEqual([2, expect.stringMatching(/token is of another ring: [0-9a-f]{8}, not /)])
+  expect([other.code, other.err]).toEqual([2, expect.stringMatching(/token is for another ring: [0-9a-f]{8}, not /)])
 })
 
 test('a bad role, time or secret is named', async () => {

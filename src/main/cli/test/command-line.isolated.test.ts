@@ -185,7 +185,7 @@ describe('a lab', () => {
       expect(await load(file, '--yes', ...where)).toEqual({
         code: 0,
         out: 'stored 2 keys\n',
-        err: `${file}: columns left out: "Note"\n1 of 2 keys already exists and will be overwritten\n`
+        err: `${file}: columns ignored: "Note"\n1 of 2 keys already exists and will be overwritten\n`
       })
       const values = [`${key}-1`, `${key}-2`].map(async (one) => (await ran('get', one, ...where)).out)
       expect(await Promise.all(values)).toEqual(['new', 'a;b'])
@@ -222,7 +222,7 @@ describe('a lab', () => {
     expect(await ran('snapshot', 'check', file)).toMatchObject({
       code: 0,
       out: expect.stringContaining('3 nodes, 9 keys'),
-      err: expect.stringContaining('document is not as it was written')
+      err: expect.stringContaining('document checksum does not match')
     })
     writeFileSync(file, '{}')
     expect(await ran('snapshot', 'check', file)).toMatchObject({

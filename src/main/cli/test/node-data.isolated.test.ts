@@ -119,7 +119,7 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where none can be mo
     const putLarge = () => withClient((client) => client.put('large', LARGE))
     await expect(putLarge()).rejects.toMatchObject({
       code: 'unavailable',
-      message: expect.stringMatching(/disk takes no writes: .*make room/)
+      message: expect.stringMatching(/disk is refusing writes: .*make room/)
     })
     // A node that stops now restarts once there is space.
     await endOne()

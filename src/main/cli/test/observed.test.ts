@@ -87,7 +87,7 @@ test('bad input is named, and a caller with no token or a wrong one receives not
   const line = new RemoteNode({ address, credentials: Credentials.showing(TOKEN), zeroMs: 0, batch: () => undefined })
   await line.ready()
   await expect(line.call('reset' as 'step', {})).rejects.toThrow('unknown command: reset')
-  await expect(line.call('step', 5 as never)).rejects.toThrow('request of step is no JSON object: 5')
+  await expect(line.call('step', 5 as never)).rejects.toThrow('request of step is not a JSON object: 5')
   line.close()
 
   const batch = (): void => expect.unreachable('a stranger was told')

@@ -27,7 +27,7 @@ test('a ring that would not dial the node is named, with the address that it ref
   const address = contact.replace('127.0.0.1', 'localhost')
   const self = { id: hashId(SPACE_160, address), address }
   await expect(findContacts([contact], self, SPACE_160)).rejects.toThrow(
-    `join address does not accept a node at ${self.address}: ${contact}: address is of no network of this ring: ${self.address}`
+    `join address does not accept a node at ${self.address}: ${contact}: address is outside the networks of this ring: ${self.address}`
   )
   const client = new RingClient(contact)
   closing.push(() => client.close())

@@ -46,7 +46,7 @@ test('the summary has the counts, and a ring that does not settle has failed', (
   }
   const { lines, failed } = report(outcome)
   expect(failed).toBe(false)
-  expect(lines.at(-3)).toMatch('1 false suspicions in 20000 calls, 0.50 in 10,000; 4 more')
+  expect(lines.at(-3)).toMatch('1 false suspicion in 20000 calls, 0.50 in 10,000; 4 more')
   expect(lines.slice(-2)).toEqual([
     'at rest 1.5 s after the last fault',
     '1 acknowledged, 0 lost, 0 stale, 0 non-linearizable, 0.0 s unavailable'

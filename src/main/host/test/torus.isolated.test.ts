@@ -164,7 +164,7 @@ describe('the service of one node', () => {
     ['Get', { key: '' }, 'key cannot be empty'],
     ['Set', { key: 'k', ttlSeconds: -1 }, 'time to live is negative: -1'],
     ['FindSuccessor', { id: Buffer.alloc(21, 1) }, 'id does not fit in 160 bits: 21 bytes'],
-    ['SetReplica', { key: 'no id' }, 'key is no id in hex: "no id"'],
+    ['SetReplica', { key: 'no id' }, 'key is not a hex id: "no id"'],
     ['Notify', {}, 'node is missing'],
     ['Notify', { node: { host: 'unix:/x', port: 1 } }, 'node has no host name: "unix:/x"'],
     ['Notify', { node: { host: '127.0.0.1', port: 0 } }, 'node has no port: 0'],
@@ -179,7 +179,7 @@ describe('the service of one node', () => {
     const peer = await torus()
     const node = { ...nodeToWire(peer.self), host: 'localhost' }
     await expect(client.call(ref.address, 'Notify', { node }, TIMEOUT_MS)).rejects.toThrow(
-      'address is of no network of this ring: localhost:'
+      'address is outside the networks of this ring: localhost:'
     )
   })
 
@@ -187,7 +187,7 @@ describe('the service of one node', () => {
     const [{ ref, running }] = await ours(1)
     const peer = await torus()
     const liar = { node: { ...nodeToWire(peer.self), id: Buffer.alloc(20, 7) } }
-    await expect(client.call(ref.address, 'Notify', liar, TIMEOUT_MS)).rejects.toThrow('another node lives at')
+    await expect(client.call(ref.address, 'Notify', liar, TIMEOUT_MS)).rejects.toThrow('another node runs at')
     const impostor = { node: nodeToWire({ id: 'f'.repeat(40), address: '127.0.0.1:1' }) }
     await expect(client.call(ref.address, 'Notify', impostor, TIMEOUT_MS)).rejects.toThrow(
       'no node answers at: 127.0.0.1:1'

@@ -119,9 +119,9 @@ test('a recording that is truncated or has a flipped bit opens as far as it is i
   const flip = (at: number): string =>
     lines.map((line, i) => (i === at ? line.replace(/"body":"(.{100})./, '"body":"$1_') : line)).join('\n')
   const rest = await recordOf(flip(2))
-  expect(rest?.flaws).toEqual(['line 3: block is damaged: its checksum does not fit'])
+  expect(rest?.flaws).toEqual(['line 3: block is damaged: its checksum does not match'])
   const keyless = await recordOf(flip(1))
-  expect(keyless).toMatchObject({ hasKeys: false, flaws: ['line 2: keys are damaged: their checksum does not fit'] })
+  expect(keyless).toMatchObject({ hasKeys: false, flaws: ['line 2: keys are damaged: their checksum does not match'] })
   const none = await refusal(lab, 'key.list', { of: keyless?.of as string })
   expect(none.message).toBe(`recording holds no keys: ${keyless?.of}`)
   expect(rest?.stretches.length).toBe(1)
@@ -147,7 +147,7 @@ test('a recording with no intact block leaves the snapshot usable, and truncatio
   // The recording may have more events than the snapshot, which is written first.
   const later = { ...snapshot, lab: { ...snapshot.lab, atMs: atMs + 60_000, seq: seq + 10_000 } }
   const cut = await recordOf([JSON.stringify(later), ...lines.slice(1)].join('\n'))
-  expect(cut?.flaws).toEqual([expect.stringMatching(/^record is cut off: it ends at \d+ of \d+ ms$/)])
+  expect(cut?.flaws).toEqual([expect.stringMatching(/^recording is cut off: it ends at \d+ of \d+ ms$/)])
 })
 
 test('a snapshot without a recording is still version 1, and one with a recording can be restored', async () => {

@@ -62,7 +62,7 @@ test('an id space with every position taken accepts no more nodes', async () => 
   const small = inlineLab({ bits: 1 })
   try {
     for (const id of ['0', '1']) await ok(small, 'node.add', { id })
-    expect((await refusal(small, 'node.add', {})).message).toBe('all 2 places are taken')
+    expect((await refusal(small, 'node.add', {})).message).toBe('all 2 positions are taken')
   } finally {
     await small.close()
   }
@@ -107,8 +107,8 @@ const table: Row[] = [
   ['node.addMany', () => ({ count: 1023 }), 'conflict', 'too many nodes: 1025 (limit 1024)'],
   ['lab.start', () => ({ count: 0 }), 'invalid', /^lab.start count: .*: 0$/],
   ['lab.start', () => ({ count: 3, speed: 9 }), 'invalid', /speed/],
-  ['lab.reset', () => ({}), 'confirm', 'lab.reset wants "confirm": true'],
-  ['lab.reset', () => ({ confirm: false }), 'confirm', 'lab.reset wants "confirm": true'],
+  ['lab.reset', () => ({}), 'confirm', 'lab.reset requires "confirm": true'],
+  ['lab.reset', () => ({ confirm: false }), 'confirm', 'lab.reset requires "confirm": true'],
   ['lab.reset', () => ({ confirm: 'yes' }), 'invalid', /^lab.reset confirm: .*: "yes"$/],
   ['lab.reset', () => ({ confirm: false, replicas: 99 }), 'invalid', /^lab.reset /],
   ['key.put', () => ({ key: '', value }), 'invalid', 'key is empty: ""'],
@@ -156,13 +156,13 @@ const table: Row[] = [
     'fault.set',
     () => ({ faults: [50, 60].map((percent) => ({ kind: 'drop', from: null, to: null, percent })) }),
     'invalid',
-    'contradicting faults: drop *>*'
+    'conflicting faults: drop *>*'
   ],
   [
     'fault.set',
     () => ({ faults: [{ kind: 'cut', from: null, to: null }], when: { not: { message: 'notify' } } }),
     'invalid',
-    'message inside of another condition: notify'
+    'message inside another condition: notify'
   ],
   ['fault.clear', () => ({ faults: ['f99'] }), 'not-found', 'unknown fault: f99'],
   ['fault.clear', () => ({ group: 'g99' }), 'not-found', 'unknown fault group: g99'],
@@ -190,7 +190,7 @@ const table: Row[] = [
     'invalid',
     /^snapshot nodes.1.id: duplicate node: a{40}$/
   ],
-  ['snapshot.restore', () => ({ text: '{}' }), 'confirm', 'snapshot.restore wants "confirm": true'],
+  ['snapshot.restore', () => ({ text: '{}' }), 'confirm', 'snapshot.restore requires "confirm": true'],
   ['snapshot.restore', () => restore({ clock: { rate: 2, paused: false } }), 'invalid', /^snapshot clock.rate: .*: 2$/],
   [
     'snapshot.restore',

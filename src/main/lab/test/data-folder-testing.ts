@@ -74,7 +74,7 @@ export class SavedRings {
 export async function expectSaved(rings: SavedRings, folder: string, replicas: number): Promise<void> {
   await rings.close()
   const next = rings.lab(folder, replicas)
-  expect(await rings.open(next)).toBe('4 nodes are back with what they kept.')
+  expect(await rings.open(next)).toBe('4 nodes are back with their saved data.')
   await expectAll(next)
 }
 

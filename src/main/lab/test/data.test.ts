@@ -45,7 +45,7 @@ afterAll(() => folders.forEach((folder) => rmSync(folder, { recursive: true, for
 test('nodes, ports, machines and keys come back with the next lab, and what was deleted does not', async () => {
   const folder = newFolder()
   const first = labOf(folder)
-  expect(await startRing(first, { nodes: 2, places: 2, sampleKeys: 0 })).toBe('4 nodes run and hold 0 sample keys.')
+  expect(await startRing(first, { nodes: 2, places: 2, sampleKeys: 0 })).toBe('4 nodes are running with 0 sample keys.')
   const keys = Array.from({ length: 30 }, (_, i) => `user:${i}`)
   for (const key of keys) await put(first, key, `value of ${key}`)
   await put(first, 'gone', 'x')
@@ -57,7 +57,7 @@ test('nodes, ports, machines and keys come back with the next lab, and what was 
   await first.close()
 
   const second = labOf(folder)
-  expect(await startRing(second, { nodes: 9, sampleKeys: 9 })).toBe('4 nodes are back with what they kept.')
+  expect(await startRing(second, { nodes: 9, sampleKeys: 9 })).toBe('4 nodes are back with their saved data.')
   expect(idsOf(second)).toEqual(ids)
   expect(machinesOf(second)).toEqual(machines)
   expect([...second.model.nodes.values()].map(({ port }) => port).sort()).toEqual(ports)
@@ -102,7 +102,7 @@ test('a node that crashed brings its keys back when it starts again, in this run
 
   const second = labOf(folder, { replicas: 1 })
   expect(await startRing(second, { nodes: undefined, sampleKeys: undefined })).toBe(
-    '2 nodes are back with what they kept; 1 that was down stay on the list.'
+    '2 nodes are back with their saved data; 1 that was down stays on the list.'
   )
   expect(second.model.nodes.get(other)?.state).toBe('crashed')
   await ok(second, 'node.restart', { node: other })
@@ -121,7 +121,7 @@ test('a folder that another lab has open is refused with a message, and that lab
   expect(second.model.nodes.size).toBe(0)
   await expectKeys(first, ['a'])
   await first.close()
-  expect(await startRing(second, { nodes: 2, sampleKeys: 0 })).toBe('1 node is back with what it kept.')
+  expect(await startRing(second, { nodes: 2, sampleKeys: 0 })).toBe('1 node is back with its saved data.')
   await expectKeys(second, ['a'])
 })
 

@@ -20,7 +20,7 @@ describe('a hung node', () => {
     await ok(lab, 'node.hang', { node: hung })
     // On a busy computer, the others may take longer to notice than a request waits.
     await settled(lab, 3)
-    // What only the hung node holds is out of reach until it is back.
+    // What only the hung node holds is unreachable until it resumes.
     expect(lab.model.health).toMatchObject({
       lostBy: { hung: held },
       sentence: `${held} key${held === 1 ? '' : 's'} out of reach: held only by hung nodes · 1 fault on`

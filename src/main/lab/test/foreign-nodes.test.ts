@@ -48,7 +48,7 @@ it('a ring with several copies rejects a Torus node, says why, and goes on', asy
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 20 })
   const { nodes } = await settled(lab, 3)
   peer = await TestPeer.start()
-  const reason = `ring keeps 3 copies of each record, the node at ${peer.self.address} one copy: start the ring with --replicas 1 to let it in`
+  const reason = `ring keeps 3 copies of each record, but the node at ${peer.self.address} keeps one copy: start the ring with --replicas 1 to let it in`
   await expect(peer.join(nodes[0]?.address ?? '')).rejects.toThrow(reason)
   await expect
     .poll(async () => ok(lab as Lab, 'events.page', { limit: 500 }), WAIT)

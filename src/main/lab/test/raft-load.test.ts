@@ -56,7 +56,9 @@ test("the clients' history is linearizable when the leader is killed, hung and c
 })
 
 test('a load is refused if there is no Raft group, or the group has no capacity for it', async () => {
-  expect((await refusal(lab, 'load.start', { asks: 'group' })).message).toBe('no node is in a group: form one first')
+  expect((await refusal(lab, 'load.start', { asks: 'group' })).message).toBe(
+    'no node is in a Raft group: form one first'
+  )
   await form()
   expect((await refusal(lab, 'load.start', { asks: 'group', keys: 300 })).message).toContain('not 300')
   expect((await refusal(lab, 'load.start', { asks: 'group', valueBytes: 2000 })).message).toContain('not 2000')

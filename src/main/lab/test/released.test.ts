@@ -56,7 +56,7 @@ test('settings and the recording of a run', async () => {
 
 test('a data folder', async () => {
   labOf({ dataDir: copyOf('data-b89f95e') })
-  expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with what they kept.')
+  expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with their saved data.')
   const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
   for (let i = 0; i < 59; i++) await vi.waitFor(async () => expect(await valueOf(`key-${i}`)).toBe(`value of key-${i}`))
   expect(await valueOf('key-59')).toBeUndefined()

@@ -51,8 +51,8 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
       else writeFileSync(join(place, 'CURRENT'), how)
       const lab = rings.lab(folder, replicas)
       const message = await rings.open(lab)
-      expect(message).toContain('4 nodes are back with what they kept.')
-      expect(message).toContain(`set aside as ${place}.damaged-1; what can be read of it goes on.`)
+      expect(message).toContain('4 nodes are back with their saved data.')
+      expect(message).toContain(`set aside as ${place}.damaged-1; its readable records were recovered.`)
       await expectAll(lab)
       await expectSaved(rings, folder, replicas)
     }
@@ -65,7 +65,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     for (const name of readdirSync(place)) writeFileSync(join(place, name), 'nonsense')
     const lab = rings.lab(folder, replicas)
     expect(await rings.open(lab)).toContain(
-      `set aside as ${place}.damaged-1; nothing of it can be read; the number of keys stored only there is unknown.`
+      `set aside as ${place}.damaged-1; none of it is readable; the number of keys stored only there is unknown.`
     )
     if (replicas === 3) return expectAll(lab)
     await vi.waitFor(async () => expect((await missingIn(lab)).length).toBeLessThan(300))
@@ -255,7 +255,7 @@ test('a restore that the end of the lab cuts short leaves one of both rings whol
       continue
     }
     const next = rings.lab(folder, 1)
-    expect(await rings.open(next)).toBe('2 nodes are back with what they kept.')
+    expect(await rings.open(next)).toBe('2 nodes are back with their saved data.')
     await vi.waitFor(() => expect(next.model.keys).toBe(20))
   }
 })
@@ -271,7 +271,7 @@ test('a restored ring replaces the old one, and other files in the folder stay',
   expect(existsSync(join(folder, 'nodes.before'))).toBe(false)
   await lab.close()
   const next = rings.lab(folder, 1)
-  expect(await rings.open(next)).toBe('2 nodes are back with what they kept.')
+  expect(await rings.open(next)).toBe('2 nodes are back with their saved data.')
   await vi.waitFor(() => expect(next.model.keys).toBe(20))
 })
 
@@ -292,7 +292,7 @@ test('the remaining steps of a scenario do not run on the ring that replaced its
   // The lab is busy with the scenario's ring for a moment longer.
   await vi.waitFor(() => ok(lab, 'snapshot.restore', { text: otherRing, confirm: true }))
   await vi.waitFor(() => expect(lab.model.scenario?.state).toBe('failed'))
-  expect(lab.model.scenario?.failures.join()).toContain('another ring has taken the place')
+  expect(lab.model.scenario?.failures.join()).toContain('the scenario's ring was replaced')
   expect(lab.model.keys).toBe(20)
 })
 

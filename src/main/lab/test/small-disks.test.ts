@@ -80,7 +80,7 @@ describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission
       const refused = await refusal(lab, 'key.put', { key: 'large', value })
       expect(refused).toMatchObject({
         code: 'unavailable',
-        message: expect.stringMatching(/^disk takes no writes: .*make room/)
+        message: expect.stringMatching(/^disk is refusing writes: .*make room/)
       })
       await expectAll(lab)
       clear(disk)

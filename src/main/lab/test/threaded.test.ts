@@ -98,7 +98,7 @@ test('a host that exits is reported, its nodes are crashed and their keys lost, 
 
   // The key history was lost with the host, and the error says so.
   expect((await refusal(lab, 'key.list', { atMs: knownMs })).message).toMatch(
-    new RegExp(`^keys of the moment not known: ${knownMs} ms \\(they are from \\d+ ms on; host ended: .+\\)$`)
+    new RegExp(`^keys are unknown at this time: ${knownMs} ms \\(known from \\d+ ms on; host ended: .+\\)$`)
   )
   expect((await ok(lab, 'key.history', { key: 'sample:0001' })).reason).toMatch(/^host ended: /)
 

@@ -24,9 +24,9 @@ test.each([
   const lab = rings.lab(folder, replicas)
   const message = await rings.open(lab)
   expect(message).toContain(
-    '4 nodes are back with what they kept. List of nodes is missing, with the settings of their ring: '
+    '4 nodes are back with their saved data. List of nodes is missing, with the settings of their ring: '
   )
-  expect(message).toContain(`made anew by the folders of 4 nodes in ${join(folder, 'nodes')}.`)
+  expect(message).toContain(`rebuilt from the folders of 4 nodes in ${join(folder, 'nodes')}.`)
   expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
   await expectAll(lab)
   await expectSaved(rings, folder, replicas)
@@ -49,7 +49,7 @@ test('a folder that holds something else is refused, and left as it is', async (
   mkdirSync(join(folder, 'chapters'), { recursive: true })
   writeFileSync(join(folder, 'thesis.tex'), 'dear')
   const lab = rings.lab(folder, 1)
-  const why = `folder holds something else: ${folder}: chapters and 1 more (name an empty one, or one that is still to be made)`
+  const why = `folder holds something else: ${folder}: chapters and 1 more (choose an empty or new folder)`
   expect(await rings.open(lab)).toBe(`The ring did not start: ${why}`)
   expect(readdirSync(folder)).toEqual(['chapters', 'thesis.tex'])
 })

@@ -59,6 +59,6 @@ test('a load that only writes is not judged, however many writes are answered', 
   const run = new LoadRun(world, options, { number: 1, startedAtMs: 0 })
   await run.ended
   expect(run.view('done').answered).toBeGreaterThan(10)
-  expect(unjudgedWords(run.view('done'))).toBe('no answered read could be judged')
+  expect(unjudgedWords(run.view('done'))).toBe('no read could be checked')
   expect(unjudgedWords(run.view('running'))).toBeNull()
 })

@@ -1,5 +1,6 @@
 /** Formats the result of a torture run. */
 import { quantile } from '../../../shared/util/quantile'
+import { plural } from '../../../shared/util/words'
 import type { Churn } from './nemesis'
 import type { Clients } from './clients'
 import type { DirectWrites } from './direct'
@@ -73,7 +74,7 @@ function countsOf({ kills, joins, leaves, unfinished, hangs, freezes, cuts }: Ch
 
 function verdictLine({ wrong, excused, calls }: VerdictCounts): string {
   const share = calls === 0 ? 0 : (wrong * 10_000) / calls
-  return `${wrong} false suspicions in ${calls} calls, ${share.toFixed(2)} in 10,000; ${excused} more where one of the two had just been hung, paused or cut off`
+  return `${plural(wrong, 'false suspicion')} in ${calls} calls, ${share.toFixed(2)} in 10,000; ${excused} more where one of the two had just been hung, paused or cut off`
 }
 
 function restLine({ tookMs, missing }: QuietPhase): string {
