@@ -218,12 +218,14 @@ export function parseOptions<T extends Options>(args: readonly string[], options
 export function wholeNumber<T extends number | undefined>(
   name: string,
   text: string | undefined,
-  bounds: { least: number; most: number; fallback: T }
+  bounds: { least: number; most: number; fallback: T; label?: string }
 ): number | T {
   if (text === undefined) return bounds.fallback
   const value = Number(text)
   if (!/^\d+$/.test(text) || value < bounds.least || value > bounds.most)
-    throw new OptionError(`--${name} is not a whole number from ${bounds.least} to ${bounds.most}: ${text}`)
+    throw new OptionError(
+      `${bounds.label ?? `--${name}`} is not a whole number from ${bounds.least} to ${bounds.most}: ${text}`
+    )
   return value
 }
 

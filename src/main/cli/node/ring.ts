@@ -37,7 +37,7 @@ export const ringCommand = defineCommand({
 })
 
 async function runRing(flags: Flags, text: string): Promise<number> {
-  const count = wholeNumber('count', text, { least: 1, most: MAX_PROCESSES, fallback: 1 })
+  const count = wholeNumber('count', text, { least: 1, most: MAX_PROCESSES, fallback: 1, label: 'node count' })
   const port = wholeNumber('listen', flags.listen, { least: 0, most: 65_536 - count, fallback: 0 })
   const secret = flags.observers === undefined ? undefined : fileToken(flags.observers, 'secret')
   if (flags.keep === true) return keepRing(count, port, flags)

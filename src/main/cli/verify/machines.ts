@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { SPACE_160 } from '../../../shared/ids'
 import { idealNeighbours } from '../../../shared/ideal-ring'
+import { plural } from '../../../shared/util/words'
 import { defineCommand, flag, OptionError, type Values } from '../../startup/options'
 import { RingClient } from '../../rpc/client/client'
 import { EXIT } from '../../startup/exit-codes'
@@ -97,7 +98,7 @@ async function play(short: boolean): Promise<number> {
   const lost = await writers.lost(READ_WITHIN_MS)
   writers.close()
   for (const one of lost.slice(0, 10)) printLine(`lost  ${one}`)
-  printLine(`${writers.acknowledged} writes acknowledged, ${writers.failed} failed, ${lost.length} keys lost`)
+  printLine(`${writers.acknowledged} writes acknowledged, ${writers.failed} failed, ${plural(lost.length, 'key')} lost`)
   return lost.length === 0 && writers.acknowledged > 0 ? EXIT.done : EXIT.failed
 }
 

@@ -2,6 +2,7 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import { inArc, shortId, SPACE_160 } from '../../../shared/ids'
+import { plural } from '../../../shared/util/words'
 import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'
 import { EXIT } from '../../startup/exit-codes'
@@ -106,7 +107,7 @@ async function untilQuiet(lab: Lab, sinceMs: number): Promise<QuietPhase> {
     const tookMs = performance.now() - sinceMs
     if (health.joining + health.behind.length + moving === 0) return { tookMs, missing: null }
     if (tookMs > QUIET_LIMIT_MS) {
-      const missing = `${health.behind.length} nodes behind, ${health.joining} joining, ${moving} ranges in transfer`
+      const missing = `${plural(health.behind.length, 'node')} behind, ${health.joining} joining, ${plural(moving, 'range')} in transfer`
       return { tookMs, missing }
     }
     await pause(20)

@@ -292,7 +292,7 @@ test('the remaining steps of a scenario do not run on the ring that replaced its
   // The lab is busy with the scenario's ring for a moment longer.
   await vi.waitFor(() => ok(lab, 'snapshot.restore', { text: otherRing, confirm: true }))
   await vi.waitFor(() => expect(lab.model.scenario?.state).toBe('failed'))
-  expect(lab.model.scenario?.failures.join()).toContain('the scenario's ring was replaced')
+  expect(lab.model.scenario?.failures.join()).toContain("the scenario's ring was replaced")
   expect(lab.model.keys).toBe(20)
 })
 
