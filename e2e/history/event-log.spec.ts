@@ -50,7 +50,7 @@ test('joins, crashes, pointer changes, moves, lookups and actions are logged', a
   await search(win).fill('')
   await expect(win.rows('Events').first()).toContainText('get user:0001')
   // The recording continues across a restore, so lookups of earlier tests may follow.
-  for (const row of await win.rows('Events').allTextContents()) expect(row).toMatch(/(get|put|delete|find) /)
+  for (const row of await win.rows('Events').allTextContents()) expect(row).toMatch(/(get|put|delete|lookup) /)
 })
 
 test('an error is an event', async ({ win, lab }) => {
