@@ -41,9 +41,9 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
   const usual = live > 1 ? (Math.log2(live) / 2).toFixed(1) : '0'
   const verdict =
     took + lookup.timeouts === path.length
-      ? 'no more than with correct pointers'
+      ? 'as with correct pointers'
       : took < path.length
-        ? 'fewer than the tables alone need'
+        ? 'fewer than the tables need'
         : `${plural(path.length, 'hop')} with correct pointers`
   return (
     <section className="section" aria-label="Why these hops">
