@@ -148,7 +148,7 @@ describe('the node of a pod', () => {
       return answer
     }
     const place = { pod: 'node-2', domain, readyService: 'ready' }
-    const waits = { find, sleep: async () => undefined, say: (line: string) => lines.push(line) }
+    const waits = { find, sleep: async () => undefined, print: (line: string) => lines.push(line) }
     expect(await waitForContacts(place, waits)).toEqual(['node-1.ring.test'])
     expect(lines).toEqual(['names cannot be looked up: EAI_AGAIN', 'waiting for a node that is ready: ready'])
   })

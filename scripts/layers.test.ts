@@ -23,7 +23,8 @@ function lint(files: Record<string, string>): Map<string, string> {
       mkdirSync(dirname(join(tree, path)), { recursive: true })
       writeFileSync(join(tree, path), text)
     }
-    for (const own of ['.oxlintrc.json', 'scripts/lint/layers.mjs']) write(own, readFileSync(join(root, own), 'utf8'))
+    for (const own of ['.oxlintrc.json', 'scripts/lint/layers.mjs', 'scripts/lint/names.mjs'])
+      write(own, readFileSync(join(root, own), 'utf8'))
     for (const [path, text] of Object.entries(files)) write(path, text)
     const oxlint = join(root, 'node_modules/oxlint/bin/oxlint')
     const { stdout, stderr } = spawnSync(process.execPath, [oxlint, '--format=json'], { cwd: tree, encoding: 'utf8' })
@@ -96,7 +97,14 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/renderer/ring/x.ts', "export * from '../../main/chord/steps'", 'renderer may import shared'],
   ['src/renderer/x.ts', "import 'electron'", 'LabConnection'],
   ['src/renderer/x.ts', "import { z } from 'zod'\nz.string()", 'main validates'],
-  ['src/renderer/x.ts', "import 'd3'", 'd3 submodule']
+  ['src/renderer/x.ts', "import 'd3'", 'd3 submodule'],
+  ['src/main/host/x.ts', 'export const strayCount = 1', 'use orphan'],
+  ['src/main/host/x.ts', 'export const f = (theDoor: number) => theDoor', 'use API or connection'],
+  ['src/main/host/x.ts', 'export class A { tellAll() {} }', 'use emit'],
+  ['src/main/host/x.ts', 'export interface A { MAX_GIFTS: number }', 'use import or hand-off'],
+  ['src/main/host/x.ts', 'export const flaws = []', 'use violation'],
+  ['src/main/host/wishes-x.ts', 'export const a = 1', 'use request'],
+  ['src/main/host/x.test.ts', "import { vi } from 'vitest'\nvi.mock('./a')", 'x.isolated.test.ts']
 ]
 
 /** Each in a file of its own, so that the linter starts once. */
@@ -107,6 +115,8 @@ beforeAll(() => {
   found = lint({
     ...Object.fromEntries(violations.map(([path, text], i) => [fileOf(path, i), `${text}\n`])),
     'src/main/host/a.ts': "import { b } from './b'\nexport const a = () => b\n",
+    'src/main/host/c.ts': "import type { D } from './d'\nexport type C = D[]\n",
+    'src/main/host/d.ts': "import type { C } from './c'\nexport type D = { c: C }\n",
     'src/main/host/b.ts': "import { a } from './a'\nexport const b = () => a\n"
   })
 })
@@ -115,7 +125,8 @@ it.each(violations.map((one, i) => [...one, i] as const))('%s may not say %s', (
   expect(found.get(fileOf(path, i))).toContain(message)
 })
 
-it('finds circles', () => {
+it('finds import cycles, also of types', () => {
+  expect(found.get('src/main/host/c.ts')).toContain('no-cycle')
   expect(found.get('src/main/host/a.ts')).toContain('no-cycle')
 })
 
@@ -128,6 +139,8 @@ it('lets the allowed arrows pass', () => {
     'src/main/util/x.ts': "import '../../shared/text'\nimport 'node:fs'\n",
     'src/main/gateway/x.ts': "import '../api/subscription'\nimport 'ws'\n",
     'src/main/desktop/ipc.ts': "import { ipcMain } from 'electron'\nipcMain.on('x', () => {})\n",
+    'src/main/store/x.ts':
+      'export interface A { flaws: string[] }\nexport const lookUpOneWay = ({ flaws }: A) => flaws.length\n',
     'src/main/index.ts': "import './desktop/desktop'\nimport './lab/lab'\n",
     'src/preload/x.ts': "import 'electron'\nimport '../shared/api/connection'\n",
     'src/renderer/ring/x.ts': "import '../connection'\nimport '../../shared/model'\nimport 'd3-scale'\n"

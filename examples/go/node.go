@@ -30,7 +30,7 @@ import (
 const pause, callTime = 200 * time.Millisecond, time.Second
 const tries, listLength, maxHops = 25, 8, 64
 
-// What this node believes and holds. Who reads or changes it has the lock, but gives it back while it waits.
+// The node's state. Hold the lock to read or change it, and release the lock while waiting.
 var (
 	lock       sync.Mutex
 	self, pred *pb.NodeRef
@@ -41,21 +41,21 @@ var (
 	replaced   int    // Rounds in a row in which the successor served this range too.
 	records    = map[string]*pb.StoredRecord{}
 
-	// The range that is on its way to another node: nobody serves it until that one has answered.
-	gift   *pb.GivenRange
-	gainer *pb.NodeRef
+	// The range being handed off. No node serves it until the recipient has answered.
+	handoff   *pb.GivenRange
+	recipient *pb.NodeRef
 
 	leaving, stop = signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	conns         = map[string]*grpc.ClientConn{}
 )
 
-// idOf gives 20 bytes, which compare like the number that they stand for.
+// idOf hashes a text to a 20-byte id. Ids compare like big-endian numbers.
 func idOf(text string) []byte {
 	sum := sha256.Sum256([]byte(text))
 	return sum[:20]
 }
 
-// between says whether x lies strictly inside the arc from a to b; with a = b everything but a does.
+// between reports whether x is strictly inside the arc (a, b); if a = b, that is every id but a.
 func between(a, x, b []byte) bool {
 	afterA, beforeB, wraps := bytes.Compare(a, x) < 0, bytes.Compare(x, b) < 0, bytes.Compare(a, b) >= 0
 	return afterA && beforeB || wraps && (afterA || beforeB)
@@ -66,7 +66,7 @@ func random() string            { return fmt.Sprintf("%016x%016x", rand.Uint64()
 func nowMs() uint64             { return uint64(time.Now().UnixMilli()) }
 
 func serves(id []byte) bool {
-	return start != nil && inArc(start, id, self.Id) && (gift == nil || !inArc(gift.Start, id, gift.End))
+	return start != nil && inArc(start, id, self.Id) && (handoff == nil || !inArc(handoff.Start, id, handoff.End))
 }
 
 // ---- records by key; one that is held never changes, but is replaced
@@ -123,7 +123,7 @@ func demand(met bool, code codes.Code, otherwise string, value any) {
 	}
 }
 
-// unlocked waits for something while others go on.
+// unlocked releases the lock while it waits.
 func unlocked(wait func()) {
 	lock.Unlock()
 	defer lock.Lock()
@@ -142,7 +142,7 @@ func to(node *pb.NodeRef) peer {
 		conn = must(grpc.NewClient("passthrough:///"+node.GetAddress(), plain))
 		conns[node.GetAddress()] = conn
 	}
-	conn.ResetConnectBackoff() // A node that starts again is to be found soon.
+	conn.ResetConnectBackoff() // Reconnect to a restarted node soon.
 	return peer{pb.NewRingClient(conn), pb.NewStorageClient(conn)}
 }
 
@@ -158,7 +158,7 @@ func placeOf(node *pb.NodeRef) (place *pb.NeighboursResponse, err error) {
 	return place, err
 }
 
-// lookup finds who owns an id: it asks one node after the other, until one names the owner.
+// lookup finds the owner of an id iteratively.
 func lookup(id []byte, at *pb.NodeRef) *pb.NodeRef {
 	for range maxHops {
 		reply := call(to(at).Route, &pb.RouteRequest{Id: id})
@@ -170,8 +170,8 @@ func lookup(id []byte, at *pb.NodeRef) *pb.NodeRef {
 	panic(status.Errorf(codes.Unavailable, "no way to the owner: %x", id))
 }
 
-// askOwner finds the owner of a key and asks it, again and again while the ring moves.
-func askOwner(key string, ask func(peer) *pb.DataResponse) (reply *pb.DataResponse, owner *pb.NodeRef) {
+// callOwner calls the owner of a key, retrying while the ring changes.
+func callOwner(key string, ask func(peer) *pb.DataResponse) (reply *pb.DataResponse, owner *pb.NodeRef) {
 	for n := 1; ; n++ {
 		err := attempt(func() {
 			owner = lookup(idOf(key), self)
@@ -185,16 +185,16 @@ func askOwner(key string, ask func(peer) *pb.DataResponse) (reply *pb.DataRespon
 	}
 }
 
-// write names the operation, by which the owner knows a retry.
+// write assigns an operation id, by which the owner recognizes a retry.
 func write(r *pb.WriteRequest) (*pb.DataResponse, *pb.NodeRef) {
 	r.KeyId, r.Operation = idOf(r.Key), random()
-	return askOwner(r.Key, func(owner peer) *pb.DataResponse { return call(owner.Write, r) })
+	return callOwner(r.Key, func(owner peer) *pb.DataResponse { return call(owner.Write, r) })
 }
 
-// ---- what this node does of itself, in rounds
+// ---- periodic maintenance
 
 func round(contact string) {
-	if !member { // It takes the place before the owner of its id, as that one's predecessor sees it.
+	if !member { // Join just before the owner of this node's id, as that owner's predecessor sees it.
 		after := must(placeOf(lookup(self.Id, &pb.NodeRef{Address: contact})))
 		before := must(placeOf(after.Predecessor))
 		follow(before.Successors)
@@ -206,43 +206,43 @@ func round(contact string) {
 		replaced = 0
 	}
 	switch {
-	case gift != nil: // Its gainer has not answered yet.
+	case handoff != nil: // Its recipient has not answered yet.
 	case start != nil && between(start, pred.Id, self.Id):
-		gift, gainer = &pb.GivenRange{Start: start, End: pred.Id}, pred
+		handoff, recipient = &pb.GivenRange{Start: start, End: pred.Id}, pred
 	case leaving.Err() != nil && start != nil && succ[0] != self:
-		gift, gainer = &pb.GivenRange{Start: start, End: self.Id}, succ[0]
+		handoff, recipient = &pb.GivenRange{Start: start, End: self.Id}, succ[0]
 	case leaving.Err() != nil:
 		member = false
-	case replaced > 1: // One answer proves nothing: it may be older than the range.
+	case replaced > 1: // One reply proves nothing: it may predate the range.
 		start = nil // This node was replaced while it was away.
 	case start == nil && !isTheirs && (bytes.Equal(next.ServedFrom, self.Id) || bytes.Equal(next.Node.Id, self.Id)):
-		start = pred.Id // Nobody else serves it.
+		start = pred.Id // No other node serves it.
 	}
-	if gift != nil {
+	if handoff != nil {
 		give()
 	}
 }
 
-// give brings the range to its gainer, or finds that it stays here.
+// give hands the range to its recipient, or learns that it stays here.
 func give() {
-	arc, from := within(gift.Start, gift.End), &pb.Party{Id: self.Id, Life: life}
+	arc, from := within(handoff.Start, handoff.End), &pb.Party{Id: self.Id, Life: life}
 	err := attempt(func() {
-		for i := range arc { // One a message is within every bound.
-			call(to(gainer).BringHome, &pb.BringHomeRequest{From: from, Records: arc[i : i+1], Range: gift})
+		for i := range arc { // One record per message stays within every size limit.
+			call(to(recipient).BringHome, &pb.BringHomeRequest{From: from, Records: arc[i : i+1], Range: handoff})
 		}
-		whole := &pb.GivenRange{Start: gift.Start, End: gift.End, Whole: true}
-		call(to(gainer).BringHome, &pb.BringHomeRequest{From: from, Range: whole})
+		whole := &pb.GivenRange{Start: handoff.Start, End: handoff.End, Whole: true}
+		call(to(recipient).BringHome, &pb.BringHomeRequest{From: from, Range: whole})
 		for _, one := range arc {
 			delete(records, one.Key)
 		}
-		start, member = gift.End, !bytes.Equal(gift.End, self.Id) // Who has given all of it has left.
+		start, member = handoff.End, !bytes.Equal(handoff.End, self.Id) // A node that has handed off its whole range has left.
 	})
-	if err == nil || status.Code(err) == codes.FailedPrecondition || isGone(gainer) {
-		gift = nil
+	if err == nil || status.Code(err) == codes.FailedPrecondition || isGone(recipient) {
+		handoff = nil
 	}
 }
 
-// follow takes the list of another node for its own, up to where it comes around.
+// follow adopts another node's successor list, up to where it wraps around.
 func follow(list []*pb.NodeRef) {
 	succ = []*pb.NodeRef{self}
 	for _, node := range list {
@@ -253,7 +253,7 @@ func follow(list []*pb.NodeRef) {
 	succ = succ[min(1, len(succ)-1):] // Alone, this node is its own successor.
 }
 
-// stabilize asks who is next, and whether it knows this node; it returns its place. A lone node asks itself.
+// stabilize finds the successor, notifies it, and returns its neighbours. A lone node calls itself.
 func stabilize() *pb.NeighboursResponse {
 	place, err := placeOf(succ[0])
 	if err != nil {
@@ -297,7 +297,7 @@ func answer(request any) any {
 		if nearer || !bytes.Equal(before.Id, r.Node.Id) && isGone(before) && pred == before {
 			pred = r.Node
 			if !nearer && bytes.Equal(start, before.Id) {
-				start = pred.Id // Nobody else serves what the dead one served.
+				start = pred.Id // No other node serves the dead node's range.
 			}
 		}
 		return &pb.NotifyResponse{}
@@ -329,7 +329,7 @@ func answer(request any) any {
 		return &pb.DeleteResponse{Owner: owner, Existed: reply.Written.Existed}
 	case *pb.GetRequest:
 		read := &pb.ReadRequest{Key: r.Key, KeyId: idOf(r.Key)}
-		reply, owner := askOwner(r.Key, func(owner peer) *pb.DataResponse { return call(owner.Read, read) })
+		reply, owner := callOwner(r.Key, func(owner peer) *pb.DataResponse { return call(owner.Read, read) })
 		one := reply.Found.Record
 		return &pb.GetResponse{Found: one != nil, Value: one.GetValue(), ExpiresAtMs: one.GetExpiresAtMs(), Owner: owner}
 	case *pb.LookupRequest:
@@ -358,7 +358,7 @@ func answer(request any) any {
 	case *pb.BringHomeRequest:
 		keepNewer(r.Records)
 		if r.Range.GetWhole() {
-			demand(gift == nil, codes.Unavailable, "a range is on its way from here: %s", self.Address)
+			demand(handoff == nil, codes.Unavailable, "a range is on its way from here: %s", self.Address)
 			if bytes.Equal(r.Range.End, start) || start == nil && bytes.Equal(r.Range.End, self.Id) {
 				start = r.Range.Start
 			}
@@ -375,7 +375,7 @@ func check(key string, id, value []byte) {
 	demand(bytes.Equal(idOf(key), id), codes.InvalidArgument, "id is not the hash of its key: %x", id)
 }
 
-// isGone says whether nobody listens there, or it says itself that it is off the ring; silence proves nothing.
+// isGone reports whether the connection is refused or the node says that it is off the ring. Silence proves nothing.
 func isGone(node *pb.NodeRef) bool {
 	place, err := placeOf(node)
 	off := status.Code(err) == codes.Aborted || strings.Contains(fmt.Sprint(err), "connection refused")

@@ -24,12 +24,12 @@ order = attrgetter("version.wall_ms", "version.counter", "version.writer")
 
 
 def id_of(text):
-    """20 bytes, which compare like the number that they stand for."""
+    """Hashes a text to a 20-byte id. Ids compare like big-endian numbers."""
     return hashlib.sha256(text.encode()).digest()[:20]
 
 
 def between(a, x, b):
-    """Strictly inside the arc from a to b; with a = b everything but a."""
+    """Whether x is strictly inside the arc (a, b); if a = b, that is every id but a."""
     return a < x < b if a < b else x > a or x < b
 
 
@@ -50,7 +50,7 @@ class Records(dict):
 
 
 def demand(is_met, otherwise, code=Code.INVALID_ARGUMENT):
-    """Raises what a caller hears as a status."""
+    """Raises an error that the caller receives as a gRPC status."""
     if not is_met:
         raise grpc.aio.AioRpcError(code, grpc.aio.Metadata(), grpc.aio.Metadata(), otherwise)
 
@@ -75,7 +75,7 @@ def call(to, method, **fields):
 
 
 async def place_of(node):
-    """What a node says of its place. None when it is silent, which proves nothing; False when it is surely gone."""
+    """A node's neighbours and range. None if it is silent, which proves nothing; False if it is certainly gone."""
     try:
         place = await call(node, "Neighbours")
         return place if place.node.id == node.id else False
@@ -84,7 +84,7 @@ async def place_of(node):
 
 
 class Node:
-    """What this node believes and holds. Others call the methods with a capital, which give the fields of an answer."""
+    """The node's state. The capitalized methods are RPC handlers, which return the fields of a response."""
 
     def __init__(self, address, contact):
         self.me = pb.NodeRef(id=id_of(address), address=address)
@@ -94,10 +94,10 @@ class Node:
         self.start = None  # This node serves (start, me]; None while it serves nothing.
         self.replaced = 0  # Rounds in a row in which the successor served this range too.
         self.records = Records()
-        self.gift = self.gainer = None  # The range on its way to another node: nobody serves it until that one answers.
+        self.handoff = self.recipient = None  # The range being handed off; unserved until the recipient answers.
 
     async def live(self, contact):
-        """Joins, then looks after its place and its range until somebody else has them."""
+        """Joins, then maintains its pointers and range until it has left."""
         while self.is_member or not self.is_leaving:
             try:
                 if not self.is_member:
@@ -108,14 +108,14 @@ class Node:
             await asyncio.sleep(ROUND_S)
 
     async def join(self, contact):
-        """Takes the place before the owner of this node's id, as that one's predecessor sees it."""
+        """Joins just before the owner of this node's id, as that owner's predecessor sees it."""
         after = await call(await self.lookup(self.me.id, pb.NodeRef(address=contact)), "Neighbours")
         before = await call(after.predecessor, "Neighbours")
         self.follow(before.successors)
         self.pred, self.is_member = before.node, True
 
     def follow(self, nodes):
-        """Takes the list of another node for its own, up to where it comes around."""
+        """Adopts another node's successor list, up to where it wraps around."""
         self.succ = []
         for node in nodes[:LIST_LENGTH]:
             if not node.address or not between([self.me, *self.succ][-1].id, node.id, self.me.id):
@@ -124,7 +124,7 @@ class Node:
         self.succ = self.succ or [self.me]
 
     async def stabilize(self):
-        """Who is next, and does it know this node? Returns its place. A lone node asks itself."""
+        """Finds the successor, notifies it, and returns its neighbours. A lone node calls itself."""
         for head in [*self.succ, self.me]:
             if place := await place_of(head):
                 break
@@ -136,11 +136,11 @@ class Node:
         return place
 
     async def keep_range(self, successor):
-        """Gives away what of its range is another node's, and begins to serve what nobody does."""
+        """Hands off the part of the range that belongs to another node, and takes over a range that no node serves."""
         me, after = self.me.id, successor.served_from
         is_theirs = after and between(after, me, successor.node.id)
         self.replaced = self.replaced + 1 if self.start and is_theirs else 0
-        if self.gift:
+        if self.handoff:
             await self.give()
         elif self.start and between(self.start, self.pred.id, me):
             await self.give(self.pred, self.pred.id)
@@ -148,31 +148,31 @@ class Node:
             await self.give(self.succ[0], me)
         elif self.is_leaving:
             self.is_member = False
-        elif self.replaced > 1:  # One answer proves nothing: it may be older than the range.
+        elif self.replaced > 1:  # One reply proves nothing: it may predate the range.
             self.start = None  # This node was replaced while it was away.
         elif self.start is None and not is_theirs and me in (after, successor.node.id):
             self.start = self.pred.id
 
-    async def give(self, gainer=None, end=None):
-        """Brings a range to another node, or finds that it stays here. Without arguments, the one that is on its way."""
-        if gainer:
-            self.gainer, self.gift = gainer, {"start": self.start, "end": end}
-        sender, arc = {"from": pb.Party(id=self.me.id, life=self.life)}, self.gift
+    async def give(self, recipient=None, end=None):
+        """Hands a range to another node, or learns that it stays here. Without arguments, resumes the hand-off."""
+        if recipient:
+            self.recipient, self.handoff = recipient, {"start": self.start, "end": end}
+        sender, arc = {"from": pb.Party(id=self.me.id, life=self.life)}, self.handoff
         records = [record for record in self.records.values() if in_arc(arc["start"], record.key_id, arc["end"])]
         try:
-            for record in records:  # One a message is within every bound.
-                await call(self.gainer, "BringHome", **sender, records=[record], range=arc)
-            await call(self.gainer, "BringHome", **sender, range={**arc, "whole": True})
+            for record in records:  # One record per message stays within every size limit.
+                await call(self.recipient, "BringHome", **sender, records=[record], range=arc)
+            await call(self.recipient, "BringHome", **sender, range={**arc, "whole": True})
             for record in records:
                 del self.records[record.key]
-            self.gift, self.start = None, arc["end"]
-            self.is_member = self.start != self.me.id  # Who has given all of it has left.
+            self.handoff, self.start = None, arc["end"]
+            self.is_member = self.start != self.me.id  # A node that has handed off its whole range has left.
         except grpc.RpcError as error:
-            if error.code() == Code.FAILED_PRECONDITION or await place_of(self.gainer) is False:
-                self.gift = None
+            if error.code() == Code.FAILED_PRECONDITION or await place_of(self.recipient) is False:
+                self.handoff = None
 
     async def lookup(self, id_, at):
-        """Who owns an id: asks one node after the other, until one names the owner."""
+        """Finds the owner of an id by an iterative lookup."""
         for _ in range(MAX_HOPS):
             reply = await call(at, "Route", id=id_)
             if reply.HasField("owner"):
@@ -194,7 +194,7 @@ class Node:
         if is_nearer or node.id != before.id and await place_of(before) is False and self.pred is before:
             self.pred = node
             if not is_nearer and self.start == before.id:
-                self.start = node.id  # Nobody else serves what the dead one served.
+                self.start = node.id  # No other node serves the dead node's range.
 
     async def Route(self, request):
         me, id_ = self.me, request.id
@@ -206,7 +206,7 @@ class Node:
         return {"closer": {"nodes": [node for node in self.succ if between(me.id, node.id, id_)][-1:]}}
 
     async def ask_owner(self, method, key, **fields):
-        """Finds the owner of a key and asks it, again and again while the ring moves."""
+        """Calls the owner of a key, retrying while the ring changes."""
         for _ in range(TRIES):
             try:
                 owner = await self.lookup(id_of(key), self.me)
@@ -238,7 +238,7 @@ class Node:
 
     def serves(self, id_):
         is_mine = self.start is not None and in_arc(self.start, id_, self.me.id)
-        return is_mine and not (self.gift and in_arc(self.gift["start"], id_, self.gift["end"]))
+        return is_mine and not (self.handoff and in_arc(self.handoff["start"], id_, self.handoff["end"]))
 
     async def Read(self, request):
         check(request)
@@ -262,7 +262,7 @@ class Node:
     async def BringHome(self, request):
         self.records.keep_newer(request.records)
         if request.range.whole:
-            demand(self.gift is None, f"a range is on its way from here: {self.me.address}", Code.UNAVAILABLE)
+            demand(self.handoff is None, f"a range is on its way from here: {self.me.address}", Code.UNAVAILABLE)
             arc = request.range
             if arc.end == (self.start or self.me.id):
                 self.start = arc.start
@@ -270,7 +270,7 @@ class Node:
 
 
 async def answer(node, method, request, context):
-    """What gRPC calls: errors become statuses, and who is on no ring says so."""
+    """What gRPC calls: errors become statuses, and a node that is on no ring refuses calls."""
     response = "DataResponse" if method in ("Read", "Write") else f"{method}Response"
     try:
         demand(node.is_member or method == "Ping", f"node is not on the ring: {node.me.address}", Code.ABORTED)

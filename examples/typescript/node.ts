@@ -16,10 +16,10 @@ const [ROUND_MS, CALL_MS, TRIES, LIST_LENGTH, MAX_HOPS] = [200, 1000, 25, 8, 64]
 const { INVALID_ARGUMENT, FAILED_PRECONDITION, UNAVAILABLE, ABORTED, INTERNAL } = grpc.status
 const [listen = '127.0.0.1:0', contact = '', proto = '../../proto/own-node.proto'] = process.argv.slice(2)
 
-/** 20 bytes, which compare like the number that they stand for. */
+/** Hashes a text to a 20-byte id. Ids compare like big-endian numbers. */
 const idOf = (text: string): Id => createHash('sha256').update(text).digest().subarray(0, 20)
 
-/** Strictly inside the arc from a to b; with a = b everything but a. */
+/** Whether x is strictly inside the arc (a, b); if a = b, that is every id but a. */
 function between(a: Id, x: Id, b: Id): boolean {
   const [isAfterA, isBeforeB] = [a.compare(x) < 0, x.compare(b) < 0]
   return a.compare(b) < 0 ? isAfterA && isBeforeB : isAfterA || isBeforeB
@@ -55,7 +55,7 @@ const Client = grpc.makeClientConstructor(bothServices, 'Node')
 const clients = new Map<string, Message>()
 
 function clientTo({ address }: Ref): Message {
-  const channel = { 'grpc.max_reconnect_backoff_ms': 1000 } // A node that starts again is to be found soon.
+  const channel = { 'grpc.max_reconnect_backoff_ms': 1000 } // Reconnect to a restarted node soon.
   if (!clients.has(address)) clients.set(address, new Client(address, grpc.credentials.createInsecure(), channel))
   return clients.get(address)
 }
@@ -65,13 +65,13 @@ function call(to: Ref, method: string, request: object = {}): Promise<Message> {
   return promisify(client[method]).call(client, request, { deadline: Date.now() + CALL_MS })
 }
 
-/** What a node says of its place; null when it does not answer. */
+/** A node's neighbours and range; null if it does not answer. */
 const placeOf = (node: Ref): Promise<Message> => call(node, 'neighbours').catch(() => null)
 
-/** Whether nobody listens there, or it says itself that it is off the ring; silence proves nothing. */
+/** Whether the connection is refused or the node reports that it is off the ring. Silence proves nothing. */
 async function isGone(node: Ref): Promise<boolean> {
-  const said = await call(node, 'neighbours').catch(String)
-  return typeof said === 'string' ? /ABORTED|ECONNREFUSED/.test(said) : !node.id.equals(said.node.id)
+  const reply = await call(node, 'neighbours').catch(String)
+  return typeof reply === 'string' ? /ABORTED|ECONNREFUSED/.test(reply) : !node.id.equals(reply.node.id)
 }
 
 // ---- what this node believes and holds
@@ -87,12 +87,12 @@ let [isMember, isLeaving] = [contact === '', false]
 let start: Id | null = null // This node serves (start, its id]; null while it serves nothing.
 let replaced = 0 // Rounds in a row in which the successor served this range too.
 const records = new Map<string, Message>()
-let gift: Message = null // The range on its way to another node: nobody serves it until that one has answered.
+let handoff: Message = null // The range being handed off. No node serves it until the recipient has answered.
 
 const serves = (id: Id): boolean =>
-  start !== null && inArc(start, id, self.id) && !(gift && inArc(gift.start, id, gift.end))
+  start !== null && inArc(start, id, self.id) && !(handoff && inArc(handoff.start, id, handoff.end))
 
-/** Takes the place before the owner of this node's id, as that one's predecessor sees it. */
+/** Joins just before the owner of this node's id, as that owner's predecessor sees it. */
 async function join(): Promise<void> {
   const { predecessor } = await call(await lookup(self.id, contact), 'neighbours')
   const before = await call(predecessor, 'neighbours')
@@ -100,14 +100,14 @@ async function join(): Promise<void> {
   ;[pred, isMember] = [before.node, true]
 }
 
-/** Takes the list of another node for its own, up to where it comes around. */
+/** Adopts another node's successor list, up to where it wraps around. */
 function follow(nodes: Ref[]): void {
   const known = nodes.filter((node) => node.address !== '')
   const end = [...known, self].findIndex(({ id }, i) => !between(known[i - 1]?.id ?? self.id, id, self.id))
   succ = end === 0 ? [self] : known.slice(0, Math.min(end, LIST_LENGTH))
 }
 
-/** Who is next, and does it know this node? Returns its place. A lone node asks itself. */
+/** Finds the successor, notifies it, and returns its neighbours. A lone node calls itself. */
 async function stabilize(): Promise<Message> {
   let place: Message = null
   for (const head of [...succ, self]) if ((place = await placeOf(head)) !== null) break
@@ -117,38 +117,38 @@ async function stabilize(): Promise<Message> {
   return place
 }
 
-/** Gives away what of its range is another node's, and begins to serve what nobody does. */
+/** Hands off the part of the range that belongs to another node, and takes over a range that no node serves. */
 async function keepRange({ node, servedFrom }: Message): Promise<void> {
   const [next] = succ as [Ref]
   const isTheirs = servedFrom && between(servedFrom, self.id, node.id)
   replaced = start && isTheirs ? replaced + 1 : 0
-  if (gift) await give()
+  if (handoff) await give()
   else if (start && between(start, pred.id, self.id)) await give({ start, end: pred.id, to: pred })
   else if (isLeaving && start && next !== self) await give({ start, end: self.id, to: next })
   else if (isLeaving) isMember = false
-  // This node was replaced while it was away. One answer proves nothing: it may be older than the range.
+  // This node was replaced while it was away. One reply proves nothing: it may predate the range.
   else if (replaced > 1) start = null
   else if (!start && !isTheirs && (self.id.equals(node.id) || (servedFrom && self.id.equals(servedFrom))))
     start = pred.id
 }
 
-/** Brings a range to another node, or finds that it stays here. */
-async function give(range = gift): Promise<void> {
-  gift = range
+/** Hands a range to another node, or learns that it stays here. */
+async function give(range = handoff): Promise<void> {
+  handoff = range
   const from = { id: self.id, life }
   const arc = [...records.values()].filter(({ keyId }) => inArc(range.start, keyId, range.end))
   try {
-    // One a message is within every bound.
+    // One record per message stays within every size limit.
     for (const record of arc) await call(range.to, 'bringHome', { from, records: [record], range })
     await call(range.to, 'bringHome', { from, range: { ...range, whole: true } })
     for (const { key } of arc) records.delete(key)
-    ;[gift, start, isMember] = [null, range.end, !self.id.equals(range.end)] // Who has given all of it has left.
+    ;[handoff, start, isMember] = [null, range.end, !self.id.equals(range.end)] // A node that has handed off its whole range has left.
   } catch (error) {
-    if ((error as grpc.ServiceError).code === FAILED_PRECONDITION || (await isGone(range.to))) gift = null
+    if ((error as grpc.ServiceError).code === FAILED_PRECONDITION || (await isGone(range.to))) handoff = null
   }
 }
 
-/** Who owns an id: asks one node after the other, until one names the owner. */
+/** Finds the owner of an id by an iterative lookup. */
 async function lookup(id: Id, first: string): Promise<Ref> {
   let at: Ref = { id: self.id, address: first }
   for (let hops = 0; hops < MAX_HOPS; hops++) {
@@ -159,8 +159,8 @@ async function lookup(id: Id, first: string): Promise<Ref> {
   throw demand(false, `no way to the owner: ${id.toString('hex')}`, UNAVAILABLE)
 }
 
-/** Finds the owner of a key and asks it, again and again while the ring moves. */
-async function askOwner(method: 'read' | 'write', key: string, more: object = {}): Promise<Message> {
+/** Calls the owner of a key, retrying while the ring changes. */
+async function callOwner(method: 'read' | 'write', key: string, more: object = {}): Promise<Message> {
   const request = { key, keyId: idOf(key), operation: randomBytes(12).toString('hex'), ...more }
   for (let tries = 0; tries < TRIES; tries++) {
     try {
@@ -185,7 +185,7 @@ const answers: Record<string, (request: Message) => Message> = {
     checkId(node.id)
     const isNearer = between(before.id, node.id, self.id)
     if (!isNearer && (before.id.equals(node.id) || !(await isGone(before)) || pred !== before)) return {}
-    if (!isNearer && start?.equals(before.id)) start = node.id // Nobody else serves what the dead one served.
+    if (!isNearer && start?.equals(before.id)) start = node.id // No other node serves the dead node's range.
     pred = node
     return {}
   },
@@ -196,13 +196,13 @@ const answers: Record<string, (request: Message) => Message> = {
     if (inArc(self.id, id, next.id)) return { owner: { owner: next, predecessor: self.id } }
     return { closer: { nodes: succ.filter((node) => between(self.id, node.id, id)).slice(-1) } }
   },
-  put: ({ key, value, ttlMs }) => askOwner('write', key, { value, expiresAtMs: ttlMs && Date.now() + ttlMs }),
+  put: ({ key, value, ttlMs }) => callOwner('write', key, { value, expiresAtMs: ttlMs && Date.now() + ttlMs }),
   async get({ key }) {
-    const { found, owner } = await askOwner('read', key)
+    const { found, owner } = await callOwner('read', key)
     return { ...found.record, found: found.record !== null, owner }
   },
   async delete({ key }) {
-    const { written, owner } = await askOwner('write', key, { deleted: true })
+    const { written, owner } = await callOwner('write', key, { deleted: true })
     return { existed: written.existed, owner }
   },
   lookup: async ({ id }) => ({ owner: await lookup(id, self.address) }),
@@ -228,14 +228,14 @@ const answers: Record<string, (request: Message) => Message> = {
       if (isNewer(record.version, records.get(record.key)?.version)) records.set(record.key, record)
     }
     if (!range?.whole) return {}
-    demand(gift === null, `a range is on its way from here: ${self.address}`, UNAVAILABLE)
+    demand(handoff === null, `a range is on its way from here: ${self.address}`, UNAVAILABLE)
     if ((start ?? self.id).equals(range.end)) start = range.start
     demand(serves(range.end), `range does not lie beside mine: ${range.end.toString('hex')}`, FAILED_PRECONDITION)
     return {}
   }
 }
 
-// ---- the program: errors become statuses, and who is on no ring says so
+// ---- the program: errors become statuses, and a node that is on no ring refuses calls
 
 const methods: grpc.UntypedServiceImplementation = {}
 for (const [name, answer] of Object.entries(answers)) {

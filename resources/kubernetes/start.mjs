@@ -40,9 +40,9 @@ export async function contactsOf({ pod, domain, readyService }, addresses = addr
 /** Polls `find` every second until it returns contacts. Logs the reason for waiting whenever it changes. */
 export async function waitForContacts(
   place,
-  { find = contactsOf, sleep = () => pause(1000), say = console.error } = {}
+  { find = contactsOf, sleep = () => pause(1000), print = console.error } = {}
 ) {
-  for (let said = ''; ; await sleep()) {
+  for (let lastLogged = ''; ; await sleep()) {
     let reason = `waiting for a node that is ready: ${place.readyService}`
     try {
       const contacts = await find(place)
@@ -50,8 +50,8 @@ export async function waitForContacts(
     } catch (cause) {
       reason = `names cannot be looked up: ${cause.message}`
     }
-    if (reason !== said) say(reason)
-    said = reason
+    if (reason !== lastLogged) print(reason)
+    lastLogged = reason
   }
 }
 

@@ -6,7 +6,7 @@ const REPLACEMENTS = [
   ['abroad', 'remote'],
   ['afflicted', 'faulty'],
   ['aside', 'parked (a ring) or quarantined (a folder)'],
-  ['ask asks asked asking adopter', 'call, request or query'],
+  ['ask asks asked asking asker', 'call, request or query'],
   ['coming', 'starting, incoming or next'],
   ['door doors', 'API or connection'],
   ['everybody nobody somebody whoever', 'the name of the actor: caller, peer, user, all, none'],

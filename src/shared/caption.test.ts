@@ -36,11 +36,11 @@ test.each([
   ['put 3', 'apple was stored at 5267. All 3 copies were written before the reply. 5267 answered locally, in 69 ms.'],
   [
     'get 1',
-    'Get user:0006 stopped at 40c9. Its owner, 9276, is on the other side of the partition. Heal the partition, or ask a node on the other side, such as 9276.'
+    'Get user:0006 stopped at 40c9. Its owner, 9276, is on the other side of the split. Heal the split, or ask a node of the other side, such as 9276.'
   ],
   [
     'get 3',
-    'Get user:0015 stopped at 3502. Its owner, c5b0, is on the other side of the partition. Heal the partition, or ask a node on the other side, such as c5b0.'
+    'Get user:0015 stopped at 3502. Its owner, c5b0, is on the other side of the split. Heal the split, or ask a node of the other side, such as c5b0.'
   ],
   [
     'split 3',

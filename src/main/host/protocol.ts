@@ -35,7 +35,7 @@ import type {
   TaskView
 } from '../../shared/model'
 import type { ManifestData, ManifestNode } from './data/manifest'
-import type { HostLoad } from './load-meter'
+import type { HostLoad } from './metrics/load-meter'
 import type { SnapshotRecord } from '../../shared/formats/snapshot'
 
 export interface HostOptions {

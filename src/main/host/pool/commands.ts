@@ -12,7 +12,7 @@ import {
   type HostResponse,
   type WorkloadResult
 } from '../protocol'
-import { WORKLOAD_KEYS } from '../bench-load'
+import { WORKLOAD_KEYS } from '../load/bench-load'
 import { keyCommands } from './key-commands'
 import { placementCommands, sharesOf } from './placement'
 import type { PoolStream, PoolStreamDeps } from './pool-stream'

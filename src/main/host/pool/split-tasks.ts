@@ -1,6 +1,6 @@
 /** Splits a bulk task across hosts and reports its parts as one task. */
 import type { TaskView } from '../../../shared/model'
-import { widthOf } from '../bulk'
+import { widthOf } from '../load/bulk'
 import type { BulkEntry, BulkRequest, HostBatch } from '../protocol'
 import type { PoolHost } from './threads'
 

@@ -247,7 +247,7 @@ const GIVING: readonly Mutant[] = [
     'does not say who gives': ['const from = { id: self.id, life }', 'const from = { id: idOf(life), life }']
   }),
   ...reporting(HAND_OFF, 'Write outcome', 'acknowledges a write during a hand-off that the new owner does not get', {
-    'writes to a range during its hand-off': [' && !(gift && inArc(gift.start, id, gift.end))', '']
+    'writes to a range during its hand-off': [' && !(handoff && inArc(handoff.start, id, handoff.end))', '']
   }),
   ...reporting(
     HAND_OFF,
@@ -256,7 +256,7 @@ const GIVING: readonly Mutant[] = [
     {
       'reads from a range during its hand-off': [
         'return serves(request.keyId) ?',
-        'return serves(request.keyId) || (gift && inArc(gift.start, request.keyId, gift.end)) ?'
+        'return serves(request.keyId) || (handoff && inArc(handoff.start, request.keyId, handoff.end)) ?'
       ]
     }
   ),

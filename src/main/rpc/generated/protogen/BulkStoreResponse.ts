@@ -5,7 +5,7 @@ export interface BulkStoreResponse {
   'success'?: (boolean);
   'count'?: (number);
   /**
-   * Names the first item that was not taken, and why.
+   * Names the first item that was rejected, and why.
    */
   'error'?: (string);
 }
@@ -14,7 +14,7 @@ export interface BulkStoreResponse__Output {
   'success': (boolean);
   'count': (number);
   /**
-   * Names the first item that was not taken, and why.
+   * Names the first item that was rejected, and why.
    */
   'error': (string);
 }

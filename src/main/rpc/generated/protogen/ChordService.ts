@@ -64,14 +64,14 @@ export interface ChordServiceClient extends grpc.Client {
   bulkStore(argument: _protogen_BulkStoreRequest, callback: grpc.requestCallback<_protogen_BulkStoreResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The node that precedes an id most closely, as far as the asked one knows.
+   * The callee's closest known predecessor of an id.
    */
   ClosestPrecedingFinger(argument: _protogen_ClosestPrecedingFingerRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_ClosestPrecedingFingerResponse__Output>): grpc.ClientUnaryCall;
   ClosestPrecedingFinger(argument: _protogen_ClosestPrecedingFingerRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_ClosestPrecedingFingerResponse__Output>): grpc.ClientUnaryCall;
   ClosestPrecedingFinger(argument: _protogen_ClosestPrecedingFingerRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_ClosestPrecedingFingerResponse__Output>): grpc.ClientUnaryCall;
   ClosestPrecedingFinger(argument: _protogen_ClosestPrecedingFingerRequest, callback: grpc.requestCallback<_protogen_ClosestPrecedingFingerResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * The node that precedes an id most closely, as far as the asked one knows.
+   * The callee's closest known predecessor of an id.
    */
   closestPrecedingFinger(argument: _protogen_ClosestPrecedingFingerRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_ClosestPrecedingFingerResponse__Output>): grpc.ClientUnaryCall;
   closestPrecedingFinger(argument: _protogen_ClosestPrecedingFingerRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_ClosestPrecedingFingerResponse__Output>): grpc.ClientUnaryCall;
@@ -97,16 +97,16 @@ export interface ChordServiceClient extends grpc.Client {
   deleteReplica(argument: _protogen_DeleteReplicaRequest, callback: grpc.requestCallback<_protogen_DeleteReplicaResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * "I hold what you handed out": counts what TransferKeys gave and nobody wrote since. Our node drops it when the asker
-   * has become its predecessor, and serves it until then.
+   * Acknowledges a transfer, and counts the keys that TransferKeys returned and that were not written since. A lab node
+   * serves them until the caller has become its predecessor, and then drops them.
    */
   DeleteTransferredKeys(argument: _protogen_DeleteTransferredKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_DeleteTransferredKeysResponse__Output>): grpc.ClientUnaryCall;
   DeleteTransferredKeys(argument: _protogen_DeleteTransferredKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_DeleteTransferredKeysResponse__Output>): grpc.ClientUnaryCall;
   DeleteTransferredKeys(argument: _protogen_DeleteTransferredKeysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_DeleteTransferredKeysResponse__Output>): grpc.ClientUnaryCall;
   DeleteTransferredKeys(argument: _protogen_DeleteTransferredKeysRequest, callback: grpc.requestCallback<_protogen_DeleteTransferredKeysResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * "I hold what you handed out": counts what TransferKeys gave and nobody wrote since. Our node drops it when the asker
-   * has become its predecessor, and serves it until then.
+   * Acknowledges a transfer, and counts the keys that TransferKeys returned and that were not written since. A lab node
+   * serves them until the caller has become its predecessor, and then drops them.
    */
   deleteTransferredKeys(argument: _protogen_DeleteTransferredKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_DeleteTransferredKeysResponse__Output>): grpc.ClientUnaryCall;
   deleteTransferredKeys(argument: _protogen_DeleteTransferredKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_DeleteTransferredKeysResponse__Output>): grpc.ClientUnaryCall;
@@ -192,14 +192,14 @@ export interface ChordServiceClient extends grpc.Client {
   getSuccessorList(argument: _protogen_GetSuccessorListRequest, callback: grpc.requestCallback<_protogen_GetSuccessorListResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * The owner of a key and who handled the search.
+   * The owner of a key, and the nodes that handled the lookup.
    */
   LookupPath(argument: _protogen_LookupPathRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_LookupPathResponse__Output>): grpc.ClientUnaryCall;
   LookupPath(argument: _protogen_LookupPathRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_LookupPathResponse__Output>): grpc.ClientUnaryCall;
   LookupPath(argument: _protogen_LookupPathRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_LookupPathResponse__Output>): grpc.ClientUnaryCall;
   LookupPath(argument: _protogen_LookupPathRequest, callback: grpc.requestCallback<_protogen_LookupPathResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * The owner of a key and who handled the search.
+   * The owner of a key, and the nodes that handled the lookup.
    */
   lookupPath(argument: _protogen_LookupPathRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_LookupPathResponse__Output>): grpc.ClientUnaryCall;
   lookupPath(argument: _protogen_LookupPathRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_LookupPathResponse__Output>): grpc.ClientUnaryCall;
@@ -231,14 +231,14 @@ export interface ChordServiceClient extends grpc.Client {
   notifyNodeLeaving(argument: _protogen_NotifyNodeLeavingRequest, callback: grpc.requestCallback<_protogen_NotifyNodeLeavingResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * A leaver to its predecessor, to its successor, and to everybody in its list.
+   * A leaving node calls its predecessor, its successor, and every node in its successor list.
    */
   NotifyPredecessorLeaving(argument: _protogen_NotifyPredecessorLeavingRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_NotifyPredecessorLeavingResponse__Output>): grpc.ClientUnaryCall;
   NotifyPredecessorLeaving(argument: _protogen_NotifyPredecessorLeavingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_NotifyPredecessorLeavingResponse__Output>): grpc.ClientUnaryCall;
   NotifyPredecessorLeaving(argument: _protogen_NotifyPredecessorLeavingRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_NotifyPredecessorLeavingResponse__Output>): grpc.ClientUnaryCall;
   NotifyPredecessorLeaving(argument: _protogen_NotifyPredecessorLeavingRequest, callback: grpc.requestCallback<_protogen_NotifyPredecessorLeavingResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * A leaver to its predecessor, to its successor, and to everybody in its list.
+   * A leaving node calls its predecessor, its successor, and every node in its successor list.
    */
   notifyPredecessorLeaving(argument: _protogen_NotifyPredecessorLeavingRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_NotifyPredecessorLeavingResponse__Output>): grpc.ClientUnaryCall;
   notifyPredecessorLeaving(argument: _protogen_NotifyPredecessorLeavingRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_NotifyPredecessorLeavingResponse__Output>): grpc.ClientUnaryCall;
@@ -273,16 +273,16 @@ export interface ChordServiceClient extends grpc.Client {
   set(argument: _protogen_SetRequest, callback: grpc.requestCallback<_protogen_SetResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * Copies of keys that the asked node does not own. The key is the key's id in lower-case hex without leading zeros;
-   * padded ones are taken too. DeleteReplica also takes the key's name, which is what Torus sends.
+   * Replicas of keys that the callee does not own. The key is the key's id in lower-case hex without leading zeros;
+   * padded ids are accepted too. DeleteReplica also accepts the key's name, which is what Torus sends.
    */
   SetReplica(argument: _protogen_SetReplicaRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
   SetReplica(argument: _protogen_SetReplicaRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
   SetReplica(argument: _protogen_SetReplicaRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
   SetReplica(argument: _protogen_SetReplicaRequest, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * Copies of keys that the asked node does not own. The key is the key's id in lower-case hex without leading zeros;
-   * padded ones are taken too. DeleteReplica also takes the key's name, which is what Torus sends.
+   * Replicas of keys that the callee does not own. The key is the key's id in lower-case hex without leading zeros;
+   * padded ids are accepted too. DeleteReplica also accepts the key's name, which is what Torus sends.
    */
   setReplica(argument: _protogen_SetReplicaRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
   setReplica(argument: _protogen_SetReplicaRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
@@ -290,16 +290,16 @@ export interface ChordServiceClient extends grpc.Client {
   setReplica(argument: _protogen_SetReplicaRequest, callback: grpc.requestCallback<_protogen_SetReplicaResponse__Output>): grpc.ClientUnaryCall;
   
   /**
-   * What the asked node holds of (start_id, end_id], as far as it fits one message; the rest follows by BulkStore once
-   * the asker has joined. The same start and end are the whole circle.
+   * The callee's keys in (start_id, end_id], as many as fit in one message; the rest follow by BulkStore once the
+   * caller has joined. Equal start and end mean the whole ring.
    */
   TransferKeys(argument: _protogen_TransferKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_TransferKeysResponse__Output>): grpc.ClientUnaryCall;
   TransferKeys(argument: _protogen_TransferKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_TransferKeysResponse__Output>): grpc.ClientUnaryCall;
   TransferKeys(argument: _protogen_TransferKeysRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_TransferKeysResponse__Output>): grpc.ClientUnaryCall;
   TransferKeys(argument: _protogen_TransferKeysRequest, callback: grpc.requestCallback<_protogen_TransferKeysResponse__Output>): grpc.ClientUnaryCall;
   /**
-   * What the asked node holds of (start_id, end_id], as far as it fits one message; the rest follows by BulkStore once
-   * the asker has joined. The same start and end are the whole circle.
+   * The callee's keys in (start_id, end_id], as many as fit in one message; the rest follow by BulkStore once the
+   * caller has joined. Equal start and end mean the whole ring.
    */
   transferKeys(argument: _protogen_TransferKeysRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_protogen_TransferKeysResponse__Output>): grpc.ClientUnaryCall;
   transferKeys(argument: _protogen_TransferKeysRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_protogen_TransferKeysResponse__Output>): grpc.ClientUnaryCall;
@@ -315,7 +315,7 @@ export interface ChordServiceHandlers extends grpc.UntypedServiceImplementation 
   BulkStore: grpc.handleUnaryCall<_protogen_BulkStoreRequest__Output, _protogen_BulkStoreResponse>;
   
   /**
-   * The node that precedes an id most closely, as far as the asked one knows.
+   * The callee's closest known predecessor of an id.
    */
   ClosestPrecedingFinger: grpc.handleUnaryCall<_protogen_ClosestPrecedingFingerRequest__Output, _protogen_ClosestPrecedingFingerResponse>;
   
@@ -324,8 +324,8 @@ export interface ChordServiceHandlers extends grpc.UntypedServiceImplementation 
   DeleteReplica: grpc.handleUnaryCall<_protogen_DeleteReplicaRequest__Output, _protogen_DeleteReplicaResponse>;
   
   /**
-   * "I hold what you handed out": counts what TransferKeys gave and nobody wrote since. Our node drops it when the asker
-   * has become its predecessor, and serves it until then.
+   * Acknowledges a transfer, and counts the keys that TransferKeys returned and that were not written since. A lab node
+   * serves them until the caller has become its predecessor, and then drops them.
    */
   DeleteTransferredKeys: grpc.handleUnaryCall<_protogen_DeleteTransferredKeysRequest__Output, _protogen_DeleteTransferredKeysResponse>;
   
@@ -349,7 +349,7 @@ export interface ChordServiceHandlers extends grpc.UntypedServiceImplementation 
   GetSuccessorList: grpc.handleUnaryCall<_protogen_GetSuccessorListRequest__Output, _protogen_GetSuccessorListResponse>;
   
   /**
-   * The owner of a key and who handled the search.
+   * The owner of a key, and the nodes that handled the lookup.
    */
   LookupPath: grpc.handleUnaryCall<_protogen_LookupPathRequest__Output, _protogen_LookupPathResponse>;
   
@@ -361,7 +361,7 @@ export interface ChordServiceHandlers extends grpc.UntypedServiceImplementation 
   NotifyNodeLeaving: grpc.handleUnaryCall<_protogen_NotifyNodeLeavingRequest__Output, _protogen_NotifyNodeLeavingResponse>;
   
   /**
-   * A leaver to its predecessor, to its successor, and to everybody in its list.
+   * A leaving node calls its predecessor, its successor, and every node in its successor list.
    */
   NotifyPredecessorLeaving: grpc.handleUnaryCall<_protogen_NotifyPredecessorLeavingRequest__Output, _protogen_NotifyPredecessorLeavingResponse>;
   
@@ -372,14 +372,14 @@ export interface ChordServiceHandlers extends grpc.UntypedServiceImplementation 
   Set: grpc.handleUnaryCall<_protogen_SetRequest__Output, _protogen_SetResponse>;
   
   /**
-   * Copies of keys that the asked node does not own. The key is the key's id in lower-case hex without leading zeros;
-   * padded ones are taken too. DeleteReplica also takes the key's name, which is what Torus sends.
+   * Replicas of keys that the callee does not own. The key is the key's id in lower-case hex without leading zeros;
+   * padded ids are accepted too. DeleteReplica also accepts the key's name, which is what Torus sends.
    */
   SetReplica: grpc.handleUnaryCall<_protogen_SetReplicaRequest__Output, _protogen_SetReplicaResponse>;
   
   /**
-   * What the asked node holds of (start_id, end_id], as far as it fits one message; the rest follows by BulkStore once
-   * the asker has joined. The same start and end are the whole circle.
+   * The callee's keys in (start_id, end_id], as many as fit in one message; the rest follow by BulkStore once the
+   * caller has joined. Equal start and end mean the whole ring.
    */
   TransferKeys: grpc.handleUnaryCall<_protogen_TransferKeysRequest__Output, _protogen_TransferKeysResponse>;
   

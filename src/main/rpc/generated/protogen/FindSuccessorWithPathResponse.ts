@@ -5,7 +5,7 @@ import type { Node as _protogen_Node, Node__Output as _protogen_Node__Output } f
 export interface FindSuccessorWithPathResponse {
   'successor'?: (_protogen_Node | null);
   /**
-   * Who handled the query, the asked node first, the owner not counted.
+   * The nodes that handled the query, starting with the callee and excluding the owner.
    */
   'path'?: (_protogen_Node)[];
 }
@@ -13,7 +13,7 @@ export interface FindSuccessorWithPathResponse {
 export interface FindSuccessorWithPathResponse__Output {
   'successor': (_protogen_Node__Output | null);
   /**
-   * Who handled the query, the asked node first, the owner not counted.
+   * The nodes that handled the query, starting with the callee and excluding the owner.
    */
   'path': (_protogen_Node__Output)[];
 }

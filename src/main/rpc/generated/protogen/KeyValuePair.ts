@@ -9,7 +9,7 @@ export interface KeyValuePair {
   'key'?: (string);
   'value'?: (Buffer | Uint8Array | string);
   /**
-   * What is left of its life; 0 for ever.
+   * The remaining time to live; 0 for no expiry.
    */
   'ttlSeconds'?: (number | string | Long);
 }
@@ -21,7 +21,7 @@ export interface KeyValuePair__Output {
   'key': (string);
   'value': (Buffer);
   /**
-   * What is left of its life; 0 for ever.
+   * The remaining time to live; 0 for no expiry.
    */
   'ttlSeconds': (number);
 }

@@ -7,11 +7,11 @@ export interface LookupPathResponse {
   'keyHash'?: (Buffer | Uint8Array | string);
   'responsibleNode'?: (_protogen_Node | null);
   /**
-   * Who handled the query, the asked node first, the owner not counted.
+   * The nodes that handled the query, starting with the callee and excluding the owner.
    */
   'path'?: (_protogen_Node)[];
   /**
-   * One less than the path is long: the step to the owner is not counted.
+   * The path length minus one: the step to the owner is not counted.
    */
   'hops'?: (number);
 }
@@ -21,11 +21,11 @@ export interface LookupPathResponse__Output {
   'keyHash': (Buffer);
   'responsibleNode': (_protogen_Node__Output | null);
   /**
-   * Who handled the query, the asked node first, the owner not counted.
+   * The nodes that handled the query, starting with the callee and excluding the owner.
    */
   'path': (_protogen_Node__Output)[];
   /**
-   * One less than the path is long: the step to the owner is not counted.
+   * The path length minus one: the step to the owner is not counted.
    */
   'hops': (number);
 }

@@ -5,15 +5,15 @@ export interface Node {
   'id'?: (Buffer | Uint8Array | string);
   'host'?: (string);
   /**
-   * Of the gRPC server.
+   * The port of the gRPC server.
    */
   'port'?: (number);
   /**
-   * Of the REST door; 0 for none.
+   * The port of the REST API; 0 for none.
    */
   'httpPort'?: (number);
   /**
-   * Keys that it owns, and copies of others' keys: in the answer of GetNodeInfo alone.
+   * The number of owned keys and of replicas; set only in the response of GetNodeInfo.
    */
   'keyCount'?: (number);
   'replicaCount'?: (number);
@@ -23,15 +23,15 @@ export interface Node__Output {
   'id': (Buffer);
   'host': (string);
   /**
-   * Of the gRPC server.
+   * The port of the gRPC server.
    */
   'port': (number);
   /**
-   * Of the REST door; 0 for none.
+   * The port of the REST API; 0 for none.
    */
   'httpPort': (number);
   /**
-   * Keys that it owns, and copies of others' keys: in the answer of GetNodeInfo alone.
+   * The number of owned keys and of replicas; set only in the response of GetNodeInfo.
    */
   'keyCount': (number);
   'replicaCount': (number);

@@ -1,7 +1,7 @@
 /** Derives the timing of a call, for the recording, from the trace data that travelled with it. */
-import type { LabEvent } from '../../shared/events'
-import type { RpcTiming } from '../../shared/recording/rpc-columns'
-import type { CallTrace } from '../chord/tracing'
+import type { LabEvent } from '../../../shared/events'
+import type { RpcTiming } from '../../../shared/recording/rpc-columns'
+import type { CallTrace } from '../../chord/tracing'
 
 /**
  * `clockAtMs` is the lab time at zero on this thread's monotonic clock. The arrival time is on the callee's clock,

@@ -1,6 +1,6 @@
 /** Measures a host's load: bytes sent between nodes, requests served, and event loop lag. */
-import { quantile } from '../../shared/util/quantile'
-import type { LagView, LoadView } from '../../shared/model'
+import { quantile } from '../../../shared/util/quantile'
+import type { LagView, LoadView } from '../../../shared/model'
 
 /** The sampling interval of the event loop. Any extra delay is lag. */
 const RESOLUTION_MS = 50

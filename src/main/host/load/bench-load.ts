@@ -1,8 +1,8 @@
 /** Benchmark load: a closed loop of puts or gets with a fixed number in flight. */
-import { quantile } from '../../shared/util/quantile'
+import { quantile } from '../../../shared/util/quantile'
 import { performance } from 'node:perf_hooks'
-import { LabFailure } from './failure'
-import type { WorkloadRequest, WorkloadResult } from './protocol'
+import { LabFailure } from '../failure'
+import type { WorkloadRequest, WorkloadResult } from '../protocol'
 
 export interface WorkloadDeps {
   put: (key: string, value: Uint8Array) => Promise<unknown>

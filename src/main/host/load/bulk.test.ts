@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { ChordError } from '../chord/errors'
+import { ChordError } from '../../chord/errors'
 import { BULK_IN_FLIGHT, BulkTasks } from './bulk'
 
 interface Put {

@@ -2,12 +2,12 @@
  * Runs many puts as one cancellable task, with bounded concurrency and progress reports. Keys are put in ring order:
  * adjacent keys have the same owner, so its link is opened once rather than for every key.
  */
-import type { Id } from '../../shared/ids'
-import type { TaskView } from '../../shared/model'
-import { eachPaced } from '../util/pace'
-import { LabFailure, failureOf } from './failure'
-import type { BulkEntry, BulkRequest } from './protocol'
-import { bytesOf } from './keys/values'
+import type { Id } from '../../../shared/ids'
+import type { TaskView } from '../../../shared/model'
+import { eachPaced } from '../../util/pace'
+import { LabFailure, failureOf } from '../failure'
+import type { BulkEntry, BulkRequest } from '../protocol'
+import { bytesOf } from '../keys/values'
 
 /** The maximum number of concurrent puts. */
 export const BULK_IN_FLIGHT = 64
