@@ -30,9 +30,9 @@ test.each([
     'crash 1',
     '3977 crashed. 14 keys are lost: no other node had them. Its neighbours noticed in 0.3 s, and 40c9 took over its range.'
   ],
-  ['crash 3', '97ff crashed. Its neighbours noticed in 0.1 s, and aaa4 took over its 14 keys. No key is lost.'],
-  ['leave 1', 'd5f3 left. It handed its 13 keys to da6d. No key is lost.'],
-  ['leave 3', 'aaa4 left. It handed its 18 keys to ab1f. No key is lost.'],
+  ['crash 3', '97ff crashed. Its neighbours noticed in 0.1 s, and aaa4 took over its 14 keys. No keys are lost.'],
+  ['leave 1', 'd5f3 left. It handed its 13 keys to da6d. No keys are lost.'],
+  ['leave 3', 'aaa4 left. It handed its 18 keys to ab1f. No keys are lost.'],
   ['put 3', 'apple was stored at 5267. All 3 copies were written before the reply. 5267 answered locally, in 69 ms.'],
   [
     'get 1',

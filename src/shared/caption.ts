@@ -117,7 +117,7 @@ function crash({ node, atMs, keys, noticedAtMs, heir, lost }: Gone): Phrases {
   const repair = noticed === '' ? taken : `${noticed}, and ${taken}`
   // A loss matters most, so it goes in `why`, which survives when space is short.
   if (lost > 0) return { what, why: lossOf(lost), follows: repair }
-  return { what, why: repair, follows: keys === 0 ? '' : 'No key is lost.' }
+  return { what, why: repair, follows: keys === 0 ? '' : 'No keys are lost.' }
 }
 
 const after = (ms: number): string => (ms < 50 ? 'at once' : `in ${seconds(ms)}`)
@@ -151,7 +151,7 @@ function leave({ node, keys, heir, lost, end }: Gone): Phrases {
   const mine = keys === null || keys === 0 ? 'its range' : keysOf(keys)
   if (end === null) return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
   const why = heir === null ? '' : `It handed ${mine} to ${shortId(heir)}.`
-  return { what: `${name} left.`, why, follows: lost > 0 ? lossOf(lost) : keys === 0 ? '' : 'No key is lost.' }
+  return { what: `${name} left.`, why, follows: lost > 0 ? lossOf(lost) : keys === 0 ? '' : 'No keys are lost.' }
 }
 
 /** "7 nodes cannot reach 9", "3 groups of nodes cannot reach each other". */

@@ -46,7 +46,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
     group: 'Requests',
     keys: ['k'],
     run: () => void acknowledgeLosses(),
-    blocked: (state) => readOnlyReason(state) ?? (state.live.health.lostKeys === 0 ? 'No key is lost.' : null)
+    blocked: (state) => readOnlyReason(state) ?? (state.live.health.lostKeys === 0 ? 'No keys are lost.' : null)
   },
   {
     id: 'key.generate',

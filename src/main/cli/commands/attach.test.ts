@@ -146,7 +146,7 @@ test('no node is declared gone if all nodes are seen from outside', async () => 
   const lab = emptyLab()
   await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
   const { message } = await refusal(lab, 'node.declareGone', { node: ring.ids[0]!, confirm: true })
-  expect(message).toContain('no running node takes commands')
+  expect(message).toContain('no running node accepts commands')
 })
 
 test("a TLS ring is shown to a certificate holder, within the certificate's role", async () => {

@@ -139,7 +139,7 @@ export function noRingAt(address: string, cause: unknown): LabFailure {
   if (width !== undefined)
     return new LabFailure('conflict', `ring with another id width: ${address} has ids of ${width} bytes`)
   if (message.startsWith('no node answers at')) return new LabFailure('unavailable', message)
-  const refuses = /^(?:token |role may not |certificate |it speaks )/.test(message)
+  const refuses = /^(?:token |role may not |certificate |it (?:uses|does not use) TLS)/.test(message)
   return new LabFailure(
     'unavailable',
     `${refuses ? 'node refuses:' : 'no ring node answers at'} ${address}: ${message}`

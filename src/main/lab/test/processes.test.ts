@@ -1,31 +1,21 @@
 /** Nodes in separate processes alongside the lab's: the ring survives kill -9 and SIGSTOP, and no process is leaked. */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
-import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import type { OpenedRecording } from '../../../shared/recording/types'
 import { InlineHost } from '../../host/inline-host'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
 import { keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from './testing'
+import { buildCli } from '../../cli/test/built-cli'
 
-const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 let outDir: string
 let lab: Lab
 
 beforeAll(async () => {
-  outDir = await mkdtemp(join(ROOT, 'node_modules', '.cli-test-'))
-  const output = { format: 'cjs', entryFileNames: 'cli.cjs' } as const
-  const ssr = 'src/main/cli/index.ts'
-  await build({
-    root: ROOT,
-    configFile: false,
-    logLevel: 'error',
-    build: { ssr, outDir, target: 'node18', minify: false, rollupOptions: { output } }
-  })
+  outDir = await buildCli()
 })
 const commands: ChildProcess[] = []
 afterEach(async () => {

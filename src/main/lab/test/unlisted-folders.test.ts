@@ -23,9 +23,7 @@ test.each([
   else writeFileSync(join(folder, 'lab', 'CURRENT'), 'nonsense')
   const lab = rings.lab(folder, replicas)
   const message = await rings.open(lab)
-  expect(message).toContain(
-    '4 nodes are back with their saved data. List of nodes is missing, with the settings of their ring: '
-  )
+  expect(message).toContain('4 nodes are back with their saved data. List of nodes and ring settings are missing: ')
   expect(message).toContain(`rebuilt from the folders of 4 nodes in ${join(folder, 'nodes')}.`)
   expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
   await expectAll(lab)
