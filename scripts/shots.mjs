@@ -29,7 +29,7 @@ await runScript(async () => {
   return code
 })
 
-/** Losslessly recompresses each PNG in a folder, if that makes it smaller. */
+/** Reduces each PNG in a folder to a 256-colour palette (`effort` implies that), if this makes it smaller. */
 async function shrink(folder) {
   const { default: sharp } = await import('sharp')
   let saved = 0
