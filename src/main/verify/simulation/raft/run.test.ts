@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest'
 import { runGroup } from './run'
 
-test.each([
-  [25_511, 'the only voter showed an entry as committed that a crash undid'],
-  [63_560, 'the last voter was removed, and the learners could not elect a leader']
-])('seed %i, in which %s', async (seed) => {
+// These seeds failed once. The messages may have changed since, so they count only as random runs.
+test.each([25_511, 63_560])('seed %i violates no invariant', async (seed) => {
   expect(await runGroup(seed)).toMatchObject({ failure: null })
 })
 
