@@ -120,7 +120,7 @@ test('a lesson that a teacher wrote is opened and done by keyboard alone; errors
   await number.focus()
   await page.keyboard.type('9')
   await lesson.getByRole('button', { name: 'Go' }).press('Enter')
-  await expect(lesson).toContainText(/You said “9”; the answer is “[0-4] keys”/)
+  await expect(lesson).toContainText(/You said “9”; the answer is “(1 key|[0234] keys)”/)
   await expect(lesson).toContainText('2 live')
   await lesson.getByRole('button', { name: 'Continue' }).press('Enter')
   await expect(lesson).toContainText('End of the lesson.')
