@@ -68,7 +68,8 @@ export async function setUpDisplay() {
   if (process.platform !== 'linux' || process.env.DISPLAY || process.env.WAYLAND_DISPLAY) return { wrap: [] }
   if (!(await isOnPath('xvfb-run')) && isDebianRoot()) await aptInstall(['xvfb', 'xauth'])
   if (!(await isOnPath('xvfb-run'))) return { missing: 'there is no display, and no xvfb-run to make one' }
-  return { wrap: ['xvfb-run', '-a', '-s', '-screen 0 1920x1080x24'] }
+  // Without -noreset, Xvfb restarts when its last client exits, and refuses a program that connects at that moment.
+  return { wrap: ['xvfb-run', '-a', '-s', '-screen 0 1920x1080x24 -noreset'] }
 }
 
 /**
