@@ -4,7 +4,7 @@
  * moment `seq`, `atMs`. If it is too long, `follows` is dropped first, then `why`. A caption depends only on its
  * narrative, never on the current ring, so a replay shows the same text.
  */
-import { type Id, shortId } from './ids'
+import { type Id, keyLabel, nodeLabel } from './ids'
 import type { LookupView } from './model'
 import { SERVICE_WORDS } from './services'
 import type { Newcomer, Narrative } from './narrative'
@@ -57,22 +57,22 @@ function wordsOf(narrative: Narrative): Words {
 
 function service({ nodes, event }: NarrativeOf<'service'>): Words {
   const { node, service: name, what, facts } = event
-  const action = SERVICE_WORDS[name].describe(what, facts, shortId)
+  const action = SERVICE_WORDS[name].describe(what, facts, nodeLabel)
   const others = nodes.length === 1 ? '' : `So did ${plural(nodes.length - 1, 'other node')}.`
-  return { what: `${shortId(node)} ${action}.`, why: others, follows: '', nodes: [...nodes] }
+  return { what: `${nodeLabel(node)} ${action}.`, why: others, follows: '', nodes: [...nodes] }
 }
 
 const keysOf = (keys: number): string => (keys === 1 ? 'its key' : `its ${plural(keys, 'key')}`)
 
 function join({ node, state, reason, owned, copies }: Newcomer): Words {
-  const name = shortId(node)
+  const name = nodeLabel(node)
   const nodes = owned === null ? [node] : [node, owned.from]
   if (state === 'failed') return { what: `${name} could not join.`, why: punctuated(reason ?? ''), follows: '', nodes }
   if (state === 'joining') {
     const why =
       owned === null
         ? 'It is finding its position and its neighbours.'
-        : `${owned.moved} of ${plural(owned.total, 'key')} ${owned.total === 1 ? 'has' : 'have'} arrived; ${shortId(owned.from)} still serves them.`
+        : `${owned.moved} of ${plural(owned.total, 'key')} ${owned.total === 1 ? 'has' : 'have'} arrived; ${nodeLabel(owned.from)} still serves them.`
     return { what: `${name} is joining.`, why, follows: '', nodes }
   }
   if (owned === null || owned.total === 0)
@@ -80,7 +80,7 @@ function join({ node, state, reason, owned, copies }: Newcomer): Words {
   const { total, ringKeys } = owned
   const of = ringKeys === undefined || ringKeys < total ? '' : ` of ${ringKeys.toLocaleString('en-US')}`
   const share = of === '' ? plural(total, 'key') : `${total.toLocaleString('en-US')}${of} keys`
-  const why = `${share} ${total === 1 ? 'belongs' : 'belong'} to it now; before, ${shortId(owned.from)} owned ${total === 1 ? 'it' : 'them'}.`
+  const why = `${share} ${total === 1 ? 'belongs' : 'belong'} to it now; before, ${nodeLabel(owned.from)} owned ${total === 1 ? 'it' : 'them'}.`
   return { what: `${name} joined.`, why, follows: copied(copies), nodes }
 }
 
@@ -104,7 +104,7 @@ type Gone = NarrativeOf<'crashed' | 'hung' | 'leaving'>
 type Phrases = Omit<Words, 'nodes'>
 
 function crash({ node, atMs, keys, noticedAtMs, heir, lost }: Gone): Phrases {
-  const what = `${shortId(node)} crashed.`
+  const what = `${nodeLabel(node)} crashed.`
   if (noticedAtMs === null && heir === null) return { what, why: 'Its neighbours have not noticed yet.', follows: '' }
   const noticed = noticedAtMs === null ? '' : `Its neighbours noticed ${after(noticedAtMs - atMs)}`
   if (heir === null)
@@ -113,7 +113,7 @@ function crash({ node, atMs, keys, noticedAtMs, heir, lost }: Gone): Phrases {
       why: `${noticed}; no node serves ${keys === null ? 'its keys' : keysOf(keys)} yet.`,
       follows: lossOf(lost)
     }
-  const taken = `${shortId(heir)} took over ${keys === null || keys === 0 || lost >= keys ? 'its range' : keysOf(keys - lost)}.`
+  const taken = `${nodeLabel(heir)} took over ${keys === null || keys === 0 || lost >= keys ? 'its range' : keysOf(keys - lost)}.`
   const repair = noticed === '' ? taken : `${noticed}, and ${taken}`
   // A loss matters most, so it goes in `why`, which survives when space is short.
   if (lost > 0) return { what, why: lossOf(lost), follows: repair }
@@ -128,13 +128,13 @@ function lossOf(lost: number): string {
 }
 
 function hang({ node, atMs, sinceMs, noticedAtMs, heir, lost, end }: Gone): Phrases {
-  const name = shortId(node)
+  const name = nodeLabel(node)
   const what = `${name} hung.`
   if (end === 'back') {
-    const follows = heir === null ? '' : `${shortId(heir)} gives its keys back.`
+    const follows = heir === null ? '' : `${nodeLabel(heir)} gives its keys back.`
     return { what: `${name} answers again.`, why: `It was hung for ${seconds(atMs - sinceMs)}.`, follows }
   }
-  const heirs = heir === null ? '' : `, and ${shortId(heir)} serves its keys`
+  const heirs = heir === null ? '' : `, and ${nodeLabel(heir)} serves its keys`
   const silence =
     noticedAtMs === null
       ? 'It accepts calls but never answers; no node has noticed.'
@@ -146,11 +146,11 @@ function hang({ node, atMs, sinceMs, noticedAtMs, heir, lost, end }: Gone): Phra
 }
 
 function leave({ node, keys, heir, lost, end }: Gone): Phrases {
-  const name = shortId(node)
+  const name = nodeLabel(node)
   if (end === 'back') return { what: `${name} stays.`, why: 'It could not hand over all its keys.', follows: '' }
   const mine = keys === null || keys === 0 ? 'its range' : keysOf(keys)
   if (end === null) return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
-  const why = heir === null ? '' : `It handed ${mine} to ${shortId(heir)}.`
+  const why = heir === null ? '' : `It handed ${mine} to ${nodeLabel(heir)}.`
   return { what: `${name} left.`, why, follows: lost > 0 ? lossOf(lost) : keys === 0 ? '' : 'No keys are lost.' }
 }
 
@@ -192,13 +192,13 @@ const MOST_KEY = 32
 
 function request({ lookup, writtenAtMs }: NarrativeOf<'request'>): Words {
   const { op, key, target, origin, path, tookMs, owner, ok, result, stopped } = lookup
-  const name = key === null ? shortId(target) : key.length > MOST_KEY ? `${key.slice(0, MOST_KEY)}…` : key
+  const name = key === null ? keyLabel(target) : key.length > MOST_KEY ? `${key.slice(0, MOST_KEY)}…` : key
   const nodes = [...new Set([origin, ...path.map(({ to }) => to)])]
   if (!ok || owner === null) {
     const verb = op.charAt(0).toUpperCase() + op.slice(1)
     if (stopped === undefined) return { what: `${verb} ${name} failed.`, why: punctuated(result), follows: '', nodes }
     return {
-      what: `${verb} ${name} stopped at ${shortId(stopped.at)}.`,
+      what: `${verb} ${name} stopped at ${nodeLabel(stopped.at)}.`,
       why: stopped.why,
       follows: stopped.help,
       nodes
@@ -207,16 +207,17 @@ function request({ lookup, writtenAtMs }: NarrativeOf<'request'>): Words {
   const contacted = new Set(path.map(({ to }) => to)).size
   const why =
     contacted === 0
-      ? `${shortId(owner)} answered locally, in ${shortTime(tookMs)}.`
+      ? `${nodeLabel(owner)} answered locally, in ${shortTime(tookMs)}.`
       : `${NUMBERS[contacted] ?? contacted} ${contacted === 1 ? 'node was' : 'nodes were'} asked, in ${shortTime(tookMs)}.`
   if (result === 'not found')
     return {
       what: `${name} was not found.`,
-      why: `Its owner, ${shortId(owner)}, has no such key.`,
+      why: `Its owner, ${nodeLabel(owner)}, has no such key.`,
       follows: '',
       nodes
     }
-  const what = op === 'lookup' ? `${name} belongs to ${shortId(owner)}.` : `${name} was ${result} at ${shortId(owner)}.`
+  const what =
+    op === 'lookup' ? `${name} belongs to ${nodeLabel(owner)}.` : `${name} was ${result} at ${nodeLabel(owner)}.`
   const copies = copiesOf(lookup, writtenAtMs)
   return copies === '' ? { what, why, follows: '', nodes } : { what, why: copies, follows: why, nodes }
 }
@@ -233,7 +234,7 @@ function copiesOf({ copies, atMs, tookMs }: LookupView, writtenAtMs: readonly nu
 }
 
 /** Shortens the ids in a text to 4 digits. */
-export const withShortIds = (text: string): string => text.replace(/\b[0-9a-f]{16,40}\b/g, shortId)
+export const withShortIds = (text: string): string => text.replace(/\b[0-9a-f]{16,40}\b/g, nodeLabel)
 
 /** Turns a message into a sentence: capitalized, with a full stop and 4-digit ids. */
 function punctuated(message: string): string {

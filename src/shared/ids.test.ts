@@ -13,7 +13,7 @@ import {
   isId,
   nextId,
   parseId,
-  shortId,
+  nodeLabel,
   SPACE_160,
   toId,
   toNumber,
@@ -231,6 +231,6 @@ describe('ids as people write them', () => {
   })
 
   test('a node is named by its first four digits', () => {
-    expect(shortId('df4aa48e0cd363692f238d192f914cb9591d129f')).toBe('df4a')
+    expect(nodeLabel('df4aa48e0cd363692f238d192f914cb9591d129f')).toBe('df4a')
   })
 })

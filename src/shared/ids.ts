@@ -127,9 +127,35 @@ export function firstAbove<T>(items: readonly T[], id: Id, idOf: (item: T) => Id
   return low
 }
 
-/** The first four digits, which is how the lab names a node. */
-export function shortId(id: Id): string {
-  return id.slice(0, 4)
+/**
+ * The widest ring whose ids people read and type in decimal. It is a whole number of hex digits, so that an id alone
+ * decides how it is written, whichever ring, snapshot or fork it comes from.
+ */
+export const MAX_DECIMAL_BITS = 12
+
+/** Whether `id` belongs to a ring that is small enough for decimal ids. */
+export function isDecimal(id: Id): boolean {
+  return id.length * 4 <= MAX_DECIMAL_BITS && /^[0-9a-f]+$/.test(id)
+}
+
+/** A position on the circle, for people: `26` on a small ring, else the first four hex digits. */
+export function idLabel(id: Id): string {
+  return isDecimal(id) ? String(Number.parseInt(id, 16)) : id.slice(0, 4)
+}
+
+/** A node's name: `N26` on a small ring, as in the Chord paper, else the first four hex digits. */
+export function nodeLabel(id: Id): string {
+  return isDecimal(id) ? `N${idLabel(id)}` : idLabel(id)
+}
+
+/** A key's id or a lookup's target: `K54` on a small ring, else the first four hex digits. */
+export function keyLabel(id: Id): string {
+  return isDecimal(id) ? `K${idLabel(id)}` : idLabel(id)
+}
+
+/** The arc after `start` up to `end`: `(21, 26]`. */
+export function arcLabel(start: Id, end: Id): string {
+  return `(${idLabel(start)}, ${idLabel(end)}]`
 }
 
 /** The first of the sorted `liveNodes` at or after `id`; undefined when there are none. */

@@ -2,7 +2,7 @@
 import { type Condition, isMessage, wordsOf } from '../../shared/formats/condition'
 import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf } from '../../shared/api/fault'
 import type { BreakView } from '../../shared/api/held-messages'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { type RingFacts, holds } from '../faults/conditions'
 import { type FaultRequest, FaultSchedule } from '../faults/schedule'
@@ -203,7 +203,7 @@ export class FaultController {
   /** Handles a watched message that is about to be sent. The host holds it if the watch says so. */
   async #hit({ name, from, to, method, atMs }: WatchHit): Promise<void> {
     if (this.#schedule.end(name)) return
-    const text = `${shortId(from)} is about to send ${method} to ${shortId(to)}`
+    const text = `${nodeLabel(from)} is about to send ${method} to ${nodeLabel(to)}`
     const found = this.#breakpoints.get(name)
     if (found !== undefined) return this.#hitBreakpoint(found, atMs, text)
     await this.#schedule.comeTrue(name)
@@ -230,7 +230,7 @@ export class FaultController {
     this.#schedule.check(facts)
     for (const view of this.#breakpoints.values())
       if (view.state === 'armed' && holds(view.when, facts))
-        this.#hitBreakpoint(view, this.#model.atMs(), wordsOf(view.when, shortId))
+        this.#hitBreakpoint(view, this.#model.atMs(), wordsOf(view.when, nodeLabel))
   }
 
   #checkNow(): void {
@@ -258,7 +258,7 @@ export class FaultController {
     await Promise.all(
       nodes.map((node) =>
         this.#host.call(act.op, { node }).catch((cause: unknown) => {
-          const text = `${act.op} ${shortId(node)}: ${failureOf(cause).message}`
+          const text = `${act.op} ${nodeLabel(node)}: ${failureOf(cause).message}`
           model.emit({ type: 'error', text, nodes: [node] })
         })
       )
@@ -296,7 +296,7 @@ function isOver(fault: FaultView, state: NodeView['state'] | undefined): boolean
 }
 
 function eventOf(phase: 'set' | 'began' | 'ended' | 'cleared', { fault, group, title, what }: FaultView) {
-  const text = faultWords(what, shortId)
+  const text = faultWords(what, nodeLabel)
   const nodes = isLinkFault(what) && nodesOf(what).length > 8 ? [] : [...nodesOf(what)]
   return { type: 'fault', phase, fault, group, title, kind: what.kind, text, nodes } as const
 }

@@ -1,5 +1,5 @@
 /** Starts nodes, reports errors in their data folders, and rebuilds a ring from a plan. */
-import { type Id, shortId } from '../../shared/ids'
+import { type Id, nodeLabel } from '../../shared/ids'
 import { delaysOf } from '../../shared/formats/snapshot'
 import { plural } from '../../shared/util/words'
 import { LabFailure } from '../host/failure'
@@ -38,7 +38,7 @@ export async function startNodes(
   await recallSaved(lab, dead)
   const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
   const messages = troubles.map(({ node, text, code, folder }) => {
-    const what = `node ${shortId(node)}${code === undefined ? '' : ' is left out'}: ${text}`
+    const what = `node ${nodeLabel(node)}${code === undefined ? '' : ' is left out'}: ${text}`
     const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key)).length
     const message = folder === undefined ? what : `${what}; ${missing(alone)}`
     lab.model.emit({ type: 'error', text: message, nodes: [node] })

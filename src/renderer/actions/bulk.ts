@@ -1,6 +1,6 @@
 /** Actions on several nodes at once. Each shows its consequences first and offers an undo afterwards. */
 import type { Responses } from '../../shared/api/contract'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { canDo, consequences, MANY_VERBS, type ManyAct } from '../text/bulk'
@@ -40,7 +40,7 @@ async function doToMany(act: ManyAct, ids: readonly Id[]): Promise<void> {
   const [first, ...others] = done.failed
   if (first === undefined) return
   const more = others.length === 0 ? '' : `; ${plural(others.length, 'other')} failed too`
-  toast('bad', `${MANY_VERBS[act]} failed for ${shortId(first.node)}: ${first.reason}${more}`)
+  toast('bad', `${MANY_VERBS[act]} failed for ${nodeLabel(first.node)}: ${first.reason}${more}`)
 }
 
 function reportDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults }: Responses['node.bulk']): void {

@@ -2,7 +2,7 @@
 import type { UnfinishedLeave } from '../../shared/api/responses'
 import { withShortIds } from '../../shared/caption'
 import type { CommandName, Failure, Request, Responses } from '../../shared/api/contract'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { sendRequest } from '../state/session'
@@ -76,7 +76,7 @@ function confirmLastNode(id: Id, verb: string, run: () => void): void {
   const keys = windowStore.get().live.byId.get(id)?.keys ?? 0
   confirmFirst({
     title: `${verb} the last node?`,
-    text: `${shortId(id)} is the only live node. ${keys === 0 ? 'No keys will be lost, but' : `Its ${plural(keys, 'key')} will be lost and`} the ring will be empty.`,
+    text: `${nodeLabel(id)} is the only live node. ${keys === 0 ? 'No keys will be lost, but' : `Its ${plural(keys, 'key')} will be lost and`} the ring will be empty.`,
     verb,
     run
   })
@@ -95,7 +95,7 @@ async function leave(id: Id, confirm: boolean): Promise<void> {
 function confirmUnfinishedLeave(id: Id, { reason, keys }: UnfinishedLeave, confirm: boolean): void {
   const keysAtRisk = plural(keys, 'key')
   confirmFirst({
-    title: `${shortId(id)} cannot leave`,
+    title: `${nodeLabel(id)} cannot leave`,
     text: `No node took over its keys: ${reason}. It is still serving; if it leaves anyway, ${keysAtRisk} will be lost.`,
     close: 'Stay',
     other: { verb: 'Try again', run: () => void leave(id, confirm) },
@@ -122,7 +122,7 @@ export async function resumeNode(id: Id): Promise<void> {
 /** Lets peers take over a silent node's range. Asks first, because keys with no other replica are lost. */
 export function declareGone(id: Id): void {
   confirmFirst({
-    title: `Declare ${shortId(id)} gone?`,
+    title: `Declare ${nodeLabel(id)} gone?`,
     text: 'Other nodes take over its range, without the keys that only it holds. If it answers again, those keys come back.',
     verb: 'Declare gone',
     run: () => void requestOrToast('node.declareGone', { node: id, confirm: true })
@@ -134,7 +134,7 @@ export async function forgetNode(id: Id): Promise<void> {
   const forget = () => requestOrToast('node.forget', { node: id, confirm: savedKeys !== undefined })
   if (savedKeys === undefined || savedKeys === 0) return void (await forget())
   confirmFirst({
-    title: `Forget ${shortId(id)}?`,
+    title: `Forget ${nodeLabel(id)}?`,
     text: `This removes it from the list. Its folder on disk is deleted with the ${plural(savedKeys, 'key')} that it keeps.`,
     verb: 'Forget',
     run: () => void forget()

@@ -1,6 +1,6 @@
 import { Clock, RefreshCw } from 'lucide-react'
 import type { CSSProperties } from 'react'
-import { type Id, shortId } from '../../shared/ids'
+import { type Id, nodeLabel } from '../../shared/ids'
 import { MAX_AGREEING } from '../../shared/limits'
 import { ServiceHead } from '../inspector/service-head'
 import { ScrollRegion } from '../inspector/scroll-region'
@@ -67,7 +67,7 @@ function Actions({ rows }: { rows: readonly ClockRow[] }) {
   const target = selection?.kind === 'node' && ids.includes(selection.id) ? selection.id : (ids[0] ?? '')
   const comparing = rows.filter(({ withinMs }) => withinMs !== null).map(({ id }) => id)
   const skew = (id: Id) =>
-    setFaults([{ kind: 'clock', nodes: id, offsetMs: SKEW_MS }], { title: `Clock of ${shortId(id)} ahead` })
+    setFaults([{ kind: 'clock', nodes: id, offsetMs: SKEW_MS }], { title: `Clock of ${nodeLabel(id)} ahead` })
   const others = ids.filter((id) => id !== target)
   const follow = async (): Promise<void> => {
     // A clock that follows another one cannot be followed itself.
@@ -103,12 +103,12 @@ function Actions({ rows }: { rows: readonly ClockRow[] }) {
             ids.length < 2 || ids.length > MAX_AGREEING
           )}
       {button(
-        `Follow ${shortId(target)}`,
+        `Follow ${nodeLabel(target)}`,
         'All other nodes follow this node’s clock',
         () => void follow(),
         others.length === 0
       )}
-      {button(`Skew ${shortId(target)}`, 'Sets its clock 5 s ahead', () => void skew(target), ids.length === 0)}
+      {button(`Skew ${nodeLabel(target)}`, 'Sets its clock 5 s ahead', () => void skew(target), ids.length === 0)}
       {comparing.length > 0
         ? button('Stop', 'Stops syncing the clocks', () => void sendToAll(comparing, { time: { do: 'stop' } }))
         : null}
@@ -126,7 +126,7 @@ function Row({ row, range }: { row: ClockRow; range: number }) {
     <tr data-selected={isSelected || undefined}>
       <th scope="row">
         <button type="button" className="link mono" onClick={() => selectNode(id)}>
-          {shortId(id)}
+          {nodeLabel(id)}
         </button>
       </th>
       <td>

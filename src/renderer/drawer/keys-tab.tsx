@@ -1,7 +1,7 @@
 import { ClipboardCopy, FilePlus2, Plus, Search } from 'lucide-react'
 import { useState } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { keyOf, keyText } from '../../shared/key-text'
 import { plural, count } from '../../shared/util/words'
 import { copyText, toCsv } from '../controls/clipboard'
@@ -35,7 +35,7 @@ const COLUMNS: readonly Column<KeyRow>[] = [
     id: 'holders',
     head: 'held by',
     track: 'minmax(64px, 140px)',
-    cell: (row) => <span className="mono soft">{row.holders.map(shortId).join(' ')}</span>
+    cell: (row) => <span className="mono soft">{row.holders.map(nodeLabel).join(' ')}</span>
   },
   { id: 'size', head: 'size', track: '72px', numeric: true, sortable: true, cell: (row) => bytes(row.size) },
   {
@@ -51,7 +51,7 @@ function Owner({ row }: { row: KeyRow }) {
   const held = row.holders.includes(row.owner)
   return (
     <span className={held ? 'mono' : 'mono tone-warn'} title={held ? undefined : 'The owner does not hold it yet.'}>
-      {shortId(row.owner)}
+      {nodeLabel(row.owner)}
     </span>
   )
 }

@@ -1,7 +1,7 @@
 /** Defines the one-click experiments: a summary, the faults to inject, and the nodes that they would affect. Pure. */
 import type { FaultInput } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import type { Preview } from '../state/preview'
 
@@ -60,7 +60,7 @@ function network(live: readonly Id[], slow: Id): Experiment[] {
     },
     {
       summary: 'Make one node slow',
-      detail: `${shortId(slow)} answers 100 ms late`,
+      detail: `${nodeLabel(slow)} answers 100 ms late`,
       faults: [{ kind: 'delay', from: slow, to: null, ms: 100 }],
       preview: { nodes: [slow], words: 'would be slow' }
     },
@@ -77,19 +77,19 @@ function ofNodes(hung: Id, owner: Id, skewed: Id): Experiment[] {
   return [
     {
       summary: 'Hang a node',
-      detail: `${shortId(hung)} never answers`,
+      detail: `${nodeLabel(hung)} never answers`,
       faults: [{ kind: 'hang', nodes: hung }],
       preview: { nodes: [hung], words: 'would hang' }
     },
     {
       summary: 'Crash an owner',
-      detail: `the node that holds the most keys, ${shortId(owner)}`,
+      detail: `the node that holds the most keys, ${nodeLabel(owner)}`,
       faults: [{ kind: 'crash', nodes: owner }],
       preview: { nodes: [owner], words: 'would crash' }
     },
     {
       summary: 'Skew a clock',
-      detail: `${shortId(skewed)} runs 5 s ahead`,
+      detail: `${nodeLabel(skewed)} runs 5 s ahead`,
       faults: [{ kind: 'clock', nodes: skewed, offsetMs: 5000 }],
       preview: { nodes: [skewed], words: 'would run ahead' }
     }

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { LabState, LookupView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { NodeLink } from '../inspector/node-link'
@@ -53,7 +53,7 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
       </h3>
       <p className="why soft">
         {`${plural(live, 'node')} ${live === 1 ? 'was' : 'were'} live; ½·log₂ N is ${usual}. `}
-        {path.length === 0 ? `${shortId(lookup.origin)} is the owner.` : 'With correct pointers: '}
+        {path.length === 0 ? `${nodeLabel(lookup.origin)} is the owner.` : 'With correct pointers: '}
         {path.map((id, i) => (
           <span key={`${id} ${i}`}>
             {i === 0 ? '' : ' → '}

@@ -1,5 +1,5 @@
 /** Compares each hop of a lookup with the ideal ring of that moment: the pointer used and the correct one. Pure. */
-import { between, shortId, type Id } from '../../shared/ids'
+import { between, nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../shared/model'
 import { successorOf, trueFingers } from '../state/truth'
 
@@ -105,8 +105,8 @@ export function bestPath(live: readonly Id[], origin: Id, target: Id, settings: 
 
 /** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */
 export function hopVerdict({ hop, truth, verdict, best }: HopTruth): string {
-  if (verdict === 'dead') return `${shortId(hop.to)} was gone; correct pointers lead to ${shortId(best)}`
-  if (verdict === 'silent') return `${shortId(hop.to)} did not answer in time`
-  if (verdict === 'wrong') return `the correct node was ${shortId(truth)}`
-  return best === hop.to || hop.via === 'owner' ? '' : `correct pointers lead to ${shortId(best)}`
+  if (verdict === 'dead') return `${nodeLabel(hop.to)} was gone; correct pointers lead to ${nodeLabel(best)}`
+  if (verdict === 'silent') return `${nodeLabel(hop.to)} did not answer in time`
+  if (verdict === 'wrong') return `the correct node was ${nodeLabel(truth)}`
+  return best === hop.to || hop.via === 'owner' ? '' : `correct pointers lead to ${nodeLabel(best)}`
 }

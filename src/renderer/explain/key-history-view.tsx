@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import type { KeyHistoryView } from '../../shared/api/responses'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { useLab } from '../state/lab'
 import { clockTime } from '../text/format'
 import { historyOf, placementReason } from './key-history'
@@ -17,10 +17,10 @@ export function KeyHistory({ id, history }: { id: Id; history: KeyHistoryView })
         atMs: at,
         tone,
         event,
-        words: `${nodes.map(shortId).join(' ')} ${text}`,
+        words: `${nodes.map(nodeLabel).join(' ')} ${text}`,
         text: (
           <>
-            <span className="mono">{nodes.map(shortId).join(' ')}</span> <span className="soft">{text}</span>
+            <span className="mono">{nodes.map(nodeLabel).join(' ')}</span> <span className="soft">{text}</span>
           </>
         )
       })),

@@ -1,7 +1,7 @@
 /** Describes a key's history: where it was written, which hand-offs moved it, and where it was copied or lost. Pure. */
 import type { KeyHistoryView } from '../../shared/api/responses'
 import type { Recorded } from '../../shared/events'
-import { inArc, shortId, type Id } from '../../shared/ids'
+import { inArc, nodeLabel, type Id } from '../../shared/ids'
 import type { KeyChange } from '../../shared/recording/types'
 import { hasEnded } from '../state/members'
 
@@ -64,7 +64,7 @@ function taken(
   )
   const from = transfer?.from ?? (sources.length === 1 ? sources[0] : undefined)
   const why = transfer === undefined ? '' : ` (${transfer.cause})`
-  const text = from === undefined ? 'copied here' : `copied here from ${shortId(from)}${why}`
+  const text = from === undefined ? 'copied here' : `copied here from ${nodeLabel(from)}${why}`
   return { atMs, tone: 'move', nodes: [node], text, event: transfer ?? null }
 }
 
@@ -85,7 +85,7 @@ function dropped(
   const rest =
     others.length === 0
       ? 'no copy is left'
-      : `${others.map(shortId).join(', ')} ${others.length === 1 ? 'holds' : 'hold'} it`
+      : `${others.map(nodeLabel).join(', ')} ${others.length === 1 ? 'holds' : 'hold'} it`
   if (end !== undefined && end.type === 'node-state') {
     const tone = others.length === 0 ? 'bad' : 'plain'
     return { atMs, tone, nodes: [node], text: `lost with this node, which ${end.after}; ${rest}`, event: end }
@@ -132,7 +132,7 @@ function requestNear(log: readonly Recorded[], keyId: Id, atMs: number): Recorde
 /** Explains the key's location in one sentence. */
 export function placementReason(row: KeyHistoryView['row'], steps: readonly HistoryStep[]): string {
   if (row === null) return 'No node holds it.'
-  const owner = shortId(row.owner)
+  const owner = nodeLabel(row.owner)
   if (!row.holders.includes(row.owner)) return `${owner} should hold it but does not yet.`
   const step = steps.findLast((one) => one.nodes.includes(row.owner) && one.event?.type === 'transfer')
   const first = steps.find((one) => one.nodes.includes(row.owner))

@@ -1,7 +1,7 @@
 /** Finds a node's wrong pointers, and dates each from the later of two changes: the node's own and the ring's. Pure. */
 import type { NodeDetail } from '../../shared/api/responses'
 import type { Recorded } from '../../shared/events'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeState, type NodeView } from '../../shared/model'
 import { fingerRows, neighbourRows } from '../inspector/neighbours'
 
@@ -55,11 +55,11 @@ class Reader {
   }
 
   #words(believes: Id | null, truth: Id | null): string {
-    const is = truth === null ? '' : `; should be ${shortId(truth)}`
-    if (believes === null) return `lacks ${shortId(truth ?? '')}`
+    const is = truth === null ? '' : `; should be ${nodeLabel(truth)}`
+    if (believes === null) return `lacks ${nodeLabel(truth ?? '')}`
     const state = this.#byId.get(believes)?.state
     const fate = state === undefined || isLive(state) ? '' : `, which ${state === 'hung' ? 'is hung' : state}`
-    return `points to ${shortId(believes)}${fate}${is}`
+    return `points to ${nodeLabel(believes)}${fate}${is}`
   }
 
   /** When a node stopped being live. */

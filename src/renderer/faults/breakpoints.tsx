@@ -1,7 +1,7 @@
 import { X } from 'lucide-react'
 import { useState, type FormEvent } from 'react'
 import { wordsOf } from '../../shared/formats/condition'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { count } from '../../shared/util/words'
 import { Select } from '../controls/select'
 import { clearBreakpoint, setBreakpoint } from '../actions/fault'
@@ -26,12 +26,12 @@ export function Breakpoints() {
         {breaks.map(({ name, when, state, text }) => (
           <li key={name} data-state={state}>
             <span className={state === 'hit' ? 'cut tone-warn' : 'cut'}>
-              {state === 'hit' ? `stopped: ${text}` : wordsOf(when, shortId)}
+              {state === 'hit' ? `stopped: ${text}` : wordsOf(when, nodeLabel)}
             </span>
             <button
               type="button"
               className="button bare icon small"
-              aria-label={`Remove breakpoint: ${wordsOf(when, shortId)}`}
+              aria-label={`Remove breakpoint: ${wordsOf(when, nodeLabel)}`}
               disabled={readOnly !== null}
               onClick={() => void clearBreakpoint(name)}
             >

@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { FaultEnd } from '../../shared/api/fault'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { Select } from '../controls/select'
 import { chosenNodes } from '../actions/multi-select'
@@ -40,7 +40,7 @@ export function EndSelect({ label, picked }: { label: string; picked: PickedEnd 
   const options = [
     { value: ANY, label: 'any node' },
     ...(picked.chosen === 0 ? [] : [{ value: CHOSEN, label: `the ${plural(picked.chosen, 'chosen node')}` }]),
-    ...ids.map((id: Id) => ({ value: id, label: <span className="mono">{shortId(id)}</span> }))
+    ...ids.map((id: Id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))
   ]
   return <Select label={label} value={picked.value} options={options} onChange={picked.onChange} />
 }

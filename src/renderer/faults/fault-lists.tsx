@@ -2,7 +2,7 @@ import { X } from 'lucide-react'
 import { useState } from 'react'
 import { withShortIds } from '../../shared/caption'
 import type { HeldView } from '../../shared/api/held-messages'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { clearAllFaults, decide, setFaults } from '../actions/fault'
 import { useLab, useReadOnlyReason } from '../state/lab'
 import { clearFaults } from '../actions/lab'
@@ -39,7 +39,7 @@ export function FaultsOn() {
               <span className="cut" title={faultWords(what)}>
                 {faultWords(what)}
                 {state === 'waiting' ? (
-                  <span className="hint">{when === null ? ' · waiting' : ` · when ${wordsOf(when, shortId)}`}</span>
+                  <span className="hint">{when === null ? ' · waiting' : ` · when ${wordsOf(when, nodeLabel)}`}</span>
                 ) : null}
                 {flap === null ? null : <span className="hint"> · flapping</span>}
               </span>
@@ -163,14 +163,14 @@ const DECISIONS = [
 function Message(props: { of: string | null; message: HeldView; isOpen: boolean; off: boolean; onOpen: () => void }) {
   const { message, isOpen, off, onOpen } = props
   const { held, from, to, method, isAnswer, trace, fields, deliverAtMs } = message
-  const name = `${method}${isAnswer ? ' answer' : ''} ${shortId(from)} → ${shortId(to)}`
+  const name = `${method}${isAnswer ? ' answer' : ''} ${nodeLabel(from)} → ${nodeLabel(to)}`
   return (
     <li data-held={held} className="held">
       <button type="button" className="link held-name" aria-expanded={isOpen} onClick={onOpen}>
         {props.of === null ? null : <span className="strong mono">{props.of}</span>}
         <span className={props.of === null ? 'strong' : ''}>{method}</span>
         {isAnswer ? <span className="hint">answer</span> : null}
-        <span className="mono">{`${shortId(from)} → ${shortId(to)}`}</span>
+        <span className="mono">{`${nodeLabel(from)} → ${nodeLabel(to)}`}</span>
         {deliverAtMs === null ? null : <span className="hint">on its way</span>}
       </button>
       <span className="held-acts">

@@ -1,6 +1,6 @@
 import { type KeyboardEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react'
 import type { LinkView } from '../../shared/api/fault'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { count, plural } from '../../shared/util/words'
 import { shallowEqual, useLab } from '../state/lab'
 import type { Token } from '../ring/figure/shape'
@@ -183,13 +183,13 @@ function drawHeads(
     if (i % rows !== 0) continue
     context.fillStyle = colour(spot.from === id ? 'accent' : 'fg-3')
     context.textAlign = 'right'
-    context.fillText(shortId(id), head - 6, head + (i + 0.5) * cell)
+    context.fillText(nodeLabel(id), head - 6, head + (i + 0.5) * cell)
     context.save()
     context.translate(head + (i + 0.5) * cell, head - 6)
     context.rotate(-Math.PI / 2)
     context.fillStyle = colour(spot.to === id ? 'accent' : 'fg-3')
     context.textAlign = 'left'
-    context.fillText(shortId(id), 0, 0)
+    context.fillText(nodeLabel(id), 0, 0)
     context.restore()
   }
 }
@@ -198,7 +198,7 @@ function drawHeads(
 function Reading({ spot: { from, to }, measured }: { spot: Spot; measured: ReadonlyMap<string, LinkView> }) {
   const faults = useLab((lab) => lab.faults)
   const on = faults.filter(({ state }) => state === 'on').map(({ what }) => what)
-  const link = `${from === null ? 'any' : shortId(from)} → ${to === null ? 'any' : shortId(to)}`
+  const link = `${from === null ? 'any' : nodeLabel(from)} → ${to === null ? 'any' : nodeLabel(to)}`
   const here = from === null || to === null ? [] : from === to ? faultsOfNode(on, from) : faultsBetween(on, from, to)
   const seen = measured.get(`${from} ${to}`)
   const figures =

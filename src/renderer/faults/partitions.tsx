@@ -1,4 +1,4 @@
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { plural, count } from '../../shared/util/words'
 import { useLab } from '../state/lab'
 
@@ -15,7 +15,7 @@ export function Sides() {
       {sides.slice(0, MOST).map(({ nodes, writes }) => (
         <li key={nodes[0]}>
           <span>
-            <span className="mono">{shortId(nodes[0] ?? '')}</span>
+            <span className="mono">{nodeLabel(nodes[0] ?? '')}</span>
             {nodes.length === 1 ? ' alone' : ` and ${plural(nodes.length - 1, 'other')}`}
           </span>
           {writes === undefined ? null : (

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { sendRequest } from '../state/session'
 import { useReadOnlyReason } from '../state/lab'
 import { failureMessage } from '../actions/lab'
@@ -31,7 +31,7 @@ export function PingButton({ from, to }: { from: Id; to: Id }) {
         type="button"
         className="button small"
         disabled={readOnly !== null || isWaiting}
-        title={readOnly ?? `${shortId(from)} pings ${shortId(to)}`}
+        title={readOnly ?? `${nodeLabel(from)} pings ${nodeLabel(to)}`}
         onClick={() => void ping()}
       >
         Ping

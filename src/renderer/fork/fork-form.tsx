@@ -3,7 +3,7 @@ import { useId, useState } from 'react'
 import type { Request } from '../../shared/api/contract'
 import { type Fault, presetFaults, steadyDelay } from '../../shared/api/fault'
 import type { ForkAct } from '../../shared/api/fork'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import {
   MAX_FORK_MS,
   MAX_PERIOD_MS,
@@ -166,7 +166,7 @@ function ActField(props: {
         <Select
           label={act === 'join' ? 'After which node' : 'Which node'}
           value={node}
-          options={up.map(({ id }) => ({ value: id, label: shortId(id) }))}
+          options={up.map(({ id }) => ({ value: id, label: nodeLabel(id) }))}
           onChange={onNode}
         />
       )}

@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import type { PointerCause, Recorded } from '../../shared/events'
-import { shortId, type Id } from '../../shared/ids'
+import { arcLabel, nodeLabel, type Id } from '../../shared/ids'
 import { keyText } from '../../shared/key-text'
 import { plural, count } from '../../shared/util/words'
 import { useNow } from '../frame/use-now'
@@ -205,7 +205,7 @@ function reasonOf(event: Recorded): string | null {
     case 'node-error':
       return 'a bug in the program, not caused by a peer or the network'
     case 'lookup':
-      return `a request that ${shortId(event.lookup.origin)} received`
+      return `a request that ${nodeLabel(event.lookup.origin)} received`
     default:
       return null
   }
@@ -223,7 +223,7 @@ function More({ event }: { event: Recorded }) {
       return (
         <>
           <Fact name="Arc">
-            <span className="mono">{`(${shortId(event.start)}, ${shortId(event.end)}]`}</span>
+            <span className="mono">{arcLabel(event.start, event.end)}</span>
           </Fact>
           <Fact name="Keys">{`${event.moved} of ${plural(event.total, 'key')}`}</Fact>
           <Fact name="Took">{millis(event.tookMs)}</Fact>

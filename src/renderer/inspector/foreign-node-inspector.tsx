@@ -1,5 +1,5 @@
 import type { ForeignNodeView } from '../../shared/model'
-import { arcShare, idSpace, shortId } from '../../shared/ids'
+import { arcShare, idSpace, arcLabel, nodeLabel } from '../../shared/ids'
 import { STATUS_TONE, NodeGlyph } from '../glyphs/node-glyph'
 import { useLab } from '../state/lab'
 import { groupId, percent } from '../text/format'
@@ -18,7 +18,7 @@ export function ForeignNodeInspector({ foreignNode }: { foreignNode: ForeignNode
     <>
       <InspectorHead
         glyph={<NodeGlyph status={status} size={14} />}
-        title={shortId(id)}
+        title={nodeLabel(id)}
         summary={foreignNodeSummary(foreignNode)}
         tone={STATUS_TONE[status]}
       />
@@ -51,7 +51,7 @@ function Neighbours({ foreignNode: { id, predecessor, successors } }: { foreignN
   return (
     <>
       <Fact name="Owns">
-        <span className="mono">{`(${shortId(predecessor)}, ${shortId(id)}]`}</span>
+        <span className="mono">{arcLabel(predecessor, id)}</span>
         {` · ${percent(arcShare(idSpace(bits), predecessor, id))}`}
       </Fact>
       <Fact name="Predecessor">
@@ -87,7 +87,7 @@ function Violations({ flaws: violations }: Pick<ForeignNodeView, 'flaws'>) {
 /** Ids are shortened as usual; the tooltip has the full value. */
 const Value = ({ text }: { text: string }) => (
   <span className="mono" title={text}>
-    {/^[0-9a-f]{40}$/.test(text) ? shortId(text) : text}
+    {/^[0-9a-f]{40}$/.test(text) ? nodeLabel(text) : text}
   </span>
 )
 

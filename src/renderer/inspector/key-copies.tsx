@@ -1,5 +1,5 @@
 import type { KeyHistoryView } from '../../shared/api/responses'
-import { type Id, shortId } from '../../shared/ids'
+import { type Id, arcLabel } from '../../shared/ids'
 import type { RangeView } from '../../shared/model'
 import { useLab } from '../state/lab'
 import { viewOf } from '../state/key-view'
@@ -20,7 +20,7 @@ export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
       <h3 className="row-head">
         <span className="strong">Copies</span>
         <span className="hint">
-          <span className="mono">{`(${shortId(view.start)}, ${shortId(view.end)}]`}</span>
+          <span className="mono">{arcLabel(view.start, view.end)}</span>
           {` · epoch ${view.epoch}`}
         </span>
       </h3>

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
 import type { KeyHistoryView, KeyRow } from '../../shared/api/responses'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { useNow } from '../frame/use-now'
@@ -57,7 +57,7 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
             <section className="section" aria-label="Path">
               <h3 className="row-head">
                 <span className="strong">Path</span>
-                <span className="hint">{`read from ${shortId(lookup.origin)}`}</span>
+                <span className="hint">{`read from ${nodeLabel(lookup.origin)}`}</span>
               </h3>
               <Waterfall lookup={lookup} />
               <p className="why soft">{ownerReason(lookup)}</p>
@@ -73,7 +73,7 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
 }
 
 const where = (row: KeyRow | null) =>
-  row === null ? 'no node holds this key' : `held by ${row.holders.map(shortId).join(', ')}`
+  row === null ? 'no node holds this key' : `held by ${row.holders.map(nodeLabel).join(', ')}`
 
 function KeyActions({ name }: { name: string }) {
   const readOnly = useReadOnlyReason()

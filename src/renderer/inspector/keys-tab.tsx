@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { NodeView, TransferView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { count } from '../../shared/util/words'
@@ -33,7 +33,7 @@ export function KeysTab({ node }: { node: NodeView }) {
     <div className="keys-tab">
       {moving === undefined ? null : <Moving transfer={moving} node={node} />}
       <DataTable
-        label={`Keys of ${shortId(node.id)}`}
+        label={`Keys of ${nodeLabel(node.id)}`}
         columns={columns}
         count={keys.total ?? 0}
         rowAt={keys.rowAt}
@@ -42,7 +42,7 @@ export function KeysTab({ node }: { node: NodeView }) {
         selected={selected}
         onSelect={(row) => selectKey(row.key, row.id)}
         onMenu={(row, at) => openContextMenu({ kind: 'key', key: row.key }, at)}
-        empty={keys.error ?? (keys.total === null ? 'Reading keys' : `${shortId(node.id)} holds no keys.`)}
+        empty={keys.error ?? (keys.total === null ? 'Reading keys' : `${nodeLabel(node.id)} holds no keys.`)}
       />
     </div>
   )
@@ -55,7 +55,7 @@ function Moving({ transfer, node }: { transfer: TransferView; node: NodeView }) 
     <section className="section moving" aria-label="Keys in transit">
       <h3 className="row-head">
         <span className="strong">{arriving ? 'Arriving from' : 'Going to'}</span>
-        <span className="mono strong">{shortId(arriving ? transfer.from : transfer.to)}</span>
+        <span className="mono strong">{nodeLabel(arriving ? transfer.from : transfer.to)}</span>
         <span className="end tone-move">{`${count(transfer.moved)} of ${count(transfer.total)}`}</span>
       </h3>
       <div

@@ -1,6 +1,6 @@
 import { RotateCw } from 'lucide-react'
 import { useMemo, useState } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { repeatWithKademlia } from '../kademlia/compare'
@@ -50,7 +50,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
               <span className="end soft">{howOften(whole, lookup)}</span>
             </h3>
             {lookup.path.length === 0 ? (
-              <p className="padded soft">{`${shortId(lookup.origin)} received the request and owns the key.`}</p>
+              <p className="padded soft">{`${nodeLabel(lookup.origin)} received the request and owns the key.`}</p>
             ) : (
               <Waterfall
                 lookup={lookup}

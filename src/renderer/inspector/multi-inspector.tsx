@@ -1,6 +1,6 @@
 import { RotateCw, Unplug } from 'lucide-react'
 import type { ReactNode } from 'react'
-import { arcShare, idSpace, shortId } from '../../shared/ids'
+import { arcShare, idSpace, nodeLabel } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { plural, count } from '../../shared/util/words'
 import { NodeGlyph } from '../glyphs/node-glyph'
@@ -109,7 +109,7 @@ function Members({ nodes }: { nodes: readonly NodeView[] }) {
         <li key={node.id}>
           <button type="button" className="link" onClick={() => selectNode(node.id)}>
             <NodeGlyph status={statusOf(node, behind)} size={10} />
-            <span className="mono">{shortId(node.id)}</span>
+            <span className="mono">{nodeLabel(node.id)}</span>
             <span className="soft cut">{stateWord(node, behind.get(node.id))}</span>
             <span className="num hint">{plural(node.keys, 'key')}</span>
           </button>

@@ -1,6 +1,6 @@
 import * as Ariakit from '@ariakit/react'
 import { useMemo } from 'react'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { count } from '../../shared/util/words'
 import { STATUS_TONE, NodeGlyph } from '../glyphs/node-glyph'
@@ -27,7 +27,7 @@ export function NodeInspector({ id, short, icons }: { id: Id; short: boolean; ic
     return (
       <InspectorHead
         glyph={<NodeGlyph status="left" size={14} />}
-        title={shortId(id)}
+        title={nodeLabel(id)}
         summary="This node is no longer on the list."
       />
     )
@@ -55,7 +55,7 @@ function Head({ node }: { node: NodeView }) {
   return (
     <InspectorHead
       glyph={<NodeGlyph status={status} size={14} tone={status === 'running' ? 'tone-accent' : STATUS_TONE[status]} />}
-      title={shortId(node.id)}
+      title={nodeLabel(node.id)}
       summary={stateSummary(node, behind.get(node.id), transfers, now)}
       tone={STATUS_TONE[status]}
     />

@@ -1,4 +1,4 @@
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { useLab } from '../state/lab'
 import { hover, openContextMenu, selectNode } from '../actions/window'
 
@@ -8,14 +8,14 @@ export function NodeLink({ id, className = '' }: { id: Id; className?: string })
   if (!known)
     return (
       <span className={`mono ${className}`} title={`${id}: no node has this id`}>
-        {shortId(id)}
+        {nodeLabel(id)}
       </span>
     )
   return (
     <button
       type="button"
       className={`link mono ${className}`}
-      aria-label={`Node ${shortId(id)}`}
+      aria-label={`Node ${nodeLabel(id)}`}
       onClick={() => selectNode(id)}
       onPointerEnter={() => hover(id)}
       onPointerLeave={() => hover(null)}
@@ -24,7 +24,7 @@ export function NodeLink({ id, className = '' }: { id: Id; className?: string })
         openContextMenu({ kind: 'node', id }, { x: event.clientX, y: event.clientY })
       }}
     >
-      {shortId(id)}
+      {nodeLabel(id)}
     </button>
   )
 }

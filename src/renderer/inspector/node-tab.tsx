@@ -1,7 +1,7 @@
 import { Check, ChevronDown, ChevronRight, Plus } from 'lucide-react'
 import { useState } from 'react'
 import type { ClockOffset, NodeDetail } from '../../shared/api/responses'
-import { arcShare, idSpace, shortId } from '../../shared/ids'
+import { arcShare, idSpace, arcLabel, nodeLabel } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { plural, count } from '../../shared/util/words'
 import { useNow } from '../frame/use-now'
@@ -31,7 +31,7 @@ export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
     <ScrollRegion label="Node">
       <Facts node={node} detail={detail} />
       {result.state === 'failed' ? (
-        <p className="section inline-error">{`No answer about ${shortId(node.id)}: ${result.message}. Last known values follow.`}</p>
+        <p className="section inline-error">{`No answer about ${nodeLabel(node.id)}: ${result.message}. Last known values follow.`}</p>
       ) : null}
       {LIVE_STATES.includes(node.state) || node.state === 'starting' ? null : <RingAnswer node={node} />}
       {live ? (
@@ -83,7 +83,7 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
       <Fact name="Owns">
         {owns ? (
           <>
-            <span className="mono">{`(${shortId(from)}, ${shortId(node.id)}]`}</span>
+            <span className="mono">{arcLabel(from, node.id)}</span>
             {` · ${percent(share)} · ${node.outside === true ? 'keys unknown' : plural(node.keys, 'key')}`}
           </>
         ) : (

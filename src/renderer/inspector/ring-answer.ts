@@ -1,5 +1,5 @@
 /** The ring's reaction to an unresponsive node: which nodes still list it, and which serves its range. Pure. */
-import { inArc, shortId, type Id } from '../../shared/ids'
+import { inArc, nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 
@@ -15,5 +15,5 @@ export function ringAnswer(nodes: readonly NodeView[], id: Id): string {
       : `${plural(lists, 'successor list')} still ${lists === 1 ? 'names' : 'name'} it`
   const isHung = nodes.some((node) => node.id === id && node.state === 'hung')
   const unserved = isHung ? 'its range waits for it' : 'no node serves its range yet'
-  return `${named}; ${server === undefined ? unserved : `${shortId(server.id)} serves its range`}.`
+  return `${named}; ${server === undefined ? unserved : `${nodeLabel(server.id)} serves its range`}.`
 }

@@ -1,6 +1,6 @@
 import { Waypoints } from 'lucide-react'
 import type { ReactNode } from 'react'
-import { shortId } from '../../shared/ids'
+import { idLabel, keyLabel, nodeLabel } from '../../shared/ids'
 import { roundsOf } from '../../shared/services/kademlia'
 import { plural } from '../../shared/util/words'
 import { NodeLink } from '../inspector/node-link'
@@ -53,7 +53,7 @@ function Figures({ compared: { lookup, search, known } }: { compared: Compared }
     ['At a time', 'one', 'up to three'],
     ['Rounds', lookup.path.length, roundsOf(search)],
     ['Time', millis(lookup.tookMs), millis(search.tookMs)],
-    [`${shortId(lookup.origin)} knows`, plural(known.chord, 'node'), plural(known.kademlia, 'node')],
+    [`${nodeLabel(lookup.origin)} knows`, plural(known.chord, 'node'), plural(known.kademlia, 'node')],
     ['Ends at', lookup.owner === null ? 'no node' : <NodeLink id={lookup.owner} />, <Nearest key="" search={search} />]
   ]
   return (
@@ -90,10 +90,10 @@ function Nearest({ search }: Pick<Compared, 'search'>) {
 /** Explains where each protocol ends, and why. */
 function Why({ compared: { lookup, search } }: { compared: Compared }) {
   const isSame = search.nearest[0]?.node === lookup.owner
-  const target = shortId(search.id)
+  const target = keyLabel(search.id)
   const { owner, predecessor } = lookup
   const between =
-    owner === null || predecessor === null ? '' : `, between ${shortId(predecessor)} and ${shortId(owner)}`
+    owner === null || predecessor === null ? '' : `, between ${nodeLabel(predecessor)} and ${nodeLabel(owner)}`
   return (
     <section className="section" aria-label="Why it ends there">
       <h3 className="row-head strong">{isSame ? 'Both end at the same node' : 'Why they end at different nodes'}</h3>
@@ -105,7 +105,7 @@ function Why({ compared: { lookup, search } }: { compared: Compared }) {
           <li key={node}>
             <span className="mono soft">{`${target} xor `}</span>
             <NodeLink id={node} />
-            <span className="mono end">{shortId(distance)}</span>
+            <span className="mono end">{idLabel(distance)}</span>
           </li>
         ))}
       </ol>

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { useLab, useReadOnlyReason } from '../state/lab'
@@ -34,7 +34,7 @@ export function ManyKeys({ lookup }: { lookup: LookupView }) {
   return (
     <section className="section many-keys" aria-label="Many keys">
       <h3 className="row-head strong">
-        {plural(averages.keys, 'key')} <span className="soft">from {shortId(lookup.origin)}</span>
+        {plural(averages.keys, 'key')} <span className="soft">from {nodeLabel(lookup.origin)}</span>
       </h3>
       {(['chord', 'kademlia'] as const).map((protocol) => (
         <div key={protocol} className={protocol}>

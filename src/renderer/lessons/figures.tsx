@@ -1,7 +1,7 @@
 /** The figures next to a lesson's text, drawn from the current state of the ring. */
 import { useEffect, useMemo, useState } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
-import { arcShare, idSpace, shortId } from '../../shared/ids'
+import { arcShare, idSpace, nodeLabel } from '../../shared/ids'
 import type { Figure as FigureName } from '../../shared/formats/lesson'
 import { remainder } from '../../shared/formats/lesson-run'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
@@ -109,7 +109,7 @@ function Halving() {
       <ol className="lesson-bars">
         {steps.map(({ id, share }, i) => (
           <li key={`${i} ${id}`}>
-            <span className="mono">{shortId(id)}</span>
+            <span className="mono">{nodeLabel(id)}</span>
             <span className="track">
               <span style={{ width: `${Math.max(0.5, share * 100)}%` }} />
             </span>
@@ -134,15 +134,15 @@ function Lists() {
         {live(nodes).map((node) => (
           <li key={node.id}>
             <NodeGlyph status={statusOf(node, behind)} size={10} />
-            <span className="mono">{shortId(node.id)}</span>
+            <span className="mono">{nodeLabel(node.id)}</span>
             <span className="mono soft">
               {node.successors.slice(0, SHOWN_ENTRIES).map((id) =>
                 behind.get(node.id)?.stale.includes(id) === true ? (
                   <s key={id} className="tone-warn">
-                    {shortId(id)}{' '}
+                    {nodeLabel(id)}{' '}
                   </s>
                 ) : (
-                  `${shortId(id)} `
+                  `${nodeLabel(id)} `
                 )
               )}
               {node.successors.length > SHOWN_ENTRIES ? '…' : ''}
@@ -163,7 +163,7 @@ function Copies() {
       <ul className="lesson-bars">
         {nodes.map((node) => (
           <li key={node.id}>
-            <span className="mono">{shortId(node.id)}</span>
+            <span className="mono">{nodeLabel(node.id)}</span>
             <span className="track">
               <span
                 data-out={!LIVE_STATES.includes(node.state) || undefined}
@@ -209,7 +209,7 @@ function Sides() {
       <ul className="lesson-lists two">
         {nodes.map((node) => (
           <li key={node.id}>
-            <span className="mono">{`${shortId(node.id)} → ${shortId(node.successors[0] ?? node.id)}`}</span>
+            <span className="mono">{`${nodeLabel(node.id)} → ${nodeLabel(node.successors[0] ?? node.id)}`}</span>
           </li>
         ))}
       </ul>

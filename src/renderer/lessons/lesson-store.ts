@@ -1,5 +1,5 @@
 /** The state and the steps of the running lesson. A lesson drives the lab through the same API as any other client. */
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/formats/lesson'
 import {
   type Course,
@@ -221,7 +221,7 @@ export function guessWords(question: Question, guess: Guess): string {
   switch (guess.kind) {
     case 'place':
     case 'node':
-      return shortId(guess.id)
+      return nodeLabel(guess.id)
     case 'number':
       return String(guess.value)
     case 'keys':

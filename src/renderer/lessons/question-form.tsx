@@ -1,6 +1,6 @@
 import { Check, X } from 'lucide-react'
 import { useState } from 'react'
-import { shortId } from '../../shared/ids'
+import { idLabel, nodeLabel } from '../../shared/ids'
 import { type Question, wholeId } from '../../shared/formats/lesson'
 import type { Guess, Verdict } from '../../shared/formats/lesson-run'
 import { Select } from '../controls/select'
@@ -105,7 +105,7 @@ function PositionAnswer({ guess, open }: { guess: Guess | null; open: boolean })
   }
   return (
     <div className="lesson-row">
-      <span className="hint">{guess?.kind === 'place' ? `Marked at ${shortId(guess.id)}` : 'Click the ring'}</span>
+      <span className="hint">{guess?.kind === 'place' ? `Marked at ${idLabel(guess.id)}` : 'Click the ring'}</span>
       <input
         className="input mono"
         aria-label="Position, in hex digits"
@@ -131,7 +131,7 @@ function NodeAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
         value={guess?.kind === 'node' ? guess.id : ''}
         placeholder="or choose it"
         disabled={!open}
-        options={ids.map((id) => ({ value: id, label: <span className="mono">{shortId(id)}</span> }))}
+        options={ids.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))}
         onChange={(id) => answer({ kind: 'node', id })}
       />
     </div>

@@ -1,5 +1,5 @@
 /** The columns of the node table. To add a column, add an entry. */
-import { arcShare, idSpace, shortId } from '../../shared/ids'
+import { arcShare, idSpace, nodeLabel } from '../../shared/ids'
 import { machineNumber } from '../../shared/machines'
 import { type BehindView, isRingBehind } from '../../shared/model'
 import { count } from '../../shared/util/words'
@@ -53,7 +53,7 @@ export const NODE_COLUMNS: readonly NodeColumn[] = [
     cell: ({ node, behind }) => (
       <span className="glyph-cell mono">
         <NodeGlyph status={statusOf(node, behind === undefined ? null : new Map([[node.id, behind]]))} size={12} />
-        {shortId(node.id)}
+        {nodeLabel(node.id)}
       </span>
     )
   },

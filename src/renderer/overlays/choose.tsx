@@ -1,5 +1,5 @@
 import { useMemo, useState, type FormEvent } from 'react'
-import { type Id, shortId } from '../../shared/ids'
+import { type Id, nodeLabel } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { Dialog } from '../controls/dialog'
 import { Segmented } from '../controls/segmented'
@@ -76,7 +76,7 @@ function ChooseForm() {
       {mode === 'arc' ? <NodeRow label="Up to" ids={ids} value={upTo} onChange={setUpTo} /> : null}
       <p id="choose-note" className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'} role="status">
         {problem ??
-          `${plural(chosen.length, 'node')}: ${chosen.slice(0, 10).map(shortId).join(' ')}${chosen.length > 10 ? ' …' : ''}`}
+          `${plural(chosen.length, 'node')}: ${chosen.slice(0, 10).map(nodeLabel).join(' ')}${chosen.length > 10 ? ' …' : ''}`}
       </p>
       <DialogFoot verb="Choose" onCancel={close} disabled={chosen.length === 0} />
     </form>
@@ -85,7 +85,7 @@ function ChooseForm() {
 
 function NodeRow(props: { label: string; ids: readonly Id[]; value: Id; onChange: (id: Id) => void }) {
   const { label, ids, value, onChange } = props
-  const options = ids.map((id) => ({ value: id, label: <span className="mono">{shortId(id)}</span> }))
+  const options = ids.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))
   return (
     <div className="dialog-row">
       <span aria-hidden="true">{label}</span>

@@ -1,7 +1,7 @@
 import * as Ariakit from '@ariakit/react'
 import { Copy, Crosshair, Plus, Search } from 'lucide-react'
 import { useEffect } from 'react'
-import { inArc, shortId, type Id } from '../../shared/ids'
+import { inArc, idLabel, isDecimal, nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES, type ForeignNodeView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { copyText } from '../controls/clipboard'
@@ -50,7 +50,7 @@ export function ContextMenu() {
 
 function labelOf(target: MenuTarget): string {
   if (target.kind === 'key') return `Key ${keyText(target.key)}`
-  return target.kind === 'node' ? `Node ${shortId(target.id)}` : `Position ${shortId(target.id)}`
+  return target.kind === 'node' ? `Node ${nodeLabel(target.id)}` : `Position ${idLabel(target.id)}`
 }
 
 function Items({ target }: { target: MenuTarget }) {
@@ -73,7 +73,7 @@ function NodeItems({ id }: { id: Id }) {
   const live = LIVE_STATES.includes(node.state)
   return (
     <>
-      <MenuTitle>{`${shortId(id)} · ${node.address}`}</MenuTitle>
+      <MenuTitle>{`${nodeLabel(id)} · ${node.address}`}</MenuTitle>
       {actionsOf(node).map((action) => {
         const fits = meets(node, action.need)
         return (
@@ -118,7 +118,7 @@ function NodeItems({ id }: { id: Id }) {
 /** The lab cannot control a foreign node. */
 const ForeignNodeItems = ({ foreignNode: { id, address } }: { foreignNode: ForeignNodeView }) => (
   <>
-    <MenuTitle>{`${shortId(id)} · ${address}`}</MenuTitle>
+    <MenuTitle>{`${nodeLabel(id)} · ${address}`}</MenuTitle>
     <MenuItem icon={<Crosshair size={14} />} onRun={() => selectNode(id)}>
       Inspect
     </MenuItem>
@@ -143,7 +143,11 @@ function ArcItems({ id }: { id: Id }) {
   }
   return (
     <>
-      <MenuTitle>{owner === null ? `Id ${shortId(id)}…` : `Id ${shortId(id)}…, owned by ${shortId(owner)}`}</MenuTitle>
+      <MenuTitle>
+        {owner === null
+          ? `Id ${idLabel(id)}${isDecimal(id) ? '' : '…'}`
+          : `Id ${idLabel(id)}${isDecimal(id) ? '' : '…'}, owned by ${nodeLabel(owner)}`}
+      </MenuTitle>
       <MenuItem
         icon={<Plus size={14} />}
         disabled={readOnly !== null}

@@ -1,6 +1,6 @@
 import { X } from 'lucide-react'
 import { useState, type FormEvent } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { type FaultEnd, type FaultView, namesOf } from '../../shared/api/fault'
 import { LIVE_STATES } from '../../shared/model'
 import { Dialog } from '../controls/dialog'
@@ -11,7 +11,7 @@ import { openSheet } from '../actions/window'
 import { millis } from '../text/format'
 
 const MOST_MS = 60_000
-const end = (names: FaultEnd) => (names === null ? 'any node' : namesOf(names).map(shortId).join(', '))
+const end = (names: FaultEnd) => (names === null ? 'any node' : namesOf(names).map(nodeLabel).join(', '))
 
 /** The dialog that delays messages: on all links, from or to one node, or on one link. */
 export function Latency() {
@@ -71,7 +71,7 @@ function NewRule() {
       : null
   const options = [
     { value: '', label: 'any node' },
-    ...nodes.map((id) => ({ value: id, label: <span className="mono">{shortId(id)}</span> }))
+    ...nodes.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))
   ]
   const submit = (event: FormEvent) => {
     event.preventDefault()

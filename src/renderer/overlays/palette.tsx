@@ -2,7 +2,7 @@ import * as Ariakit from '@ariakit/react'
 import { Search as SearchIcon } from 'lucide-react'
 import { useEffect, useMemo, useState } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { keyOf, keyText } from '../../shared/key-text'
 import type { Command } from '../commands/command'
 import { ALL_COMMANDS } from '../commands/all-commands'
@@ -78,7 +78,7 @@ function Results({ text }: { text: string }) {
       {found.map((node) => (
         <Item key={node.id} value={`node ${node.id}`} onRun={() => selectNode(node.id)} kind="Node">
           <NodeGlyph status={statusOf(node, behind)} size={12} />
-          <span className="mono">{shortId(node.id)}</span>
+          <span className="mono">{nodeLabel(node.id)}</span>
           <span className="hint mono">{node.port}</span>
         </Item>
       ))}
@@ -90,7 +90,7 @@ function Results({ text }: { text: string }) {
           key={row.key}
           value={`key ${row.key}`}
           onRun={() => selectKey(row.key, row.id)}
-          kind={`Key at ${shortId(row.owner)}`}
+          kind={`Key at ${nodeLabel(row.owner)}`}
         >
           <span className="mono cut">{keyText(row.key)}</span>
         </Item>

@@ -1,6 +1,6 @@
 /** Derives the state of the Raft group for display in its panel and on the ring. Pure. */
 import { majorityOf } from '../../shared/consistency'
-import { type Id, shortId } from '../../shared/ids'
+import { type Id, nodeLabel } from '../../shared/ids'
 import { LIVE_STATES, type NodeState, type NodeView } from '../../shared/model'
 import type { RaftEntryView, RaftView } from '../../shared/services/raft'
 import { plural } from '../../shared/util/words'
@@ -70,7 +70,7 @@ export function entryAt({ log }: Pick<GroupMember, 'log'>, index: number): RaftE
 export function groupSummary({ first, members, majority, term }: GroupFigure): string {
   const up = members.filter(({ state }) => LIVE_STATES.includes(state)).length
   const down = members.length - up
-  const who = first?.raft?.role === 'leader' ? `${shortId(first.id)} leads term ${term}` : `No leader in term ${term}`
+  const who = first?.raft?.role === 'leader' ? `${nodeLabel(first.id)} leads term ${term}` : `No leader in term ${term}`
   if (up < majority) return `${who}; ${up} of ${members.length} up, but a majority is ${majority}`
   return down === 0 ? who : `${who}; ${plural(down, 'member')} down`
 }
@@ -90,7 +90,7 @@ export function memberWords({ id, state, isLearner, raft }: GroupMember, { first
   if (raft.role === 'leader') return 'leader'
   if (raft.role === 'candidate') return 'candidate'
   if (isLearner) return 'learner, no vote yet'
-  if (first !== null && votes.includes(id)) return `voted for ${shortId(first.id)}`
+  if (first !== null && votes.includes(id)) return `voted for ${nodeLabel(first.id)}`
   return 'follower'
 }
 
@@ -116,7 +116,7 @@ export function entryWords(figure: GroupFigure, index: number): string {
   const replaced =
     others.length === 0
       ? ''
-      : ` ${others.map(({ id }) => shortId(id)).join(', ')} ${others.length === 1 ? 'has' : 'have'} a conflicting entry, which will be overwritten.`
+      : ` ${others.map(({ id }) => nodeLabel(id)).join(', ')} ${others.length === 1 ? 'has' : 'have'} a conflicting entry, which will be overwritten.`
   if (index <= commit) return `${what}: it is committed and permanent.${replaced}`
   if (entry.term === term) return `${what}; it commits when ${majority} do.${replaced}`
   return `${what}. It is from term ${entry.term}: only a later entry from term ${term} can commit it.${replaced}`

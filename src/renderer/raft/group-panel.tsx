@@ -1,6 +1,6 @@
 import { ArrowRight, CircleDot } from 'lucide-react'
 import { useState } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { MAX_GROUP, MIN_GROUP } from '../../shared/limits'
 import { LIVE_STATES } from '../../shared/model'
 import { promiseOf } from '../../shared/services/raft'
@@ -42,7 +42,7 @@ export function GroupPanel() {
               <p className="padded soft">{groupSummary(group)}</p>
               {group.members.map((member) => (
                 <button key={member.id} type="button" className="link" onClick={() => selectNode(member.id)}>
-                  <span className="mono">{shortId(member.id)}</span>
+                  <span className="mono">{nodeLabel(member.id)}</span>
                   <span className="cut" data-role={member.raft?.role ?? 'down'}>
                     {memberWords(member, group)}
                   </span>
@@ -75,7 +75,7 @@ function Form() {
           type="button"
           className="button"
           disabled={why !== null}
-          title={why ?? ids.map(shortId).join(', ')}
+          title={why ?? ids.map(nodeLabel).join(', ')}
           onClick={() => void sendToAll([first], { raft: { do: 'form', nodes: others } })}
         >
           {`Form a Raft group of ${ids.length}`}
@@ -86,7 +86,7 @@ function Form() {
           ? isFit
             ? promiseOf(ids.length)
             : why
-          : `Choose ${MIN_GROUP} to ${MAX_GROUP} nodes on the ring, or use these ${ids.length}: ${ids.map(shortId).join(', ')}.`}
+          : `Choose ${MIN_GROUP} to ${MAX_GROUP} nodes on the ring, or use these ${ids.length}: ${ids.map(nodeLabel).join(', ')}.`}
       </p>
     </>
   )
@@ -119,7 +119,7 @@ function Actions({ group }: { group: GroupFigure }) {
           type="button"
           className="button"
           disabled={readOnly !== null || leader === null}
-          title={readOnly ?? (leader === null ? 'There is no leader' : `Crashes ${shortId(leader.id)}`)}
+          title={readOnly ?? (leader === null ? 'There is no leader' : `Crashes ${nodeLabel(leader.id)}`)}
           onClick={() => leader !== null && void crashNode(leader.id)}
         >
           <NodeGlyph status="crashed" size={12} /> Stop the leader
@@ -132,7 +132,7 @@ function Actions({ group }: { group: GroupFigure }) {
             title={readOnly ?? 'Starts an election at once, even if there is a leader'}
             onClick={() => void sendToAll([voter.id], { raft: { do: 'time-out' } })}
           >
-            {`Time out ${shortId(voter.id)}`}
+            {`Time out ${nodeLabel(voter.id)}`}
           </button>
         )}
         {selected === null || (member === undefined && members.length >= MAX_GROUP) ? null : (
@@ -145,7 +145,7 @@ function Actions({ group }: { group: GroupFigure }) {
               void sendToAll([contact], { raft: { do: member === undefined ? 'add' : 'remove', nodes: [selected] } })
             }
           >
-            {`${member === undefined ? 'Add' : 'Remove'} ${shortId(selected)}`}
+            {`${member === undefined ? 'Add' : 'Remove'} ${nodeLabel(selected)}`}
           </button>
         )}
       </div>

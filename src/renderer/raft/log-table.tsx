@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { entryAt, entryWords, type GroupFigure, type GroupMember } from './group-figure'
 
 /** How many colours the terms cycle through. Each cell also shows its term. */
@@ -60,7 +60,7 @@ function Row({ member, indexes }: { member: GroupMember; indexes: readonly numbe
   return (
     <tr data-role={raft?.role ?? 'down'}>
       <th scope="row" className="mono">
-        {shortId(id)}
+        {nodeLabel(id)}
       </th>
       {indexes.map((index) => {
         const entry = entryAt(member, index)

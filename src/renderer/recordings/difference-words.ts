@@ -1,6 +1,6 @@
 /** Formats the differences between two recordings for a table. Pure. */
 import type { Difference } from '../../shared/recording/compare'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { FingerSpan } from '../../shared/model'
 
 const FIELDS: Readonly<Record<string, string>> = { servedFrom: 'range' }
@@ -9,7 +9,7 @@ const FIELDS: Readonly<Record<string, string>> = { servedFrom: 'range' }
 export function aboutWords({ node, field, a, b }: Difference): string {
   const name = FIELDS[field] ?? field
   if (node === null) return name
-  return field === 'state' && (a === null || b === null) ? `node ${shortId(node)}` : `${name} of ${shortId(node)}`
+  return field === 'state' && (a === null || b === null) ? `node ${nodeLabel(node)}` : `${name} of ${nodeLabel(node)}`
 }
 
 /** Formats a compared value, which is a scalar or the JSON of a list or an object. */
@@ -23,7 +23,7 @@ export function valueWords(field: string, value: string | null): string {
 }
 
 const fingerWords = ({ from, to, node }: FingerSpan): string =>
-  `${from === to ? from : `${from}–${to}`} ${shortId(node)}`
+  `${from === to ? from : `${from}–${to}`} ${nodeLabel(node)}`
 
 function partsOf(value: unknown): string[] {
   if (Array.isArray(value)) return value.flatMap(partsOf)
@@ -31,4 +31,4 @@ function partsOf(value: unknown): string[] {
   return Object.entries(value).map(([name, one]) => `${name} ${partsOf(one).join(' ')}`)
 }
 
-const idWords = (text: string): string => (/^[0-9a-f]{16,40}$/.test(text) ? shortId(text) : text)
+const idWords = (text: string): string => (/^[0-9a-f]{16,40}$/.test(text) ? nodeLabel(text) : text)

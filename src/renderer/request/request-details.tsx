@@ -1,5 +1,5 @@
 import { useEffect } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { LIVE_STATES } from '../../shared/model'
 import { type Consistencies, ConsistencyField, ConsistencyPromise } from '../controls/consistency'
 import { Kbd } from '../controls/kbd'
@@ -124,6 +124,6 @@ function FromField() {
 
 const NodeName = ({ id, port }: { id: string; port: string }) => (
   <span className="mono">
-    {shortId(id)} <span className="hint">· {port}</span>
+    {nodeLabel(id)} <span className="hint">· {port}</span>
   </span>
 )

@@ -1,5 +1,5 @@
 import { useLab } from '../state/lab'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { percent } from '../text/format'
 import { clockwise } from './geometry/polar'
@@ -16,7 +16,7 @@ export function JoinNote({ ring }: { ring: PlacedRing }) {
   const share = percent(clockwise(move.start, move.end))
   return (
     <div className="join-note" style={{ left: frame.centre.x, top: frame.centre.y }}>
-      <b className="tone-move">{`${shortId(move.to)} ${isIn ? 'serves' : 'will serve'} ${move.keys === 1 ? 'this key' : `these ${plural(move.keys, 'key')}`}.`}</b>
+      <b className="tone-move">{`${nodeLabel(move.to)} ${isIn ? 'serves' : 'will serve'} ${move.keys === 1 ? 'this key' : `these ${plural(move.keys, 'key')}`}.`}</b>
       <span>{`Its range is ${share} of the ring; a fair share is ${percent(1 / live)}.`}</span>
     </div>
   )

@@ -1,7 +1,7 @@
 import * as Ariakit from '@ariakit/react'
 import { Info } from 'lucide-react'
 import { NodeGlyph } from '../glyphs/node-glyph'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { useLab, usePreference } from '../state/lab'
 import { virtualNodesShown } from '../state/machines'
 import { unwritableArcs } from '../state/writers'
@@ -89,8 +89,8 @@ function marksOfArc(ring: PlacedRing): readonly Explained[] {
   if (lit === null) return []
   const { live, node } = lit.end
   return live
-    ? [['owned', `Owned by ${shortId(node.id)}`, 'It serves the keys in this range']]
-    : [['owned', 'Served by the next node', `It took over from ${shortId(node.id)}`]]
+    ? [['owned', `Owned by ${nodeLabel(node.id)}`, 'It serves the keys in this range']]
+    : [['owned', 'Served by the next node', `It took over from ${nodeLabel(node.id)}`]]
 }
 
 /** The legend entries for the selected node's visible pointers. */

@@ -1,4 +1,4 @@
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { useLab } from '../state/lab'
 import { stateSummary } from '../text/node-status'
@@ -14,7 +14,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
   const node = useLab((lab) => (placed === undefined ? undefined : lab.byId.get(placed.node.id)))
   if (placed === undefined || node === undefined) return null
   const { centre } = ring.frame
-  const name = shortId(node.id)
+  const name = nodeLabel(node.id)
   const left = placed.point.x < centre.x ? placed.point.x + 24 : placed.point.x - WIDTH - 24
   const top = placed.point.y < centre.y ? placed.point.y + 8 : placed.point.y - HEIGHT
   return (
@@ -23,7 +23,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
         <>
           <p>
             <b>{`${name} owns ${plural(node.keys, 'key')}`}</b>
-            {node.servedFrom === null ? '.' : `, from ${shortId(node.servedFrom)} up to itself.`}
+            {node.servedFrom === null ? '.' : `, from ${nodeLabel(node.servedFrom)} up to itself.`}
           </p>
           {node.copies === undefined ? null : <p>{`It also holds copies of ${plural(node.copies, 'other')}.`}</p>}
         </>

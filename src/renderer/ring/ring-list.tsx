@@ -1,5 +1,5 @@
 import { type KeyboardEvent, memo, useEffect, useRef } from 'react'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { useNow } from '../frame/use-now'
 import { shownLab, windowStore } from '../state/lab'
 import { choose, clickNode } from '../actions/multi-select'
@@ -113,8 +113,8 @@ const keyWords = ({ state, keys, outside }: RingMember): string =>
 function itemOf({ node }: PlacedNode, behind: BehindView | undefined, keys: string): { id: Id; words: string } {
   const { id, address, successors, predecessor } = node
   const port = address.slice(address.lastIndexOf(':') + 1)
-  const next = successors[0] === undefined ? 'none' : shortId(successors[0])
-  const words = `${shortId(id)}, port ${port}, ${stateWord(node, behind)}, keys ${keys}, successor ${next}, predecessor ${shortId(predecessor)}`
+  const next = successors[0] === undefined ? 'none' : nodeLabel(successors[0])
+  const words = `${nodeLabel(id)}, port ${port}, ${stateWord(node, behind)}, keys ${keys}, successor ${next}, predecessor ${nodeLabel(predecessor)}`
   return { id, words }
 }
 

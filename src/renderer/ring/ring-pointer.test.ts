@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { placeRing } from './figure/ring-model'
 import { ringFrame } from './geometry/frame'
 import { pointAt } from './geometry/polar'
@@ -12,7 +12,7 @@ const model = seededModel(16)
 const ring = placeRing(model, frame)
 
 test('the click angle is the id: the right side of the ring is 40…', () => {
-  expect(shortId(idAt(ring, pointAt(frame.centre, frame.radius, 0.25)))).toMatch(/^4000|3fff/)
+  expect(nodeLabel(idAt(ring, pointAt(frame.centre, frame.radius, 0.25)))).toMatch(/^4000|3fff/)
   expect(idAt(ring, pointAt(frame.centre, frame.radius, 0.5))).toHaveLength(40)
 })
 

@@ -1,6 +1,6 @@
 /** Deep links to anything selectable: writes them to the clipboard, and parses them from the URL or the palette. */
 import { withShortIds } from '../../shared/caption'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import { LINK_SCHEME } from '../../shared/limits'
 import { keyText } from '../../shared/key-text'
 import { copyText } from '../controls/clipboard'
@@ -115,7 +115,7 @@ export function parseLink(text: string): LinkTarget | null {
 
 /** Describes a link's target: "node 8f22", "key user:0013". */
 export function linkWords(target: LinkTarget): string {
-  if (target.kind === 'node') return `node ${shortId(target.id)}`
+  if (target.kind === 'node') return `node ${nodeLabel(target.id)}`
   if (target.kind === 'key') return `key ${keyText(target.key)}`
   if (target.kind === 'moment') return `moment ${clockTime(target.atMs)}`
   return target.kind === 'lookup' ? `lookup ${target.lookup}` : `event ${target.seq}`

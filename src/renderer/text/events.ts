@@ -1,6 +1,6 @@
 /** Turns events into log lines: the text, the nodes involved and the severity. */
 import type { LabEvent, Recorded } from '../../shared/events'
-import { shortId, type Id } from '../../shared/ids'
+import { arcLabel, nodeLabel, type Id } from '../../shared/ids'
 import { keyText } from '../../shared/key-text'
 import { SERVICE_WORDS } from '../../shared/services'
 import { plural } from '../../shared/util/words'
@@ -37,58 +37,59 @@ export const EVENT_KINDS: readonly { kind: string; label: string; types: readonl
   }
 ]
 
-const names = (ids: readonly Id[]) => (ids.length === 0 ? 'none' : ids.map(shortId).join(' '))
+const names = (ids: readonly Id[]) => (ids.length === 0 ? 'none' : ids.map(nodeLabel).join(' '))
 
 type Words = { [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { type: T }>>) => EventWords }
 
 const WORDS: Words = {
   'node-state': ({ node, before, after, reason }) => {
     const was = before === null ? 'is' : `was ${before}, now`
-    const text = `${shortId(node)} ${was} ${after}${reason === undefined ? '' : `: ${reason}`}`
+    const text = `${nodeLabel(node)} ${was} ${after}${reason === undefined ? '' : `: ${reason}`}`
     return { kind: after, text, tone: STATE_TONES[after] ?? 'plain', nodes: [node] }
   },
   'predecessor-changed': ({ node, before, after, cause }) =>
-    line('predecessor', `${shortId(node)}: predecessor ${shortId(before)} → ${shortId(after)} (${cause})`, [
+    line('predecessor', `${nodeLabel(node)}: predecessor ${nodeLabel(before)} → ${nodeLabel(after)} (${cause})`, [
       node,
       after
     ]),
   'successors-changed': ({ node, before, after, cause }) =>
-    line('successors', `${shortId(node)}: ${changeOf(before, after)} (${cause})`, [node]),
+    line('successors', `${nodeLabel(node)}: ${changeOf(before, after)} (${cause})`, [node]),
   'fingers-changed': ({ node, after }) =>
-    line('fingers', `${shortId(node)}: finger table of ${plural(after.length, 'row')}`, [node]),
+    line('fingers', `${nodeLabel(node)}: finger table of ${plural(after.length, 'row')}`, [node]),
   'served-changed': ({ node, after, cause }) => {
-    const range = after === null ? 'serves nothing' : `serves (${shortId(after)}, ${shortId(node)}]`
-    return line('range', `${shortId(node)} ${range} (${cause})`, [node])
+    const range = after === null ? 'serves nothing' : `serves ${arcLabel(after, node)}`
+    return line('range', `${nodeLabel(node)} ${range} (${cause})`, [node])
   },
   'view-changed': ({ node, start, end, epoch, members, lossy }) => {
     const loss = lossy ? '; too many failed at once, so acknowledged writes may be lost' : ''
-    const arc = `(${shortId(start)}, ${shortId(end)}]`
+    const arc = arcLabel(start, end)
     return line('view', `${arc} is held by ${names(members)} (view ${epoch})${loss}`, [node], lossy ? 'warn' : 'plain')
   },
   'view-ended': ({ node, start, end, epoch }) =>
-    line('view', `${shortId(node)} no longer manages (${shortId(start)}, ${shortId(end)}] (view ${epoch})`, [node]),
+    line('view', `${nodeLabel(node)} no longer manages ${arcLabel(start, end)} (view ${epoch})`, [node]),
   stabilized: ({ node, successor, tookMs, changed }) => {
     const end = `in ${millis(tookMs)}${changed ? ', changed' : ''}`
-    return line('round', `${shortId(node)} stabilized with ${shortId(successor)} ${end}`, [node, successor])
+    return line('round', `${nodeLabel(node)} stabilized with ${nodeLabel(successor)} ${end}`, [node, successor])
   },
   'peer-dead': ({ node, peer, evidence }) =>
-    line('dead peer', `${shortId(node)} considers ${shortId(peer)} dead (${evidence})`, [node, peer], 'warn'),
+    line('dead peer', `${nodeLabel(node)} considers ${nodeLabel(peer)} dead (${evidence})`, [node, peer], 'warn'),
   'call-refused': ({ node, from, method, reason, count }) => {
     const calls = count === 1 ? 'a call' : plural(count, 'call')
     const what = method === '' ? '' : ` to ${method.slice(method.lastIndexOf('/') + 1)}`
-    return line('refused', `${shortId(node)} refused ${calls}${what} from ${from}: ${reason}`, [node], 'warn')
+    return line('refused', `${nodeLabel(node)} refused ${calls}${what} from ${from}: ${reason}`, [node], 'warn')
   },
   transfer: transferWords,
   'record-written': ({ node, key, deleted, cause }) =>
-    line(deleted ? 'deleted' : 'written', `${shortId(node)} wrote ${keyText(key)} (${cause})`, [node]),
+    line(deleted ? 'deleted' : 'written', `${nodeLabel(node)} wrote ${keyText(key)} (${cause})`, [node]),
   'record-dropped': ({ node, key, cause }) =>
-    line('dropped', `${shortId(node)} dropped ${keyText(key)} (${cause})`, [node]),
-  'rpc-started': ({ from, to, method }) => line('call sent', `${shortId(from)} → ${shortId(to)} ${method}`, [from, to]),
+    line('dropped', `${nodeLabel(node)} dropped ${keyText(key)} (${cause})`, [node]),
+  'rpc-started': ({ from, to, method }) =>
+    line('call sent', `${nodeLabel(from)} → ${nodeLabel(to)} ${method}`, [from, to]),
   rpc: ({ from, to, method, tookMs, ok, error }) => {
     const end = ok ? '' : `: ${error ?? 'failed'}`
     return line(
       'call',
-      `${shortId(from)} → ${shortId(to)} ${method} ${millis(tookMs)}${end}`,
+      `${nodeLabel(from)} → ${nodeLabel(to)} ${method} ${millis(tookMs)}${end}`,
       [from, to],
       ok ? 'plain' : 'warn'
     )
@@ -108,11 +109,11 @@ const WORDS: Words = {
   'keys-lost': ({ keys, node, cause, sample }) => {
     const names = `${sample.slice(0, 3).join(', ')}${keys > 3 ? ' …' : ''}`
     const how = cause === undefined ? '' : ` (${cause})`
-    return line('keys lost', `${plural(keys, 'key')} lost with ${shortId(node)}${how}: ${names}`, [node], 'bad')
+    return line('keys lost', `${plural(keys, 'key')} lost with ${nodeLabel(node)}${how}: ${names}`, [node], 'bad')
   },
   'keys-found': ({ keys, node, sample }) => {
     const names = `${sample.slice(0, 3).join(', ')}${keys > 3 ? ' …' : ''}`
-    return line('keys found', `${plural(keys, 'key')} lost with ${shortId(node)} came back: ${names}`, [node])
+    return line('keys found', `${plural(keys, 'key')} lost with ${nodeLabel(node)} came back: ${names}`, [node])
   },
   'keys-put': ({ keys, copies }) => {
     const each = copies === 1 ? '' : `, ${copies} copies each`
@@ -127,9 +128,9 @@ const WORDS: Words = {
   break: ({ text, nodes }) => line('breakpoint', `Maintenance paused: ${text}`, nodes, 'accent'),
   service: ({ node, service, what, facts }) => {
     const { title, describe } = SERVICE_WORDS[service]
-    return line(title.toLowerCase(), `${shortId(node)} ${describe(what, facts, shortId)}`, [node], 'accent')
+    return line(title.toLowerCase(), `${nodeLabel(node)} ${describe(what, facts, nodeLabel)}`, [node], 'accent')
   },
-  'node-error': ({ node, text }) => line('error', `${shortId(node)}: ${text}`, [node], 'bad'),
+  'node-error': ({ node, text }) => line('error', `${nodeLabel(node)}: ${text}`, [node], 'bad'),
   error: ({ text, nodes }) => line('error', text, nodes, 'bad')
 }
 
@@ -171,7 +172,7 @@ function changeOf(before: readonly Id[], after: readonly Id[]): string {
 }
 
 function transferWords(event: Extract<LabEvent, { type: 'transfer' }>): EventWords {
-  const route = `${shortId(event.from)} → ${shortId(event.to)}`
+  const route = `${nodeLabel(event.from)} → ${nodeLabel(event.to)}`
   const progress = `${event.moved} of ${plural(event.total, 'key')}`
   const end = event.phase === 'confirmed' || event.phase === 'committed' ? ` in ${millis(event.tookMs)}` : ''
   const reason = event.reason === undefined ? '' : `: ${event.reason}`

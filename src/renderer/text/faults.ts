@@ -1,6 +1,6 @@
 /** Descriptions of faults for the fault lists and the link matrix. */
 import { type Fault, type FaultEnd, type FaultKind, isLinkFault, namesOf, type Preset } from '../../shared/api/fault'
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import type { TraceKind } from '../../shared/recording/trace'
 import { keyText } from '../../shared/key-text'
 import { bytes, seconds } from './format'
@@ -54,7 +54,7 @@ const MANY = 3
 export function endWords(end: FaultEnd): string {
   const names = namesOf(end)
   if (end === null) return 'any'
-  return names.length > MANY ? `${names.length} nodes` : names.map(shortId).join(' ')
+  return names.length > MANY ? `${names.length} nodes` : names.map(nodeLabel).join(' ')
 }
 
 /** A fault's effect without its targets: "drop 20 %", "delay 200 ms ± 50 ms". */

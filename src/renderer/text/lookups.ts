@@ -1,5 +1,5 @@
 /** Descriptions of lookups and key requests. */
-import { shortId } from '../../shared/ids'
+import { arcLabel, keyLabel, nodeLabel } from '../../shared/ids'
 import type { Hop, LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { plural } from '../../shared/util/words'
@@ -40,7 +40,7 @@ export function resultParts(lookup: LookupView): { ok: boolean; head: string; no
   if (!lookup.ok || lookup.owner === null)
     return { ok: false, head: lookup.result, node: null, tail: `${cost}${timeouts}` }
   const verb = lookup.op === 'lookup' ? 'owned by' : `${lookup.result} at`
-  return { ok: true, head: verb, node: shortId(lookup.owner), tail: `${cost}${timeouts}` }
+  return { ok: true, head: verb, node: nodeLabel(lookup.owner), tail: `${cost}${timeouts}` }
 }
 
 /** The result in one line: "found at f360 · 3 hops · 0.21 ms". */
@@ -58,7 +58,7 @@ export function resultSummary(lookup: LookupView): string {
 
 /** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
 export function hopReason(hop: Hop): { text: string; exponent: number | null; rest: string } {
-  const from = shortId(hop.from)
+  const from = nodeLabel(hop.from)
   const rest = ', the closest before the key'
   switch (hop.via) {
     case 'finger':
@@ -74,13 +74,13 @@ export function hopReason(hop: Hop): { text: string; exponent: number | null; re
 
 /** Explains ownership: "Key d90a lies in (c6b2, f360], so f360 owns it." */
 export function ownerReason(lookup: LookupView): string {
-  if (lookup.owner === null) return `No owner of ${shortId(lookup.target)} was found.`
-  const owner = shortId(lookup.owner)
-  if (lookup.predecessor === null) return `${owner} owns ${shortId(lookup.target)}.`
-  return `Key ${shortId(lookup.target)} lies in (${shortId(lookup.predecessor)}, ${owner}], so ${owner} owns it.`
+  if (lookup.owner === null) return `No owner of ${keyLabel(lookup.target)} was found.`
+  const owner = nodeLabel(lookup.owner)
+  if (lookup.predecessor === null) return `${owner} owns ${keyLabel(lookup.target)}.`
+  return `Key ${keyLabel(lookup.target)} lies in ${arcLabel(lookup.predecessor, lookup.owner)}, so ${owner} owns it.`
 }
 
 /** "get user:0013", or the id that was looked up. */
 export const lookupTitle = (lookup: LookupView): string => `${lookup.op} ${nameOf(lookup)}`
 
-const nameOf = ({ key, target }: LookupView): string => (key === null ? shortId(target) : keyText(key))
+const nameOf = ({ key, target }: LookupView): string => (key === null ? keyLabel(target) : keyText(key))

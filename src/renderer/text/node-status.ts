@@ -2,7 +2,7 @@
  * A node's status as displayed. A running node is `behind` when its neighbours differ from the ideal ring, and
  * `settling` when only its fingers do, which does not affect correctness.
  */
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import type { RingMember, RingMemberState } from '../state/members'
@@ -72,9 +72,9 @@ export function stateSummary(
     case 'starting':
       return 'Starting, binding its port'
     case 'joining':
-      return moving === undefined ? 'Joining' : `Joining, receiving keys from ${shortId(moving.from)}`
+      return moving === undefined ? 'Joining' : `Joining, receiving keys from ${nodeLabel(moving.from)}`
     case 'leaving':
-      return moving === undefined ? 'Leaving' : `Leaving, handing keys to ${shortId(moving.to)}`
+      return moving === undefined ? 'Leaving' : `Leaving, handing keys to ${nodeLabel(moving.to)}`
     case 'hung':
       return `Hung for ${since}: accepts requests, never answers`
     case 'crashed':

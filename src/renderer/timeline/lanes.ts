@@ -1,5 +1,5 @@
 /** Lays out the chronicle on the lanes, in pixels from the start of the session, without overlapping labels. */
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { NodeState } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import type { RateSample } from '../state/lab-view'
@@ -78,7 +78,7 @@ export function memberMarks(marks: readonly MemberMark[], scale: Scale): PlacedM
     groups.map(({ marks: group, status }) => ({
       key: group[0]?.seq ?? 0,
       x: (group[0]?.atMs ?? 0) * scale.pxPerMs,
-      label: group.length === 1 ? shortId(group[0]?.node ?? '') : plural(group.length, 'node'),
+      label: group.length === 1 ? nodeLabel(group[0]?.node ?? '') : plural(group.length, 'node'),
       status
     })),
     scale

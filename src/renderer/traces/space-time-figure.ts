@@ -1,5 +1,5 @@
 /** A space-time diagram of calls: nodes across in ring order, time downward, messages as slanted lines. Pure. */
-import { shortId, type Id } from '../../shared/ids'
+import { nodeLabel, type Id } from '../../shared/ids'
 import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { circle, filled, type Shape, stroked, text } from '../ring/figure/shape'
 import { millis } from '../text/format'
@@ -66,7 +66,7 @@ export function spaceTimeFigure(plan: SpaceTime, width: number, height: number, 
     ...nodes.flatMap((id, i) => [
       stroked(`M${(LEFT_PX + i * step).toFixed(1)} ${HEAD_PX}V${height - 6}`, 'line-3', 1),
       ...(i % every === 0
-        ? [text({ x: LEFT_PX + i * step, y: 18 }, shortId(id), { font: 'mono', tone: 'fg', size: 11 })]
+        ? [text({ x: LEFT_PX + i * step, y: 18 }, nodeLabel(id), { font: 'mono', tone: 'fg', size: 11 })]
         : [])
     ]),
     ...works.map(({ rpc, x, y1, y2 }) =>

@@ -1,7 +1,7 @@
 /** The Traces tab: one trace as a waterfall or a space-time diagram, or the hop distribution of many lookups. */
 import { Minus, Plus } from 'lucide-react'
 import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { TRACE_KINDS } from '../../shared/recording/trace'
@@ -141,7 +141,7 @@ function TraceList(props: { rows: readonly TraceRow[]; shown: number | null; onC
             onClick={() => onChoose(row.trace)}
           >
             <span className="hint mono">{clockTime(row.startedMs)}</span>
-            <span className="cut">{`${row.kind === 'request' ? row.method : row.kind} ${shortId(row.from)}`}</span>
+            <span className="cut">{`${row.kind === 'request' ? row.method : row.kind} ${nodeLabel(row.from)}`}</span>
             <span className={row.failed > 0 ? 'num tone-bad' : 'num'}>{row.calls}</span>
             <span className="num hint">{millis(row.tookMs)}</span>
           </button>
@@ -152,7 +152,7 @@ function TraceList(props: { rows: readonly TraceRow[]; shown: number | null; onC
 }
 
 const traceWords = ({ kind, method, from, startedMs, calls, failed, tookMs, nodes }: TraceRow): string =>
-  `${kind} ${method} from ${shortId(from)} at ${clockTime(startedMs)}: ${plural(calls, 'call')} to ${plural(nodes, 'node')} in ${millis(tookMs)}${failed === 0 ? '' : `, ${failed} failed`}`
+  `${kind} ${method} from ${nodeLabel(from)} at ${clockTime(startedMs)}: ${plural(calls, 'call')} to ${plural(nodes, 'node')} in ${millis(tookMs)}${failed === 0 ? '' : `, ${failed} failed`}`
 
 function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'space-time'; zoom: number }) {
   const traffic = useLab((lab) => lab.traffic)
@@ -234,7 +234,7 @@ function Waterfall({ calls, selected, zoom, onSelect }: FigureProps) {
 }
 
 const callWords = ({ method, from, to, tookMs, ok }: TracedRpc): string =>
-  `${method} ${shortId(from)} to ${shortId(to)}: ${ok ? millis(tookMs) : 'no answer'}`
+  `${method} ${nodeLabel(from)} to ${nodeLabel(to)}: ${ok ? millis(tookMs) : 'no answer'}`
 
 const LEAST_HEIGHT = 220
 

@@ -1,5 +1,5 @@
 /** A waterfall of a trace's calls: one row each, split into time on the wire, in the queue and in the handler. Pure. */
-import { shortId } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ids'
 import type { TracedRpc } from '../../shared/recording/rpc-columns'
 import { filled, type Shape, stroked, text, type Token } from '../ring/figure/shape'
 import { millis } from '../text/format'
@@ -82,7 +82,7 @@ export function waterfallFigure(rows: readonly WaterfallRow[], width: number, se
     return [
       ...(call.rpc === selected ? [filled(rect(0, y, width, ROW_PX), 'accent-soft')] : []),
       text({ x: indent, y: y + 15 }, call.method, { tone: call.ok ? 'fg' : 'bad', anchor: 'start' }),
-      text({ x: LABEL_PX - 12, y: y + 15 }, `${shortId(call.from)} → ${shortId(call.to)}`, {
+      text({ x: LABEL_PX - 12, y: y + 15 }, `${nodeLabel(call.from)} → ${nodeLabel(call.to)}`, {
         font: 'mono',
         anchor: 'end',
         size: 11

@@ -4,7 +4,7 @@
  */
 import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
-import { shortId, type Id } from '../ids'
+import { idLabel, keyLabel, nodeLabel, type Id } from '../ids'
 import { type Lesson, type LessonAct, type LessonNode, type Question, wholeId } from './lesson'
 import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
@@ -340,7 +340,7 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
   if (question.kind === 'node' && guess.kind === 'node') {
     const truth = measured.nodes[question.of]
     if (truth === undefined) throw new LessonError(`nothing measured: ${question.of}`)
-    return { isRight: guess.id === truth, truth: shortId(truth), at: truth }
+    return { isRight: guess.id === truth, truth: nodeLabel(truth), at: truth }
   }
   if (question.kind === 'keys' && guess.kind === 'keys') {
     const truth = question.among.filter((key) => measured.movedKeys.includes(key))
@@ -349,7 +349,7 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
   }
   if (question.kind === 'place' && guess.kind === 'place') {
     const { target } = await call(io, 'key.lookup', { key: question.key })
-    return { isRight: apart(guess.id, target) <= question.within, truth: shortId(target), at: target }
+    return { isRight: apart(guess.id, target) <= question.within, truth: idLabel(target), at: target }
   }
   throw new LessonError(`wrong kind of answer: ${guess.kind} for ${question.kind}`)
 }
@@ -366,7 +366,7 @@ export function filledIn(text: string, { numbers, nodes, lookup, show }: Measure
   const target = lookup?.target ?? (show !== null && 'key' in show ? show.id : null)
   return text.replace(/\{([a-z]+)\}(?: ([a-z]+))?/g, (whole, name: string, next: string = '') => {
     const id = name === 'target' ? target : nodes[name]
-    if (id != null) return `${shortId(id)} ${next}`.trimEnd()
+    if (id != null) return `${name === 'target' ? keyLabel(id) : nodeLabel(id)} ${next}`.trimEnd()
     const value = numbers[name]
     return value === undefined ? whole : withUnit(value, next)
   })

@@ -2,7 +2,7 @@
  * Iterative lookup (Stoica et al., §4.3): the origin queries successively closer nodes until one names its successor as
  * the owner. The origin records the path, routes around dead peers, and learns fingers as it goes.
  */
-import { between, type Id, shortId } from '../../../shared/ids'
+import { between, type Id, keyLabel } from '../../../shared/ids'
 import type { Hop, NodeRef } from '../../../shared/model'
 import { ChordError, endOf } from '../errors'
 import { closestPreceding, type Route } from './fingers'
@@ -134,14 +134,14 @@ export async function find(
   const heldMs = deps.peers.heldMs(activity)
   const leftMs = (): number => {
     const left = deadlineMs + deps.peers.heldMs(activity) - heldMs - deps.clock.now()
-    if (left <= 0) throw new ChordError('timeout', `lookup unfinished after ${timeoutMs} ms: ${shortId(target)}`)
+    if (left <= 0) throw new ChordError('timeout', `lookup unfinished after ${timeoutMs} ms: ${keyLabel(target)}`)
     return left
   }
   search.begin(start)
   try {
     for (;;) {
       const candidate = search.nextCandidate()
-      if (candidate === null) throw new ChordError('unavailable', `no node left to ask for: ${shortId(target)}`)
+      if (candidate === null) throw new ChordError('unavailable', `no node left to ask for: ${keyLabel(target)}`)
       const found = await search.query(candidate, leftMs())
       if (found !== null && (!confirm || (await search.reaches(found, leftMs())))) return found
     }

@@ -3,7 +3,7 @@
  * ring), calls it, follows redirects, and retries with backoff while the ring heals, until the request's deadline.
  */
 import { type Consistency, reach } from '../../../shared/consistency'
-import { between, type Id, shortId } from '../../../shared/ids'
+import { between, type Id, arcLabel, keyLabel, nodeLabel } from '../../../shared/ids'
 import type { Hop, NodeRef } from '../../../shared/model'
 import { ChordError, endOf, Unsent } from '../errors'
 import type { Activity } from '../tracing'
@@ -196,13 +196,13 @@ class Attempts {
     const { target, key, timeoutMs } = this.#request
     if (this.#lastUnreachable !== null)
       return new ChordError('unavailable', `${this.#whyUnreachable(this.#lastUnreachable)}: ${quoteKey(key)}`)
-    return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${shortId(target)}`)
+    return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${keyLabel(target)}`)
   }
 
   /** Explains an `unreachable` reply: too few replicas responded, or they took too long. */
   #whyUnreachable({ start, end, reached, copies }: Extract<DataReply, { kind: 'unreachable' }>): string {
     const { consistency, timeoutMs } = this.#request
-    const arc = `(${shortId(start)}, ${shortId(end)}]`
+    const arc = arcLabel(start, end)
     return reached < reach(consistency, copies)
       ? `${copies - reached} of ${copies} copies of ${arc} are unreachable`
       : `copies of ${arc} did not agree in ${timeoutMs} ms`
@@ -276,7 +276,7 @@ class Attempts {
         const leftMs = untilMs + peers.heldMs(this.#activity) - clock.now()
         if (leftMs > 0) return void (cancel = clock.deadline(leftMs, checkDeadline))
         this.#watchLateReply(owner, pending)
-        reject(new ChordError('timeout', `no answer in ${ms} ms: ${shortId(owner)}`))
+        reject(new ChordError('timeout', `no answer in ${ms} ms: ${nodeLabel(owner)}`))
       }
       let cancel = clock.deadline(ms, checkDeadline)
       const stop = (): void => cancel()
@@ -311,7 +311,7 @@ class Attempts {
       case 'absent':
         throw new ChordError(
           'unavailable',
-          `the only copy of ${key} is at ${shortId(reply.holder)}, which does not answer`
+          `the only copy of ${key} is at ${nodeLabel(reply.holder)}, which does not answer`
         )
       case 'unreachable':
         this.#lastUnreachable = reply

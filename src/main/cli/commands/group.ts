@@ -1,6 +1,6 @@
 /** `group`: forms a Raft group of lab nodes, and reads and writes the settings in its log. */
 import type { NodeView } from '../../../shared/model'
-import { shortId } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ids'
 import type { Order } from '../../../shared/services'
 import { MAX_TTL_MS, type RaftAnswer, raftOrder, type RaftOrder } from '../../../shared/services/raft'
 import { describeIssue } from '../../../shared/api/contract'
@@ -53,7 +53,7 @@ async function status(flags: TargetFlags): Promise<number> {
   else {
     const rows = members.map(({ id, services }) => {
       const { role, term, commit, last } = services!.raft!
-      return [shortId(id), role, term, commit, last]
+      return [nodeLabel(id), role, term, commit, last]
     })
     process.stdout.write(table(['node', 'role', 'term', 'committed', 'last entry'], rows))
   }

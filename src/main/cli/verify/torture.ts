@@ -1,7 +1,7 @@
 /** `torture`: runs real nodes under churn while clients read and write, and checks every acknowledged write. */
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
-import { inArc, shortId, SPACE_160 } from '../../../shared/ids'
+import { inArc, arcLabel, nodeLabel, SPACE_160 } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'
@@ -85,14 +85,14 @@ function followLedger(lab: Lab, keys: Iterable<string>): { losses: TortureOutcom
     const reply = await labClient(lab).call('losses.list', { limit: 1000 })
     if (!reply.ok) return
     for (const { key, node, cause, atMs } of reply.value.rows)
-      note(key, `${cause} with ${shortId(node)} at ${Math.round(atMs)} ms`)
+      note(key, `${cause} with ${nodeLabel(node)} at ${Math.round(atMs)} ms`)
   }
   const stop = lab.subscribe((update) => {
     if (update.kind !== 'batch') return
     if (update.events.some((event) => event.type === 'keys-lost')) void refresh()
     for (const event of update.events) {
       if (event.type !== 'view-changed' || !event.lossy) continue
-      const text = `too many members of (${shortId(event.start)}, ${shortId(event.end)}] gone at ${Math.round(event.atMs)} ms`
+      const text = `too many members of ${arcLabel(event.start, event.end)} gone at ${Math.round(event.atMs)} ms`
       for (const [key, id] of ids) if (inArc(event.start, id, event.end)) note(key, text)
     }
   })

@@ -5,7 +5,7 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Id, shortId } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ids'
 import type { LabSettings } from '../../../shared/model'
 import { DiskError, reasonOf } from '../../store/disk-error'
 import {
@@ -78,7 +78,7 @@ export class DataFolder {
   /** Reconciles the manifest with the node folders: either may have lost entries. */
   async #compare(manifest: Manifest): Promise<void> {
     const { nodes } = manifest.session
-    const gone = nodes.filter(({ id, state }) => state === 'up' && !this.has(id)).map(({ id }) => shortId(id))
+    const gone = nodes.filter(({ id, state }) => state === 'up' && !this.has(id)).map(({ id }) => nodeLabel(id))
     const problems =
       gone.length === 0 ? [] : [`node folders are missing in ${this.#nodes}, with their keys: ${gone.join(', ')}`]
     const found = await unlistedNodes(this.#folder, manifest.isNew ? null : manifest.session)

@@ -11,7 +11,7 @@ import {
   renamedFault,
   steadyDelay
 } from '../../../shared/api/fault'
-import { type Id, shortId } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ids'
 import { MAX_FAULTS } from '../../../shared/limits'
 import { latencyOf } from '../../../shared/formats/snapshot'
 import { plural } from '../../../shared/util/words'
@@ -83,7 +83,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
       const condition = renamed(when, idOf)
       const error = conditionError(condition)
       if (error !== null) throw new LabFailure('invalid', error)
-      const text = `break when ${wordsOf(condition, shortId)}`
+      const text = `break when ${wordsOf(condition, nodeLabel)}`
       return lab.act('break.set', text, [], async () => ({ break: await lab.faults.setBreak(condition, hold) }))
     },
     'break.clear': async ({ name }) => {
@@ -117,7 +117,7 @@ function check(lab: LabContext, { faults, when, flap }: FaultRequest): void {
 const STEADY: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>(['crash', 'hang', 'hold', 'clock'])
 
 function startWords({ when, afterMs, forMs }: FaultRequest): string {
-  const start = when === undefined ? '' : ` when ${wordsOf(when, shortId)}`
+  const start = when === undefined ? '' : ` when ${wordsOf(when, nodeLabel)}`
   const after = afterMs === undefined ? '' : ` after ${afterMs} ms`
   return `${start}${after}${forMs === undefined ? '' : ` for ${forMs} ms`}`
 }

@@ -1,5 +1,5 @@
 /** Commands that remove one dead node, or all of them, from the node list. */
-import { type Id, shortId } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import { DEAD_STATES } from '../../host/protocol'
 import type { Commands } from './types'
@@ -17,7 +17,7 @@ export function forgetCommands(lab: LabContext): Pick<Commands<'node'>, 'node.fo
     'node.forget': async ({ node: text, confirm }) => {
       const node = findNode(nodes, text)
       if (!DEAD_STATES.includes(node.state)) throw notIn(node, text)
-      await lab.act('node.forget', `forget ${shortId(node.id)}`, [node.id], () => forget([node.id], confirm))
+      await lab.act('node.forget', `forget ${nodeLabel(node.id)}`, [node.id], () => forget([node.id], confirm))
       return {}
     },
     'node.forgetAll': async () => {

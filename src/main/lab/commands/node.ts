@@ -1,6 +1,6 @@
 /** Commands on single nodes. */
 import type { NodeDetail } from '../../../shared/api/responses'
-import { arcShare, idSpace, shortId } from '../../../shared/ids'
+import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
@@ -27,7 +27,7 @@ export function nodeCommands(
   const { model } = lab
   const find = (text: string): NodeView => findNode(model.nodes, text)
   const act = <T>(verb: string, node: NodeView, work: () => Promise<T>): Promise<T> =>
-    lab.act(`node.${verb}`, `${verb} ${shortId(node.id)}`, [node.id], work)
+    lab.act(`node.${verb}`, `${verb} ${nodeLabel(node.id)}`, [node.id], work)
 
   return {
     'node.add': ({ id: text, port = 0, process }) => {
@@ -63,7 +63,7 @@ export function nodeCommands(
       if (!DEAD_STATES.includes(node.state)) throw notIn(node, name)
       // The node rejoins the ring only through maintenance.
       const waits = model.clock.paused ? ': it joins when the clock runs again' : ''
-      const text = `restart ${shortId(node.id)}${waits}`
+      const text = `restart ${nodeLabel(node.id)}${waits}`
       return lab.act('node.restart', text, [node.id], () => lab.host.call('restart', { node: node.id }))
     },
     'node.hang': ({ node: text }) => {
@@ -111,7 +111,7 @@ async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promi
   const { unfinished } = answer
   if (unfinished !== undefined) {
     const held = plural(unfinished.keys, 'key')
-    const text = `${shortId(node)} stays with ${held} that no other node holds: ${unfinished.reason}`
+    const text = `${nodeLabel(node)} stays with ${held} that no other node holds: ${unfinished.reason}`
     lab.model.emit({ type: 'error', text, nodes: [node] })
   }
   return answer
@@ -133,7 +133,7 @@ function withIdeal(lab: LabContext, view: NodeView): Omit<NodeDetail, 'recentRpc
 
 function checkPort(lab: LabContext, port: number): void {
   const other = port === 0 ? undefined : [...lab.model.nodes.values()].find((node) => node.port === port)
-  if (other !== undefined) throw new LabFailure('conflict', `port in use by ${shortId(other.id)}: ${port}`)
+  if (other !== undefined) throw new LabFailure('conflict', `port in use by ${nodeLabel(other.id)}: ${port}`)
 }
 
 /** Stopping the last node loses every key, so the user must confirm. */

@@ -1,5 +1,5 @@
 /** Sends a command to one of a node's services (Raft, Kademlia, time). */
-import { type Id, shortId } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES, type NodeRef, type NodeView } from '../../../shared/model'
 import { partsOf, placed, SERVICE_WORDS, type ServiceOrder } from '../../../shared/services'
 import type { Commands } from './types'
@@ -30,7 +30,7 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
       const { service, order } = partsOf(command)
       const findNamed = order.do === 'remove' ? (name: string) => findMember(name, id) : find
       const request = { node: id, order: { service, order: placed(order, findNamed) } as ServiceOrder }
-      const title = `${SERVICE_WORDS[service].title.toLowerCase()}: ${order.do} at ${shortId(id)}`
+      const title = `${SERVICE_WORDS[service].title.toLowerCase()}: ${order.do} at ${nodeLabel(id)}`
       const { answer } = await lab.act('node.order', title, [id], () => lab.host.call('order', request))
       return { node: findNode(nodes, id), answer }
     }

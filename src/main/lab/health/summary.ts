@@ -1,6 +1,6 @@
 /** The health summaries, exactly as the window shows them. */
 import { splitWords } from '../../../shared/caption'
-import { type Id, shortId } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ids'
 import { type BehindView, type CopiesView, isRingBehind, type LossCause, type LossCounts } from '../../../shared/model'
 import { plural, seconds } from '../../../shared/util/words'
 
@@ -107,7 +107,7 @@ export function lossSummary(by: LossCounts): Summary {
 }
 
 export function movingSummary({ ids, verb, forMs, moved, total }: Moving): Summary {
-  const who = ids.length === 1 ? shortId(ids[0] as Id) : plural(ids.length, 'node')
+  const who = ids.length === 1 ? nodeLabel(ids[0] as Id) : plural(ids.length, 'node')
   const short = `${who} ${verb} ${seconds(forMs)}`
   const keys = total === 1 ? 'key' : 'keys'
   return { sentence: total === 0 ? short : `${short} · ${moved} of ${total} ${keys} moved`, short }
@@ -151,6 +151,6 @@ function mostNamed(lists: readonly Id[][]): { id: string; lists: number } | null
   const counts = new Map<Id, number>()
   for (const list of lists) for (const id of list) counts.set(id, (counts.get(id) ?? 0) + 1)
   let best: { id: string; lists: number } | null = null
-  for (const [id, count] of counts) if (best === null || count > best.lists) best = { id: shortId(id), lists: count }
+  for (const [id, count] of counts) if (best === null || count > best.lists) best = { id: nodeLabel(id), lists: count }
   return best
 }

@@ -3,7 +3,7 @@
  * node sees only its own RPCs; the lab sees all RPCs and the cut links.
  */
 import type { ContactedView, RequestRef, StopView } from '../../../shared/request-path'
-import { type Id, inArc, shortId } from '../../../shared/ids'
+import { type Id, inArc, nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
 import { type RpcColumns, tracedRpcAt } from '../../../shared/recording/rpc-columns'
 import { processNumbers } from '../../host/trace-ids'
@@ -116,7 +116,7 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
   return { at, next, ...reasonOf(), copies }
 
   function reasonOf(): Pick<StopView, 'why' | 'help'> {
-    const name = shortId(owner)
+    const name = nodeLabel(owner)
     if (side !== undefined && !inReach(owner)) {
       const there = health.sides?.find((one) => one.nodes.includes(owner))?.nodes ?? []
       const canAnswer = copies.filter(({ node }) => there.includes(node)).length * 2 > copies.length
@@ -130,7 +130,7 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
     if (copies.length > 1 && gone * 2 >= copies.length)
       return { why: `${gone} of its ${copies.length} copies are out of reach.`, help: 'Bring one of their nodes back.' }
     const state = next === null ? undefined : nodes.get(next)?.state
-    const who = next === null ? '' : shortId(next)
+    const who = next === null ? '' : nodeLabel(next)
     if (state === 'hung') {
       const hasCopies = nodes.get(next as Id)?.views !== undefined
       const help = hasCopies ? 'Try again soon: other nodes will take over.' : 'Resume it, or declare it gone.'

@@ -1,6 +1,6 @@
 /** The effect of a hung node, which accepts connections and never answers, on the others. */
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import { shortId } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ids'
 import type { Lab } from '../lab'
 import { inlineLab, keysSettled, ok, send, settled } from './testing'
 
@@ -30,7 +30,7 @@ describe('a hung node', () => {
       const key = `while-hung-${i}`
       const put = await send(lab, 'key.put', { from: from[i % 3]!, key, value: { encoding: 'utf8', data: key } })
       if (put.ok) written.push(key)
-      else expect(put.error.message).toContain(`is at ${shortId(hung)}, which does not answer`)
+      else expect(put.error.message).toContain(`is at ${nodeLabel(hung)}, which does not answer`)
     }
     expect(written.length).toBeGreaterThan(0)
     expect(written.length).toBeLessThan(60)

@@ -1,5 +1,5 @@
 /** Faults, held messages, breakpoints and scenario runs of a lab, on real nodes. */
-import { shortId } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ids'
 import { afterEach, expect, test, vi } from 'vitest'
 import { isLinkFault, namesOf } from '../../../shared/api/fault'
 import type { Lab } from '../lab'
@@ -254,7 +254,7 @@ test('a node that is restarted while the clock is paused says that it waits', as
   await ok(lab, 'node.restart', { node: a })
   const { events } = lab.model.record.page(Infinity, 5000)
   const message = events.filter((event) => event.type === 'user' && event.action === 'node.restart')
-  expect(message).toMatchObject([{ text: `restart ${shortId(a)}: it joins when the clock runs again` }])
+  expect(message).toMatchObject([{ text: `restart ${nodeLabel(a)}: it joins when the clock runs again` }])
   await ok(lab, 'clock.set', { paused: false })
   await settled(lab, 2)
 })

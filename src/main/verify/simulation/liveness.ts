@@ -4,7 +4,7 @@
  * suspected. A round ends when every live node has stabilized once since the previous round; the slowest node may
  * differ each time.
  */
-import { between, shortId } from '../../../shared/ids'
+import { between, idLabel, nodeLabel } from '../../../shared/ids'
 import { bestSuccessor, isIdeal, type RingView } from '../../invariants/predicates'
 import type { Slot } from './slot'
 import { STABILIZE_INTERVAL_MS, type World } from './world'
@@ -94,11 +94,11 @@ export class LivenessBound {
 
 /** Why a node does not yet serve its arc, or null. */
 function unserved({ node, id }: Slot): string | null {
-  const name = shortId(id)
+  const name = nodeLabel(id)
   if (node === null || node.state !== 'running') return `${name} is ${node?.state ?? 'down'}`
   const { servedFrom, predecessor } = node.beliefs()
   if (servedFrom !== predecessor)
-    return `${name} serves from ${shortId(servedFrom ?? 'nowhere')}, not from ${shortId(predecessor)}`
+    return `${name} serves from ${servedFrom === null ? 'nowhere' : idLabel(servedFrom)}, not from ${nodeLabel(predecessor)}`
   return null
 }
 

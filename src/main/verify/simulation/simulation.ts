@@ -3,7 +3,7 @@
  * the ring must become Ideal within the bounds of docs/protocol.md §2, serve every key once, and return every write
  * that it owes.
  */
-import { shortId } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ids'
 import { ChordError } from '../../chord/errors'
 import { compareVersions, isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
@@ -346,7 +346,7 @@ class Simulation {
     const world = this.#world
     return (
       code === 'unavailable' &&
-      world.slots.some((slot) => message.includes(shortId(slot.id)) && world.hasVanished(slot))
+      world.slots.some((slot) => message.includes(nodeLabel(slot.id)) && world.hasVanished(slot))
     )
   }
 

@@ -5,7 +5,7 @@
  * violation.
  */
 import { majorityOf } from '../../../shared/consistency'
-import { type Id, inArc, shortId } from '../../../shared/ids'
+import { type Id, inArc, arcLabel, nodeLabel } from '../../../shared/ids'
 import type { RangeView } from '../../../shared/model'
 import type { NodeEvent } from '../../../shared/events'
 import { type Arc, covered, overlaps, without } from '../../chord/arcs'
@@ -174,7 +174,7 @@ export class ViewChecker {
         const ids = members.map(({ id }) => id)
         const shares = sharesMachine(ids, slot.node?.beliefs().successors ?? [], machineOf)
         const who = ids.map((id) => this.#name(id)).join(', ')
-        return shares ? [`(${shortId(start)}, ${shortId(end)}] is held by ${who}`] : []
+        return shares ? [`${arcLabel(start, end)} is held by ${who}`] : []
       })
     )
   }
@@ -223,7 +223,7 @@ export class ViewChecker {
   }
 
   #wrongView(slot: Slot, { start, end, members, state }: RangeView, wanted: readonly Id[]): string[] {
-    const arc = `(${shortId(start)}, ${shortId(end)}] of ${name(slot)}`
+    const arc = `${arcLabel(start, end)} of ${name(slot)}`
     const ids = members.map((one) => one.id)
     if (state !== 'serving') return [`${arc} is ${state}`]
     if (ids.length !== wanted.length || !wanted.every((id) => ids.includes(id))) {
@@ -238,7 +238,7 @@ export class ViewChecker {
 
   #name(id: Id): string {
     const slot = this.#slot(id)
-    return slot === undefined ? shortId(id) : `n${slot.index}`
+    return slot === undefined ? nodeLabel(id) : `n${slot.index}`
   }
 
   /**

@@ -1,5 +1,5 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
-import { idSpace, shortId, turnOf } from '../../../shared/ids'
+import { idSpace, keyLabel, turnOf } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
 import { millis } from '../../text/format'
@@ -130,7 +130,7 @@ export function keyFigure(ring: PlacedRing): Shape[] {
 
 /** The key's label: its name, with the start of its id below. */
 export function keyWords(lookup: LookupView): { name: string; note: string | null } {
-  const id = shortId(lookup.target)
+  const id = keyLabel(lookup.target)
   if (lookup.key === null) return { name: `id ${id}`, note: null }
   const name = keyText(lookup.key)
   return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: `key ${id}` }

@@ -1,5 +1,5 @@
 /** Chooses the ring's labels and draws them once they are placed. */
-import { shortId } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
 import { type Box } from '../geometry/polar'
@@ -86,7 +86,7 @@ function nodeWords(
   })
   return {
     id,
-    name: shortId(id),
+    name: nodeLabel(id),
     role,
     note: noteOf(placed, ring),
     tone,

@@ -1,4 +1,4 @@
-import { idSpace, shortId, turnOf, type Id } from '../../../shared/ids'
+import { idSpace, idLabel, turnOf, type Id } from '../../../shared/ids'
 import { useAnswering } from '../../state/quiz-pick'
 import type { PlacedRing } from '../figure/ring-model'
 import { diamondPath } from '../geometry/arcs'
@@ -26,7 +26,7 @@ function Mark({ ring, id, kind }: { ring: PlacedRing; id: Id; kind: 'guess' | 't
     <g className={`answer-${kind}`} data-answer={kind} data-id={id}>
       {kind === 'guess' ? <circle cx={spot.x} cy={spot.y} r={frame.disc + 7} /> : <path d={diamondPath(spot, 14)} />}
       <text className="ring-mono" x={words.x} y={words.y + 4}>
-        {kind === 'guess' ? `you ${shortId(id)}` : shortId(id)}
+        {kind === 'guess' ? `you ${idLabel(id)}` : idLabel(id)}
       </text>
     </g>
   )

@@ -1,4 +1,4 @@
-import { shortId } from '../../../shared/ids'
+import { idLabel } from '../../../shared/ids'
 import { useWindow } from '../../state/lab'
 import type { PlacedRing } from '../figure/ring-model'
 import { type Point, pointAt, turnAt } from '../geometry/polar'
@@ -17,7 +17,7 @@ export function Ghost({ ring, at }: { ring: PlacedRing; at: Point | null }) {
     <g className="ring-ghost" data-testid="ghost">
       <circle cx={spot.x} cy={spot.y} r={disc + 2} />
       <text className="ring-mono" x={label.x} y={label.y + 4}>
-        {shortId(idAt(ring, point))}
+        {idLabel(idAt(ring, point))}
       </text>
     </g>
   )

@@ -1,4 +1,4 @@
-import { shortId } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ids'
 import { usePreview } from '../../state/preview'
 import type { PlacedRing } from '../figure/ring-model'
 
@@ -15,7 +15,7 @@ export function PreviewLayer({ ring }: { ring: PlacedRing }) {
       ))}
       {only === undefined || others.length > 0 ? null : (
         <text x={ring.frame.centre.x} y={ring.frame.centre.y}>
-          {`${shortId(only.node.id)} ${preview.words}`}
+          {`${nodeLabel(only.node.id)} ${preview.words}`}
         </text>
       )}
     </g>

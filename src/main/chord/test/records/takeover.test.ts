@@ -1,6 +1,6 @@
 /** Nodes that hang and return must not lose, resurrect or invent data: docs/protocol.md §5. */
 import { describe, expect, test } from 'vitest'
-import { shortId } from '../../../../shared/ids'
+import { nodeLabel } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
 import { ChordError } from '../../errors'
 import type { StoredRecord } from '../../messages'
@@ -32,7 +32,7 @@ describe('a hang', () => {
       await ring.clock.run(100)
     }
     expect(await get(ring, reader, key)).toBe(
-      `unavailable: the only copy of "${key}" is at ${shortId(owner.self.id)}, which does not answer`
+      `unavailable: the only copy of "${key}" is at ${nodeLabel(owner.self.id)}, which does not answer`
     )
     ring.network.resume(owner.self.address)
     await ring.settle()
