@@ -1,0 +1,57 @@
+/** Words that explain themselves on hover and focus. */
+import * as Ariakit from '@ariakit/react'
+import { Fragment, type KeyboardEvent, memo, type ReactNode } from 'react'
+import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/glossary'
+import './term.css'
+
+const SHOW_AFTER_MS = 200
+
+/** Shows `text` in a tooltip while the pointer or the keyboard focus is on the children. */
+export function Tip({ text, className, children }: { text: string; className?: string; children: ReactNode }) {
+  const store = Ariakit.useTooltipStore({ showTimeout: SHOW_AFTER_MS })
+  // Esc closes the tooltip only, not the panel around it.
+  const onKeyDown = (event: KeyboardEvent): void => {
+    if (event.key !== 'Escape' || !store.getState().open) return
+    event.preventDefault()
+    store.hide()
+  }
+  return (
+    <>
+      <Ariakit.TooltipAnchor
+        store={store}
+        className={className}
+        render={<span />}
+        aria-description={text}
+        onKeyDown={onKeyDown}
+      >
+        {children}
+      </Ariakit.TooltipAnchor>
+      <Ariakit.Tooltip store={store} className="tooltip" gutter={6} overflowPadding={8} fixed unmountOnHide>
+        {text}
+      </Ariakit.Tooltip>
+    </>
+  )
+}
+
+/** A term of the glossary, shown as its name or as `children`. It takes the focus, so keep it out of buttons. */
+export function Term({ name, children = name }: { name: TermName; children?: ReactNode }) {
+  return (
+    <Tip text={GLOSSARY[name].meaning} className="term">
+      {children}
+    </Tip>
+  )
+}
+
+/** Plain text in which the first mention of each term is a `Term`, unless the text `after` already mentions it. */
+export const WithTerms = memo(function WithTerms({ text, after = '' }: { text: string; after?: string }) {
+  // Keyed by term, so that an open tooltip survives a change of the words around it.
+  return splitAtTerms(text, termsIn(after)).map((part, index) =>
+    part.term === undefined ? (
+      <Fragment key={index}>{part.text}</Fragment>
+    ) : (
+      <Term key={part.term} name={part.term}>
+        {part.text}
+      </Term>
+    )
+  )
+})
