@@ -3,6 +3,7 @@ import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { majorityOf } from '../consistency'
 import { MAX_GROUP, MAX_SETTING_BYTES } from '../limits'
+import { describeRaftEvent, RAFT_STEP_EVENTS } from './raft-events'
 import type { ServiceWords } from './words'
 import { plural } from '../util/words'
 
@@ -89,14 +90,8 @@ export const raftWords: ServiceWords = {
     R4: 'LeaderCompleteness',
     R5: 'StateMachineSafety'
   },
-  describe: (what, facts, short) => {
-    const { term, index, text } = facts
-    if (what === 'vote') return `votes for ${short(String(facts.for))} in term ${term}`
-    if (what === 'commit') return `commits entry ${index} of term ${term}: ${text}`
-    if (what === 'members')
-      return `leads a group of ${Array.isArray(facts.members) ? facts.members.map(short).join(', ') : ''}`
-    return facts.role === 'leader' ? `leads term ${term}` : `stands for election in term ${term}`
-  }
+  quiet: RAFT_STEP_EVENTS,
+  describe: describeRaftEvent
 }
 
 /** Describes how many failures a group of this size survives, and the cost of an even size. */

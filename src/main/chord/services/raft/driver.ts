@@ -7,12 +7,13 @@ import type { Cancel } from '../../ports'
 import { AdaptiveTimeout } from '../../adaptive-timeout'
 import type { ServiceContext } from '../service'
 import { startPreVote, countVote, doubt, stand, voteRequest } from './election-steps'
+import { RaftEvents } from './events'
 import { lastIndex, restoreLog, type RaftMember, membersOf } from './log'
 import { compact, countAppend, dismissed, isBehind, type LeaderMessage, messageTo } from './log-steps'
 import type { AppendAnswer, RaftMethods } from './messages'
 import { applied, type Registry } from './state-machine'
-import { type PersistentState, type Raft, restart, votersOf } from './state'
-import { isSeen, eventsBetween } from './status'
+import { mayStand, type PersistentState, type Raft, restart, votersOf } from './state'
+import { isSeen } from './status'
 
 export type RaftContext = ServiceContext<RaftMethods, PersistentState>
 
@@ -43,6 +44,7 @@ export type RaftSteps = typeof RAFT_STEPS
 
 export class Driver {
   readonly context: RaftContext
+  readonly events: RaftEvents
   readonly #steps: RaftSteps
   readonly #onSeen: () => void
   #raft: Raft | null
@@ -71,6 +73,7 @@ export class Driver {
   /** `onSeen` is called on every change that is visible to observers. */
   constructor(context: RaftContext, steps: RaftSteps, onSeen: () => void) {
     this.context = context
+    this.events = new RaftEvents(context)
     this.#steps = steps
     this.#onSeen = onSeen
     const saved = context.durable.read()
@@ -164,7 +167,7 @@ export class Driver {
     const shown =
       raft.role === 'leader' && raft.commit > this.#savedIndex ? { ...raft, commit: this.#savedIndex } : raft
     this.#shown = shown
-    for (const [what, facts] of eventsBetween(before, shown)) this.context.emit(what, facts)
+    this.events.changed(before, shown)
     if (isSeen(before, shown)) this.context.changed()
   }
 
@@ -213,6 +216,8 @@ export class Driver {
   #onElectionTimeout(): void {
     const { clock, random } = this.context
     const isLeader = this.#raft?.role === 'leader'
+    if (this.#raft !== null && !isLeader && mayStand(this.#raft) && !this.#raft.isOut)
+      this.events.timedOut(this.#raft, false)
     this.#step(doubt)
     if (isLeader) {
       if (this.#raft?.role === 'leader') this.wait()
@@ -276,6 +281,7 @@ export class Driver {
   }
 
   #requestVotes(raft: Raft): void {
+    this.events.requested(raft)
     for (const member of votersOf(raft)) {
       if (member.cell === raft.cell) continue
       const isForced = raft.role === 'candidate' && raft.term === this.#forcedTerm

@@ -1,4 +1,5 @@
 /** Leader election as pure functions. driver.ts runs the timers and calls, and saves the state before sending. */
+import type { VoteRefusal } from '../../../../shared/services/raft-events'
 import { append, changedAt, lastIndex, lastTerm, membersOf } from './log'
 import type { VoteAnswer, VoteRequest } from './messages'
 import { committed, follow, isMajority, isUpToDate, mayStand, type Raft } from './state'
@@ -41,23 +42,29 @@ export function voteRequest(raft: Raft, to: string, isForced: boolean): VoteRequ
 }
 
 /**
- * Handles a vote or pre-vote request. A member with a current leader refuses, or a partitioned member would depose the
- * leader when it returned. A learner votes if asked, because the candidate may know that it has been promoted.
+ * Why a member refuses a vote or pre-vote; null if it grants it. A member with a current leader refuses, or a
+ * partitioned member would depose the leader when it returned.
  */
+export function refusalOf(raft: Raft, request: VoteRequest): VoteRefusal | null {
+  const { from, term, isTrial, isForced } = request
+  if (raft.isLed && !isForced) return 'has-leader'
+  if (isTrial ? term <= raft.term : term < raft.term) return 'stale-term'
+  if (!isUpToDate(raft, request.lastIndex, request.lastTerm)) return 'log-behind'
+  if (isTrial) return letsTry(raft, request) ? null : 'already-voted'
+  return term === raft.term && raft.vote !== '' && raft.vote !== from ? 'already-voted' : null
+}
+
+/** Handles a vote or pre-vote request. A learner votes if asked: the candidate may know that it has been promoted. */
 export function answerVote(before: Raft, request: VoteRequest): Answered<VoteAnswer> {
   if (request.to !== before.cell) return { raft: before, answer: null }
-  const { from, term, isTrial, isForced } = request
+  const { from, term, isTrial } = request
+  const refusal = refusalOf(before, request)
+  const isGranted = refusal === null
   const isOut = hasLeft(before, request)
-  const no = (raft: Raft): Answered<VoteAnswer> => ({ raft, answer: { term: raft.term, isGranted: false, isOut } })
-  if (before.isLed && !isForced) return no(before)
-  const isEligible = isUpToDate(before, request.lastIndex, request.lastTerm)
-  if (isTrial) {
-    if (!isEligible || term <= before.term || !letsTry(before, request)) return no(before)
-    return { raft: { ...before, role: 'follower', tried: from }, answer: { term: before.term, isGranted: true, isOut } }
-  }
-  const raft = term > before.term ? follow(before, term) : before
-  if (term < raft.term || !isEligible || (raft.vote !== '' && raft.vote !== from)) return no(raft)
-  return { raft: { ...raft, vote: from }, answer: { term, isGranted: true, isOut } }
+  const reply = (raft: Raft): Answered<VoteAnswer> => ({ raft, answer: { term: raft.term, isGranted, isOut } })
+  if (isTrial) return reply(isGranted ? { ...before, role: 'follower', tried: from } : before)
+  const raft = term > before.term && refusal !== 'has-leader' ? follow(before, term) : before
+  return reply(isGranted ? { ...raft, vote: from } : raft)
 }
 
 /** Grants one pre-vote at a time, to avoid split votes. A pre-candidate yields to a longer log or a higher cell. */

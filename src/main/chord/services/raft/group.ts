@@ -31,7 +31,10 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
   }
 
   readonly answers: Service<RaftMethods, RaftView, GroupOrder, RaftAnswer>['answers'] = {
-    raftVote: (request) => this.#answer(request, answerVote),
+    raftVote: (request) => {
+      const before = this.#in(request.group)
+      return this.#answer(request, answerVote, () => this.#driver.events.answered(before, request))
+    },
     raftAppend: (request) => this.#answer(request, answerAppend, () => this.#onLeaderContact(request.commit)),
     raftSnapshot: (request) => this.#answer(request, answerSnapshot, () => this.#onLeaderContact(request.base.index)),
     raftInvite: async ({ group, isTrial }) => {
@@ -75,6 +78,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
         return { index: this.#member().commit, found: [] }
       case 'time-out':
         if (!mayStand(this.#member())) throw new ChordError('invalid', 'this node has no vote, and cannot be elected')
+        this.#driver.events.timedOut(this.#member(), true)
         this.#driver.force()
         return { index: this.#member().commit, found: [] }
       default:

@@ -1,8 +1,7 @@
-/** The status and the events that a Raft member exposes to observers. */
+/** The status that a Raft member exposes to observers. */
 import type { Id } from '../../../../shared/ids'
 import type { RaftView } from '../../../../shared/services/raft'
-import type { EventFields } from '../../../../shared/services/words'
-import { type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
+import { type Content, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
 
 /** How many entries from the end of the log a status shows. */
@@ -40,31 +39,11 @@ export function isSeen(before: Raft | null, { role, term, vote, leader, commit, 
   return before.granted !== granted || before.isOut !== isOut
 }
 
-/** The events to log for a state transition. Only the leader reports commits, which are the same on all members. */
-export function eventsBetween(before: Raft | null, after: Raft): [what: string, facts: EventFields][] {
-  const { group, role, term, vote, log, commit } = after
-  const members = membersOf(log)
-  const events: [string, EventFields][] = []
-  if (role !== before?.role && (role === 'leader' || role === 'candidate')) events.push(['role', { group, role, term }])
-  if (vote !== '' && vote !== after.cell && (vote !== before?.vote || term !== before.term))
-    events.push(['vote', { term, for: idOf(members, vote) ?? '' }])
-  if (role !== 'leader') return events
-  for (let index = (before?.commit ?? 0) + 1; index <= commit; index++) {
-    const entry = entryAt(log, index)
-    // The `role` event already reports a new leader.
-    if (entry === undefined || entry.content.kind === 'begin') continue
-    events.push(['commit', { index, term: entry.term, text: textOf(entry.content) }])
-    if (entry.content.kind === 'members')
-      events.push(['members', { members: entry.content.members.map(({ id }) => id) }])
-  }
-  return events
-}
-
-function idOf(members: readonly RaftMember[], cell: string): Id | null {
+export function idOf(members: readonly RaftMember[], cell: string): Id | null {
   return members.find((one) => one.cell === cell)?.id ?? null
 }
 
-function textOf(content: Content): string {
+export function textOf(content: Content): string {
   switch (content.kind) {
     case 'begin':
       return 'begin'

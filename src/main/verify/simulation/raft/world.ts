@@ -4,6 +4,7 @@
 import { SPACE_160 } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { RaftView } from '../../../../shared/services/raft'
+import type { EventFields } from '../../../../shared/services/words'
 import { ChordError, Unsent } from '../../../chord/errors'
 import { RaftGroup } from '../../../chord/services/raft/group'
 import type { RaftMethods } from '../../../chord/services/raft/messages'
@@ -51,6 +52,8 @@ export class RaftWorld {
   isPaused = false
   /** The number of leaders elected. */
   elections = 0
+  /** Called for each event that a node emits. */
+  onEvent = (_node: SimNode, _what: string, _facts: EventFields): void => {}
   #disks = 0
 
   constructor(seed: string, size: number, conditions: NetworkConditions) {
@@ -134,6 +137,7 @@ export class RaftWorld {
       call: (to, method, request, timeoutMs) => this.#call(node, to, method, request, timeoutMs),
       emit: (what, facts) => {
         if (what === 'role' && facts.role === 'leader') this.elections++
+        this.onEvent(node, what, facts)
         this.broken.push(...this.#invariants.onEvent(node.ref.id, what, facts))
       },
       changed: () => this.#check(node)
