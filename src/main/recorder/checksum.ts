@@ -2,16 +2,16 @@
  * The checksum of a snapshot document. A flipped bit in a value can leave valid JSON that no schema rejects. The
  * checksum covers the fields rather than the bytes, so it survives reformatting.
  */
-import { createHash } from 'node:crypto'
 import { jsonParts } from '../../shared/formats/json-parts'
 import type { Snapshot } from '../../shared/formats/snapshot'
+import { createSha256, sha256 } from '../util/bytes'
 import { paced } from '../util/pace'
 
 const CHANGED = 'document checksum does not match: the file was edited or is damaged'
 
 /** Adds the checksum to a document, yielding to the event loop while it hashes. */
 export async function withSum(document: Snapshot): Promise<Snapshot> {
-  const hash = createHash('sha256')
+  const hash = createSha256()
   for await (const part of paced(jsonParts(document))) hash.update(part)
   return { ...document, sum: hash.digest('hex') }
 }
@@ -20,7 +20,5 @@ export async function withSum(document: Snapshot): Promise<Snapshot> {
 export function changeOf(document: unknown): string | undefined {
   if (typeof document !== 'object' || document === null || !('sum' in document)) return undefined
   const { sum, ...rest } = document
-  return sum === sumOf(JSON.stringify(rest)) ? undefined : CHANGED
+  return sum === sha256(JSON.stringify(rest)) ? undefined : CHANGED
 }
-
-const sumOf = (text: string): string => createHash('sha256').update(text).digest('hex')

@@ -2,47 +2,31 @@
  * Encodes the blocks of a recording: gzipped JSON and gzipped columns. Gzip has a checksum, so a flipped bit is
  * detected when its block is opened and does not affect other blocks.
  */
-import { Readable } from 'node:stream'
-import { promisify } from 'node:util'
-import { constants, createGzip, gunzip, gunzipSync, gzip, gzipSync } from 'node:zlib'
 import { RPC_COLUMN_NAMES, RPC_COLUMNS, type RpcColumns } from '../../shared/recording/rpc-columns'
+import { gunzip, gunzipSync, gzip, gzipParts } from '../util/bytes'
 import { paced } from '../util/pace'
 
-const gzipLater = promisify(gzip)
-const gunzipLater = promisify(gunzip)
-/**
- * Speed matters more than the last tenth of size, because blocks are written while the ring runs. Chunks are large
- * because each costs a round trip to a worker thread.
- */
-const OPTIONS = { level: constants.Z_BEST_SPEED, chunkSize: 256 * 1024 }
 /** The maximum size of a decompressed block. A larger one is damaged or malicious. */
 const MAX_OPENED_BYTES = 512 * 1024 * 1024
 
 /** Compresses off the event loop. */
 export function pack(bytes: Uint8Array): Promise<Buffer> {
-  return gzipLater(bytes, OPTIONS)
-}
-
-/** Compresses synchronously, for a thread that has no other work. */
-export function packNow(text: string): Buffer {
-  return gzipSync(text, { level: OPTIONS.level })
+  return gzip(bytes)
 }
 
 /** Compresses a text that is produced in parts. */
-export async function packParts(parts: Iterable<string>): Promise<Buffer> {
-  const packed: Buffer[] = []
-  for await (const chunk of Readable.from(paced(parts)).pipe(createGzip(OPTIONS))) packed.push(chunk as Buffer)
-  return Buffer.concat(packed)
+export function packParts(parts: Iterable<string>): Promise<Buffer> {
+  return gzipParts(paced(parts))
 }
 
 /** Decompresses. Throws if the bytes are damaged. */
 export function unpack(packed: Uint8Array): Buffer {
-  return gunzipSync(packed, { maxOutputLength: MAX_OPENED_BYTES })
+  return gunzipSync(packed, MAX_OPENED_BYTES)
 }
 
 /** Like `unpack`, but off the event loop. */
 export function unpackLater(packed: Uint8Array): Promise<Buffer> {
-  return gunzipLater(packed, { maxOutputLength: MAX_OPENED_BYTES })
+  return gunzip(packed, MAX_OPENED_BYTES)
 }
 
 /** Encodes columns: the length of a JSON header, the header, and each column padded to eight bytes. */

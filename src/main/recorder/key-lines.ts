@@ -1,10 +1,10 @@
 /** Encodes the key spans of a recording as checksummed lines, stored beside its block lines (recording-lines.ts). */
-import { createHash, type Hash } from 'node:crypto'
 import { jsonParts } from '../../shared/formats/json-parts'
 import { type KeySpan, keySpanSchema } from '../../shared/recording/key-span'
+import { createSha256, gzipSync, type Sha256 } from '../util/bytes'
 import { Pacer } from '../util/pace'
 import { addPiece, inPieces, type Piece } from '../util/pieces'
-import { packNow, packParts, unpack, unpackLater } from './compression'
+import { packParts, unpack, unpackLater } from './compression'
 
 const VERSION = 1
 
@@ -34,8 +34,8 @@ export async function keysLineOf(span: KeySpan): Promise<string[]> {
   return [...parts, `","sum":"${sum.digest('hex')}"}`]
 }
 
-const beginSum = ({ version, fromMs, toMs }: Line['keys']): Hash =>
-  createHash('sha256').update(`${JSON.stringify([version, fromMs, toMs])}\n`)
+const beginSum = ({ version, fromMs, toMs }: Line['keys']): Sha256 =>
+  createSha256().update(`${JSON.stringify([version, fromMs, toMs])}\n`)
 
 const sumOf = ({ keys, body }: Omit<Line, 'sum'>): string => beginSum(keys).update(body).digest('hex')
 
@@ -64,7 +64,7 @@ export function packedKeysOf(text: string): PackedKeys {
   const span: unknown = JSON.parse(written.toString('utf8'))
   check(span)
   const apart = written.length > LONG_BYTES ? inPieces(span) : null
-  return apart === null ? [packed] : [apart.rest, ...apart.pieces].map((part) => packNow(JSON.stringify(part)))
+  return apart === null ? [packed] : [apart.rest, ...apart.pieces].map((part) => gzipSync(JSON.stringify(part)))
 }
 
 /** The file is untrusted, so check that every index refers to an existing entry. */

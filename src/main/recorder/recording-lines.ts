@@ -2,10 +2,10 @@
  * Encodes the blocks of a recording as one checksummed line each. A truncated file is intact up to its last line, and a
  * flipped bit costs only one block. In a version 2 snapshot these lines follow the document.
  */
-import { createHash } from 'node:crypto'
 import type { Tape } from '../../shared/recording/types'
 import { BLOCK_START, KEYS_START } from '../../shared/recording/text'
 import { quoted } from '../../shared/util/text'
+import { createSha256 } from '../util/bytes'
 import { Block, type Bounds, type Detail } from './block'
 import { type PackedKeys, packedKeysOf } from './key-lines'
 import { tapeOf } from './timeline'
@@ -65,7 +65,7 @@ export function lineOf(block: Block): string {
 function sumOf({ block, body, calls }: Omit<Line, 'sum'>): string {
   const { version, fromMs, toMs, afterSeq, lastSeq, detail } = block
   const head = JSON.stringify([version, fromMs, toMs, afterSeq, lastSeq, detail])
-  const hash = createHash('sha256').update(head).update(`\n${body}\n`)
+  const hash = createSha256().update(head).update(`\n${body}\n`)
   return hash.update(calls ?? '').digest('hex')
 }
 

@@ -2,7 +2,6 @@
  * Saves a recording to a folder and reads it back. Finished blocks are appended to files, and the oldest files go when
  * space runs out. The current block's batches are logged as they come, so a crash loses only the last moment.
  */
-import { createHash } from 'node:crypto'
 import { mkdir, readdir, rm, rmdir, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LabState } from '../../shared/model'
@@ -11,6 +10,7 @@ import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import { messageOf } from '../../shared/util/errors'
 import { plural } from '../../shared/util/words'
 import type { Batch } from '../../shared/api/stream'
+import { createSha256 } from '../util/bytes'
 import { BlockWriter } from './block'
 import { columnsFromBytes, columnsToBytes } from './compression'
 import { type BlockParts, LineReader, type ReadRecording } from './recording-lines'
@@ -160,7 +160,7 @@ export class RunWriter implements RecordingSink {
 }
 
 function sumOf(text: string, calls: readonly string[]): string {
-  const hash = createHash('sha256').update(text)
+  const hash = createSha256().update(text)
   for (const one of calls) hash.update(`\n${one}`)
   return hash.digest('hex').slice(0, 16)
 }
@@ -222,7 +222,7 @@ export const runName = (startedAt: number, process: number): string =>
   `${new Date(startedAt).toISOString().replaceAll(':', '-')}-${process}`
 
 /** Whether `name` is a run's folder name. No other folder is read. */
-export const isRun = (name: string): boolean => RUN.test(name)
+const isRun = (name: string): boolean => RUN.test(name)
 
 const startOf = (run: string): number => Date.parse(run.replace(RUN, '$1$2:$3:$4'))
 

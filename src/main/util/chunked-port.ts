@@ -3,7 +3,7 @@ import { turn } from './pace'
 import { addPiece, inPieces, type Piece } from './pieces'
 
 /** The other thread: a `Worker`, or `parentPort`. */
-interface Port {
+export interface Port {
   postMessage(message: unknown): void
   on(event: 'message', listener: (message: unknown) => void): unknown
 }

@@ -1,11 +1,8 @@
 /** Commands that list, validate, run and record scenarios. */
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
+import type { Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
 import type { ScenarioView } from '../../../shared/model'
 import { ValidationError } from '../../util/commented-json'
-import { readTextFile } from '../../util/regular-file'
 import { failureOf, LabFailure } from '../../host/failure'
 import { Engine } from '../../scenario/engine'
 import { LabDriver, type LabClient } from '../../scenario/lab-driver'
@@ -13,6 +10,7 @@ import { readScenario } from '../../scenario/read'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { ScenarioRecorder } from '../scenario-recorder'
+import { shippedScenarios } from '../shipped-scenarios'
 
 /** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
 export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands<'scenario'> {
@@ -20,7 +18,7 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
   let running: { engine: Engine; ended: Promise<void> } | null = null
 
   return {
-    'scenario.list': async () => ({ scenarios: await shipped(lab.scenarioDir) }),
+    'scenario.list': () => ({ scenarios: shippedScenarios() }),
     'scenario.check': ({ text }) => {
       try {
         return { name: readScenario(text).name, flaws: [] }
@@ -106,18 +104,4 @@ function read(text: string): Scenario {
 function viewOf({ name, seed, steps }: Scenario, startedAtMs: number): ScenarioView {
   const progress = { step: 0, steps: steps.length, caption: '' }
   return { name, seed, state: 'running', ...progress, failures: [], startedAtMs, tookMs: null }
-}
-
-async function shipped(folder: string | undefined) {
-  if (folder === undefined) return []
-  const files = readdirSync(folder)
-    .filter((file) => file.endsWith('.jsonc'))
-    .sort()
-  return Promise.all(
-    files.map(async (file) => {
-      const text = await readTextFile(join(folder, file), MAX_SCENARIO_CHARS)
-      const { name, about = '' } = readScenario(text)
-      return { file, name, about, text }
-    })
-  )
 }

@@ -1,19 +1,16 @@
 /** Recordings on disk: saves this run's while the setting is on, and opens those of earlier runs read-only. */
-import { join } from 'node:path'
 import { MAX_SAVED_RECORDING_BYTES } from '../../../shared/limits'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import type { SavedRuns } from '../../../shared/recording/types'
 import { quoted } from '../../../shared/util/text'
 import { failureOf, LabFailure } from '../../host/failure'
-import { isRun, RunWriter, savedRuns, runName } from '../../recorder/run-writer'
+import type { RunWriter } from '../../recorder/run-writer'
 import { keysLineOf } from '../../recorder/key-lines'
 import type { ReadRecording } from '../../recorder/recording-lines'
 import type { LabModel } from '../state/model'
 import type { TextReader } from '../import/reader'
 import type { SpanQuery } from '../../host/protocol'
-
-/** Small enough that freeing space deletes only a little of a run at a time. */
-const FILE_BYTES = 8 * 1024 * 1024
+import { type RunFolder, runFolder } from './run-folder'
 
 /** How often key changes are written. This much is lost if the process is killed. */
 const KEYS_EVERY_MS = 1000
@@ -25,9 +22,8 @@ type QueryKeys = (query: SpanQuery) => Promise<KeySpan | undefined>
 
 export class SavedRecordings {
   /** Null if the lab has no folder for recordings. */
-  readonly #folder: string | null
+  readonly #folder: RunFolder | null
   readonly #model: LabModel
-  readonly #run: string
   readonly #queryKeys: QueryKeys
   #writer: RunWriter | null = null
   #changing: Promise<void> = Promise.resolve()
@@ -38,9 +34,8 @@ export class SavedRecordings {
   #unsubscribe: () => void = () => undefined
 
   constructor(folder: string | null, model: LabModel, startedAt: number, queryKeys: QueryKeys) {
-    this.#folder = folder
+    this.#folder = folder === null ? null : runFolder(folder, startedAt)
     this.#model = model
-    this.#run = runName(startedAt, process.pid)
     this.#queryKeys = queryKeys
   }
 
@@ -49,12 +44,11 @@ export class SavedRecordings {
     const folder = this.#folder
     const model = this.#model
     if (folder !== null && isOn !== (this.#writer !== null)) {
-      const bounds = { mostBytes: MAX_SAVED_RECORDING_BYTES, fileBytes: FILE_BYTES }
       const onError = (reason: string): void =>
         model.emit({ type: 'error', text: `recording not saved to disk: ${reason}`, nodes: [] })
       const keysWritten = this.saveKeys()
       this.#unsubscribe()
-      this.#writer = isOn ? new RunWriter(folder, this.#run, bounds, onError) : null
+      this.#writer = isOn ? folder.write(onError) : null
       // Also save what was recorded before now, including its keys.
       this.#keysToMs = model.record.info.fromMs
       if (isOn) this.#unsubscribe = model.subscribe(() => this.#saveKeysSoon())
@@ -101,15 +95,15 @@ export class SavedRecordings {
   /** Lists the earlier runs. */
   async view(): Promise<SavedRuns> {
     const folder = this.#folder
-    const runs = folder === null ? [] : await savedRuns(folder).catch(refuse)
-    return { folder, mostBytes: MAX_SAVED_RECORDING_BYTES, runs: runs.filter(({ run }) => run !== this.#run) }
+    const runs = folder === null ? [] : await folder.earlierRuns().catch(refuse)
+    return { folder: folder?.path ?? null, mostBytes: MAX_SAVED_RECORDING_BYTES, runs }
   }
 
   /** Reads an earlier run. Rejects with LabFailure. */
   async read(run: string, reader: TextReader): Promise<ReadRecording> {
-    const isKnown = isRun(run) && (await this.view()).runs.some((one) => one.run === run)
+    const isKnown = (await this.view()).runs.some((one) => one.run === run)
     if (this.#folder === null || !isKnown) throw new LabFailure('not-found', `no such run on disk: ${quoted(run)}`)
-    return reader.read('run', { folder: join(this.#folder, run) })
+    return reader.read('run', { folder: this.#folder.pathOf(run) })
   }
 }
 

@@ -4,18 +4,15 @@
 import type { LabState } from '../../../shared/model'
 import type { Snapshot } from '../../../shared/formats/snapshot'
 import { jsonParts } from '../../../shared/formats/json-parts'
-import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
-import { decodeLines } from '../../../shared/recording/text'
 import { readJson } from '../../util/json'
-import { readTextFile } from '../../util/regular-file'
 import { hashId } from '../../rpc/wire/hash'
 import type { ForkResult } from '../../../shared/api/fork'
 import { type ForkPlan, runFork } from '../fork/fork'
 import { changeOf } from '../../recorder/checksum'
 import { type ReadRecording, readLines, splitRecord } from '../../recorder/recording-lines'
 import { type SpanRequest, writeSpan, type WrittenPart } from '../../recorder/exports/formats'
-import { readRun } from '../../recorder/run-writer'
 import { readSnapshot } from '../../recorder/snapshot'
+import { readSavedRun } from '../history/run-folder'
 import { type RingPlan, planOf } from '../ring-plan'
 import { snapshotState } from '../state/snapshot-state'
 import { type KeyEntries, parseEntries } from './entries'
@@ -66,7 +63,7 @@ const READERS: {
     const { snapshot, state, ...rest } = readWhole(text)
     return { ...rest, snapshot: [...jsonParts(snapshot)], state: [...jsonParts(state)] }
   },
-  run: ({ folder }) => readRun(folder, (path) => readTextFile(path, MAX_SNAPSHOT_CHARS, decodeLines)),
+  run: ({ folder }) => readSavedRun(folder),
   plan: ({ text, nowMs }) => planOf(readSnapshot(readJson(splitRecord(text).document).value, hashId), nowMs)
 }
 

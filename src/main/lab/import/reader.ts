@@ -2,13 +2,13 @@
  * Parses text and runs forks for the lab. The input determines how long that takes, so each job gets a worker thread
  * with time and memory limits, and the main thread stays responsive.
  */
-import { Worker } from 'node:worker_threads'
 import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
 import { LabFailure } from '../../host/failure'
 import { ChunkedPort } from '../../util/chunked-port'
+import type { FromReader, Job } from './jobs'
 import { type PartListener, read, type ReadKind, type Reads } from './read'
 import { readFailure } from './read-failure'
-import type { FromReader, Job } from './worker'
+import { type ReaderThread, startThread } from './reader-thread'
 
 /** Follows an export's progress and can cancel it. */
 export interface ReadListener {
@@ -48,7 +48,7 @@ class ThreadedReader implements TextReader {
   readonly #bounds: ReaderBounds
   /** One job at a time, because each may use the whole memory limit. */
   #queue: Promise<unknown> = Promise.resolve()
-  #worker: Worker | null = null
+  #worker: ReaderThread | null = null
   #closed = false
 
   constructor(entry: string, bounds: ReaderBounds) {
@@ -75,7 +75,7 @@ class ThreadedReader implements TextReader {
     if (this.#closed) throw new LabFailure('cancelled', 'lab is closing')
     if (watch?.stop.aborted === true) throw new LabFailure('cancelled', STOPPED)
     const { mostMs, memoryMb } = this.#bounds
-    const worker = new Worker(this.#entry, { resourceLimits: { maxOldGenerationSizeMb: memoryMb } })
+    const worker = startThread(this.#entry, memoryMb)
     this.#worker = worker
     let timer: NodeJS.Timeout | undefined
     try {

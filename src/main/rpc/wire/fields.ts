@@ -7,71 +7,18 @@ import { MAX_LISTED } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import { checkAddress } from '../security/address'
+import { messageCodec } from './message-codec'
 import { LENGTH, VARINT } from './protobuf'
 import type { WireReader, WireWriter } from './protobuf'
+import type { Field, Shape } from './shape'
 
-/** The codec of one message. */
-export interface Shape<T> {
-  write(writer: WireWriter, value: T): void
-  /** Reads up to `end`. Throws ChordError 'invalid', naming the bad value. */
-  read(reader: WireReader, end: number): T
-}
-
-/** The codec of one field. */
-export interface Field<V> {
-  readonly number: number
-  readonly wireTypes: readonly number[]
-  /** The value of an absent field. */
-  readonly blank: V
-  /** Whether a message without this field is rejected. */
-  readonly required: boolean
-  put(writer: WireWriter, value: V): void
-  /** `before` is the value so far: a repeated field appends to it. */
-  take(reader: WireReader, before: V, wireType: number): V
-}
+export type { Field, Shape }
 
 type Fields<T> = { [K in keyof T]: Field<T[K]> }
 
-/**
- * Builds the codec of a message. An absent field gets its blank value; `kind` is a constant that is not encoded.
- *
- * The two functions are generated from source text, one line per field. V8 learns object shapes per function, and a
- * generic loop, which sees every shape, was measured to be ten times slower.
- */
+/** Builds the codec of a message. An absent field gets its blank value; `kind` is a constant that is not encoded. */
 export function message<T extends object>(fields: Fields<Omit<T, 'kind'>>, kind?: string): Shape<T> {
-  const list = Object.values(fields) as Field<unknown>[]
-  const named = Object.keys(fields).map((name, i) => ({ name, i, field: list[i] as Field<unknown> }))
-  const lines = (line: (one: (typeof named)[number]) => string): string => named.map(line).join('\n')
-  const cases = ({ i, field }: (typeof named)[number], type: number): string =>
-    `case ${(field.number << 3) | type}: value${i} = field${i}.take(reader, value${i}, ${type}); break`
-  const text = `'use strict'
-    ${lines(({ i }) => `const field${i} = list[${i}]`)}
-    return {
-      write(writer, value) {
-        ${lines(({ name, i }) => `field${i}.put(writer, value.${name})`)}
-      },
-      read(reader, end) {
-        ${lines(({ i, field }) => `let value${i} = ${Array.isArray(field.blank) ? '[]' : `field${i}.blank`}`)}
-        while (reader.position < end) {
-          const tag = reader.uint32()
-          switch (tag) {
-            ${lines((one) => one.field.wireTypes.map((type) => cases(one, type)).join('\n'))}
-            default: reader.skip(tag & 7)
-          }
-        }
-        ${lines(({ name, i, field }) => (field.required ? `if (isMissing(value${i})) refuse('${name}')` : ''))}
-        return { ${kind === undefined ? '' : `kind: '${kind}',`} ${lines(({ name, i }) => `${name}: value${i},`)} }
-      }
-    }`
-  return new Function('list', 'isMissing', 'refuse', text)(list, isMissing, refuse) as Shape<T>
-}
-
-function isMissing(value: unknown): boolean {
-  return value === '' || value === null
-}
-
-function refuse(name: string): never {
-  throw new ChordError('invalid', `field is missing: ${name}`)
+  return messageCodec(fields as Record<string, Field<unknown>>, kind) as Shape<T>
 }
 
 /** A message without fields. */

@@ -1,18 +1,15 @@
 /** Hashes names to ids: the leading bits of SHA-256 (docs/protocol.md §1). */
-import * as crypto from 'node:crypto'
 import { type Id, type IdSpace, idSpace, toId } from '../../../shared/ids'
 import { textHash } from '../../../shared/util/text'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
+import { sha256 } from '../../util/bytes'
 
 /** The size of the hash cache: far more than the number of requests in flight. */
 const CACHE_SLOTS = 1024
 
-/** The one-shot API, if this version of Node has it. It takes a third of the time. */
-const { hash } = crypto as { hash?: (algorithm: string, data: string | Uint8Array, encoding: 'hex') => string }
-
 /** The id of a text or of bytes: the first 20 bytes of the hash, or its leading bits in a smaller id space. */
 export function hashId(space: IdSpace, text: string | Uint8Array): Id {
-  const whole = hash?.('sha256', text, 'hex') ?? crypto.createHash('sha256').update(text).digest('hex')
+  const whole = sha256(text)
   // Join to get a flat string: a slice keeps the whole hash alive, and V8 compares slices several times slower.
   const digest = [whole.slice(0, 20), whole.slice(20, 40)].join('')
   return space.bits === 160 ? digest : toId(space, BigInt(`0x${digest}`) >> BigInt(160 - space.bits))

@@ -3,10 +3,10 @@
  * bytes, and a writer reuses one growing buffer. This was measured to be three to five times as fast as proto-loader's
  * object conversion. Tests compare the two encodings field by field.
  */
-import { isUtf8 } from 'node:buffer'
 import type { Id, IdSpace } from '../../../shared/ids'
 import { MAX_ID_BYTES } from '../../../shared/limits'
 import { ChordError } from '../../chord/errors'
+import { isUtf8 } from '../../util/bytes'
 
 export const VARINT = 0
 export const LENGTH = 2

@@ -1,9 +1,31 @@
 /** Maps between the error codes of the protocol core and gRPC status codes. */
-import { status } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
 import type { ChordErrorCode } from '../../chord/errors'
 
-const STATUS_OF: Record<ChordErrorCode, status> = {
+/** The status codes of gRPC. Frames carry them on every network, also where gRPC is not loaded. */
+export const status = {
+  OK: 0,
+  CANCELLED: 1,
+  UNKNOWN: 2,
+  INVALID_ARGUMENT: 3,
+  DEADLINE_EXCEEDED: 4,
+  NOT_FOUND: 5,
+  ALREADY_EXISTS: 6,
+  PERMISSION_DENIED: 7,
+  RESOURCE_EXHAUSTED: 8,
+  FAILED_PRECONDITION: 9,
+  ABORTED: 10,
+  OUT_OF_RANGE: 11,
+  UNIMPLEMENTED: 12,
+  INTERNAL: 13,
+  UNAVAILABLE: 14,
+  DATA_LOSS: 15,
+  UNAUTHENTICATED: 16
+} as const
+
+type Status = (typeof status)[keyof typeof status]
+
+const STATUS_OF: Record<ChordErrorCode, Status> = {
   unavailable: status.UNAVAILABLE,
   timeout: status.DEADLINE_EXCEEDED,
   cancelled: status.CANCELLED,
@@ -15,7 +37,7 @@ const STATUS_OF: Record<ChordErrorCode, status> = {
 }
 
 /** Statuses that the core never produces. They come from gRPC itself, foreign nodes, or authentication. */
-const FOREIGN: Partial<Record<status, ChordErrorCode>> = {
+const FOREIGN: Partial<Record<Status, ChordErrorCode>> = {
   [status.OUT_OF_RANGE]: 'invalid',
   [status.UNIMPLEMENTED]: 'invalid',
   [status.NOT_FOUND]: 'refused',
@@ -30,7 +52,7 @@ const CODE_OF = new Map<number, ChordErrorCode>(
 for (const [chord, code] of Object.entries(STATUS_OF)) CODE_OF.set(code, chord as ChordErrorCode)
 
 /** The gRPC status for a ChordError code. */
-export function statusOf(code: ChordErrorCode): status {
+export function statusOf(code: ChordErrorCode): Status {
   return STATUS_OF[code]
 }
 
@@ -65,7 +87,7 @@ export function errorOf(code: number, details: string): ChordError {
 }
 
 /** Converts a thrown value to the status that a gRPC handler returns. */
-export function statusObject(cause: unknown): { code: status; details: string } {
+export function statusObject(cause: unknown): { code: Status; details: string } {
   const error = ChordError.from(cause)
   // A lone surrogate has no UTF-8 encoding, and gRPC would throw while writing the status.
   return { code: statusOf(error.code), details: wholeText(error.message) }
