@@ -32,7 +32,7 @@ test('joins, crashes, pointer changes, moves, lookups and actions are logged', a
     ['You', 'get user:0001'],
     ['Membership', `${short(JOINER)} was joining, now running`],
     ['Membership', `${short(DEAD)} was running, now crashed`],
-    ['Membership', `considers ${short(DEAD)} dead`],
+    ['Membership', `gave up on ${short(DEAD)}`],
     ['Pointers', `→ ${short(JOINER)}`],
     ['Pointers', `− ${short(DEAD)}`],
     ['Keys', `→ ${short(JOINER)}`],

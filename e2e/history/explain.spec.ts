@@ -59,7 +59,7 @@ test('a crash shows its effects, a node its stale pointers, and a lookup the rea
   await win.page.keyboard.press('Alt+4')
   await win.inspector
     .getByRole('list', { name: 'History of the node' })
-    .getByRole('button', { name: /considers .* dead/ })
+    .getByRole('button', { name: /gave up on/ })
     .first()
     .click()
   await win.inspector.getByRole('button', { name: /now crashed$/ }).click()

@@ -14,7 +14,7 @@ test('a request sets its consistency level, and the window states the guarantee'
   await form.getByRole('radio', { name: 'one', exact: true }).click()
   await expect(promise).toContainText('Stale reads and lost updates are possible')
   await win.request('Put', 'colour', { value: 'blue' })
-  await expect(win.outcome).toContainText(/stored at .* (All 3|[12] of 3) copies were written before the reply/)
+  await expect(win.outcome).toContainText(/stored at .* The reply waited for 1 of 3 copies/)
   await win.page.keyboard.press('Escape')
   await win.page.keyboard.press('p')
   await form.getByRole('radio', { name: 'W+R' }).click()
@@ -31,14 +31,12 @@ test('a request sets its consistency level, and the window states the guarantee'
   ])
 })
 
-test('a late replica is reported as late', async ({ win, lab }) => {
+test('the reply does not wait for a late replica', async ({ win, lab }) => {
   const owner = ownerOf(RING_8.ids, hashId('colour'))
   const last = successorsOf(RING_8.ids, owner)[1] ?? ''
   await lab.call('fault.set', { faults: [steadyDelay(owner, last, 250)] })
   await win.request('Put', 'colour', { value: 'blue', from: owner })
-  await expect(win.outcome).toContainText(
-    /2 of 3 copies were written before the reply, and the last (\d{3} ms|\d\.\d s) later/
-  )
+  await expect(win.outcome).toContainText('The reply waited for 2 of 3 copies.')
 })
 
 test('the window shows where the replicas of a key are, and their repair after a crash', async ({ win, lab }) => {

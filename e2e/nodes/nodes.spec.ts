@@ -130,7 +130,8 @@ test('a loss is announced, explained, acknowledged, and then shown only as a cou
   // The cause is a link to the crash, which lists its effects.
   await facts.getByRole('button', { name: /^Event \d+: .*now crashed/ }).click()
   const effects = inspector.getByRole('region', { name: 'Effects', exact: true })
-  for (const kind of ['keys lost', 'dead peer', 'successors', 'predecessor']) await expect(effects).toContainText(kind)
+  for (const kind of ['keys lost', 'peer refused', 'successors', 'predecessor'])
+    await expect(effects).toContainText(kind)
 
   await win.escape()
   await win.page.keyboard.press('k')

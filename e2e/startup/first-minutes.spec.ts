@@ -45,7 +45,7 @@ for (const input of ['mouse', 'keyboard'] as const)
       ? press(win.inspector.getByRole('button', { name: 'Crash', exact: true }))
       : page.keyboard.press('x'))
     await expect(win.outcome).toContainText(`${first.slice(0, 4)} crashed.`)
-    await expect(win.outcome).toContainText('No keys are lost.')
+    await expect(win.outcome).toContainText('No keys were lost.')
     await win.expectIdeal(15)
 
     if (isMouse) await win.request('Get', 'user:0007')

@@ -28,12 +28,12 @@ test.each([
   ],
   [
     'crash 1',
-    '3977 crashed. 14 keys are lost: no other node had them. Its neighbours noticed in 0.3 s, and 40c9 took over its range.'
+    '3977 crashed. 14 keys are lost: no other node has them. de40 noticed in 0.3 s, and 40c9 took over its range.'
   ],
-  ['crash 3', '97ff crashed. Its neighbours noticed in 0.1 s, and aaa4 took over its 14 keys. No keys are lost.'],
-  ['leave 1', 'd5f3 left. It handed its 13 keys to da6d. No keys are lost.'],
-  ['leave 3', 'aaa4 left. It handed its 18 keys to ab1f. No keys are lost.'],
-  ['put 3', 'apple was stored at 5267. All 3 copies were written before the reply. 5267 answered locally, in 69 ms.'],
+  ['crash 3', '97ff crashed. 5267 noticed in 0.1 s, and aaa4 took over its 14 keys. No keys were lost.'],
+  ['leave 1', 'd5f3 left. It handed its 13 keys to da6d. No keys were lost.'],
+  ['leave 3', 'aaa4 left. It handed its 18 keys to ab1f. No keys were lost.'],
+  ['put 3', 'apple was stored at 5267. The reply waited for 2 of 3 copies. 5267 answered locally, in 69 ms.'],
   [
     'get 1',
     'Get user:0006 stopped at 40c9. Its owner, 9276, is on the other side of the split. Heal the split, or ask a node of the other side, such as 9276.'
@@ -58,7 +58,7 @@ test('a partition heals, and ends when all nodes form one ring', () => {
     'The partition healed. It lasted 9.6 s. The sides are merging and comparing their keys.'
   )
   expect(captionAfter(healing, partitioned)).toBe(
-    'The partition healed. It lasted 9.6 s. All 7 nodes were one ring again 4.0 s later.'
+    'The partition healed. It lasted 9.6 s. The sides were one ring again 4.0 s later.'
   )
 })
 
@@ -84,8 +84,12 @@ const state = (node: string, before: string, after: string, seq: number): Record
 
 test('a bulk insert says where the keys are, and a reset clears the captions', () => {
   const put = (copies: number): Recorded => ({ type: 'keys-put', keys: 200, copies, seq: 5, atMs: 14_000 })
-  expect(captionAfter([put(3)])).toBe('200 keys were stored. Each is on three nodes: its owner and the next two.')
-  expect(captionAfter([put(2)])).toBe('200 keys were stored. Each is on two nodes: its owner and the next one.')
+  expect(captionAfter([put(3)])).toBe(
+    '200 keys were stored. Each is on three nodes: its owner and two of its successors.'
+  )
+  expect(captionAfter([put(2)])).toBe(
+    '200 keys were stored. Each is on two nodes: its owner and one of its successors.'
+  )
   expect(captionAfter([put(1)])).toBe(
     '200 keys were stored. Each is on its owner: the first node at or after its position.'
   )
@@ -96,7 +100,7 @@ test('a bulk insert says where the keys are, and a reset clears the captions', (
 test('nodes that join at once share a caption, and a hung node has one until it resumes', () => {
   const joining = ['aaaa', 'bbbb', 'cccc'].map((node, i) => state(node, 'starting', 'joining', i + 1))
   const started = narrativesAfter(NO_NARRATIVES, [...joining, state('aaaa', 'joining', 'running', 4)])
-  expect(captionAfter([], started)).toBe('3 nodes are joining. 1 of 3 has joined.')
+  expect(captionAfter([], started)).toBe('2 nodes are joining. 1 more has joined.')
   const hung = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1)])
   expect(captionAfter([], hung)).toBe('aaaa hung. It accepts calls but never answers; no node has noticed.')
   const loss = { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 34, sample: [], seq: 2, atMs: 1000 } as Recorded
@@ -117,11 +121,55 @@ test('a healed partition and a resumed node become the newest caption', () => {
 })
 
 test('the same service event on many nodes gets one caption', () => {
-  const step = (node: string, seq: number) => ({
-    ...{ type: 'service', service: 'time', what: 'step', facts: { byMs: -90_000 } },
+  const step = (node: string, seq: number, byMs = -90_000) => ({
+    ...{ type: 'service', service: 'time', what: 'step', facts: { byMs } },
     ...{ node: node.repeat(40), seq, atMs: seq }
   })
   const events = [step('a', 1), step('b', 2)] as unknown as Recorded[]
   const { what, why } = captionOf(narrativesAfter(NO_NARRATIVES, events).all.at(-1)!)
   expect([what, why]).toEqual(['bbbb set its clock back by 90.0 s.', 'So did 1 other node.'])
+  expect(captionAfter([step('a', 1), step('b', 2, -5000)] as unknown as Recorded[])).not.toContain('So did')
+})
+
+const event = (seq: number, fields: object): Recorded => ({ ...fields, seq, atMs: seq * 1000 }) as Recorded
+
+test('a crash that one node has noticed is not told as repaired', () => {
+  const noticed = [
+    state('bbbb', 'running', 'crashed', 1),
+    event(1.01, { type: 'peer-dead', node: 'ffff', peer: 'bbbb', evidence: 'refused' })
+  ]
+  expect(captionAfter(noticed)).toBe('bbbb crashed. ffff noticed at once, but the ring has not closed the gap yet.')
+  const bypassed = event(2, { type: 'successors-changed', node: 'aaaa', before: ['bbbb', 'cccc'], after: ['cccc'] })
+  expect(captionAfter([...noticed, bypassed])).toContain('but no node has taken over its range yet.')
+})
+
+test('nodes that crash together share a caption', () => {
+  const crashes = Array.from({ length: 20 }, (_, i) => state(`a0${i + 10}`, 'running', 'crashed', 1 + i / 100))
+  expect(captionAfter(crashes)).toBe('20 nodes crashed. No node has taken over their ranges yet.')
+  expect(captionAfter(crashes.slice(0, 3))).toContain('a010, a011 and a012 crashed.')
+  const losses = ['a010', 'a029'].map((node) => event(2, { type: 'keys-lost', node, keys: 4, sample: [] }))
+  const takeover = event(3, { type: 'served-changed', node: 'b000', before: 'a029', after: 'a019' })
+  expect(captionAfter([...crashes, ...losses, takeover])).toBe(
+    '20 nodes crashed. 8 keys are lost: no other node has them. Ranges taken over so far: 10 of 20.'
+  )
+  expect(captionAfter([...crashes, state('ffff', 'running', 'crashed', 9)])).toContain('ffff crashed.')
+})
+
+test('a node that crashes while it joins is no longer joining', () => {
+  const events = [state('aaaa', 'starting', 'joining', 1), state('aaaa', 'joining', 'crashed', 2)]
+  expect(captionAfter(events)).toBe('aaaa crashed while joining.')
+  expect(captionAfter([...events, state('bbbb', 'starting', 'joining', 9)])).toBe(
+    'bbbb is joining. It serves no keys yet.'
+  )
+})
+
+test('a partition whose one side has crashed has not healed', () => {
+  const cut = event(1, { type: 'health-changed', level: 'healing', sides: [['aaaa', 'bbbb'], ['cccc']] })
+  const over = event(3, { type: 'health-changed', level: 'healing' })
+  expect(captionAfter([cut, state('cccc', 'running', 'crashed', 2), over])).toContain('cccc crashed.')
+})
+
+test('a put has the same caption in a snapshot, which has no replica writes', () => {
+  const live = eventsOf('put 3')
+  expect(captionAfter(live.filter(({ type }) => type !== 'record-written'))).toBe(captionAfter(live))
 })

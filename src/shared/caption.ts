@@ -4,11 +4,12 @@
  * moment `seq`, `atMs`. If it is too long, `follows` is dropped first, then `why`. A caption depends only on its
  * narrative, never on the current ring, so a replay shows the same text.
  */
+import type { Departure } from './departure'
 import { type Id, keyLabel, nodeLabel } from './ids'
 import type { LookupView } from './model'
 import { SERVICE_WORDS } from './services'
 import type { Newcomer, Narrative } from './narrative'
-import { plural, seconds, shortTime } from './util/words'
+import { count, plural, seconds, shortTime } from './util/words'
 
 export interface Caption {
   seq: number
@@ -23,7 +24,7 @@ export interface Caption {
   nodes: Id[]
 }
 
-type NarrativeOf<K extends Narrative['kind']> = Extract<Narrative, { kind: K }>
+type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
 type Words = Omit<Caption, 'seq' | 'atMs'>
 
 /** Turns a narrative into text. */
@@ -39,11 +40,14 @@ function wordsOf(narrative: Narrative): Words {
       return first === undefined || others.length > 0 ? joins(narrative.newcomers) : join(first)
     }
     case 'crashed':
-      return { ...crash(narrative), nodes: [narrative.node] }
     case 'hung':
-      return { ...hang(narrative), nodes: [narrative.node] }
-    case 'leaving':
-      return { ...leave(narrative), nodes: [narrative.node] }
+    case 'resumed':
+    case 'leaving': {
+      const { kind, departures } = narrative
+      const [first, ...others] = departures
+      const phrases = first === undefined || others.length > 0 ? OF_MANY[kind](departures) : OF_ONE[kind](first)
+      return { ...phrases, nodes: departures.map(({ node }) => node) }
+    }
     case 'split':
       return split(narrative)
     case 'keys':
@@ -64,94 +68,157 @@ function service({ nodes, event }: NarrativeOf<'service'>): Words {
 
 const keysOf = (keys: number): string => (keys === 1 ? 'its key' : `its ${plural(keys, 'key')}`)
 
-function join({ node, state, reason, owned, copies }: Newcomer): Words {
-  const name = nodeLabel(node)
-  const nodes = owned === null ? [node] : [node, owned.from]
-  if (state === 'failed') return { what: `${name} could not join.`, why: punctuated(reason ?? ''), follows: '', nodes }
-  if (state === 'joining') {
-    const why =
-      owned === null
-        ? 'It is finding its position and its neighbours.'
-        : `${owned.moved} of ${plural(owned.total, 'key')} ${owned.total === 1 ? 'has' : 'have'} arrived; ${nodeLabel(owned.from)} still serves them.`
-    return { what: `${name} is joining.`, why, follows: '', nodes }
-  }
-  if (owned === null || owned.total === 0)
-    return { what: `${name} joined.`, why: 'Its range holds no keys.', follows: copied(copies), nodes }
-  const { total, ringKeys } = owned
-  const of = ringKeys === undefined || ringKeys < total ? '' : ` of ${ringKeys.toLocaleString('en-US')}`
-  const share = of === '' ? plural(total, 'key') : `${total.toLocaleString('en-US')}${of} keys`
-  const why = `${share} ${total === 1 ? 'belongs' : 'belong'} to it now; before, ${nodeLabel(owned.from)} owned ${total === 1 ? 'it' : 'them'}.`
-  return { what: `${name} joined.`, why, follows: copied(copies), nodes }
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0)
+
+/** Up to this many nodes are named; more are counted. */
+const MOST_NAMED = 3
+
+/** "8f22", "8f22 and a6b4", "20 nodes". */
+function namesOf(some: readonly { node: Id }[]): string {
+  if (some.length === 0 || some.length > MOST_NAMED) return plural(some.length, 'node')
+  const names = some.map(({ node }) => nodeLabel(node))
+  return [names.slice(0, -1).join(', '), names.at(-1)].filter((part) => part !== '').join(' and ')
 }
 
-const copied = (copies: number): string =>
-  copies === 0 ? '' : `It also keeps copies of ${plural(copies, 'key')} that other nodes own.`
+function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
+  const name = nodeLabel(node)
+  const owned = ranges.filter(({ isOwned }) => isOwned)
+  const givers = [...new Set(owned.map(({ from }) => from))]
+  const nodes = [node, ...givers]
+  const from = namesOf(givers.map((giver) => ({ node: giver })))
+  const total = sum(owned.map((range) => range.total))
+  if (state === 'failed' || state === 'down')
+    return { what: `${name} could not join.`, why: punctuated(reason ?? ''), follows: '', nodes }
+  if (state === 'joining') {
+    const arrived = `${count(sum(owned.map(({ moved }) => moved)))} of ${plural(total, 'key')} ${total === 1 ? 'has' : 'have'}`
+    const why =
+      total === 0
+        ? 'It serves no keys yet.'
+        : `${arrived} arrived; ${from} still ${givers.length === 1 ? 'serves' : 'serve'} ${them(total)}.`
+    return { what: `${name} is joining.`, why, follows: '', nodes }
+  }
+  const what = `${name} joined.`
+  const copies = sum(ranges.map((range) => (range.isOwned ? 0 : range.total)))
+  const follows = copies === 0 ? '' : `It also keeps copies of ${plural(copies, 'key')} that other nodes own.`
+  if (recovered > 0) return { what, why: `It brought back ${plural(recovered, 'lost key')}.`, follows, nodes }
+  if (total === 0) return { what, why: owned.length === 0 ? '' : `${from} had no keys in its range.`, follows, nodes }
+  const ringKeys = owned[0]?.ringKeys ?? 0
+  const share = ringKeys < total ? plural(total, 'key') : `${count(total)} of ${plural(ringKeys, 'key')}`
+  const why = `${share} ${total === 1 ? 'belongs' : 'belong'} to it now; before, ${from} owned ${them(total)}.`
+  return { what, why, follows, nodes }
+}
+
+const them = (keys: number): string => (keys === 1 ? 'it' : 'them')
 
 function joins(newcomers: readonly Newcomer[]): Words {
   const nodes = newcomers.map(({ node }) => node)
-  const count = (state: Newcomer['state']): number => newcomers.filter((one) => one.state === state).length
-  const failed = count('failed') === 0 ? '' : `${plural(count('failed'), 'node')} could not join.`
-  if (count('joining') > 0) {
-    const why = `${count('in')} of ${nodes.length} ${count('in') === 1 ? 'has' : 'have'} joined.`
-    return { what: `${plural(nodes.length, 'node')} are joining.`, why, follows: failed, nodes }
+  const joined = newcomers.filter(({ state }) => state === 'in')
+  const joining = newcomers.filter(({ state }) => state === 'joining')
+  const unable = nodes.length - joined.length - joining.length
+  const failed = unable === 0 ? '' : `${plural(unable, 'node')} could not join.`
+  if (joining.length > 0) {
+    const what = `${plural(joining.length, 'node')} ${joining.length === 1 ? 'is' : 'are'} joining.`
+    const why =
+      joined.length === 0 ? '' : `${count(joined.length)} more ${joined.length === 1 ? 'has' : 'have'} joined.`
+    return { what, why, follows: failed, nodes }
   }
-  const moved = newcomers.reduce((sum, { owned }) => sum + (owned?.total ?? 0), 0)
+  if (joined.length === 0) return { what: failed, why: '', follows: '', nodes }
+  // Keys that pass from one new node to another are counted when they reach the first.
+  const taken = joined.flatMap(({ ranges }) => ranges.filter(({ isOwned, from }) => isOwned && !nodes.includes(from)))
+  const moved = sum(taken.map(({ total }) => total))
   const why = moved === 0 ? '' : `${plural(moved, 'key')} changed owner.`
-  return { what: `${plural(count('in'), 'node')} joined.`, why, follows: failed, nodes }
+  return { what: `${plural(joined.length, 'node')} joined.`, why, follows: failed, nodes }
 }
 
-type Gone = NarrativeOf<'crashed' | 'hung' | 'leaving'>
 type Phrases = Omit<Words, 'nodes'>
 
-function crash({ node, atMs, keys, noticedAtMs, heir, lost }: Gone): Phrases {
+const OF_ONE = { crashed: crash, hung: hang, resumed: resume, leaving: leave }
+const OF_MANY = { crashed: crashes, hung: hangs, resumed: resumes, leaving: leaves }
+
+const NONE_LOST = 'No keys were lost.'
+
+/** A loss matters most, so it goes in `why`, which survives when space is short. */
+const withLoss = (what: string, loss: string, repair: string, otherwise = ''): Phrases =>
+  loss === '' ? { what, why: repair, follows: otherwise } : { what, why: loss, follows: repair }
+
+function crash({ node, sinceMs, wasJoining, keys, noticed, isBypassed, heir, lost }: Departure): Phrases {
+  if (wasJoining && heir === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
   const what = `${nodeLabel(node)} crashed.`
-  if (noticedAtMs === null && heir === null) return { what, why: 'Its neighbours have not noticed yet.', follows: '' }
-  const noticed = noticedAtMs === null ? '' : `Its neighbours noticed ${after(noticedAtMs - atMs)}`
-  if (heir === null)
-    return {
-      what,
-      why: `${noticed}; no node serves ${keys === null ? 'its keys' : keysOf(keys)} yet.`,
-      follows: lossOf(lost)
-    }
-  const taken = `${nodeLabel(heir)} took over ${keys === null || keys === 0 || lost >= keys ? 'its range' : keysOf(keys - lost)}.`
-  const repair = noticed === '' ? taken : `${noticed}, and ${taken}`
-  // A loss matters most, so it goes in `why`, which survives when space is short.
-  if (lost > 0) return { what, why: lossOf(lost), follows: repair }
-  return { what, why: repair, follows: keys === 0 ? '' : 'No keys are lost.' }
+  const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - sinceMs)}`
+  if (heir === null) {
+    const open = isBypassed ? 'no node has taken over its range yet' : 'the ring has not closed the gap yet'
+    return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
+  }
+  const taken = `${nodeLabel(heir)} took over ${keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)}.`
+  return withLoss(what, lossOf(lost), first === '' ? taken : `${first}, and ${taken}`, keys === 0 ? '' : NONE_LOST)
+}
+
+function crashes(all: readonly Departure[]): Phrases {
+  const isRepaired = all.every(({ heir, wasJoining }) => heir !== null || wasJoining)
+  return withLoss(`${namesOf(all)} crashed.`, lossOf(lostWith(all)), takeovers(all), isRepaired ? NONE_LOST : '')
+}
+
+const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) => lost))
+
+function takeovers(all: readonly Departure[]): string {
+  const taken = all.filter(({ heir }) => heir !== null).length
+  const ranges = all.filter(({ heir, wasJoining }) => heir !== null || !wasJoining).length
+  if (taken === 0) return ranges === 0 ? '' : 'No node has taken over their ranges yet.'
+  return taken === ranges ? 'Their ranges were taken over.' : `Ranges taken over so far: ${taken} of ${ranges}.`
 }
 
 const after = (ms: number): string => (ms < 50 ? 'at once' : `in ${seconds(ms)}`)
 
 function lossOf(lost: number): string {
-  if (lost === 0) return ''
-  return `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} lost: no other node had ${lost === 1 ? 'it' : 'them'}.`
+  return lost === 0 ? '' : `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} lost: no other node has ${them(lost)}.`
 }
 
-function hang({ node, atMs, sinceMs, noticedAtMs, heir, lost, end }: Gone): Phrases {
-  const name = nodeLabel(node)
-  const what = `${name} hung.`
-  if (end === 'back') {
-    const follows = heir === null ? '' : `${nodeLabel(heir)} gives its keys back.`
-    return { what: `${name} answers again.`, why: `It was hung for ${seconds(atMs - sinceMs)}.`, follows }
-  }
-  const heirs = heir === null ? '' : `, and ${nodeLabel(heir)} serves its keys`
-  const silence =
-    noticedAtMs === null
-      ? 'It accepts calls but never answers; no node has noticed.'
-      : `Its peers gave up after ${seconds(noticedAtMs - atMs)} of silence${heirs}.`
-  if (lost === 0) return { what, why: silence, follows: '' }
-  // As after a crash, the keys go in `why`, which survives when space is short.
-  const out = `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} unreachable until it resumes.`
-  return { what, why: out, follows: silence }
+function unreachable(keys: number, until: string): string {
+  return keys === 0 ? '' : `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} unreachable until ${until}.`
 }
 
-function leave({ node, keys, heir, lost, end }: Gone): Phrases {
+function hang({ node, sinceMs, noticed, heir, lost }: Departure): Phrases {
+  const taken = heir === null ? '' : `${nodeLabel(heir)} took over its range`
+  const gaveUp =
+    noticed === null ? '' : `${nodeLabel(noticed.by)} gave up on it after ${seconds(noticed.atMs - sinceMs)}`
+  const reaction = [gaveUp, taken].filter((part) => part !== '').join(', and ')
+  const silence = reaction === '' ? 'It accepts calls but never answers; no node has noticed.' : `${reaction}.`
+  return withLoss(`${nodeLabel(node)} hung.`, unreachable(lost, 'it resumes'), silence)
+}
+
+function hangs(all: readonly Departure[]): Phrases {
+  return withLoss(`${namesOf(all)} hung.`, unreachable(lostWith(all), 'they resume'), takeovers(all))
+}
+
+function resume({ node, sinceMs, endedAtMs, heir }: Departure): Phrases {
+  const why = `It was hung for ${seconds((endedAtMs ?? sinceMs) - sinceMs)}.`
+  const follows = heir === null ? '' : `${nodeLabel(heir)} took over its range meanwhile.`
+  return { what: `${nodeLabel(node)} answers again.`, why, follows }
+}
+
+function resumes(all: readonly Departure[]): Phrases {
+  return { what: `${namesOf(all)} answer again.`, why: '', follows: '' }
+}
+
+function leave({ node, keys, heir, lost, end }: Departure): Phrases {
   const name = nodeLabel(node)
   if (end === 'back') return { what: `${name} stays.`, why: 'It could not hand over all its keys.', follows: '' }
-  const mine = keys === null || keys === 0 ? 'its range' : keysOf(keys)
-  if (end === null) return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
-  const why = heir === null ? '' : `It handed ${mine} to ${nodeLabel(heir)}.`
-  return { what: `${name} left.`, why, follows: lost > 0 ? lossOf(lost) : keys === 0 ? '' : 'No keys are lost.' }
+  const mine = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
+  if (end !== 'left') return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
+  const handed = heir === null ? '' : `It handed ${mine} to ${nodeLabel(heir)}.`
+  return withLoss(`${name} left.`, lossOf(lost), handed, keys === 0 ? '' : NONE_LOST)
+}
+
+function leaves(all: readonly Departure[]): Phrases {
+  const withEnd = (end: Departure['end']): Departure[] => all.filter((one) => one.end === end)
+  const [leaving, left, staying] = [withEnd(null), withEnd('left'), withEnd('back')]
+  const stay = staying.length === 0 ? '' : `${namesOf(staying)} could not leave.`
+  if (leaving.length > 0) {
+    const why = left.length === 0 ? '' : `${count(left.length)} more ${left.length === 1 ? 'has' : 'have'} left.`
+    return { what: `${namesOf(leaving)} ${leaving.length === 1 ? 'is' : 'are'} leaving.`, why, follows: stay }
+  }
+  if (left.length === 0 && stay !== '') return { what: stay, why: '', follows: '' }
+  return { what: `${namesOf(left)} left.`, why: lossOf(lostWith(all)) || NONE_LOST, follows: stay }
 }
 
 /** "7 nodes cannot reach 9", "3 groups of nodes cannot reach each other". */
@@ -172,17 +239,17 @@ function split({ sides, sinceMs, healedAtMs, wholeAtMs }: NarrativeOf<'split'>):
   const follows =
     wholeAtMs === null
       ? 'The sides are merging and comparing their keys.'
-      : `All ${nodes.length} nodes were one ring again ${seconds(wholeAtMs - healedAtMs)} later.`
+      : `The sides were one ring again ${seconds(wholeAtMs - healedAtMs)} later.`
   return { what: 'The partition healed.', why, follows, nodes }
 }
 
 function keysPut({ keys, copies }: NarrativeOf<'keys'>): Phrases {
   const what = `${plural(keys, 'key')} ${keys === 1 ? 'was' : 'were'} stored.`
-  const next = copies === 2 ? 'next one' : `next ${(NUMBERS[copies - 1] ?? String(copies - 1)).toLowerCase()}`
+  const word = (number: number): string => (NUMBERS[number] ?? String(number)).toLowerCase()
   const why =
     copies === 1
       ? 'Each is on its owner: the first node at or after its position.'
-      : `Each is on ${(NUMBERS[copies] ?? String(copies)).toLowerCase()} nodes: its owner and the ${next}.`
+      : `Each is on ${word(copies)} nodes: its owner and ${word(copies - 1)} of its successors.`
   return { what, why, follows: '' }
 }
 
@@ -190,7 +257,7 @@ const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'E
 /** Longer keys are truncated. */
 const MOST_KEY = 32
 
-function request({ lookup, writtenAtMs }: NarrativeOf<'request'>): Words {
+function request({ lookup }: NarrativeOf<'request'>): Words {
   const { op, key, target, origin, path, tookMs, owner, ok, result, stopped } = lookup
   const name = key === null ? keyLabel(target) : key.length > MOST_KEY ? `${key.slice(0, MOST_KEY)}…` : key
   const nodes = [...new Set([origin, ...path.map(({ to }) => to)])]
@@ -207,7 +274,7 @@ function request({ lookup, writtenAtMs }: NarrativeOf<'request'>): Words {
   const contacted = new Set(path.map(({ to }) => to)).size
   const why =
     contacted === 0
-      ? `${nodeLabel(owner)} answered locally, in ${shortTime(tookMs)}.`
+      ? `${nodeLabel(origin)} answered locally, in ${shortTime(tookMs)}.`
       : `${NUMBERS[contacted] ?? contacted} ${contacted === 1 ? 'node was' : 'nodes were'} asked, in ${shortTime(tookMs)}.`
   if (result === 'not found')
     return {
@@ -218,19 +285,15 @@ function request({ lookup, writtenAtMs }: NarrativeOf<'request'>): Words {
     }
   const what =
     op === 'lookup' ? `${name} belongs to ${nodeLabel(owner)}.` : `${name} was ${result} at ${nodeLabel(owner)}.`
-  const copies = copiesOf(lookup, writtenAtMs)
+  const copies = copiesOf(lookup)
   return copies === '' ? { what, why, follows: '', nodes } : { what, why: copies, follows: why, nodes }
 }
 
-/** Says whether all replicas have a write, and when the last one got it. */
-function copiesOf({ copies, atMs, tookMs }: LookupView, writtenAtMs: readonly number[]): string {
+/** How many replicas had to acknowledge a write. Only the reply says so, which every recording and snapshot has. */
+function copiesOf({ copies }: LookupView): string {
   if (copies === undefined || copies.of < 2) return ''
   const { held, of } = copies
-  const last = [...writtenAtMs].sort((a, b) => a - b)[of - 2]
-  if (held >= of || (last !== undefined && last <= atMs + tookMs))
-    return `All ${of} copies were written before the reply.`
-  if (last === undefined) return `${held} of ${of} copies were written before the reply; the others follow.`
-  return `${held} of ${of} copies were written before the reply, and the last ${shortTime(last - atMs - tookMs)} later.`
+  return `The reply waited for ${held >= of ? 'all' : `${held} of`} ${of} copies.`
 }
 
 /** Shortens the ids in a text to 4 digits. */

@@ -5,8 +5,9 @@
  */
 import type { LabEvent, Recorded } from './events'
 import { SERVICE_WORDS } from './services'
-import { type Id, inArc } from './ids'
+import type { Id } from './ids'
 import type { LookupView } from './model'
+import { afterEvent, type Departure, departureOf } from './departure'
 
 /** The event that began the narrative, or last brought it to the front. The caption links to it. */
 interface Begun {
@@ -14,41 +15,35 @@ interface Begun {
   readonly atMs: number
 }
 
+/** The progress of one range's transfer to a joining node. */
+export interface Received {
+  readonly from: Id
+  /** The end of the range. */
+  readonly end: Id
+  readonly moved: number
+  readonly total: number
+  /** Whether the node will own the range, or only replicate it. */
+  readonly isOwned: boolean
+  /** Keys in the whole ring at the time. */
+  readonly ringKeys?: number
+}
+
 /** A joining node. */
 export interface Newcomer {
   readonly node: Id
-  readonly state: 'joining' | 'in' | 'failed'
+  readonly sinceMs: number
+  /** `down`: it crashed, hung or left before it had joined. */
+  readonly state: 'joining' | 'in' | 'failed' | 'down'
   readonly reason?: string
-  /** The keys that it will own, and how many have arrived. */
-  readonly owned: {
-    readonly from: Id
-    readonly moved: number
-    readonly total: number
-    readonly ringKeys?: number
-  } | null
-  /** Replicas that it received for other owners. */
-  readonly copies: number
+  readonly ranges: readonly Received[]
+  /** Lost keys that came back with its disk. */
+  readonly recovered: number
 }
 
 export type Narrative =
   | (Begun & { readonly kind: 'join'; readonly newcomers: readonly Newcomer[] })
-  /** A node that crashed, hung or is leaving, and how the others reacted. */
-  | (Begun & {
-      readonly kind: 'crashed' | 'hung' | 'leaving'
-      readonly node: Id
-      /** When it went down or began to leave. */
-      readonly sinceMs: number
-      /** Keys that it owned. */
-      readonly keys: number | null
-      /** When another node first noticed. */
-      readonly noticedAtMs: number | null
-      /** The node that now serves its keys. */
-      readonly heir: Id | null
-      /** Keys whose newest write was lost with it and has not come back. */
-      readonly lost: number
-      /** `back`: it resumed, or gave up leaving. */
-      readonly end: 'left' | 'back' | null
-    })
+  /** Nodes that crashed, hung, resumed or began to leave at about the same time, oldest first. */
+  | (Begun & { readonly kind: 'crashed' | 'hung' | 'resumed' | 'leaving'; readonly departures: readonly Departure[] })
   | (Begun & {
       readonly kind: 'split'
       readonly sides: readonly (readonly Id[])[]
@@ -60,38 +55,36 @@ export type Narrative =
     })
   /** A bulk insert. */
   | (Begun & { readonly kind: 'keys'; readonly keys: number; readonly copies: number })
-  | (Begun & {
-      readonly kind: 'request'
-      readonly lookup: LookupView
-      /** When each replica other than the owner stored the write. */
-      readonly writtenAtMs: readonly number[]
-    })
-
-  /** Service events; `event` is the latest. */
+  | (Begun & { readonly kind: 'request'; readonly lookup: LookupView })
+  /** Service events with the same description; `event` is the latest. */
   | (Begun & {
       readonly kind: 'service'
       readonly nodes: readonly Id[]
       readonly event: Omit<EventOf<'service'>, keyof Begun>
     })
 
-type NarrativeOf<K extends Narrative['kind']> = Extract<Narrative, { kind: K }>
+type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
 type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
+type All = readonly Narrative[]
 
 /** The state of the fold. */
 export interface Narratives {
   /** Oldest first. */
-  readonly all: readonly Narrative[]
-  /** Recent replica writes. Most arrive before the event that reports their request. */
-  readonly writes: readonly EventOf<'record-written'>[]
+  readonly all: All
+  /** The user's latest action. */
+  readonly actionSeq: number
 }
 
-export const NO_NARRATIVES: Narratives = { all: [], writes: [] }
+export const NO_NARRATIVES: Narratives = { all: [], actionSeq: 0 }
 
-/** Limits on the narratives and writes that are retained. */
+/** How many narratives are retained. */
 const MOST = 200
-const MOST_WRITES = 64
 /** The same service event on several nodes within this time is one narrative. */
-const TOGETHER_MS = 500
+const SIMULTANEOUS_MS = 500
+/** Membership changes of one kind that follow each other within this time are one narrative. */
+const TOGETHER_MS = 2000
+/** These actions start a new ring, so the narratives of the old one are discarded. */
+const RESETS: ReadonlySet<string> = new Set(['lab.reset', 'lab.reopen', 'snapshot.restore'])
 
 /** Folds further events into the narratives. Unchanged parts keep their identity. */
 export function narrativesAfter(before: Narratives, events: readonly Recorded[]): Narratives {
@@ -99,223 +92,199 @@ export function narrativesAfter(before: Narratives, events: readonly Recorded[])
 }
 
 function after(before: Narratives, event: Recorded): Narratives {
-  if (event.type === 'record-written') return event.cause === 'copy' ? withWrite(before, event) : before
-  const all = changed(before, event)
+  if (event.type === 'user') return { all: RESETS.has(event.action) ? [] : before.all, actionSeq: event.seq }
+  const all = changed(withReactions(before.all, event), event, before.actionSeq)
   return all === before.all ? before : { ...before, all: all.slice(-MOST) }
 }
 
-/** These actions start a new ring, so the narratives of the old one are discarded. */
-const RESETS: ReadonlySet<string> = new Set(['lab.reset', 'snapshot.restore'])
-
-function changed({ all, writes }: Narratives, event: Recorded): readonly Narrative[] {
+function changed(all: All, event: Recorded, actionSeq: number): All {
+  const { seq, atMs } = event
   switch (event.type) {
     case 'node-state':
-      return withState(all, event)
+      return withState(all, event, actionSeq)
     case 'transfer':
       return withTransfer(all, event)
-    case 'served-changed':
-      return gone(all, (one) => one.heir === null && isHeir(one.node, event), { heir: event.node })
-    case 'peer-dead':
-      return gone(all, (one) => one.node === event.peer && one.noticedAtMs === null, { noticedAtMs: event.atMs })
-    case 'keys-lost':
-      return withLoss(all, event.node, event.keys)
     case 'keys-found':
-      return withLoss(all, event.node, -event.keys)
+      return newcomer(all, event.node, ({ recovered }) => ({ recovered: recovered + event.keys }))
     case 'health-changed':
       return withHealth(all, event)
     case 'lookup':
-      return withRequest(all, event, writes)
-    case 'keys-put': {
-      const { seq, atMs, keys, copies } = event
-      return [...all, { kind: 'keys', seq, atMs, keys, copies }]
-    }
-    case 'service': {
-      const { seq, atMs, ...details } = event
-      if (SERVICE_WORDS[event.service].quiet?.includes(event.what) === true) return all
-      const last = all.at(-1)
-      // Merge simultaneous events, as when many nodes follow one clock.
-      const isSame = last?.kind === 'service' && last.event.what === details.what && atMs - last.atMs < TOGETHER_MS
-      const nodes = isSame ? [...last.nodes.filter((one) => one !== event.node), event.node] : [event.node]
-      return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: details }]
-    }
-    case 'user':
-      return RESETS.has(event.action) ? [] : all
+      return [...all, { kind: 'request', seq, atMs, lookup: event.lookup }]
+    case 'keys-put':
+      return [...all, { kind: 'keys', seq, atMs, keys: event.keys, copies: event.copies }]
+    case 'service':
+      return withService(all, event)
     default:
       return all
   }
 }
 
-/** Whether the event shows another node taking over the position of `node`. */
-function isHeir(node: Id, { node: heir, after: from }: EventOf<'served-changed'>): boolean {
-  return from !== null && heir !== node && inArc(from, node, heir)
+function withService(all: All, event: EventOf<'service'>): All {
+  const { seq, atMs, ...details } = event
+  if (SERVICE_WORDS[event.service].quiet?.includes(event.what) === true) return all
+  const wordsOf = ({ service, what, facts }: typeof details): string =>
+    SERVICE_WORDS[service].describe(what, facts, (id) => id)
+  const last = all.at(-1)
+  const isSame =
+    last?.kind === 'service' && atMs - last.atMs < SIMULTANEOUS_MS && wordsOf(last.event) === wordsOf(details)
+  const nodes = isSame ? [...last.nodes.filter((one) => one !== event.node), event.node] : [event.node]
+  return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: details }]
 }
 
-/** Applies `change` to the newest narrative that has one of these kinds and satisfies `fits`. */
-function replaced<K extends Narrative['kind']>(
-  all: readonly Narrative[],
-  kinds: readonly K[],
-  fits: (narrative: NarrativeOf<K>) => boolean,
-  change: (narrative: NarrativeOf<K>) => Narrative
-): readonly Narrative[] {
-  let at = all.length - 1
-  while (at >= 0 && !(kinds.includes(all[at]?.kind as K) && fits(all[at] as NarrativeOf<K>))) at--
-  return at < 0 ? all : [...all.slice(0, at), change(all[at] as NarrativeOf<K>), ...all.slice(at + 1)]
+/** The newest narrative of this kind that satisfies `fits`. */
+function newest<K extends Narrative['kind']>(
+  all: All,
+  kind: K,
+  fits: (narrative: NarrativeOf<K>) => boolean
+): NarrativeOf<K> | undefined {
+  return all.filter((one): one is NarrativeOf<K> => one.kind === kind && fits(one as NarrativeOf<K>)).at(-1)
 }
 
-const GONE = ['crashed', 'hung', 'leaving'] as const
-type Gone = NarrativeOf<(typeof GONE)[number]>
+const replaced = (all: All, old: Narrative, next: Narrative): All => all.map((one) => (one === old ? next : one))
 
-/** Updates the newest matching narrative of a crashed, hung or leaving node. */
-function gone(
-  all: readonly Narrative[],
-  fits: (narrative: Gone) => boolean,
-  facts: Partial<Gone>
-): readonly Narrative[] {
-  return replaced(
-    all,
-    GONE,
-    (one) => one.end !== 'back' && fits(one),
-    (one) => ({ ...one, ...facts }) as Gone
-  )
+/** Replaces a narrative and makes it the newest, so that its caption is shown again. */
+const promoted = (all: All, old: Narrative, next: Narrative): All => [...all.filter((one) => one !== old), next]
+
+const REACTIONS: ReadonlySet<LabEvent['type']> = new Set([
+  'node-state',
+  'peer-dead',
+  'successors-changed',
+  'served-changed',
+  'health-changed',
+  'keys-lost',
+  'keys-found'
+] as const)
+
+/** Applies an event to every departure that it concerns. */
+function withReactions(all: All, event: Recorded): All {
+  if (!REACTIONS.has(event.type)) return all
+  return mapped(all, (one) => {
+    if (!('departures' in one)) return one
+    const departures = mapped(one.departures, (departure) => afterEvent(departure, event))
+    return departures === one.departures ? one : { ...one, departures }
+  })
 }
 
-/** Updates a narrative and makes it the newest, so that its caption is shown again. */
-const promoted = (
-  all: readonly Narrative[],
-  narrative: Narrative | undefined,
-  facts: Partial<Narrative>
-): readonly Narrative[] =>
-  narrative === undefined ? all : [...all.filter((one) => one !== narrative), { ...narrative, ...facts } as Narrative]
-
-function withLoss(all: readonly Narrative[], node: Id, keys: number): readonly Narrative[] {
-  return replaced(
-    all,
-    GONE,
-    (one) => one.node === node,
-    (one) => ({ ...one, lost: Math.max(0, one.lost + keys) })
-  )
+/** Like `map`, but returns `items` itself if no item changed. */
+function mapped<T>(items: readonly T[], change: (item: T) => T): readonly T[] {
+  const next = items.map(change)
+  return next.every((item, at) => item === items[at]) ? items : next
 }
 
-function withState(all: readonly Narrative[], event: EventOf<'node-state'>): readonly Narrative[] {
-  const { node, before, after: state, reason, seq, atMs, keys = null } = event
-  const isMine = (one: Gone): boolean => one.node === node
-  if (before === 'hung' && (state === 'running' || state === 'joining'))
-    return promoted(all, all.filter((one) => one.kind === 'hung' && isMine(one)).at(-1), { seq, atMs, end: 'back' })
-  if (before === 'hung') return withDown()
-  if (before === 'leaving' && state === 'running') return gone(all, isMine, { end: 'back' })
+function withState(all: All, event: EventOf<'node-state'>, actionSeq: number): All {
+  const { node, before, after: state, reason } = event
+  if (before === 'hung' && (state === 'running' || state === 'joining' || state === 'leaving')) {
+    const isMine = (one: Departure): boolean => one.node === node
+    const hung = newest(all, 'hung', ({ departures }) => departures.some(isMine))?.departures.find(isMine)
+    return hung === undefined ? all : withDeparture(all, 'resumed', hung, event)
+  }
   switch (state) {
+    case 'joining':
+      return withNewcomer(all, event, actionSeq)
+    case 'running':
+      return before === 'leaving' ? all : withJoined(all, event, actionSeq)
+    case 'failed':
+      return newcomer(withNewcomer(all, event, actionSeq), node, () => ({
+        state: 'failed',
+        ...(reason === undefined ? {} : { reason })
+      }))
+    case 'crashed':
+    case 'hung':
+    case 'leaving': {
+      const rest = newcomer(all, node, (one) => (one.state === 'joining' ? { state: 'down' } : {}))
+      return withDeparture(withoutSide(rest, node, state), state, departureOf(event), event)
+    }
+    case 'left':
+      return withoutSide(all, node, state)
     case 'starting':
       return all
-    case 'joining':
-      return withNewcomer(all, event)
-    case 'running':
-      return newcomer(all, node, { state: 'in' })
-    case 'failed':
-      return newcomer(withNewcomer(all, event), node, { state: 'failed', ...(reason === undefined ? {} : { reason }) })
-    case 'left':
-      return gone(all, isMine, { end: 'left' })
-    default:
-      return withDown()
-  }
-
-  function withDown(): readonly Narrative[] {
-    if (state !== 'crashed' && state !== 'hung' && state !== 'leaving') return all
-    return [
-      ...all,
-      { kind: state, seq, atMs, node, sinceMs: atMs, keys, noticedAtMs: null, heir: null, lost: 0, end: null }
-    ]
   }
 }
 
-/** Adds the node to the join in progress, or begins a new one. */
-function withNewcomer(all: readonly Narrative[], { seq, atMs, node }: EventOf<'node-state'>): readonly Narrative[] {
-  const last = all.findIndex(isOpen)
-  const open = all[last]
-  const one: Newcomer = { node, state: 'joining', owned: null, copies: 0 }
-  if (open?.kind !== 'join') return [...all, { kind: 'join', seq, atMs, newcomers: [one] }]
-  if (open.newcomers.some((other) => other.node === node)) return all
-  return replaced(all, ['join'], isOpen, (narrative) => ({ ...narrative, newcomers: [...narrative.newcomers, one] }))
+/** Adds the node to the latest narrative if that tells of the same change, or begins a new one. */
+function withDeparture(
+  all: All,
+  kind: 'crashed' | 'hung' | 'resumed' | 'leaving',
+  departure: Departure,
+  { seq, atMs }: Begun
+): All {
+  const last = all.filter((one) => one.kind !== 'request' && one.kind !== 'service').at(-1)
+  const isRecent = ({ sinceMs, endedAtMs }: Departure): boolean =>
+    (kind === 'leaving' && endedAtMs === null) || atMs - (endedAtMs ?? sinceMs) < TOGETHER_MS
+  if (
+    last?.kind !== kind ||
+    !last.departures.some(isRecent) ||
+    last.departures.some((one) => one.node === departure.node)
+  )
+    return [...all, { kind, seq, atMs, departures: [departure] }]
+  return promoted(all, last, { ...last, departures: [...last.departures, departure] })
 }
 
-const isOpen = (narrative: Narrative): boolean =>
-  narrative.kind === 'join' && narrative.newcomers.some(({ state }) => state === 'joining')
+/** Adds the node to the join in progress or to the one that the same action began, or else begins a new one. */
+function withNewcomer(all: All, { seq, atMs, node }: EventOf<'node-state'>, actionSeq: number): All {
+  const one: Newcomer = { node, sinceMs: atMs, state: 'joining', ranges: [], recovered: 0 }
+  const last = all.at(-1)
+  const isSameAction =
+    last?.kind === 'join' && last.seq > actionSeq && last.newcomers.some(({ sinceMs }) => atMs - sinceMs < TOGETHER_MS)
+  const open = isSameAction ? last : newest(all, 'join', isOpen)
+  if (open === undefined) return [...all, { kind: 'join', seq, atMs, newcomers: [one] }]
+  if (open.newcomers.some((other) => other.node === node && other.state === 'joining')) return all
+  return promoted(all, open, { ...open, newcomers: [...open.newcomers.filter((other) => other.node !== node), one] })
+}
+
+/** A node that hung in the middle of its join completes it after it resumes. */
+function withJoined(all: All, event: EventOf<'node-state'>, actionSeq: number): All {
+  const latest = newest(all, 'join', ({ newcomers }) => newcomers.some(({ node }) => node === event.node))
+  const wasDown = latest?.newcomers.some(({ node, state }) => node === event.node && state === 'down') === true
+  const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, actionSeq) : all
+  return newcomer(joining, event.node, ({ state }) => (state === 'joining' ? { state: 'in' } : {}))
+}
+
+const isOpen = ({ newcomers }: NarrativeOf<'join'>): boolean => newcomers.some(({ state }) => state === 'joining')
 
 /** Updates the node's entry in the newest join that includes it. */
-function newcomer(
-  all: readonly Narrative[],
-  node: Id,
-  facts: Partial<Newcomer> | ((one: Newcomer) => Partial<Newcomer>)
-): readonly Narrative[] {
-  const changed = (one: Newcomer): Newcomer =>
-    one.node === node ? { ...one, ...(typeof facts === 'function' ? facts(one) : facts) } : one
-  return replaced(
-    all,
-    ['join'],
-    ({ newcomers }) => newcomers.some((one) => one.node === node),
-    (narrative) => ({ ...narrative, newcomers: narrative.newcomers.map(changed) })
-  )
+function newcomer(all: All, node: Id, factsOf: (one: Newcomer) => Partial<Newcomer>): All {
+  const join = newest(all, 'join', ({ newcomers }) => newcomers.some((one) => one.node === node))
+  if (join === undefined) return all
+  const newcomers = join.newcomers.map((one) => (one.node === node ? { ...one, ...factsOf(one) } : one))
+  return replaced(all, join, { ...join, newcomers })
 }
 
-function withTransfer(all: readonly Narrative[], event: EventOf<'transfer'>): readonly Narrative[] {
+function withTransfer(all: All, event: EventOf<'transfer'>): All {
   // Older files have no `brings`; there, only the cause `join` transfers ownership.
-  const { phase, cause, from, to, moved, total, ringKeys, brings = cause === 'join' ? 'ownership' : 'copies' } = event
-  if (brings === 'copies') {
-    // Replicas that arrive after some other event are not part of the join.
-    const isCurrent = all.filter(({ kind }) => kind !== 'request').at(-1)?.kind === 'join'
-    return phase === 'committed' && isCurrent ? newcomer(all, to, ({ copies }) => ({ copies: copies + moved })) : all
-  }
-  if (cause !== 'join' || phase === 'failed') return all
-  const ring = ringKeys === undefined ? {} : { ringKeys }
-  return newcomer(all, to, ({ state }) => (state === 'joining' ? { owned: { from, moved, total, ...ring } } : {}))
+  const { phase, cause, from, to, end, moved, total, ringKeys } = event
+  const isOwned = event.brings === undefined ? cause === 'join' : event.brings === 'ownership'
+  // Replicas that arrive after some other event are not part of the join.
+  if (!isOwned && (phase !== 'committed' || all.filter(({ kind }) => kind !== 'request').at(-1)?.kind !== 'join'))
+    return all
+  const range: Received = { from, end, moved, total, isOwned, ...(ringKeys === undefined ? {} : { ringKeys }) }
+  return newcomer(all, to, ({ state, ranges }) => {
+    if (isOwned && state !== 'joining') return {}
+    // A range can be copied more than once.
+    const others = ranges.filter((one) => one.end !== end)
+    return { ranges: phase === 'failed' ? others : [...others, range] }
+  })
 }
 
-function withHealth(all: readonly Narrative[], event: EventOf<'health-changed'>): readonly Narrative[] {
-  const { sides, level, seq, atMs } = event
-  const isCut = (narrative: NarrativeOf<'split'>): boolean => narrative.healedAtMs === null
+const isCut = ({ healedAtMs }: NarrativeOf<'split'>): boolean => healedAtMs === null
+
+/** Takes a node off its side. A partition that ends because one side has no nodes left has not healed. */
+function withoutSide(all: All, node: Id, state: EventOf<'node-state'>['after']): All {
+  const open = newest(all, 'split', isCut)
+  if (open === undefined || state === 'leaving') return all
+  const sides = open.sides.map((side) => side.filter((id) => id !== node)).filter((side) => side.length > 0)
+  return sides.length < 2 ? all.filter((one) => one !== open) : replaced(all, open, { ...open, sides })
+}
+
+function withHealth(all: All, { sides, level, seq, atMs }: EventOf<'health-changed'>): All {
+  const open = newest(all, 'split', isCut)
   if (sides !== undefined) {
-    const open = all.find((one): one is NarrativeOf<'split'> => one.kind === 'split' && isCut(one))
     if (open === undefined)
       return [...all, { kind: 'split', seq, atMs, sides, sinceMs: atMs, healedAtMs: null, wholeAtMs: null }]
-    return sameSides(open.sides, sides)
-      ? all
-      : replaced(all, ['split'], isCut, (narrative) => ({ ...narrative, sides }))
+    return open.sides.join(' ') === sides.join(' ') ? all : replaced(all, open, { ...open, sides })
   }
-  const healed = promoted(
-    all,
-    all.find((one) => one.kind === 'split' && isCut(one)),
-    { seq, atMs, healedAtMs: atMs }
-  )
+  const healed = open === undefined ? all : promoted(all, open, { ...open, seq, atMs, healedAtMs: atMs })
   if (level !== 'ideal' && level !== 'lost') return healed
-  return replaced(
-    healed,
-    ['split'],
-    (narrative) => narrative.wholeAtMs === null,
-    (narrative) => ({ ...narrative, wholeAtMs: atMs })
-  )
-}
-
-const sameSides = (a: readonly (readonly Id[])[], b: readonly (readonly Id[])[]): boolean =>
-  a.map((side) => side.join()).join(' ') === b.map((side) => side.join()).join(' ')
-
-function withRequest(
-  all: readonly Narrative[],
-  { seq, atMs, lookup }: EventOf<'lookup'>,
-  writes: Narratives['writes']
-): readonly Narrative[] {
-  const mine = writes.filter((one) => one.key === lookup.key && one.atMs >= lookup.atMs)
-  const writtenAtMs = lookup.op === 'put' || lookup.op === 'delete' ? mine.map((one) => one.atMs) : []
-  return [...all, { kind: 'request', seq, atMs, lookup, writtenAtMs }]
-}
-
-/** Notes a replica write, whose request has either been reported already or will be soon. */
-function withWrite({ all, writes }: Narratives, event: EventOf<'record-written'>): Narratives {
-  const isLate = ({ lookup }: NarrativeOf<'request'>): boolean =>
-    lookup.key === event.key && (lookup.copies?.of ?? 0) > 1 && lookup.op !== 'get'
-  return {
-    all: replaced(all, ['request'], isLate, (narrative) => ({
-      ...narrative,
-      writtenAtMs: [...narrative.writtenAtMs, event.atMs]
-    })),
-    writes: [...writes, event].slice(-MOST_WRITES)
-  }
+  const merging = newest(healed, 'split', ({ wholeAtMs }) => wholeAtMs === null)
+  return merging === undefined ? healed : replaced(healed, merging, { ...merging, wholeAtMs: atMs })
 }

@@ -1,6 +1,5 @@
 import { RotateCw } from 'lucide-react'
 import { useMemo, useState } from 'react'
-import { nodeLabel } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { repeatWithKademlia } from '../kademlia/compare'
@@ -8,7 +7,15 @@ import { useReadOnlyReason, useWindow } from '../state/lab'
 import { repeatLookup } from '../actions/request'
 import { selectKey, showTrace } from '../actions/window'
 import { groupId } from '../text/format'
-import { contacts, farthestPath, hopReason, lookupTitle, ownerReason, resultSummary } from '../text/lookups'
+import {
+  contacts,
+  farthestPath,
+  hopReason,
+  localReason,
+  lookupTitle,
+  ownerReason,
+  resultSummary
+} from '../text/lookups'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
 import { LookupCopies, Stopped, useContacted } from './lookup-copies'
@@ -50,7 +57,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
               <span className="end soft">{howOften(whole, lookup)}</span>
             </h3>
             {lookup.path.length === 0 ? (
-              <p className="padded soft">{`${nodeLabel(lookup.origin)} received the request and owns the key.`}</p>
+              <p className="padded soft">{localReason(lookup)}</p>
             ) : (
               <Waterfall
                 lookup={lookup}
@@ -86,7 +93,7 @@ const howOften = (whole: LookupView, route: LookupView): string =>
 function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
   const hop = lookup.path[index]
   if (hop === undefined) return null
-  const { text, exponent, rest } = hopReason(hop)
+  const { text, exponent, rest } = hopReason(hop, lookup)
   return (
     <>
       {text}

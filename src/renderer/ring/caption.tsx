@@ -84,8 +84,9 @@ function Words({ caption, space }: { caption: Sentences; space: number }) {
 /** A progress bar with one cell per key, while a joining node takes over its range. */
 function Cells({ narrative }: { narrative: Narrative }) {
   const [newcomer, ...others] = narrative.kind === 'join' ? narrative.newcomers : []
-  const owned = newcomer?.state === 'joining' && others.length === 0 ? newcomer.owned : null
-  if (owned === null || owned.total === 0) return null
+  const owned =
+    newcomer?.state === 'joining' && others.length === 0 ? newcomer.ranges.find(({ isOwned }) => isOwned) : undefined
+  if (owned === undefined || owned.total === 0) return null
   const cells = Math.min(MOST_CELLS, owned.total)
   const done = Math.floor((owned.moved / owned.total) * cells)
   return (

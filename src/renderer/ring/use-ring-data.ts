@@ -78,8 +78,8 @@ function useRoute(): LookupView | null {
 function useHeir(atMs: number): Heir | null {
   const narrative = useLatestNarrative()?.narrative
   const isRecent = narrative !== undefined && atMs - narrative.atMs < HEIR_SHOWN_MS
-  const [id, of] =
-    isRecent && 'heir' in narrative && narrative.end !== 'back' ? [narrative.heir, narrative.node] : [null, '']
+  const last = isRecent && 'departures' in narrative ? narrative.departures.at(-1) : undefined
+  const [id, of] = last === undefined || last.end === 'back' ? [null, ''] : [last.heir, last.node]
   return useMemo(() => (id === null ? null : { id, of }), [id, of])
 }
 

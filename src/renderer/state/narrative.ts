@@ -5,7 +5,6 @@ import type { Recorded } from '../../shared/events'
 import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from '../../shared/narrative'
 import { pacer } from './user-activity'
 import { shownLab, useWindow, windowStore } from './lab'
-import { subscribeTraffic } from './traffic'
 import { createStore, useStore } from './store'
 
 interface NarrativeState {
@@ -23,9 +22,9 @@ const MOST_EVENTS = 1_500
 
 /** Keeps the narratives up to date. Call it from one component only, or events would count twice. */
 export function useNarratives(): void {
-  useEffect(listen, [])
+  useEffect(() => pacer.subscribe(grow), [])
   const past = useWindow((state) => state.rewound?.lab ?? state.snapshot?.lab ?? null)
-  useEffect(() => grow([]), [past])
+  useEffect(grow, [past])
 }
 
 /** The newest narrative and its caption; null if nothing has happened yet. */
@@ -34,26 +33,13 @@ export function useLatestNarrative(): { narrative: Narrative; caption: Caption }
   return useMemo(() => (narrative === undefined ? null : { narrative, caption: captionOf(narrative) }), [narrative])
 }
 
-function listen(): () => void {
-  // Replica writes are traffic events, which the log omits, so collect them as they arrive.
-  const received: Recorded[] = []
-  const stopTraffic = subscribeTraffic(({ events }) => {
-    for (const event of events) if (event.type === 'record-written' && event.cause === 'copy') received.push(event)
-  })
-  const stopTicks = pacer.subscribe(() => grow(received.splice(0)))
-  return () => {
-    stopTicks()
-    stopTraffic()
-  }
-}
-
-function grow(received: readonly Recorded[]): void {
+function grow(): void {
   const state = windowStore.get()
   const { events, startedAt } = shownLab(state)
   const source = `${state.snapshot?.fileName ?? ''} ${startedAt} ${state.rewound?.atMs ?? ''}`
   store.update((before) => {
     const base = before.source === source ? before : NOTHING
-    const fresh = [...received, ...newerThan(events, base.lastSeq)].sort((a, b) => a.seq - b.seq)
+    const fresh = newerThan(events, base.lastSeq)
     if (fresh.length === 0 && base === before) return before
     return {
       source,

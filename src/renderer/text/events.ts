@@ -1,5 +1,5 @@
 /** Turns events into log lines: the text, the nodes involved and the severity. */
-import type { LabEvent, Recorded } from '../../shared/events'
+import type { LabEvent, PointerCause, Recorded } from '../../shared/events'
 import { arcLabel, nodeLabel, type Id } from '../../shared/ids'
 import { keyText } from '../../shared/key-text'
 import { SERVICE_WORDS } from '../../shared/services'
@@ -39,6 +39,15 @@ export const EVENT_KINDS: readonly { kind: string; label: string; types: readonl
 
 const names = (ids: readonly Id[]) => (ids.length === 0 ? 'none' : ids.map(nodeLabel).join(' '))
 
+/** A node knows only how its call failed. A peer that it cannot reach may be slow or cut off, not dead. */
+const EVIDENCE = {
+  refused: ['peer refused', 'connection refused'],
+  timeout: ['peer silent', 'no answer in time'],
+  told: ['peer left', 'it says that it is not on the ring']
+} as const
+
+const causeWords = (cause: PointerCause): string => (cause === 'dead' ? 'peer unreachable' : cause)
+
 type Words = { [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { type: T }>>) => EventWords }
 
 const WORDS: Words = {
@@ -48,12 +57,13 @@ const WORDS: Words = {
     return { kind: after, text, tone: STATE_TONES[after] ?? 'plain', nodes: [node] }
   },
   'predecessor-changed': ({ node, before, after, cause }) =>
-    line('predecessor', `${nodeLabel(node)}: predecessor ${nodeLabel(before)} → ${nodeLabel(after)} (${cause})`, [
-      node,
-      after
-    ]),
+    line(
+      'predecessor',
+      `${nodeLabel(node)}: predecessor ${nodeLabel(before)} → ${nodeLabel(after)} (${causeWords(cause)})`,
+      [node, after]
+    ),
   'successors-changed': ({ node, before, after, cause }) =>
-    line('successors', `${nodeLabel(node)}: ${changeOf(before, after)} (${cause})`, [node]),
+    line('successors', `${nodeLabel(node)}: ${changeOf(before, after)} (${causeWords(cause)})`, [node]),
   'fingers-changed': ({ node, after }) =>
     line('fingers', `${nodeLabel(node)}: finger table of ${plural(after.length, 'row')}`, [node]),
   'served-changed': ({ node, after, cause }) => {
@@ -71,8 +81,10 @@ const WORDS: Words = {
     const end = `in ${millis(tookMs)}${changed ? ', changed' : ''}`
     return line('round', `${nodeLabel(node)} stabilized with ${nodeLabel(successor)} ${end}`, [node, successor])
   },
-  'peer-dead': ({ node, peer, evidence }) =>
-    line('dead peer', `${nodeLabel(node)} considers ${nodeLabel(peer)} dead (${evidence})`, [node, peer], 'warn'),
+  'peer-dead': ({ node, peer, evidence }) => {
+    const [kind, words] = EVIDENCE[evidence]
+    return line(kind, `${nodeLabel(node)} gave up on ${nodeLabel(peer)}: ${words}`, [node, peer], 'warn')
+  },
   'call-refused': ({ node, from, method, reason, count }) => {
     const calls = count === 1 ? 'a call' : plural(count, 'call')
     const what = method === '' ? '' : ` to ${method.slice(method.lastIndexOf('/') + 1)}`

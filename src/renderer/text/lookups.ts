@@ -57,7 +57,10 @@ export function resultSummary(lookup: LookupView): string {
 }
 
 /** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
-export function hopReason(hop: Hop): { text: string; exponent: number | null; rest: string } {
+export function hopReason(
+  hop: Hop,
+  { ok, owner }: LookupView
+): { text: string; exponent: number | null; rest: string } {
   const from = nodeLabel(hop.from)
   const rest = ', the closest before the key'
   switch (hop.via) {
@@ -68,8 +71,19 @@ export function hopReason(hop: Hop): { text: string; exponent: number | null; re
     case 'predecessor':
       return { text: `predecessor of ${from}`, exponent: null, rest: '' }
     case 'owner':
-      return { text: `it owns the key`, exponent: null, rest: '' }
+      return {
+        text: ok && hop.to === owner ? 'it owns the key' : `${from} takes it for the owner`,
+        exponent: null,
+        rest: ''
+      }
   }
+}
+
+/** Why a request contacted no other node. */
+export function localReason({ origin, owner }: LookupView): string {
+  const name = nodeLabel(origin)
+  if (owner === null) return `${name} received the request and reached no other node.`
+  return `${name} received the request and ${owner === origin ? 'owns the key' : 'knew the owner'}.`
 }
 
 /** Explains ownership: "Key d90a lies in (c6b2, f360], so f360 owns it." */

@@ -4,7 +4,7 @@ import type { LookupView, NodeView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 import { eventMatches, eventWords } from './events'
 import { bytes, clockTime, expiry, fileName, groupId, longerId, millis, percent, seconds } from './format'
-import { farthestPath, hopReason, ownerReason, resultLine } from './lookups'
+import { farthestPath, hopReason, localReason, ownerReason, resultLine } from './lookups'
 import { unnamedLosses } from './losses'
 import { behindWords, statusOf, stateSummary, stateWord } from './node-status'
 import { splitSummary } from './summary'
@@ -110,8 +110,11 @@ describe('a request', () => {
   it('explains each hop and the owner', () => {
     const [first, , last] = LOOKUP.path
     if (first === undefined || last === undefined) throw new Error('no path')
-    expect(hopReason(first)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
-    expect(hopReason(last).text).toBe('it owns the key')
+    expect(hopReason(first, LOOKUP)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
+    expect(hopReason(last, LOOKUP).text).toBe('it owns the key')
+    // During a partition, the last node on this side is not the owner.
+    expect(hopReason(last, { ...LOOKUP, ok: false, owner: null }).text).toBe('c6b2 takes it for the owner')
+    expect(localReason(LOOKUP)).toBe('12da received the request and knew the owner.')
     expect(ownerReason(LOOKUP)).toBe('Key d90a lies in (c6b2, f360], so f360 owns it.')
   })
 })
@@ -157,7 +160,7 @@ describe('an event', () => {
     })
     expect(words).toMatchObject({
       kind: 'successors',
-      text: '8fb0: successor list + f360 − b07c (dead)',
+      text: '8fb0: successor list + f360 − b07c (peer unreachable)',
       nodes: [id('8fb0')]
     })
   })

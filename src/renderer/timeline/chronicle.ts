@@ -31,9 +31,9 @@ export interface LossMark {
   cause: LossCause | null
 }
 
-/** A period at one health level. `toMs` is null until it ends. */
+/** A period at one health level, or of a partition, during which nothing can heal. `toMs` is null until it ends. */
 export interface HealthSpan {
-  level: Exclude<HealthView['level'], 'lost'>
+  level: Exclude<HealthView['level'], 'lost'> | 'partitioned'
   fromMs: number
   toMs: number | null
 }
@@ -131,8 +131,9 @@ function note(draft: Draft, event: Recorded): void {
       draft.members.push({ seq, atMs, node: event.node, before: event.before, after: event.after })
       break
     case 'health-changed':
+      if (event.sides !== undefined) noteHealth(draft, 'partitioned', atMs)
       // The level is `lost` only while the ring is otherwise ideal. The loss gets its own mark.
-      noteHealth(draft, event.level === 'lost' ? 'ideal' : event.level, atMs)
+      else noteHealth(draft, event.level === 'lost' ? 'ideal' : event.level, atMs)
       break
     case 'keys-lost':
       draft.losses.push({ seq, atMs, keys: event.keys, cause: event.cause ?? null })

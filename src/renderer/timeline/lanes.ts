@@ -153,7 +153,7 @@ function placedSpan(
   const x = from * scale.pxPerMs
   const width = Math.max(kind === 'ideal' ? 0 : 3, (to - from) * scale.pxPerMs)
   const took = seconds((span.toMs ?? nowMs) - span.fromMs)
-  const label = span.toMs === null ? `${word(span)} ${took}` : span.level === 'healing' ? `healed in ${took}` : null
+  const label = span.toMs === null ? `${span.level} ${took}` : span.level === 'healing' ? `healed in ${took}` : null
   const unlabelled = { key: span.fromMs, kind, x, width, label: null, labelX: 0, labelSide: 'right' } as const
   if (kind === 'ideal' || label === null) return unlabelled
   const space = label.length * LETTER_PX + 24
@@ -162,8 +162,6 @@ function placedSpan(
   if (span.toMs !== null) return beside(after) ? { ...unlabelled, label, labelX: x + width + 10 } : unlabelled
   return beside(before) ? { ...unlabelled, label, labelX: x - 10, labelSide: 'left' } : unlabelled
 }
-
-const word = (span: HealthSpan): string => (span.level === 'starting' ? 'starting' : 'healing')
 
 /** Loss marks on the Invariants lane; nearby losses are summed. Labels go left, clear of blocks and their labels. */
 export function lossMarks(losses: readonly LossMark[], spans: readonly PlacedSpan[], scale: Scale): PlacedMark[] {

@@ -50,6 +50,12 @@ describe('chronicle', () => {
     expect(once.user.map((mark) => mark.text)).toEqual(['put a', 'put b'])
   })
 
+  test('healing is timed from the end of a partition, as in the caption', () => {
+    const cut = at(1000, { type: 'health-changed', level: 'healing', sentence: '', broken: [], sides: [['a'], ['b']] })
+    const { health: spans } = extended(EMPTY_CHRONICLE, [cut, health(34_800, 'healing'), health(36_700, 'ideal')])
+    expect(healthSpans(spans, scale, 60_000).map(({ label }) => label)).toEqual([null, 'healed in 1.9 s', null])
+  })
+
   test('health spans are contiguous, and the last one is open', () => {
     const { health: spans } = extended(EMPTY_CHRONICLE, [
       health(0, 'ideal'),

@@ -153,7 +153,8 @@ export class AntiEntropy {
 
   /**
    * Sends the peer the records that it lacks, the recently replaced writes, and tombstones for its records that were
-   * deleted long ago. `onMoved` receives the size of each delivered batch. Resolves to the number of ids that differed.
+   * deleted long ago. `onMoved` receives the number of keys in each delivered batch, not counting tombstones. Resolves
+   * to the number of ids that differed.
    */
   async push(peer: Id, arc: Held, onMoved: (count: number) => void = () => {}): Promise<number> {
     const { storage } = this.#deps
@@ -206,7 +207,7 @@ export class AntiEntropy {
     const send = async (): Promise<void> => {
       for (let next = parts.next(); next.done !== true; next = parts.next()) {
         await this.#send(peer, arc, next.value, [])
-        onMoved(next.value.length)
+        onMoved(next.value.filter(({ deleted }) => !deleted).length)
       }
     }
     await Promise.all(Array.from({ length: CONCURRENCY }, send))

@@ -122,7 +122,7 @@ export class Learners {
 
   #count({ start, end }: Arc): number {
     let count = 0
-    for (const _ of this.#deps.storage.store.range(start, end)) count++
+    for (const { deleted } of this.#deps.storage.store.range(start, end)) if (!deleted) count++
     return count
   }
 }

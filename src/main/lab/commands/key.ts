@@ -177,7 +177,8 @@ export function startBulk(
     )
     .then((last) => {
       model.setTask(last)
-      if (last.done > 0) model.emit({ type: 'keys-put', keys: last.done, copies: model.settings.replicas ?? 1 })
+      const copies = Math.max(1, Math.min(model.settings.replicas ?? 1, model.live().length))
+      if (last.done > 0) model.emit({ type: 'keys-put', keys: last.done, copies })
       return last
     })
   return { task: view, ended }

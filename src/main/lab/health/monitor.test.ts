@@ -167,7 +167,12 @@ test('a join reports how many keys have moved', () => {
     tookMs: null
   }
   const joining = nodes(RING, RING, { e7aa: 'joining' })
-  expect(new HealthMonitor().check(input({ nodes: joining, transfers: [transfer], atMs: 1700 }))).toMatchObject({
+  const transfers = [
+    { ...transfer, transfer: 'first attempt', moved: 30 },
+    transfer,
+    { ...transfer, transfer: 'replicas', end: '3237', brings: 'copies' as const }
+  ]
+  expect(new HealthMonitor().check(input({ nodes: joining, transfers, atMs: 1700 }))).toMatchObject({
     level: 'starting',
     joining: 1,
     sentence: 'e7aa joining 1.6 s · 17 of 30 keys moved',

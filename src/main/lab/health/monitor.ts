@@ -86,6 +86,7 @@ const NO_RING: RingView = new Map()
 export class HealthMonitor {
   #truthNow: IdealRing | null = null
   #sinceMs: number | null = null
+  #isPartitioned = false
   readonly #invariants = new InvariantMonitor()
   readonly #machines = new ReplicaPlacement()
   #safety: Broken[] = []
@@ -117,8 +118,12 @@ export class HealthMonitor {
       ? behind.filter(isRingBehind).map((one) => one.node)
       : notIdeal(ring, settings.successors)
     const ideal = notIdealNodes.length === 0
-    if (ideal || live.length === 0) this.#sinceMs = null
-    else this.#sinceMs ??= input.atMs
+    const { faults = [], writes } = input
+    const partition = sidesOf([...ours], faults)
+    // Nothing heals across a partition, so healing is timed from its end.
+    if (ideal || live.length === 0 || (this.#isPartitioned && partition === null)) this.#sinceMs = null
+    if (!ideal && live.length > 0) this.#sinceMs ??= input.atMs
+    this.#isPartitioned = partition !== null
     const nodes = [...input.nodes]
     this.#invariants.begin({ nodes, settings, clock, ideal, atMs })
     const judged = this.#judge(isMixed ? NO_RING : ring, ideal, input, costClock)
@@ -137,8 +142,6 @@ export class HealthMonitor {
       lostBy: input.losses.by
     }
     const summary = { ...condition(view, input, live, truth) }
-    const { faults = [], writes } = input
-    const partition = sidesOf([...ours], faults)
     if (partition !== null) Object.assign(summary, partitionSummary(partition))
     const others = faults.filter(({ state, what }) => state === 'on' && (partition === null || what.kind !== 'cut'))
     Object.assign(summary, withFaults(summary, others.length))
@@ -236,11 +239,15 @@ function condition(
 function moving(nodes: NodeView[], verb: Moving['verb'], input: HealthInput): Moving {
   const ids = nodes.map((node) => node.id)
   const sinceMs = Math.min(...nodes.map((node) => node.sinceMs))
+  // As in the caption, only keys that change owner count, and a range that is copied again counts once.
+  const ranges = new Map<string, TransferView>()
+  for (const transfer of input.transfers) {
+    if (transfer.startedAtMs < sinceMs || transfer.state === 'failed' || transfer.brings === 'copies') continue
+    if (ids.includes(verb === 'joining' ? transfer.to : transfer.from)) ranges.set(transfer.end, transfer)
+  }
   let moved = 0
   let total = 0
-  for (const transfer of input.transfers) {
-    if (transfer.startedAtMs < sinceMs || transfer.state === 'failed') continue
-    if (!ids.includes(verb === 'joining' ? transfer.to : transfer.from)) continue
+  for (const transfer of ranges.values()) {
     moved += transfer.moved
     total += transfer.total
   }

@@ -109,7 +109,7 @@ describe('the ring figure', () => {
       { ...move, from: idOf('f360'), to: idOf('c6b2'), isNarrated: false },
       { ...move, from: idOf('3237'), to: idOf('12da'), isNarrated: true }
     ]
-    const rolesOf = (shown: RingModel['moves'], state: 'joining' | 'running' = 'joining') => {
+    const rolesOf = (shown: RingModel['moves'], state: 'joining' | 'running' | 'crashed' = 'joining') => {
       const model = pictured({ moves: shown })
       const nodes = model.nodes.map((node) => (node.id === idOf('12da') ? { ...node, state } : node))
       return ringLabels(placeRing({ ...model, nodes }, frame)).flatMap((label) =>
@@ -123,6 +123,7 @@ describe('the ring figure', () => {
       ])
     )
     expect(rolesOf(moves)).toHaveLength(2)
+    expect(rolesOf(moves, 'crashed')).toEqual([['3237', 'sending']])
     expect(rolesOf(moves, 'running')).toContainEqual(['12da', 'joined'])
     expect(
       rolesOf(

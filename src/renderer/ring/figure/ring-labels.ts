@@ -138,12 +138,14 @@ function roleOf({ model, frame }: PlacedRing, { node: { id, state }, turn }: Pla
   }
   if (heir?.id === id && !frame.small) return isTight ? 'serves' : 'serves both'
   const move = moves.find((other) => other.isNarrated && (other.to === id || other.from === id))
-  return move === undefined ? null : moveRole(move, id, state === 'running')
+  return move === undefined ? null : moveRole(move, id, state)
 }
 
-/** A node may have finished joining while its keys are still being animated. */
-function moveRole({ cause, ended, from }: MovingArc, id: string, isIn: boolean): string | null {
-  if (from !== id) return cause === 'join' ? (isIn ? 'joined' : 'joining') : ended ? null : 'receiving'
+/** The animation outlasts the transfer, so the node may have finished joining or gone down by now. */
+function moveRole({ cause, ended, from }: MovingArc, id: string, state: PlacedNode['node']['state']): string | null {
+  if (state !== 'running' && state !== 'joining' && state !== 'leaving') return null
+  if (from !== id && state === 'joining') return 'joining'
+  if (from !== id) return cause === 'join' ? 'joined' : ended ? null : 'receiving'
   if (cause === 'leave') return ended ? null : 'leaving'
   return ended ? null : 'sending'
 }
