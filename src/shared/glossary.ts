@@ -16,7 +16,7 @@ const RING = {
   id: { meaning: 'A number that places a node or a key on the ring, usually the hash of its address or name.' },
   position: { meaning: 'Where an id falls on the ring.' },
   hash: {
-    meaning: 'A function (SHA-1 here) that turns a name into an id, so that names spread evenly over the ring.',
+    meaning: 'A function (SHA-256 here) that turns a name into an id, so that names spread evenly over the ring.',
     pattern: 'hash(?:es|ed)?'
   },
   successor: { meaning: 'The next node clockwise.', pattern: 'successors?' },

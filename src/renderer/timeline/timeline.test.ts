@@ -173,10 +173,10 @@ describe('lanes', () => {
       state(1000 + index, node, null, 'joining'),
       state(1050 + index, node, 'joining', 'running')
     ])
-    const { members } = extended(EMPTY_CHRONICLE, [...events, state(40_000, 'd', 'running', 'crashed')])
+    const { members } = extended(EMPTY_CHRONICLE, [...events, state(40_000, 'dddd', 'running', 'crashed')])
     expect(memberMarks(members, scale).map(({ label, status }) => [label, status])).toEqual([
       ['3 nodes', 'running'],
-      ['d', 'crashed']
+      ['dddd', 'crashed']
     ])
   })
 
