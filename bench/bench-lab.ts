@@ -6,9 +6,10 @@ import { type FingerSpan, LIVE_STATES, type NodeView } from '../src/shared/model
 import { foldFingers, sameFingers } from '../src/main/chord/routing/fingers'
 import { sameList } from '../src/main/chord/ring/steps'
 import { Lab } from '../src/main/lab/lab'
-import { DEFAULT_SETTINGS } from '../src/main/lab/create-lab'
+import { DEFAULT_SETTINGS } from '../src/main/lab/settings-store'
 import type { HostConnection } from '../src/main/host/protocol'
 import { WorkerHost } from '../src/main/host/thread/worker-host'
+import { REAL_TIME } from '../src/main/util/timers'
 
 export const PROTO_DIR = join(__dirname, '..', '..', 'proto')
 
@@ -27,6 +28,8 @@ export async function benchLab(replicas = 1): Promise<BenchLab> {
     settings: { ...DEFAULT_SETTINGS, replicas },
     startedAt,
     version: 'bench',
+    timers: REAL_TIME,
+    random: { next: Math.random },
     atMs: () => performance.timeOrigin + performance.now() - startedAt,
     connect: (settings) => (host = new WorkerHost(HOST_ENTRY, { settings, startedAt, protoDir: PROTO_DIR }))
   })

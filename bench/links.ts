@@ -8,6 +8,7 @@ import { RingClient } from '../src/main/rpc/client/client'
 import { SystemClock } from '../src/main/host/system-clock'
 import { LinkTransport } from '../src/main/rpc/link/link-transport'
 import { RingServer } from '../src/main/rpc/server/server'
+import { GRPC_NETWORK } from '../src/main/rpc/link/grpc-network'
 
 /** Medians over all calls of one transport. */
 export interface RoundTrips {
@@ -57,7 +58,7 @@ export async function echoNode(
 ): Promise<{ ref: NodeRef; links: LinkTransport; close(): Promise<void> }> {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   const ref = { id, address: server.address }
-  const links = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock() })
+  const links = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock(), network: GRPC_NETWORK })
   const value = new Uint8Array(valueBytes)
   const version = { wallMs: Date.now(), counter: 0, writer: id }
   const past = { expiresAtMs: 0, deleted: false, operation: id.slice(0, 20), existed: true, partedMs: 0 }

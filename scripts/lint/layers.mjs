@@ -20,7 +20,7 @@ export const MODULES = {
   store: inMain('chord'),
   faults: { ...inMain('chord'), bans: [SYSTEM] },
   rpc: inMain('util chord'),
-  sim: inMain('chord store faults rpc'),
+  sim: inMain('util chord store faults rpc'),
   invariants: inMain(''),
   'model-check': inMain('chord invariants'),
   interop: inMain('chord rpc'),

@@ -9,6 +9,7 @@ import {
 } from '../../shared/limits'
 import { Batcher } from './batcher'
 import type { HostBatch } from './protocol'
+import { REAL_TIME } from '../util/timers'
 
 const A = 'a'.repeat(40)
 const traffic = (): LabEvent => ({ type: 'rpc', from: A, to: A, method: 'ping', startedMs: 0, tookMs: 0, ok: true })
@@ -21,6 +22,7 @@ beforeEach(() => {
   vi.useFakeTimers()
   sent = []
   batcher = new Batcher({
+    timers: REAL_TIME,
     atMs: () => Date.now(),
     collect: () => ({ nodes: [], removed: [], tasks: [], losses: {}, starting: null }),
     send: (batch) => sent.push(batch)

@@ -12,8 +12,10 @@ import {
   ROUTINE_INTERVAL_MS
 } from '../../shared/limits'
 import type { HostBatch, Timed } from './protocol'
+import type { Timers } from '../util/timers'
 
 export interface BatcherOptions {
+  timers: Timers
   /** The current lab time. */
   atMs: () => number
   /** Returns the latest views of everything that changed. Called once per batch. */
@@ -42,7 +44,7 @@ export class Batcher {
   #lastMs = -Infinity
   /** When something other than routine maintenance last happened. */
   #activeAtMs = -Infinity
-  #timer: NodeJS.Timeout | null = null
+  #cancelTimer: (() => void) | null = null
 
   constructor(options: BatcherOptions) {
     this.#options = options
@@ -90,12 +92,12 @@ export class Batcher {
   /** The receiver has acknowledged a batch. */
   taken(): void {
     this.#unacknowledged = Math.max(0, this.#unacknowledged - 1)
-    if (this.#isPending && this.#timer === null && this.#unacknowledged < MAX_UNACKNOWLEDGED) this.#arm()
+    if (this.#isPending && this.#cancelTimer === null && this.#unacknowledged < MAX_UNACKNOWLEDGED) this.#arm()
   }
 
   stop(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer)
-    this.#timer = null
+    this.#cancelTimer?.()
+    this.#cancelTimer = null
   }
 
   /** Timestamps the event in place, since an emitted event belongs to the stream. Returns the timestamp. */
@@ -121,7 +123,7 @@ export class Batcher {
     // Routine events wait to be batched. Others go out once the minimum interval has passed.
     const sinceMs = this.#maxWaitMs === BATCH_INTERVAL_MS ? this.#options.atMs() - this.#lastMs : 0
     const delayMs = Math.max(0, this.#maxWaitMs - sinceMs)
-    this.#timer = setTimeout(() => this.#send(), delayMs)
+    this.#cancelTimer = this.#options.timers.deadline(delayMs, () => this.#send())
   }
 
   #send(): void {

@@ -2,6 +2,7 @@
 import type { Failure, FailureCode } from '../../shared/api/contract'
 import { messageOf } from '../../shared/util/errors'
 import { ChordError, type ChordErrorCode } from '../chord/errors'
+import type { Id } from '../../shared/ids'
 
 export class LabFailure extends Error {
   readonly code: FailureCode
@@ -10,6 +11,16 @@ export class LabFailure extends Error {
     super(message, options)
     this.name = 'LabFailure'
     this.code = code
+  }
+}
+
+/** One node's folder is unusable; the others may be fine. */
+export class FolderFailure extends LabFailure {
+  readonly node: Id
+
+  constructor(node: Id, { code, message, cause }: LabFailure) {
+    super(code, message, { cause })
+    this.node = node
   }
 }
 

@@ -7,7 +7,6 @@ import { ChordError } from '../chord/errors'
 import type { Transport } from '../chord/ports'
 import type { Tracing } from '../chord/tracing'
 import type { Refused } from '../rpc/server/admission'
-import type { CustomPeers } from '../rpc/link/custom-peers'
 import { statusOf } from '../rpc/wire/status'
 import { verifyPeers } from '../rpc/security/peer-verification'
 import type { RpcHandlers } from '../chord/messages'
@@ -16,7 +15,8 @@ export interface HandlerGuardDeps {
   readonly self: NodeRef
   /** Used to verify peers that introduce themselves. */
   readonly transport: Pick<Transport, 'call' | 'isLinked'>
-  readonly customPeers: CustomPeers
+  /** Absent if the node cannot have custom peers. */
+  readonly customPeers: { around(handlers: RpcHandlers): Partial<RpcHandlers> } | undefined
   /** Called for each peer that the ring rejects because it replicates by different rules. */
   refused(one: Refused): void
 }
@@ -40,7 +40,7 @@ export function guardHandlers(
   }
   return {
     ...handlers,
-    ...customPeers.around(handlers),
+    ...customPeers?.around(handlers),
     notify: (request, timeoutMs) => {
       const found = isGenuine(request.node, timeoutMs)
       if (found === true) return notify(request, timeoutMs)

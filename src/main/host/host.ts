@@ -8,7 +8,6 @@ import { MAX_TRAFFIC_PER_BATCH } from '../../shared/limits'
 import { LabFailure, failureOf } from './failure'
 import { keyAnswers } from './keys/queries'
 import { KeyIndex } from './keys/key-index'
-import { labTime } from './lab-time'
 import { Lifecycle } from './lifecycle'
 import { LinkStats } from './metrics/link-stats'
 import { LoadMeter } from './metrics/load-meter'
@@ -27,8 +26,9 @@ import type { CallTrace } from '../chord/tracing'
 import { allowNetworkOf, parseAddress } from '../rpc/security/address'
 import { SystemClock } from './system-clock'
 import type { NodeRef } from '../../shared/model'
-import type { RingServer } from '../rpc/server/server'
+import type { NodeServer } from '../rpc/link/network'
 import { measureLinks, runWorkload } from './load/bench-load'
+import type { Platform } from './platform/platform'
 
 type Handlers = { [O in HostOp]: (request: HostRequest<O>) => Promise<HostResponse<O>> | HostResponse<O> }
 
@@ -48,7 +48,8 @@ const UNFLUSHED: ReadonlySet<HostOp> = new Set([
 export class Host {
   readonly #meter: LoadMeter
   readonly #index: KeyIndex
-  readonly #nodeTable = new NodeTable()
+  readonly #nodeTable: NodeTable
+  readonly #platform: Platform
   readonly #factory: NodeFactory
   readonly #reporter: Reporter
   readonly #lifecycle: Lifecycle
@@ -61,13 +62,18 @@ export class Host {
   #lookups = 0
 
   /** `onEvent` receives each node event before the lab does. */
-  constructor(options: HostOptions, send: (batch: HostBatch) => void, onEvent: (event: NodeEvent) => void = () => {}) {
-    const atMs = labTime(options)
-    this.#atMs = atMs
+  constructor(
+    platform: Platform,
+    options: HostOptions,
+    send: (batch: HostBatch) => void,
+    onEvent: (event: NodeEvent) => void = () => {}
+  ) {
+    const { timers } = (this.#platform = platform)
+    const atMs = (this.#atMs = platform.labTime(options))
     const { settings, isExtra } = options
-    const clock = new SystemClock()
-    const nodeTable = this.#nodeTable
-    this.#meter = new LoadMeter(atMs)
+    const clock = new SystemClock(timers)
+    const nodeTable = (this.#nodeTable = new NodeTable(platform.maxNodes))
+    this.#meter = new LoadMeter(atMs, timers)
     this.#index = new KeyIndex({ space: idSpace(settings.bits), wall: () => clock.wall(), atMs, forgets: isExtra })
     this.#tasks = new BulkTasks({
       atMs,
@@ -85,6 +91,7 @@ export class Host {
       this.#reporter.onEvent(event, trace)
     }
     this.#factory = new NodeFactory({
+      platform,
       settings,
       startedAt: options.startedAt,
       clock,
@@ -106,8 +113,15 @@ export class Host {
     const linkStats = this.#linkStats
     const replicas = (): number => this.#factory.settings.replicas ?? 1
     const counts = { nodeTable, index, meter, linkStats, replicas }
-    this.#reporter = new Reporter({ ...counts, atMs, clockAtMs, takeTasks, takeHeld, send })
-    this.#lifecycle = new Lifecycle({ nodeTable, factory: this.#factory, reporter: this.#reporter, index, atMs })
+    this.#reporter = new Reporter({ ...counts, timers, atMs, clockAtMs, takeTasks, takeHeld, send })
+    this.#lifecycle = new Lifecycle({
+      platform,
+      nodeTable,
+      factory: this.#factory,
+      reporter: this.#reporter,
+      index,
+      atMs
+    })
     this.#requests = new UserRequests({
       hash: (key) => this.#factory.hash(key),
       atMs,
@@ -130,7 +144,7 @@ export class Host {
   }
 
   /** Adds a node whose server and store the caller has created. The caller also joins it to the ring. */
-  adopt(server: RingServer, self: NodeRef, deps: PerNodeDeps): RunningNode {
+  adopt(server: NodeServer, self: NodeRef, deps: PerNodeDeps): RunningNode {
     return this.#lifecycle.adopt(server, self, deps)
   }
 
@@ -302,12 +316,13 @@ export class Host {
       },
       workload: (request) =>
         runWorkload(request, {
+          now: this.#atMs,
           put: (key, value) => this.#requestOf(null).put(key, value, 0),
           get: (key) => this.#requestOf(null).get(key)
         }),
       ringLink: async ({ count }) => {
         const running = [...nodeTable.entries].flatMap(({ running: up }) => (up === null ? [] : [up]))
-        return { oneUs: await measureLinks(running, count) }
+        return { oneUs: await measureLinks(running, count, { now: this.#atMs, random: this.#platform.random }) }
       }
     }
   }

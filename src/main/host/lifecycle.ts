@@ -8,7 +8,7 @@ import type { LabSettings, NodeRef, NodeView } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
 import type { LeaveOptions } from '../chord/replication/decommission'
-import type { RingServer } from '../rpc/server/server'
+import type { NodeServer } from '../rpc/link/network'
 import { failureOf, LabFailure } from './failure'
 import type { KeyIndex } from './keys/key-index'
 import type { NodeFactory, PerNodeDeps } from './node-factory'
@@ -21,7 +21,7 @@ import type { RunningNode } from './running-node'
 import { type StartingNode, Startup } from './startup'
 import { CommandQueues } from './command-queue'
 import { withTimeout } from '../chord/timers'
-import { REAL_TIMER } from './real-timer'
+import type { Platform } from './platform/platform'
 
 /** Timeouts for a leave, and for a joining node to become ready. */
 const LEAVE_TIMEOUT_MS = 10_000
@@ -33,6 +33,7 @@ const CLOSE_BOUND_MS = 200
 const STOP_ALL_BOUND_MS = 1200
 
 export interface LifecycleDeps {
+  platform: Platform
   nodeTable: NodeTable
   factory: NodeFactory
   reporter: Reporter
@@ -128,14 +129,14 @@ export class Lifecycle {
       })
       const up = this.#bringUp(entry)
       // A paused ring repairs nothing: the node's dead incarnation may hold its position until the clock resumes.
-      await (factory.clock.paused ? withTimeout(REAL_TIMER, up, PAUSED_BOUND_MS) : up)
+      await (factory.clock.paused ? withTimeout(this.#deps.platform.timers, up, PAUSED_BOUND_MS) : up)
       return reporter.view(entry)
     })
   }
 
   /** Lists a node whose server the caller has bound. The caller also joins it to the ring. */
-  adopt(server: RingServer, ref: NodeRef, deps: PerNodeDeps): RunningNode {
-    const entry = new NodeEntry(ref, server.port, this.#deps.atMs())
+  adopt(server: NodeServer, ref: NodeRef, deps: PerNodeDeps): RunningNode {
+    const entry = new NodeEntry(ref, server.port, this.#deps.atMs(), this.#deps.platform.random)
     this.#insert(entry)
     const running = this.#deps.factory.assemble(server, ref, deps)
     this.#mount(entry, running)
@@ -178,7 +179,7 @@ export class Lifecycle {
 
   /** Lists a node that is down. */
   recall(node: DeadNode): void {
-    this.#insert(NodeEntry.dead(node))
+    this.#insert(NodeEntry.dead(node, this.#deps.platform.random))
   }
 
   /** Stops and removes all nodes, and applies new settings. Resolves when their folders are released. */
@@ -220,7 +221,7 @@ export class Lifecycle {
       factory.data?.release(one.id, closed)
       return closed
     })
-    await withTimeout(REAL_TIMER, Promise.all(closing), STOP_ALL_BOUND_MS)
+    await withTimeout(this.#deps.platform.timers, Promise.all(closing), STOP_ALL_BOUND_MS)
     // Node.js crashes if a thread exits while a connection is still being read.
     for (const one of running) one.breakOff()
     for (const entry of nodeTable.entries) {
@@ -241,14 +242,14 @@ export class Lifecycle {
   /** Creates the server and the entry of a new node. Locks the node's queue, which the caller must unlock. */
   async #prepare(queues: CommandQueues, id: Id | null, port: number, machine?: string): Promise<StartingNode> {
     const ofId = id === null ? undefined : await queues.begin(id)
-    let server: RingServer | null = null
+    let server: NodeServer | null = null
     let unlock = ofId
     try {
       if (id !== null && this.#deps.nodeTable.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
       server = await queues.run.unlessOver(this.#bind(id, port), (late) => late.crash())
       const ref = { id: id ?? this.#deps.factory.hash(server.address), address: server.address }
       unlock ??= await queues.begin(ref.id)
-      const entry = new NodeEntry(ref, server.port, this.#deps.atMs())
+      const entry = new NodeEntry(ref, server.port, this.#deps.atMs(), this.#deps.platform.random)
       entry.machine = machine
       this.#insert(entry)
       const folder: StartingNode['folder'] = { isNew: false, errors: [] }
@@ -265,7 +266,7 @@ export class Lifecycle {
     }
   }
 
-  #bind(id: Id | null, port: number): Promise<RingServer> {
+  #bind(id: Id | null, port: number): Promise<NodeServer> {
     const { factory, nodeTable } = this.#deps
     if (port !== 0) return factory.bind(port)
     return factory.bindAny(
@@ -297,7 +298,7 @@ export class Lifecycle {
   async #install(
     queues: CommandQueues,
     entry: NodeEntry,
-    server: RingServer,
+    server: NodeServer,
     folder?: StartingNode['folder']
   ): Promise<void> {
     const { factory } = this.#deps
@@ -376,6 +377,6 @@ export class Lifecycle {
   async #serving(running: RunningNode): Promise<void> {
     const ready = running.node.ready()
     if (this.#deps.factory.clock.paused) return void ready.catch(() => undefined)
-    await withTimeout(REAL_TIMER, ready, READY_TIMEOUT_MS)
+    await withTimeout(this.#deps.platform.timers, ready, READY_TIMEOUT_MS)
   }
 }

@@ -1,5 +1,4 @@
 /** A node's entry in the host's node table: the state that the observer sees, whether the node is up or down. */
-import { randomUUID } from 'node:crypto'
 import type { RpcRow } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
@@ -9,6 +8,8 @@ import { MemoryDurableState } from '../chord/services/durable-state'
 import type { DeadNode } from './protocol'
 import { RingBuffer } from '../util/ring-buffer'
 import type { RunningNode } from './running-node'
+import type { Random } from '../chord/ports'
+import { randomUuid } from './trace-ids'
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
@@ -34,7 +35,7 @@ export class NodeEntry {
   /** Live keys in its folder; undefined if it does not store keys on disk. */
   savedKeys: number | undefined
   /** Lets the durable state of services survive a crash when the node has no disk. */
-  readonly durableState = new MemoryDurableState(randomUUID())
+  readonly durableState: MemoryDurableState
   /** Its machine, if that has several virtual nodes. */
   machine: string | undefined
   #beliefs: Beliefs
@@ -46,7 +47,8 @@ export class NodeEntry {
   #rpcs = 0
   readonly #recent = new RingBuffer<RpcEvent>(RECENT_RPCS)
 
-  constructor(ref: NodeRef, port: number, atMs: number) {
+  constructor(ref: NodeRef, port: number, atMs: number, random: Random) {
+    this.durableState = new MemoryDurableState(randomUuid(random))
     this.ref = ref
     this.port = port
     this.sinceMs = atMs
@@ -55,8 +57,8 @@ export class NodeEntry {
   }
 
   /** Creates the entry of a down node from external data. */
-  static dead(node: DeadNode): NodeEntry {
-    const entry = new NodeEntry({ id: node.id, address: node.address }, node.port, node.startedAtMs)
+  static dead(node: DeadNode, random: Random): NodeEntry {
+    const entry = new NodeEntry({ id: node.id, address: node.address }, node.port, node.startedAtMs, random)
     const { predecessor, successors, fingers } = node
     entry.state = node.state
     entry.sinceMs = node.sinceMs

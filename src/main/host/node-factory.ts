@@ -1,5 +1,4 @@
 /** Creates nodes: binds their servers and assembles them with the settings, clock and faults that they share. */
-import { isDeepStrictEqual } from 'node:util'
 import { type Id, type IdSpace, idSpace } from '../../shared/ids'
 import type { NodeEvent } from '../../shared/events'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
@@ -8,24 +7,25 @@ import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
 import { FaultTable } from '../faults/table'
 import type { SystemClock } from './system-clock'
-import type { CallTrace } from '../chord/tracing'
-import { RingServer } from '../rpc/server/server'
+import type { CallTrace, Numbers } from '../chord/tracing'
+import type { NodeServer } from '../rpc/link/network'
 import type { ManagedStore } from '../store/managed-store'
 import type { FolderOptions } from '../store/recovery'
-import { DataFolder } from './data/data-folder'
-import { Enrollment } from './remote/enrollment'
+import type { DataFolder } from './data/data-folder'
+import type { Enrollment } from './remote/enrollment'
 import { failureOf, LabFailure } from './failure'
 import { hasherOf, machineDigits } from '../rpc/wire/hash'
 import type { HttpPorts, RingCredentials } from './protocol'
 import type { KeyIndex } from './keys/key-index'
 import { type NodeDeps, RunningNode } from './running-node'
 import { processNumbers } from './trace-ids'
-import { SecureRandom } from './secure-random'
+import type { Platform } from './platform/platform'
 
 /** How many system-assigned ports to try before giving up on finding one that no listed node has. */
 const PORTS_TRIED = 32
 
 export interface NodeFactoryDeps {
+  platform: Platform
   settings: LabSettings
   /** Distinguishes this lab's machines from those of other labs. */
   startedAt: number
@@ -56,8 +56,7 @@ export type PerNodeDeps = Pick<NodeDeps, 'store' | 'durableState' | 'credentials
 export class NodeFactory {
   readonly clock: SystemClock
   readonly faults: FaultTable
-  readonly #random = new SecureRandom()
-  readonly #numbers = processNumbers(this.#random)
+  readonly #numbers: Numbers
   readonly #deps: NodeFactoryDeps
   settings: LabSettings
   #space: IdSpace
@@ -66,11 +65,11 @@ export class NodeFactory {
   #folder: DataFolder | null = null
   #inMemory: boolean
   httpPorts: HttpPorts = { all: 0, own: [] }
-  #credentials: RingCredentials | undefined
   #enrollment: Enrollment | null = null
 
   constructor(deps: NodeFactoryDeps) {
     this.#deps = deps
+    this.#numbers = processNumbers(deps.platform.random)
     this.clock = deps.clock
     this.faults = new FaultTable(deps.clock)
     this.settings = deps.settings
@@ -95,18 +94,16 @@ export class NodeFactory {
   /** Sets the attached ring that new nodes enroll in, and the credentials that the lab presents to it. */
   setRing(others: readonly NodeRef[], credentials: RingCredentials | undefined): void {
     const nodes = others.map(({ address }) => address)
-    if (credentials === undefined) this.#enrollment = null
-    else if (this.#enrollment !== null && isDeepStrictEqual(credentials, this.#credentials))
-      this.#enrollment.nodes = nodes
-    else this.#enrollment = new Enrollment(nodes, credentials)
-    this.#credentials = credentials
+    const { enroll } = this.#deps.platform
+    this.#enrollment =
+      credentials === undefined || enroll === undefined ? null : enroll(nodes, credentials, this.#enrollment)
   }
 
   /** Binds a server. Throws LabFailure `conflict` when the port is in use. */
-  async bind(port: number): Promise<RingServer> {
+  async bind(port: number): Promise<NodeServer> {
     const enrolled = await this.#enrollment?.nextCredentials()
     try {
-      return await RingServer.bind({ space: this.#space, port, ...enrolled })
+      return await this.#deps.platform.network.listen({ space: this.#space, port, ...enrolled })
     } catch (cause) {
       if (cause instanceof LabFailure) throw cause
       const error = ChordError.from(cause)
@@ -118,8 +115,8 @@ export class NodeFactory {
    * Binds a server to a system-assigned port. A down node keeps its port because it may restart, so if the system picks
    * such a port (`isTaken`), this tries again.
    */
-  async bindAny(isTaken: (server: RingServer) => boolean): Promise<RingServer> {
-    const refused: RingServer[] = []
+  async bindAny(isTaken: (server: NodeServer) => boolean): Promise<NodeServer> {
+    const refused: NodeServer[] = []
     try {
       while (refused.length < PORTS_TRIED) {
         const server = await this.bind(0)
@@ -136,9 +133,10 @@ export class NodeFactory {
   /** The data folder, opened on first use; null if nodes are not saved. Throws LabFailure. */
   async dataFolder(): Promise<DataFolder | null> {
     const { dataDir, isExtra } = this.#deps
-    if (dataDir == null || this.#inMemory) return null
+    const { disk } = this.#deps.platform
+    if (disk === undefined || dataDir == null || this.#inMemory) return null
     if (this.#opening === null) {
-      this.#opening = isExtra ? Promise.resolve(DataFolder.shared(dataDir)) : DataFolder.open(dataDir, this.settings)
+      this.#opening = isExtra ? Promise.resolve(disk.shared(dataDir)) : disk.open(dataDir, this.settings)
       this.#opening.then(
         (opened) => (this.#folder = opened),
         // The cause may be gone by the next attempt.
@@ -161,17 +159,17 @@ export class NodeFactory {
   }
 
   /** Assembles a node from its server and its store. */
-  assemble(server: RingServer, self: NodeRef, perNode: PerNodeDeps): RunningNode {
+  assemble(server: NodeServer, self: NodeRef, perNode: PerNodeDeps): RunningNode {
     const { settings, clock, faults } = this
     const deps = this.#deps
     const space = this.#space
     const hash = this.#hasher
-    const random = this.#random
+    const { platform } = deps
     const numbers = this.#numbers
     const { index, emit, moved, servicesChanged, torusToken, isOurs: isObserved } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
     const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf }
-    const shared = { space, hash, settings, clock, random, numbers, faults, index, ...outside }
+    const shared = { space, hash, settings, clock, platform, numbers, faults, index, ...outside }
     const machine = machineDigits(deps.startedAt, perNode.machine)
     return new RunningNode({ ...shared, ...perNode, machine }, server, self)
   }

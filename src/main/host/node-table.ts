@@ -1,6 +1,5 @@
 /** A host's nodes, up and down, by id. Also picks the origin of a request and the contacts of a joining node. */
 import type { Id } from '../../shared/ids'
-import { MAX_NODES } from '../../shared/limits'
 import { LIVE_STATES, type NodeRef } from '../../shared/model'
 import type { ChordNode } from '../chord/node'
 import { LabFailure } from './failure'
@@ -20,6 +19,11 @@ export class NodeTable {
   otherPorts: readonly number[] = []
   #origins: NodeEntry[] | null = null
   #nextOrigin = 0
+  readonly #maxNodes: number
+
+  constructor(maxNodes: number) {
+    this.#maxNodes = maxNodes
+  }
 
   get entries(): IterableIterator<NodeEntry> {
     return this.#byId.values()
@@ -59,8 +63,8 @@ export class NodeTable {
   /** Throws LabFailure when the id is taken or the list is full. */
   insert(entry: NodeEntry): void {
     if (this.#byId.has(entry.id)) throw new LabFailure('conflict', `duplicate id: ${entry.id}`)
-    if (this.#byId.size >= MAX_NODES)
-      throw new LabFailure('conflict', `too many nodes: ${this.#byId.size + 1} (limit ${MAX_NODES})`)
+    if (this.#byId.size >= this.#maxNodes)
+      throw new LabFailure('conflict', `too many nodes: ${this.#byId.size + 1} (limit ${this.#maxNodes})`)
     this.#byId.set(entry.id, entry)
     this.#addresses.add(entry.ref.address)
   }

@@ -15,12 +15,14 @@ import type { NodeEntry } from './node-entry'
 import { Batcher } from './batcher'
 import type { HostBatch } from './protocol'
 import type { NodeTable } from './node-table'
+import { every, type Timers } from '../util/timers'
 
 const SECOND_MS = 1000
 /** Event loop lag above this triggers a batch. */
 const LATE_MS = 50
 
 export interface ReporterDeps {
+  timers: Timers
   nodeTable: NodeTable
   index: KeyIndex
   meter: LoadMeter
@@ -45,12 +47,12 @@ export class Reporter {
   readonly #dirty = new Set<NodeEntry>()
   #removed: Id[] = []
   #starting: HostBatch['starting'] = null
-  #ticker: NodeJS.Timeout | null = null
+  #cancelTicker: (() => void) | null = null
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps
-    const { atMs, send } = deps
-    this.batcher = new Batcher({ atMs, send, collect: () => this.#collect() })
+    const { timers, atMs, send } = deps
+    this.batcher = new Batcher({ timers, atMs, send, collect: () => this.#collect() })
   }
 
   /** The entry as the lab sees it. */
@@ -84,7 +86,11 @@ export class Reporter {
 
   /** An entry was added to the table. */
   inserted(entry: NodeEntry): void {
-    this.#ticker ??= setInterval(() => this.#tick(), SECOND_MS)
+    this.#cancelTicker ??= every(
+      SECOND_MS,
+      () => this.#tick(),
+      (ms, task) => this.#deps.timers.deadline(ms, task)
+    )
     this.touch(entry)
   }
 
@@ -198,8 +204,8 @@ export class Reporter {
   }
 
   #stopTicking(): void {
-    if (this.#ticker !== null) clearInterval(this.#ticker)
-    this.#ticker = null
+    this.#cancelTicker?.()
+    this.#cancelTicker = null
   }
 
   #tick(): void {

@@ -1,4 +1,4 @@
-/** A running node: the protocol core with its own gRPC server, links and store. */
+/** A running node: the protocol core with its own server, links and store. */
 import type { NodeEvent } from '../../shared/events'
 import type { PingView } from '../../shared/api/fault'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
@@ -7,27 +7,24 @@ import type { LabSettings, NodeRef, ForeignNodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { NodeOptions } from '../chord/environment'
 import { ChordNode } from '../chord/node'
-import type { DurableState, Clock, Handler, Random, Transport } from '../chord/ports'
+import type { DurableState, Clock, Handler, Transport } from '../chord/ports'
 import type { CallTrace, Numbers } from '../chord/tracing'
 import { faultyHandler, FaultyClock } from '../faults/faulty-node'
 import { faultyTransport } from '../faults/faulty-transport'
 import type { FaultTable } from '../faults/table'
 import type { Credentials } from '../rpc/security/credentials'
 import { LinkTransport } from '../rpc/link/link-transport'
-import type { RingServer } from '../rpc/server/server'
+import type { NodeServer } from '../rpc/link/network'
 import { statusOf } from '../rpc/wire/status'
-import type { TorusMethods } from '../rpc/server/torus-service'
 import type { ManagedStore } from '../store/managed-store'
 import { MemoryStore } from '../store/memory-store'
-import { TorusFacade } from '../interop/torus/facade'
-import { unsupportedMethods } from '../interop/torus/unsupported'
 import { guardHandlers } from './handler-guards'
 import { hashId } from '../rpc/wire/hash'
 import type { KeyIndex } from './keys/key-index'
 import { Lifetime } from './lifetime'
 import { StoreListener } from './keys/store-listener'
 import { rejectionLog } from './rejection-log'
-import { STORED } from './keys/store-budget'
+import type { ForeignAdapter, Platform } from './platform/platform'
 
 const ROUND_TRIP_TIMEOUT_MS = 5000
 
@@ -38,7 +35,7 @@ export interface NodeDeps {
   hash?: (text: string) => Id
   settings: LabSettings
   clock: Clock
-  random: Random
+  platform: Platform
   faults: FaultTable
   index: KeyIndex
   /** Emits a node's event. For a finished call, `trace` is the data that travelled with it. */
@@ -74,7 +71,7 @@ export class RunningNode {
   readonly node: ChordNode
   /** Reports the store's contents to the key index. */
   readonly records: StoreListener
-  readonly #server: RingServer
+  readonly #server: NodeServer
   readonly #links: LinkTransport
   /** The call paths without and with fault injection. */
   readonly #direct: CallPaths
@@ -83,54 +80,55 @@ export class RunningNode {
   readonly #handler: Handler
   readonly #endFaults: () => void
   readonly #faults: FaultTable
-  readonly #torus: TorusFacade
+  readonly #foreign: ForeignAdapter | undefined
+  readonly #clock: Clock
   /** Lasts from the node's start until it halts. */
   readonly lifetime = new Lifetime()
   readonly #isObserved: (address: string) => boolean
-  readonly #httpPortOf: (node: Id) => number
   #silent = false
 
   /** Assembles a node on a bound server, which starts serving. The node has not joined a ring yet. */
-  constructor(deps: NodeDeps, server: RingServer, self: NodeRef) {
-    const { space, settings, clock, random, faults } = deps
+  constructor(deps: NodeDeps, server: NodeServer, self: NodeRef) {
+    const { space, settings, clock, platform, faults } = deps
+    const { network, random, budget } = platform
     const hash = deps.hash ?? ((text: string) => hashId(space, text))
-    // Torus nodes have 160-bit ids, so they cannot be on any other ring.
-    const speaksTorus = space.bits === 160
     // Ignore events that a node emits after it has stopped.
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
       if (this.#silent) return
-      if (event.type === 'served-changed' && speaksTorus) this.#torus.servedChanged()
+      if (event.type === 'served-changed') this.#foreign?.servedChanged()
       if (event.type === 'view-changed' || event.type === 'view-ended' || event.type === 'served-changed')
         this.records.countOwned(this.node.views())
       deps.emit(event, trace)
     }
     this.#server = server
-    this.#httpPortOf = deps.httpPortOf ?? (() => 0)
+    this.#clock = clock
     this.#faults = faults
     this.#isObserved = deps.isObserved ?? (() => true)
     this.#links = new LinkTransport({
       self,
       space,
       clock,
+      network,
       credentials: deps.credentials,
       tick: () => this.node.tick(),
       onBytes: deps.moved ?? (() => undefined)
     })
     const { index, store = new MemoryStore() } = deps
-    this.records = new StoreListener(store, self.id, index, STORED, (keyId) => this.#onSentToRemote(keyId))
-    this.#torus = new TorusFacade({
+    this.records = new StoreListener(store, self.id, index, budget, (keyId) => this.#onSentToRemote(keyId))
+    const { torusToken, credentials } = deps
+    const foreign = platform.foreignAdapter?.({
       self,
-      successors: settings.successors,
-      token: deps.torusToken ?? deps.credentials?.token ?? '',
-      credentials: deps.credentials,
+      settings,
+      links: this.#links,
+      store,
+      clock,
       hash,
-      wall: () => clock.wall(),
-      onUnnamedValues: (facade) => (store.beside = facade)
+      torusToken,
+      credentials
     })
-    if (speaksTorus) this.#links.others.add(this.#torus.translator(this.#links))
+    this.#foreign = foreign
     const refused = rejectionLog(self.id, clock, emit)
     this.#transport = faultyTransport(this.#links, { self, faults, clock, emit })
-    const { customPeers } = this.#links
     this.node = new ChordNode(optionsOf(deps, self), {
       transport: this.#transport,
       // The network keeps real time; the node keeps its own.
@@ -143,8 +141,8 @@ export class RunningNode {
       emit,
       onCall: emit,
       gate: (handlers, tracing) =>
-        guardHandlers(handlers, tracing, { self, transport: this.#links, customPeers, refused }),
-      ...(speaksTorus ? { giveAhead: (to, arc, onAnswer) => this.#torus.giveAhead(to, arc, onAnswer) } : {}),
+        guardHandlers(handlers, tracing, { self, transport: this.#links, customPeers: foreign, refused }),
+      ...(foreign?.giveAhead === undefined ? {} : { giveAhead: foreign.giveAhead }),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })
     server.onRefused = refused
@@ -156,38 +154,22 @@ export class RunningNode {
     this.#choose()
     this.#endFaults = faults.onQuietChange(() => this.#choose())
     server.serve(this.#handler, this.#links)
-    server.serveTorus(speaksTorus ? this.#torusMethods(deps.index) : unsupportedMethods(space.bits))
+    const httpPort = (): number => deps.httpPortOf?.(self.id) ?? 0
+    const served = { node: this.node, handler: this.#handler, store: this.records.store, index, httpPort }
+    if (foreign !== undefined) server.serveTorus?.(foreign.torusMethods(served))
   }
 
   /** The foreign nodes among `ids`. */
   foreignAmong(ids: readonly Id[]): ForeignNodeRef[] {
-    const custom = this.#links.customPeers.all().map((node): ForeignNodeRef => ({ ...node, kind: 'own' }))
-    const torus = this.#torus.detection.all().map((node): ForeignNodeRef => ({ ...node, kind: 'torus' }))
-    return [...custom, ...torus].filter(({ id }) => ids.includes(id))
+    return this.#foreign?.all().filter(({ id }) => ids.includes(id)) ?? []
   }
 
   /** The address of a node that holds the key's range or a replica of it, and that the index does not track. */
   #onSentToRemote(keyId: Id): string | null {
     return this.node.replicaAddressOf(
       keyId,
-      (address) =>
-        !this.#isObserved(address) || this.#links.customPeers.knows(address) || this.#torus.detection.isTorus(address)
+      (address) => !this.#isObserved(address) || this.#foreign?.knows(address) === true
     )
-  }
-
-  #torusMethods(index: KeyIndex): TorusMethods {
-    return this.#torus.methods({
-      handler: this.#handler,
-      store: this.records.store,
-      fingers: () => this.node.beliefs().fingers,
-      predecessor: () => this.node.beliefs().predecessor,
-      servedFrom: () => this.node.beliefs().servedFrom,
-      copies: () => this.node.copies,
-      leaves: () => this.node.state === 'leaving',
-      keyCount: () => index.ownedBy(this.id),
-      copyCount: () => index.heldBy(this.id) - index.ownedBy(this.id),
-      httpPort: () => this.#httpPortOf(this.id)
-    })
   }
 
   get id(): Id {
@@ -201,12 +183,12 @@ export class RunningNode {
 
   /** Pings another node the way the protocol would. */
   async ping(to: NodeRef, timeoutMs: number): Promise<PingView> {
-    const startedMs = performance.now()
+    const startedMs = this.#clock.now()
     const error = await this.node.ping(to, timeoutMs).then(
       () => null,
       (cause: unknown) => ChordError.from(cause).code
     )
-    return { tookMs: performance.now() - startedMs, error }
+    return { tookMs: this.#clock.now() - startedMs, error }
   }
 
   /** Whether a link to the other node is open. */
@@ -240,7 +222,7 @@ export class RunningNode {
     this.resume()
     this.#endFaults()
     this.#faults.heldMessages.forget(this.id)
-    this.#torus.close()
+    this.#foreign?.close()
   }
 
   /** Stops the protocol; waiters fail with `reason`. The server still accepts connections. */

@@ -1,5 +1,6 @@
-/** The clock of real nodes: Node.js timers, with protocol time that the lab can slow down or pause. */
+/** The clock of a host's nodes: the platform's timers, with protocol time that the lab can slow down or pause. */
 import type { Cancel, Clock } from '../chord/ports'
+import { REAL_TIME, type Timers } from '../util/timers'
 
 interface Task {
   readonly run: () => void
@@ -15,7 +16,7 @@ interface Slot {
   /** Null for a task that has run or was cancelled. */
   readonly tasks: ((() => void) | null)[]
   left: number
-  readonly timer: NodeJS.Timeout
+  readonly cancel: Cancel
 }
 
 /**
@@ -38,6 +39,11 @@ export class SystemClock implements Clock {
   readonly #slots = new Map<number, Slot>()
   #currentRate = 1
   #isPaused = false
+  readonly #timers: Timers
+
+  constructor(timers = REAL_TIME) {
+    this.#timers = timers
+  }
 
   get rate(): number {
     return this.#currentRate
@@ -48,11 +54,11 @@ export class SystemClock implements Clock {
   }
 
   now(): number {
-    return performance.now()
+    return this.#timers.now()
   }
 
   wall(): number {
-    return Date.now()
+    return this.#timers.wall()
   }
 
   schedule(delayMs: number, run: () => void): Cancel {
@@ -86,8 +92,7 @@ export class SystemClock implements Clock {
       task.run()
     }
     if (this.#currentRate === 1 && task.leftMs === 0) {
-      const immediate = setImmediate(run)
-      task.disarm = () => clearImmediate(immediate)
+      task.disarm = this.#timers.soon(run)
       return
     }
     task.disarm = this.#after(Math.max(TICK_MS, task.leftMs) / this.#currentRate, run)
@@ -96,8 +101,7 @@ export class SystemClock implements Clock {
   #after(delayMs: number, task: () => void): Cancel {
     const gridMs = GRIDS_MS.find((step) => delayMs >= MIN_STEPS * step)
     if (gridMs !== undefined) return this.#onGrid(Math.ceil((this.now() + delayMs) / gridMs) * gridMs, task)
-    const timer = setTimeout(task, delayMs)
-    return () => clearTimeout(timer)
+    return this.#timers.deadline(delayMs, task)
   }
 
   #onGrid(atMs: number, task: () => void): Cancel {
@@ -109,7 +113,7 @@ export class SystemClock implements Clock {
       slot.tasks[index] = null
       if (--slot.left > 0) return
       // An empty slot would keep an idle process alive.
-      clearTimeout(slot.timer)
+      slot.cancel()
       this.#slots.delete(atMs)
     }
   }
@@ -123,7 +127,7 @@ export class SystemClock implements Clock {
         task?.()
       })
     }
-    const slot = { tasks, left: 0, timer: setTimeout(end, Math.ceil(atMs - this.now())) }
+    const slot = { tasks, left: 0, cancel: this.#timers.deadline(Math.ceil(atMs - this.now()), end) }
     this.#slots.set(atMs, slot)
     return slot
   }

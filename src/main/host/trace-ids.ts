@@ -1,4 +1,4 @@
-/** Generates trace and call ids that are unlikely to collide with those of another process. */
+/** Generates ids of traces, calls and disks that are unlikely to collide with those of another process. */
 import type { Random } from '../chord/ports'
 import type { Numbers } from '../chord/tracing'
 
@@ -11,4 +11,9 @@ export function processNumbers(random: Random): Numbers {
   const first = Math.floor(random.next() * DRAWN) * COUNTED
   let count = 0
   return () => first + (++count % COUNTED)
+}
+
+/** A version 4 UUID. */
+export function randomUuid(random: Random): string {
+  return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replace(/x/g, () => Math.floor(random.next() * 16).toString(16))
 }

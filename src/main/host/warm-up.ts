@@ -1,6 +1,7 @@
 /** Warms up a host thread, so that the user's first ring starts quickly. */
 import { Host } from './host'
 import type { HostOptions } from './protocol'
+import { SYSTEM } from './platform/system'
 
 const NODES = 3
 const KEYS = 20
@@ -10,7 +11,7 @@ const KEYS = 20
  * cold thread, the first ring takes twice as long as the second.
  */
 export async function warmUp(options: HostOptions): Promise<void> {
-  const host: Host = new Host({ ...options, dataDir: null }, () => host.taken())
+  const host: Host = new Host(SYSTEM, { ...options, dataDir: null }, () => host.taken())
   try {
     await host.call('start', { count: NODES, ids: [] })
     const value = { encoding: 'utf8' as const, data: 'warm-up' }

@@ -1,4 +1,4 @@
-/** Builds a lab. The desktop app, the command line and the tests all use this. */
+/** Builds a lab on gRPC, for the desktop app, the command line and tests. */
 import { join } from 'node:path'
 import { version } from '../../../package.json'
 import type { LabSettings } from '../../shared/model'
@@ -9,9 +9,13 @@ import type { NodeProgram } from '../host/remote/child-process'
 import { threadsFor } from '../host/pool/thread-count'
 import { Lab } from './lab'
 import type { TextReader } from './import/reader'
-import { inMemorySettings, openSettings, withCopies } from './settings-file'
-
-export const DEFAULT_SETTINGS: LabSettings = { successors: 8, stabilizeIntervalMs: 2000, bits: 160 }
+import { openSettings } from './settings-file'
+import { initialSettings, inMemorySettings, withCopies } from './settings-store'
+import { SecureRandom } from '../host/platform/secure-random'
+import { readCertificate } from '../rpc/security/certificate-folder'
+import { REAL_TIME } from '../util/timers'
+import { ForeignNodeMonitor } from './health/foreign-nodes'
+import { SavedRecordings } from './history/saved-recordings'
 
 export interface CreateLabOptions {
   /** Creates the nodes' host: in a worker thread (`WorkerHost`) or in this thread (`InlineHost`). */
@@ -56,20 +60,24 @@ export function createLab(options: CreateLabOptions): Lab {
   } = options
   const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder)
   const settingsFile = options.replicas === undefined ? opened : withCopies(opened, options.replicas)
-  const { stabilizeIntervalMs, rpcTimeoutMs, replicas } = settingsFile.view().kept
   const start = labStart()
   const { startedAt } = start
   const atMs = labTime(start)
   const wanted = (): number | 'auto' | undefined =>
     threads === 'auto' ? settingsFile.view().kept.threads || 'auto' : threads
+  const recordDir = settingsFolder === undefined ? null : join(settingsFolder, 'record')
   return new Lab({
-    settings: { ...DEFAULT_SETTINGS, stabilizeIntervalMs, rpcTimeoutMs, replicas, ...settings },
+    settings: initialSettings(settingsFile, settings),
     settingsFile,
     reader,
     forker,
-    recordDir: settingsFolder === undefined ? undefined : join(settingsFolder, 'record'),
-    scenarioDir: join(protoDir, '..', 'resources', 'scenarios'),
-    torusToken,
+    timers: REAL_TIME,
+    random: new SecureRandom(),
+    system: {
+      readCertificate,
+      monitorForeignNodes: (model) => new ForeignNodeMonitor(model, torusToken),
+      savedRecordings: (model, queryKeys) => new SavedRecordings(recordDir, model, startedAt, queryKeys)
+    },
     startedAt,
     version,
     atMs,

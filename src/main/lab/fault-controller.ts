@@ -42,7 +42,7 @@ export class FaultController {
     this.#model = model
     this.#host = host
     this.#schedule = new FaultSchedule({
-      clock: { deadline: timer },
+      clock: { deadline: (ms, task) => model.timers.background(ms, task) },
       atMs: model.atMs,
       changed: () => {
         this.#publish()
@@ -299,10 +299,4 @@ function eventOf(phase: 'set' | 'began' | 'ended' | 'cleared', { fault, group, t
   const text = faultWords(what, nodeLabel)
   const nodes = isLinkFault(what) && nodesOf(what).length > 8 ? [] : [...nodesOf(what)]
   return { type: 'fault', phase, fault, group, title, kind: what.kind, text, nodes } as const
-}
-
-function timer(delayMs: number, task: () => void): () => void {
-  const handle = setTimeout(task, delayMs)
-  handle.unref()
-  return () => clearTimeout(handle)
 }

@@ -4,17 +4,30 @@ import { failureOf } from '../host/failure'
 import type { HostConnection } from '../host/protocol'
 import { Exclusive } from './exclusive'
 import { FaultController } from './fault-controller'
-import { Recordings } from './history/recordings'
-import { SavedRecordings } from './history/saved-recordings'
+import { Recordings, type SavedRecordingStore } from './history/recordings'
+import type { QueryKeys } from './history/saved-recordings'
 import { HostClient } from './host-client'
 import { inlineReader, type TextReader } from './import/reader'
 import type { StoppedRing } from './ring-plan'
 import type { ScenarioRecorder } from './scenario-recorder'
-import { inMemorySettings, type SettingsFile } from './settings-file'
+import { inMemorySettings, type SettingsFile } from './settings-store'
 import { LabModel, type LabModelOptions } from './state/model'
 import { RequestTraces } from './state/request-trace'
+import type { Random } from '../chord/ports'
+import type { TlsMaterial } from '../rpc/security/ring-tls'
+import type { Timers } from '../util/timers'
+
+/** The parts of a lab that need files or sockets. */
+interface LabSystem {
+  readCertificate(folder: string): TlsMaterial
+  monitorForeignNodes(model: LabModel): { close(): void }
+  savedRecordings(model: LabModel, queryKeys: QueryKeys): SavedRecordingStore
+}
 
 export interface LabOptions extends LabModelOptions {
+  random: Random
+  /** Absent in a browser tab and on virtual time. */
+  system?: LabSystem
   /** Creates a host; called again after a host exits. With `inMemory`, the data on disk belongs to a parked ring. */
   connect: (settings: LabSettings, inMemory: boolean) => HostConnection
   /** Persists settings between runs. Default: in memory only. */
@@ -23,15 +36,12 @@ export interface LabOptions extends LabModelOptions {
   reader?: TextReader | undefined
   /** Runs forks. Default: in the lab's thread. */
   forker?: TextReader | undefined
-  /** Folder for the recordings of all runs. Without it, none is saved. */
-  recordDir?: string | undefined
-  /** Folder of the bundled scenarios. */
-  scenarioDir?: string
-  /** The token that Torus nodes require. */
-  torusToken?: string | undefined
 }
 
 export class LabContext {
+  readonly timers: Timers
+  readonly random: Random
+  readonly system: LabSystem | undefined
   readonly model: LabModel
   readonly host: HostClient
   readonly exclusive = new Exclusive()
@@ -41,16 +51,19 @@ export class LabContext {
   readonly settingsFile: SettingsFile
   readonly reader: TextReader
   readonly forker: TextReader
-  readonly scenarioDir: string | undefined
   /** Set while the user's commands are being recorded as a scenario. */
   scenarioRecorder: ScenarioRecorder | null = null
-  readonly #timers = new Set<NodeJS.Timeout>()
+  /** Cancels the tasks of `later`. */
+  readonly #pending = new Set<() => void>()
+  #tasks = 0
 
   constructor(options: LabOptions) {
+    this.timers = options.timers
+    this.random = options.random
+    this.system = options.system
     this.settingsFile = options.settingsFile ?? inMemorySettings()
     this.reader = options.reader ?? inlineReader
     this.forker = options.forker ?? inlineReader
-    this.scenarioDir = options.scenarioDir
     const model = (this.model = new LabModel(options))
     const host = (this.host = new HostClient({
       model,
@@ -60,21 +73,24 @@ export class LabContext {
     }))
     this.faults = new FaultController(model, host, (fault) => this.scenarioRecorder?.began(fault, model.atMs()))
     this.recordings = new Recordings(
-      new SavedRecordings(options.recordDir ?? null, model, options.startedAt, (span) =>
-        host.callIfUp('keyStretch', span)
-      )
+      options.system?.savedRecordings(model, (span) => host.callIfUp('keyStretch', span))
     )
     void this.recordings.saved.setSaving(this.settingsFile.view().kept.keepRecord)
-    this.requests = new RequestTraces(model)
+    this.requests = new RequestTraces(model, options.random)
+  }
+
+  /** Returns a unique task name. */
+  newTask(): string {
+    return `task-${++this.#tasks}`
   }
 
   /** Runs `task` after `ms`, unless the ring is replaced or the lab closes first. */
   later(ms: number, task: () => void): void {
-    const timer = setTimeout(() => {
-      this.#timers.delete(timer)
+    const cancel = this.timers.deadline(ms, () => {
+      this.#pending.delete(cancel)
       task()
-    }, ms)
-    this.#timers.add(timer)
+    })
+    this.#pending.add(cancel)
   }
 
   /** Runs an accepted user command. Emits a `user` event before its effects, and an `error` event if it fails. */
@@ -111,7 +127,7 @@ export class LabContext {
   }
 
   #clearTimers(): void {
-    for (const timer of this.#timers) clearTimeout(timer)
-    this.#timers.clear()
+    for (const cancel of this.#pending) cancel()
+    this.#pending.clear()
   }
 }

@@ -1,13 +1,12 @@
-/** The lab's public face: runs the contract's commands and streams state changes. Needs only Node, no Electron. */
+/** The lab's public face: runs the contract's commands and streams state changes. */
 import type { Accepted, CommandName, Reply } from '../../shared/api/contract'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Update } from '../../shared/api/stream'
-import { turn } from '../util/pace'
+import { sleep } from '../util/timers'
 import { failureOf, LabFailure } from '../host/failure'
 import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/protocol'
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
-import { ForeignNodeMonitor } from './health/foreign-nodes'
 import { PartitionKeys } from './health/partition-keys'
 import { labClient } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
@@ -16,7 +15,7 @@ import type { LabModel } from './state/model'
 export class Lab {
   readonly model: LabModel
   readonly #context: LabContext
-  readonly #monitors: readonly { close(): void }[]
+  readonly #monitors: readonly ({ close(): void } | undefined)[]
   readonly #commands: CommandTable
   #closing: Promise<void> | null = null
   #flushing: Promise<void> | null = null
@@ -25,7 +24,7 @@ export class Lab {
     this.#context = new LabContext(options)
     const { model, host } = this.#context
     this.model = model
-    this.#monitors = [new ForeignNodeMonitor(model, options.torusToken), new PartitionKeys(model, host)]
+    this.#monitors = [options.system?.monitorForeignNodes(model), new PartitionKeys(model, host)]
     this.#commands = commandTable(this.#context, labClient(this))
   }
 
@@ -48,7 +47,7 @@ export class Lab {
 
   /** Requests that finish in one event-loop tick share a batch, since the recording and every window process each batch. */
   #flushAfterTick(): Promise<void> {
-    return (this.#flushing ??= turn().then(() => {
+    return (this.#flushing ??= sleep(this.#context.timers, 0).then(() => {
       this.#flushing = null
       this.model.flush()
     }))
@@ -76,7 +75,7 @@ export class Lab {
 
   /** Stops every node and the host, within about two seconds. */
   close(): Promise<void> {
-    if (this.#closing === null) for (const monitor of this.#monitors) monitor.close()
+    if (this.#closing === null) for (const monitor of this.#monitors) monitor?.close()
     return (this.#closing ??= this.#context.close())
   }
 }

@@ -33,7 +33,7 @@ export async function unparkRing(lab: LabContext, userRing: StoppedRing): Promis
     await lab.host.call('replace', { step: 'undo' })
     lab.restart(settings)
     const reopened = await reopen(lab)
-    const filled = await fillRing(lab, 'put back', planOfLiving(userRing.state, userRing.records, Date.now()))
+    const filled = await fillRing(lab, 'put back', planOfLiving(userRing.state, userRing.records, lab.timers.wall()))
     return { ...reopened, nodes: [...reopened.nodes, ...filled.nodes] }
   } catch (cause) {
     // Whatever happened to the host, keep the ring parked so that the user can try again.
@@ -100,7 +100,7 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
     return { nodes }
   } catch (cause) {
     const { code, message } = failureOf(cause)
-    const before = sizeOf(planOfLiving(userRing.state, userRing.records, Date.now()))
+    const before = sizeOf(planOfLiving(userRing.state, userRing.records, lab.timers.wall()))
     const back = await unparkRing(lab, userRing).then(
       () => `the previous ring is back: ${before}`,
       (again: unknown) => `the previous ring did not come back: ${failureOf(again).message}`

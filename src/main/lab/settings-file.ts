@@ -6,17 +6,13 @@ import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { MAX_SETTINGS_BYTES } from '../../shared/limits'
-import {
-  DEFAULT_SAVED_SETTINGS,
-  type SavedSettings,
-  settingsFields,
-  type SettingsView
-} from '../../shared/api/settings'
+import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../shared/api/settings'
 import { messageOf } from '../../shared/util/errors'
 import { readBySchema } from '../util/commented-json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
 import { LabFailure } from '../host/failure'
+import { type SettingsFile, SettingsStore } from './settings-store'
 
 const FILE = 'settings.json'
 const FORMAT = 'torus-lab-settings'
@@ -29,66 +25,15 @@ const fileSchema = z.object({
   ...z.object(settingsFields).partial().shape
 })
 
-/** The lab's settings store. */
-export interface SettingsFile {
-  view(): SettingsView
-  /** Writes the settings first, and applies them only if that succeeds. Throws LabFailure. */
-  keep(settings: SavedSettings): void
-}
-
-/** Settings that are not saved between runs. */
-export function inMemorySettings(): SettingsFile {
-  return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, null, null)
-}
-
 /** Opens a folder's settings. An unreadable file is quarantined, and the view reports that. */
 export function openSettings(folder: string): SettingsFile {
   const file = join(folder, FILE)
+  const target = { file, write: (saved: SavedSettings) => write(file, { format: FORMAT, version: VERSION, ...saved }) }
   try {
-    return new JsonSettingsFile(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), file, null)
+    return new SettingsStore(parse(readTextFileSync(file, MAX_SETTINGS_BYTES)), target, null)
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT'
-    return new JsonSettingsFile(DEFAULT_SAVED_SETTINGS, file, isMissing ? null : quarantine(file, messageOf(cause)))
-  }
-}
-
-/** Overrides the replication factor, without changing it in the file, until the user chooses another. */
-export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
-  let isOverridden = true
-  return {
-    view: () => {
-      const view = inner.view()
-      return isOverridden ? { ...view, kept: { ...view.kept, replicas: copies } } : view
-    },
-    keep: (settings) => {
-      isOverridden &&= settings.replicas === copies
-      inner.keep(isOverridden ? { ...settings, replicas: inner.view().kept.replicas } : settings)
-    }
-  }
-}
-
-class JsonSettingsFile implements SettingsFile {
-  #saved: SavedSettings
-  readonly #file: string | null
-  #problem: string | null
-
-  constructor(saved: SavedSettings, file: string | null, problem: string | null) {
-    this.#saved = saved
-    this.#file = file
-    this.#problem = problem
-  }
-
-  view(): SettingsView {
-    const saved = this.#saved
-    const file = this.#file
-    const problem = this.#problem
-    return { kept: saved, defaults: DEFAULT_SAVED_SETTINGS, file, problem }
-  }
-
-  keep(settings: SavedSettings): void {
-    if (this.#file !== null) write(this.#file, { format: FORMAT, version: VERSION, ...settings })
-    this.#saved = settings
-    this.#problem = null
+    return new SettingsStore(DEFAULT_SAVED_SETTINGS, target, isMissing ? null : quarantine(file, messageOf(cause)))
   }
 }
 

@@ -5,10 +5,6 @@ import type { LabContext } from './lab-context'
 
 /** Abort controllers of each lab's running tasks, by task name. */
 const running = new WeakMap<LabContext, Map<string, AbortController>>()
-let count = 0
-
-/** Returns a unique task name. */
-export const newTask = (): string => `task-${++count}`
 
 /** Runs `work` as a task. It reports through `onProgress`; `stop` is aborted when the user cancels. */
 export async function asTask<T>(
@@ -20,7 +16,7 @@ export async function asTask<T>(
   const stop = new AbortController()
   const controllers = running.get(lab) ?? new Map<string, AbortController>()
   running.set(lab, controllers)
-  let view: TaskView = { task: newTask(), title, done: 0, total: 0, state: 'running', startedAtMs: model.atMs() }
+  let view: TaskView = { task: lab.newTask(), title, done: 0, total: 0, state: 'running', startedAtMs: model.atMs() }
   const show = (changes: Partial<TaskView>): void => model.setTask((view = { ...view, ...changes }))
   controllers.set(view.task, stop)
   show({})

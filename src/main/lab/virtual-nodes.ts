@@ -3,7 +3,7 @@ import { type Id, idSpace } from '../../shared/ids'
 import { drawVirtualNodes, newMachines, type VirtualNode } from '../../shared/machines'
 import { plural } from '../../shared/util/words'
 import type { HostRequest } from '../host/protocol'
-import { SecureRandom } from '../host/secure-random'
+import type { Random } from '../chord/ports'
 import type { LabModel } from './state/model'
 
 /** `count` machines, each with `places` virtual nodes per unit of `weight`. */
@@ -31,14 +31,17 @@ export function machineWords(machines: NewMachines): string {
  * Builds the host's start request. A machine with one virtual node is an ordinary node, positioned by its hash. `ids`
  * are assigned to the first virtual nodes, round-robin across the machines.
  */
-export function startOf(model: LabModel, machines: NewMachines, ids: readonly Id[] = []): HostRequest<'start'> {
+export function startOf(
+  { model, random }: { model: LabModel; random: Random },
+  machines: NewMachines,
+  ids: readonly Id[] = []
+): HostRequest<'start'> {
   const { settings, nodes } = model
   const virtualNodes = virtualNodeCount(machines)
   if (virtualNodes === 1) return { count: machines.count, ids: [...ids] }
   const there = [...nodes.values()]
   const names = newMachines(Object.values(machinesOf(there)), machines.count, virtualNodes)
   const chosen = ids.map((id, i): VirtualNode => ({ id, machine: names[i] }))
-  const random = new SecureRandom()
   const drawn = drawVirtualNodes(names.slice(ids.length), [...there, ...chosen], {
     space: idSpace(settings.bits),
     successors: settings.successors,

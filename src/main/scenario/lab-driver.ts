@@ -1,5 +1,4 @@
 /** Plays scenarios on real nodes. It uses only the lab's API, so a window shows the same ring. */
-import { performance } from 'node:perf_hooks'
 import type { Consistency } from '../../shared/consistency'
 import type { Accepted, CommandName, Reply, Request, Responses } from '../../shared/api/contract'
 import { type Fault, targetOf } from '../../shared/api/fault'
@@ -19,6 +18,7 @@ import type { FaultRequest } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
 import type { NodePicture } from '../recorder/exports/page'
 import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type DriverNode } from './driver'
+import { REAL_TIME, sleep, type Timers } from '../util/timers'
 
 /** What the driver needs from a lab. */
 export interface LabClient {
@@ -33,6 +33,7 @@ const HELD_LIMIT_MS = 10_000
 
 export class LabDriver implements ScenarioDriver {
   readonly #lab: LabClient
+  readonly #timers: Timers
   readonly #stop: () => void
   #state!: LabState
   readonly #violated = new Set<string>()
@@ -47,7 +48,8 @@ export class LabDriver implements ScenarioDriver {
   /** The lab's previous setting, if the scenario overrides it. */
   #rpcTimeoutMs: number | null = null
 
-  constructor(lab: LabClient) {
+  constructor(lab: LabClient, timers = REAL_TIME) {
+    this.#timers = timers
     this.#lab = lab
     this.#stop = lab.subscribe((update) => {
       this.#state = update.kind === 'state' ? update.state : foldBatch(this.#state, update)
@@ -69,7 +71,7 @@ export class LabDriver implements ScenarioDriver {
   }
 
   nowMs(): number {
-    return performance.now()
+    return this.#timers.now()
   }
 
   async start(scenario: Scenario, nodes: readonly VirtualNode[]): Promise<void> {
@@ -119,11 +121,11 @@ export class LabDriver implements ScenarioDriver {
   }
 
   async until(done: () => boolean, limitMs: number): Promise<boolean> {
-    const endMs = performance.now() + limitMs
+    const endMs = this.#timers.now() + limitMs
     while (!done()) {
-      const leftMs = endMs - performance.now()
+      const leftMs = endMs - this.#timers.now()
       if (leftMs <= 0 || this.#isReplaced || this.#isClosed) return false
-      await new Promise((resolve) => setTimeout(resolve, Math.min(POLL_MS, leftMs)))
+      await sleep(this.#timers, Math.min(POLL_MS, leftMs))
     }
     return true
   }

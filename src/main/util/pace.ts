@@ -3,15 +3,30 @@
 /** How long to work before yielding. */
 const WORK_MS = 8
 
+let suspensions = 0
+
+/**
+ * Makes computations run without yielding until the returned function is called. Virtual time needs that: it would
+ * advance during a yield, by an amount that depends on the speed of the machine.
+ */
+export function suspendPacing(): () => void {
+  suspensions++
+  return () => void suspensions--
+}
+
+/** Whether work must finish within the current tick of the event loop. */
+export const isPacingSuspended = (): boolean => suspensions > 0
+
 /** Yields to the event loop. */
-export const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+export const turn = (): Promise<void> =>
+  isPacingSuspended() ? Promise.resolve() : new Promise((resolve) => setImmediate(resolve))
 
 export class Pacer {
   #sinceMs = performance.now()
 
   /** Yields if the work has run for a few ms since the last yield. */
   async rest(): Promise<void> {
-    if (performance.now() - this.#sinceMs < WORK_MS) return
+    if (isPacingSuspended() || performance.now() - this.#sinceMs < WORK_MS) return
     await turn()
     this.#sinceMs = performance.now()
   }

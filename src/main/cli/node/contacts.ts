@@ -14,6 +14,7 @@ import { TorusClient } from '../../interop/torus/client'
 import { TorusDetection } from '../../interop/torus/detection'
 import { noNode } from '../no-node'
 import { remark } from '../terminal'
+import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 
 /** How long an address may take to answer. */
 const ANSWER_MS = 3000
@@ -72,7 +73,7 @@ async function checkReached(
   }: { self: NodeRef; space: IdSpace; credentials?: Credentials | undefined },
   ref: NodeRef
 ): Promise<void> {
-  const objection = await objectionOf({ self, space, credentials }, ref)
+  const objection = await objectionOf({ self, space, credentials, network: GRPC_NETWORK }, ref)
   // This message already names both sides.
   if (objection !== null && isAboutReleases(objection)) throw new OptionError(objection)
   if (objection !== null)

@@ -19,6 +19,7 @@ import type { Credentials } from '../../rpc/security/credentials'
 import type { RingServer } from '../../rpc/server/server'
 import { EXIT } from '../../startup/exit-codes'
 import { ProgressLine, remark } from '../terminal'
+import { SYSTEM } from '../../host/platform/system'
 
 /** How long calls in flight may take to finish when the node stops. */
 const CLOSE_BOUND_MS = 200
@@ -94,6 +95,7 @@ export class NodeProcess {
       now: () => performance.now()
     })
     this.#host = new Host(
+      SYSTEM,
       { settings: settingsOf(options), startedAt, protoDir: '', torusToken },
       (batch) => {
         journal.add(batch)

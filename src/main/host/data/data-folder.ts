@@ -18,23 +18,13 @@ import {
   openOrRecover
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
-import { LabFailure } from '../failure'
+import { FolderFailure, LabFailure } from '../failure'
 import { unlistedNodes, foreignFilesIn } from './unlisted-nodes'
 import { Manifest, type ManifestData, type ManifestNode } from './manifest'
 import { inParallel } from '../../util/parallel'
 
 /** How many folders are inspected concurrently. */
 const FOLDERS_AT_ONCE = 8
-
-/** One node's folder is unusable; the others may be fine. */
-export class FolderFailure extends LabFailure {
-  readonly node: Id
-
-  constructor(node: Id, { code, message, cause }: LabFailure) {
-    super(code, message, { cause })
-    this.node = node
-  }
-}
 
 export class DataFolder {
   readonly #folder: string

@@ -61,6 +61,10 @@ export class KeyIndex {
     this.lists = new KeyLists(() => this.#entries.values())
   }
 
+  wall(): number {
+    return this.#deps.wall()
+  }
+
   /** The number of distinct live keys. */
   get keys(): number {
     return this.#liveKeys

@@ -43,6 +43,7 @@ export function noWrite({ key, keyId }: Pick<StoredRecord, 'key' | 'keyId'>): St
 
 /** The part of the key index that tracks pending writes. */
 interface WriteObserver {
+  wall(): number
   onWriteRequested(key: string): void
   answered(key: string, write: StoredRecord | null): void
 }
@@ -53,7 +54,7 @@ export async function followWrite(
   { key, deleted, ttlMs }: { key: string; deleted: boolean; ttlMs: number },
   run: () => Promise<RequestOutcome>
 ): Promise<RequestOutcome> {
-  const expiresAtMs = ttlMs === 0 ? 0 : Date.now() + ttlMs
+  const expiresAtMs = ttlMs === 0 ? 0 : index.wall() + ttlMs
   let write: StoredRecord | null = null
   index.onWriteRequested(key)
   try {

@@ -1,6 +1,7 @@
 /** Measures a host's load: bytes sent between nodes, requests served, and event loop lag. */
 import { quantile } from '../../../shared/util/quantile'
 import type { LagView, LoadView } from '../../../shared/model'
+import { every, type Timers } from '../../util/timers'
 
 /** The sampling interval of the event loop. Any extra delay is lag. */
 const RESOLUTION_MS = 50
@@ -20,19 +21,23 @@ export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadV
 
 export class LoadMeter {
   readonly #atMs: () => number
-  readonly #timer: NodeJS.Timeout
-  #sampledAtMs = performance.now()
+  readonly close: () => void
+  #sampledAtMs: number
   /** The lag of each sample in the current second. */
   #delaysMs: number[] = []
   #bytes = 0
   #requests = 0
   #lag: LagView | undefined
 
-  constructor(atMs: () => number) {
+  constructor(atMs: () => number, timers: Timers) {
+    this.#sampledAtMs = atMs()
     this.#atMs = atMs
     // Node's built-in monitor forgets its last sample whenever it is read, and so misses a delay at that moment.
-    this.#timer = setInterval(() => this.#sample(), RESOLUTION_MS)
-    this.#timer.unref()
+    this.close = every(
+      RESOLUTION_MS,
+      () => this.#sample(),
+      (ms, task) => timers.background(ms, task)
+    )
   }
 
   /** Counts bytes that a node sent to another. */
@@ -56,7 +61,7 @@ export class LoadMeter {
   }
 
   #sample(): void {
-    const now = performance.now()
+    const now = this.#atMs()
     this.#delaysMs.push(Math.max(0, now - this.#sampledAtMs - RESOLUTION_MS))
     this.#sampledAtMs = now
   }
@@ -70,9 +75,5 @@ export class LoadMeter {
     this.#bytes = this.#requests = 0
     this.#lag = undefined
     return lag === undefined ? { bytes, requests } : { bytes, requests, lag }
-  }
-
-  close(): void {
-    clearInterval(this.#timer)
   }
 }

@@ -15,6 +15,7 @@ import { torusHash } from '../../interop/torus/test/test-peer'
 import { hashId } from '../../rpc/wire/hash'
 import { KeyIndex } from '../keys/key-index'
 import { RunningNode } from '../running-node'
+import { SYSTEM } from '../platform/system'
 
 const TIMEOUT_MS = 5000
 const WAIT = { interval: 20 }
@@ -47,7 +48,7 @@ async function node(contacts: readonly Node[], kind: Kind = {}): Promise<Node> {
       space: SPACE_160,
       settings: { bits: 160, successors: 8, stabilizeIntervalMs: 200, replicas },
       clock,
-      random: { next: () => Math.random() },
+      platform: SYSTEM,
       faults: new FaultTable(clock),
       index: new KeyIndex({ space: SPACE_160, wall: () => clock.wall(), atMs: () => clock.now() }),
       emit: () => undefined,

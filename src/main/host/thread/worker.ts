@@ -10,6 +10,7 @@ import { STORED } from '../keys/store-budget'
 import type { FromHost, HostThreadData, ToHost } from './messages'
 import { withTimeout } from '../../chord/timers'
 import { REAL_TIMER } from '../real-timer'
+import { SYSTEM } from '../platform/system'
 
 /** How long the thread waits for its sockets to close. */
 const SOCKETS_BOUND_MS = 300
@@ -24,7 +25,7 @@ function main(): void {
   if (port === null) throw new Error('host thread has no parent: it is started by the lab')
   const options = workerData as HostThreadData
   // Batches bypass the chunked port, so they never wait behind a long reply.
-  const host = new Host(options, (batch) => port.postMessage({ t: 'batch', batch } satisfies FromHost))
+  const host = new Host(SYSTEM, options, (batch) => port.postMessage({ t: 'batch', batch } satisfies FromHost))
   const warmedUp = warmUp(options)
   const answering = new Set<Promise<void>>()
 

@@ -1,7 +1,6 @@
 /** The command that attaches the lab to a ring of other processes. */
 import { plural } from '../../../shared/util/words'
 import { messageOf } from '../../../shared/util/errors'
-import { readCertificate } from '../../rpc/security/certificate-folder'
 import { LabFailure } from '../../host/failure'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import type { Commands } from './types'
@@ -11,9 +10,10 @@ import type { LabContext } from '../lab-context'
 const ADDRESS = /^(?:\[[0-9a-f:.]+\]|[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?):\d{1,5}$/
 
 /** Throws a LabFailure that names the folder. */
-function certificateIn(folder: string): TlsMaterial {
+function certificateIn({ system }: LabContext, folder: string): TlsMaterial {
+  if (system === undefined) throw new LabFailure('conflict', 'this lab cannot attach to other processes')
   try {
-    return readCertificate(folder)
+    return system.readCertificate(folder)
   } catch (cause) {
     const why = messageOf(cause)
     throw new LabFailure('invalid', `certificate cannot be read: ${folder}: ${why}`)
@@ -31,7 +31,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
       if (!ADDRESS.test(address)) throw new LabFailure('invalid', `address is not host:port: ${typed}`)
       if (model.nodes.size > 0)
         throw new LabFailure('conflict', `lab already has a ring: ${plural(model.nodes.size, 'node')} (reset it first)`)
-      const tls = folder.trim() === '' ? undefined : certificateIn(folder.trim())
+      const tls = folder.trim() === '' ? undefined : certificateIn(lab, folder.trim())
       const work = async () => {
         const { nodes, settings } = await lab.host.call('attach', { address, token, tls })
         model.setSettings(settings)

@@ -14,7 +14,7 @@ import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { pastOf, sourceOf } from '../history/moments'
 import { findNode, findServingNode, readId } from '../node-lookup'
-import { cancelLabTask, newTask } from '../tasks'
+import { cancelLabTask } from '../tasks'
 
 /** Maximum number of digits after the prefix of a generated key. */
 const NUMBER_DIGITS = 12
@@ -163,7 +163,7 @@ export function startBulk(
   source: BulkRequest['source'],
   total: number
 ): { task: TaskView; ended: Promise<TaskView> } {
-  const task = newTask()
+  const task = lab.newTask()
   const { model } = lab
   const view: TaskView = { task, title, done: 0, total, state: 'running', startedAtMs: model.atMs() }
   model.setTask(view)

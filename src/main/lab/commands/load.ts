@@ -2,13 +2,13 @@
 import type { Consistency } from '../../../shared/consistency'
 import type { RaftAnswer } from '../../../shared/services/raft'
 import { plural } from '../../../shared/util/words'
-import { performance } from 'node:perf_hooks'
 import { failureOf, LabFailure } from '../../host/failure'
 import { RaftLoad, groupRefusal } from '../../scenario/load/raft-load'
 import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { findServingNode } from '../node-lookup'
+import { sleep } from '../../util/timers'
 
 export function loadCommandsOf(lab: LabContext): Commands<'load'> {
   const { model } = lab
@@ -70,8 +70,8 @@ function groupOf(lab: LabContext): RaftLoad {
 function worldOf(lab: LabContext, group: RaftLoad | null, wanted?: Consistency): LoadWorld {
   const { writes, reads } = lab.settingsFile.view().kept
   return {
-    now: () => performance.now(),
-    pause: (ms) => new Promise((resolve) => (ms <= 0 ? setImmediate(resolve) : setTimeout(resolve, ms))),
+    now: () => lab.timers.now(),
+    pause: (ms) => sleep(lab.timers, ms),
     request: async (from, op, key, data) => {
       const value = data === null ? null : ({ encoding: 'utf8', data } as const)
       const consistency = wanted ?? (op === 'get' ? reads : writes)

@@ -41,7 +41,7 @@ export function nodeCommands(
     },
     'node.addMany': (machines) => {
       checkCapacity(lab, nodesOf(machines))
-      const start = async () => ({ nodes: (await startNodes(lab, startOf(model, machines))).nodes })
+      const start = async () => ({ nodes: (await startNodes(lab, startOf(lab, machines))).nodes })
       const work = () => lab.act('node.addMany', `add ${machineWords(machines)}`, [], start)
       return lab.exclusive.run(`adding ${machineWords(machines)}`, work, 'yields')
     },

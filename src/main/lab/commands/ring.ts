@@ -26,7 +26,7 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       const ids = readIds(lab, texts, nodesOf(machines))
       const keys = sampleKeys === 0 ? '' : ` with ${plural(sampleKeys, 'sample key')}`
       const work = async () => {
-        const { nodes } = await startNodes(lab, startOf(model, machines, ids))
+        const { nodes } = await startNodes(lab, startOf(lab, machines, ids))
         if (sampleKeys > 0) await sample(lab, sampleKeys)
         return { nodes }
       }

@@ -39,7 +39,7 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
         const view = viewOf(scenario, model.atMs())
         model.setScenario(view)
-        const driver = new LabDriver(client)
+        const driver = new LabDriver(client, lab.timers)
         const engine = new Engine(scenario, driver, (progress) =>
           model.setScenario({ ...model.scenario!, ...progress })
         )

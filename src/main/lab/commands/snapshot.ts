@@ -24,7 +24,7 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
       return { ...read, ...(record === null ? {} : { flaws: record.flaws }) }
     },
     'snapshot.restore': async ({ text, aside }) => {
-      const plan = await lab.reader.read('plan', { text, nowMs: Date.now() })
+      const plan = await lab.reader.read('plan', { text, nowMs: lab.timers.wall() })
       // The RPC timeout is a setting of this computer, not of the ring.
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
       return lab.exclusive.run('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
@@ -39,5 +39,5 @@ export async function snapshotNow(lab: LabContext): Promise<Snapshot> {
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
   const { events } = lab.model.record.page(state.seq + 1, SNAPSHOT_EVENTS)
-  return buildSnapshot(state, records, events, new Date().toISOString(), `torus-lab ${state.version}`)
+  return buildSnapshot(state, records, events, new Date(lab.timers.wall()).toISOString(), `torus-lab ${state.version}`)
 }

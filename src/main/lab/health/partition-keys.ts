@@ -13,7 +13,7 @@ export class PartitionKeys {
   readonly #host: HostClient
   readonly #stop: () => void
   #sides: NonNullable<HealthView['sides']> = []
-  #timer: NodeJS.Timeout | null = null
+  #cancelRound: (() => void) | null = null
   #lastSignature = ''
 
   constructor(model: LabModel, host: HostClient) {
@@ -24,21 +24,21 @@ export class PartitionKeys {
       if (health === undefined) return
       this.#sides = health.sides ?? []
       if (this.#sides.length > 0)
-        this.#timer ??= setTimeout(() => void this.#round(), this.#lastSignature === '' ? 0 : ROUND_MS)
+        this.#cancelRound ??= model.timers.deadline(this.#lastSignature === '' ? 0 : ROUND_MS, () => void this.#round())
       else this.#lastSignature = ''
     })
   }
 
   close(): void {
     this.#stop()
-    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#cancelRound?.()
   }
 
   async #round(): Promise<void> {
     const sides = this.#sides.map(({ nodes }) => nodes)
     // The host may exit during the count, which leaves nothing to count.
     const counts = await Promise.all(sides.map((side) => this.#count(side))).catch(() => null)
-    this.#timer = null
+    this.#cancelRound = null
     const signature = String(counts)
     if (counts === null || signature === this.#lastSignature || this.#sides.length === 0) return
     this.#lastSignature = signature

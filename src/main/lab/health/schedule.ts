@@ -1,4 +1,5 @@
 /** Decides when the ring's health is checked. A check reads every node, so checks are throttled by their cost. */
+import type { Timers } from '../../util/timers'
 
 /** Checks take at most this share of the lab's time, unless that would delay the next one beyond `MAX_DELAY_MS`. */
 const MAX_TIME_SHARE = 0.15
@@ -8,7 +9,12 @@ export class HealthSchedule {
   /** Whether an input of the health check has changed since the last check. */
   isDue = false
   #notBeforeMs = 0
-  #timer: NodeJS.Timeout | undefined
+  #cancel: (() => void) | undefined
+  readonly #timers: Timers
+
+  constructor(timers: Timers) {
+    this.#timers = timers
+  }
 
   /** How long the next check must still wait. */
   delayMs(nowMs: number): number {
@@ -26,14 +32,14 @@ export class HealthSchedule {
 
   /** Makes a check due after `ms` and then calls `onDue`. Replaces the previous such timer. */
   dueAfter(ms: number, onDue: () => void): void {
-    clearTimeout(this.#timer)
-    this.#timer = setTimeout(() => {
+    this.#cancel?.()
+    this.#cancel = this.#timers.background(ms, () => {
       this.isDue = true
       onDue()
-    }, ms).unref()
+    })
   }
 
   close(): void {
-    clearTimeout(this.#timer)
+    this.#cancel?.()
   }
 }

@@ -3,13 +3,25 @@
  * recording gets a name that is never reused.
  */
 import type { KeySpan } from '../../../shared/recording/key-span'
-import { OPENED_RECORDS } from '../../../shared/limits'
+import { MAX_SAVED_RECORDING_BYTES, OPENED_RECORDS } from '../../../shared/limits'
 import type { OpenedRecording } from '../../../shared/recording/types'
 import { type RecordedKeys, keysOfSpans } from '../../host/keys/recorded-keys'
 import { spanIn } from '../../recorder/key-lines'
 import { Recording } from '../../recorder/recording'
 import type { ReadRecording } from '../../recorder/recording-lines'
 import type { SavedRecordings } from './saved-recordings'
+import { quoted } from '../../../shared/util/text'
+import { LabFailure } from '../../host/failure'
+
+export type SavedRecordingStore = Pick<SavedRecordings, 'setSaving' | 'saveKeys' | 'view' | 'read'>
+
+/** The saved recordings of a lab without a disk. */
+const NO_DISK: SavedRecordingStore = {
+  setSaving: async () => undefined,
+  saveKeys: async () => undefined,
+  view: async () => ({ folder: null, mostBytes: MAX_SAVED_RECORDING_BYTES, runs: [] }),
+  read: (run) => Promise.reject(new LabFailure('not-found', `no such run on disk: ${quoted(run)}`))
+}
 
 interface Opened {
   recording: Recording
@@ -18,11 +30,11 @@ interface Opened {
 }
 
 export class Recordings {
-  readonly saved: SavedRecordings
+  readonly saved: SavedRecordingStore
   readonly #opened = new Map<string, Opened>()
   #count = 0
 
-  constructor(saved: SavedRecordings) {
+  constructor(saved: SavedRecordingStore = NO_DISK) {
     this.saved = saved
   }
 

@@ -18,7 +18,7 @@ const KEYS_EVERY_MS = 1000
 const UNCHANGED_EVERY_MS = 10_000
 
 /** Queries the host for a span of key history. Resolves to undefined if no host is running. */
-type QueryKeys = (query: SpanQuery) => Promise<KeySpan | undefined>
+export type QueryKeys = (query: SpanQuery) => Promise<KeySpan | undefined>
 
 export class SavedRecordings {
   /** Null if the lab has no folder for recordings. */

@@ -6,6 +6,7 @@ import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import type { Timed } from '../../host/protocol'
 import type { Recording } from '../../recorder/recording'
 import { type Changes, isEmpty, noChanges } from './changes'
+import type { Timers } from '../../util/timers'
 
 /** A batch that is not published yet. The model may still add to it. */
 export interface Draft {
@@ -20,13 +21,15 @@ export class Publisher {
   #seq = 0
   #events: Timed[] = []
   #calls: RpcColumns[] = []
-  #timer: NodeJS.Timeout | null = null
+  readonly #timers: Timers
+  #cancelFlush: (() => void) | null = null
   readonly #listeners = new Set<(update: Update) => void>()
   readonly #callListeners = new Set<(calls: RpcColumns) => void>()
   readonly #flush: () => void
 
   /** `flush` runs when the timer of `flushSoon` fires. */
-  constructor(flush: () => void) {
+  constructor(timers: Timers, flush: () => void) {
+    this.#timers = timers
     this.#flush = flush
   }
 
@@ -89,12 +92,12 @@ export class Publisher {
 
   /** Schedules a flush, unless one is already scheduled. */
   flushSoon(delayMs = BATCH_INTERVAL_MS): void {
-    this.#timer ??= setTimeout(this.#flush, delayMs)
+    this.#cancelFlush ??= this.#timers.deadline(delayMs, this.#flush)
   }
 
   clearTimer(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer)
-    this.#timer = null
+    this.#cancelFlush?.()
+    this.#cancelFlush = null
   }
 
   #number(event: Timed): Recorded {

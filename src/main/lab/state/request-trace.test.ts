@@ -23,7 +23,7 @@ function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) 
     atMs: () => 0,
     listenCalls: (listener: typeof onCalls) => void (onCalls = listener)
   }
-  const traces = new RequestTraces(model as never)
+  const traces = new RequestTraces(model as never, { next: Math.random })
   const called = (to: string, error?: string): void => {
     const call = {
       type: 'rpc',
@@ -126,7 +126,7 @@ test.each([
 
 test('a request is known by its trace while it is under way', async () => {
   const requests = new Map()
-  const traces = new RequestTraces({ requests, listenCalls: () => undefined } as never)
+  const traces = new RequestTraces({ requests, listenCalls: () => undefined } as never, { next: Math.random })
   const request = { op: 'get', key: 'k', target: '42', origin: null } as const
   await traces.during(request, async (trace) => expect(requests.get(trace)).toBe(request))
   expect(requests.size).toBe(0)

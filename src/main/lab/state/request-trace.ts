@@ -8,6 +8,7 @@ import { LIVE_STATES, type LookupView, type NodeView } from '../../../shared/mod
 import { type RpcColumns, tracedRpcAt } from '../../../shared/recording/rpc-columns'
 import { processNumbers } from '../../host/trace-ids'
 import type { LabModel } from './model'
+import type { Random } from '../../chord/ports'
 
 /** How long RPCs are remembered. No request takes longer. */
 const REMEMBERED_MS = 6000
@@ -22,9 +23,10 @@ export class RequestTraces {
   readonly #model: Known
   #recent: RpcColumns[] = []
   #answered = 0
-  readonly #nextTrace = processNumbers({ next: Math.random })
+  readonly #nextTrace: () => number
 
-  constructor(model: Known & Pick<LabModel, 'listenCalls' | 'atMs'>) {
+  constructor(model: Known & Pick<LabModel, 'listenCalls' | 'atMs'>, random: Random) {
+    this.#nextTrace = processNumbers(random)
     this.#model = model
     model.listenCalls((calls) => {
       this.#recent = [...this.#endedAfter(model.atMs() - REMEMBERED_MS), calls]

@@ -10,6 +10,7 @@ import { FaultTable } from '../../faults/table'
 import { SystemClock } from '../../host/system-clock'
 import { RingServer } from '../../rpc/server/server'
 import { isIdeal, type RingView } from '../../invariants/predicates'
+import { SYSTEM } from '../../host/platform/system'
 
 const SUCCESSORS = 4
 const PERIOD_MS = 200
@@ -29,7 +30,7 @@ class StoppedRing {
       if (event.type === 'stabilized') this.rounds.set(event.node, (this.rounds.get(event.node) ?? 0) + 1)
     }
     const settings = { bits: 160, successors: SUCCESSORS, stabilizeIntervalMs: PERIOD_MS }
-    const deps = { space, settings, clock: this.clock, random: { next: Math.random }, faults: this.faults, index, emit }
+    const deps = { space, settings, clock: this.clock, platform: SYSTEM, faults: this.faults, index, emit }
     for (let i = 0; i < count; i++) {
       const server = await RingServer.bind({ space, port: 0 })
       const self = { id: hashId(space, server.address), address: server.address }

@@ -6,9 +6,7 @@ import { ChordError } from '../../chord/errors'
 import { checkAddress, parseAddress } from '../security/address'
 import { Credentials } from '../security/credentials'
 import { SERVER_NAME } from '../security/ring-tls'
-
-/** The maximum size of a gRPC message, in either direction. */
-export const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
+import { MAX_MESSAGE_BYTES } from '../link/network'
 
 const CLIENT_OPTIONS: ChannelOptions = {
   'grpc.enable_retries': 0,

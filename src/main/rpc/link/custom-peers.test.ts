@@ -11,6 +11,9 @@ import { SystemClock } from '../../host/system-clock'
 import { LinkTransport } from './link-transport'
 import { type CustomHandlers, CustomServer } from '../../interop/conformance/custom-server'
 import { recordWith } from '../../chord/test/testing'
+import { GRPC_NETWORK } from './grpc-network'
+import { CustomPeers } from './custom-peers'
+import { Credentials } from '../security/credentials'
 
 const PROTO_DIR = join(import.meta.dirname, '../../../../proto')
 const [OURS, THEIRS, OWNER] = ['1f'.repeat(20), '2e'.repeat(20), '3d'.repeat(20)]
@@ -52,14 +55,17 @@ async function customNode(id: string, methods: (keyof CustomHandlers)[], place =
   return at()
 }
 
-function transport(): LinkTransport {
+function transport(): LinkTransport & { customPeers: CustomPeers } {
   const links = new LinkTransport({
     self: { id: OURS, address: '127.0.0.1:1' },
     space: SPACE_160,
-    clock: new SystemClock()
+    clock: new SystemClock(),
+    network: GRPC_NETWORK
   })
   cleanups.push(() => links.close())
-  return links
+  const customPeers = new CustomPeers(SPACE_160, Credentials.none, links.self)
+  links.others.add(customPeers)
+  return Object.assign(links, { customPeers })
 }
 
 test('a peer without links gets unary calls, and the methods that it lacks are emulated', async () => {

@@ -26,14 +26,6 @@ const BRING_MS = 5000
 /** How often to check whether a node that handed off a range has received the reply to its last call. */
 const POLL_MS = 10
 
-/** The link failed because the peer does not implement links. */
-export class NoLinks extends ChordError {
-  constructor(message: string) {
-    super('unavailable', message)
-    this.name = 'NoLinks'
-  }
-}
-
 /** The peer does not implement the method. */
 class Unimplemented extends ChordError {
   constructor(message: string) {

@@ -1,6 +1,15 @@
 /** Peers without links: custom nodes and Torus nodes. A peer's kind is detected once, on first contact. */
 import type { NodeRef } from '../../../shared/model'
 import type { Transport } from '../../chord/ports'
+import { ChordError } from '../../chord/errors'
+
+/** The link failed because the peer does not implement links. */
+export class NoLinks extends ChordError {
+  constructor(message: string) {
+    super('unavailable', message)
+    this.name = 'NoLinks'
+  }
+}
 
 /** The peers of one kind. */
 export interface ForeignPeers extends Pick<Transport, 'call'> {
@@ -9,14 +18,12 @@ export interface ForeignPeers extends Pick<Transport, 'call'> {
   meet(to: NodeRef): Promise<void>
   /** Drops the peer at `address`, which is gone. */
   forget(address: string): void
+  /** Called when the links close. */
+  close?(): void
 }
 
 export class ForeignPeerKinds {
-  readonly #kinds: ForeignPeers[]
-
-  constructor(...kinds: ForeignPeers[]) {
-    this.#kinds = kinds
-  }
+  readonly #kinds: ForeignPeers[] = []
 
   add(kind: ForeignPeers): void {
     this.#kinds.push(kind)
@@ -37,10 +44,14 @@ export class ForeignPeerKinds {
         why ??= cause
       }
     }
-    throw why
+    throw why ?? new NoLinks(`peer has no links: ${to.address}`)
   }
 
   forget(address: string): void {
     for (const kind of this.#kinds) kind.forget(address)
+  }
+
+  close(): void {
+    for (const kind of this.#kinds) kind.close?.()
   }
 }

@@ -1,32 +1,26 @@
 /** Verifies that a link comes from the node that it claims, by calling that node back at its own address. */
-import { randomBytes } from 'node:crypto'
-import { type ServiceError, status } from '@grpc/grpc-js'
 import type { IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { Clock } from '../../chord/ports'
-import { sharedClientTo } from '../client/channel'
 import type { Credentials } from '../security/credentials'
 import { FrameReader, FrameWriter, KIND } from '../wire/frames'
 import type { Hello } from '../wire/messages'
-import { asIs, LINK_PATH } from '../wire/protos'
 import { checkRelease } from './version-check'
-import { errorOf } from '../wire/status'
+import { errorOf, status } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
+import { REAL_TIME } from '../../util/timers'
+import type { Network, PipeEnd } from './network'
+import { READ_TIMEOUT_MS } from '../../../shared/limits'
 
 const PROOF_TIMEOUT_MS = 2000
-const NONCE_BYTES = 16
-
-/** Returns an unguessable identifier for a link. */
-export function newNonce(): string {
-  return randomBytes(NONCE_BYTES).toString('base64url')
-}
 
 /** The calling node and its credentials. */
 interface Caller {
   readonly self: NodeRef
   readonly space: IdSpace
-  readonly credentials: Credentials
+  readonly credentials: Credentials | undefined
+  readonly network: Network
 }
 
 /** Asks the claimed peer whether it dialled the link. Resolves with false if it denies that or is unreachable. */
@@ -47,12 +41,8 @@ export function confirmDialer(
  * accept or does not answer. Leaves no state at either end.
  */
 export async function objectionOf(caller: Caller, peer: NodeRef): Promise<string | null> {
-  const deadline = (ms: number, late: () => void): (() => void) => {
-    const timer = setTimeout(late, ms)
-    return () => clearTimeout(timer)
-  }
   try {
-    checkRelease(caller.self, await greet(caller, peer, newNonce(), { deadline }), false)
+    checkRelease(caller.self, await greet(caller, peer, caller.network.newNonce(), REAL_TIME), false)
     return null
   } catch (cause) {
     const { code, message } = ChordError.from(cause)
@@ -62,7 +52,7 @@ export async function objectionOf(caller: Caller, peer: NodeRef): Promise<string
 
 /** Exchanges hellos over a single-use link. Rejects with ChordError. */
 function greet(
-  { self, space, credentials }: Caller,
+  { self, space, credentials, network }: Caller,
   peer: NodeRef,
   nonce: string,
   clock: Pick<Clock, 'deadline'>
@@ -72,34 +62,36 @@ function greet(
   question.hello(self, peer.id, { vouch: nonce })
   const reader = new FrameReader(width)
   return new Promise<Hello>((resolve, reject) => {
-    const { client, release } = sharedClientTo(peer.address, credentials)
-    const stream = client.makeBidiStreamRequest<Buffer, Buffer>(LINK_PATH, asIs, asIs)
     let done = false
     const finish = (settle: () => void): void => {
       if (done) return
       done = true
       cancel()
-      stream.cancel()
-      release()
+      pipe.abort(new ChordError('cancelled', 'link has served its purpose'))
       settle()
     }
     const fail = (error: ChordError): void => finish(() => reject(error))
-    const cancel = clock.deadline(PROOF_TIMEOUT_MS, () => fail(new ChordError('timeout', 'no hello in time')))
-    stream.on('error', ({ code, details }: ServiceError) => {
-      // A foreign node, which accepts only unary calls.
-      const isForeign = code === status.UNIMPLEMENTED
-      fail(isForeign ? new ChordError('unavailable', `peer has no links: ${peer.address}`) : errorOf(code, details))
-    })
-    stream.on('end', () => fail(new ChordError('unavailable', 'link ended without a hello')))
-    stream.on('data', (message: Buffer) => {
+    const late = (): void => fail(new ChordError('timeout', 'no hello in time'))
+    const message = (bytes: Buffer): void => {
       try {
-        reader.each(message, ({ kind, hello }) => {
+        reader.each(bytes, ({ kind, hello }) => {
           if (kind === KIND.hello && hello !== null) finish(() => resolve(hello))
         })
       } catch (cause) {
         fail(ChordError.from(cause))
       }
-    })
-    stream.write(question.take())
+    }
+    const closed = (end: PipeEnd): void => fail(errorWithoutHello(peer, end))
+    const listener = { message, closed, stalled: late, drained: () => undefined }
+    const pipe = network.dial(peer.address, listener, { credentials, readMs: READ_TIMEOUT_MS })
+    const cancel = clock.deadline(PROOF_TIMEOUT_MS, late)
+    pipe.write(question.take())
   })
+}
+
+function errorWithoutHello(peer: NodeRef, { code, details }: PipeEnd): ChordError {
+  if (code === status.OK) return new ChordError('unavailable', 'link ended without a hello')
+  // A foreign node, which accepts only unary calls.
+  if (code === status.UNIMPLEMENTED) return new ChordError('unavailable', `peer has no links: ${peer.address}`)
+  return errorOf(code, details)
 }

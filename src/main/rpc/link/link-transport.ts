@@ -1,32 +1,27 @@
-/** The Transport of a real node: one gRPC stream (link) per peer, opened on first use and closed when idle. */
-import type { ClientDuplexStream, ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
+/** The Transport of a lab node: one link per peer, opened on first use and closed when idle. */
 import type { Id, IdSpace } from '../../../shared/ids'
 import { HALF_MESSAGE_TIMEOUT_MS, MAX_LINKS, READ_TIMEOUT_MS } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
-import { Backpressure } from '../../../shared/util/backpressure'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Cancel, Clock, Handler, Transport } from '../../chord/ports'
 import type { CallTrace } from '../../chord/tracing'
 import { withTimeout } from '../../chord/timers'
 import { CallDeadlines } from './call-deadlines'
-import { sharedClientTo } from '../client/channel'
-import { Credentials } from '../security/credentials'
+import type { Credentials } from '../security/credentials'
 import { Link } from './link'
 import type { LinkOwner } from './link'
-import { errorOfEnd, lost, refuse, watched } from './link-ends'
-import { confirmDialer, newNonce } from './link-proof'
-import { ForeignPeerKinds } from './foreign-peers'
-import { NoLinks, CustomPeers } from './custom-peers'
-import { probeAddress } from './probe'
+import { errorOfEnd, lost } from './link-ends'
+import { confirmDialer } from './link-proof'
+import { ForeignPeerKinds, NoLinks } from './foreign-peers'
 import { VersionMismatch } from './version-check'
-import type { Named } from '../security/ring-tls'
-import { asIs, LINK_PATH } from '../wire/protos'
+import type { AcceptedPipe, DialListener, LinkAcceptor, Network, ProbeResult } from './network'
 
 export interface LinkTransportOptions {
   self: NodeRef
   space: IdSpace
   clock: Clock
+  network: Network
   /** The maximum number of open links, exceeded only while more are in use. Default: 64. */
   maxLinks?: number
   /** A link is closed after this long without calls. Default: 60,000. */
@@ -46,9 +41,6 @@ export interface LinkTransportOptions {
 /** How long `close` waits for peers to acknowledge the end of a link. */
 const CLOSE_GRACE_MS = 200
 
-type AcceptedStream = ServerDuplexStream<Buffer, Buffer>
-type DialledStream = ClientDuplexStream<Buffer, Buffer>
-
 /**
  * Keeps one link per pair of nodes: the first caller dials, and the other end calls back over the same link. If both
  * dial at once, they keep the link that the smaller id dialled and close the other when its calls have ended.
@@ -56,18 +48,18 @@ type DialledStream = ClientDuplexStream<Buffer, Buffer>
  * A hello can claim any identity. Requests on an accepted link are therefore treated as unauthenticated, and the link
  * carries outgoing calls only after the claimed node, called at its own address, has vouched for it.
  */
-export class LinkTransport implements Transport, LinkOwner {
+export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
   readonly self: NodeRef
   readonly space: IdSpace
+  readonly network: Network
   handler: Handler | null = null
 
   readonly sent: (bytes: number) => void
   readonly tick: () => number
-  /** Peers without links. Custom nodes take unary calls; `others` may hold further kinds. */
-  readonly customPeers: CustomPeers
-  readonly others: ForeignPeerKinds
+  /** Peers without links. The owner adds the kinds that the node can call. */
+  readonly others = new ForeignPeerKinds()
 
-  readonly credentials: Credentials
+  readonly credentials: Credentials | undefined
   readonly #clock: Clock
   readonly #maxLinks: number
   readonly #idleMs: number
@@ -92,9 +84,8 @@ export class LinkTransport implements Transport, LinkOwner {
   constructor(options: LinkTransportOptions) {
     this.self = options.self
     this.space = options.space
-    this.credentials = options.credentials ?? Credentials.none
-    this.customPeers = new CustomPeers(options.space, this.credentials, options.self)
-    this.others = new ForeignPeerKinds(this.customPeers)
+    this.network = options.network
+    this.credentials = options.credentials
     this.#clock = options.clock
     this.#deadlines = new CallDeadlines(options.clock, () => this.#all.keys())
     this.#maxLinks = options.maxLinks ?? 64
@@ -139,8 +130,8 @@ export class LinkTransport implements Transport, LinkOwner {
     }
   }
 
-  async probe(to: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | 'silent'> {
-    const found = await probeAddress(to.address, timeoutMs, this.#clock)
+  async probe(to: NodeRef, timeoutMs: number): Promise<ProbeResult> {
+    const found = await this.network.probe(to.address, timeoutMs, this.#clock)
     if (found === 'refused') this.others.forget(to.address)
     return found
   }
@@ -161,18 +152,18 @@ export class LinkTransport implements Transport, LinkOwner {
     return this.#links.get(id)?.open === true || this.#candidates.has(id)
   }
 
-  /** Called by the server with a link that a peer dialled. `named` is the identity in the peer's certificate. */
-  accept(stream: AcceptedStream, named?: Named | null): void {
+  /** Called by the server with a link that a peer dialled. */
+  accept(pipe: AcceptedPipe): void {
     if (this.#closed) {
-      refuse(stream, new ChordError('unavailable', `node is stopping: ${this.self.id}`))
+      pipe.abort(new ChordError('unavailable', `node is stopping: ${this.self.id}`))
       return
     }
     if (this.#all.size >= MAX_LINKS) {
-      refuse(stream, new ChordError('unavailable', `too many links: ${this.#all.size + 1}`))
+      pipe.abort(new ChordError('unavailable', `too many links: ${this.#all.size + 1}`))
       return
     }
-    const link = new Link(this, stream, null)
-    if (named !== undefined) link.certified = named?.address ?? null
+    const link = new Link(this, pipe, null)
+    if (pipe.named !== undefined) link.certified = pipe.named?.address ?? null
     const cancelHello = this.#clock.deadline(this.#helloMs, () => {
       if (!link.open) this.#all.get(link)?.(new ChordError('timeout', `no hello in time: ${this.#helloMs} ms`))
     })
@@ -182,16 +173,17 @@ export class LinkTransport implements Transport, LinkOwner {
     }
     this.#all.set(link, (error) => {
       ended(error)
-      refuse(stream, error)
+      pipe.abort(error)
     })
-    stream.on('data', (message: Buffer) => this.#receive(link, message))
-    stream.on('drain', () => link.drained())
-    stream.on('error', (cause) => ended(new ChordError('unavailable', `link broke: ${cause.message}`)))
-    stream.on('cancelled', () => ended(lost(link)))
-    stream.on('end', () => {
-      link.flush()
-      stream.end()
-      ended(lost(link))
+    pipe.listen({
+      message: (message) => this.#receive(link, message),
+      drained: () => link.drained(),
+      closed: (end) => ended(errorOfEnd(link, end)),
+      finished: () => {
+        link.flush()
+        pipe.end()
+        ended(lost(link))
+      }
     })
     this.#keepTidy()
   }
@@ -310,27 +302,19 @@ export class LinkTransport implements Transport, LinkOwner {
   }
 
   #dial(to: NodeRef): Link {
-    const { client, release } = sharedClientTo(to.address, this.credentials)
-    const stream: DialledStream = client.makeBidiStreamRequest(LINK_PATH, asIs, asIs)
-    const unread = new Backpressure(this.#readMs, () =>
-      this.#all.get(link)?.(new ChordError('unavailable', `peer does not read: ${to.address}`))
-    )
-    const link = new Link(this, watched(stream, unread), { id: to.id, address: to.address }, newNonce())
-    const ended = (error: ChordError): void => {
-      unread.end()
-      this.#ended(link, error)
-      release()
+    const listener: DialListener = {
+      message: (message) => this.#receive(link, message),
+      drained: () => link.drained(),
+      closed: (end) => this.#ended(link, errorOfEnd(link, end)),
+      stalled: () => this.#all.get(link)?.(new ChordError('unavailable', `peer does not read: ${to.address}`))
     }
+    const pipe = this.network.dial(to.address, listener, { credentials: this.credentials, readMs: this.#readMs })
+    const link = new Link(this, pipe, { id: to.id, address: to.address }, this.network.newNonce())
     this.#all.set(link, (error) => {
-      ended(error)
-      stream.cancel()
+      this.#ended(link, error)
+      pipe.abort(error)
     })
     this.#links.set(to.id, link)
-    stream.on('data', (message: Buffer) => this.#receive(link, message))
-    stream.on('drain', () => link.drained())
-    // A status event follows every error. Without a listener, the error would crash the process.
-    stream.on('error', () => undefined)
-    stream.on('status', (end: StatusObject) => ended(errorOfEnd(link, end)))
     this.#keepTidy()
     return link
   }
@@ -381,7 +365,7 @@ export class LinkTransport implements Transport, LinkOwner {
 
   #stop(): void {
     this.#closed = true
-    this.customPeers.close()
+    this.others.close()
     this.#links.clear()
     this.#candidates.clear()
     this.#deadlines.stop()

@@ -1,4 +1,4 @@
-/** A link: a bidirectional gRPC stream between two peers that multiplexes calls in both directions. */
+/** A link: a pipe between two peers that multiplexes calls in both directions. */
 import type { IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { MAX_CALLS_PER_LINK, MAX_LINK_BUFFERS_BYTES, MAX_LINK_BUFFER_BYTES } from '../../../shared/limits'
@@ -6,7 +6,7 @@ import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import type { CallTrace, Served } from '../../chord/tracing'
-import { flushSoon } from './flush-soon'
+import type { Network, Pipe } from './network'
 import { FrameReader, FrameWriter, KIND } from '../wire/frames'
 import type { FrameHead } from '../wire/frames'
 import { MEMBERS_ONLY, METHOD_BY_NUMBER, METHODS } from '../wire/messages'
@@ -16,16 +16,11 @@ import { errorOf, statusObject, statusOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
 import type { MethodSpec } from '../wire/method-spec'
 
-/** The part of a gRPC client or server stream that a link uses. */
-export interface LinkStream {
-  write(message: Buffer): boolean
-  end(): void
-}
-
 /** What a link needs from its transport. */
 export interface LinkOwner {
   readonly space: IdSpace
   readonly self: NodeRef
+  readonly network: Network
   /** Null until the node starts serving. */
   readonly handler: Handler | null
   now(): number
@@ -62,9 +57,9 @@ const FLUSH_BYTES = 256 * 1024
 /** Bytes waiting to be sent, over all links of this process. */
 let waitingBytes = 0
 
-/** Exchanges the frames of proto/ring.proto over a stream. The transport decides when to dial and end the stream. */
+/** Exchanges the frames of proto/ring.proto over a pipe. The transport decides when to dial and end the pipe. */
 export class Link {
-  /** Whether this end dialled. The dialler closes the stream after both ends have sent a goodbye. */
+  /** Whether this end dialled. The dialler closes the pipe after both ends have sent a goodbye. */
   readonly dialled: boolean
   /** The node at the other end. On an accepted link this is the peer's own claim, and null until its hello arrives. */
   peer: NodeRef | null
@@ -85,7 +80,7 @@ export class Link {
   isWaiting = false
 
   readonly #owner: LinkOwner
-  readonly #stream: LinkStream
+  readonly #pipe: Pipe
   readonly #writer: FrameWriter
   readonly #reader: FrameReader
   readonly #calls = new PendingCalls()
@@ -98,10 +93,10 @@ export class Link {
   #accountedBytes = 0
 
   /** `peer` and `nonce` are given for a dialled link. An accepted link learns them from the hello. */
-  constructor(owner: LinkOwner, stream: LinkStream, peer: NodeRef | null, nonce = '') {
+  constructor(owner: LinkOwner, pipe: Pipe, peer: NodeRef | null, nonce = '') {
     const width = idWidth(owner.space)
     this.#owner = owner
-    this.#stream = stream
+    this.#pipe = pipe
     this.peer = peer
     this.dialled = peer !== null
     this.nonce = nonce
@@ -176,7 +171,7 @@ export class Link {
     if (this.#writer.length > 0 && !this.ended && !this.#blocked) this.#push()
   }
 
-  /** Called when the stream accepts writes again. */
+  /** Called when the pipe accepts writes again. */
   drained(): void {
     this.#blocked = false
     this.#queuedBytes = 0
@@ -191,7 +186,7 @@ export class Link {
     this.#reader.each(message, this.#visit)
   }
 
-  /** Stops sending requests. The stream closes when all replies have arrived. */
+  /** Stops sending requests. The pipe closes when all replies have arrived. */
   sendGoodbye(): void {
     if (this.goodbyeAtMs !== null || this.ended) return
     this.goodbyeAtMs = this.#owner.now()
@@ -201,11 +196,11 @@ export class Link {
     this.#finish()
   }
 
-  /** Flushes written frames, fails pending calls with `error`, and ends the stream. */
+  /** Flushes written frames, fails pending calls with `error`, and ends the pipe. */
   hangUp(error: ChordError): void {
     this.flush()
     this.fail(error)
-    this.#stream.end()
+    this.#pipe.end()
   }
 
   /** Marks the link as ended and fails all pending calls. */
@@ -231,13 +226,13 @@ export class Link {
     if (this.#blocked) this.#account()
     if (this.ended) this.#writer.take()
     else if (this.#writer.length > FLUSH_BYTES) this.#push()
-    else flushSoon(this)
+    else this.#owner.network.flushSoon(this)
   }
 
   #push(): void {
     const message = this.#writer.take()
     this.#owner.sent(message.length)
-    if (!this.#stream.write(message)) this.#blocked = true
+    if (!this.#pipe.write(message)) this.#blocked = true
     if (!this.#blocked) return
     this.#queuedBytes += message.length
     this.#account()
@@ -253,7 +248,7 @@ export class Link {
   #finish(): void {
     if (!this.agreed || !this.idle || !this.dialled || this.ended) return
     this.flush()
-    if (!this.#blocked) this.#stream.end()
+    if (!this.#blocked) this.#pipe.end()
   }
 
   #onFrame(head: FrameHead): void {

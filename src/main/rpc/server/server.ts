@@ -16,12 +16,10 @@ import type { Handler } from '../../chord/ports'
 import { MAX_STREAMS_PER_CONNECTION } from '../../../shared/limits'
 import { addressOf, allowNetworkOf } from '../security/address'
 import { Admission, type Refused } from './admission'
-import { MAX_MESSAGE_BYTES } from '../client/channel'
 import { decode, encode } from '../wire/codec'
 import { Connections } from './connections'
 import type { ConnectionGuard, ServerTimeouts } from './connections'
 import type { Credentials } from '../security/credentials'
-import type { LinkTransport } from '../link/link-transport'
 import { MEMBERS_ONLY, METHODS } from '../wire/messages'
 import { observerDefinition, observerImplementation, type Watched } from './observer-service'
 import { type NodeService, rawService } from '../wire/protos'
@@ -30,6 +28,8 @@ import { statusObject } from '../wire/status'
 import { traceOf } from '../wire/trace-metadata'
 import { rawTorusService, torusImplementation, type TorusMethods } from './torus-service'
 import type { MethodSpec } from '../wire/method-spec'
+import { acceptedStream } from '../link/grpc-pipes'
+import { type LinkAcceptor, type ListenOptions, MAX_MESSAGE_BYTES, type NodeServer } from '../link/network'
 
 const LOOPBACK = '127.0.0.1'
 /** A connection is closed after this long without a call. */
@@ -45,17 +45,10 @@ const HEALTH_NAMES = [
 /** The health check for whether the node has joined its ring, which happens some time after it starts serving. */
 const READY = 'ready'
 
-export interface RingServerOptions {
-  space: IdSpace
-  /** The local address to bind and advertise. Default: 127.0.0.1. */
-  host?: string
-  /** 0 for any free port. */
-  port: number
+export interface RingServerOptions extends ListenOptions {
   timeouts?: ServerTimeouts
   /** The token that callers of the Torus service must present; none if empty. */
   torusToken?: string
-  /** What callers of any method must present. Default: nothing. */
-  credentials?: Credentials | undefined
 }
 
 /** Methods whose replies carry values. Only a few such replies may be in flight to a peer that does not read. */
@@ -65,7 +58,7 @@ const LARGE_ANSWERS: ReadonlySet<Method> = new Set<Method>(['get', 'read', 'fetc
 setLogVerbosity(logVerbosity.NONE)
 
 /** Binds first, so that the node's id can be derived from the port. Answers `unavailable` until `serve` is called. */
-export class RingServer {
+export class RingServer implements NodeServer {
   readonly port: number
   /** `host:port`. */
   readonly address: string
@@ -78,7 +71,7 @@ export class RingServer {
   readonly #space: IdSpace
   readonly #health: HealthImplementation
   #handler: Handler | null = null
-  #links: LinkTransport | null = null
+  #links: LinkAcceptor | null = null
   readonly #inject: (socket: Socket) => void
   #torus: TorusMethods | null = null
   #watched: Watched | null = null
@@ -160,7 +153,7 @@ export class RingServer {
   }
 
   /** Starts serving: requests go to `handler`, links to `links`. */
-  serve(handler: Handler, links: LinkTransport): void {
+  serve(handler: Handler, links: LinkAcceptor): void {
     this.#handler = handler
     this.#links = links
     links.serve(handler)
@@ -255,7 +248,7 @@ export class RingServer {
 
   #link(stream: ServerDuplexStream<Buffer, Buffer>): void {
     if (this.#links === null) stream.emit('error', statusObject(this.#starting()))
-    else this.#links.accept(stream, this.#connections.of(stream.getPeer())?.named)
+    else this.#links.accept(acceptedStream(stream, this.#connections.of(stream.getPeer())?.named))
   }
 
   #serving(): Handler {

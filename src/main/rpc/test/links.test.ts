@@ -14,6 +14,7 @@ import { RingServer } from '../server/server'
 import { pingHandler, testNode } from './test-nodes'
 import type { TestNode } from './test-nodes'
 import { idWidth } from '../wire/protobuf'
+import { GRPC_NETWORK } from '../link/grpc-network'
 
 const LOW = '1'.repeat(40)
 const HIGH = '9'.repeat(40)
@@ -109,7 +110,7 @@ describe('links', () => {
     b.crash()
     await vi.waitFor(() => expect(a.lost).toEqual([b.ref]))
     const server = await RingServer.bind({ space: SPACE_160, port: b.server.port })
-    const links = new LinkTransport({ self: b.ref, space: SPACE_160, clock: new SystemClock() })
+    const links = new LinkTransport({ self: b.ref, space: SPACE_160, clock: new SystemClock(), network: GRPC_NETWORK })
     server.serve(
       pingHandler(() => b.ref),
       links

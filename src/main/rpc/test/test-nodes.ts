@@ -9,6 +9,7 @@ import { LinkTransport } from '../link/link-transport'
 import type { LinkTransportOptions } from '../link/link-transport'
 import type { ServerTimeouts } from '../server/connections'
 import { RingServer } from '../server/server'
+import { GRPC_NETWORK } from '../link/grpc-network'
 
 /** A server, its links, and how to end both. */
 export interface TestNode {
@@ -38,7 +39,7 @@ export async function testNode(
   })
   server.onRefused = options.onRefused ?? server.onRefused
   const ref = { id, address: server.address }
-  const links = new LinkTransport({ clock: new SystemClock(), ...options, self: ref, space })
+  const links = new LinkTransport({ clock: new SystemClock(), network: GRPC_NETWORK, ...options, self: ref, space })
   server.serve(handler, links)
   return {
     ref,

@@ -1,6 +1,6 @@
 /** Unpredictable random numbers, used for incarnation ids and transfer ids. */
 import { randomFillSync } from 'node:crypto'
-import type { Random } from '../chord/ports'
+import type { Random } from '../../chord/ports'
 
 /** How many bytes to fetch at once. Calling the system for every number would cost too much. */
 const POOL_BYTES = 4096

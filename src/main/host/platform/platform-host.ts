@@ -1,0 +1,36 @@
+/** A host that runs in its caller's thread, on any platform. */
+import { LabFailure } from '../failure'
+import { Host } from '../host'
+import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
+import type { Platform } from './platform'
+
+export class PlatformHost implements HostConnection {
+  readonly #host: Host
+  readonly #listeners: ((batch: HostBatch) => void)[] = []
+  #closed = false
+
+  constructor(platform: Platform, options: HostOptions) {
+    this.#host = new Host(platform, options, (batch) => {
+      this.#host.taken()
+      for (const listener of this.#listeners) listener(batch)
+    })
+  }
+
+  call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
+    if (this.#closed) return Promise.reject(new LabFailure('cancelled', 'host is closed'))
+    return this.#host.call(op, request)
+  }
+
+  onBatch(listener: (batch: HostBatch) => void): void {
+    this.#listeners.push(listener)
+  }
+
+  /** This host exits only with its process. */
+  onExit(): void {}
+
+  async close(): Promise<void> {
+    if (this.#closed) return
+    this.#closed = true
+    await this.#host.close()
+  }
+}

@@ -1,0 +1,38 @@
+/** Builds a lab whose nodes run in its own thread, on a network in memory. */
+import { version } from '../../../package.json'
+import type { LabSettings } from '../../shared/model'
+import { memoryPlatform } from '../host/platform/memory'
+import type { Platform } from '../host/platform/platform'
+import { PlatformHost } from '../host/platform/platform-host'
+import { Lab } from './lab'
+import type { LabOptions } from './lab-context'
+import { initialSettings, inMemorySettings } from './settings-store'
+
+export interface MemoryLabOptions extends Pick<LabOptions, 'settingsFile' | 'reader' | 'forker'> {
+  /** Override the saved settings for the first ring. */
+  settings?: Partial<LabSettings>
+}
+
+/** A lab in real time, as in a browser tab. */
+export function memoryLab(options: MemoryLabOptions & { maxNodes?: number } = {}): Lab {
+  return new Lab(labOptionsOn(memoryPlatform(options.maxNodes), options))
+}
+
+/** The options of a lab that starts now on `platform`. */
+export function labOptionsOn(platform: Platform, options: MemoryLabOptions): LabOptions {
+  const { timers, random } = platform
+  const { settingsFile = inMemorySettings(), reader, forker } = options
+  const start = { startedAt: timers.wall(), startedTick: timers.now() }
+  return {
+    settings: initialSettings(settingsFile, options.settings),
+    settingsFile,
+    reader,
+    forker,
+    timers,
+    random,
+    version,
+    startedAt: start.startedAt,
+    atMs: platform.labTime(start),
+    connect: (settings) => new PlatformHost(platform, { ...start, settings, protoDir: '' })
+  }
+}

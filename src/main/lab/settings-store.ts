@@ -1,0 +1,68 @@
+/** The settings that outlast a ring. settings-file.ts saves them on disk. */
+import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../shared/api/settings'
+import type { LabSettings } from '../../shared/model'
+
+export const DEFAULT_SETTINGS: LabSettings = { successors: 8, stabilizeIntervalMs: 2000, bits: 160 }
+
+/** The lab's settings store. */
+export interface SettingsFile {
+  view(): SettingsView
+  /** Writes the settings first, and applies them only if that succeeds. Throws LabFailure. */
+  keep(settings: SavedSettings): void
+}
+
+/** Where settings are saved. */
+interface Target {
+  readonly file: string
+  /** Throws LabFailure. */
+  write(settings: SavedSettings): void
+}
+
+export class SettingsStore implements SettingsFile {
+  #saved: SavedSettings
+  readonly #target: Target | null
+  #problem: string | null
+
+  constructor(saved: SavedSettings, target: Target | null, problem: string | null) {
+    this.#saved = saved
+    this.#target = target
+    this.#problem = problem
+  }
+
+  view(): SettingsView {
+    const file = this.#target?.file ?? null
+    return { kept: this.#saved, defaults: DEFAULT_SAVED_SETTINGS, file, problem: this.#problem }
+  }
+
+  keep(settings: SavedSettings): void {
+    this.#target?.write(settings)
+    this.#saved = settings
+    this.#problem = null
+  }
+}
+
+/** Settings that are not saved between runs. */
+export function inMemorySettings(): SettingsFile {
+  return new SettingsStore(DEFAULT_SAVED_SETTINGS, null, null)
+}
+
+/** The settings of a lab's first ring. */
+export function initialSettings(file: SettingsFile, overrides: Partial<LabSettings> = {}): LabSettings {
+  const { stabilizeIntervalMs, rpcTimeoutMs, replicas } = file.view().kept
+  return { ...DEFAULT_SETTINGS, stabilizeIntervalMs, rpcTimeoutMs, replicas, ...overrides }
+}
+
+/** Overrides the replication factor, without changing it in the file, until the user chooses another. */
+export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
+  let isOverridden = true
+  return {
+    view: () => {
+      const view = inner.view()
+      return isOverridden ? { ...view, kept: { ...view.kept, replicas: copies } } : view
+    },
+    keep: (settings) => {
+      isOverridden &&= settings.replicas === copies
+      inner.keep(isOverridden ? { ...settings, replicas: inner.view().kept.replicas } : settings)
+    }
+  }
+}

@@ -1,0 +1,52 @@
+/** The lab on virtual time: the same seed and the same commands give the same run. */
+import type { Accepted, CommandName, Reply } from '../../shared/api/contract'
+import { failureOf, LabFailure } from '../host/failure'
+import { virtualPlatform } from '../host/platform/memory'
+import type { Platform } from '../host/platform/platform'
+import type { HostOp, HostRequest, HostResponse } from '../host/protocol'
+import { VirtualTime } from '../sim/virtual-time'
+import { sleep } from '../util/timers'
+import { Lab } from './lab'
+import { labOptionsOn, type MemoryLabOptions } from './memory-lab'
+
+/** The time that a command takes at least. A client that is refused at once would otherwise never let time advance. */
+const COMMAND_MS = 0.05
+
+export interface VirtualLabOptions extends MemoryLabOptions {
+  /** Default: 1. */
+  seed?: number
+}
+
+/** Time advances while a command is in progress, and while a caller waits on `time`. Otherwise it stands still. */
+export class VirtualLab extends Lab {
+  readonly time: VirtualTime
+  readonly platform: Platform
+
+  constructor(options: VirtualLabOptions = {}) {
+    const time = new VirtualTime()
+    const platform = virtualPlatform(time, options.seed ?? 1)
+    super(labOptionsOn(platform, options))
+    this.time = time
+    this.platform = platform
+  }
+
+  override handle<C extends CommandName>(command: C, request: Accepted<C>): Promise<Reply<C>> {
+    return this.#run(() => super.handle(command, request)).catch((cause: unknown) => ({
+      ok: false,
+      error: failureOf(cause)
+    }))
+  }
+
+  override callHost<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
+    return this.#run(() => super.callHost(op, request))
+  }
+
+  override async close(): Promise<void> {
+    await this.#run(() => super.close())
+    this.time.stop(new LabFailure('cancelled', 'lab is closing'))
+  }
+
+  #run<T>(work: () => Promise<T>): Promise<T> {
+    return this.time.run(sleep(this.time, COMMAND_MS).then(work))
+  }
+}
