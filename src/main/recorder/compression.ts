@@ -3,20 +3,20 @@
  * detected when its block is opened and does not affect other blocks.
  */
 import { RPC_COLUMN_NAMES, RPC_COLUMNS, type RpcColumns } from '../../shared/recording/rpc-columns'
-import { gunzip, gunzipSync, gzip, gzipParts } from '../util/bytes'
-import { paced } from '../util/pace'
+import { gunzip, gunzipSync, gzip, gzipParts, gzipSync } from '../util/bytes'
+import { isPacingSuspended, paced } from '../util/pace'
 
 /** The maximum size of a decompressed block. A larger one is damaged or malicious. */
 const MAX_OPENED_BYTES = 512 * 1024 * 1024
 
-/** Compresses off the event loop. */
-export function pack(bytes: Uint8Array): Promise<Buffer> {
-  return gzip(bytes)
+/** Compresses off the event loop, except on virtual time, which would advance in the meantime. */
+export async function pack(bytes: Uint8Array): Promise<Buffer> {
+  return isPacingSuspended() ? gzipSync(bytes) : gzip(bytes)
 }
 
 /** Compresses a text that is produced in parts. */
 export function packParts(parts: Iterable<string>): Promise<Buffer> {
-  return gzipParts(paced(parts))
+  return isPacingSuspended() ? pack(Buffer.from([...parts].join(''))) : gzipParts(paced(parts))
 }
 
 /** Decompresses. Throws if the bytes are damaged. */
@@ -25,8 +25,8 @@ export function unpack(packed: Uint8Array): Buffer {
 }
 
 /** Like `unpack`, but off the event loop. */
-export function unpackLater(packed: Uint8Array): Promise<Buffer> {
-  return gunzip(packed, MAX_OPENED_BYTES)
+export async function unpackLater(packed: Uint8Array): Promise<Buffer> {
+  return isPacingSuspended() ? unpack(packed) : gunzip(packed, MAX_OPENED_BYTES)
 }
 
 /** Encodes columns: the length of a JSON header, the header, and each column padded to eight bytes. */

@@ -9,6 +9,7 @@ import { createLab } from '../create-lab'
 import { DEFAULT_SETTINGS } from '../settings-store'
 import { Lab } from '../lab'
 import { keysSettled, Listener, ok, PROTO_DIR, refusal, settled } from './testing'
+import { REAL_TIME } from '../../util/timers'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 const WITHIN = { timeout: 30_000, interval: 20 }
@@ -83,7 +84,15 @@ test('a host that exits is reported, its nodes are crashed and their keys lost, 
     hosts.push(host)
     return host
   }
-  lab = new Lab({ settings: DEFAULT_SETTINGS, startedAt, version: 'test', atMs: () => Date.now() - startedAt, connect })
+  lab = new Lab({
+    timers: REAL_TIME,
+    random: { next: Math.random },
+    settings: DEFAULT_SETTINGS,
+    startedAt,
+    version: 'test',
+    atMs: () => Date.now() - startedAt,
+    connect
+  })
   const { nodes } = await ok(lab, 'lab.start', { count: 3, sampleKeys: 10 })
   await settled(lab, 3)
   await keysSettled(lab, 10)

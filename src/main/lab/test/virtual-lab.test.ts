@@ -16,7 +16,7 @@ function closedAfterTest<L extends Lab>(lab: L): L {
 
 test('a lab in memory serves keys, survives a crash, and refuses what needs the system', async () => {
   const lab = closedAfterTest(memoryLab({ settings: { replicas: 3 }, maxNodes: 5 }))
-  const { nodes } = await ok(lab, 'lab.start', { nodes: 5 })
+  const { nodes } = await ok(lab, 'lab.start', { count: 5 })
   await ok(lab, 'key.put', { key: 'a', value: VALUE })
   await ok(lab, 'node.crash', { node: nodes[0]!, confirm: true })
   await settled(lab, 4)
@@ -30,7 +30,7 @@ async function hashOfRun(seed: number): Promise<string> {
   const lab = closedAfterTest(new VirtualLab({ seed, settings: { replicas: 3 } }))
   const hash = createHash('sha256')
   lab.subscribe((update) => hash.update(JSON.stringify(update)))
-  const { nodes } = await ok(lab, 'lab.start', { nodes: 6 })
+  const { nodes } = await ok(lab, 'lab.start', { count: 6 })
   await ok(lab, 'key.generate', { count: 200 })
   await ok(lab, 'key.put', { key: 'brief', value: VALUE, ttlSeconds: 1 })
   await ok(lab, 'node.addMany', { count: 1, places: 2 })
@@ -52,7 +52,7 @@ test('one seed gives the same recording twice, even side by side, and another se
 
 test('virtual time stands still during outside work', async () => {
   const lab = closedAfterTest(new VirtualLab())
-  await ok(lab, 'lab.start', { nodes: 2 })
+  await ok(lab, 'lab.start', { count: 2 })
   const { time } = lab
   const startedMs = time.now()
   const tookMs = time.outside(realDelay(20)).then(() => time.now() - startedMs)
