@@ -1,9 +1,10 @@
 /** gRPC's Go client, the strictest there is, against a ring: it must understand every service and call every method. */
-import { execFile } from 'node:child_process'
-import { existsSync, mkdirSync } from 'node:fs'
+import { execFile, spawn } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { messageOf } from '../../src/shared/util/errors'
 import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
@@ -11,6 +12,7 @@ import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 const VERSION = 'v1.9.3'
 const MODULE = `github.com/fullstorydev/grpcurl/cmd/grpcurl@${VERSION}`
 const FOLDER = resolve(import.meta.dirname, '../../node_modules/.cache/torus-lab/bin')
+const CLI = resolve(import.meta.dirname, '../../out/main/cli.cjs')
 const BUILD_MS = 600_000
 const exec = promisify(execFile)
 
@@ -66,6 +68,24 @@ describe.skipIf('missing' in client && !process.env['CI'])('gRPC’s Go client',
       return { out: stdout, failed: stderr }
     }
   }
+
+  it('verifies the certificate of a node that uses TLS', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'torus-lab-grpcurl-'))
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+    await exec(process.execPath, [CLI, 'cert', '--tls', 'ring', '--out', 'ada'], { cwd: folder })
+    const node = spawn(process.execPath, [CLI, 'node', '--listen', '0', '--tls', 'ring'], { cwd: folder })
+    onTestFinished(() => void node.kill('SIGKILL'))
+    let output = ''
+    node.stdout.on('data', (chunk) => (output += String(chunk)))
+    const bound = () => /begins a ring: (\S+)\s/.exec(output)?.[1] ?? ''
+    await expect.poll(bound).not.toBe('')
+    const tls = ['-cacert', 'ada/authority.pem', '-cert', 'ada/certificate.pem', '-key', 'ada/key.pem']
+    const path = 'path' in client ? client.path : ''
+    const { stdout } = await exec(path, [...tls, '-connect-timeout', '60', bound(), 'toruslab.Ring/Ping'], {
+      cwd: folder
+    })
+    expect(stdout).toContain(bound())
+  })
 
   const lines = ({ out, failed }: { out: string; failed: string }): string[] => {
     expect(failed).toBe('')
