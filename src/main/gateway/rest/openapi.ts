@@ -11,6 +11,16 @@ import { errorBody, nodeBody } from './schemas'
 
 type Json = Record<string, unknown>
 
+/**
+ * `Condition` and its members, each named after its last required field: `ConditionRing`, `ConditionNot`. Client
+ * generators cannot parse a recursive union whose members are inline.
+ */
+const CONDITIONS: Record<string, z.ZodType> = { Condition: conditionSchema }
+for (const member of (conditionSchema as unknown as z.ZodUnion<z.ZodObject[]>).options) {
+  const required = Object.keys(member.shape).filter((field) => !(member.shape[field] instanceof z.ZodOptional))
+  CONDITIONS[`Condition${capitalized(required.at(-1) ?? '')}`] = member
+}
+
 /** Schemas that several responses share, by their names in the document. */
 const NAMED = {
   Node: nodeBody,
@@ -19,7 +29,7 @@ const NAMED = {
   HealthView: healthView,
   LabState: labState,
   TaskView: taskView,
-  Condition: conditionSchema,
+  ...CONDITIONS,
   Snapshot: responses['snapshot.export']
 }
 
@@ -134,7 +144,11 @@ function queryParameters(query: z.ZodObject): Json[] {
 /** `getApiNodeInfo`. */
 function nameOf(method: string, path: string): string {
   const words = path.split(/[^A-Za-z]+/).filter((word) => word !== '')
-  return method.toLowerCase() + words.map((word) => word.charAt(0).toUpperCase() + word.slice(1)).join('')
+  return method.toLowerCase() + words.map(capitalized).join('')
+}
+
+function capitalized(word: string): string {
+  return word.charAt(0).toUpperCase() + word.slice(1)
 }
 
 /** The schemas of the document, each under one name. */
@@ -158,10 +172,8 @@ class Components {
 
   #convert(name: string, schema: z.ZodType, io: 'input' | 'output'): unknown {
     const registry = z.registry<{ id: string }>()
-    // Requests do not refer to the shared schemas, because defaults make input differ from output.
-    if (io === 'output') for (const [id, one] of Object.entries(NAMED)) registry.add(one, { id })
-    // A recursive schema needs a name. This one is the same for input and output.
-    if (io === 'input') registry.add(conditionSchema, { id: 'Condition' })
+    // Requests share only the conditions, which have no defaults that would make input differ from output.
+    for (const [id, one] of Object.entries(io === 'output' ? NAMED : CONDITIONS)) registry.add(one, { id })
     registry.add(schema, { id: name })
     return bare(z.toJSONSchema(registry, { uri: refOf, io }).schemas[name])
   }
