@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { nodeGauges } from '../../src/main/gateway/metrics/gauges'
 import { Metrics } from '../../src/main/gateway/metrics/metrics'
 import type { LabEvent } from '../../src/shared/events'
+import type { NodeView } from '../../src/shared/model'
 import { missingPrometheus, promtool } from './prometheus'
 
 const ALERTS = new URL('../../resources/metrics/alerts.yml', import.meta.url).pathname
@@ -23,8 +25,35 @@ async function scraped(metrics: Metrics): Promise<Map<string, string>> {
   return new Map(lines.map((line) => [line.slice(0, line.lastIndexOf(' ')), line.slice(line.lastIndexOf(' ') + 1)]))
 }
 
+/** Runs promtool's test of the alert rules, and returns its output. */
+function testRules(input_series: object[], alert_rule_test: object[]): string {
+  const folder = mkdtempSync(join(tmpdir(), 'alerts-'))
+  try {
+    const file = join(folder, 'test.yml')
+    // JSON is YAML.
+    const tests = [{ interval: '15s', input_series, alert_rule_test }]
+    writeFileSync(file, JSON.stringify({ rule_files: [ALERTS], evaluation_interval: '15s', tests }))
+    return promtool(['test', 'rules', file])
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
 const missing = missingPrometheus()
 const withPrometheus = missing === null ? describe : describe.skip
+
+withPrometheus('a node that is down', () => {
+  it('raises TorusNodeDown, unless it left gracefully', async () => {
+    const nodes = ['running', 'crashed', 'left'].map(
+      (state) => ({ id: state, address: state, state, keys: 0, rpcPerSecond: 0 }) as NodeView
+    )
+    const samples = await scraped(new Metrics(nodeGauges(() => nodes)))
+    const exp_labels = { severity: 'warning', node: 'crashed', address: 'crashed' }
+    const exp_alerts = [{ exp_labels, exp_annotations: { summary: 'node down: crashed' } }]
+    const input_series = [...samples].map(([series, value]) => ({ series, values: `${value}x20` }))
+    expect(testRules(input_series, [{ eval_time: '2m', alertname: 'TorusNodeDown', exp_alerts }])).toContain('SUCCESS')
+  })
+})
 
 withPrometheus('three failures at once, the first ever', () => {
   it.each([
@@ -67,15 +96,6 @@ withPrometheus('three failures at once, the first ever', () => {
       { eval_time: '45s', alertname },
       { eval_time: '2m30s', alertname, exp_alerts: [{ exp_labels, exp_annotations }] }
     ]
-    const folder = mkdtempSync(join(tmpdir(), 'alerts-'))
-    try {
-      const file = join(folder, 'test.yml')
-      // JSON is YAML.
-      const tests = [{ interval: '15s', input_series, alert_rule_test }]
-      writeFileSync(file, JSON.stringify({ rule_files: [ALERTS], evaluation_interval: '15s', tests }))
-      expect(promtool(['test', 'rules', file])).toContain('SUCCESS')
-    } finally {
-      rmSync(folder, { recursive: true, force: true })
-    }
+    expect(testRules(input_series, alert_rule_test)).toContain('SUCCESS')
   })
 })

@@ -8,6 +8,9 @@ tests:
       - { series: 'up{job="torus-lab",instance="a"}', values: '1x40' }
       - { series: 'torus_lost_keys{job="torus-lab",instance="a",cause="any"}', values: '0x40' }
       - { series: 'torus_node_up{job="torus-lab",instance="a",address="127.0.0.1:1"}', values: '1x40' }
+      # A node that left gracefully.
+      - { series: 'torus_node_up{job="torus-lab",instance="a",address="127.0.0.1:2"}', values: '1 0x39' }
+      - { series: 'torus_node_left{job="torus-lab",instance="a",address="127.0.0.1:2"}', values: '0 1x39' }
       - { series: 'torus_ring_healing_seconds{job="torus-lab",instance="a"}', values: '0x40' }
       - {
           series: 'torus_ring_predicate{instance="a",predicate="I1",title="OneLiveSuccessor",level="broken"}',
@@ -30,6 +33,7 @@ tests:
       - { series: 'up{job="torus-lab",instance="a"}', values: '0x40' }
       - { series: 'torus_lost_keys{instance="a",cause="crashed"}', values: '0 7x40' }
       - { series: 'torus_node_up{instance="a",address="127.0.0.1:1"}', values: '0x40' }
+      - { series: 'torus_node_left{instance="a",address="127.0.0.1:1"}', values: '0x40' }
       - { series: 'torus_ring_healing_seconds{instance="a"}', values: '0+15x40' }
       - {
           series: 'torus_ring_predicate{instance="a",predicate="I1",title="OneLiveSuccessor",level="broken"}',

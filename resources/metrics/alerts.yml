@@ -24,7 +24,7 @@ groups:
         annotations:
           summary: 'ring has not been ideal for {{ $value | humanizeDuration }}'
       - alert: TorusNodeDown
-        expr: torus_node_up == 0
+        expr: torus_node_up == 0 unless torus_node_left == 1
         for: 1m
         labels: { severity: warning }
         annotations:

@@ -24,6 +24,12 @@ export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
       perNode(({ state }) => isUp(state))
     ),
     gauge(
+      'torus_node_left',
+      'Whether the node has left the ring gracefully.',
+      NODE,
+      perNode(({ state }) => (state === 'left' ? 1 : 0))
+    ),
+    gauge(
       'torus_node_keys',
       'Live keys that the node holds.',
       NODE,
