@@ -48,8 +48,9 @@ function zsh(entries: readonly CompletionEntry[]): string {
   const cases = entries.map(
     ({ name, options, words }) => `    ${name}) compadd -- ${[...words, ...options].map(quoted).join(' ')} && return ;;`
   )
+  // The function has the name of its file in fpath, so that the script completes on the Tab that loads it.
   return `#compdef torus-lab
-_torus_lab() {
+_torus-lab() {
   local -a commands
   commands=(
 ${commands.join('\n')}
@@ -63,10 +64,10 @@ ${cases.join('\n')}
   esac
   _files
 }
-if [ "$funcstack[1]" = "_torus_lab" ]; then
-  _torus_lab "$@"
+if [ "$funcstack[1]" = "_torus-lab" ]; then
+  _torus-lab "$@"
 else
-  compdef _torus_lab torus-lab
+  compdef _torus-lab torus-lab
 fi
 `
 }

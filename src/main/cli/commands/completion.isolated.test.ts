@@ -76,14 +76,17 @@ describe('help and completion', () => {
     ['torus-lab completion fi', 'torus-lab completion fish']
   ]
 
-  test.skipIf(missing('zsh'))('zsh completes by its script', async () => {
+  test.skipIf(missing('zsh')).each([
+    ['sourced', 'compinit -u -D; source $folder/_torus-lab'],
+    ['in fpath', 'fpath=($folder $fpath); compinit -u -D']
+  ])('zsh completes from the first Tab when its script is %s', async (_how, load) => {
     const { out } = await ran('completion', 'zsh')
     const folder = mkdtempSync(join(tmpdir(), 'torus-zsh-'))
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-    writeFileSync(join(folder, 'script'), out)
+    writeFileSync(join(folder, '_torus-lab'), out)
     // Runs in a pseudo-terminal; Ctrl+X prints the line and clears it.
     const show = `show() { print -r -- "<$BUFFER>"; BUFFER= }; zle -N show; bindkey '^X' show`
-    writeFileSync(join(folder, 'rc'), `autoload -Uz compinit; compinit -u -D; source ${folder}/script; ${show}\n`)
+    writeFileSync(join(folder, 'rc'), `folder=${folder}; autoload -Uz compinit; ${load}; ${show}\n`)
     const press = COMPLETED.map(
       ([typed]) => `zpty -w -n z '${typed}'$'\\t\\x18'; zpty -r z said '*<torus-lab*>*'; print -r -- "$said"`
     )
