@@ -38,6 +38,20 @@ describe('a link', () => {
     (text) => expect(parseLink(text)).toBeNull()
   )
 
+  it.each(['я'.repeat(512), '😀'.repeat(256), '?'.repeat(1024), `\uFEFF${'>'.repeat(1021)}`, '/'.repeat(665)])(
+    'to long key %# fits the 2,046 characters that Windows opens',
+    (key) => {
+      for (const place of ['http://127.0.0.1:40000', 'app://lab']) {
+        const link = linkTo({ kind: 'key', key, id: ID }, lab, place)
+        expect(link.length).toBeLessThanOrEqual(2046)
+        expect(parseLink(link)).toEqual({ kind: 'key', key })
+      }
+      expect(parseLink(`torus-lab://key/${encodeURIComponent(key)}`)).toEqual({ kind: 'key', key })
+    }
+  )
+
+  it.each(['#/key64/%', '#/key64/_w'])('is not malformed base64url: %s', (text) => expect(parseLink(text)).toBeNull())
+
   it('describes its target', () => {
     expect(linkWords({ kind: 'node', id: ID })).toBe('node 8f22')
     expect(linkWords({ kind: 'lookup', lookup: '3', run: 'x' })).toBe('lookup 3')

@@ -33,12 +33,29 @@ export function linkPath(selection: Selection, lab: Pick<LabView, 'startedAt'>):
     case 'node':
       return `node/${selection.id}`
     case 'key':
-      return `key/${encodeURIComponent(selection.key)}`
+      return keyPath(selection.key)
     case 'lookup':
       return `lookup/${selection.lookup.lookup}@${runOf(lab)}`
     case 'event':
       return `event/${selection.event.seq}@${runOf(lab)}`
   }
+}
+
+/** Windows opens links of up to 2,046 characters; this leaves room for the scheme or origin. */
+const MAX_PATH_CHARS = 2000
+
+/** Percent-encoding can triple a key's length, so a long key is written in base64url, which always fits. */
+function keyPath(key: string): string {
+  const readable = `key/${encodeURIComponent(key)}`
+  if (readable.length <= MAX_PATH_CHARS) return readable
+  const base64 = btoa(String.fromCharCode(...new TextEncoder().encode(key)))
+  return `key64/${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`
+}
+
+/** Throws if the text is not UTF-8 in base64url. */
+function fromBase64Url(text: string): string {
+  const bytes = Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0))
+  return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
 }
 
 /** The link to copy: a URL in a browser, or one with the lab's scheme in the desktop app. */
@@ -98,11 +115,11 @@ export function parseLink(text: string): LinkTarget | null {
   const mark = trimmed.indexOf('#/')
   const path = trimmed.startsWith(SCHEME) ? trimmed.slice(SCHEME.length) : mark === -1 ? null : trimmed.slice(mark + 2)
   const [, kind = '', name = '', run = ''] =
-    /^(node|key|lookup|event|moment)\/([^@]+)(?:@(\w+))?$/.exec(path ?? '') ?? []
+    /^(node|key|key64|lookup|event|moment)\/([^@]+)(?:@(\w+))?$/.exec(path ?? '') ?? []
   if (kind === 'node') return /^[0-9a-f]{4,40}$/.test(name) ? { kind, id: name } : null
-  if (kind === 'key') {
+  if (kind === 'key' || kind === 'key64') {
     try {
-      return { kind, key: decodeURIComponent(name) }
+      return { kind: 'key', key: kind === 'key' ? decodeURIComponent(name) : fromBase64Url(name) }
     } catch {
       return null
     }
