@@ -1,3 +1,4 @@
+import { listenToMenu } from './commands/native-menu'
 import { openConnection } from './connection'
 import { throttledConnection } from './connection/throttled'
 import { mount } from './mount'
@@ -8,4 +9,5 @@ import { openSystemLink } from './state/links'
 const connection = openConnection()
 connect(throttledConnection(connection))
 mount()
+listenToMenu()
 connection.onFile?.((opened) => void ('link' in opened ? openSystemLink(opened.link) : openSystemFile(opened)))

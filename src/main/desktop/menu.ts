@@ -1,15 +1,24 @@
-import { Menu, type MenuItemConstructorOptions, shell } from 'electron'
+import { BrowserWindow, Menu, type MenuItemConstructorOptions, shell } from 'electron'
+import { FILE_MENU, MENU_EVENT } from '../../shared/api/menu'
 import { showAbout } from './about'
 import type { Logger } from './log'
 
 /**
- * The native menu. It must not use the window's shortcuts (single letters, Ctrl+K, Ctrl+E, Ctrl+Enter) as accelerators,
+ * The native menu. It must not register the window's shortcuts (single letters, Ctrl+K, Ctrl+E, Ctrl+Enter) as accelerators,
  * or it would swallow them.
  */
 export function installMenu(log: Logger): void {
   const isMac = process.platform === 'darwin'
   const template: MenuItemConstructorOptions[] = [
-    ...(isMac ? [{ role: 'appMenu' } as const] : [{ label: '&File', submenu: [{ role: 'quit' } as const] }]),
+    ...(isMac ? [{ role: 'appMenu' } as const] : []),
+    {
+      label: '&File',
+      submenu: [
+        ...FILE_MENU.map((item) => ({ ...item, registerAccelerator: false, click: () => runInWindow(item.id, log) })),
+        { type: 'separator' },
+        { role: isMac ? 'close' : 'quit' }
+      ]
+    },
     { role: 'editMenu' },
     {
       label: '&View',
@@ -35,4 +44,11 @@ export function installMenu(log: Logger): void {
     }
   ]
   Menu.setApplicationMenu(Menu.buildFromTemplate(template))
+}
+
+/** Runs a command of the window. An IPC message would not count as a user gesture, which the file picker requires. */
+function runInWindow(id: string, log: Logger): void {
+  const script = `dispatchEvent(new CustomEvent(${JSON.stringify(MENU_EVENT)}, { detail: ${JSON.stringify(id)} }))`
+  const [window] = BrowserWindow.getAllWindows()
+  window?.webContents.executeJavaScript(script, true).catch(() => log.error(`menu command did not run: ${id}`))
 }
