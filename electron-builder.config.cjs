@@ -102,6 +102,7 @@ module.exports = {
   win: {
     target: ['nsis', 'portable'],
     icon: 'resources/icon.ico',
+    extraFiles: [{ from: 'resources/torus-lab.cmd', to: 'torus-lab.cmd' }],
     artifactName: 'torus-lab-${version}-win-${arch}.${ext}'
   },
   nsis: {

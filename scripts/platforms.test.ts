@@ -1,6 +1,6 @@
 /** Runs the project's scripts as if on each platform, to check that they start only what that platform can start. */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
@@ -80,11 +80,32 @@ console.log(JSON.stringify(await runApp(process.execPath, ['--eval', ${JSON.stri
   })
 })
 
+it('Electron is downloaded through a proxy when its server does not answer directly', () => {
+  const electron = join(folder, 'node_modules/electron')
+  mkdirSync(join(electron, 'dist'), { recursive: true })
+  writeFileSync(join(electron, 'package.json'), '{ "version": "45.0.0" }')
+  const install = `require('node:fs').writeFileSync(__dirname + '/dist/electron', '', { mode: 0o755 })`
+  writeFileSync(join(electron, 'install.js'), install)
+  const text = `import { findElectron } from './src/main/cli/launch/electron.mjs'
+globalThis.fetch = () => Promise.reject(new Error('no route'))
+console.log(JSON.stringify(await findElectron(process.cwd())))`
+  const find = (proxy: string): unknown =>
+    JSON.parse(on('linux', text, { ELECTRON_OVERRIDE_DIST_PATH: '', ELECTRON_GET_USE_PROXY: proxy }))
+  expect(find('')).toEqual({ missing: expect.stringContaining('no answer from') })
+  expect(find('1')).toEqual({ path: realpathSync(join(electron, 'dist/electron')) })
+})
+
 describe('what is packed', () => {
   const config = createRequire(import.meta.url)('../electron-builder.config.cjs')
 
   it('starts on Apple silicon: flipping fuses breaks the signature, so it is signed again', () => {
     expect(config.electronFuses).toMatchObject({ runAsNode: false, resetAdHocDarwinSignature: true })
+  })
+
+  it('has a command on Windows that puts -- before its arguments', () => {
+    const [{ from, to }] = config.win.extraFiles
+    expect(to).toBe('torus-lab.cmd')
+    expect(readFileSync(join(ROOT, from), 'utf8')).toContain(`@"%~dp0${config.productName}.exe" -- %*\r\n`)
   })
 
   it('keeps its sandbox as an AppImage', () => {

@@ -2,15 +2,17 @@
 import { existsSync } from 'node:fs'
 import { CommanderError } from 'commander'
 import { messageOf } from '../../shared/util/errors'
-import { isLink, mainHelp } from '../startup/command-line'
-import { buildCommand, isBadInput } from '../startup/options'
+import { isCommand, isLink, mainHelp } from '../startup/command-line'
+import { buildCommand, isBadInput, type Options } from '../startup/options'
 import { ClosedPipe, onClosedPipe } from '../startup/pipes'
 import { EXIT } from '../startup/exit-codes'
 import { COMMANDS } from './program'
 import { guardTerminal } from './terminal'
 
 /** Runs the command that `args` name; never throws. Returns the exit code. */
-export async function runCommandLine(args: readonly string[]): Promise<number> {
+export async function runCommandLine(given: readonly string[]): Promise<number> {
+  // As in the desktop app, which needs a leading `--` on Windows.
+  const args = given[0] === '--' && isCommand(given[1], COMMANDS) ? given.slice(1) : given
   // A closed pipe (`| head -1`) ends the command. Commands that run nodes shut down gracefully instead (stop.ts).
   onClosedPipe(() => process.exit(EXIT.unread))
   const unguard = [process.stdout, process.stderr].map(guardTerminal)
@@ -40,8 +42,8 @@ async function runCommand([name = '', ...given]: readonly string[]): Promise<num
   const spec = Object.hasOwn(COMMANDS, name) ? await COMMANDS[name]?.load() : undefined
   let rest = given
   if (spec !== undefined && 'strict' in spec) {
-    // As released, these commands ignore a leading `--`, and print help whatever else is given.
-    if (rest[0] === '--') rest = rest.slice(1)
+    // As released, these commands ignore a leading `--` if options follow it, and print help whatever else is given.
+    if (rest[0] === '--' && rest.slice(1).some((arg) => isOptionOf(spec.options, arg))) rest = rest.slice(1)
     if (rest.includes('--help') || rest.includes('-h')) rest = ['--help']
   }
   // The other commands are listed so that commander can suggest one for a typo.
@@ -53,6 +55,12 @@ async function runCommand([name = '', ...given]: readonly string[]): Promise<num
   program.helpInformation = () => mainHelp(COMMANDS)
   await program.parseAsync([name, ...rest], { from: 'user' })
   return code
+}
+
+/** Whether an argument is `--` or names an option of the table. */
+function isOptionOf(options: Options, arg: string): boolean {
+  const names = Object.entries(options).flatMap(([name, { alias = name }]) => [`--${name}`, `--${alias}`])
+  return arg === '--' || names.includes(arg.replace(/=.*/s, ''))
 }
 
 /** Whether the command line starts with a window option, a file or a link rather than a command. */

@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { app } from 'electron'
 import { MAX_SNAPSHOT_CHARS } from '../../shared/limits'
 import { messageOf } from '../../shared/util/errors'
-import { type Start, readCommandLine } from '../startup/command-line'
+import { type Start, chromiumSwitches, readCommandLine } from '../startup/command-line'
 import { EXIT } from '../startup/exit-codes'
 import { type Commands, isBadInput } from '../startup/options'
 import { onClosedPipe } from '../startup/pipes'
@@ -86,7 +86,8 @@ function fail(message: string, code: number): never {
 
 /** Chromium needs a display even when it shows nothing. Without one it would exit before we could explain why. */
 function missingDisplay(start: Exclude<Start, { kind: 'print' }>): string | null {
-  const hasPlatform = app.commandLine.hasSwitch('ozone-platform')
+  // Newer versions of Electron always add this switch to `app.commandLine`; only `process.argv` shows the user's choice.
+  const hasPlatform = chromiumSwitches(process.argv).some((arg) => arg.startsWith('--ozone-platform='))
   if (process.platform !== 'linux' || hasPlatform || process.env['DISPLAY'] || process.env['WAYLAND_DISPLAY'])
     return null
   if (start.kind === 'window') return 'there is no display'

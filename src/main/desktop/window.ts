@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { BrowserWindow, app, nativeTheme, screen } from 'electron'
 import type { Logger } from './log'
 import { APP_ORIGIN } from './protocol'
+import { showWhenReady } from './show-window'
 import { type WindowBounds, fitOnScreen, saveBounds, readBounds } from './window-bounds'
 
 const SMALLEST = { width: 880, height: 600 }
@@ -20,7 +21,7 @@ export interface WindowOptions {
 /** A page that crashes more often than this is not reloaded. */
 const MAX_RELOADS = 3
 
-/** Opens the window at its saved position, and shows it once its first frame is ready. */
+/** Opens the window at its saved position, and shows it when it is ready. */
 export function openWindow({ preload, iconFile, devServer, boundsFile }: WindowOptions): BrowserWindow {
   const bounds = savedBounds(boundsFile)
   const window = new BrowserWindow({
@@ -43,7 +44,7 @@ export function openWindow({ preload, iconFile, devServer, boundsFile }: WindowO
     }
   })
   if (bounds?.maximized) window.maximize()
-  window.once('ready-to-show', () => window.show())
+  showWhenReady(window)
   window.on('close', () => {
     saveBounds(boundsFile, { ...window.getNormalBounds(), maximized: window.isMaximized() })
   })

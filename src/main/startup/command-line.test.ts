@@ -1,13 +1,14 @@
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { OptionError } from './options'
-import { readCommandLine } from './command-line'
+import { appArguments, readCommandLine } from './command-line'
 
 const command = { description: '', load: () => Promise.reject(new Error('not loaded here')) }
 const COMMANDS = { serve: command, get: command }
-const read = (...args: string[]) => readCommandLine(args, '1.2.3', COMMANDS)
+const read = (...args: string[]) => readCommandLine(args, '1.2.3', COMMANDS, 'linux')
 
 describe('command line of the installed program', () => {
   test('opens a window with the ring from the settings', () => {
@@ -59,7 +60,7 @@ describe('command line of the installed program', () => {
     expect(() => read(link, 'torus-lab://node/8f22')).toThrow(
       new OptionError('more than one link: torus-lab://node/8f22')
     )
-    expect(read('file:///tmp/a%20b.torus.json')).toMatchObject({ file: resolve('/tmp/a b.torus.json') })
+    expect(read(pathToFileURL('/tmp/a b.torus.json').href)).toMatchObject({ file: resolve('/tmp/a b.torus.json') })
     expect(() => read('file://elsewhere/%')).toThrow(new OptionError('not a local file: file://elsewhere/%'))
   })
 
@@ -110,5 +111,36 @@ describe('command line of the installed program', () => {
     expect(() => read('--user-data-dir=')).toThrow(new OptionError('--user-data-dir is missing its value'))
     expect(() => read('--open=')).toThrow('--open is missing its value')
     expect(() => read('--nodes=many')).toThrow('--nodes is not a whole number from 0 to 1024: many')
+  })
+})
+
+describe('a leading --', () => {
+  const onWindows = (args: string[]) => readCommandLine(args, '1.2.3', COMMANDS, 'win32')
+
+  /** Whether Electron on Windows would exit: before any `--`, an argument follows one that starts like a URL. */
+  function isRefused(args: string[]): boolean {
+    const checked = args.includes('--') ? args.slice(0, args.indexOf('--')) : args
+    return checked.slice(0, -1).some((arg) => /^[a-z][^\s:]+:/i.test(arg))
+  }
+
+  test('is skipped before a command', () => {
+    const command = { kind: 'command', args: ['get', 'user:1', '--json'] }
+    expect(read('--no-sandbox', '--', ...command.args)).toEqual(command)
+    expect(onWindows(['--', ...command.args])).toEqual(command)
+  })
+
+  test.each([
+    [['--open', 'file:///C:/a.torus.json', '--nodes=3']],
+    [['torus-lab://node/8f22', '--disable-gpu', '--', '-file']]
+  ])('lets the window start on Windows with %j', (args) => {
+    const passed = appArguments(args, 'win32')
+    expect([isRefused(args), isRefused(passed)]).toEqual([true, false])
+    expect(passed.indexOf('--disable-gpu')).toBeLessThan(passed.indexOf('--'))
+    expect(onWindows(passed)).toEqual(read(...args))
+  })
+
+  test('leaves options as options on Windows, where torus-lab.cmd always adds it', () => {
+    expect(onWindows(['--', '--version'])).toEqual(read('--version'))
+    expect(onWindows(['--'])).toEqual(read())
   })
 })

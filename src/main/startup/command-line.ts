@@ -68,11 +68,36 @@ function withoutChromium(args: readonly string[]): string[] {
   return args.filter((arg, i) => i > end || !isForChromium(arg))
 }
 
-/** Parses the arguments after the program's name, leaving those of a command to that command. Throws OptionError. */
-export function readCommandLine(args: readonly string[], version: string, commands: Commands): Start {
+/** The switches that Chromium reads: those before `--`. */
+export function chromiumSwitches(args: readonly string[]): string[] {
+  return args.slice(0, args.includes('--') ? args.indexOf('--') : args.length).filter(isForChromium)
+}
+
+/**
+ * The arguments with which to start the app for the window. On Windows, Electron exits at once if an argument follows
+ * one that looks like a URL (`user:1`), unless `--` comes first.
+ */
+export function appArguments(args: readonly string[], platform = process.platform): string[] {
+  return platform === 'win32' ? [...chromiumSwitches(args), '--', ...withoutChromium(args)] : [...args]
+}
+
+/** Whether an argument names a command. */
+export const isCommand = (arg: string | undefined, commands: Commands): boolean =>
+  arg === 'help' || Object.hasOwn(commands, arg ?? '')
+
+/**
+ * Parses the arguments after the program's name, leaving those of a command to that command. A leading `--` is skipped
+ * before a command, and on Windows always (see `appArguments`). Throws OptionError.
+ */
+export function readCommandLine(
+  args: readonly string[],
+  version: string,
+  commands: Commands,
+  platform = process.platform
+): Start {
   const ours = withoutChromium(args)
-  const isCommand = ours[0] === 'help' || Object.hasOwn(commands, ours[0] ?? '')
-  return isCommand ? { kind: 'command', args: ours } : readWindowArguments(args, version, commands)
+  if (ours[0] === '--' && (platform === 'win32' || isCommand(ours[1], commands))) ours.shift()
+  return isCommand(ours[0], commands) ? { kind: 'command', args: ours } : readWindowArguments(ours, version, commands)
 }
 
 /** Parses a command line that names no command; `commands` are only listed in the help. Throws OptionError. */

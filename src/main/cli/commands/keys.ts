@@ -9,7 +9,7 @@ import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, OptionError, valued, type Values } from '../../startup/options'
 import { readFileBytes, whyUnread } from '../../util/regular-file'
 import { parseDuration } from '../address'
-import { readInput } from '../input'
+import { isInputRedirected, readInput } from '../input'
 import { type TargetFlags, onTarget, TARGET_OPTIONS } from '../target/open'
 import type { RequestRoute } from '../target/target'
 import { oneLine, remark, printLine, printJson, table, visible } from '../terminal'
@@ -62,7 +62,7 @@ async function valueOf(given: string | undefined, file: string | undefined): Pro
 }
 
 async function readValue(file: string | undefined): Promise<Uint8Array> {
-  if (file === undefined && process.stdin.isTTY) {
+  if (file === undefined && !isInputRedirected()) {
     throw new OptionError('no value: give it after the key, with --file, or on standard input')
   }
   try {

@@ -1,7 +1,5 @@
 /** `serve`: runs the lab and serves it to the browser until a signal stops it. */
 import { existsSync, statSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { isAbsolute, join } from 'node:path'
 import { version } from '../../../../package.json'
 import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'
@@ -21,6 +19,7 @@ import { foreign } from '../../host/data/data-folder'
 import { foreignFilesIn } from '../../host/data/unlisted-nodes'
 import { threadedHost } from '../../host/thread/worker-host'
 import { openInBrowser } from '../open-browser'
+import { settingsFolder } from '../settings-folder'
 import { untilStopRequested } from '../stop'
 import { printLine } from '../terminal'
 
@@ -142,14 +141,6 @@ function checkDataFolder(folder: string): void {
   if (existsSync(folder) && !statSync(folder).isDirectory()) throw new OptionError(`--data is not a folder: ${folder}`)
   const foreignFiles = foreignFilesIn(folder)
   if (foreignFiles.length > 0) throw new OptionError(`--data: ${foreign(folder, foreignFiles)}`)
-}
-
-/** The settings folder of a lab without Electron: the XDG location, on every system. */
-function settingsFolder(): string {
-  const { XDG_CONFIG_HOME } = process.env
-  const base =
-    XDG_CONFIG_HOME !== undefined && isAbsolute(XDG_CONFIG_HOME) ? XDG_CONFIG_HOME : join(homedir(), '.config')
-  return join(base, 'torus-lab')
 }
 
 /** Calls `listener` for each line typed at a terminal. Does nothing without a terminal. */

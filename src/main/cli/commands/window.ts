@@ -3,7 +3,7 @@ import { version } from '../../../../package.json'
 import { runApp } from '../launch/child.mjs'
 import { findElectron, missingDisplay, needsNoSandbox } from '../launch/electron.mjs'
 import { apiSettings } from '../../startup/api-options'
-import { readWindowArguments, type WindowStart } from '../../startup/command-line'
+import { appArguments, readWindowArguments, type WindowStart } from '../../startup/command-line'
 import type { Commands } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { EXIT } from '../../startup/exit-codes'
@@ -38,7 +38,7 @@ async function inWindow(args: readonly string[]): Promise<number | string> {
   if (flags.length > 0) remark('Running as root: Electron starts without its sandbox (--no-sandbox).')
   printLine('Opening the window…')
   let isOpen = false
-  const { code, wasStopped, lines } = await runApp(path, [BUNDLE.app, ...flags, ...args], {
+  const { code, wasStopped, lines } = await runApp(path, [BUNDLE.app, ...flags, ...appArguments(args)], {
     onLine: (line) => (isOpen ||= line === 'The window is open.'),
     hide: (line) => CHROMIUM_CHATTER.test(line)
   })

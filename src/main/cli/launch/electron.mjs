@@ -74,7 +74,8 @@ export async function findElectron(root) {
 
   const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
   const url = downloadUrl(version)
-  if (!(await isReachable(url)))
+  // The probe connects directly, so it says nothing about a download through a proxy.
+  if (!process.env.ELECTRON_GET_USE_PROXY && !(await isReachable(url)))
     return { missing: `Electron ${version} cannot be downloaded: no answer from ${new URL(url).host}` }
   process.stderr.write(`Downloading Electron ${version}, once (about 120 MB)…\n`)
   const timeout = AbortSignal.timeout(DOWNLOAD_WITHIN_MS)

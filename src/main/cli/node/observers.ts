@@ -1,8 +1,10 @@
 /** Reads the secret for observer tokens, from a file or from the parent process. */
+import type { Readable } from 'node:stream'
 import { fileToken } from '../../startup/api-options'
 import { OptionError } from '../../startup/options'
 import type { RingToEnter } from '../../host/remote/child-process'
 import { Credentials } from '../../rpc/security/credentials'
+import { standardInput } from '../input'
 
 /** Limits on the first line of standard input: time to wait, and length. */
 const LINE_MS = 10_000
@@ -20,16 +22,17 @@ export interface FromParent {
  */
 export async function readObservers(file: string): Promise<FromParent> {
   if (file !== '-') return { observers: Credentials.ofRing(fileToken(file, 'secret')) }
-  const line = await firstLine(process.stdin)
+  const input = standardInput()
+  const line = await firstLine(input)
   // The pipe closes however the parent dies, and the node must not outlive it.
-  process.stdin.on('close', () => process.exit(0))
-  process.stdin.resume()
+  input.on('close', () => process.exit(0))
+  input.resume()
   if (!line.startsWith('{')) return { observers: Credentials.ofRing(line) }
   const { secret, ring } = JSON.parse(line) as { secret: string; ring: RingToEnter }
   return { observers: Credentials.ofRing(secret), ring }
 }
 
-function firstLine(input: NodeJS.ReadStream): Promise<string> {
+function firstLine(input: Readable): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''
     const end = (): void => {
