@@ -6,6 +6,7 @@ const NAMED = /torus-lab[-:](\d+\.\d+\.\d+)|newTag: (\d+\.\d+\.\d+)/g
 
 test.each([
   'README.md',
+  '.github/workflows/build.yml',
   'docs/install.md',
   'docs/kubernetes.md',
   'resources/kubernetes/ring/kustomization.yaml',

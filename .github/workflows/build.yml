@@ -1,4 +1,4 @@
-# Tests each push on three systems; a tag such as v0.2.0 also builds the installers and puts them into a draft release.
+# Tests each push, each suite on the systems that it fits; a tag such as v0.2.0 also builds the installers and puts them into a draft release.
 name: build
 
 on:
@@ -15,12 +15,30 @@ concurrency:
   cancel-in-progress: ${{ github.ref_type != 'tag' }}
 
 jobs:
-  test:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm run check -- --no-tests
+
+  # These suites send POSIX signals, read /proc or need Xvfb.
+  suite:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-24.04, macos-15, windows-2025]
-    runs-on: ${{ matrix.os }}
+        include:
+          - suite: unit
+          - suite: simulator
+          - { suite: browser, args: --grep-invert=@night }
+          - { suite: electron, args: --grep-invert=@night }
+          - { suite: packaged, args: --grep-invert=@night }
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
@@ -28,32 +46,56 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      # Needed to build the tests' Go client.
-      - if: runner.os == 'Linux'
-        run: go version
       - run: npm ci
+      # The tests install missing tools only as root.
+      - if: matrix.suite == 'unit'
+        run: sudo apt-get update && sudo apt-get install -y zsh fish
       # Ubuntu requires an AppArmor profile to create the namespaces that Chromium's sandbox needs.
-      - if: runner.os == 'Linux'
-        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      # Format, lint, types, dead code, package signatures; then every suite, the packaged program included.
-      - if: runner.os == 'Linux'
-        run: bash .ci/run
-      # The window suites inspect processes in Linux-specific ways, so other systems only run the unit tests and package the app.
-      - if: runner.os != 'Linux'
-        run: npm run check -- --no-tests
-      - if: runner.os != 'Linux'
-        run: npm test -- --only unit
-      - if: runner.os != 'Linux'
-        run: npm run package -- --dir
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: npm test -- --only ${{ matrix.suite }} -- ${{ matrix.args }}
+      - if: matrix.suite == 'packaged'
+        name: install the deb as the README says
+        working-directory: dist
+        run: |
+          sudo apt-get update
+          yes | sudo apt install ./torus-lab-0.2.0-amd64.deb
+          torus-lab --version
       - if: failure()
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
-          name: test-results-${{ matrix.os }}
+          name: test-results-${{ matrix.suite }}
           path: test-results
+
+  portable:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: macos-15, program: dist/mac-arm64/Torus Lab.app/Contents/MacOS/Torus Lab }
+          - { os: windows-2025, program: dist/win-unpacked/torus-lab.cmd }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci
+      - run: npm run test:unit -- --project=pure --project=searches
+      - run: npm run package -- --dir
+      - name: the packed app accepts an argument after one that looks like a URL
+        env:
+          PROGRAM: ${{ matrix.program }}
+        run: |
+          "$PROGRAM" put user:1 Ada --help | grep 'usage: torus-lab put'
 
   installers:
     if: github.ref_type == 'tag'
-    needs: test
+    needs: [check, suite, portable]
     strategy:
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]

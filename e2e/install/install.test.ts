@@ -1,106 +1,144 @@
-/** Installs with npm, from a tarball and from git, and runs the installed commands from another folder. */
-import { execFileSync, spawn } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+/**
+ * Runs the README's install commands as they are written, in one fresh clone, so that they share one build. Git clones
+ * the last commit, without uncommitted changes.
+ */
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { delimiter, join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { version } from '../../package.json'
-import { npmCommand } from '../../scripts/lib/project.mjs'
+import { devDependencies, version } from '../../package.json'
 
 const ROOT = resolve(import.meta.dirname, '..', '..')
-/** A git install fetches all build dependencies and builds, which takes minutes on a busy machine. */
+/** Installing the build tools and building takes minutes on a busy machine. */
 const MOST_MS = 600_000
-/** A user's environment, without the variables of the npm that runs the tests. */
-const ENV = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_|^INIT_CWD$/i.test(name)))
 
-let folder = ''
-beforeAll(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-install-'))))
-afterAll(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
-
-function npm(...args: string[]): string {
-  const [command = 'npm', ...first] = npmCommand()
-  return execFileSync(command, [...first, ...args], {
-    cwd: ROOT,
-    env: ENV,
-    encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'pipe']
-  })
+/** The commands in the code blocks of a page, up to the heading `end`, without their comments. */
+function commandsIn(page: string, end: string): string[] {
+  const text = readFileSync(join(ROOT, page), 'utf8').split(`\n## ${end}\n`)[0] ?? ''
+  const lines = [...text.matchAll(/^```\n([^]*?)\n```$/gm)].flatMap(([, block = '']) => block.split('\n'))
+  return [...new Set(lines.map((line) => line.replace(/\s+#.*/, '')))]
 }
 
-interface Packed {
-  filename: string
-  files: { path: string }[]
+const COMMANDS = {
+  clone: 'git clone URL torus-lab && cd torus-lab',
+  start: 'npm start',
+  pack: 'npm pack',
+  install: `npm install -g ./torus-lab-${version}.tgz`,
+  electron: `npm install -g electron@${Number.parseInt(devDependencies.electron, 10)}`,
+  open: 'torus-lab'
 }
 
-/** Runs a ring from start to finish using only the installed `program`. */
-async function expectToRun(program: string): Promise<void> {
-  const cwd = join(folder, 'elsewhere')
-  mkdirSync(cwd, { recursive: true })
-  const run = (...args: string[]) =>
-    execFileSync(process.execPath, [program, ...args], { cwd, env: { ...ENV, XDG_CONFIG_HOME: cwd }, encoding: 'utf8' })
-  /** Starts a long-running command, passes the first match in its output to `then`, and stops it. */
-  const during = async (args: string[], pattern: RegExp, then: (found: string) => unknown) => {
-    const child = spawn(process.execPath, [program, ...args], { cwd, env: { ...ENV, XDG_CONFIG_HOME: cwd } })
-    const ended = new Promise((done) => child.on('close', done))
-    let output = ''
-    child.stderr.on('data', (chunk) => (output += String(chunk)))
-    const found = new Promise<string>((answer, fail) => {
-      child.stdout.on('data', (chunk) => {
-        output += String(chunk)
-        const match = pattern.exec(output)
-        if (match?.[1] !== undefined) answer(match[1])
-      })
-      void ended.then(() => fail(new Error(`ended without printing ${pattern}: ${output}`)))
-    })
-    try {
-      await then(await found)
-    } finally {
-      child.kill('SIGTERM')
-    }
-    expect(await ended, output).toBe(0)
+const folder = mkdtempSync(join(tmpdir(), 'torus-lab-install-'))
+const clone = join(folder, 'torus-lab')
+const prefix = join(folder, 'global')
+/** A download site without Electron, so that the lab opens in the browser. */
+const mirror = createServer((_request, response) => response.writeHead(404).end())
+let env: NodeJS.ProcessEnv
+
+const shell = (line: string, cwd: string): string =>
+  execFileSync('sh', ['-c', line], { cwd, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
+
+beforeAll(async () => {
+  await new Promise<void>((listening) => mirror.listen(0, '127.0.0.1', listening))
+  mkdirSync(join(prefix, 'bin'), { recursive: true })
+  for (const opener of ['xdg-open', 'open']) writeFileSync(join(prefix, 'bin', opener), '#!/bin/sh\n', { mode: 0o755 })
+  env = {
+    // A user's environment, without the variables of the npm that runs the tests.
+    ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(npm_|INIT_CWD$|ELECTRON_)/i.test(name))),
+    PATH: `${join(prefix, 'bin')}${delimiter}${process.env['PATH']}`,
+    npm_config_prefix: prefix,
+    npm_config_prefer_offline: 'true',
+    XDG_CONFIG_HOME: folder,
+    // With a display the program looks for Electron. It finds no binary, so nothing connects to the display.
+    WAYLAND_DISPLAY: join(folder, 'no-display'),
+    ELECTRON_MIRROR: `http://127.0.0.1:${(mirror.address() as AddressInfo).port}/`
   }
+  shell(COMMANDS.clone.replace('URL', `'file://${ROOT}'`), folder)
+  shell(COMMANDS.pack, clone)
+}, MOST_MS)
+afterAll(() => {
+  mirror.close()
+  rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+})
 
+/** Starts a long-running command, passes the first match in its output to `then`, and stops it. Returns its output. */
+async function during(line: string, pattern: RegExp, then: (found: string) => unknown, cwd = folder): Promise<string> {
+  const child = spawn('sh', ['-c', `exec ${line}`], { cwd, env })
+  const ended = new Promise((done) => child.on('close', done))
+  let output = ''
+  child.stderr.on('data', (chunk) => (output += String(chunk)))
+  const found = new Promise<string>((answer, fail) => {
+    child.stdout.on('data', (chunk) => {
+      output += String(chunk)
+      const match = pattern.exec(output)
+      if (match?.[1] !== undefined) answer(match[1])
+    })
+    void ended.then(() => fail(new Error(`ended without printing ${pattern}: ${output}`)))
+  })
+  try {
+    await then(await found)
+  } finally {
+    child.kill('SIGTERM')
+  }
+  expect(await ended, output).toBe(0)
+  return output
+}
+
+/** Checks that a command finds the Electron package and, without its binary, opens the lab in the browser. */
+async function expectToOpen(line: string, cwd: string): Promise<void> {
+  const follow = async (link: string) => expect((await fetch(link, { redirect: 'manual' })).status).toBe(303)
+  const output = await during(line, /Torus Lab is at (\S+)[^]*nodes are running/, follow, cwd)
+  expect(output).toMatch(/No window: Electron \S+ cannot be downloaded/)
+}
+
+/** Runs a ring from start to finish with the installed command, outside the clone. */
+async function expectToRun(): Promise<void> {
+  const run = (...args: string[]) => execFileSync('torus-lab', args, { cwd: folder, env, encoding: 'utf8' })
   expect(run('--version')).toBe(`torus-lab ${version}\n`)
   expect(run('scenario', '--sim', join(ROOT, 'resources/scenarios/hung-owner.jsonc'))).toContain('1 passed, 0 failed')
-  await during(['node', '--listen', '0'], /begins a ring: (\S+)/, (at) => {
+  await during('torus-lab node --listen 0', /begins a ring: (\S+)/, (at) => {
     run('put', 'user:1', 'Ada', '--at', at)
     expect(run('get', 'user:1', '--at', at)).toBe('Ada')
     // Delete the key, or the last node would report it as lost when it leaves.
     run('delete', 'user:1', '--at', at)
   })
-  await during(['serve', '--no-open', '--nodes=1'], /Torus Lab is at (\S+)/, async (link) => {
-    expect((await fetch(link, { redirect: 'manual' })).status).toBe(303)
-  })
 }
 
-test('a package holds what runs, and nothing else of the folder', async () => {
-  const [packed] = JSON.parse(npm('pack', '--json', '--pack-destination', folder)) as Packed[]
-  const paths = packed?.files.map(({ path }) => path) ?? []
+test('CI runs every install command of the README and of docs/install.md', () => {
+  const deb = `sudo apt install ./torus-lab-${version}-amd64.deb`
+  expect(commandsIn('README.md', 'Limits').sort()).toEqual([...Object.values(COMMANDS), 'npm test', deb].sort())
+  expect(Object.values(COMMANDS)).toEqual(expect.arrayContaining(commandsIn('docs/install.md', 'Installers')))
+  // This one changes the system, so only the workflow runs it.
+  expect(readFileSync(join(ROOT, '.github/workflows/build.yml'), 'utf8')).toContain(deb)
+})
+
+test('npm pack in a fresh clone packs what runs, and nothing else of the folder', () => {
+  const paths = shell(`tar -tzf torus-lab-${version}.tgz`, clone)
+    .replaceAll(/^package\//gm, '')
+    .trim()
+    .split('\n')
   const parts =
     /^(out\/(main|preload|renderer)|proto|resources(\/scenarios)?|scripts|scripts\/lib)\/[^/]+$|^[^/]+$|^out\/renderer\/assets\//
   expect(paths.filter((path) => !parts.test(path) || /\.(test|map|d)\b/.test(path))).toEqual([])
-  npm(
-    'install',
-    '--global',
-    '--prefix',
-    join(folder, 'global'),
-    '--prefer-offline',
-    join(folder, packed?.filename ?? '')
-  )
-  await expectToRun(
-    join(folder, 'global', process.platform === 'win32' ? '' : 'lib', 'node_modules/torus-lab/scripts/torus-lab.mjs')
-  )
 })
 
-// Tests the last commit, because git cannot install uncommitted changes.
-test(
-  'git gives the same program',
-  async () => {
-    const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: ROOT, encoding: 'utf8' }).trim()
-    const project = join(folder, 'project')
-    mkdirSync(project)
-    npm('install', '--prefix', project, '--prefer-offline', `git+file://${ROOT}#${commit}`)
-    await expectToRun(join(project, 'node_modules/torus-lab/scripts/torus-lab.mjs'))
-  },
-  MOST_MS
-)
+test('npm start opens the lab', () => expectToOpen(COMMANDS.start, clone))
+
+test('the installed package runs its commands, and opens the lab', async () => {
+  shell(COMMANDS.install, clone)
+  await expectToRun()
+  shell(COMMANDS.electron, clone)
+  await expectToOpen(COMMANDS.open, folder)
+})
+
+test('a global install from git, which npm cannot do, says what works and installs nothing', () => {
+  const other = join(folder, 'other')
+  mkdirSync(join(other, 'lib/node_modules'), { recursive: true })
+  const options = { cwd: folder, env: { ...env, npm_config_prefix: other }, encoding: 'utf8' } as const
+  const { status, stderr } = spawnSync('npm', ['install', '-g', `git+file://${clone}`], options)
+  expect([status, stderr]).toEqual([1, expect.stringContaining('clone it, run `npm pack`')])
+  expect(readdirSync(join(other, 'lib/node_modules'))).toEqual([])
+})

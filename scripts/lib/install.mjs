@@ -29,6 +29,10 @@ export async function ensureInstalled() {
   )
   if (difference === null) return
   complain(`Installing the dependencies (${difference})…`)
-  const { code, output } = await runNpm(['ci', '--no-fund', '--no-audit', '--ignore-scripts'], { quiet: true })
+  // An npm that runs this script passes its own settings on through the environment.
+  const overrides = ['--global=false', '--dry-run=false', '--include=dev']
+  const { code, output } = await runNpm(['ci', '--no-fund', '--no-audit', '--ignore-scripts', ...overrides], {
+    quiet: true
+  })
   if (code !== 0) throw new Error(`npm ci failed with exit code ${code}:\n${output}`)
 }

@@ -15,7 +15,9 @@ it('makes all folders of a path, and leaves those that are there', () => {
 
 it('reports why a folder cannot be created', () => {
   writeFileSync(join(folder, 'file'), '')
-  expect(() => makeFolders(join(folder, 'file', 'below'))).toThrow('ENOTDIR')
+  expect(() => makeFolders(join(folder, 'file', 'below'))).toThrow(
+    process.platform === 'win32' ? /ENOENT|EEXIST/ : 'ENOTDIR'
+  )
   expect(() => makeFolders(join(folder, 'file'))).toThrow('EEXIST')
 })
 

@@ -63,7 +63,7 @@ describe.skipIf(!hasDisk)('on a full disk', () => {
 })
 
 describe('a file that the user named', () => {
-  test('keeps its permissions and the symbolic links to it', () => {
+  test.skipIf(process.platform === 'win32')('keeps its permissions and the symbolic links to it', () => {
     const [file, link] = [join(folder, 'file'), join(folder, 'link')]
     writeFileSync(file, 'before')
     chmodSync(file, 0o640)
