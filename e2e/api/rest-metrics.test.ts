@@ -103,9 +103,13 @@ withPrometheus('Prometheus', () => {
   })
 
   it('knows every metric and accepts every expression of the dashboard and the alerts', async () => {
-    const names = new Set(
-      (await prometheus.query('count by (__name__) ({__name__=~".+"})')).map(({ metric }) => metric['__name__'])
-    )
+    // promtool blocks this process, so a scrape may have timed out and left the series stale until the next one.
+    const names = await vi.waitFor(async () => {
+      const series = await prometheus.query('count by (__name__) ({__name__=~".+"})')
+      const found = new Set(series.map(({ metric }) => metric['__name__']))
+      expect(found).toContain('torus_nodes')
+      return found
+    })
     // These appear only after failures or work that this ring has not seen.
     for (const name of ['torus_transfer_keys_total', 'torus_records_dropped_total']) names.add(name)
     for (const expression of expressions()) {
