@@ -12,6 +12,8 @@ test('the File menu exports a snapshot, starts a new ring and opens a snapshot',
       const file = Menu.getApplicationMenu()?.items.find((menu) => menu.label === '&File')
       file?.submenu?.items.find((item) => item.label === wanted)?.click()
     }, label)
+  // Playwright starts to intercept file pickers some time after the first listener is added.
+  page.on('filechooser', () => {})
   const win = new LabWindow(page)
   await win.expectIdeal(2)
 
