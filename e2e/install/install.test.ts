@@ -96,7 +96,8 @@ async function expectToOpen(line: string, cwd: string): Promise<void> {
 
 /** Runs a ring from start to finish with the installed command, outside the clone. */
 async function expectToRun(): Promise<void> {
-  const run = (...args: string[]) => execFileSync('torus-lab', args, { cwd: folder, env, encoding: 'utf8' })
+  const run = (...args: string[]) =>
+    execFileSync(join(prefix, 'bin/torus-lab'), args, { cwd: folder, env, encoding: 'utf8' })
   expect(run('--version')).toBe(`torus-lab ${version}\n`)
   expect(run('scenario', '--sim', join(ROOT, 'resources/scenarios/hung-owner.jsonc'))).toContain('1 passed, 0 failed')
   await during('torus-lab node --listen 0', /begins a ring: (\S+)/, (at) => {

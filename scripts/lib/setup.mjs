@@ -46,10 +46,11 @@ export async function setUpChromium() {
   return code === 0 ? {} : { missing: `Chromium cannot be downloaded: ${output.trim().split('\n').at(-1)}` }
 }
 
-/** Programs that unit tests run, with their Debian packages: shells for completion, the rest for `machines`. */
+/** Programs that unit tests run, with their Debian packages: shells for completion, OpenSSL, and the rest for `machines`. */
 const UNIT_TEST_TOOLS = {
   zsh: 'zsh',
   fish: 'fish',
+  openssl: 'openssl',
   ip: 'iproute2',
   mount: 'mount',
   nsenter: 'util-linux',
