@@ -23,6 +23,7 @@ runProgram({
       protoDir: BUNDLE.protoDir,
       settingsFolder,
       replicas: ring.replicas,
+      bits: ring.bits,
       dataDir: data,
       passphrase,
       torusToken

@@ -66,6 +66,15 @@ export function nextId(space: IdSpace, id: Id): Id {
   return addToId(space, id, 1n)
 }
 
+/** The first id at or after `id` that is not taken; `id` itself if all are. */
+export function firstFree(space: IdSpace, id: Id, isTaken: (id: Id) => boolean): Id {
+  for (let step = 0n; step < space.size; step++) {
+    const next = addToId(space, id, step)
+    if (!isTaken(next)) return next
+  }
+  return id
+}
+
 /** Where finger `exponent` of `id` starts: id + 2^exponent (§4.2). */
 export function fingerStart(space: IdSpace, id: Id, exponent: number): Id {
   return addToId(space, id, 1n << BigInt(exponent))
@@ -151,6 +160,42 @@ export function nodeLabel(id: Id): string {
 /** A key's id or a lookup's target: `K54` on a small ring, else the first four hex digits. */
 export function keyLabel(id: Id): string {
   return isDecimal(id) ? `K${idLabel(id)}` : idLabel(id)
+}
+
+/** An id for a message that must identify it exactly: `label(id)` on a small ring, else all its hex digits. */
+export function exactLabel(id: Id, label = nodeLabel): string {
+  return isDecimal(id) ? label(id) : id
+}
+
+/**
+ * Reads an id as the window writes it: on a small ring a decimal number (`26`, `N26`, `K26`), else leading hex digits,
+ * which are padded with zeros. Throws a RangeError that names the value.
+ */
+export function parseLabel(space: IdSpace, text: string): Id {
+  const typed = text.trim()
+  if (space.bits > MAX_DECIMAL_BITS)
+    return parseId(
+      space,
+      typed
+        .replace(/^0x/i, '')
+        .replaceAll(' ', '')
+        .padEnd(typed === '' ? 0 : space.digits, '0')
+    )
+  const digits = /^[NK]?(\d+)$/i.exec(typed)?.[1]
+  if (digits === undefined || BigInt(digits) >= space.size)
+    throw new RangeError(`id is not a whole number from 0 to ${space.size - 1n}: ${text}`)
+  return toId(space, BigInt(digits))
+}
+
+/** Whether `text` is the start of a node's name. On a small ring, the N is optional. */
+export function matchesLabel(id: Id, text: string): boolean {
+  const typed = text.trim().toLowerCase()
+  return isDecimal(id) ? idLabel(id).startsWith(typed.replace(/^n/, '')) : id.startsWith(typed)
+}
+
+/** The default number of machines of `vnodes` nodes: `wanted`, but at most half the ids, so that nodes can still join. */
+export function defaultCount(wanted: number, bits: number, vnodes = 1): number {
+  return Math.min(wanted, Math.max(1, Math.floor(2 ** (bits - 1) / vnodes)))
 }
 
 /** The arc after `start` up to `end`: `(21, 26]`. */

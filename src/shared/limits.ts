@@ -70,6 +70,8 @@ export const MAX_MEASURED_PAIRS = 65_536
 export const MAX_HELD = 1024
 /** Bounds of the id space and of the successor list. */
 export const MAX_BITS = 160
+/** The narrowest ring that a user can start. */
+export const MIN_BITS = 3
 export const MAX_SUCCESSORS = 32
 /** The maximum and default replication factor. */
 export const MAX_REPLICAS = 8

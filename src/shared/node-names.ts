@@ -1,4 +1,5 @@
-/** Resolves a node name: a full id, an unambiguous prefix of one, a port, or an address. */
+/** Resolves a node name: a full id, an unambiguous prefix of one, a port, an address, or `N8` on a small ring. */
+import { isDecimal, nodeLabel } from './ids'
 import type { NodeView } from './model'
 
 /** The named node, or why there is none. */
@@ -9,7 +10,7 @@ export type NamedNode =
 /** Finds the node that `text` names among `nodes`. */
 export function nodeNamed(nodes: Iterable<NodeView>, text: string): NamedNode {
   const all = [...nodes]
-  const exact = all.find((node) => node.id === text)
+  const exact = all.find((node) => node.id === text || (isDecimal(node.id) && nodeLabel(node.id) === text))
   if (exact !== undefined) return { ok: true, node: exact }
   const byPort = all.filter((node) => String(node.port) === text || node.address === text)
   if (byPort.length === 1) return { ok: true, node: byPort[0] as NodeView }

@@ -1,7 +1,9 @@
+import { defaultCount } from '../../shared/ids'
+import { MAX_BITS } from '../../shared/limits'
 import type { LabApi } from './lab-api'
-import type { RingFlags } from '../startup/options'
+import { OptionError, type RingFlags } from '../startup/options'
 
-type Ring = Pick<RingFlags, 'nodes' | 'sampleKeys' | 'places'>
+type Ring = Pick<RingFlags, 'nodes' | 'sampleKeys' | 'places' | 'bits'>
 
 /** The labs whose initial ring is still starting. */
 const starting = new WeakMap<LabApi, Promise<unknown>>()
@@ -11,10 +13,16 @@ export function startingRing(lab: LabApi): Promise<unknown> | null {
   return starting.get(lab) ?? null
 }
 
-/** Starts the ring that the command line or else the settings specify. Resolves with a summary for the user. */
+/**
+ * Starts the ring that the command line or else the settings specify. Resolves with a summary for the user.
+ * Rejects with OptionError if the saved ring has another width than `bits`.
+ */
 export function startRing(lab: LabApi, options: Ring): Promise<string> {
   const started = begin(lab, options).finally(() => starting.delete(lab))
-  starting.set(lab, started)
+  starting.set(
+    lab,
+    started.catch(() => undefined)
+  )
   return started
 }
 
@@ -22,11 +30,16 @@ async function begin(lab: LabApi, options: Ring): Promise<string> {
   const settings = await lab.handle('settings.get', {})
   if (!settings.ok) return `The ring did not start: ${settings.error.message}`
   const { kept, problem } = settings.value
-  const { nodes = kept.nodes, places = 1 } = options
+  const { bits, places = 1 } = options
+  const { nodes = defaultCount(kept.nodes, bits ?? MAX_BITS, places) } = options
   const sampleKeys = options.sampleKeys ?? kept.sampleKeys
   const warning = problem === null ? '' : `${punctuated(problem)} `
-  const reopened = await lab.handle('lab.reopen', {})
-  if (!reopened.ok) return `${warning}The ring did not start: ${reopened.error.message}`
+  const reopened = await lab.handle('lab.reopen', bits === undefined ? {} : { bits })
+  if (!reopened.ok) {
+    const state = bits === undefined ? null : await lab.handle('lab.state', {})
+    if (state?.ok && state.value.settings.bits !== bits) throw new OptionError(`--bits: ${reopened.error.message}`)
+    return `${warning}The ring did not start: ${reopened.error.message}`
+  }
   const { nodes: back, down, troubles = [] } = reopened.value
   if (back.length + down > 0)
     return [`${warning}${restoredSummary(back.length, down)}`, ...troubles.map(punctuated)].join(' ')

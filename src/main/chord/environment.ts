@@ -20,6 +20,8 @@ export interface NodeOptions {
   readonly machine?: string | undefined
   /** Accept only peers whose id is the hash of their address. By default any id is accepted. */
   readonly hashedIds?: boolean | undefined
+  /** Route by fingers only. By default, lookups also take shortcuts through the successor list. */
+  readonly fingersOnly?: boolean | undefined
   /** Minimum lifetime of a tombstone in a replicated ring. Default: ten minutes. */
   readonly tombstoneMs?: number
   /** A node that coordinates more views than this merges them. Default: `MAX_VIEWS`. */

@@ -1,4 +1,5 @@
 /** A node's RPC handlers: one function for each method that peers and clients call. */
+import { exactLabel } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
 import { formatVersion } from './records/records'
@@ -53,7 +54,7 @@ function requireOnRing<A, B>(
 ): (request: A, timeoutMs: number) => B {
   return (request, timeoutMs) => {
     if (ring.isOnRing) return handler(request, timeoutMs)
-    throw new ChordError('off-ring', `node is not on the ring: ${self.id}`)
+    throw new ChordError('off-ring', `node is not on the ring: ${exactLabel(self.id)}`)
   }
 }
 

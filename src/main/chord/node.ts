@@ -9,7 +9,7 @@
  * range of ids: an epoch and a list of members, of which the first is the *coordinator*. The owner, by the ring
  * pointers, is also the coordinator, except while the view catches up with a join, leave or crash.
  */
-import type { Id } from '../../shared/ids'
+import { type Id, exactLabel } from '../../shared/ids'
 import { type Consistency, countOf } from '../../shared/consistency'
 import type { FingerSpan, NodeRef, RangeView } from '../../shared/model'
 import { createHandlers, positionOf } from './handlers'
@@ -273,6 +273,11 @@ export class ChordNode implements Handler {
     this.#parts.maintenance.setPeriod(ms)
   }
 
+  /** Sets whether lookups route by fingers only. */
+  setFingersOnly(isOn: boolean): void {
+    this.#parts.lookup.policy.fingersOnly = isOn
+  }
+
   /** Sets the minimum RPC timeout, starting with the next call. */
   setRpcTimeout(ms: number): void {
     this.#parts.peers.leastTimeoutMs = ms
@@ -337,7 +342,7 @@ export class ChordNode implements Handler {
     timeoutMs: number,
     trace?: Incoming
   ): Promise<ResponseOf<M>> | ResponseOf<M> {
-    if (this.state === 'stopped') throw new ChordError('unavailable', `node stopped: ${this.self.id}`)
+    if (this.state === 'stopped') throw new ChordError('unavailable', `node stopped: ${exactLabel(this.self.id)}`)
     const kind = CLIENT_METHODS.has(method) ? 'request' : 'other'
     return this.tracing.serve(trace, kind, () => this.#handlers[method](request, timeoutMs))
   }

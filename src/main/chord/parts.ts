@@ -66,6 +66,7 @@ export function makeParts(
     peers,
     clock,
     routes: () => fingers.routes,
+    policy: { fingersOnly: options.fingersOnly === true },
     met: (id) => fingers.consider(id)
   }
   const fingerInvalidation = new FingerInvalidation({

@@ -3,7 +3,7 @@
  * detector turns a failed call into a verdict. Refused connections prove that a peer is dead. A timeout does not, as
  * messages get lost, so a silent peer is pinged repeatedly for one RPC timeout before it counts as down.
  */
-import type { Id } from '../../shared/ids'
+import { type Id, exactLabel } from '../../shared/ids'
 import type { NodeRef } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
 import { keepNewest } from '../../shared/util/bounded-map'
@@ -211,7 +211,7 @@ export class Peers {
   /** Throws ChordError `invalid` if the node is not acceptable as a peer. */
   admit(ref: NodeRef): void {
     if (!this.#book.isGenuine(ref))
-      throw new ChordError('invalid', `id is not the hash of the address: ${ref.id} at ${ref.address}`)
+      throw new ChordError('invalid', `id is not the hash of the address: ${exactLabel(ref.id)} at ${ref.address}`)
   }
 
   /** Records that the peer was heard from at this address. */
@@ -263,7 +263,8 @@ export class Peers {
     activity: Activity | null,
     isPeer: boolean
   ): Promise<ResponseOf<M>> {
-    if (ref.address === '') return Promise.reject(new ChordError('unavailable', `address unknown: ${ref.id}`))
+    if (ref.address === '')
+      return Promise.reject(new ChordError('unavailable', `address unknown: ${exactLabel(ref.id)}`))
     const startedMs = this.#clock.now()
     const trace = this.tracing.call(activity)
     const answered = this.#transport.call(ref, method, request, timeoutMs, trace)

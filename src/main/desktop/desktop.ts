@@ -6,6 +6,8 @@ import { apiAnnouncement } from '../startup/api-options'
 import type { ApiStart, WindowStart } from '../startup/command-line'
 import type { LabApi } from '../api/lab-api'
 import type { LabStart } from '../startup/lab-options'
+import { EXIT } from '../startup/exit-codes'
+import { isBadInput } from '../startup/options'
 import { BUNDLE } from '../startup/paths'
 import { startRing } from '../api/start-ring'
 import { handleDownloads } from './downloads'
@@ -160,8 +162,9 @@ function startLab(lab: LabApi, { ring }: WindowStart, log: Logger): void {
       log.info(message)
     },
     (cause: unknown) => {
-      process.stderr.write(`torus-lab: ring did not start: ${String(cause)}\n`)
+      process.stderr.write(`torus-lab: ring did not start: ${messageOf(cause)}\n`)
       log.error(`ring did not start: ${String(cause)}`)
+      if (isBadInput(cause)) app.exit(EXIT.badInput)
     }
   )
 }

@@ -2,6 +2,7 @@
  * Starts and ends faults. A fault starts immediately, after a delay or on a condition, and lasts for a set time or
  * until cleared. The schedule lists all active and waiting faults, and reports every change of that list.
  */
+import { exactLabel } from '../../shared/ids'
 import { type Condition, isMessage } from '../../shared/formats/condition'
 import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, targetOf } from '../../shared/api/fault'
 import type { Cancel, Clock } from '../chord/ports'
@@ -139,7 +140,7 @@ export class FaultSchedule {
     const view: FaultView = {
       fault,
       group,
-      title: title ?? faultWords(what, (node) => node.slice(0, 8)),
+      title: title ?? faultWords(what, (node) => exactLabel(node).slice(0, 8)),
       what,
       state: 'waiting',
       setAtMs: this.#deps.atMs(),

@@ -31,6 +31,11 @@ export class CommandQueues {
     return end
   }
 
+  /** Whether a command on this id is running or waiting. */
+  isBusy(node: Id): boolean {
+    return this.#last.has(node)
+  }
+
   /** Runs `work` with exclusive access to the node. */
   async during<T>(node: Id, work: () => Promise<T> | T): Promise<T> {
     const end = await this.begin(node)

@@ -3,7 +3,7 @@
  * queue (command-queue.ts) and check its state when they run. A crash or a reset cancels the commands that it
  * interrupts.
  */
-import type { Id } from '../../shared/ids'
+import { type Id, exactLabel, firstFree } from '../../shared/ids'
 import type { LabSettings, NodeRef, NodeView } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
@@ -31,6 +31,9 @@ const PAUSED_BOUND_MS = 1000
 /** How long a stopping node may take to finish its calls, and how long all nodes together may take. */
 const CLOSE_BOUND_MS = 200
 const STOP_ALL_BOUND_MS = 1200
+
+/** On a crowded small ring, a node tries this many ports for an unused hash, and then takes the next free id. */
+const HASHES_TRIED = 16
 
 export interface LifecycleDeps {
   platform: Platform
@@ -78,7 +81,7 @@ export class Lifecycle {
     const entry = nodeTable.entry(id)
     const { running } = entry
     if (running === null) throw notIn(entry)
-    const keysLost = this.#end(entry, running, 'crashed', `node crashed while ${entry.state}: ${id}`)
+    const keysLost = this.#end(entry, running, 'crashed', `node crashed while ${entry.state}: ${exactLabel(id)}`)
     reporter.enter(entry, 'crashed')
     return { node: reporter.view(entry), keysLost }
   }
@@ -233,7 +236,7 @@ export class Lifecycle {
 
   /** Rolls back a start. Data that the node saved in an earlier run stays for the next one. */
   #undo({ entry, unlock, folder }: StartingNode): void {
-    if (entry.running !== null) this.#end(entry, entry.running, null, `start was aborted: ${entry.id}`)
+    if (entry.running !== null) this.#end(entry, entry.running, null, `start was aborted: ${exactLabel(entry.id)}`)
     if (this.#deps.nodeTable.find(entry.id) === entry) this.#remove(entry)
     if (folder.isNew) this.#deps.factory.data?.discard(entry.id)
     unlock()
@@ -245,9 +248,16 @@ export class Lifecycle {
     let server: NodeServer | null = null
     let unlock = ofId
     try {
-      if (id !== null && this.#deps.nodeTable.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
-      server = await queues.run.unlessOver(this.#bind(id, port), (late) => late.crash())
-      const ref = { id: id ?? this.#deps.factory.hash(server.address), address: server.address }
+      if (id !== null && this.#deps.nodeTable.has(id))
+        throw new LabFailure('conflict', `duplicate id: ${exactLabel(id)}`)
+      // Nodes that start together lock their ids before they are in the table.
+      const isTaken = (one: Id): boolean => this.#deps.nodeTable.has(one) || queues.isBusy(one)
+      server = await queues.run.unlessOver(this.#bind(id, port, isTaken), (late) => late.crash())
+      const hashed = this.#deps.factory.hash(server.address)
+      const ref = {
+        id: id ?? (port === 0 ? firstFree(this.#deps.factory.space, hashed, isTaken) : hashed),
+        address: server.address
+      }
       unlock ??= await queues.begin(ref.id)
       const entry = new NodeEntry(ref, server.port, this.#deps.atMs(), this.#deps.platform.random)
       entry.machine = machine
@@ -266,11 +276,12 @@ export class Lifecycle {
     }
   }
 
-  #bind(id: Id | null, port: number): Promise<NodeServer> {
+  #bind(id: Id | null, port: number, isTaken: (id: Id) => boolean): Promise<NodeServer> {
     const { factory, nodeTable } = this.#deps
     if (port !== 0) return factory.bind(port)
+    let tries = id === null ? HASHES_TRIED : 0
     return factory.bindAny(
-      (server) => nodeTable.hasPort(server.port) || (id === null && nodeTable.has(factory.hash(server.address)))
+      (server) => nodeTable.hasPort(server.port) || (tries-- > 0 && isTaken(factory.hash(server.address)))
     )
   }
 
@@ -345,7 +356,7 @@ export class Lifecycle {
     const { reporter } = this.#deps
     const queues = this.#queues
     const { running } = entry
-    if (running === null) throw new LabFailure('cancelled', `node crashed while starting: ${entry.id}`)
+    if (running === null) throw new LabFailure('cancelled', `node crashed while starting: ${exactLabel(entry.id)}`)
     try {
       // A node must be in the manifest before it accepts any key.
       await running.lifetime.unlessOver(this.#note(entry, 'up'))

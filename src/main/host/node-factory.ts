@@ -181,17 +181,19 @@ export class NodeFactory {
   }
 
   /**
-   * Sets the periods and the replica count of the `up` nodes and of future ones. Returns whether the replica count was
+   * Sets the periods, routing and replica count of the `up` nodes and of future ones. Returns whether the replica count was
    * applied: foreign nodes do not support replication.
    */
   setPeriods(next: LabSettings, up: readonly ChordNode[]): boolean {
-    const { stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS, replicas = 1 } = next
+    const { stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS, replicas = 1, fingersOnly = false } = next
     const before = this.settings
     const isApplied = replicas === 1 || !up.some((node) => node.hasForeignNeighbour)
-    const periods = { ...before, stabilizeIntervalMs, rpcTimeoutMs }
+    const periods = { ...before, stabilizeIntervalMs, rpcTimeoutMs, fingersOnly }
     this.settings = isApplied ? { ...periods, replicas } : periods
+    this.data?.setFingersOnly(fingersOnly)
     for (const node of up) {
       node.setRpcTimeout(rpcTimeoutMs)
+      node.setFingersOnly(fingersOnly)
       if (isApplied) node.setCopies(replicas)
       if (before.stabilizeIntervalMs !== stabilizeIntervalMs) node.setPeriod(stabilizeIntervalMs)
     }

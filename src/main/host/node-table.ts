@@ -1,5 +1,5 @@
 /** A host's nodes, up and down, by id. Also picks the origin of a request and the contacts of a joining node. */
-import type { Id } from '../../shared/ids'
+import { type Id, exactLabel } from '../../shared/ids'
 import { LIVE_STATES, type NodeRef } from '../../shared/model'
 import type { ChordNode } from '../chord/node'
 import { LabFailure } from './failure'
@@ -49,7 +49,7 @@ export class NodeTable {
   /** Throws LabFailure for an unknown node. */
   entry(id: Id): NodeEntry {
     const entry = this.#byId.get(id)
-    if (entry === undefined) throw new LabFailure('not-found', `unknown node: ${id}`)
+    if (entry === undefined) throw new LabFailure('not-found', `unknown node: ${exactLabel(id)}`)
     return entry
   }
 
@@ -62,7 +62,7 @@ export class NodeTable {
 
   /** Throws LabFailure when the id is taken or the list is full. */
   insert(entry: NodeEntry): void {
-    if (this.#byId.has(entry.id)) throw new LabFailure('conflict', `duplicate id: ${entry.id}`)
+    if (this.#byId.has(entry.id)) throw new LabFailure('conflict', `duplicate id: ${exactLabel(entry.id)}`)
     if (this.#byId.size >= this.#maxNodes)
       throw new LabFailure('conflict', `too many nodes: ${this.#byId.size + 1} (limit ${this.#maxNodes})`)
     this.#byId.set(entry.id, entry)
@@ -111,5 +111,5 @@ export class NodeTable {
 
 /** The error for a command that the node's state does not allow: `node is crashed: 4f2a…`. */
 export function notIn(entry: NodeEntry): LabFailure {
-  return new LabFailure('conflict', `node is ${entry.state}: ${entry.id}`)
+  return new LabFailure('conflict', `node is ${entry.state}: ${exactLabel(entry.id)}`)
 }

@@ -2,7 +2,7 @@
 import type { NodeEvent } from '../../shared/events'
 import type { PingView } from '../../shared/api/fault'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
-import type { Id, IdSpace } from '../../shared/ids'
+import { type Id, type IdSpace, exactLabel } from '../../shared/ids'
 import type { LabSettings, NodeRef, ForeignNodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { NodeOptions } from '../chord/environment'
@@ -233,7 +233,7 @@ export class RunningNode {
   }
 
   /** Stops at once and loses its memory; waiters fail with `reason`. Returns how many keys lost their newest write. */
-  crash(reason = `node crashed: ${this.id}`): number {
+  crash(reason = `node crashed: ${exactLabel(this.id)}`): number {
     this.#silent = true
     this.halt(reason)
     this.#links.crash()
@@ -250,7 +250,7 @@ export class RunningNode {
 
   /** Stops after flushing pending messages, and drops its remaining records. Returns how many keys were lost. */
   async close(boundMs: number): Promise<number> {
-    this.halt(`node stopped: ${this.id}`)
+    this.halt(`node stopped: ${exactLabel(this.id)}`)
     await this.#links.close()
     await this.#server.close(boundMs)
     this.#silent = true
@@ -262,6 +262,6 @@ export class RunningNode {
 }
 
 function optionsOf({ space, settings, hashedIds, machine }: NodeDeps, self: NodeRef): NodeOptions {
-  const { successors, replicas = 1, stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = settings
-  return { self, space, successors, replicas, machine, hashedIds, stabilizeIntervalMs, rpcTimeoutMs }
+  const { successors, replicas = 1, fingersOnly, stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = settings
+  return { self, space, successors, replicas, machine, hashedIds, fingersOnly, stabilizeIntervalMs, rpcTimeoutMs }
 }

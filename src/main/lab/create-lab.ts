@@ -1,5 +1,6 @@
 /** Builds a lab on gRPC, for the desktop app, the command line and tests. */
 import { join } from 'node:path'
+import { MAX_BITS } from '../../shared/limits'
 import { version } from '../../../package.json'
 import type { LabSettings } from '../../shared/model'
 import { HostPool } from '../host/pool/host-pool'
@@ -37,6 +38,8 @@ export interface CreateLabOptions {
   passphrase?: string | undefined
   /** Replication factor for this run. Overrides the saved setting until the user changes it. */
   replicas?: number | undefined
+  /** Width of ids, unless a saved ring has its own. Default: 160. */
+  bits?: number | undefined
   /** The token that Torus nodes present to each other, if any. */
   torusToken?: string | undefined
   /** Number of threads for the lab's nodes. 'auto' follows the settings. Default: one. */
@@ -67,7 +70,7 @@ export function createLab(options: CreateLabOptions): Lab {
     threads === 'auto' ? settingsFile.view().kept.threads || 'auto' : threads
   const recordDir = settingsFolder === undefined ? null : join(settingsFolder, 'record')
   return new Lab({
-    settings: initialSettings(settingsFile, settings),
+    settings: initialSettings(settingsFile, { bits: options.bits ?? MAX_BITS, ...settings }),
     settingsFile,
     reader,
     forker,

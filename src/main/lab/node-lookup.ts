@@ -1,5 +1,5 @@
 /** Resolves the node names and ids that users type. */
-import { type Id, idSpace, parseId } from '../../shared/ids'
+import { type Id, idSpace, parseId, isDecimal, nodeLabel } from '../../shared/ids'
 import type { LabSettings, NodeView } from '../../shared/model'
 import { machineNumber } from '../../shared/machines'
 import { nodeNamed } from '../../shared/node-names'
@@ -33,7 +33,7 @@ export function findServingNode(nodes: ReadonlyMap<string, NodeView>, text: stri
 
 /** `node is crashed: 4f2a`, for a command that the node's state does not allow. */
 export function notIn(node: NodeView, text: string): LabFailure {
-  return new LabFailure('conflict', `node is ${node.state}: ${text}`)
+  return new LabFailure('conflict', `node is ${node.state}: ${isDecimal(node.id) ? nodeLabel(node.id) : text}`)
 }
 
 /** Parses an id that the user typed, in the lab's id space. Throws LabFailure. */

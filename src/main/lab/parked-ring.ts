@@ -43,14 +43,17 @@ export async function unparkRing(lab: LabContext, userRing: StoppedRing): Promis
   }
 }
 
-/** Reopens the previous run's ring, with the same ids and, where they are free, the same ports. */
-export async function reopen(lab: LabContext): Promise<Reopened> {
+/** Reopens the previous run's ring, with the same ids and, where they are free, the same ports. Refuses a ring of other than `bits` bits. */
+export async function reopen(lab: LabContext, bits?: number): Promise<Reopened> {
   const { session, problem = null } = await lab.host.call('session', {})
   if (session === null || session.nodes.length === 0) return { nodes: [], down: 0 }
   const { nodes } = session
   const settings = { ...lab.model.settings, ...session.settings }
   await lab.host.call('reset', { settings })
   lab.restart(settings)
+  // The lab has taken the folder's width first, so that nodes added after a refusal fit the folder.
+  if (bits !== undefined && bits !== settings.bits)
+    throw new LabFailure('conflict', `data folder holds a ring of ${settings.bits} bits, not of ${bits}`)
   const down = nodes.flatMap(({ state, ...node }) =>
     state === 'crashed' || state === 'left' ? [{ ...node, state }] : []
   )
@@ -85,12 +88,9 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
     if (park) await parkRing(lab, settings)
     else {
       await lab.host.call('reset', { settings })
-      // A saved ring that never started was never shown, so the user has not agreed to lose its keys.
-      const listed = (await lab.host.call('session', {})).session?.nodes.map(({ id }) => id) ?? []
-      await unlist(
+      await unlistUnshown(
         lab,
-        listed.filter((id) => !userRing.state.nodes.some((node) => node.id === id)),
-        false
+        userRing.state.nodes.map(({ id }) => id)
       )
       await lab.host.call('replace', { step: 'begin' })
       lab.restart(settings)
@@ -109,6 +109,16 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
     lab.model.emit({ type: 'error', text: `restore ${sizeOf(plan)}: ${failure.message}`, nodes: [] })
     throw failure
   }
+}
+
+/** Unlists the saved nodes that are not among `shown`. Their data stays, since the user has not agreed to lose it. */
+export async function unlistUnshown(lab: LabContext, shown: readonly Id[]): Promise<void> {
+  const listed = (await lab.host.call('session', {})).session?.nodes.map(({ id }) => id) ?? []
+  await unlist(
+    lab,
+    listed.filter((id) => !shown.includes(id)),
+    false
+  )
 }
 
 /** Removes nodes from the manifest for good, and with `erase` their data too. Reports data that stays on disk. */

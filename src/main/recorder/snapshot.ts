@@ -31,7 +31,7 @@ export function buildSnapshot(
   writer: string
 ): Snapshot {
   const { health } = state
-  const { bits, successors, stabilizeIntervalMs, replicas = 1 } = state.settings
+  const { bits, successors, stabilizeIntervalMs, replicas = 1, fingersOnly } = state.settings
   const known = new Set(state.nodes.map(({ id }) => id))
   // A node may hold keys a moment before it first appears in the state.
   const withKnownHolders = (key: SnapshotRecord): SnapshotRecord =>
@@ -44,7 +44,13 @@ export function buildSnapshot(
     exportedAt,
     writer,
     lab: { startedAt: state.startedAt, atMs: state.atMs, seq: state.seq },
-    settings: { bits, successors, stabilizeIntervalMs, ...(replicas === 1 ? {} : { replicas }) },
+    settings: {
+      bits,
+      successors,
+      stabilizeIntervalMs,
+      ...(replicas === 1 ? {} : { replicas }),
+      ...(fingersOnly === true ? { fingersOnly } : {})
+    },
     clock: { ...state.clock },
     latency: latencyOf(state.faults),
     health: { level: health.level, sentence: health.sentence, broken: health.broken, lostKeys: health.lostKeys },

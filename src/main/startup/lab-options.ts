@@ -1,6 +1,6 @@
 /** Command-line options of a lab, shared by the desktop app and `torus-lab serve`. */
 import { resolve } from 'node:path'
-import { MAX_THREADS } from '../../shared/limits'
+import { MAX_THREADS, MAX_BITS, MIN_BITS } from '../../shared/limits'
 import { API_OPTIONS } from './api-options'
 import {
   flag,
@@ -15,7 +15,8 @@ import {
 import { secretIn, torusTokenOf } from './secret-file'
 
 const RING = {
-  nodes: valued('N', 'nodes to start with; 0 for an empty lab (default: 16)'),
+  nodes: valued('N', 'nodes to start with; 0 for an empty lab (default: 16, at most half the ids)'),
+  bits: valued('N', 'width of ids, 3 to 160 (default: that of the saved ring, else 160)'),
   vnodes: valued('N', 'virtual nodes per machine; --nodes then counts machines (default: 1)', { alias: 'places' }),
   'sample-keys': valued('N', 'sample keys to start with (default: 200)'),
   replicas: valued('N', 'copies of each record; with 1, Torus nodes and custom nodes can join (default: 3)'),
@@ -59,13 +60,22 @@ export interface LabStart {
   readonly torusToken: string | undefined
 }
 
+/** Adds `--bits`, and checks that the nodes fit. */
+function withBits(ring: RingFlags, text: string | undefined): RingFlags {
+  const bits = wholeNumber('bits', text, { least: MIN_BITS, most: MAX_BITS, fallback: undefined })
+  if (bits === undefined) return ring
+  const total = (ring.nodes ?? 1) * (ring.places ?? 1)
+  if (total > 2 ** bits) throw new OptionError(`--bits ${bits} has ids for ${2 ** bits} nodes: ${total}`)
+  return { ...ring, bits }
+}
+
 /** Checks the lab options. Throws OptionError. */
 export function labStart(values: Values<typeof RING>): LabStart {
   const { data, 'passphrase-file': file } = values
   if (file !== undefined && data === undefined)
     throw new OptionError(`--passphrase-file needs a data folder: --data (${file})`)
   return {
-    ring: ringOptions(values.nodes, values['sample-keys'], values.replicas, values.vnodes),
+    ring: withBits(ringOptions(values.nodes, values['sample-keys'], values.replicas, values.vnodes), values.bits),
     threads: wholeNumber('threads', values.threads, { least: 1, most: MAX_THREADS, fallback: undefined }),
     data: data === undefined ? undefined : resolve(data),
     passphrase: file === undefined ? undefined : secretIn(file, 'passphrase'),

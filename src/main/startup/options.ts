@@ -244,6 +244,8 @@ export interface RingFlags {
   replicas: number | undefined
   /** Virtual nodes per machine. */
   places?: number | undefined
+  /** Width of ids. Default: that of the saved ring, else 160. */
+  bits?: number | undefined
 }
 
 /** Checks the ring options. Zero nodes and no keys give an empty lab. */

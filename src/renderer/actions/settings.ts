@@ -1,4 +1,5 @@
 /** The lab's saved settings: read when the connection opens, and changed in the settings dialog. */
+import { defaultCount } from '../../shared/ids'
 import type { Request } from '../../shared/api/contract'
 import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/limits'
 import type { SettingsView } from '../../shared/api/settings'
@@ -50,9 +51,15 @@ export async function resetAllSettings(): Promise<string | null> {
 }
 
 /** The size of the ring that one click starts: from the settings, or the default if they specify none. */
-export function usualRing({ settings }: WindowState): { nodes: number; sampleKeys: number } {
+export function usualRing(
+  { settings, live }: WindowState,
+  bits = live.settings.bits
+): { nodes: number; sampleKeys: number } {
   const nodes = settings?.kept.nodes ?? DEFAULT_NODES
-  return { nodes: nodes === 0 ? DEFAULT_NODES : nodes, sampleKeys: settings?.kept.sampleKeys ?? DEFAULT_SAMPLE_KEYS }
+  return {
+    nodes: defaultCount(nodes === 0 ? DEFAULT_NODES : nodes, bits),
+    sampleKeys: settings?.kept.sampleKeys ?? DEFAULT_SAMPLE_KEYS
+  }
 }
 
 /** Starts that ring, after the lab has applied any pending change to the settings. */

@@ -1,4 +1,5 @@
 /** The type of a window command, and the preconditions that can block one. */
+import { nodeLabel } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { chosenNodes } from '../actions/multi-select'
 import { readOnlyReason, windowStore } from '../state/lab'
@@ -64,7 +65,7 @@ export const onNode =
     if (readOnly !== null) return readOnly
     const node = selectedNode(state)
     if (node === null) return 'No node is selected.'
-    return meets(node, need) ? null : `${node.id.slice(0, 4)} ${NEED_WORDS[need]}.`
+    return meets(node, need) ? null : `${nodeLabel(node.id)} ${NEED_WORDS[need]}.`
   }
 
 /** Acts on the chosen nodes if there are any, or else on the selected node. */

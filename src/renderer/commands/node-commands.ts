@@ -11,6 +11,7 @@ import {
   resumeNode
 } from '../actions/lab'
 import { noReturn, resetLab, returnToParkedRing } from '../state/parked-ring'
+import { toggleFingersOnly } from '../actions/new-ring'
 import { setPlacing } from '../ring/place-mode'
 import { startUsualRing } from '../actions/settings'
 import { openAddAt, openSheet, selectNeighbour } from '../actions/window'
@@ -69,6 +70,27 @@ export const NODE_COMMANDS: readonly Command[] = [
     title: 'Start the ring defined in Settings',
     group: 'Nodes',
     run: () => void startUsualRing(),
+    blocked: readOnlyReason
+  },
+  {
+    id: 'lab.new',
+    title: 'New ring…',
+    group: 'Nodes',
+    run: () => openSheet('new-ring'),
+    blocked: readOnlyReason
+  },
+  {
+    id: 'lab.fingersOnly',
+    title: 'Route by fingers only, on or off',
+    group: 'Nodes',
+    run: () => void toggleFingersOnly(),
+    blocked: readOnlyReason
+  },
+  {
+    id: 'key.lookupId',
+    title: 'Look up an id…',
+    group: 'Nodes',
+    run: () => openSheet('look-up'),
     blocked: readOnlyReason
   },
   {

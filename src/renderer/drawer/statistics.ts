@@ -1,7 +1,7 @@
 /** Computes the Statistics tab's numbers from the events that the window has received. Pure. */
 import type { LookupView, NodeView } from '../../shared/model'
 import { LIVE_STATES } from '../../shared/model'
-import { arcShare, idSpace } from '../../shared/ids'
+import { arcShare, idSpace, nodeLabel } from '../../shared/ids'
 import type { SecondSample } from '../../shared/recording/types'
 
 export interface Bar {
@@ -63,7 +63,7 @@ export function keysPerNode(nodes: readonly NodeView[], keys: number, bits: numb
   const space = idSpace(bits)
   return {
     bars: live.map((node, i) => ({
-      label: node.id.slice(0, 4),
+      label: nodeLabel(node.id),
       value: node.keys,
       expected: keys * arcShare(space, live.at(i - 1)?.id ?? node.id, node.id)
     })),

@@ -112,7 +112,7 @@ it('compares the pointer that each hop used with the correct one', () => {
     ['30', '2a', 'wrong', '2a'],
     ['33', '38', 'dead', '38']
   ])
-  expect(truths.map(hopVerdict)).toEqual(['the correct node was 2a', '33 was gone; correct pointers lead to 38'])
+  expect(truths.map(hopVerdict)).toEqual(['the correct node was N42', 'N51 was gone; correct pointers lead to N56'])
   expect(liveIds(nodes)).not.toContain('33')
 })
 
@@ -127,8 +127,8 @@ it('says since when a pointer is wrong, and why', () => {
   const { truth } = detailFrom(nodes, view, 2, 6)
   const wrong = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6 } })
   expect(wrong.map(({ label, text, sinceMs, event }) => [label, text, sinceMs, event?.seq])).toEqual([
-    ['successor 1', 'points to 20, which crashed', 50, 2],
-    ['successor list', 'lacks 38', 70, 3]
+    ['successor 1', 'points to N32, which crashed', 50, 2],
+    ['successor list', 'lacks N56', 70, 3]
   ])
   expect(wrongBeliefs({ ...view, successors: ['30', '38'] }, truth, { nodes, events, settings: { bits: 6 } })).toEqual(
     []

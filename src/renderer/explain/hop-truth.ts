@@ -49,7 +49,7 @@ function believedBy(view: NodeView | undefined, { via, exponent, to }: Hop): Id 
   }
 }
 
-type Settings = Pick<LabState['settings'], 'bits' | 'successors'>
+type Settings = Pick<LabState['settings'], 'bits' | 'successors' | 'fingersOnly'>
 
 function truthOf(
   { via, exponent, from, to }: Hop,
@@ -83,7 +83,7 @@ function successorsOf(live: readonly Id[], id: Id, length: number): Id[] {
 /** The next hop with correct pointers: the closest preceding node, or else the owner. */
 export function bestFrom(live: readonly Id[], from: Id, target: Id, settings: Settings): Id {
   const known = [
-    ...successorsOf(live, from, settings.successors),
+    ...successorsOf(live, from, settings.fingersOnly === true ? 1 : settings.successors),
     ...trueFingers(live, from, settings.bits).map(({ node }) => node)
   ]
   let best = from

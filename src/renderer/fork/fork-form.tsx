@@ -3,7 +3,7 @@ import { useId, useState } from 'react'
 import type { Request } from '../../shared/api/contract'
 import { type Fault, presetFaults, steadyDelay } from '../../shared/api/fault'
 import type { ForkAct } from '../../shared/api/fork'
-import { nodeLabel, type Id } from '../../shared/ids'
+import { nodeLabel, type Id, addToId, distance, idSpace, type IdSpace } from '../../shared/ids'
 import {
   MAX_FORK_MS,
   MAX_PERIOD_MS,
@@ -50,13 +50,8 @@ const FIELDS = [
 type Numbers = Record<(typeof FIELDS)[number]['name'], string>
 
 /** The clockwise midpoint of two ids, where a new node takes half of the second one's range. */
-function halfway(ids: readonly Id[]): Id {
-  const [first = '', second = ''] = ids
-  const bits = BigInt(first.length * 4)
-  const [low, high] = [BigInt(`0x${first || '0'}`), BigInt(`0x${second || first || '0'}`)]
-  const span = (high - low + (1n << bits)) % (1n << bits)
-  const middle = (low + (span === 0n ? 1n << (bits - 1n) : span / 2n)) % (1n << bits)
-  return middle.toString(16).padStart(first.length, '0')
+function halfway(space: IdSpace, first: Id, second: Id): Id {
+  return addToId(space, first, (distance(space, first, second) || space.size) / 2n)
 }
 
 interface Filled {
@@ -68,9 +63,9 @@ interface Filled {
 }
 
 /** Builds the request. `up` lists the running nodes in ring order. */
-function requestOf({ atMs, numbers, act, node, again }: Filled, up: readonly Id[]): Request<'fork.run'> {
+function requestOf({ atMs, numbers, act, node, again }: Filled, up: readonly Id[], bits: number): Request<'fork.run'> {
   const next = up[(up.indexOf(node) + 1) % up.length] ?? node
-  const target = act === 'join' ? halfway([node, next]) : node
+  const target = act === 'join' && node !== '' ? halfway(idSpace(bits), node, next) : node
   const faults = FAULTS[act]?.(node) ?? []
   const isAct = !OF_ALL.has(act) && faults.length === 0 && node !== ''
   return {
@@ -119,7 +114,8 @@ export function ForkForm(props: {
           onRun(
             requestOf(
               { atMs, numbers, act, node, again },
-              up.map(({ id }) => id)
+              up.map(({ id }) => id),
+              state.settings.bits
             )
           )
       }}

@@ -1,4 +1,6 @@
 import {
+  CirclePlus,
+  Crosshair,
   Ellipsis,
   FileJson,
   FileUp,
@@ -56,6 +58,9 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
 const ICON = { size: 14, strokeWidth: 1.75 } as const
 
 const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<typeof ICON>] | null)[] = [
+  ['lab.new', 'New ring…', CirclePlus],
+  ['key.lookupId', 'Look up an id…', Crosshair],
+  null,
   ['view.theme', 'Switch theme', ThemeIcon],
   ['view.settings', 'Settings…', SettingsIcon],
   ['help.keys', 'Keyboard shortcuts', Keyboard],

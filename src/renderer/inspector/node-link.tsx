@@ -1,4 +1,4 @@
-import { nodeLabel, type Id } from '../../shared/ids'
+import { nodeLabel, type Id, exactLabel, idLabel } from '../../shared/ids'
 import { useLab } from '../state/lab'
 import { hover, openContextMenu, selectNode } from '../actions/window'
 
@@ -7,7 +7,7 @@ export function NodeLink({ id, className = '' }: { id: Id; className?: string })
   const known = useLab((lab) => lab.byId.has(id) || lab.health.strangers?.some((one) => one.id === id) === true)
   if (!known)
     return (
-      <span className={`mono ${className}`} title={`${id}: no node has this id`}>
+      <span className={`mono ${className}`} title={`${exactLabel(id, idLabel)}: no node has this id`}>
         {nodeLabel(id)}
       </span>
     )

@@ -1,7 +1,17 @@
 import { Check, ChevronDown, ChevronRight, Plus } from 'lucide-react'
 import { useState } from 'react'
 import type { ClockOffset, NodeDetail } from '../../shared/api/responses'
-import { arcShare, idSpace, arcLabel, nodeLabel } from '../../shared/ids'
+import {
+  arcShare,
+  idSpace,
+  arcLabel,
+  nodeLabel,
+  type Id,
+  isDecimal,
+  toNumber,
+  idLabel,
+  fingerStart
+} from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { plural, count } from '../../shared/util/words'
 import { useNow } from '../frame/use-now'
@@ -259,11 +269,13 @@ function Fingers({ node, detail, short }: { node: NodeView; detail: NodeDetail |
   const rows = detail === null ? [] : fingerRows(node.fingers, detail.truth.fingers, bits)
   const wrong = rows.filter((row) => row.believes !== row.truth).length
   return (
-    <section className="section fingers" aria-label="Fingers">
+    <section className="section fingers" data-small={isDecimal(node.id) || undefined} aria-label="Fingers">
       <h3>
         <button type="button" aria-expanded={open} onClick={() => prefer({ fingersOpen: !open })}>
           <span className="strong">Fingers</span>
-          <span className="hint">{detail === null ? '' : `${count(bits)} in ${plural(rows.length, 'row')}`}</span>
+          <span className="hint">
+            {detail === null || isDecimal(node.id) ? '' : `${count(bits)} in ${plural(rows.length, 'row')}`}
+          </span>
           <span className="end soft">{wrong === 0 ? '' : `${wrong} settling`}</span>
           {open ? <ChevronDown size={14} strokeWidth={2} /> : <ChevronRight size={14} strokeWidth={2} />}
         </button>
@@ -280,7 +292,7 @@ function Fingers({ node, detail, short }: { node: NodeView; detail: NodeDetail |
           </thead>
           <tbody>
             {rows.map((row) => (
-              <Finger key={row.to} row={row} />
+              <Finger key={row.to} row={row} self={node.id} bits={bits} />
             ))}
           </tbody>
         </table>
@@ -295,18 +307,31 @@ const Power = ({ of }: { of: number }) => (
   </>
 )
 
-function Finger({ row }: { row: FingerRow }) {
+/** Which fingers a row has: `8 + 32 = 40` on a small ring, else powers of two. */
+function Reach({ row, self, bits }: { row: FingerRow; self: Id; bits: number }) {
+  if (isDecimal(self)) {
+    const wraps = Number(toNumber(self)) + 2 ** row.from >= 2 ** bits
+    return `${idLabel(self)} + ${2 ** row.from} ${wraps ? '≡' : '='} ${idLabel(fingerStart(idSpace(bits), self, row.from))}`
+  }
+  return (
+    <>
+      <Power of={row.from} />
+      {row.to === row.from ? null : (
+        <>
+          {' – '}
+          <Power of={row.to} />
+        </>
+      )}
+    </>
+  )
+}
+
+function Finger({ row, self, bits }: { row: FingerRow; self: Id; bits: number }) {
   const right = row.believes === row.truth
   return (
     <tr data-verdict={right ? 'right' : 'wrong'}>
       <th scope="row" className="mono">
-        <Power of={row.from} />
-        {row.to === row.from ? null : (
-          <>
-            {' – '}
-            <Power of={row.to} />
-          </>
-        )}
+        <Reach row={row} self={self} bits={bits} />
       </th>
       <td>
         {row.believes === null ? (

@@ -1,6 +1,6 @@
 import { Waypoints } from 'lucide-react'
 import type { ReactNode } from 'react'
-import { idLabel, keyLabel, nodeLabel } from '../../shared/ids'
+import { idLabel, nodeLabel } from '../../shared/ids'
 import { roundsOf } from '../../shared/services/kademlia'
 import { plural } from '../../shared/util/words'
 import { NodeLink } from '../inspector/node-link'
@@ -90,7 +90,7 @@ function Nearest({ search }: Pick<Compared, 'search'>) {
 /** Explains where each protocol ends, and why. */
 function Why({ compared: { lookup, search } }: { compared: Compared }) {
   const isSame = search.nearest[0]?.node === lookup.owner
-  const target = keyLabel(search.id)
+  const target = idLabel(search.id)
   const { owner, predecessor } = lookup
   const between =
     owner === null || predecessor === null ? '' : `, between ${nodeLabel(predecessor)} and ${nodeLabel(owner)}`

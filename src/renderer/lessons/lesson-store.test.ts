@@ -15,7 +15,7 @@ const LESSON: Lesson = {
   title: 'Mine',
   about: '',
   minutes: 1,
-  ring: { nodes: ['2', '8'], places: 1, copies: 1, keys: 20 },
+  ring: { nodes: ['2', '8'], bits: 160, fingersOnly: false, places: 1, copies: 1, keys: 20 },
   frames: [{ title: '', text: '', before: [], act: [], verb: 'Show' }],
   check: []
 }

@@ -1,5 +1,5 @@
 /** The state and the steps of the running lesson. A lesson drives the lab through the same API as any other client. */
-import { nodeLabel } from '../../shared/ids'
+import { nodeLabel, idLabel } from '../../shared/ids'
 import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/formats/lesson'
 import {
   type Course,
@@ -221,7 +221,7 @@ export function guessWords(question: Question, guess: Guess): string {
   switch (guess.kind) {
     case 'place':
     case 'node':
-      return nodeLabel(guess.id)
+      return guess.kind === 'node' ? nodeLabel(guess.id) : idLabel(guess.id)
     case 'number':
       return String(guess.value)
     case 'keys':

@@ -1,7 +1,8 @@
 import { Check, X } from 'lucide-react'
 import { useState } from 'react'
-import { idLabel, nodeLabel } from '../../shared/ids'
-import { type Question, wholeId } from '../../shared/formats/lesson'
+import { idLabel, nodeLabel, idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../shared/ids'
+import type { Question } from '../../shared/formats/lesson'
+import { idProblem } from '../overlays/checks'
 import type { Guess, Verdict } from '../../shared/formats/lesson-run'
 import { Select } from '../controls/select'
 import { shallowEqual, useLab } from '../state/lab'
@@ -98,18 +99,20 @@ export function Options(props: {
 
 function PositionAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
   const [text, setText] = useState('')
-  const wrong = text !== '' && !/^[0-9a-f]{1,40}$/i.test(text)
+  const bits = useLab((lab) => lab.settings.bits)
+  const isSmall = bits <= MAX_DECIMAL_BITS
+  const wrong = text !== '' && idProblem(text, bits) !== null
   const change = (next: string) => {
     setText(next)
-    if (/^[0-9a-f]{1,40}$/i.test(next)) answer({ kind: 'place', id: wholeId(next.toLowerCase()) })
+    if (idProblem(next, bits) === null) answer({ kind: 'place', id: parseLabel(idSpace(bits), next) })
   }
   return (
     <div className="lesson-row">
       <span className="hint">{guess?.kind === 'place' ? `Marked at ${idLabel(guess.id)}` : 'Click the ring'}</span>
       <input
         className="input mono"
-        aria-label="Position, in hex digits"
-        placeholder="or type: 2b"
+        aria-label={isSmall ? 'Position, as a number' : 'Position, in hex digits'}
+        placeholder={isSmall ? 'or type a number' : 'or type: 2b'}
         autoComplete="off"
         spellCheck={false}
         value={text}

@@ -1,6 +1,6 @@
 import type { BehindView } from '../../shared/model'
 import type { RingMember } from '../state/members'
-import type { Id } from '../../shared/ids'
+import { type Id, matchesLabel } from '../../shared/ids'
 import { stateWord } from '../text/node-status'
 
 /** Whether a node matches the filter. Each word must match its id (as a prefix), port, address, machine or state. */
@@ -9,7 +9,7 @@ export function matches(node: RingMember, filter: string, behind: ReadonlyMap<Id
   const state = stateWord(node, behind.get(node.id))
   return words.every(
     (word) =>
-      node.id.startsWith(word) ||
+      matchesLabel(node.id, word) ||
       String(node.port).includes(word) ||
       state.startsWith(word) ||
       node.address === word ||

@@ -1,11 +1,12 @@
 import { useState, type FormEvent } from 'react'
+import { exactLabel, idLabel, idSpace, parseLabel } from '../../shared/ids'
 import { MAX_NODES } from '../../shared/limits'
 import { count } from '../../shared/util/words'
 import { Dialog } from '../controls/dialog'
 import { addNode, addNodes } from '../actions/lab'
 import { useLab, useWindow } from '../state/lab'
 import { openSheet } from '../actions/window'
-import { idProblem, machinesProblem, padRight, portProblem } from './checks'
+import { idHint, idPlaceholder, idProblem, machinesProblem, portProblem } from './checks'
 import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)
@@ -21,12 +22,13 @@ export function AddMany() {
 }
 
 function ManyForm() {
-  const nodes = useLab((lab) => lab.nodes.length)
-  const [text, setText] = useState('8')
+  const most = useLab((lab) => Math.min(MAX_NODES, 2 ** lab.settings.bits))
+  const capacity = most - useLab((lab) => lab.nodes.length)
+  const [text, setText] = useState(String(Math.max(1, Math.min(8, capacity))))
   const [vnodes, setVnodes] = useState('1')
   const [weight, setWeight] = useState('1')
   const [tried, setTried] = useState(false)
-  const problem = machinesProblem({ text, vnodes, weight }, MAX_NODES - nodes)
+  const problem = machinesProblem({ text, vnodes, weight }, capacity)
   const wrong = tried && problem !== null
   const isMachines = vnodes.trim() !== '1'
   const submit = (event: FormEvent) => {
@@ -61,7 +63,7 @@ function ManyForm() {
           ? problem
           : isMachines
             ? 'A machine’s virtual nodes start and stop together. Weight 2 doubles their number.'
-            : `They start at once, each on a free port. At most ${count(MAX_NODES)} in the lab.`}
+            : `They start at once, each on a free port. At most ${count(most)} in the lab.`}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
     </form>
@@ -81,7 +83,7 @@ export function AddAt() {
 function AtForm() {
   const begun = useWindow((state) => state.addAtId)
   const bits = useLab((lab) => lab.settings.bits)
-  const [id, setId] = useState(begun)
+  const [id, setId] = useState(exactLabel(begun, idLabel))
   const [port, setPort] = useState('')
   const [tried, setTried] = useState(false)
   const problem = idProblem(id, bits) ?? portProblem(port)
@@ -91,7 +93,7 @@ function AtForm() {
     setTried(true)
     if (problem !== null) return
     close()
-    const position = { id: padRight(id, bits) }
+    const position = { id: parseLabel(idSpace(bits), id) }
     void addNode(port.trim() === '' ? position : { ...position, port: Number(port) })
   }
   return (
@@ -103,7 +105,7 @@ function AtForm() {
           className="input mono"
           autoComplete="off"
           spellCheck={false}
-          placeholder="hex digits, such as 8f"
+          placeholder={idPlaceholder(bits)}
           value={id}
           aria-invalid={wrong}
           aria-describedby="add-at-note"
@@ -123,7 +125,7 @@ function AtForm() {
         />
       </div>
       <p id="add-at-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
-        {wrong ? problem : 'A short id is padded with zeros: 8f means 8f00…00.'}
+        {wrong ? problem : idHint(bits)}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
     </form>

@@ -1,5 +1,5 @@
 /** Validators for dialog input. Each returns an error message, or null if the input is valid. */
-import { idSpace, parseId } from '../../shared/ids'
+import { idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../shared/ids'
 import { MAX_WEIGHT, MIN_WEIGHT } from '../../shared/limits'
 import { messageOf } from '../../shared/util/errors'
 import { count, plural } from '../../shared/util/words'
@@ -28,22 +28,30 @@ export function machinesProblem(
   return total > most ? `Total is over ${plural(most, 'node')}: ${count(total)}` : null
 }
 
-/** Pads an id prefix with zeros. */
-export function padRight(text: string, bits: number): string {
-  const { digits } = idSpace(bits)
-  return text.trim().toLowerCase().replace(/^0x/, '').replaceAll(' ', '').padEnd(digits, '0')
-}
-
-/** An id or an id prefix. */
+/** An id as the window writes it: a decimal number on a small ring, else a hex prefix. */
 export function idProblem(text: string, bits: number): string | null {
   if (text.trim() === '') return 'Id is empty.'
   try {
-    parseId(idSpace(bits), padRight(text, bits))
+    parseLabel(idSpace(bits), text)
     return null
   } catch (error) {
     return messageOf(error)
   }
 }
+
+/** The placeholder of an id field. */
+export const idPlaceholder = (bits: number): string =>
+  bits <= MAX_DECIMAL_BITS ? `0 to ${2 ** bits - 1}` : `hex digits, such as ${examplePrefix(bits)}`
+
+/** Explains how an id field is read. */
+export function idHint(bits: number): string {
+  if (bits <= MAX_DECIMAL_BITS) return `Ids on this ring are the numbers 0 to ${2 ** bits - 1}.`
+  const prefix = examplePrefix(bits)
+  return `A short id is padded with zeros: ${prefix} means ${prefix}00${bits > 16 ? '…00' : ''}.`
+}
+
+/** The first digit is below 8 unless the width is a whole number of hex digits. */
+const examplePrefix = (bits: number): string => (bits % 4 === 0 ? '8f' : '1f')
 
 /** A port, or empty for any free port. */
 export function portProblem(text: string): string | null {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { idSpace, parseLabel } from '../../shared/ids'
 import { toCsv } from '../controls/clipboard'
 import { viewportOf } from '../frame/viewport'
-import { countProblem, idProblem, padRight, portProblem } from './checks'
+import { countProblem, idProblem, portProblem } from './checks'
 import { rank } from './rank'
 
 describe('dialog input', () => {
@@ -13,7 +14,7 @@ describe('dialog input', () => {
   })
 
   it('is the beginning of an id, or gets an error', () => {
-    expect(padRight('0x8F b0', 32)).toBe('8fb00000')
+    expect(parseLabel(idSpace(32), '0x8F b0')).toBe('8fb00000')
     expect(idProblem('8f', 160)).toBeNull()
     expect(idProblem('', 160)).toBe('Id is empty.')
     expect(idProblem('zz', 160)).toMatch(/^id is not hexadecimal/)

@@ -6,6 +6,8 @@ import { ContextMenu } from './context-menu'
 import { Generate, ImportKeys } from './key-dialogs'
 import { KeySheet } from './key-sheet'
 import { Latency } from './latency'
+import { LookUpId } from './look-up-id'
+import { NewRing } from './new-ring'
 import { Recordings } from '../recordings/recordings-sheet'
 import { Palette } from './palette'
 import { Settings } from './settings'
@@ -22,6 +24,8 @@ export function Overlays() {
       <Generate />
       <ImportKeys />
       <Latency />
+      <LookUpId />
+      <NewRing />
       <KeySheet />
       <Palette />
       <Recordings />

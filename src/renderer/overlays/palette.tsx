@@ -2,7 +2,7 @@ import * as Ariakit from '@ariakit/react'
 import { Search as SearchIcon } from 'lucide-react'
 import { useEffect, useMemo, useState } from 'react'
 import type { KeyRow } from '../../shared/api/responses'
-import { nodeLabel } from '../../shared/ids'
+import { nodeLabel, matchesLabel } from '../../shared/ids'
 import { keyOf, keyText } from '../../shared/key-text'
 import type { Command } from '../commands/command'
 import { ALL_COMMANDS } from '../commands/all-commands'
@@ -65,7 +65,7 @@ function Results({ text }: { text: string }) {
   const found =
     query === ''
       ? []
-      : nodes.filter((node) => node.id.startsWith(query) || String(node.port).startsWith(query)).slice(0, 8)
+      : nodes.filter((node) => matchesLabel(node.id, query) || String(node.port).startsWith(query)).slice(0, 8)
   const keys = useFoundKeys(keyOf(text.trim()).toLowerCase())
   const link = parseLink(text)
   return (

@@ -13,6 +13,7 @@ import {
 } from '../../shared/limits'
 import type { SavedSettings } from '../../shared/api/settings'
 import { ConsistencyField, ConsistencyPromise } from '../controls/consistency'
+import { toggleFingersOnly } from '../actions/new-ring'
 import { Dialog } from '../controls/dialog'
 import { Segmented, type Choice } from '../controls/segmented'
 import { useLab, usePreference, useWindow } from '../state/lab'
@@ -84,6 +85,17 @@ function Appearance() {
   )
 }
 
+/** A setting of the live ring, which is saved with the ring and not in the settings file. */
+function FingersOnly() {
+  const isOn = useWindow(({ live }) => live.settings.fingersOnly === true)
+  return (
+    <label className="check settings-check">
+      <input type="checkbox" checked={isOn} onChange={() => void toggleFingersOnly()} />
+      Route this ring by fingers only, as in the paper
+    </label>
+  )
+}
+
 function AtStart() {
   const settings = useWindow((state) => state.settings)
   const period = useLab((lab) => lab.settings.stabilizeIntervalMs)
@@ -110,6 +122,7 @@ function AtStart() {
           bounds={{ least: MIN_RPC_TIMEOUT_MS, most: MAX_RPC_TIMEOUT_MS }}
           onSave={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
         />
+        <FingersOnly />
       </section>
       <Copies kept={kept} usual={defaults.replicas} />
       <section aria-label="Next start">

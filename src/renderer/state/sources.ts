@@ -1,7 +1,7 @@
 /** The data sources of inspectors and tables: the live lab, its recording during a rewind, or an open file. */
 import type { KeyRow, NodeDetail } from '../../shared/api/responses'
 import type { Request, Responses } from '../../shared/api/contract'
-import { inArc, type Id } from '../../shared/ids'
+import { inArc, type Id, exactLabel, keyLabel, isDecimal } from '../../shared/ids'
 import { LIVE_STATES, type LabState } from '../../shared/model'
 import type { SnapshotRecord } from '../../shared/formats/snapshot'
 import { sendRequest, type Answer } from './session'
@@ -14,7 +14,7 @@ export async function nodeDetail(id: Id): Promise<Answer<'node.detail'>> {
   const lab = pastLab(windowStore.get())
   if (lab === null) return sendRequest('node.detail', { node: id })
   const view = lab.byId.get(id)
-  if (view === undefined) return { ok: false, error: { code: 'not-found', message: `unknown node: ${id}` } }
+  if (view === undefined) return { ok: false, error: { code: 'not-found', message: `unknown node: ${exactLabel(id)}` } }
   const { successors, bits } = lab.settings
   return { ok: true, value: detailFrom(lab.nodes, view, successors, bits) satisfies NodeDetail }
 }
@@ -67,7 +67,13 @@ function pageOf(open: OpenSnapshot, query: Request<'key.list'>): Responses['key.
   const rows = open.snapshot.keys
     .filter((record) => !record.deleted)
     .map((record) => rowOf(record, live))
-    .filter((row) => search === '' || row.key.toLowerCase().includes(search) || row.id.startsWith(search))
+    .filter(
+      (row) =>
+        search === '' ||
+        row.key.toLowerCase().includes(search) ||
+        keyLabel(row.id).toLowerCase() === search ||
+        (!isDecimal(row.id) && row.id.startsWith(search))
+    )
     .filter((row) => query.node === undefined || row.holders.includes(query.node))
     .filter((row) => query.within === undefined || inArc(query.within.after, row.id, query.within.upTo))
     .sort(byColumn(query.sort ?? 'key', query.descending ?? false))

@@ -88,6 +88,8 @@ export interface Confirmation {
 export type Sheet =
   | 'add-many'
   | 'add-at'
+  | 'new-ring'
+  | 'look-up'
   | 'attach'
   | 'choose'
   | 'generate'

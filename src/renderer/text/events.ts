@@ -1,6 +1,6 @@
 /** Turns events into log lines: the text, the nodes involved and the severity. */
 import type { LabEvent, PointerCause, Recorded } from '../../shared/events'
-import { arcLabel, nodeLabel, type Id } from '../../shared/ids'
+import { arcLabel, nodeLabel, type Id, matchesLabel } from '../../shared/ids'
 import { keyText } from '../../shared/key-text'
 import { SERVICE_WORDS } from '../../shared/services'
 import { plural } from '../../shared/util/words'
@@ -202,5 +202,5 @@ export function eventMatches(event: Recorded, search: string): boolean {
   const text = search.trim().toLowerCase()
   if (text === '') return true
   const words = eventWords(event)
-  return `${words.kind} ${words.text}`.toLowerCase().includes(text) || words.nodes.some((id) => id.startsWith(text))
+  return `${words.kind} ${words.text}`.toLowerCase().includes(text) || words.nodes.some((id) => matchesLabel(id, text))
 }

@@ -1,4 +1,5 @@
 /** Number formats: a space before the unit, one decimal for % and s, two for ms, and times as mm:ss.s. */
+import { idLabel, isDecimal, exactLabel, keyLabel } from '../../shared/ids'
 
 /** 79,234 ms as "01:19.2". */
 export function clockTime(ms: number): string {
@@ -33,11 +34,11 @@ export function bytes(size: number): string {
   return `${(size / (1024 * 1024)).toFixed(1)} MiB`
 }
 
-/** A full id in groups of four: "8fb0 f040 …". */
-export const groupId = (id: string): string => id.match(/.{1,4}/g)?.join(' ') ?? id
+/** A full id in groups of four, "8fb0 f040 …", or in decimal on a small ring. */
+export const groupId = (id: string): string => (isDecimal(id) ? idLabel(id) : (id.match(/.{1,4}/g)?.join(' ') ?? id))
 
-/** The first eight digits with an ellipsis, for tables. */
-export const longerId = (id: string): string => (id.length > 8 ? `${id.slice(0, 8)}…` : id)
+/** A key's id for tables: the first eight digits with an ellipsis, or `K54` on a small ring. */
+export const longerId = (id: string): string => (id.length > 8 ? `${id.slice(0, 8)}…` : exactLabel(id, keyLabel))
 
 /** Name of a file written at `when`: "torus-lab-2026-01-31-142501.torus.json". */
 export function fileName(when: Date, extension: string): string {

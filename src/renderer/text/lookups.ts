@@ -1,5 +1,5 @@
 /** Descriptions of lookups and key requests. */
-import { arcLabel, keyLabel, nodeLabel } from '../../shared/ids'
+import { arcLabel, keyLabel, nodeLabel, isDecimal } from '../../shared/ids'
 import type { Hop, LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { plural } from '../../shared/util/words'
@@ -91,7 +91,7 @@ export function ownerReason(lookup: LookupView): string {
   if (lookup.owner === null) return `No owner of ${keyLabel(lookup.target)} was found.`
   const owner = nodeLabel(lookup.owner)
   if (lookup.predecessor === null) return `${owner} owns ${keyLabel(lookup.target)}.`
-  return `Key ${keyLabel(lookup.target)} lies in ${arcLabel(lookup.predecessor, lookup.owner)}, so ${owner} owns it.`
+  return `${isDecimal(lookup.target) ? '' : 'Key '}${keyLabel(lookup.target)} lies in ${arcLabel(lookup.predecessor, lookup.owner)}, so ${owner} owns it.`
 }
 
 /** "get user:0013", or the id that was looked up. */

@@ -17,7 +17,9 @@ import {
   MAX_TRACED_CALLS,
   MAX_WEIGHT,
   MIN_CLOCK_RATE,
-  MIN_WEIGHT
+  MIN_WEIGHT,
+  MAX_BITS,
+  MIN_BITS
 } from '../limits'
 import { EXPORT_FORMATS } from '../recording/types'
 import { lookupView } from '../request-path'
@@ -56,6 +58,7 @@ const port = z.int().min(0).max(65_535)
 const of = z.string().max(64).optional()
 /** The number of a trace or a call. */
 const number = z.int().min(1)
+const bits = z.int().min(MIN_BITS).max(MAX_BITS)
 /** With virtual nodes (`places`), `count` counts machines (docs/machines.md). Weight 2 doubles the virtual nodes. */
 const machines = {
   places: z.int().min(1).max(MAX_NODES).default(1),
@@ -76,19 +79,23 @@ const schemas = {
   }),
   /**
    * Restarts, with their saved data, the nodes that were up when the lab exited, or restores the parked ring. Meant for
-   * a lab that is not running the user's ring.
+   * a lab that is not running the user's ring. With `bits`, a saved ring of another width is refused.
    */
-  'lab.reopen': z.object({}),
+  'lab.reopen': z.object({ bits: bits.optional() }),
   /**
    * Stops every node and deletes all state, including data on disk; requires `confirm`. `replicas` overrides the
    * setting for the next ring. With `aside`, the ring is instead parked unchanged until `lab.reopen`, and the rings
-   * that replace it are in memory only.
+   * that replace it are in memory only. `bits` is the next ring's id width; by default it stays that of the user's ring.
    */
   'lab.reset': z.object({
     confirm: z.literal(true),
     replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
+    bits: bits.optional(),
+    fingersOnly: z.boolean().optional(),
     aside: z.boolean().default(false)
   }),
+  /** Sets whether all nodes of this ring route by fingers only, as in the Chord paper's figures. */
+  'lab.routing': z.object({ fingersOnly: z.boolean() }),
 
   /** `process`: run the node in a separate process, which a crash really kills and a hang really stops. */
   'node.add': z.object({ id: id.optional(), port: port.optional(), process: z.boolean().default(false) }),
@@ -252,6 +259,7 @@ export const responses = {
    */
   'lab.reopen': z.strictObject({ nodes: ids, down: count, troubles: z.array(z.string()).optional() }),
   'lab.reset': empty,
+  'lab.routing': empty,
   'node.add': oneNode,
   'node.addMany': manyNodes,
   'node.crash': z.strictObject({ node: nodeView, keysLost: count }),

@@ -2,9 +2,10 @@
  * Runs a lesson's acts and measures their effects. It works over any connection to a lab, so the window and the tests
  * run the same lessons on real nodes. Answers are measured on the ring, not scripted.
  */
+import { MAX_BITS } from '../limits'
 import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
-import { idLabel, keyLabel, nodeLabel, type Id } from '../ids'
+import { idLabel, keyLabel, nodeLabel, type Id, idSpace, turnOf, type IdSpace } from '../ids'
 import { type Lesson, type LessonAct, type LessonNode, type Question, wholeId } from './lesson'
 import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
@@ -63,11 +64,12 @@ async function call<C extends CommandName>(io: LessonIo, command: C, request: Re
 
 /** Parks the lab's ring and starts the lesson's. Throws LessonError if a command fails. */
 export async function startLessonRing(io: LessonIo, { ring }: Lesson): Promise<void> {
-  // The lesson's replication factor overrides the lab's setting.
-  await call(io, 'lab.reset', { confirm: true, replicas: ring.copies, aside: true })
+  // The lesson's replication factor, id width and routing override those of the user's ring.
+  const { bits, fingersOnly } = ring
+  await call(io, 'lab.reset', { confirm: true, replicas: ring.copies, bits, fingersOnly, aside: true })
   await call(io, 'fault.clear', {})
   await call(io, 'clock.set', { rate: 1, paused: false })
-  const ids = ring.nodes.map(wholeId)
+  const ids = ring.nodes.map((id) => wholeId(id, ring))
   await call(io, 'lab.start', { count: ids.length / ring.places, places: ring.places, ids })
   await waitFor(io, 'ideal')
   const keys = keysOf(ring.keys)
@@ -149,7 +151,8 @@ async function doAct(io: LessonIo, one: LessonAct, course: Course): Promise<Done
   const nodeOf = async (name: LessonNode): Promise<Id> => resolve(io, name, course)
   switch (one.do) {
     case 'add': {
-      const { node } = await call(io, 'node.add', { id: wholeId(one.id) })
+      const { settings } = await call(io, 'lab.state', {})
+      const { node } = await call(io, 'node.add', { id: wholeId(one.id, settings) })
       course.newest = node.id
       return { show: { node: node.id } }
     }
@@ -256,8 +259,9 @@ const isLive = (node: NodeView): boolean => LIVE_STATES.includes(node.state)
 
 async function resolve(io: LessonIo, name: LessonNode, course: Course): Promise<Id> {
   if (!name.startsWith('$')) {
-    const { nodes } = await call(io, 'lab.state', {})
-    const found = nodes.find(({ id }) => id === wholeId(name)) ?? nodes.find(({ id }) => id.startsWith(name))
+    const { nodes, settings } = await call(io, 'lab.state', {})
+    const byPrefix = settings.bits === MAX_BITS ? nodes.find(({ id }) => id.startsWith(name)) : undefined
+    const found = nodes.find(({ id }) => id === wholeId(name, settings)) ?? byPrefix
     if (found === undefined) throw new LessonError(`unknown node: ${name}`)
     return found.id
   }
@@ -349,15 +353,15 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
   }
   if (question.kind === 'place' && guess.kind === 'place') {
     const { target } = await call(io, 'key.lookup', { key: question.key })
-    return { isRight: apart(guess.id, target) <= question.within, truth: idLabel(target), at: target }
+    const { bits } = (await call(io, 'lab.state', {})).settings
+    return { isRight: apart(idSpace(bits), guess.id, target) <= question.within, truth: idLabel(target), at: target }
   }
   throw new LessonError(`wrong kind of answer: ${guess.kind} for ${question.kind}`)
 }
 
 /** The shorter distance between two positions, as a fraction of the ring. */
-function apart(a: Id, b: Id): number {
-  const turn = (id: Id): number => Number.parseInt(id.slice(0, 12).padEnd(12, '0'), 16) / 2 ** 48
-  const gap = Math.abs(turn(a) - turn(b))
+function apart(space: IdSpace, a: Id, b: Id): number {
+  const gap = Math.abs(turnOf(space, a) - turnOf(space, b))
   return Math.min(gap, 1 - gap)
 }
 

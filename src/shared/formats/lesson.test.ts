@@ -68,7 +68,7 @@ const MEASURED: Measured = {
 
 describe('an answer', () => {
   const io: LessonIo = {
-    call: () => Promise.resolve({ ok: true, value: { target: wholeId('01') } as never }),
+    call: () => Promise.resolve({ ok: true, value: { target: wholeId('01'), settings: { bits: 160 } } as never }),
     sleep: () => Promise.resolve()
   }
   const verdict = async (prompt: object, guess: Guess) => {

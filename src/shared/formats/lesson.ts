@@ -5,7 +5,7 @@
  */
 import { z } from 'zod'
 import { PRESETS } from '../api/fault'
-import { MAX_FAULT_MS, MAX_KEY_BYTES, MAX_REPLICAS } from '../limits'
+import { MAX_FAULT_MS, MAX_KEY_BYTES, MAX_REPLICAS, MAX_BITS, MIN_BITS } from '../limits'
 import { MACHINE_NAME } from '../machines'
 import { orderSchema } from '../services'
 
@@ -146,6 +146,10 @@ export const lessonSchema = z
     about: z.string().min(1).max(300),
     minutes: z.int().min(1).max(60),
     ring: z.strictObject({
+      /** Width of ids. Below 160 bits, the lesson's ids are whole hex numbers instead of prefixes. */
+      bits: z.int().min(MIN_BITS).max(MAX_BITS).default(MAX_BITS),
+      /** Route by fingers only, as in the Chord paper's figures. */
+      fingersOnly: z.boolean().default(false),
       /** Id prefixes of the initial nodes. */
       nodes: z.array(idStart).min(1).max(MAX_RING),
       /** Virtual nodes per machine. `nodes` are assigned round-robin: m1, m2, …, then m1 again. */
@@ -163,8 +167,11 @@ export const lessonSchema = z
     const { nodes, places } = lesson.ring
     if (nodes.length % places !== 0)
       addIssue(['ring', 'places'], `${nodes.length} nodes do not divide into machines of ${places}`)
+    for (const [path, id] of newIds(lesson))
+      if (Number(`0x${wholeId(id, lesson.ring)}`) >= 2 ** lesson.ring.bits && lesson.ring.bits < MAX_BITS)
+        addIssue(path, `not an id of ${lesson.ring.bits} bits: ${id}`)
     for (const [i, start] of nodes.entries()) {
-      const first = nodes.findIndex((other) => whole(other) === whole(start))
+      const first = nodes.findIndex((other) => wholeId(other, lesson.ring) === wholeId(start, lesson.ring))
       if (first < i) addIssue(['ring', 'nodes', i], `the same node as entry ${first}`)
     }
     for (const [i, { ask, act: acts }] of lesson.frames.entries()) {
@@ -217,11 +224,20 @@ const NEEDS: Partial<Record<Measure, 'lookup' | 'add' | 'gone' | 'tries' | 'sear
   nearest: 'search'
 }
 
-/** Pads an id prefix to a full id. */
-export const wholeId = (start: string): string => whole(start)
+/** The full id that a lesson means: a padded prefix on a ring of 160 bits, else the hex number, as in `node --id`. */
+export function wholeId(text: string, { bits }: { bits: number } = { bits: MAX_BITS }): string {
+  const digits = Math.ceil(Math.min(bits, MAX_BITS) / 4)
+  return bits >= MAX_BITS ? text.padEnd(digits, '0') : text.replace(/^0+/, '').padStart(digits, '0')
+}
 
-function whole(start: string): string {
-  return start.padEnd(40, '0')
+/** The ids at which a lesson starts nodes, each with its path in the file. */
+function newIds(lesson: { ring: { nodes: string[] }; frames: z.output<typeof frame>[] }): [PropertyKey[], string][] {
+  const ids = lesson.ring.nodes.map((id, i): [PropertyKey[], string] => [['ring', 'nodes', i], id])
+  for (const [i, one] of lesson.frames.entries())
+    for (const list of ['before', 'act'] as const)
+      for (const [j, step] of one[list].entries())
+        if (step.do === 'add') ids.push([['frames', i, list, j, 'id'], step.id])
+  return ids
 }
 
 export type Lesson = z.output<typeof lessonSchema>

@@ -84,7 +84,9 @@ export const snapshotSchema = z.object({
     successors: z.int().min(1).max(MAX_SUCCESSORS),
     stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
     /** Copies of each record; left out for one. */
-    replicas: z.int().min(1).max(MAX_REPLICAS).optional()
+    replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
+    /** Left out unless lookups route by fingers only. */
+    fingersOnly: z.boolean().optional()
   }),
   clock: z.object({ rate: z.number().min(MIN_CLOCK_RATE).max(MAX_CLOCK_RATE), paused: z.boolean() }),
   latency: z

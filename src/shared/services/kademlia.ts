@@ -1,6 +1,6 @@
 /** The Kademlia service: its commands, its view, and descriptions of its events. */
 import { z } from 'zod'
-import type { Id } from '../ids'
+import { keyLabel } from '../ids'
 import { MAX_KEY_BYTES } from '../limits'
 import { plural } from '../util/words'
 import type { ServiceWords } from './words'
@@ -74,7 +74,7 @@ export const kademliaWords: ServiceWords = {
       const nodes = facts[name]
       return Array.isArray(nodes) ? nodes.map(short).join(', ') : ''
     }
-    const target = short(String(facts['id'] ?? '') as Id)
+    const target = keyLabel(String(facts['id'] ?? ''))
     if (what === 'search') return `looks for ${target} by XOR`
     if (what === 'found')
       return `found ${list('nearest')} nearest to ${target} after asking ${plural(Number(facts['asked']), 'node')}`

@@ -4,7 +4,7 @@
  * hold all its records; otherwise it stays and reports how many keys are at risk.
  */
 import { majorityOf } from '../../../shared/consistency'
-import { clockwiseFrom, type Id } from '../../../shared/ids'
+import { clockwiseFrom, type Id, exactLabel, idLabel } from '../../../shared/ids'
 import type { Storage } from '../records/storage'
 import { isVisible } from '../records/records'
 import type { Peers } from '../peers'
@@ -166,7 +166,8 @@ export class Decommission {
     const { replica, ring, orphans, storage } = this.#deps
     if (ring.isAlone) return storage.store.size === 0 ? null : 'no other node to hand over to'
     const [acceptor] = replica.state.acceptors
-    if (acceptor !== undefined) return `a view still needs this node: (${acceptor.view.start}, ${acceptor.view.end}]`
+    if (acceptor !== undefined)
+      return `a view still needs this node: (${exactLabel(acceptor.view.start, idLabel)}, ${exactLabel(acceptor.view.end, idLabel)}]`
     return orphans.none ? null : 'not all records reached their owner in time'
   }
 

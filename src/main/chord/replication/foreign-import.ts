@@ -3,7 +3,7 @@
  * range, and one that leaves gives it everything. Foreign nodes cannot be asked for a range and do not run Paxos, so
  * their final call is the decision.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc, exactLabel } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import { type Arc, overlaps } from '../arcs'
@@ -96,7 +96,7 @@ export class ForeignImport {
   /** The sender drops whatever this node accepts, so a node that has left the ring accepts nothing. */
   #checkStays(): void {
     const { ring, self } = this.#deps
-    if (!ring.isOnRing) throw new ChordError('unavailable', `node is not on the ring: ${self.id}`)
+    if (!ring.isOnRing) throw new ChordError('unavailable', `node is not on the ring: ${exactLabel(self.id)}`)
   }
 
   /**

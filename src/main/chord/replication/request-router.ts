@@ -4,7 +4,7 @@
  * (tunable-consistency.ts). If this node cannot serve the key, it redirects the caller with `moved`.
  */
 import { countOf } from '../../../shared/consistency'
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc, exactLabel } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { sameIncarnation } from '../incarnation'
 import { withRetryAge } from '../records/recent-writes'
@@ -151,7 +151,7 @@ export class RequestRouter {
     const deadlineMs = clock.now() + timeoutMs
     let wasStored = false
     for (;;) {
-      if (membership.state === 'stopped') throw new ChordError('unavailable', `node stopped: ${self.id}`)
+      if (membership.state === 'stopped') throw new ChordError('unavailable', `node stopped: ${exactLabel(self.id)}`)
       // This node has stopped serving, so the caller must look up the owner again.
       if (this.#closed) return { kind: 'moved', hint: null, wasStored }
       const leftMs = deadlineMs - clock.now()

@@ -31,7 +31,7 @@ async function waiting(there: NodeRef): Promise<{ clock: SimClock; network: Memo
   peers.learn(OLD)
   const ring = new Ring({ self: SELF, space: idSpace(8), successors: 1, life: 'a' }, peers, clock, () => {})
   ring.place(BEFORE, [NEXT])
-  const lookup = { self: SELF, ring, peers, clock, routes: () => [], met: () => {} }
+  const lookup = { self: SELF, ring, peers, clock, routes: () => [], policy: { fingersOnly: false }, met: () => {} }
   const membership = { silent: [OLD.id] } as unknown as Membership
   const silent = new Suspects({ self: SELF, membership, transport, peers, lookup, clock, onViews: () => {} })
   // While a peer counts as down, any report of its address is believed.

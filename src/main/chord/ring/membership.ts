@@ -2,7 +2,7 @@
  * A node's ring membership: joining, stabilizing, leaving, and recovering when all successors fail (ring-merge.ts). The
  * states are in membership-steps.ts. `stopped` is final, so the code checks for it after every await.
  */
-import type { Id } from '../../../shared/ids'
+import { type Id, exactLabel } from '../../../shared/ids'
 import type { NodeRef, NodeState } from '../../../shared/model'
 import type { NodeEvent } from '../../../shared/events'
 import { ChordError } from '../errors'
@@ -101,7 +101,7 @@ export class Membership {
     const found = await this.unlessStopped(this.#within(search))
     if (found.owner.id === self.id && found.owner.address !== self.address) {
       if ((await this.unlessStopped(transport.probe(found.owner, peers.timeoutMs))) === 'alive') {
-        throw new ChordError('invalid', `id already on the ring: ${self.id} at ${found.owner.address}`)
+        throw new ChordError('invalid', `id already on the ring: ${exactLabel(self.id)} at ${found.owner.address}`)
       }
     }
     const member = found.predecessor
@@ -239,7 +239,7 @@ export class Membership {
     const before = this.#state
     const after = nextState(before, input)
     if (before === 'stopped') throw this.#stopped()
-    if (after === null) throw new ChordError('refused', `node is ${before}: ${self.id}`)
+    if (after === null) throw new ChordError('refused', `node is ${before}: ${exactLabel(self.id)}`)
     if (after === before) return
     this.#state = after
     emit({ type: 'node-state', node: self.id, address: self.address, before, after: after as NodeState })

@@ -2,7 +2,7 @@
  * Iterative lookup (Stoica et al., §4.3): the origin queries successively closer nodes until one names its successor as
  * the owner. The origin records the path, routes around dead peers, and learns fingers as it goes.
  */
-import { between, type Id, keyLabel } from '../../../shared/ids'
+import { between, type Id, keyLabel, exactLabel } from '../../../shared/ids'
 import type { Hop, NodeRef } from '../../../shared/model'
 import { ChordError, endOf } from '../errors'
 import { closestPreceding, type Route } from './fingers'
@@ -47,6 +47,8 @@ export interface LookupDeps {
   readonly peers: Peers
   readonly clock: Clock
   routes(): readonly Route[]
+  /** With `fingersOnly`, the successor list only replaces a dead successor and shortens no path (§4.3 as published). */
+  readonly policy: { fingersOnly: boolean }
   /** Called with each peer that replied, which may make a better finger. */
   met(id: Id): void
 }
@@ -65,10 +67,12 @@ export function route(deps: LookupDeps, id: Id, avoid: readonly Id[], near: bool
   if (successor !== null && (id === successor || between(self.id, id, successor))) {
     return { kind: 'owner', owner: peers.ref(successor), predecessor: self.id, via: 'successor' }
   }
-  const listed = near ? ownerInList(deps, id, avoid) : null
+  const { fingersOnly } = deps.policy
+  const listed = near && !fingersOnly ? ownerInList(deps, id, avoid) : null
   if (listed !== null) return listed
   const skip = (one: Id): boolean => avoid.includes(one) || peers.isDown(one)
-  const closer = closestPreceding(self.id, deps.routes(), id, skip, CANDIDATES)
+  const routes = fingersOnly ? deps.routes().filter(({ exponent }) => exponent >= 0) : deps.routes()
+  const closer = closestPreceding(self.id, routes, id, skip, CANDIDATES)
   if (closer.length === 0 && successor !== null) {
     return { kind: 'closer', nodes: [peers.ref(successor)], exponents: [-1] }
   }
@@ -108,7 +112,8 @@ export async function resolve(
   const reply = route(deps, target, [], true)
   if (reply.kind === 'owner') return reply.owner
   const next = reply.nodes.find(({ id }) => peers.isLinked(id)) ?? reply.nodes[0]
-  if (next === undefined || hopsLeft === 0) throw new ChordError('unavailable', `no route to the owner: ${target}`)
+  if (next === undefined || hopsLeft === 0)
+    throw new ChordError('unavailable', `no route to the owner: ${exactLabel(target, keyLabel)}`)
   const request = { id: target, hopsLeft: Math.min(hopsLeft, MAX_RESOLVE_HOPS) - 1 }
   const { owner } = await peers.call(next.id, 'resolve', request, timeoutMs)
   peers.learn(owner)

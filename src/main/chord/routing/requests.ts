@@ -101,7 +101,7 @@ function ownerFromSuccessors(deps: LookupDeps, target: Id, avoid: readonly Id[])
   const { ring, self, peers } = deps
   if (ring.owns(target)) return foundAtSelf(deps)
   let before = self.id
-  for (const id of ring.state.succ) {
+  for (const id of deps.policy.fingersOnly ? ring.state.succ.slice(0, 1) : ring.state.succ) {
     if (avoid.includes(id) || !peers.isKnown(id)) return null
     if (id === target || between(before, target, id)) {
       return { owner: peers.ref(id), from: self.id, predecessor: before, path: [], hops: 0, timeouts: 0 }

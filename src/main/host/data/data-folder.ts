@@ -150,6 +150,11 @@ export class DataFolder {
     if (this.#manifest !== null) this.#manifest.next = settings
   }
 
+  /** Saves the routing setting of the current ring. */
+  setFingersOnly(isOn: boolean): void {
+    if (!this.#isClosed) this.#manifest?.setFingersOnly(isOn)
+  }
+
   /** Records a new node or a change of its state. Resolves when the manifest is saved. */
   async note(node: ManifestNode): Promise<void> {
     if (!this.#isClosed) await this.#manifest?.note(node)

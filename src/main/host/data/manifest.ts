@@ -23,7 +23,8 @@ const manifestSchema = z.object({
   settings: z.object({
     bits: z.int().min(1).max(MAX_BITS),
     successors: z.int().min(1).max(MAX_SUCCESSORS),
-    stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS)
+    stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
+    fingersOnly: z.boolean().optional()
   }),
   nodes: z
     .array(
@@ -104,6 +105,13 @@ export class Manifest {
 
   set next(settings: LabSettings) {
     this.#next = ringSettings(settings)
+  }
+
+  setFingersOnly(fingersOnly: boolean): void {
+    this.#next = ringSettings({ ...this.#next, fingersOnly })
+    if (fingersOnly === (this.#settings.fingersOnly ?? false)) return
+    this.#settings = ringSettings({ ...this.#settings, fingersOnly })
+    void this.#save()
   }
 
   /** Adds nodes that have a folder but were missing from the manifest. */
@@ -191,8 +199,8 @@ export class Manifest {
   }
 }
 
-function ringSettings({ bits, successors, stabilizeIntervalMs }: LabSettings): RingSettings {
-  return { bits, successors, stabilizeIntervalMs }
+function ringSettings({ bits, successors, stabilizeIntervalMs, fingersOnly }: LabSettings): RingSettings {
+  return { bits, successors, stabilizeIntervalMs, ...(fingersOnly === true ? { fingersOnly } : {}) }
 }
 
 const bytesOf = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value))

@@ -1,6 +1,6 @@
 /** Sorted lists over the key index. They are built on first use and merged incrementally, so that paging stays fast. */
 import type { KeyRow } from '../../../shared/api/responses'
-import { firstAbove, type Id, inArc, ownerOf } from '../../../shared/ids'
+import { firstAbove, type Id, inArc, ownerOf, keyLabel } from '../../../shared/ids'
 import type { LossCause } from '../../../shared/model'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { compareVersions } from '../../chord/records/records'
@@ -153,9 +153,10 @@ export function rowOf(entry: KeyEntry, liveNodes: readonly Id[]): KeyRow {
 function matcher({ search, node }: KeyQuery): (entry: KeyEntry) => boolean {
   const pattern = new RegExp(search.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'), 'i')
   const idPrefix = /^[0-9a-f]{4,}$/.test(search) ? search : null
+  const label = /^k\d+$/i.test(search) ? search.toUpperCase() : null
   return (entry) => {
     if (!entry.live || (node !== null && !entry.holders.includes(node))) return false
-    if (search === '') return true
+    if (search === '' || (label !== null && keyLabel(entry.keyId) === label)) return true
     return pattern.test(entry.key) || (idPrefix !== null && entry.keyId.startsWith(idPrefix))
   }
 }

@@ -1,5 +1,5 @@
 /** How a pool handles each command once it has several hosts. */
-import type { Id } from '../../../shared/ids'
+import { type Id, exactLabel } from '../../../shared/ids'
 import type { LabSettings, NodeView } from '../../../shared/model'
 import { LabFailure } from '../failure'
 import { lastNumberOf } from '../keys/key-lists'
@@ -80,7 +80,7 @@ function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): 
       for (const node of nodes) {
         const home = directory.homeOf(node)
         const state = (threads.views.get(node) ?? processes.byId.get(node)?.view)?.state ?? 'crashed'
-        if (DEAD_STATES.includes(state)) throw new LabFailure('conflict', `node is ${state}: ${node}`)
+        if (DEAD_STATES.includes(state)) throw new LabFailure('conflict', `node is ${state}: ${exactLabel(node)}`)
         byHome.set(home, [...(byHome.get(home) ?? []), node])
       }
       const lost = [...byHome].map(async ([home, own]) =>

@@ -1,5 +1,5 @@
 /** The nodes of all threads and processes of a pool, and the host that runs each one. */
-import type { Id } from '../../../shared/ids'
+import { type Id, exactLabel } from '../../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { LabFailure } from '../failure'
 import { DEAD_STATES } from '../protocol'
@@ -32,7 +32,7 @@ export class Directory {
   /** The host that runs a node. Throws LabFailure for an unknown node. */
   homeOf(node: Id): PoolHost {
     const home = this.#processes.byId.get(node) ?? this.#threads.homeOf(node)
-    if (home === undefined) throw new LabFailure('not-found', `unknown node: ${node}`)
+    if (home === undefined) throw new LabFailure('not-found', `unknown node: ${exactLabel(node)}`)
     return home
   }
 

@@ -2,6 +2,7 @@
  * A node in a process that this lab did not start. If it accepts our token, the lab observes and controls it like its
  * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
  */
+import { exactLabel } from '../../../shared/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { NodeRef, NodeView } from '../../../shared/model'
 import type { Neighbours } from '../../chord/messages'
@@ -109,7 +110,9 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 
   start(): Promise<NodeView> {
-    return Promise.reject(new LabFailure('conflict', `external process cannot be started by this lab: ${this.ref.id}`))
+    return Promise.reject(
+      new LabFailure('conflict', `external process cannot be started by this lab: ${exactLabel(this.ref.id)}`)
+    )
   }
 
   callProcess<O extends keyof ProcessOps>(
@@ -118,7 +121,7 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   ): Promise<ProcessOps[O]['response']> {
     if (this.connection !== null) return this.connection.call(op, request)
     return Promise.reject(
-      new LabFailure('conflict', `node is only visible from outside and takes no commands: ${this.ref.id}`)
+      new LabFailure('conflict', `node is only visible from outside and takes no commands: ${exactLabel(this.ref.id)}`)
     )
   }
 }

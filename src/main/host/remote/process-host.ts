@@ -2,7 +2,7 @@
  * A single-node host in a child process. Its faults are real: a crash is SIGKILL and a hang is SIGSTOP. The node stays
  * listed after its process exits, and can be restarted.
  */
-import type { Id } from '../../../shared/ids'
+import { type Id, exactLabel } from '../../../shared/ids'
 import type { ClockView, LabSettings, NodeView } from '../../../shared/model'
 import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
@@ -31,7 +31,7 @@ export interface ProcessHostOptions extends RemoteHostOptions {
 /** A process started with the id of another node. Another port may hash to a free id. */
 export class TakenId extends LabFailure {
   constructor(id: Id) {
-    super('conflict', `duplicate id: ${id}`)
+    super('conflict', `duplicate id: ${exactLabel(id)}`)
   }
 }
 

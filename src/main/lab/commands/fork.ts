@@ -1,4 +1,5 @@
 /** Commands that continue from a recorded moment: in the simulator (a fork), or as the live ring. */
+import { exactLabel } from '../../../shared/ids'
 import type { Accepted } from '../../../shared/api/contract'
 import { renamedFault } from '../../../shared/api/fault'
 import { type ForkResult, isForkable } from '../../../shared/api/fork'
@@ -39,7 +40,7 @@ async function runFork(
   const { state } = momentAt(source, atMs)
   const known = new Map(state.nodes.map((node) => [node.id, node]))
   const unknown = acts.find((act) => act.do !== 'join' && !known.has(act.node))
-  if (unknown !== undefined) throw new LabFailure('not-found', `unknown node: ${unknown.node}`)
+  if (unknown !== undefined) throw new LabFailure('not-found', `unknown node: ${exactLabel(unknown.node)}`)
   const wrong = acts.find(({ node }) => node.length * 4 < state.settings.bits)
   if (wrong !== undefined) throw new LabFailure('invalid', `not an id of ${state.settings.bits} bits: ${wrong.node}`)
   const unfit = faults.find((fault) => !isForkable(fault))

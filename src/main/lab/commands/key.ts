@@ -1,6 +1,6 @@
 /** Commands on keys, and the tasks that write keys in bulk. */
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
-import { idSpace } from '../../../shared/ids'
+import { idSpace, exactLabel, keyLabel } from '../../../shared/ids'
 import { MAX_BULK_KEYS, MAX_KEY_BYTES } from '../../../shared/limits'
 import type { NodeView, TaskView } from '../../../shared/model'
 import type { SavedSettings } from '../../../shared/api/settings'
@@ -91,7 +91,7 @@ function runRequest(lab: LabContext, command: CommandName, origin: string | unde
   const { model, requests } = lab
   if (key !== null) checkKey(key)
   const from = originOf(lab, origin)
-  const text = `${op} ${key === null ? id : keyText(key)}`
+  const text = `${op} ${key === null ? exactLabel(id ?? '', keyLabel) : keyText(key)}`
   return lab.act(command, text, from === null ? [] : [from], async () => {
     const target = key === null ? (id ?? '') : hashId(idSpace(model.settings.bits), key)
     const reply = await requests.during({ op, key, target, origin: from }, (trace) =>

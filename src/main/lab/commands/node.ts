@@ -1,6 +1,6 @@
 /** Commands on single nodes. */
 import type { NodeDetail } from '../../../shared/api/responses'
-import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
+import { arcShare, idSpace, nodeLabel, exactLabel } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
@@ -33,7 +33,7 @@ export function nodeCommands(
     'node.add': ({ id: text, port = 0, process }) => {
       checkCapacity(lab, 1)
       const id = text === undefined ? null : readId(lab.model.settings, text)
-      if (id !== null && model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${id}`)
+      if (id !== null && model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${exactLabel(id)}`)
       checkPort(lab, port)
       const nodes = id === null ? [] : [id]
       const what = process ? 'add 1 in its own process' : 'add 1'

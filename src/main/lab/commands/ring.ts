@@ -1,5 +1,5 @@
 /** Commands on the whole lab: start, reset, clock, log. */
-import type { Id } from '../../../shared/ids'
+import { type Id, exactLabel } from '../../../shared/ids'
 import type { ClockView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { LabFailure } from '../../host/failure'
@@ -9,8 +9,9 @@ import type { LabContext } from '../lab-context'
 import { sourceOf } from '../history/moments'
 import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { checkCapacity } from './node'
-import { unparkRing, reopen, parkRing, unlist } from '../parked-ring'
+import { unparkRing, reopen, parkRing, unlist, unlistUnshown } from '../parked-ring'
 import { readId } from '../node-lookup'
+import { withRouting } from '../ring-plan'
 import { startNodes } from '../ring-start'
 
 const SAMPLE_PREFIX = 'user:'
@@ -37,32 +38,38 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
         'yields'
       )
     },
-    'lab.reopen': async () => {
+    'lab.reopen': async ({ bits }) => {
       const { parked, scenario } = model
       if (parked === null) {
         if (model.nodes.size > 0) throw new LabFailure('conflict', `lab already has nodes: ${model.nodes.size}`)
-        return lab.exclusive.run('opening the saved ring', () => reopen(lab), 'yields')
+        return lab.exclusive.run('opening the saved ring', () => reopen(lab, bits), 'yields')
       }
       // The scenario's steps are meant for the current ring.
       if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)
       return lab.exclusive.run('bringing the ring back', () => unparkRing(lab, parked), 'reset')
     },
-    'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, aside }) => {
+    'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, bits, fingersOnly = false, aside }) => {
       const work = async () => {
         const userRing = model.parked?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
-        const settings = { ...userRing.settings, replicas }
+        const settings = withRouting(
+          { ...userRing.settings, replicas, bits: bits ?? userRing.settings.bits },
+          fingersOnly
+        )
         if (aside) await parkRing(lab, settings)
         else {
           const ids = userRing.nodes.map(({ id }) => id)
           await lab.host.call('reset', { settings })
           lab.restart(settings)
           await unlist(lab, ids, true)
+          // One folder cannot list nodes of two widths.
+          if (settings.bits !== userRing.settings.bits) await unlistUnshown(lab, ids)
         }
         model.emit({ type: 'user', action: 'lab.reset', text: aside ? 'set the ring aside' : 'reset', nodes: [] })
         return {}
       }
       return lab.exclusive.run('resetting', work, 'reset')
     },
+    'lab.routing': ({ fingersOnly }) => setRouting(lab, fingersOnly),
     'clock.set': async (request) => {
       const clock: ClockView = { ...model.clock, ...defined(request) }
       await lab.act('clock.set', words(clock), [], () => lab.setClock(clock))
@@ -78,6 +85,15 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       return sourceOf(lab, of).recording.page(beforeSeq, limit)
     }
   }
+}
+
+function setRouting(lab: LabContext, fingersOnly: boolean): Promise<Record<string, never>> {
+  const text = `route by ${fingersOnly ? 'fingers only' : 'fingers and successor lists'}`
+  return lab.act('lab.routing', text, [], async () => {
+    await lab.host.callIfUp('settings', { settings: withRouting(lab.model.settings, fingersOnly) })
+    lab.model.setSettings(withRouting(lab.model.settings, fingersOnly))
+    return {}
+  })
 }
 
 async function sample(lab: LabContext, count: number): Promise<void> {
@@ -99,6 +115,6 @@ function readIds(lab: LabContext, texts: readonly string[], count: number): Id[]
   if (texts.length > count) throw new LabFailure('invalid', `more ids than nodes: ${texts.length} for ${count}`)
   const ids = texts.map((text) => readId(lab.model.settings, text))
   const twice = ids.find((id, i) => lab.model.nodes.has(id) || ids.indexOf(id) < i)
-  if (twice !== undefined) throw new LabFailure('conflict', `duplicate id: ${twice}`)
+  if (twice !== undefined) throw new LabFailure('conflict', `duplicate id: ${exactLabel(twice)}`)
   return ids
 }

@@ -193,6 +193,7 @@ export class ForkWorld {
         space: this.#space,
         successors: settings.successors,
         replicas: settings.replicas ?? 1,
+        fingersOnly: settings.fingersOnly,
         machine: machineDigits(state.startedAt, node.machine),
         stabilizeIntervalMs: settings.stabilizeIntervalMs,
         rpcTimeoutMs: settings.rpcTimeoutMs ?? DEFAULT_RPC_TIMEOUT_MS

@@ -1,4 +1,5 @@
 /** Tracks key transfers between nodes, from the nodes' events. */
+import { exactLabel } from '../../../shared/ids'
 import type { LabEvent, Recorded } from '../../../shared/events'
 import { foldTransfers } from '../../../shared/lab-state'
 import type { TransferView } from '../../../shared/model'
@@ -24,7 +25,7 @@ export class Transfers {
     for (const event of events) {
       if (event.type === 'transfer') changed.set(event.transfer, this.enter(event, ring))
       if (event.type !== 'node-state' || !DEAD_STATES.includes(event.after)) continue
-      for (const view of this.abandon(event.node, `node is ${event.after}: ${event.node}`))
+      for (const view of this.abandon(event.node, `node is ${event.after}: ${exactLabel(event.node)}`))
         changed.set(view.transfer, view)
     }
     return [...changed.values()]

@@ -1,4 +1,5 @@
 /** The input of all exports: what happened in a span of a recording, and the ring at its end. */
+import { exactLabel } from '../../../shared/ids'
 import type { Recorded } from '../../../shared/events'
 import type { LabState } from '../../../shared/model'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
@@ -24,6 +25,9 @@ export type Pieces = Iterable<string>
 export function shortId(id: string): string {
   return id.slice(0, 8)
 }
+
+/** A node's name in a report, which people read: as in the window on a small ring. */
+export const reportLabel = (id: string): string => shortId(exactLabel(id))
 
 /** The lab time at which the callee received the request. If unreported, assumes half of the network time. */
 export function arrivedMs({ startedMs, tookMs, thereMs, queueMs, handlerMs }: TracedRpc): number {

@@ -1,9 +1,9 @@
 /** Building blocks for self-contained HTML pages: the style sheet, a picture of the ring, and tables. */
-import { type IdSpace, turnOf } from '../../../shared/ids'
+import { type IdSpace, turnOf, nodeLabel } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { isDown } from '../traces'
-import { shortId } from './evidence'
+import { reportLabel } from './evidence'
 
 /** The fields of a node that pages show. */
 export type NodePicture = Pick<NodeView, 'id' | 'address' | 'state' | 'keys' | 'predecessor' | 'successors'>
@@ -47,9 +47,9 @@ export function ringPicture(space: IdSpace, nodes: readonly NodePicture[]): stri
   const dots = nodes.map(({ id, state, keys }) => {
     const [[x, y], [tx, ty]] = [pointOf(id), pointOf(id, radius + 24)]
     const colour = isDown(state) ? 'var(--dead)' : 'var(--live)'
-    const label = `${shortId(id)}: ${state}, ${plural(keys, 'key')}`
+    const label = `${reportLabel(id)}: ${state}, ${plural(keys, 'key')}`
     const dot = `<circle cx="${at(x)}" cy="${at(y)}" r="5" fill="${colour}"><title>${escaped(label)}</title></circle>`
-    return `${dot}<text x="${at(tx)}" y="${at(ty)}" text-anchor="middle">${escaped(id.slice(0, 4))}</text>`
+    return `${dot}<text x="${at(tx)}" y="${at(ty)}" text-anchor="middle">${escaped(nodeLabel(id))}</text>`
   })
   return `<svg viewBox="0 0 ${size} ${size}" width="${size}" role="img" aria-label="Ring of ${plural(nodes.length, 'node')}"><circle cx="${middle}" cy="${middle}" r="${radius}" fill="none" stroke="var(--line)"/>${links.join('')}${dots.join('')}</svg>`
 }
@@ -60,12 +60,12 @@ export const at = (value: number): string => value.toFixed(1)
 /** A table of each node's state and pointers. */
 export function nodeTable(nodes: readonly NodePicture[]): string {
   const rows = nodes.map(({ id, address, state, keys, predecessor, successors }) => [
-    shortId(id),
+    reportLabel(id),
     address,
     state,
     keys,
-    shortId(predecessor),
-    successors.map(shortId).join(' ')
+    reportLabel(predecessor),
+    successors.map(reportLabel).join(' ')
   ])
   return table(['Node', 'Address', 'State', 'Keys', 'Predecessor', 'Successors'], rows)
 }

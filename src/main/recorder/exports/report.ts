@@ -5,7 +5,7 @@ import type { PredicateView } from '../../../shared/model'
 import { quantile } from '../../../shared/util/quantile'
 import { plural } from '../../../shared/util/words'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
-import { arrivedMs, type ReportEvidence, repliedMs, shortId } from './evidence'
+import { arrivedMs, type ReportEvidence, repliedMs, reportLabel } from './evidence'
 import { at, escaped, nodeTable, pageOf, ringPicture, table } from './page'
 
 /** Limits on the length of tables and charts. */
@@ -33,7 +33,7 @@ export function htmlReport(evidence: ReportEvidence): string {
 const section = (title: string, body: string): string => `<section><h2>${title}</h2>${body}</section>`
 
 function verdicts(predicates: readonly PredicateView[]): string {
-  const rows = predicates.map(({ name, title, level, nodes }) => [name, title, level, nodes.map(shortId).join(' ')])
+  const rows = predicates.map(({ name, title, level, nodes }) => [name, title, level, nodes.map(reportLabel).join(' ')])
   return table(['', 'Invariant', 'Verdict', 'Nodes'], rows)
 }
 
@@ -83,7 +83,7 @@ function waterfall(calls: readonly TracedRpc[], fromMs: number, tookMs: number):
     const bar = (from: number, to: number, fill: string, opacity: number): string =>
       `<rect x="${at(x(from))}" y="${y}" width="${at(Math.max(1, x(to) - x(from)))}" height="10" fill="${fill}" opacity="${opacity}"/>`
     const worked = rpc.ok ? bar(arrivedMs(rpc), repliedMs(rpc), 'var(--live)', 1) : ''
-    const label = `${' '.repeat(Math.min(rpc.hop, 8) * 2)}${rpc.method} ${shortId(rpc.from)} → ${shortId(rpc.to)}`
+    const label = `${' '.repeat(Math.min(rpc.hop, 8) * 2)}${rpc.method} ${reportLabel(rpc.from)} → ${reportLabel(rpc.to)}`
     const colour = rpc.ok ? 'var(--accent)' : 'var(--dead)'
     return `<text x="0" y="${y + 9}" xml:space="preserve">${escaped(label)}</text>${bar(rpc.startedMs, endMs, colour, 0.5)}${worked}`
   })

@@ -1,5 +1,5 @@
 /** The ring's axis: the circle and the labels of its quarters. */
-import { idSpace, toId } from '../../../shared/ids'
+import { idSpace, toId, MAX_DECIMAL_BITS } from '../../../shared/ids'
 import { arcArrow, circlePath, linePath } from '../geometry/arcs'
 import type { RingFrame } from '../geometry/frame'
 import { pointAt, shortestTurn, TAU } from '../geometry/polar'
@@ -12,14 +12,14 @@ const QUARTERS = [0, 1, 2, 3] as const
 export function quarterName(quarter: number, bits: number): string {
   if (quarter === 0) return '0'
   const space = idSpace(bits)
-  if (bits <= 8) return String((Number(space.size) * quarter) / 4)
+  if (bits <= MAX_DECIMAL_BITS) return String((Number(space.size) * quarter) / 4)
   return `${toId(space, (space.size * BigInt(quarter)) / 4n).slice(0, 2)}…`
 }
 
 /** The quarter ticks and labels inside the ring. */
 export function axisFigure(frame: RingFrame, spacing: Spacing, bits: number): Shape[] {
   const { centre, radius } = frame
-  const shapes: Shape[] = []
+  const shapes = idTicks(frame, spacing, bits)
   const placed: number[] = []
   for (const quarter of QUARTERS) {
     const turn = shownTurn(spacing, quarter / 4)
@@ -32,6 +32,21 @@ export function axisFigure(frame: RingFrame, spacing: Spacing, bits: number): Sh
     if (quarter === 0) shapes.push(...directionArrow(frame, turn))
   }
   return shapes
+}
+
+/** Closer ticks would merge into a line, px. */
+const LEAST_TICK_GAP = 5
+const MAX_TICK_BITS = 8
+
+/** One tick per id, on a ring with few enough ids to count them. */
+function idTicks({ centre, radius }: RingFrame, spacing: Spacing, bits: number): Shape[] {
+  const size = 2 ** bits
+  if (bits > MAX_TICK_BITS || (TAU * radius) / size < LEAST_TICK_GAP) return []
+  const ticks = Array.from({ length: size }, (_, id) => {
+    const turn = shownTurn(spacing, id / size)
+    return linePath(pointAt(centre, radius - 3, turn), pointAt(centre, radius + 3, turn))
+  })
+  return [stroked(ticks.join(''), 'line-3', 1)]
 }
 
 /** The dashed ring of a lab without nodes. */

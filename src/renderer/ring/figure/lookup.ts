@@ -1,5 +1,5 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
-import { idSpace, keyLabel, turnOf } from '../../../shared/ids'
+import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
 import { millis } from '../../text/format'
@@ -131,9 +131,9 @@ export function keyFigure(ring: PlacedRing): Shape[] {
 /** The key's label: its name, with the start of its id below. */
 export function keyWords(lookup: LookupView): { name: string; note: string | null } {
   const id = keyLabel(lookup.target)
-  if (lookup.key === null) return { name: `id ${id}`, note: null }
+  if (lookup.key === null) return { name: isDecimal(lookup.target) ? id : `id ${id}`, note: null }
   const name = keyText(lookup.key)
-  return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: `key ${id}` }
+  return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: isDecimal(lookup.target) ? id : `key ${id}` }
 }
 
 /** The nodes on the path, which get the accent colour. */

@@ -2,7 +2,7 @@
  * Kademlia routing alongside Chord. Each node keeps k-buckets by XOR distance, and finds the nodes closest to an id
  * with parallel queries. It stores no records; those stay on the Chord ring.
  */
-import { type Id, isId } from '../../../../shared/ids'
+import { type Id, isId, exactLabel } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { OrderOf } from '../../../../shared/services'
 import type { KademliaView, SearchView } from '../../../../shared/services/kademlia'
@@ -120,7 +120,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     const { clock, self } = this.#context
     const begun = this.#steps.begin(self, this.#table.nearest(id), BUCKET_SIZE, this.#steps.nearestTo(id))
     const query = await search(begun, timeoutMs, { clock, steps: this.#steps, query: call, slowMs: () => this.#slowMs })
-    if (this.#isHalted) throw new ChordError('cancelled', `node stopped: ${self.id}`)
+    if (this.#isHalted) throw new ChordError('cancelled', `node stopped: ${exactLabel(self.id)}`)
     return query
   }
 

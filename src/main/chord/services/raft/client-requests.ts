@@ -1,4 +1,5 @@
 /** Client requests to a Raft group. The leader executes them, and any other member forwards them to the leader. */
+import { nodeLabel } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import { ChordError, Unsent } from '../../errors'
@@ -183,7 +184,7 @@ export class ClientRequests {
   async #invite(node: NodeRef, request: RaftMethods['raftInvite']['request'], ms: number): Promise<RaftMember> {
     const { context } = this.#driver
     const refusal = (why: string): ChordError =>
-      new ChordError('invalid', `${node.id.slice(0, 4)} cannot become a member: ${why}`)
+      new ChordError('invalid', `${nodeLabel(node.id)} cannot become a member: ${why}`)
     // One lost message must not abort a request for which other nodes have already discarded their logs.
     const answer = await insist(context.clock, ms, (leftMs) =>
       context.call(node, 'raftInvite', request, leftMs).catch((cause) => {
@@ -223,7 +224,7 @@ export class ClientRequests {
       if (this.#writtenAt(step) === 0 && (await this.#driver.until(isReady, leftMs())) === null)
         throw new ChordError(
           'invalid',
-          `${id.slice(0, 4)} has no vote yet: it did not get the log in time. Add it again.`
+          `${nodeLabel(id)} has no vote yet: it did not get the log in time. Add it again.`
         )
       const promoted = (one: RaftMember): RaftMember => (one.id === id ? { ...one, isLearner: false } : one)
       last = await this.#change(step, leftMs(), (members) => members.map(promoted))
@@ -240,7 +241,7 @@ export class ClientRequests {
     for (const id of ids) {
       last = await this.#change(stepOf(requestId, `remove ${id}`), endMs - clock.now(), (members) => {
         const rest = members.filter((one) => one.id !== id)
-        const name = id.slice(0, 4)
+        const name = nodeLabel(id)
         if (rest.length === members.length) throw new ChordError('invalid', `${name} is not a member of this group`)
         // Learners alone could never elect a leader.
         if (rest.length > 0 && rest.every((one) => one.isLearner))

@@ -1,5 +1,5 @@
 /** The status that a Raft member exposes to observers. */
-import type { Id } from '../../../../shared/ids'
+import { type Id, nodeLabel } from '../../../../shared/ids'
 import type { RaftView } from '../../../../shared/services/raft'
 import { type Content, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
@@ -48,7 +48,7 @@ export function textOf(content: Content): string {
     case 'begin':
       return 'begin'
     case 'members':
-      return `members ${content.members.map(({ id, isLearner }) => `${id.slice(0, 4)}${isLearner ? '?' : ''}`).join(' ')}`
+      return `members ${content.members.map(({ id, isLearner }) => `${nodeLabel(id)}${isLearner ? '?' : ''}`).join(' ')}`
     case 'set':
       return `${content.name} = ${content.value.slice(0, SHOWN_CHARS)}`
     case 'delete':

@@ -1,5 +1,5 @@
 /** Synchronizes a node's clock with another, or with the mean of several, from the fastest of its periodic probes. */
-import type { Id } from '../../../../shared/ids'
+import { type Id, exactLabel } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { OrderAnswer, OrderOf, PlacedOrder } from '../../../../shared/services'
 import type { TimeView } from '../../../../shared/services/time'
@@ -73,10 +73,10 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
   async #begin({ do: does, nodes: named }: TimeCommand & { do: Task['does'] }): Promise<void> {
     const { id } = this.#context.self
     const nodes = named.filter((one) => one.id !== id)
-    if (nodes.length === 0) throw new ChordError('invalid', `a clock cannot be compared with itself: ${id}`)
+    if (nodes.length === 0) throw new ChordError('invalid', `a clock cannot be compared with itself: ${exactLabel(id)}`)
     const found = await Promise.all(nodes.map((one) => this.#probe(one, does)))
     const missing = nodes.find((_, i) => found[i] === null)
-    if (missing !== undefined) throw new ChordError('unavailable', `clock does not answer: ${missing.id}`)
+    if (missing !== undefined) throw new ChordError('unavailable', `clock does not answer: ${exactLabel(missing.id)}`)
     // Clocks that follow each other in a cycle have no reference, and their errors accumulate.
     const followed = found[0]?.follows ?? ''
     if (does === 'follow' && followed !== '')

@@ -1,0 +1,33 @@
+/** Replaces the user's ring with a new one, and sets how it routes. */
+import type { Request } from '../../shared/api/contract'
+import { PAPER_RING } from '../../shared/paper-ring'
+import { windowStore } from '../state/lab'
+import { requestOrToast } from './lab'
+import { select } from './window'
+
+export interface NewRing {
+  bits: number
+  fingersOnly: boolean
+  start: Request<'lab.start'>
+}
+
+/** Deletes the user's ring and starts another. Returns whether it started. */
+export async function startNewRing({ bits, fingersOnly, start }: NewRing): Promise<boolean> {
+  if ((await requestOrToast('lab.reset', { confirm: true, bits, fingersOnly })) === null) return false
+  select(null)
+  return (await requestOrToast('lab.start', start)) !== null
+}
+
+/** Replaces the user's ring with that of the Chord paper, including its keys and its routing. */
+export async function startPaperRing(): Promise<void> {
+  const { bits, ids, keys } = PAPER_RING
+  if (!(await startNewRing({ bits, fingersOnly: true, start: { count: ids.length, ids } }))) return
+  // An import, because single puts would each be narrated as the user's request.
+  const text = ['key,value', ...keys.map((key) => `${key},value of ${key}`)].join('\n')
+  await requestOrToast('key.import', { format: 'csv', text })
+}
+
+/** Switches the live ring between routing by fingers only and by fingers and successor lists. */
+export async function toggleFingersOnly(): Promise<void> {
+  await requestOrToast('lab.routing', { fingersOnly: windowStore.get().live.settings.fingersOnly !== true })
+}
