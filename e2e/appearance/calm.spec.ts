@@ -1,4 +1,5 @@
 /** The idle window: how many words and controls it shows, and how much space the ring gets. */
+import type { LabWindow } from '../window/lab-window'
 import { RING_16, sampleKeys } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -13,7 +14,7 @@ const SIZES = [
   [880, 600, 0.55]
 ] as const
 
-test('the idle window has few words, few controls and a large ring', async ({ win }) => {
+async function expectCalm(win: LabWindow): Promise<void> {
   const { page } = win
   const [first = '', , , , , , , , far = ''] = RING_16.ids
   for (const [width, height, share] of SIZES) {
@@ -37,6 +38,17 @@ test('the idle window has few words, few controls and a large ring', async ({ wi
     expect(words).toBeGreaterThan(0)
     expect(words).toBeLessThanOrEqual(MOST_WORDS)
   }
+}
+
+test('the idle window has few words, few controls and a large ring', ({ win }) => expectCalm(win))
+
+test.describe('on the first run', () => {
+  test.use({ firstRun: true })
+
+  test('the first steps keep to the same limits', async ({ win }) => {
+    await expect(win.page.getByRole('region', { name: 'Three things to try' })).toBeVisible()
+    await expectCalm(win)
+  })
 })
 
 test('panels that were left open are open at the next start', async ({ win }) => {

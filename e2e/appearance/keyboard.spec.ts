@@ -1,5 +1,7 @@
 /** The main workflow by keyboard only. */
 import type { Page } from '@playwright/test'
+import { GLOSSARY } from '../../src/shared/glossary'
+import { violationsOf } from '../window/axe'
 import { RING_8, hashId, keysOf, ownerOf } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -139,6 +141,81 @@ test('text typed right after G goes to the key field, however slowly the window 
   await page.keyboard.type('x1')
   await expect(page.locator('#request-key')).toHaveValue('x1')
   await win.expectState(A, 'running')
+})
+
+test('a form takes the focus when it opens, and gives it back when it is done', async ({ win, calls }) => {
+  const { page } = win
+  const { keyboard } = page
+  const form = page.getByRole('form', { name: 'Request' })
+  await win.select(A)
+  await form.getByLabel('Key', { exact: true }).fill('greeting')
+  await form.getByRole('button', { name: 'Put', exact: true }).click()
+  await keyboard.type('next')
+  await expect(form.getByLabel('Value', { exact: true })).toHaveValue('next')
+  // Letters are no shortcuts on the form's buttons either.
+  await form
+    .getByRole('radio')
+    .or(form.getByRole('button', { name: 'Delete the key' }))
+    .first()
+    .focus()
+  await keyboard.type('nx')
+  await keyboard.press('Control+Enter')
+  await expect(win.outcome).toContainText('stored at')
+  expect(calls.filter(({ command }) => /^node\.(add|crash)$/.test(command))).toEqual([])
+
+  await keyboard.press('g')
+  await keyboard.press('Enter')
+  await expect(win.outcome).toContainText('found at')
+  await win.select(B)
+  await keyboard.press('x')
+  await win.expectState(B, 'crashed')
+  await expect(form.getByLabel('Key', { exact: true })).toHaveValue('greeting')
+  await expect(win.ring.locator('.ring-lookup'), 'the path of the get').toHaveCount(0)
+
+  await win.button('View').focus()
+  await keyboard.press('p')
+  await keyboard.press('Escape')
+  await expect(win.button('View')).toBeFocused()
+})
+
+test('the palette knows the words that users try, and finds experiments, lessons and scenarios', async ({ win }) => {
+  const { page } = win
+  await page.keyboard.press('Control+k')
+  const palette = page.getByRole('dialog', { name: 'Search or run a command' })
+  for (const [word, option] of [
+    ['kill', /^Crash selected node/],
+    ['raft', /^Show .*Raft/],
+    ['raft', /Lesson$/],
+    ['virtual', /^Add many nodes/],
+    ['stabilize', /^Step one stabilization round/],
+    ['slow', /^Make one node slow/],
+    ['migration', /^Add node/],
+    ['partition', /Scenario$/],
+    ['quorum', /^Glossary: quorum/],
+    ['split', /^Partition the network/]
+  ] as const) {
+    await palette.getByRole('combobox').fill(word)
+    await expect(palette.getByRole('option', { name: option }).first(), word).toBeAttached()
+  }
+  await palette.getByRole('option', { name: /^Partition the network/ }).click()
+  await expect(win.health).toContainText('Partition: 3 nodes cannot reach 5')
+})
+
+test('terms and the legend explain themselves on hover and on focus', async ({ win }) => {
+  const { page } = win
+  const tooltip = page.getByRole('tooltip')
+  await win.select(A)
+  await win.inspector.getByText('predecessor', { exact: true }).hover()
+  await expect(tooltip).toHaveText(GLOSSARY.predecessor.meaning)
+  await page.mouse.move(0, 0)
+  await expect(tooltip).toHaveCount(0)
+  await page.getByRole('list', { name: 'Legend' }).getByRole('listitem').first().focus()
+  await page.keyboard.press('End')
+  await expect(tooltip).toHaveText('A longer bar means more keys at this position.')
+  expect(await violationsOf(page)).toEqual([])
+  await page.keyboard.press('Escape')
+  await expect(tooltip).toHaveCount(0)
+  await expect(win.inspector, 'Esc closes only the tooltip').toBeVisible()
 })
 
 test('the ring is walked as a list, with a menu for each node', async ({ win }) => {

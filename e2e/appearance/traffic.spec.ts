@@ -45,3 +45,17 @@ test('above 400 messages per second, flows are summed and the window says what s
   await lab.call('task.cancel', { task: task.task }).catch(() => 'it was over')
   await expect(note, 'the note disappears with the traffic').toHaveCount(0)
 })
+
+test('maintenance is drawn, and is in the legend, only if View turns it on', async ({ win, lab }) => {
+  const legend = win.page.getByRole('list', { name: 'Legend' })
+  await lab.call('clock.step', {})
+  // The stream is ordered, so the round's messages have reached the window when the request's have.
+  await expect(async () => {
+    await lab.call('key.get', { key: 'missing', from: RING_16.ids[0] })
+    await lab.call('key.get', { key: 'missing', from: RING_16.ids[1] })
+    await expect(legend).toContainText('Request message', { timeout: 1000 })
+  }).toPass()
+  expect(await legend.textContent()).not.toMatch(/Maintenance|Stabilize/)
+  await win.chooseLayer('Maintenance traffic')
+  await expect(legend).toContainText('Maintenance')
+})

@@ -1,6 +1,6 @@
 /** The first run: a checklist of three things to try, which ticks itself off and can be hidden and shown again. */
 import { violationsOf } from '../window/axe'
-import { RING_8 } from '../window/ring'
+import { RING_8, RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'
 
 test.use({ firstRun: true })
@@ -21,7 +21,9 @@ test('each thing is ticked off when the user does it, and none comes back by its
   // The list hides while something is selected.
   await expect(things).toBeHidden()
   await page.keyboard.press('Escape')
-  await expect(done).toHaveText([/Click a node/])
+  await expect(things).toContainText('This is a Chord ring')
+  await win.button('Add node').click()
+  await expect(done).toHaveText([/Add a node/])
   await page.reload()
   await expect(done).toHaveCount(1)
   await win.request('Get', 'user:0013')
@@ -38,10 +40,35 @@ test('each thing is ticked off when the user does it, and none comes back by its
   await page.keyboard.type('first steps')
   await page.keyboard.press('Enter')
   await win.acknowledgeLosses()
-  await win.expectIdeal(7)
+  await win.expectIdeal(8)
   await expect(things).toBeVisible()
   await things.getByRole('button', { name: 'Hide' }).click()
   await expect(things).toBeHidden()
+})
+
+test.describe('on the default ring', () => {
+  test.use({ seed: RING_16 })
+
+  test('the suggested get takes two hops or more', async ({ win }) => {
+    const step = win.page.getByRole('region', { name: 'Three things to try' }).getByText(/^Type /)
+    await win.request('Get', (await step.locator('b').textContent()) ?? '')
+    await expect(win.ring.locator('[data-hop="2"]')).toBeAttached()
+  })
+
+  test('the centre never shows two texts during a join', async ({ win, lab }) => {
+    const { page } = win
+    await page.evaluate(() => {
+      const seen = new Set<string>()
+      new MutationObserver(() => {
+        seen.add([...document.querySelectorAll('.first-steps, .join-note')].map(({ className }) => className).join('+'))
+        document.body.dataset.centre = [...seen].join(' ')
+      }).observe(document.body, { childList: true, subtree: true })
+    })
+    await lab.call('node.add', { id: '3'.padEnd(40, '0') })
+    await expect(page.locator('body')).toHaveAttribute('data-centre', /join-note/)
+    await expect(page.locator('.first-steps')).toBeVisible()
+    await expect(page.locator('body')).not.toHaveAttribute('data-centre', /\+/)
+  })
 })
 
 test('the list does not cover the nodes of a small ring', async ({ win }) => {

@@ -3,10 +3,13 @@ import type { Failure } from '../../shared/api/contract'
 import type { LookupView } from '../../shared/model'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/limits'
 import { keyOf, keyText } from '../../shared/key-text'
+import { focusFirst, openAndFocus, returnFocus } from '../controls/focus'
 import { bytes } from '../text/format'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
+import { exampleOrigin } from '../state/use-example-key'
 import { failureMessage } from './lab'
+import { hidePath } from '../state/scene'
 import { subscribeTraffic } from '../state/traffic'
 import { openSheet, selectLookup } from './window'
 import type { RequestForm, RequestOp, ShownRequest } from '../state/window-state'
@@ -18,7 +21,12 @@ export const editRequest = (change: Partial<RequestForm>): void =>
 const settle = (outcome: ShownRequest) => windowStore.update((state) => ({ ...state, outcome }))
 
 const refuse = (message: string, isInDoubt = false): void =>
-  settle({ state: 'failed', message, isInDoubt, afterSeq: windowStore.get().live.events.at(-1)?.seq ?? 0 })
+  settle({
+    state: 'failed',
+    message,
+    isInDoubt,
+    afterSeq: windowStore.get().live.events.at(-1)?.seq ?? 0
+  })
 
 /** The form's validation error, or null. */
 export function requestProblem(form: RequestForm): string | null {
@@ -64,15 +72,20 @@ export async function runRequest(): Promise<void> {
   const state = windowStore.get()
   const blocked = readOnlyReason(state)
   const problem = blocked ?? requestProblem(state.request)
+  if (state.request.key === '') focusFirst(document, KEY_FIELD)
   if (problem !== null) return refuse(problem)
   const number = ++lastRequest
-  if (state.sheet === 'request') openSheet(null)
+  leaveRequest()
   settle({ state: 'running', startedAtMs: performance.now() })
   const unsubscribe = showFailure(state.request, () => number === lastRequest)
   const answer = await send(state.request)
   if (answer.ok) unsubscribe()
   if (number !== lastRequest) return
-  if (!answer.ok) return refuse(answer.message, answer.isInDoubt)
+  if (!answer.ok) {
+    // The previous request's path must not appear to belong to this one.
+    if (windowStore.get().shownLookup === state.shownLookup) hidePath()
+    return refuse(answer.message, answer.isInDoubt)
+  }
   settle({ state: 'done', lookup: answer.lookup, value: answer.value })
   selectLookup(answer.lookup)
 }
@@ -106,7 +119,8 @@ type Sent =
 async function send(form: RequestForm): Promise<Sent> {
   const { writes, reads } = form.consistency ?? {}
   const key = keyOf(form.key)
-  const where = form.from === null ? { key } : { key, from: form.from }
+  const from = form.from ?? (form.op === 'get' ? exampleOrigin(key) : null)
+  const where = from === null ? { key } : { key, from }
   if (form.op === 'get') {
     const answer = await sendRequest('key.get', { ...where, consistency: reads })
     if (!answer.ok) return failed(answer.error)
@@ -138,22 +152,34 @@ export async function repeatLookup(lookup: LookupView): Promise<string | null> {
   return null
 }
 
+const KEY_FIELD = '#request-key'
+
+/** The control that had the focus when a command opened the form. */
+let opener: Element | null = null
+
 /** Sets the form's operation and focuses the key field. */
 export function beginRequest(op: RequestOp, key?: string): void {
-  windowStore.update((state) => ({
-    ...state,
-    request: { ...state.request, op, key: key === undefined ? state.request.key : keyText(key) },
-    // A get needs only a key.
-    sheet: op === 'get' ? null : 'request'
-  }))
-  // Focus now, not on the next frame: outside the field, the next keystroke is a shortcut and could crash a node.
-  if (!focusKey()) requestAnimationFrame(focusKey)
+  opener = document.activeElement
+  const open = (): void =>
+    windowStore.update((state) => ({
+      ...state,
+      request: { ...state.request, op, key: key === undefined ? state.request.key : keyText(key) },
+      // A get needs only a key.
+      sheet: op === 'get' ? null : 'request'
+    }))
+  openAndFocus(open, KEY_FIELD)
 }
 
-/** Returns whether the field exists and took the focus. */
-function focusKey(): boolean {
-  const field = document.querySelector<HTMLInputElement>('#request-key')
-  field?.focus()
-  field?.select()
-  return field !== null && document.activeElement === field
+/** Opens the form's options, and focuses the field that the user needs next. */
+export function openRequestOptions(): void {
+  const next = windowStore.get().request.key === '' ? [] : ['input#request-value', '.request-details [role=combobox]']
+  openAndFocus(() => openSheet('request'), ...next, KEY_FIELD)
+}
+
+/** Closes the form's options and gives the focus back, so that shortcuts work again. */
+export function leaveRequest(): void {
+  const form = document.querySelector('form.request')
+  if (form !== null) returnFocus(form, opener)
+  opener = null
+  if (windowStore.get().sheet === 'request') openSheet(null)
 }

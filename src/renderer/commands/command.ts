@@ -9,12 +9,24 @@ import { toast } from '../actions/window'
 import type { WindowState } from '../state/window-state'
 import { canDo, type ManyAct } from '../text/bulk'
 
-export type Group = 'Nodes' | 'Requests' | 'Clock' | 'View' | 'Time' | 'Files' | 'Help'
+export type Group =
+  | 'Nodes'
+  | 'Requests'
+  | 'Clock'
+  | 'View'
+  | 'Time'
+  | 'Files'
+  | 'Help'
+  | 'Experiment'
+  | 'Lesson'
+  | 'Scenario'
 
 export interface Command {
   id: string
   title: string
   group: Group
+  /** More words by which the palette finds it: synonyms, and what it is used to watch. */
+  keywords?: string
   /** Key combinations in the format of `comboOf`. The first is the one displayed. */
   keys?: readonly string[]
   run: (state: WindowState) => void

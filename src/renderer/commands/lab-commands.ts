@@ -11,6 +11,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.put',
     title: 'Put a key',
+    keywords: 'write store set',
     group: 'Requests',
     keys: ['p'],
     run: () => beginRequest('put'),
@@ -19,6 +20,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.get',
     title: 'Get a key',
+    keywords: 'read lookup find',
     group: 'Requests',
     keys: ['g'],
     run: () => beginRequest('get'),
@@ -27,6 +29,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.delete',
     title: 'Delete a key',
+    keywords: 'remove',
     group: 'Requests',
     keys: ['d'],
     run: () => beginRequest('delete'),
@@ -51,6 +54,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'key.generate',
     title: 'Generate keys…',
+    keywords: 'load bulk',
     group: 'Requests',
     run: () => openSheet('generate'),
     blocked: noNodes
@@ -58,6 +62,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'key.import',
     title: 'Import keys from a file…',
+    keywords: 'load bulk csv',
     group: 'Requests',
     run: () => openSheet('import'),
     blocked: noNodes
@@ -68,6 +73,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'clock.pause',
     title: 'Pause or resume maintenance; in the past: play or stop',
+    keywords: 'stabilize stabilization',
     group: 'Clock',
     keys: ['space'],
     run: (state) => void (state.rewound === null ? togglePause() : togglePlay()),
@@ -76,6 +82,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'clock.step',
     title: 'Step one stabilization round',
+    keywords: 'stabilize stabilise maintenance',
     group: 'Clock',
     keys: ['.'],
     run: () => void stepRound(),
@@ -84,6 +91,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   ...SPEEDS.map(({ rate, label }): Command => ({
     id: `clock.rate.${label}`,
     title: `Speed ${label}`,
+    keywords: rate === 1 ? 'fast normal' : 'slow motion',
     group: 'Clock',
     run: () => void setRate(rate),
     blocked: readOnlyReason
@@ -97,6 +105,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'faults.clear',
     title: 'Undo all faults',
+    keywords: 'heal partition split',
     group: 'Clock',
     keys: ['shift+m'],
     run: () => void clearAllFaults(),
@@ -113,5 +122,12 @@ export const CLOCK_COMMANDS: readonly Command[] = [
       ),
     blocked: (state) => readOnlyReason(state) ?? (state.live.held.length === 0 ? 'No message is held.' : null)
   },
-  { id: 'latency', title: 'Delay messages…', group: 'Clock', run: () => openSheet('latency'), blocked: readOnlyReason }
+  {
+    id: 'latency',
+    title: 'Delay messages…',
+    keywords: 'slow latency lag',
+    group: 'Clock',
+    run: () => openSheet('latency'),
+    blocked: readOnlyReason
+  }
 ]

@@ -31,6 +31,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.add',
     title: 'Add node',
+    keywords: 'join migration migrate',
     group: 'Nodes',
     keys: ['n'],
     run: () => void addNode(),
@@ -39,6 +40,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.addMany',
     title: 'Add many nodes…',
+    keywords: 'join virtual nodes vnodes machines',
     group: 'Nodes',
     keys: ['shift+n'],
     run: () => openSheet('add-many'),
@@ -117,6 +119,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.crash',
     title: 'Crash selected node',
+    keywords: 'kill stop fail remove',
     group: 'Nodes',
     keys: ['x'],
     run: withNodes('crash', crashNode),
@@ -125,6 +128,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.leave',
     title: 'Leave: hand keys over and stop',
+    keywords: 'migration migrate graceful remove',
     group: 'Nodes',
     keys: ['v'],
     run: withNodes('leave', leaveNode),
@@ -133,6 +137,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.restart',
     title: 'Restart selected node',
+    keywords: 'revive recover',
     group: 'Nodes',
     keys: ['r'],
     run: withNodes('restart', restartNode),
@@ -141,6 +146,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.hang',
     title: 'Hang or resume selected node',
+    keywords: 'freeze unresponsive',
     group: 'Nodes',
     keys: ['h'],
     run: (state) => (isHung(state) ? withNodes('resume', resumeNode)(state) : withNodes('hang', hangNode)(state)),
@@ -167,5 +173,12 @@ export const NODE_COMMANDS: readonly Command[] = [
     run: () => void returnToParkedRing(),
     blocked: noReturn
   },
-  { id: 'lab.reset', title: 'Reset the lab…', group: 'Nodes', run: resetLab, blocked: readOnlyReason }
+  {
+    id: 'lab.reset',
+    title: 'Reset the lab…',
+    keywords: 'clear',
+    group: 'Nodes',
+    run: resetLab,
+    blocked: readOnlyReason
+  }
 ]

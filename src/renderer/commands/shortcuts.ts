@@ -4,11 +4,12 @@ import { armLasso, isLassoArmed } from '../ring/lasso'
 import { isPlacing, setPlacing } from '../ring/place-mode'
 import { clearChoice } from '../actions/multi-select'
 import { windowStore } from '../state/lab'
-import { abandonRequest } from '../actions/request'
+import { hidePath } from '../state/scene'
+import { abandonRequest, leaveRequest } from '../actions/request'
 import { select, showAtLeft, togglePin } from '../actions/window'
 import { ALL_COMMANDS } from './all-commands'
 import { type Command, runCommand } from './command'
-import { comboOf, focusAt, isComposing, mayAct } from './keys'
+import { comboOf, focusAt, isComposing, isSingleKey, mayAct } from './keys'
 
 const BY_COMBO = new Map<string, Command>(
   ALL_COMMANDS.flatMap((entry) => (entry.keys ?? []).map((key) => [key, entry]))
@@ -20,6 +21,9 @@ export function listenToKeys(): () => void {
     if (event.defaultPrevented) return
     const combo = comboOf(event)
     const state = windowStore.get()
+    // While a form is open, a letter is text that missed its field, wherever the focus is.
+    const isFormOpen = (state.sheet !== null && state.sheet !== 'invariants') || state.confirmation !== null
+    if (isFormOpen && event.key.length === 1 && isSingleKey(combo)) return
     if (!mayAct(combo, focusAt(event.target), state.preferences.singleKeys)) return
     if (combo === 'escape') return stepBack(event)
     const found = BY_COMBO.get(combo)
@@ -60,19 +64,19 @@ const REPEATS = new Set([
 ])
 
 /**
- * Esc dismisses one thing at a time, in this order: a field's focus, the fork, a request, node placement, the lasso,
+ * Esc dismisses one thing at a time, in this order: a field's focus, the request's options, the fork, a request, node placement, the lasso,
  * the chosen nodes, the route, the selection, the left panel.
  */
 function stepBack(event: KeyboardEvent): void {
   const state = windowStore.get()
   if (focusAt(event.target) === 'typing' && event.target instanceof HTMLElement) return event.target.blur()
+  if (state.sheet === 'request') return leaveRequest()
   if (state.fork !== null) return closeFork()
   if (state.outcome.state === 'running') return abandonRequest()
   if (isPlacing()) return setPlacing(false)
   if (isLassoArmed()) return armLasso(false)
   if (state.chosen.size > 0) return clearChoice()
-  if (state.shownLookup !== null && state.selection?.kind !== 'lookup')
-    return windowStore.update((before) => ({ ...before, shownLookup: null }))
+  if (state.shownLookup !== null && state.selection?.kind !== 'lookup') return hidePath()
   if (state.selection === null && state.pinned?.kind === 'service') return togglePin()
   if (state.selection !== null || state.preferences.leftPanel === '') return select(null)
   showAtLeft('')

@@ -10,14 +10,15 @@ import {
   toggleSpacing,
   toggleTheme
 } from '../actions/window'
-import { SERVICE_WORDS, SERVICES } from '../../shared/services'
+import { SERVICE_WORDS, SERVICES, type ServiceName } from '../../shared/services'
 import { showService } from '../actions/service'
+import { openAndFocus } from '../controls/focus'
 import type { Command } from './command'
 
-/** The filter is part of the node table, which must render first. */
-function filterNodes(): void {
-  showInDrawer('nodes')
-  requestAnimationFrame(() => document.querySelector<HTMLElement>('#node-filter')?.focus())
+const SERVICE_KEYWORDS: Readonly<Record<ServiceName, string>> = {
+  raft: 'raft consensus election leader log',
+  kademlia: 'kademlia xor',
+  time: 'time sync ntp drift'
 }
 
 export const VIEW_COMMANDS: readonly Command[] = [
@@ -40,7 +41,7 @@ export const VIEW_COMMANDS: readonly Command[] = [
     title: 'Filter nodes',
     group: 'View',
     keys: ['/'],
-    run: filterNodes
+    run: () => openAndFocus(() => showInDrawer('nodes'), '#node-filter')
   },
   { id: 'view.theme', title: 'Switch theme', group: 'View', keys: ['t'], run: toggleTheme },
   { id: 'view.spacing', title: 'True angle or even spacing', group: 'View', keys: ['a'], run: toggleSpacing },
@@ -68,15 +69,18 @@ export const VIEW_COMMANDS: readonly Command[] = [
     run: () => void copyLink(),
     blocked: (state) => (state.selection === null && state.pinned === null ? 'Nothing is selected.' : null)
   },
-  ...(['fingers', 'successors', 'predecessors', 'keys', 'traffic', 'arcs'] as const).map((layer): Command => ({
-    id: `view.layer.${layer}`,
-    title: `Layer: ${layer}, show or hide`,
-    group: 'View',
-    run: (state) => setLayer(layer, !state.preferences.layers[layer])
-  })),
+  ...(['fingers', 'successors', 'predecessors', 'keys', 'traffic', 'maintenance', 'arcs'] as const).map(
+    (layer): Command => ({
+      id: `view.layer.${layer}`,
+      title: `Layer: ${layer}, show or hide`,
+      group: 'View',
+      run: (state) => setLayer(layer, !state.preferences.layers[layer])
+    })
+  ),
   ...SERVICES.map((service): Command => ({
     id: `view.service.${service}`,
     title: `Show ${SERVICE_WORDS[service].noun}`,
+    keywords: SERVICE_KEYWORDS[service],
     group: 'View',
     run: () => showService(service)
   })),

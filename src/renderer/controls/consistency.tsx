@@ -1,6 +1,7 @@
 import { type Consistency, consistencyOf, majorityOf, promise, reach } from '../../shared/consistency'
 import { Segmented, type Choice } from './segmented'
 import { Select } from './select'
+import { WithTerms } from './term'
 
 /** How many replicas a write and a read must reach. */
 export interface Consistencies {
@@ -63,7 +64,7 @@ export function ConsistencyField(props: {
 export function ConsistencyPromise({ value, copies }: { value: Consistencies; copies: number }) {
   return (
     <p className="promise hint" role="status" data-testid="promise">
-      {promise(value.writes, value.reads, copies)}
+      <WithTerms text={promise(value.writes, value.reads, copies)} />
     </p>
   )
 }

@@ -1,13 +1,14 @@
 /** Words that explain themselves on hover and focus. */
 import * as Ariakit from '@ariakit/react'
-import { Fragment, type KeyboardEvent, memo, type ReactNode } from 'react'
+import { Fragment, type KeyboardEvent, memo, type ReactElement, type ReactNode } from 'react'
 import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/glossary'
 import './term.css'
 
 const SHOW_AFTER_MS = 200
 
 /** Shows `text` in a tooltip while the pointer or the keyboard focus is on the children. */
-export function Tip({ text, className, children }: { text: string; className?: string; children: ReactNode }) {
+export function Tip(props: { text: string; className?: string; render?: ReactElement; children: ReactNode }) {
+  const { text, className, render = <span />, children } = props
   const store = Ariakit.useTooltipStore({ showTimeout: SHOW_AFTER_MS })
   // Esc closes the tooltip only, not the panel around it.
   const onKeyDown = (event: KeyboardEvent): void => {
@@ -20,7 +21,7 @@ export function Tip({ text, className, children }: { text: string; className?: s
       <Ariakit.TooltipAnchor
         store={store}
         className={className}
-        render={<span />}
+        render={render}
         aria-description={text}
         onKeyDown={onKeyDown}
       >

@@ -1,5 +1,6 @@
+import type { TaskView } from '../../shared/model'
 import { count } from '../../shared/util/words'
-import { useLab } from '../state/lab'
+import { shallowEqual, useLab, useWindow } from '../state/lab'
 import { cancelTask } from '../actions/lab'
 
 /** Long-running tasks, each with its progress and a Cancel button. */
@@ -10,10 +11,23 @@ export function Tasks() {
   if (running.length === 0 && last?.state !== 'failed') return null
   if (running.length === 0 && last !== undefined)
     return <p className="task-line tone-bad" role="alert">{`${last.title}: ${last.reason ?? 'failed'}`}</p>
+  return <TaskList running={running} className="task-line" />
+}
+
+/** The running tasks, for the corner of the window, unless the Keys table or a dialog already shows them. */
+export function useUnseenTasks(): readonly TaskView[] {
+  return useWindow(({ live, preferences, sheet }) => {
+    const isShown = sheet === 'records' || (preferences.drawerOpen && preferences.drawerPanel === 'keys')
+    return isShown ? [] : live.tasks.filter((task) => task.state === 'running')
+  }, shallowEqual)
+}
+
+/** One row of class `className` per task. */
+export function TaskList({ running, className }: { running: readonly TaskView[]; className: string }) {
   return (
     <ul className="task-list" aria-label="Running tasks">
       {running.map((task) => (
-        <li key={task.task} className="task-line">
+        <li key={task.task} className={className}>
           <span>{task.title}</span>
           <span
             className="progress"

@@ -169,6 +169,7 @@ function modelOf(state: LabState, atMs: number): RingModel {
       predecessors: false,
       keys: true,
       traffic: false,
+      maintenance: false,
       arcs: false,
       copies: false
     },

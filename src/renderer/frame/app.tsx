@@ -7,6 +7,7 @@ import { openSnapshotFile } from '../actions/file'
 import { useWindow } from '../state/lab'
 import { followAddress } from '../state/links'
 import { recallBookmarks } from '../state/rewind'
+import { watchScenes } from '../state/scene'
 import { readSettings } from '../actions/settings'
 import { Banner } from './banner'
 import { BottomBar } from './bottom-bar'
@@ -23,6 +24,7 @@ export function App() {
   // Register this first, so that typing through an input method also counts as activity.
   useEffect(watchAttention, [])
   useEffect(listenToKeys, [])
+  useEffect(watchScenes, [])
   const open = useWindow((state) => state.connection.state === 'open')
   useEffect(() => {
     if (open) void readSettings()

@@ -1,4 +1,5 @@
-import { FlaskConical, Gauge, History, PlugZap } from 'lucide-react'
+import { FlaskConical, Gauge, History, PlugZap, X } from 'lucide-react'
+import { useState } from 'react'
 import { count, plural } from '../../shared/util/words'
 import { Kbd } from '../controls/kbd'
 import { openFork, startFromHere } from '../fork/fork-actions'
@@ -107,11 +108,13 @@ function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null
 const sameEnd = (a: HostEnd | null, b: HostEnd | null) =>
   a?.reason === b?.reason && a?.nodes === b?.nodes && a?.isPartial === b?.isPartial
 
-/** Shown while the host is overloaded, with a button that reduces its work. */
+/** Shown while the host is overloaded, with a button that reduces its work. Once closed, it waits for the next overload. */
 function Overloaded() {
   const lateMs = useLab((lab) => overloadMs(lab.lags, lab.atMs))
   const clock = useLab((lab) => lab.clock)
-  if (lateMs === null) return <TemporaryRing />
+  const [isClosed, setClosed] = useState(false)
+  if (lateMs === null && isClosed) setClosed(false)
+  if (lateMs === null || isClosed) return <TemporaryRing />
   const [verb, run] = clock.paused
     ? (['Show statistics', () => showInDrawer('statistics')] as const)
     : clock.rate === 1
@@ -126,6 +129,14 @@ function Overloaded() {
       </p>
       <button type="button" className="button" onClick={run}>
         {verb}
+      </button>
+      <button
+        type="button"
+        className="button bare icon"
+        aria-label="Close the overload notice"
+        onClick={() => setClosed(true)}
+      >
+        <X size={16} strokeWidth={1.75} />
       </button>
     </div>
   )

@@ -3,13 +3,14 @@ import { X } from 'lucide-react'
 import { memo, type ReactNode } from 'react'
 import type { PredicateView } from '../../shared/model'
 import { count } from '../../shared/util/words'
+import { Term } from '../controls/term'
 import { LevelGlyph } from '../glyphs/level-glyph'
 import { NodeLink } from '../inspector/node-link'
 import { useLab, useWindow } from '../state/lab'
 import { openSheet, selectEvent } from '../actions/window'
 import { eventWords } from '../text/events'
 import { clockTime } from '../text/format'
-import { LEVEL_TONES, PREDICATE_MEANINGS, REGIME_WORDS, verdict } from '../text/predicates'
+import { LEVEL_TONES, REGIME_WORDS, requirement, verdict } from '../text/predicates'
 import { Losses } from './losses'
 
 /** How many nodes a row lists; the rest are shown as a count. */
@@ -70,13 +71,16 @@ const Row = memo(function Row({ predicate }: { predicate: PredicateView }) {
     <li data-predicate={name} data-level={level}>
       <LevelGlyph level={level} />
       <span className="cut">
-        <span className="invariant-name mono">{name}</span> {title}
+        <span className="invariant-name mono">
+          <Term name={name} />
+        </span>{' '}
+        {title}
       </span>
       <span className={`tone-${LEVEL_TONES[level]}`}>{level}</span>
       <span className="hint">
         since <span className="mono">{clockTime(sinceMs)}</span>
       </span>
-      <span className="invariant-meaning cut soft">{PREDICATE_MEANINGS[name]}</span>
+      <span className="invariant-meaning cut soft">{requirement(name)}</span>
       <span className="invariant-cause cut">
         <Cause seq={seq} />
       </span>
@@ -108,10 +112,10 @@ function Cause({ seq }: { seq: number | null }) {
       type="button"
       className="link"
       title={words.text}
-      aria-label={`${words.kind} · event ${seq}: ${words.text}`}
+      aria-label={`${words.text} (event ${seq})`}
       onClick={() => selectEvent(event)}
     >
-      {`${words.kind} · event ${seq}`}
+      {words.text}
     </button>
   )
 }

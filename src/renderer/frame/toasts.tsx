@@ -1,5 +1,6 @@
 import { Check, CircleAlert, Info, TriangleAlert, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
+import { TaskList, useUnseenTasks } from '../drawer/tasks'
 import { useHasOpenQuestion } from '../lessons/lesson-store'
 import { useLab, useWindow } from '../state/lab'
 import { dismissToast } from '../actions/window'
@@ -9,12 +10,14 @@ import { useLatestNarrative } from '../state/narrative'
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const
 
-/** Short messages in the corner of the stage, each with at most one action. */
+/** Short messages in the corner of the stage, each with at most one action, and the progress of long tasks. */
 export function Toasts() {
   const toasts = useWindow((state) => state.toasts)
-  if (toasts.length === 0) return null
+  const tasks = useUnseenTasks()
+  if (toasts.length + tasks.length === 0) return null
   return (
     <section className="toasts" aria-label="Messages">
+      {tasks.length === 0 ? null : <TaskList running={tasks} className="toast task" />}
       <ul aria-label="Messages">
         {toasts.map((entry) => (
           <ToastLine key={entry.toast} entry={entry} />

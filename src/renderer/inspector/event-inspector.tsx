@@ -1,8 +1,10 @@
 import { useMemo } from 'react'
 import type { PointerCause, Recorded } from '../../shared/events'
 import { arcLabel, nodeLabel, type Id } from '../../shared/ids'
+import type { PredicateName } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
 import { plural, count } from '../../shared/util/words'
+import { Term, WithTerms } from '../controls/term'
 import { useNow } from '../frame/use-now'
 import { shownLab, windowStore } from '../state/lab'
 import { selectEvent } from '../actions/window'
@@ -10,7 +12,7 @@ import { causesOf, effectsOf } from '../text/causes'
 import { millis, seconds } from '../text/format'
 import { eventWords } from '../text/events'
 import { LOSS_REASONS } from '../text/losses'
-import { PREDICATE_MEANINGS } from '../text/predicates'
+import { requirement, VIOLATIONS } from '../text/predicates'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
 import { BeliefColumns } from './belief-columns'
@@ -49,7 +51,7 @@ export function EventInspector({ event }: { event: Recorded }) {
               <Who event={event} nodes={words.nodes} />
             </Fact>
             <Fact name="Why">
-              {reasonOf(event)}
+              <WithTerms text={reasonOf(event) ?? ''} />
               {cause === undefined ? null : <EventLink event={cause} />}
               {cause === undefined && reasonOf(event) === null ? '–' : null}
             </Fact>
@@ -192,7 +194,7 @@ function reasonOf(event: Recorded): string | null {
     case 'fingers-changed':
       return 'a finger lookup returned a different node'
     case 'served-changed':
-      return event.cause
+      return event.cause === 'view changed' ? 'a view change moved the range to or from this node' : event.cause
     case 'keys-lost':
       return event.cause === undefined ? null : LOSS_REASONS[event.cause]
     case 'keys-found':
@@ -214,8 +216,12 @@ function reasonOf(event: Recorded): string | null {
 const EVIDENCE = {
   refused: 'its port refuses connections',
   timeout: 'it did not answer in time',
-  told: 'another node reported it'
+  told: 'it says that it is not on the ring'
 } as const
+
+/** A broken predicate in words. A newer file may name one that is unknown here. */
+const violation = (name: string): string =>
+  name in VIOLATIONS ? `${VIOLATIONS[name as PredicateName].toLowerCase()} (${name})` : name
 
 function More({ event }: { event: Recorded }) {
   switch (event.type) {
@@ -230,12 +236,19 @@ function More({ event }: { event: Recorded }) {
         </>
       )
     case 'health-changed':
-      return event.broken.length === 0 ? null : <Fact name="Broken">{event.broken.join(', ')}</Fact>
+      return event.broken.length === 0 ? null : (
+        <Fact name="Broken">
+          <WithTerms text={event.broken.map(violation).join('; ')} />
+        </Fact>
+      )
     case 'invariant-broken':
     case 'invariant-restored':
       return (
         <>
-          <Fact name="Predicate">{`${event.name}: ${PREDICATE_MEANINGS[event.name].toLowerCase()}`}</Fact>
+          <Fact name="Predicate">
+            <Term name={event.name} />
+            {`: ${requirement(event.name).toLowerCase()}`}
+          </Fact>
           <Fact name={event.type === 'invariant-broken' ? 'Since' : 'Broken since'}>
             <MomentLink atMs={event.since} />
           </Fact>

@@ -1,5 +1,6 @@
 import { Link, Pin, PinOff, X } from 'lucide-react'
 import type { ReactNode } from 'react'
+import { WithTerms } from '../controls/term'
 import { useWindow, windowStore } from '../state/lab'
 import { copyLink } from '../state/links'
 import { select, togglePin } from '../actions/window'
@@ -39,7 +40,9 @@ export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; summa
       >
         <X size={16} strokeWidth={1.75} />
       </button>
-      <p className={`sentence ${props.tone ?? 'soft'}`}>{props.summary}</p>
+      <p className={`sentence ${props.tone ?? 'soft'}`}>
+        {typeof props.summary === 'string' ? <WithTerms text={props.summary} /> : props.summary}
+      </p>
     </header>
   )
 }

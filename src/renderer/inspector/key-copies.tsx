@@ -1,6 +1,7 @@
 import type { KeyHistoryView } from '../../shared/api/responses'
 import { type Id, arcLabel } from '../../shared/ids'
 import type { RangeView } from '../../shared/model'
+import { Term, WithTerms } from '../controls/term'
 import { useLab } from '../state/lab'
 import { viewOf } from '../state/key-view'
 import { clockTime } from '../text/format'
@@ -18,10 +19,15 @@ export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
   return (
     <section className="section" aria-label="Copies">
       <h3 className="row-head">
-        <span className="strong">Copies</span>
+        <span className="strong">
+          <Term name="copy">Copies</Term>
+        </span>
         <span className="hint">
-          <span className="mono">{arcLabel(view.start, view.end)}</span>
-          {` · epoch ${view.epoch}`}
+          <span className="mono">
+            <Term name="(a, b]">{arcLabel(view.start, view.end)}</Term>
+          </span>
+          {' · '}
+          <Term name="view">{`epoch ${view.epoch}`}</Term>
         </span>
       </h3>
       <ul className="copies">
@@ -42,9 +48,13 @@ export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
       </ul>
       {view.state === 'serving' ? null : (
         <p className="why tone-warn">
-          {view.state === 'changing'
-            ? 'The next view is being decided; requests wait for it.'
-            : 'Too few copies answer: quorum reads and writes fail here.'}
+          <WithTerms
+            text={
+              view.state === 'changing'
+                ? 'The next view is being decided; requests wait for it.'
+                : 'Too few copies answer: quorum reads and writes fail here.'
+            }
+          />
         </p>
       )}
     </section>

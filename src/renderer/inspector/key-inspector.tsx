@@ -3,6 +3,7 @@ import type { KeyHistoryView, KeyRow } from '../../shared/api/responses'
 import { nodeLabel, type Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { keyText } from '../../shared/key-text'
+import { WithTerms } from '../controls/term'
 import { useNow } from '../frame/use-now'
 import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'
@@ -60,7 +61,9 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
                 <span className="hint">{`read from ${nodeLabel(lookup.origin)}`}</span>
               </h3>
               <Waterfall lookup={lookup} />
-              <p className="why soft">{ownerReason(lookup)}</p>
+              <p className="why soft">
+                <WithTerms text={ownerReason(lookup)} />
+              </p>
             </section>
           )}
           {history?.copies === undefined ? null : <KeyCopies id={id} copies={history.copies} />}

@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'react'
 import type { ContactedView } from '../../shared/request-path'
 import type { LookupView } from '../../shared/model'
+import { WithTerms } from '../controls/term'
 import { useLab } from '../state/lab'
 import { recordedLookup } from '../state/recorded'
 import { NodeLink } from './node-link'
@@ -62,7 +63,9 @@ export function Stopped({ lookup }: { lookup: LookupView }) {
     <>
       <section className="section" aria-label="Why it stopped">
         <h3 className="row-head strong">Why</h3>
-        <p>{stopped.why}</p>
+        <p>
+          <WithTerms text={stopped.why} />
+        </p>
       </section>
       {stopped.copies.length === 0 ? null : (
         <section className="section" aria-label="Copies of the key">
@@ -83,7 +86,9 @@ export function Stopped({ lookup }: { lookup: LookupView }) {
       {stopped.help === '' ? null : (
         <section className="section" aria-label="What would help">
           <h3 className="row-head strong">What would help</h3>
-          <p>{stopped.help}</p>
+          <p>
+            <WithTerms text={stopped.help} />
+          </p>
         </section>
       )}
     </>

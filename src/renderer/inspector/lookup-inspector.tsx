@@ -2,6 +2,7 @@ import { RotateCw } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import type { LookupView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
+import { Term, WithTerms } from '../controls/term'
 import { repeatWithKademlia } from '../kademlia/compare'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { repeatLookup } from '../actions/request'
@@ -70,7 +71,11 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
                 )}
               />
             )}
-            {lookup.stopped === undefined ? <p className="why soft">{ownerReason(lookup)}</p> : null}
+            {lookup.stopped === undefined ? (
+              <p className="why soft">
+                <WithTerms text={ownerReason(lookup)} />
+              </p>
+            ) : null}
             <KademliaButton lookup={lookup} />
           </section>
           <LookupCopies lookup={lookup} contacted={contacted} />
@@ -96,10 +101,12 @@ function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
   const { text, exponent, rest } = hopReason(hop, lookup)
   return (
     <>
-      {text}
+      <WithTerms text={text} />
       {exponent === null ? null : (
         <span className="mono">
-          2<sup>{exponent}</sup>
+          <Term name="2ⁱ">
+            2<sup>{exponent}</sup>
+          </Term>
         </span>
       )}
       {rest}

@@ -11,7 +11,7 @@ import { NodeGlyph } from '../glyphs/node-glyph'
 import { shallowEqual, useLab, useShownLookup } from '../state/lab'
 import { keyPage } from '../state/sources'
 import { behindById, statusOf } from '../text/node-status'
-import { PREDICATE_MEANINGS } from '../text/predicates'
+import { requirement } from '../text/predicates'
 import type { LessonRun } from './lesson-store'
 
 /** The figure of a frame. */
@@ -188,7 +188,7 @@ function Invariants() {
           <li key={name} data-level={level}>
             <LevelGlyph level={level} />
             <span className="strong">{name}</span>
-            <span className="soft">{PREDICATE_MEANINGS[name]}</span>
+            <span className="soft">{requirement(name)}</span>
           </li>
         ))}
       </ul>

@@ -138,9 +138,10 @@ function ImportForm() {
       </div>
       <p
         className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'}
-        role={problem === null && warning === null ? undefined : 'alert'}
+        role={problem === null && warning === null ? 'status' : 'alert'}
       >
-        {problem ??
+        {(busy ? `Reading ${file?.name ?? ''}…` : null) ??
+          problem ??
           warning ??
           'JSON: {"key": "value"} or [{"key": …, "value": …}]. CSV: key,value on each line. If a line is malformed, nothing is stored.'}
       </p>

@@ -20,7 +20,8 @@ export function Latency() {
   return (
     <Dialog open={open} onClose={() => openSheet(null)} title="Delay messages" size="wide">
       <p className="dialog-text soft">
-        Real calls take less than a millisecond. A delay holds each message back, so that you can follow it.
+        Real calls take less than a millisecond. A delay holds each message back, as a slow network would. Nodes adapt
+        their timeouts, but only up to a limit.
       </p>
       <NewRule />
       <h3 className="dialog-sub">Active</h3>

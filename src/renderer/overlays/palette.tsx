@@ -5,12 +5,15 @@ import type { KeyRow } from '../../shared/api/responses'
 import { nodeLabel, matchesLabel } from '../../shared/ids'
 import { keyOf, keyText } from '../../shared/key-text'
 import type { Command } from '../commands/command'
+import { experimentCommands, lessonCommand, scenarioCommand, TERM_COMMANDS } from '../commands/catalog'
 import { ALL_COMMANDS } from '../commands/all-commands'
 import { comboLabel } from '../commands/keys'
 import { runCommand } from '../commands/command'
 import { Kbd } from '../controls/kbd'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { useLab, useWindow, windowStore } from '../state/lab'
+import { sendRequest } from '../state/session'
+import { shippedScenarios } from '../actions/scenario'
 import { keyPage } from '../state/sources'
 import { linkWords, openLink, parseLink } from '../state/links'
 import { openSheet, selectKey, selectNode } from '../actions/window'
@@ -19,7 +22,7 @@ import { rank } from './rank'
 
 const close = () => openSheet(null)
 
-/** The command palette, which searches commands, nodes and keys. */
+/** The command palette, which searches commands, experiments, lessons, scenarios, terms, nodes and keys. */
 export function Palette() {
   const open = useWindow((state) => state.sheet === 'palette')
   return (
@@ -57,7 +60,7 @@ function Search() {
 }
 
 function Results({ text }: { text: string }) {
-  const commands = useMemo(() => rank(ALL_COMMANDS, text, (entry) => `${entry.title} ${entry.group}`), [text])
+  const commands = useFoundCommands(text)
   const nodes = useLab((lab) => lab.nodes)
   const behindList = useLab((lab) => lab.health.behind)
   const behind = useMemo(() => behindById(behindList), [behindList])
@@ -102,6 +105,39 @@ function Results({ text }: { text: string }) {
   )
 }
 
+/** The commands that match. Terms come last, so that Enter does what the word says instead of defining it. */
+function useFoundCommands(text: string): readonly Command[] {
+  const nodes = useLab((lab) => lab.nodes)
+  const selected = useWindow(({ selection }) => (selection?.kind === 'node' ? selection.id : null))
+  const builtIn = useBuiltIn()
+  return useMemo(() => {
+    const all = [...ALL_COMMANDS, ...experimentCommands(nodes, selected), ...builtIn]
+    return [...findCommands(all, text), ...(text.trim() === '' ? [] : findCommands(TERM_COMMANDS, text))]
+  }, [text, nodes, selected, builtIn])
+}
+
+/** The lab's lessons and scenarios. */
+function useBuiltIn(): readonly Command[] {
+  const [commands, setCommands] = useState<readonly Command[]>([])
+  useEffect(() => {
+    void Promise.all([sendRequest('lesson.list', {}), shippedScenarios()]).then(([lessons, scenarios]) =>
+      setCommands([
+        ...(lessons.ok ? lessons.value.lessons : []).map(lessonCommand),
+        ...(scenarios ?? []).map(scenarioCommand)
+      ])
+    )
+  }, [])
+  return commands
+}
+
+const findCommands = (commands: readonly Command[], text: string): Command[] =>
+  rank(
+    commands,
+    text,
+    ({ title, group }) => `${title} ${group}`,
+    ({ keywords }) => keywords
+  )
+
 function CommandItem({ entry }: { entry: Command }) {
   const reason = entry.blocked?.(windowStore.get()) ?? null
   const key = entry.keys?.[0]
@@ -114,7 +150,7 @@ function CommandItem({ entry }: { entry: Command }) {
       hideOnClick={false}
       onClick={() => runAfterClose(() => runCommand(entry))}
     >
-      <span className={reason === null ? '' : 'hint'}>{entry.title}</span>
+      <span className={reason === null ? 'cut' : 'cut hint'}>{entry.title}</span>
       <span className="end">{reason ?? entry.group}</span>
       {key === undefined ? null : <Kbd>{comboLabel(key)}</Kbd>}
     </Ariakit.ComboboxItem>

@@ -1,13 +1,16 @@
-import { type FormEvent, useState } from 'react'
+import { type FormEvent, useRef, useState } from 'react'
 import type { Id } from '../../shared/ids'
 import type { RaftAnswer } from '../../shared/services/raft'
 import { requestOrToast } from '../actions/lab'
 import { toast } from '../actions/window'
+import { useFormFocus } from '../controls/focus'
 
 /** The form that writes or reads a setting of the Raft group. */
 export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
   const [name, setName] = useState('config/colour')
   const [value, setValue] = useState('red')
+  const form = useRef<HTMLFormElement>(null)
+  useFormFocus(form)
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault()
     const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'set', name, value } } })
@@ -22,7 +25,7 @@ export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
     toast('ok', found.map((one) => `${one.name} = ${one.value}`).join(', ') || `The Raft group has no ${name}`)
   }
   return (
-    <form className="group-command" aria-label="Command" onSubmit={(event) => void send(event)}>
+    <form ref={form} className="group-command" aria-label="Command" onSubmit={(event) => void send(event)}>
       <input
         className="input"
         aria-label="Name"

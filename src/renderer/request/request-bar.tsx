@@ -1,7 +1,7 @@
 import { ChevronDown } from 'lucide-react'
 import { type KeyboardEvent, useEffect, useRef } from 'react'
 import { useLab, useReadOnlyReason, useWindow } from '../state/lab'
-import { editRequest, runRequest } from '../actions/request'
+import { editRequest, leaveRequest, openRequestOptions, runRequest } from '../actions/request'
 import { useExampleKey } from '../state/use-example-key'
 import { openSheet } from '../actions/window'
 import type { RequestOp } from '../state/window-state'
@@ -25,7 +25,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== 'Escape' || !isOpen) return
     event.preventDefault()
-    openSheet(null)
+    leaveRequest()
   }
   return (
     <form
@@ -51,7 +51,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
         onChange={(event) => editRequest({ key: event.target.value })}
       />
       <Verb op="get" word="Get" off={off !== null} isOpen={isOpen} onRun={() => void runRequest()} />
-      <Verb op="put" word="Put" off={off !== null} isOpen={isOpen} onRun={() => openSheet('request')} />
+      <Verb op="put" word="Put" off={off !== null} isOpen={isOpen} onRun={openRequestOptions} />
       <button
         type="button"
         aria-label="Request options"
@@ -59,7 +59,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
         aria-expanded={isOpen}
         disabled={off !== null}
         tabIndex={isOpen ? -1 : 0}
-        onClick={() => openSheet(isOpen ? null : 'request')}
+        onClick={isOpen ? () => openSheet(null) : openRequestOptions}
       >
         <ChevronDown size={14} strokeWidth={2} aria-hidden="true" />
       </button>

@@ -28,9 +28,9 @@ export function EmptyStage() {
     <div className="empty-stage">
       <h2>No nodes yet</h2>
       <p>
-        Every node is a real server with its own port.
+        A Chord ring spreads keys over many servers, with none in charge.
         <br />
-        A hash of its address sets its ring position.
+        Here, every node is a real server with its own port.
         <br />
         Add keys, crash nodes, and watch the ring repair itself.
       </p>

@@ -8,25 +8,37 @@ import { subscribeTraffic } from '../state/traffic'
 import { useExampleKey } from '../state/use-example-key'
 import { prefer } from '../actions/window'
 import type { WindowState } from '../state/window-state'
-import { afterEvents, ALL_DONE, isDone, THINGS, withThing } from './callouts'
-import type { RingFrame } from './geometry/frame'
+import { afterEvents, ALL_DONE, isDone, THINGS } from './callouts'
+import { useIsCentreTaken } from './centre'
+import type { PlacedRing } from './figure/ring-model'
 import './first-steps.css'
 
 /** In a smaller ring the list would cover the nodes, px. */
 const LEAST_RADIUS_PX = 150
 
 /** A checklist for new users inside the ring, until it is done or hidden, or the ring has something else to show. */
-export function FirstSteps({ frame }: { frame: RingFrame }) {
+export function FirstSteps({ ring }: { ring: PlacedRing }) {
+  const { frame, model } = ring
   const done = usePreference('callout')
   const blocked = useReadOnlyReason() !== null
-  const isBusy = useWindow(hasMoreToShow)
+  const isTaken = useIsCentreTaken(ring)
+  // Keys are still shown in flight after the ring is ideal again.
+  const isBusy = useWindow(hasMoreToShow) || isTaken || model.moves.length > 0
   // A lesson gives its own instructions.
   const inLesson = useLessonRun() !== null
   useWatch(done)
-  const fits = frame.radius >= LEAST_RADIUS_PX
+  const fits = frame.radius >= LEAST_RADIUS_PX && frame.zoom === 1
   if (done === ALL_DONE || blocked || isBusy || inLesson || !fits) return null
   return (
-    <section className="first-steps" aria-label="Three things to try" style={{ left: frame.middle }}>
+    <section
+      className="first-steps"
+      aria-label="Three things to try"
+      data-small={frame.small || undefined}
+      style={{ left: frame.middle }}
+    >
+      <p className="first-steps-about">
+        This is a Chord ring: each dot is a real server, and it stores the keys on the arc before it.
+      </p>
       <h2>Three things to try</h2>
       <ul>
         {THINGS.map((thing) => (
@@ -52,16 +64,20 @@ export function FirstSteps({ frame }: { frame: RingFrame }) {
 
 function hasMoreToShow(state: WindowState): boolean {
   const { health, faults } = shownLab(state)
-  const isChosen = state.selection !== null || state.shownLookup !== null || state.chosen.size > 0
-  return isChosen || state.pinned?.kind === 'service' || health.level !== 'ideal' || faults.length > 0
+  const isChosen = state.selection !== null || state.chosen.size > 0
+  return isChosen || health.level !== 'ideal' || faults.length > 0
 }
 
 const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
-  look: 'Click a node to see what it knows',
+  add: (
+    <>
+      Add a node with <Kbd>N</Kbd> and watch keys move
+    </>
+  ),
   get: <GetStep />,
   crash: (
     <>
-      Crash a node with <Kbd>X</Kbd> and watch
+      Click a node, then crash it with <Kbd>X</Kbd>
     </>
   )
 }
@@ -78,14 +94,12 @@ function GetStep() {
 
 /** Ticks off items as the user completes them. */
 function useWatch(done: number): void {
-  const isNodeSelected = useWindow((state) => state.selection?.kind === 'node')
   useEffect(() => {
     if (done === ALL_DONE) return
-    if (isNodeSelected && !isDone(done, 'look')) prefer({ callout: withThing(done, 'look') })
     return subscribeTraffic(({ events }) => {
       const before = windowStore.get().preferences.callout
       const after = afterEvents(before, events)
       if (after !== before) prefer({ callout: after })
     })
-  }, [done, isNodeSelected])
+  }, [done])
 }

@@ -2,16 +2,17 @@ import { useLab } from '../state/lab'
 import { nodeLabel } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { percent } from '../text/format'
+import { useIsCentreTaken } from './centre'
 import { clockwise } from './geometry/polar'
 import type { PlacedRing } from './figure/ring-model'
 
 /** A note inside the ring while a joining node receives keys: its range, compared with a fair share. */
 export function JoinNote({ ring }: { ring: PlacedRing }) {
   const live = useLab((lab) => lab.health.live)
+  const isTaken = useIsCentreTaken(ring)
   const { frame, model } = ring
   const move = model.moves.find(({ isNarrated, cause, ended }) => isNarrated && cause === 'join' && !ended)
-  if (move === undefined || move.keys === 0 || frame.zoom > 1 || frame.small || (model.sides ?? []).length > 0)
-    return null
+  if (move === undefined || move.keys === 0 || frame.zoom > 1 || frame.small || isTaken) return null
   const isIn = ring.byId.get(move.to)?.node.state === 'running'
   const share = percent(clockwise(move.start, move.end))
   return (

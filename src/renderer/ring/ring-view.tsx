@@ -58,7 +58,7 @@ export function RingView(space: FreeSpace) {
   const zoom = useZoom(svg, size, still)
   const [focused, setFocused] = useState<Id | null>(null)
   const ring = usePlacedRing({ data, space, zoom, still, arcs: moves.arcs, focused })
-  const meter = useMotion(motion, { ring, palette, traffic: data.layers.traffic, still }, moves.board)
+  const meter = useMotion(motion, { ring, palette, still }, moves.board)
   const pointer = usePointer(svg, ring)
   useStageHandle(zoom, ring)
   useEffect(() => registerPicture(() => ({ model: ring.model, palette })), [ring.model, palette])
@@ -122,7 +122,7 @@ function Around({ ring, meter }: { ring: PlacedRing; meter: ReturnType<typeof us
         <ViewMenu />
       </div>
       <Legend ring={ring} />
-      <FirstSteps frame={ring.frame} />
+      <FirstSteps ring={ring} />
       <JoinNote ring={ring} />
       <Pointed ring={ring} />
     </>

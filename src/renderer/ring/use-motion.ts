@@ -5,30 +5,36 @@ import type { Palette } from './figure/standalone'
 import { usePixelRatio } from './use-media'
 import { MotionDriver } from './motion/motion-driver'
 import type { MoveBoard } from './motion/move-board'
+import { expireMotions } from './motion/recent-motions'
 import type { Meter } from './motion/traffic-meter'
 
 /** Runs the motion canvas. Returns the traffic counts while some traffic is not drawn, otherwise null. */
 export function useMotion(
   canvas: RefObject<HTMLCanvasElement | null>,
-  scene: { ring: PlacedRing; palette: Palette; traffic: boolean; still: boolean },
+  scene: { ring: PlacedRing; palette: Palette; still: boolean },
   board: MoveBoard
 ): Meter | null {
   const driver = useRef<MotionDriver>(null)
   driver.current ??= new MotionDriver(board)
   const { current } = driver
-  const { ring, palette, traffic, still } = scene
+  const { ring, palette, still } = scene
   const [meter, setMeter] = useState<Meter | null>(null)
   const ratio = usePixelRatio()
 
   useEffect(() => {
-    if (canvas.current !== null) current.show({ canvas: canvas.current, ring, palette, traffic, still })
-  }, [canvas, current, ring, palette, traffic, still, ratio])
+    if (canvas.current !== null) current.show({ canvas: canvas.current, ring, palette, still })
+  }, [canvas, current, ring, palette, still, ratio])
   useEffect(() => {
     const unsubscribe = subscribeTraffic((batch) => current.take(batch))
     const timer = setInterval(() => {
+      expireMotions(performance.now())
       const next = current.read()
       setMeter((before) =>
-        next.seen <= next.drawn ? null : before?.seen === next.seen && before.drawn === next.drawn ? before : next
+        next.drawn === 0 || next.seen <= next.drawn
+          ? null
+          : before?.seen === next.seen && before.drawn === next.drawn
+            ? before
+            : next
       )
     }, 500)
     return () => {
@@ -37,5 +43,5 @@ export function useMotion(
       current.stop()
     }
   }, [current])
-  return traffic && !still ? meter : null
+  return meter
 }

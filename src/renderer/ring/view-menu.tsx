@@ -13,7 +13,8 @@ const LAYERS: readonly [keyof Layers, string][] = [
   ['successors', 'Successors'],
   ['predecessors', 'Predecessors'],
   ['keys', 'Keys'],
-  ['traffic', 'Traffic'],
+  ['traffic', 'Request traffic'],
+  ['maintenance', 'Maintenance traffic'],
   ['arcs', 'Arcs'],
   ['copies', 'Copies of a node']
 ]

@@ -11,7 +11,10 @@ export interface Layers {
   successors: boolean
   predecessors: boolean
   keys: boolean
+  /** The messages of requests. */
   traffic: boolean
+  /** The messages that nodes exchange by themselves. */
+  maintenance: boolean
   arcs: boolean
   /** The ranges that the selected node replicates, as a second ring. */
   copies: boolean
@@ -44,7 +47,16 @@ export const DEFAULT_PREFERENCES: Preferences = {
   motion: 'system',
   spacing: 'true',
   labels: 'fit',
-  layers: { fingers: true, successors: true, predecessors: true, keys: true, traffic: true, arcs: true, copies: false },
+  layers: {
+    fingers: true,
+    successors: true,
+    predecessors: true,
+    keys: true,
+    traffic: true,
+    maintenance: false,
+    arcs: true,
+    copies: false
+  },
   leftPanel: '',
   pinnedPanel: '',
   drawerPanel: 'timeline',

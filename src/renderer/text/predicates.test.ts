@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import type { PredicateName, PredicateView } from '../../shared/model'
 import { eventWords } from './events'
-import { PREDICATE_MEANINGS, verdict } from './predicates'
+import { verdict, VIOLATIONS } from './predicates'
 
-const NAMES = Object.keys(PREDICATE_MEANINGS) as PredicateName[]
+const NAMES = Object.keys(VIOLATIONS) as PredicateName[]
 const views = (levels: Partial<Record<PredicateName, PredicateView['level']>>): PredicateView[] =>
   NAMES.map((name) => ({ name, title: name, level: levels[name] ?? 'holds', sinceMs: 0, seq: null, nodes: [] }))
 

@@ -1,20 +1,24 @@
 /** Descriptions of the ring predicates. */
+import { GLOSSARY } from '../../shared/glossary'
 import type { HealthView, PredicateName, PredicateView } from '../../shared/model'
 
-/** What each predicate requires, in one line. */
-export const PREDICATE_MEANINGS: Readonly<Record<PredicateName, string>> = {
-  I1: 'Every node has a live successor in its list',
-  I2: 'At least r + 1 nodes are never skipped',
-  D1: 'No list repeats a node or is too short',
-  D2: 'Every list runs clockwise',
-  D3: 'The first live successors form a ring',
-  D4: 'They form only one ring',
-  D5: 'The ring is ordered by id',
-  D6: 'Every node leads to the ring',
-  D7: 'Every node that no list skips is in the ring',
-  L0: 'Every list and predecessor is exactly right',
-  M1: 'Copies of a key are on different machines'
+/** What is wrong while each predicate does not hold. The glossary says what each one requires. */
+export const VIOLATIONS: Readonly<Record<PredicateName, string>> = {
+  I1: 'Some successor lists name no live node',
+  I2: 'Successor lists skip too many nodes',
+  D1: 'Some successor lists repeat a node or are too short',
+  D2: 'Some successor lists are out of order',
+  D3: 'The successors form no ring',
+  D4: 'The successors form several rings',
+  D5: 'The ring is not ordered by id',
+  D6: 'Some nodes do not lead to the ring',
+  D7: 'A node that no list skips is outside the ring',
+  L0: 'Some successor lists or predecessors are out of date',
+  M1: 'Some copies of a key share a machine'
 }
+
+/** What a predicate requires, as a clause. */
+export const requirement = (name: PredicateName): string => GLOSSARY[name].meaning.slice(0, -1)
 
 export const LEVEL_TONES = { holds: 'ok', healing: 'warn', broken: 'bad' } as const
 

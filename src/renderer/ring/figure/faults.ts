@@ -1,18 +1,29 @@
 /** Draws injected faults and held messages on the ring. */
-import type { Fault } from '../../../shared/api/fault'
+import type { Fault, FaultView } from '../../../shared/api/fault'
 import { isLinkFault, namesOf } from '../../../shared/api/fault'
 import type { HeldView } from '../../../shared/api/held-messages'
 import type { Id } from '../../../shared/ids'
 import { alongChord, arrowChord, chordBetween, trimmedChord, type Chord } from '../geometry/chords'
 import { clearance, type PlacedNode, type PlacedRing } from './ring-model'
-import { px } from '../geometry/polar'
+import { boxAround, placeBeside } from '../geometry/beside'
+import { type Box, px } from '../geometry/polar'
 import { circle, filled, type Shape, stroked, text } from './shape'
 
 /** Limits the links drawn. The fault list shows the rest. */
 const MOST = 240
 
+/** Draws the active faults, except the cuts of a partition, which has its own figure. */
+export function faultsDrawn(ring: PlacedRing, faults: readonly FaultView[]): Shape[] {
+  const isSplit = (ring.model.sides ?? []).length > 0
+  const active = faults.filter(({ state, what }) => state === 'on' && !(isSplit && what.kind === 'cut'))
+  return faultFigure(
+    ring,
+    active.map(({ what }) => what)
+  )
+}
+
 /** Draws a link fault as an arrow, with a cross in the middle for a cut. A fault on a whole node circles the node. */
-export function faultFigure(ring: PlacedRing, faults: readonly Fault[]): Shape[] {
+function faultFigure(ring: PlacedRing, faults: readonly Fault[]): Shape[] {
   const shapes: Shape[] = []
   for (const fault of faults) {
     if (!isLinkFault(fault)) {
@@ -34,13 +45,19 @@ export function faultFigure(ring: PlacedRing, faults: readonly Fault[]): Shape[]
 export function heldFigure(ring: PlacedRing, held: readonly HeldView[]): Shape[] {
   const byLink = new Map<string, HeldView[]>()
   for (const one of held) byLink.set(`${one.from} ${one.to}`, [...(byLink.get(`${one.from} ${one.to}`) ?? []), one])
-  return [...byLink.values()].slice(0, MOST).flatMap((messages) => {
-    const [first] = messages
+  const envelopes = [...byLink.values()].slice(0, MOST).flatMap(([first, ...others]) => {
     const chord = first === undefined ? null : chordOf(ring, first.from, first.to)
     if (first === undefined || chord === null) return []
     const spot = alongChord(chord, 0.45)
+    const words = `${first.method}${others.length === 0 ? '' : ` +${others.length}`}`
+    return [{ chord, spot, words, box: boxAround(spot, 24, 16) }]
+  })
+  const taken = envelopes.map(({ box }) => box)
+  return envelopes.flatMap(({ chord, spot, words, box }) => {
     const arrow = arrowChord(chord, 6)
-    const more = messages.length === 1 ? '' : ` +${messages.length - 1}`
+    // Inside the ring, because the nodes' labels are outside it.
+    const label = placeBeside(ring.frame, box, { width: 6.5 * words.length, height: 14 }, taken)
+    if (label !== null) taken.push(label)
     return [
       stroked(arrow.line, 'accent', 1.5),
       filled(arrow.head, 'accent'),
@@ -51,10 +68,16 @@ export function heldFigure(ring: PlacedRing, held: readonly HeldView[]): Shape[]
         attrs: { x: px(spot.x - 12), y: px(spot.y - 8), width: 24, height: 16, rx: 2, 'stroke-width': 1.5 }
       },
       stroked(`M${px(spot.x - 11)},${px(spot.y - 7)}l11,8l11,-8`, 'accent', 1.5),
-      text({ x: spot.x + 18, y: spot.y + 4 }, `${first.method}${more}`, { anchor: 'start', tone: 'fg' })
+      ...(label === null ? [] : backedText(label, words))
     ]
   })
 }
+
+/** The backing hides the ring's tick labels behind the text. */
+const backedText = ({ x, y, width, height }: Box, words: string): Shape[] => [
+  { tag: 'rect', fill: 'bg', attrs: { x: px(x), y: px(y), width, height, rx: 2 } },
+  text({ x: x + width / 2, y: y + 11 }, words, { tone: 'fg' })
+]
 
 const placedOf = (ring: PlacedRing, id: Id): PlacedNode | undefined => ring.byId.get(id)
 

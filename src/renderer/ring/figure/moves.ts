@@ -1,9 +1,9 @@
 /** Draws ranges that are being transferred, and the curves along which their keys fly. */
 import { plural } from '../../../shared/util/words'
 import { sectorPath, trimmedArc } from '../geometry/arcs'
-import { arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
+import { boxAround, boxesAlong, placeBeside } from '../geometry/beside'
+import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
 import type { DensityArc } from '../geometry/density'
-import { placeOnChords } from '../geometry/pills'
 import { shownTurn } from '../geometry/spacing'
 import { clearance, type MovingArc, type PlacedRing } from './ring-model'
 import { filled, type Shape, stroked, text } from './shape'
@@ -42,23 +42,22 @@ export function movesFigure(ring: PlacedRing): { sector: Shape[]; line: Shape[] 
     line.push(...flight(chord))
     if (!move.isHandedOver && move.keys > 0) copies.push({ chord, words: plural(move.keys, 'copy', 'copies') })
   }
-  return { sector, line: [...line, ...copyLabels(copies.slice(0, MOST_NAMED))] }
+  return { sector, line: [...line, ...copyLabels(ring, copies.slice(0, MOST_NAMED))] }
 }
 
 /** How many transfers are labelled with their number of copies. */
 const MOST_NAMED = 3
 
-function copyLabels(flights: readonly { chord: Chord; words: string }[]): Shape[] {
-  const points = placeOnChords(
-    flights.map(({ chord }) => chord),
-    (index) => ({ width: 6 * (flights[index]?.words.length ?? 0), height: 14 }),
-    { preferred: 0.4 }
-  )
-  return flights.flatMap(({ words }, index) => {
-    const spot = points[index]
-    return spot == null
-      ? []
-      : [text({ x: spot.x + 8, y: spot.y + 4 }, words, { tone: 'move', size: 11, anchor: 'start' })]
+/** The labels stand beside the curves, because the dots that travel on them would cover the text. */
+function copyLabels(ring: PlacedRing, flights: readonly { chord: Chord; words: string }[]): Shape[] {
+  if (flights.length === 0) return []
+  const taken = ring.model.moves.flatMap((move) => flightChord(ring, move) ?? []).flatMap(boxesAlong)
+  return flights.flatMap(({ chord, words }) => {
+    const anchor = boxAround(alongChord(chord, 0.5), 8, 8)
+    const box = placeBeside(ring.frame, anchor, { width: 6 * words.length, height: 14 }, taken)
+    if (box === null) return []
+    taken.push(box)
+    return [text({ x: box.x + box.width / 2, y: box.y + 11 }, words, { tone: 'move', size: 11 })]
   })
 }
 

@@ -165,7 +165,9 @@ const ageText = (ageMs: number): string =>
 
 function requestOf(label: Words): LabelRequest {
   const mono = (value: string): number => Math.max(30, value.length * 7.3)
-  const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * 6))
+  // The key's note is in the wider, monospaced font.
+  const letter = label.id === KEY_LABEL ? 6.7 : 6
+  const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * letter))
   return {
     id: label.id,
     turn: label.turn,

@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import { useLab } from '../../state/lab'
-import { faultFigure, heldFigure } from '../figure/faults'
+import { faultsDrawn, heldFigure } from '../figure/faults'
 import type { PlacedRing } from '../figure/ring-model'
 import { Shapes } from './shapes'
 
@@ -8,17 +8,7 @@ import { Shapes } from './shapes'
 export function FaultLayer({ ring }: { ring: PlacedRing }) {
   const faults = useLab((lab) => lab.faults)
   const held = useLab((lab) => lab.held)
-  const isSplit = (ring.model.sides ?? []).length > 0
-  const shapes = useMemo(
-    () => [
-      ...faultFigure(
-        ring,
-        faults.filter(({ state, what }) => state === 'on' && !(isSplit && what.kind === 'cut')).map(({ what }) => what)
-      ),
-      ...heldFigure(ring, held)
-    ],
-    [ring, faults, held, isSplit]
-  )
+  const shapes = useMemo(() => [...faultsDrawn(ring, faults), ...heldFigure(ring, held)], [ring, faults, held])
   if (shapes.length === 0) return null
   return (
     <g data-testid="ring-faults" pointerEvents="none">

@@ -6,15 +6,14 @@ import { cleared } from '../layers/canvas'
 import { paceAfter } from './frame-pace'
 import { MotionField, type Trail, tracesOf } from './motion-field'
 import type { MoveBoard } from './move-board'
-import { type Motion, motionsOf } from './narrate'
+import { layerOf, type Motion, motionsOf } from './narrate'
+import { noteMotion } from './recent-motions'
 import { type Meter, TrafficMeter } from './traffic-meter'
 
 export interface MotionScene {
   canvas: HTMLCanvasElement
   ring: PlacedRing
   palette: Palette
-  /** Whether to draw traffic. Membership flashes and keys are always drawn. */
-  traffic: boolean
   still: boolean
 }
 
@@ -57,10 +56,17 @@ export class MotionDriver {
     this.meter.addDropped(dropped, nowMs)
     const scene = this.#scene
     if (scene === null || scene.still) return
-    this.#traces = resting && scene.traffic ? tracesOf(events.flatMap(motionsOf)) : []
+    const { layers } = scene.ring.model
+    const shown = events.filter((event) => {
+      const layer = layerOf(event)
+      return layer === null || layers[layer]
+    })
+    if (shown.length === 0 && this.#traces.length === 0) return
+    this.#traces = resting ? tracesOf(shown.flatMap(motionsOf)) : []
+    for (const { kind } of this.#traces) noteMotion({ kind, tone: 'fg-2' }, nowMs)
     if (resting) return this.#wake()
     this.#keepUp(events[0]?.atMs ?? atMs, nowMs)
-    for (const event of events) {
+    for (const event of shown) {
       const startMs = Math.max(nowMs, Math.min(nowMs + MOST_LATE_MS, event.atMs + this.#playsLaterMs))
       const followed = (event.type === 'rpc' || event.type === 'rpc-started') && this.#isSecondHalf(event)
       if (!followed) for (const motion of motionsOf(event)) this.#admit(motion, startMs, scene)
@@ -96,8 +102,8 @@ export class MotionDriver {
     // During a partition, a pointer change adds nothing to the colours of the sides.
     if (motion.kind === 'pointer' && (scene.ring.model.sides ?? []).length > 0) return
     const isTraffic = motion.kind === 'pulse' || motion.kind === 'tick' || motion.kind === 'spark'
+    noteMotion(motion, startMs)
     if (!isTraffic) return this.field.add(motion, startMs)
-    if (!scene.traffic) return
     const [from, to] =
       motion.kind === 'pulse' ? [motion.from, motion.to] : motion.kind === 'tick' ? [motion.node, motion.to] : ['', '']
     if (this.meter.admit(from, to, startMs)) this.field.add(motion, startMs)
@@ -132,7 +138,7 @@ export class MotionDriver {
     const context = cleared(scene.canvas, width, height)
     if (context === null) return
     const nowMs = performance.now()
-    const flows = scene.traffic && !scene.still ? this.meter.flows(nowMs) : []
+    const flows = scene.still ? [] : this.meter.flows(nowMs)
     const moves = scene.still ? [] : this.#board.shown()
     this.field.draw(context, scene.ring, { nowMs, palette: scene.palette, flows, moves, traces })
     this.#hasFlows = flows.length > 0

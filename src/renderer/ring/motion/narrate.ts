@@ -1,6 +1,7 @@
 /** Maps events to motions. Every motion corresponds to a real event. */
 import type { Id } from '../../../shared/ids'
 import { LOOKUP_METHODS, type Recorded } from '../../../shared/events'
+import type { TraceKind } from '../../../shared/recording/trace'
 import { HOP_MS, MOVE_MS } from './ease'
 import type { Token } from '../figure/shape'
 
@@ -28,11 +29,9 @@ const VISIBLE_LATENCY_MS = 40
 export function motionsOf(event: Recorded): Motion[] {
   switch (event.type) {
     case 'rpc':
-      return [message(event.from, event.to, event.method, event.ok, HOP_MS)]
+      return [message(event, event.ok, HOP_MS)]
     case 'rpc-started':
-      return event.latencyMs < VISIBLE_LATENCY_MS
-        ? []
-        : [message(event.from, event.to, event.method, true, event.latencyMs)]
+      return event.latencyMs < VISIBLE_LATENCY_MS ? [] : [message(event, true, event.latencyMs)]
     case 'stabilized':
       return event.successor === event.node
         ? []
@@ -84,8 +83,9 @@ export function motionsOf(event: Recorded): Motion[] {
   }
 }
 
-function message(from: Id, to: Id, method: string, ok: boolean, durationMs: number): Motion {
-  const tone: Token = ok ? (LOOKUP_METHODS.has(method) ? 'accent' : 'fg-2') : 'bad'
+function message(call: Extract<Recorded, { type: 'rpc' | 'rpc-started' }>, ok: boolean, durationMs: number): Motion {
+  const { from, to } = call
+  const tone: Token = ok ? (isOfRequest(call) ? 'accent' : 'fg-2') : 'bad'
   return { kind: 'pulse', from, to, lost: !ok, durationMs, tone }
 }
 
@@ -98,4 +98,25 @@ function stateFlash(node: Id, after: string): Motion[] {
   const tone: Token =
     after === 'crashed' || after === 'hung' || after === 'failed' ? 'bad' : after === 'joining' ? 'move' : 'fg-2'
   return after === 'starting' ? [] : [{ kind: 'flash', node, durationMs: MOVE_MS * 2, tone }]
+}
+
+/** The layer that shows an event's motions; null for changes of nodes and pointers, which are always shown. */
+export function layerOf(event: Recorded): 'traffic' | 'maintenance' | null {
+  switch (event.type) {
+    case 'rpc':
+    case 'rpc-started':
+      return isOfRequest(event) ? 'traffic' : 'maintenance'
+    case 'record-written':
+      return event.cause === 'put' || event.cause === 'delete' ? 'traffic' : 'maintenance'
+    case 'record-dropped':
+    case 'stabilized':
+      return 'maintenance'
+    default:
+      return null
+  }
+}
+
+/** Joins and ring merges route too, so a call's method decides only if the kind of its trace is unknown. */
+function isOfRequest({ method, kind = 'other' }: { method: string; kind?: TraceKind }): boolean {
+  return LOOKUP_METHODS.has(method) && (kind === 'request' || kind === 'other')
 }
