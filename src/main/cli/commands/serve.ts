@@ -77,6 +77,7 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
     dataDir: options.data,
     passphrase: options.passphrase,
     replicas: options.ring.replicas,
+    bits: options.ring.bits,
     torusToken: options.torusToken
   })
   try {
@@ -109,6 +110,12 @@ async function openToBrowsers(
   })
   if (!isShared) await listenToo(rest, gateway)
   const started = begun === undefined ? startRing(lab, ring) : Promise.resolve(begun)
+  // A data folder of another width is bad input, which must end the command before it opens a browser.
+  if (ring.bits !== undefined)
+    await Promise.race([started, stopRequested]).catch(async (cause: unknown) => {
+      await gateway.close()
+      throw cause
+    })
   const link = gateway.newLink()
   printLine(`Torus Lab is at ${link}`)
   const another = process.stdin.isTTY ? '; press Enter for another' : ''
