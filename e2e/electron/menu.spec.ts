@@ -24,9 +24,9 @@ test('the File menu exports a snapshot, starts a new ring and opens a snapshot',
   await expect(() => expect(JSON.parse(readFileSync(file, 'utf8')).keys).toHaveLength(5)).toPass()
 
   await choose('&New ring…')
-  const dialog = page.getByRole('dialog').or(page.getByRole('alertdialog'))
-  await expect(dialog).toContainText('Reset the lab?')
+  const dialog = page.getByRole('dialog', { name: 'New ring' })
   await dialog.getByRole('button', { name: 'Cancel' }).click()
+  await expect(dialog).toBeHidden()
 
   const chooser = page.waitForEvent('filechooser')
   await choose('&Open snapshot…')
