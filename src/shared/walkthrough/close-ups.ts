@@ -1,0 +1,142 @@
+/** Builds the two kinds of close-up: nodes with their pointers, and nodes with their keys. */
+import type { Recorded } from '../events'
+import { clockwiseFrom, type Id, keyLabel, isDecimal, nodeLabel } from '../ids'
+import { keyText } from '../key-text'
+import type { Script } from './script'
+import type { SampleKey } from './span'
+import type { Arrow, Call, Chip, Column, IdList, Scene } from './types'
+
+const ROLES: Readonly<Record<string, string>> = { starting: 'new', running: '' }
+
+/** A column for a node in its state at this step. */
+export function columnOf(script: Script, node: Id, subject: Id | null, role?: string): Column {
+  const state = script.ring.get(node)?.state ?? 'running'
+  const isUp = script.isUp(node)
+  const style = isUp ? (node === subject ? 'subject' : 'plain') : 'down'
+  return { node, style, role: (isUp ? role : undefined) ?? ROLES[state] ?? state, chips: [] }
+}
+
+interface PointerOptions {
+  /** The nodes from left to right. On a very small ring, the first is also the last. */
+  readonly nodes: readonly Id[]
+  readonly subject: Id | null
+  /** The events of this step. The pointers that they changed are highlighted. */
+  readonly changes?: readonly Recorded[]
+  readonly message?: Pick<Call, 'from' | 'to' | 'method' | 'ok'> | undefined
+  readonly list?: IdList | undefined
+}
+
+/** Successors above the nodes, predecessors below them, and the step's message in between. */
+export function pointerScene(script: Script, { nodes, subject, changes = [], message, list }: PointerOptions): Scene {
+  const arrows = nodes.flatMap((_, from) => [
+    ...pointerArrows(script, nodes, from, 'successor', changes),
+    ...pointerArrows(script, nodes, from, 'predecessor', changes)
+  ])
+  const columns = nodes.map((node) => columnOf(script, node, subject))
+  const closeUp = { heading: '', columns, arrows: [...arrows, ...messageArrow(nodes, message)] }
+  return {
+    marked: nodes,
+    arc: [nodes[0] as Id, nodes.at(-1) as Id],
+    closeUp: list === undefined ? closeUp : { ...closeUp, list }
+  }
+}
+
+function pointerArrows(
+  script: Script,
+  nodes: readonly Id[],
+  from: number,
+  pointer: 'successor' | 'predecessor',
+  changes: readonly Recorded[]
+): Arrow[] {
+  const id = nodes[from] as Id
+  const node = script.ring.get(id)
+  if (node === undefined || node.state === 'starting' || !script.isUp(id)) return []
+  const isSuccessor = pointer === 'successor'
+  const arrow = (target: Id | undefined, state: Arrow['state'], label: string): Arrow[] => {
+    const to = isSuccessor ? nodes.indexOf(target ?? '', from + 1) : nodes.slice(0, from).lastIndexOf(target ?? '')
+    return to < 0 ? [] : [{ from, to, label, state, side: isSuccessor ? 'above' : 'below' }]
+  }
+  const target = isSuccessor ? node.successors[0] : node.predecessor
+  const [old] = changes.flatMap((event) => {
+    if (event.type === 'successors-changed' && isSuccessor && event.node === id) return event.before.slice(0, 1)
+    return event.type === 'predecessor-changed' && !isSuccessor && event.node === id ? [event.before] : []
+  })
+  if (old !== undefined && old !== target)
+    return [...arrow(old, 'old', `old ${pointer}`), ...arrow(target, 'new', `new ${pointer}`)]
+  const isRight = target === script.neighboursOf(id)[isSuccessor ? 1 : 0]
+  return isRight ? arrow(target, 'steady', pointer) : arrow(target, 'stale', `${pointer} (out of date)`)
+}
+
+function messageArrow(nodes: readonly Id[], message: PointerOptions['message']): Arrow[] {
+  if (message === undefined) return []
+  // A node that appears twice sends notify clockwise.
+  const from = nodes.indexOf(message.from)
+  const later = message.method === 'notify' ? nodes.indexOf(message.to, from + 1) : -1
+  const to = later >= 0 ? later : nodes.indexOf(message.to)
+  if (from < 0 || to < 0 || from === to) return []
+  return [{ from, to, label: message.method, side: 'between', state: message.ok ? 'message' : 'failed' }]
+}
+
+/** A node's successor list, showing how it differs from `before`. Padding entries are not nodes, so they are omitted. */
+export function successorList(script: Script, node: Id, before: readonly Id[]): IdList {
+  const after = script.ring.get(node)?.successors ?? []
+  const dropped = before.slice(0, 1).filter((id) => !after.includes(id) && id !== node)
+  const entries = after
+    .filter((id) => script.ring.has(id) || script.isUp(id))
+    .map((id, i) => ({ node: id, state: id !== before[0] && i === 0 ? ('new' as const) : ('steady' as const) }))
+  const old = dropped.map((id) => ({ node: id, state: 'old' as const }))
+  return { title: `Successor list of ${nodeLabel(node)}`, entries: [...old, ...entries] }
+}
+
+/** The name of a key on its chip and in captions. On a small ring that is its id, as in the Chord paper. */
+export const keyName = ({ key, id }: Pick<SampleKey, 'key' | 'id'>): string =>
+  isDecimal(id) ? keyLabel(id) : keyText(key)
+
+/** Whether a node holds a replica of the key at a lab time. */
+export function holdsAt({ holders, changes }: SampleKey, node: Id, atMs: number): boolean {
+  const last = changes.filter((change) => change.node === node && change.atMs <= atMs).at(-1)
+  return last === undefined ? holders.includes(node) : last.did !== 'dropped'
+}
+
+interface KeyOptions {
+  readonly heading: string
+  readonly subject: Id | null
+  /** The node that serves the keys at this step. */
+  readonly owner: Id | null
+  /** The other nodes to show, with their roles. The first two are shown even in a narrow close-up. */
+  readonly roles: ReadonlyMap<Id, string>
+  readonly atMs: number
+  /** Receivers of this step, and the node that sends to each. */
+  readonly senders?: ReadonlyMap<Id, Id>
+}
+
+const MAX_COLUMNS = 5
+
+/** One column per node and one chip per sampled key. */
+export function keyScene(script: Script, { heading, subject, owner, roles, atMs, senders }: KeyOptions): Scene {
+  const { start, total, keys } = script.keys ?? { start: subject ?? '', total: 0, keys: [] }
+  const ranked = [...roles.keys()].slice(0, MAX_COLUMNS)
+  const clockwise = clockwiseFrom(start)
+  // The start of the range is the last node to hold its keys.
+  const nodes = [...ranked].sort((a, b) => (a === start ? 1 : b === start ? -1 : clockwise(a, b)))
+  const chipOf = (node: Id, key: SampleKey): Chip => {
+    const text = keyName(key)
+    const hadIt = key.holders.includes(node) || key.changes.some((one) => one.node === node && one.atMs <= atMs)
+    if (script.ring.get(node)?.state === 'crashed' || !holdsAt(key, node, atMs))
+      return { text, state: hadIt ? 'dropped' : 'absent' }
+    const from = nodes.indexOf(senders?.get(node) ?? '')
+    const isWritten = key.changes.some((one) => one.node === node && one.did !== 'dropped' && one.atMs <= atMs)
+    if (from >= 0 && isWritten) return { text, state: 'arriving', from }
+    return { text, state: node === owner ? 'owned' : 'held' }
+  }
+  const columns = nodes.map((node) => ({
+    ...columnOf(script, node, subject, roles.get(node)),
+    chips: keys.map((key) => chipOf(node, key)),
+    isOptional: ranked.indexOf(node) > 2
+  }))
+  return {
+    marked: nodes,
+    ...(nodes.length === 0 || start === '' ? {} : { arc: [start, nodes.at(-1) as Id] as const }),
+    closeUp: { heading, columns, arrows: [], moreChips: total - keys.length }
+  }
+}

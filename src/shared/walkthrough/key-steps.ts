@@ -1,0 +1,244 @@
+/** Steps in which keys are copied or change owner. Each function adds its step only if the recording has the event. */
+import { arcLabel, type Id, inArc, nodeLabel } from '../ids'
+import { count, plural } from '../util/words'
+import { holdsAt, keyScene } from './close-ups'
+import { code } from './pseudocode'
+import type { Script } from './script'
+import type { Call, Code, EventOf } from './types'
+import { nodesListed, unique, verb } from './words'
+
+type Transfer = EventOf<'transfer'>
+type ViewChange = EventOf<'view-changed'>
+
+/** The finished transfers that satisfy `fits`. */
+export const transfers = (script: Script, fits: (event: Transfer) => boolean = () => true): Transfer[] =>
+  script.all('transfer', (event) => event.phase === 'committed' && fits(event))
+
+export const movedBy = (events: readonly Transfer[]): number => events.reduce((sum, { moved }) => sum + moved, 0)
+
+/** The calls that compared and copied the records of these transfers. */
+export const transferCalls = (script: Script, events: readonly Transfer[]): Call[] =>
+  script.calls(['branches', 'fetch', 'push'], (call) => events.some(({ by }) => by?.trace === call.trace))
+
+/** The first view in which a node that satisfies `fits` serves the position `id`. */
+export const viewOver = (script: Script, id: Id, fits: (node: Id) => boolean): ViewChange | undefined =>
+  script.all('view-changed', (event) => inArc(event.start, id, event.end) && fits(event.node))[0]
+
+/** The nodes that held a sampled key at the start. */
+const holdersOf = (script: Script): Id[] => unique((script.keys?.keys ?? []).flatMap(({ holders }) => holders))
+
+/** Roles by node, in order of importance. The first role given for a node counts. */
+function rolesOf(...groups: (readonly [readonly Id[], string])[]): Map<Id, string> {
+  const roles = new Map<Id, string>()
+  for (const [nodes, role] of groups) for (const node of nodes) if (!roles.has(node)) roles.set(node, role)
+  return roles
+}
+
+const rangeOf = (script: Script, { start, end }: { start: Id; end: Id }): string =>
+  arcLabel(script.keys?.start ?? start, script.keys?.end ?? end)
+
+/** The owner of the subject's range copies it to the nodes that will hold it. */
+export function migrateStep(script: Script, subject: Id, events: readonly Transfer[]): void {
+  const [first] = events
+  if (first === undefined) return
+  script.apply(events)
+  const isLeave = first.from === subject
+  const moved = movedBy(events.filter(({ to }) => to === first.to))
+  const total = events.filter(({ to }) => to === first.to).reduce((sum, event) => sum + event.total, 0)
+  const [from, to] = [nodeLabel(first.from), nodeLabel(first.to)]
+  const range = rangeOf(script, first)
+  const isCopy = isLeave && first.brings === 'copies'
+  const roles = rolesOf([[first.to], 'receiving'], [[first.from], 'owner, for now'], [holdersOf(script), 'replica'])
+  const atMs = Math.max(...events.map((event) => event.atMs))
+  const senders = new Map(events.map((event) => [event.to, event.from]))
+  const heading = total === 0 ? `No keys in ${range}` : `${plural(total, 'key')} in ${range}`
+  script.add({
+    id: 'migrate',
+    title: 'Keys migrate',
+    tally: plural(moved, 'key'),
+    what:
+      total === 0
+        ? `${from} has no keys in ${range} to copy to ${to}.`
+        : moved === 0
+          ? `${from} finds that ${to} already has the ${plural(total, 'key')} in ${range}.`
+          : `${from} copies ${plural(moved, 'key')} to ${to}.`,
+    why: isCopy
+      ? `Its successor is already a replica, so the new copies go to ${to}.`
+      : `${from} keeps serving the range until the copy is complete.`,
+    scene: keyScene(script, { heading, subject, owner: first.from, roles, atMs, senders }),
+    code: isLeave
+      ? code('leave', first.from, ['copy'])
+      : code('handOff', first.from, ['copy'], shareNote(script, total)),
+    calls: transferCalls(script, events)
+  })
+}
+
+/** Compares the keys that move with the expected number under `hash mod N`, where a key stays with probability 1 / N. */
+function shareNote(script: Script, total: number): string | undefined {
+  const { keys } = script.span.states[0]
+  const moved = Math.round(keys * (1 - 1 / script.live.length))
+  return total === 0 || moved <= total
+    ? undefined
+    : `Only ${count(total)} of ${plural(keys, 'key')} ${verb(total, 'change')} owner. With hash mod N, about ${count(moved)} would.`
+}
+
+/** The calls with which the old members of a range agreed on a view. */
+function agreementCalls(script: Script, view: ViewChange, proposer: Id): Call[] {
+  const isInTime = ({ startedMs }: Call): boolean => startedMs <= view.atMs
+  return unique([
+    ...script.calls(['prepare', 'accept'], (call) => call.from === proposer && isInTime(call)),
+    ...script.causeOf(view)
+  ])
+}
+
+/** Applies a view, with the changes of served ranges and of the subject's state that came with it. */
+function applyView(script: Script, view: ViewChange, subject: Id): void {
+  const served = script.all('served-changed', ({ seq }) => seq <= view.seq + 1)
+  script.apply([
+    view,
+    ...served,
+    ...script.all('node-state', ({ node, before }) => node === subject && before === 'joining')
+  ])
+}
+
+/** After a join or a leave, the range's members agree on its new owner. */
+export function switchStep(script: Script, subject: Id, view: ViewChange | undefined, previous: Id): void {
+  if (view === undefined) return
+  applyView(script, view, subject)
+  const members = view.members.filter((node) => node !== previous || previous !== subject)
+  const others = members.slice(1)
+  const former = unique([previous, ...holdersOf(script)]).filter((node) => !members.includes(node))
+  const range = rangeOf(script, view)
+  const roles = rolesOf(
+    [[view.node], 'owner'],
+    [others.includes(previous) ? [previous] : [], 'replica'],
+    [former.slice(0, former[0] === previous ? 1 : 0), 'ex-owner'],
+    [former, 'ex-replica'],
+    [others, 'replica']
+  )
+  script.add({
+    id: 'switch',
+    title: 'Ownership switches',
+    what: `${nodeLabel(view.node)} now owns ${range}, in place of ${nodeLabel(previous)}.`,
+    why:
+      others.length === 0
+        ? 'The switch is one atomic decision, so the range never has two owners.'
+        : `The replicas agreed on it, so the range never has two owners. ${nodesListed(others)} ${verb(others.length, 'hold')} copies.`,
+    // A former replica drops its copies a moment after the switch.
+    scene: keyScene(script, { heading: `Keys in ${range}`, subject, owner: view.node, roles, atMs: script.last.atMs }),
+    code: previous === subject ? code('leave', previous, ['switch']) : code('handOff', previous, ['switch']),
+    calls: agreementCalls(script, view, previous)
+  })
+}
+
+/** Another node serves the range of a node that is down, or the range stays without an owner. */
+export function takeOverStep(script: Script, subject: Id, view: ViewChange | undefined): void {
+  const lost = script.all('keys-lost', ({ node }) => node === subject).reduce((sum, event) => sum + event.keys, 0)
+  if (view === undefined) return script.span.isComplete ? waitStep(script, subject, lost) : undefined
+  applyView(script, view, subject)
+  const [heir, range] = [nodeLabel(view.node), rangeOf(script, view)]
+  const keys = script.keys?.keys ?? []
+  const isEmpty = view.lossy && !keys.some((key) => holdsAt(key, view.node, view.atMs))
+  const total = script.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
+  const roles = rolesOf(
+    [[view.node], 'new owner'],
+    [[subject], ''],
+    [view.members, 'replica'],
+    [holdersOf(script), 'replica']
+  )
+  const routine: Code = code('takeOver', view.node, [isEmpty ? 'empty' : 'replica'])
+  script.add({
+    id: 'take-over',
+    title: isEmpty ? (total > 0 ? 'Its keys are lost' : 'The successor takes over') : 'A replica takes over',
+    tally: plural(total, 'key'),
+    what:
+      isEmpty && total > 0
+        ? `${heir} takes over ${range}, but ${verb(total, `its ${count(total)} keys are`, 'its only key is')} lost.`
+        : `${heir} takes over ${range}, which has ${plural(total, 'key')}.`,
+    why: isEmpty
+      ? total > 0
+        ? 'No live node has a copy. Chord repairs pointers; only replication saves data.'
+        : 'The range was empty, so nothing is lost.'
+      : lost > 0
+        ? `The newest writes of ${plural(lost, 'key')} were only on ${nodeLabel(subject)}.`
+        : 'It was already a replica, so it does not wait for any data.',
+    scene: keyScene(script, {
+      heading: `Keys in ${range}`,
+      subject,
+      owner: view.node,
+      roles,
+      atMs: takeOverMs(script, view)
+    }),
+    code: routine,
+    calls: agreementCalls(script, view, view.node)
+  })
+}
+
+/** The takeover and the copying of new replicas overlap. The takeover is shown first, without the new replicas. */
+const takeOverMs = (script: Script, view: ViewChange): number =>
+  Math.min(view.atMs, ...script.all('transfer', ({ phase }) => phase === 'started').map(({ atMs }) => atMs))
+
+function waitStep(script: Script, subject: Id, lost: number): void {
+  if (script.ring.get(subject)?.state !== 'hung' || script.keys === null || script.all('peer-dead').length === 0) return
+  const range = rangeOf(script, script.keys)
+  const roles = rolesOf(
+    [[subject], ''],
+    [holdersOf(script), 'replica'],
+    [script.neighboursOf(subject).slice(1), 'waiting']
+  )
+  script.add({
+    id: 'take-over',
+    title: 'Its range waits',
+    tally: plural(script.keys.total, 'key'),
+    what: `No node has taken over ${range}${lost > 0 ? `, so ${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach` : ''}.`,
+    why: `${nodeLabel(subject)} may still be alive, and a takeover needs a majority of the range's replicas.`,
+    scene: keyScene(script, { heading: `Keys in ${range}`, subject, owner: null, roles, atMs: script.last.atMs }),
+    code: code('takeOver', null, ['wait'])
+  })
+}
+
+/** Owners replace the replicas that were on a node that is down. */
+export function restoreStep(script: Script, subject: Id): void {
+  const events = transfers(script, ({ moved, from }) => moved > 0 && from !== subject)
+  if (events.length === 0) return
+  script.apply(events)
+  const own = events.filter(({ start, end }) => inArc(start, subject, end))
+  const owner = viewOver(script, subject, (node) => node !== subject)?.node ?? null
+  const senders = new Map(own.map(({ to, from }) => [to, from]))
+  const roles = rolesOf(
+    [owner === null ? [] : [owner], 'owner'],
+    [[...senders.keys()], 'new replica'],
+    [holdersOf(script).filter((id) => id !== subject), 'replica']
+  )
+  const atMs = Math.max(...events.map((event) => event.atMs))
+  const copies = plural(movedBy(events), 'new copy', 'new copies')
+  const owners = unique(events.map(({ from }) => from))
+  const [sample] = own
+  script.add({
+    id: 'restore',
+    title: 'Copies are restored',
+    tally: plural(movedBy(events), 'copy', 'copies'),
+    what: `${nodesListed(owners)} ${verb(owners.length, 'make')} ${copies}.`,
+    why: `Every range that had a replica on ${nodeLabel(subject)} gets one on another node, before the next failure.`,
+    scene:
+      sample === undefined
+        ? { marked: events.flatMap(({ from, to }) => [from, to]), text: [copies, ...transferLines(events)] }
+        : keyScene(script, {
+            heading: `Keys in ${rangeOf(script, sample)}`,
+            subject: null,
+            owner,
+            roles,
+            atMs,
+            senders
+          }),
+    code: code('replicate', sample?.from ?? null, ['copy']),
+    calls: transferCalls(script, events)
+  })
+}
+
+/** One line for each of the largest transfers. */
+export const transferLines = (events: readonly Transfer[]): string[] =>
+  [...events]
+    .sort((a, b) => b.moved - a.moved)
+    .slice(0, 4)
+    .map(({ from, to, moved }) => `${nodeLabel(from)} → ${nodeLabel(to)}: ${plural(moved, 'key')}`)

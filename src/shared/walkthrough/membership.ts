@@ -1,0 +1,182 @@
+/** The steps of a join, a crash, a leave, a hang and a resume. */
+import { type Id, idLabel, inArc, nodeLabel } from '../ids'
+import { plural } from '../util/words'
+import { pointerScene, successorList } from './close-ups'
+import { migrateStep, restoreStep, switchStep, takeOverStep, transfers, viewOver } from './key-steps'
+import {
+  catchUpStep,
+  detectStep,
+  fallBackStep,
+  headChanges,
+  notifyStep,
+  stabilizeStep,
+  summaryStep
+} from './pointer-steps'
+import { code } from './pseudocode'
+import type { Script } from './script'
+import type { EventOf, NodeSubject } from './types'
+import { nodesListed } from './words'
+
+/** Adds the steps of a change to one node's membership. */
+export function membershipSteps(script: Script, { kind, node, seq }: NodeSubject): void {
+  script.apply(script.all('node-state', (event) => event.seq === seq))
+  if (kind === 'join') joinSteps(script, node)
+  else if (kind === 'resume') resumeSteps(script, node)
+  else if (kind === 'leave') leaveSteps(script, node)
+  else failureSteps(script, node, kind)
+}
+
+function joinSteps(script: Script, node: Id): void {
+  const list = script.all('successors-changed', (event) => event.node === node && event.cause === 'join')[0]
+  const pred = script.all('predecessor-changed', (event) => event.node === node && event.cause === 'join')[0]
+  if (list === undefined || pred === undefined) return
+  const nodes = [pred.after, node, list.after[0] as Id]
+  const [before, me, after] = nodes.map(nodeLabel)
+  const lookups = script.calls(['route'], (call) => call.from === node && call.startedMs <= list.atMs)
+  const last = lookups.at(-1)
+  script.add({
+    id: 'find',
+    title: 'Find the position',
+    what: `${me} looks up its own id, and finds its place ${before === after ? `next to ${before}` : `between ${before} and ${after}`}.`,
+    why: 'A new node needs to know only one member of the ring. No node points to it yet.',
+    ...(last === undefined ? {} : { atMs: last.atMs }),
+    scene: pointerScene(script, { nodes, subject: node, message: last }),
+    code: code(
+      'join',
+      node,
+      ['find'],
+      last === undefined ? undefined : `It queried ${nodesListed(lookups.map(({ to }) => to))} for ${idLabel(node)}.`
+    ),
+    calls: lookups
+  })
+  script.apply([
+    list,
+    pred,
+    ...script.all('node-state', (event) => event.node === node && event.after === 'joining').slice(0, 1)
+  ])
+  const calls = script.causeOf(list)
+  script.add({
+    id: 'copy-list',
+    title: 'Copy the successor list',
+    what: `${me} takes ${after} as its successor, and ${before} as its predecessor.`,
+    why: `It copies the successor list of ${before}. So far, only its own pointers have changed.`,
+    scene: pointerScene(script, {
+      nodes,
+      subject: node,
+      changes: [list, pred],
+      message: calls[0],
+      list: successorList(script, node, list.before)
+    }),
+    code: code('join', node, ['copy']),
+    calls
+  })
+  arrivalSteps(script, node, [list, pred])
+}
+
+function resumeSteps(script: Script, node: Id): void {
+  const [before, after] = script.neighboursOf(node)
+  const wasDropped = script.ring.get(before)?.successors[0] !== node
+  script.add({
+    id: 'resume',
+    title: 'It answers again',
+    what: `${nodeLabel(node)} answers again, and still has its keys.`,
+    why: wasDropped
+      ? 'The ring has closed without it, so it returns much as a new node would.'
+      : `${nodeLabel(before)} still points to it.`,
+    scene: pointerScene(script, { nodes: [before, node, after], subject: node }),
+    code: null
+  })
+  script.apply(script.all('successors-changed', (event) => event.node === node))
+  arrivalSteps(script, node, [])
+}
+
+/** The ring takes in a node that already has pointers. `own` are the events that set them. */
+function arrivalSteps(script: Script, node: Id, own: EventOf<'successors-changed' | 'predecessor-changed'>[]): void {
+  const notified = script.all(
+    'predecessor-changed',
+    (event) => event.after === node && event.node !== node && event.cause === 'notify'
+  )[0]
+  const [adopted] = headChanges(
+    script,
+    (event) => event.after[0] === node && event.node !== node && event.cause === 'stabilize'
+  )
+  notifyStep(script, notified, node)
+  stabilizeStep(script, adopted, node)
+  const handOffs = transfers(script, ({ to, end, cause }) => to === node && end === node && cause === 'join').slice(
+    0,
+    1
+  )
+  migrateStep(script, node, handOffs)
+  const view = viewOver(script, node, (owner) => owner === node)
+  const previous = handOffs[0]?.from ?? ownerBefore(script, node)
+  if (previous !== undefined) switchStep(script, node, view, previous)
+  catchUpStep(script, node)
+  summaryStep(script, node, [...own, notified, adopted], previous === undefined ? null : (view?.node ?? null))
+}
+
+/** The other node that served the position `id` at the start. */
+const ownerBefore = (script: Script, id: Id): Id | undefined =>
+  [...script.span.ring.values()].find(
+    (node) =>
+      node.id !== id && node.state === 'running' && node.servedFrom !== null && inArc(node.servedFrom, id, node.id)
+  )?.id
+
+function failureSteps(script: Script, node: Id, kind: 'crash' | 'hang'): void {
+  const [before, after] = script.neighboursOf(node)
+  const pointers = script.live.filter((id) => script.ring.get(id)?.successors.includes(node) === true).length
+  script.add({
+    id: 'fail',
+    title: kind === 'crash' ? 'The node crashes' : 'The node hangs',
+    what: `${nodeLabel(node)} ${kind === 'crash' ? 'crashes without warning' : 'hangs: it accepts connections, but answers nothing'}.`,
+    why:
+      script.live.length === 0
+        ? 'It was the last node.'
+        : `It is still in ${plural(pointers, 'successor list')}, and no node knows yet.`,
+    scene: pointerScene(script, { nodes: script.live.length === 0 ? [node] : [before, node, after], subject: node }),
+    code: null
+  })
+  detectStep(script, node)
+  const [dropped, notified] = linkUpSteps(script, node)
+  const view = viewOver(script, node, (owner) => owner !== node)
+  takeOverStep(script, node, view)
+  restoreStep(script, node)
+  catchUpStep(script, null)
+  summaryStep(script, node, [dropped, notified], view?.node ?? null)
+}
+
+/** The neighbours of a node that is gone point to each other. Returns the two events. */
+function linkUpSteps(script: Script, node: Id): (EventOf<'successors-changed' | 'predecessor-changed'> | undefined)[] {
+  const [dropped] = headChanges(
+    script,
+    (event) => event.before[0] === node && !event.after.includes(node) && script.isUp(event.node)
+  )
+  const notified = script.all('predecessor-changed', (event) => event.before === node && event.cause === 'notify')[0]
+  fallBackStep(script, dropped, node)
+  notifyStep(script, notified, node)
+  return [dropped, notified]
+}
+
+function leaveSteps(script: Script, node: Id): void {
+  const [before, after] = script.neighboursOf(node)
+  const keys = script.keys?.total ?? script.ring.get(node)?.keys ?? 0
+  script.add({
+    id: 'leave',
+    title: 'The node prepares to leave',
+    what: `${nodeLabel(node)} is about to leave. It owns ${plural(keys, 'key')}.`,
+    why: 'Unlike a node that crashes, it hands over its range first, and then tells its neighbours.',
+    scene: pointerScene(script, { nodes: before === node ? [node] : [before, node, after], subject: node }),
+    code: code('leave', node, []),
+    calls: script.calls(['retire'], ({ from }) => from === node)
+  })
+  migrateStep(
+    script,
+    node,
+    transfers(script, ({ from, cause }) => from === node && cause === 'leave')
+  )
+  const view = viewOver(script, node, (owner) => owner !== node)
+  switchStep(script, node, view, node)
+  script.apply(script.all('node-state', (event) => event.node === node && event.before === 'leaving'))
+  const [dropped, notified] = linkUpSteps(script, node)
+  catchUpStep(script, null)
+  summaryStep(script, node, [dropped, notified], view?.node ?? null)
+}

@@ -1,0 +1,129 @@
+/** Pseudocode of the lab's protocol, as src/main/chord implements it. At most 8 lines of 39 characters each. */
+import type { Id } from '../ids'
+import type { Code } from './types'
+
+/** A `#name` at the end of a line is its label, by which a step marks it. */
+export const PSEUDOCODE = {
+  join: `join(contact):
+  p = node before my id, by lookup #find
+  list = p.neighbours().successors #copy
+  if I am not between p and list[0]:
+    start over
+  successors = list #copy
+  pred = p #copy`,
+  stabilize: `stabilize():
+  s = successors[0]
+  if s is down: drop s, start over #drop
+  p, list = s.neighbours() #query
+  successors = [s, ...list] #list
+  if p is between me and s: #adopt
+    successors = [p, ...p's list] #adopt
+  notify successors[0]`,
+  notify: `on notify(sender):
+  if sender is between pred and me #closer
+     or pred is down: #down
+    pred = sender #closer #down`,
+  handOff: `when pred changes from old to new:
+  copy the keys in (old, new] to new #copy
+  keep serving them meanwhile #copy
+  agree on the next replica set #switch
+  redirect requests for them to new #switch`,
+  catchUp: `when my successor list changes:
+  send it to pred, which stabilizes #list
+fix_fingers():
+  for each i:
+    finger[i] = owner of (me + 2^i) #fingers`,
+  detect: `when a link to n breaks or times out:
+  probe n #probe
+  if n refuses the connection: #refused
+    n is dead #refused
+  if n stays silent: #silent
+    n is down, but it may return #silent`,
+  takeOver: `when the owner of a range is down:
+  if I am its first live replica: #replica
+    agree on the next replica set #replica
+    serve the range #replica
+  if every replica is proven dead: #empty
+    the next node serves it, empty #empty
+  otherwise wait #wait`,
+  replicate: `while my range has too few replicas:
+  n = my nearest successor without one #copy
+  copy the range to n #copy
+  agree on a replica set with n`,
+  leave: `leave():
+  ask other owners to replace me #copy
+  copy my keys to the next replicas #copy
+  agree on a replica set without me #switch
+  send leaving to my neighbours #announce
+  stop`,
+  route: `route(id):
+  if id is in (pred, me]: return me #self
+  if my successors show its owner: #owner
+    return that owner #owner
+  n = my closest known node before id #closer
+  continue at n #closer
+  if n is silent: try the next best #retry`,
+  request: `request(key):
+  id = hash(key) #hash
+  owner = route(id) #route
+  reply = send the request to owner #send
+  if it redirects or fails: try again #retry
+  return reply #reply`,
+  write: `on write(key, value):
+  if I do not serve key: redirect
+  store it with a new version #store
+  send it to the other replicas #replicate
+  wait until enough of them have it #replicate
+  acknowledge #store`,
+  read: `on read(key):
+  if I do not serve key: redirect
+  check with the other replicas #confirm
+    that I still own it #confirm
+  return my record #reply`,
+  quorum: `on write(key, value):
+  send it to the key's replicas
+  if enough of them answer: #count
+    acknowledge
+  else: fail`,
+  merge: `every few rounds:
+  probe the nodes that I gave up on #probe
+  if one answers but my ring lacks it:
+    s = owner of my id in its ring #merge
+    adopt s if it is closer #merge
+    notify s #merge`,
+  reconcile: `before a node joins a replica set:
+  compare hash trees with it #compare
+  copy the records that differ #copy
+  keep the newer version of each #copy`,
+  election: `when the leader is silent too long: #timeout
+  ask for pre-votes #pre-vote
+  if a majority would vote for me:
+    term += 1, vote for myself #request
+    send RequestVote to all #request
+  if a majority votes for me: #leader
+    become the leader #leader`,
+  append: `on a command, as the leader:
+  append it to my log #append
+  send AppendEntries to all #send
+  if a majority stores it, and #commit
+     it is from my term: #commit
+    advance the commit index #commit
+    apply it, and reply`,
+  follow: `on AppendEntries(previous, entries):
+  if my log lacks previous: refuse
+  if an entry conflicts with mine: #conflict
+    discard mine and all after it #conflict
+  store the entries #store`
+} as const
+
+/** A routine as `actor` ran it, with the lines marked that carry one of `labels`. */
+export function code(
+  routine: keyof typeof PSEUDOCODE,
+  actor: Id | null,
+  labels: readonly string[],
+  note?: string
+): Code {
+  const rows = PSEUDOCODE[routine].split('\n').map((line) => line.split(' #'))
+  const marked = rows.flatMap(([, ...own], index) => (own.some((label) => labels.includes(label)) ? [index] : []))
+  return { actor, lines: rows.map(([line = '']) => line), marked, ...(note === undefined ? {} : { note }) }
+}

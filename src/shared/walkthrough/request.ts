@@ -1,0 +1,192 @@
+/** The steps of a get, a put, a delete or a lookup: the hash, one step per hop, the replicas, and the answer. */
+import { arcLabel, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ids'
+import { keyText } from '../key-text'
+import type { Hop, LookupView } from '../model'
+import { plural, shortTime } from '../util/words'
+import { keyScene } from './close-ups'
+import { code } from './pseudocode'
+import type { Draft, Script } from './script'
+import type { Call, Scene } from './types'
+import { nodesListed, unique, verb } from './words'
+
+/** A request that is retried while the ring heals can have dozens of hops. */
+const MAX_HOP_STEPS = 8
+
+/** The request in a few words: "N8 looks up K54". */
+export function requestTitle({ op, origin, key, target }: LookupView): string {
+  const action = { lookup: 'looks up', get: 'gets', put: 'puts', delete: 'deletes' }[op]
+  return `${nodeLabel(origin)} ${action} ${key === null ? keyLabel(target) : keyText(key)}`
+}
+
+/** Adds the steps of a request. */
+export function requestSteps(script: Script, lookup: LookupView): void {
+  const { origin, target, key, path } = lookup
+  const calls = script.span.calls.filter(({ trace }) => trace !== undefined && trace === lookup.trace)
+  script.add({
+    id: 'hash',
+    title: key === null ? 'Find the id' : 'Hash the key',
+    what:
+      key === null
+        ? `${nodeLabel(origin)} looks for the owner of ${keyLabel(target)}.`
+        : `${nodeLabel(origin)} hashes ${keyText(key)} to position ${idLabel(target)}.`,
+    why: 'The owner is the first node at or after that position, clockwise.',
+    scene: routeScene(lookup, 0),
+    code: code('request', origin, [key === null ? 'route' : 'hash'])
+  })
+  const unused = calls.filter(({ from }) => from === origin)
+  let atMs = lookup.atMs
+  path.slice(0, MAX_HOP_STEPS).forEach((hop, index) => {
+    const at = unused.findIndex(({ to }) => to === hop.to)
+    const own = at < 0 ? [] : unused.splice(at, 1)
+    atMs = own[0]?.atMs ?? atMs + hop.tookMs
+    const isRouting = hop.via === 'finger' || hop.via === 'successor'
+    const fingers = { node: hop.from, chosen: hop.exponent ?? null }
+    const scene = { ...routeScene(lookup, index + 1), ...(isRouting ? { fingers } : {}) }
+    script.add({ id: `hop-${index + 1}`, ...hopWords(script, lookup, hop, index), atMs, scene, calls: own })
+  })
+  if (lookup.ok && lookup.owner !== null && lookup.op !== 'lookup') replicaStep(script, lookup, lookup.owner, calls)
+  script.add({
+    id: 'answer',
+    ...answerWords(lookup),
+    atMs: lookup.atMs + lookup.tookMs,
+    scene: routeScene(lookup, Infinity)
+  })
+}
+
+/** The first `hops` hops. The owner is marked only once the path has reached it. */
+function routeScene(lookup: LookupView, hops: number): Scene {
+  const path = lookup.path.slice(0, hops)
+  const isFound = hops === Infinity || path.at(-1)?.via === 'owner'
+  const route = { ...lookup, path, owner: isFound ? lookup.owner : null }
+  return { marked: [lookup.origin, ...path.map(({ to }) => to)], route }
+}
+
+type Words = Pick<Draft, 'title' | 'what' | 'why' | 'code'>
+
+function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): Words {
+  const { origin, target, op } = lookup
+  const [me, from, to, id] = [nodeLabel(origin), nodeLabel(hop.from), nodeLabel(hop.to), keyLabel(target)]
+  if (!hop.ok)
+    return {
+      title: `${to} does not answer`,
+      what: `${me} calls ${to}, ${hop.end === 'gone' ? 'but cannot connect' : `but gets no answer in ${shortTime(hop.tookMs)}`}.`,
+      why: `The pointer of ${from} leads nowhere for now, so the request needs another route.`,
+      code: code('request', origin, ['retry'])
+    }
+  if (hop.via === 'predecessor')
+    return {
+      title: `Redirect to ${to}`,
+      what: `${from} does not serve ${id}, and redirects ${me} to ${to}.`,
+      why: 'Pointers can lag behind ownership. A redirect costs a hop, but never gives a wrong answer.',
+      code: code('request', origin, ['retry'])
+    }
+  if (hop.via === 'owner') {
+    const isFinal = index === lookup.path.length - 1 && lookup.predecessor !== null
+    const range = isFinal ? `: ${idLabel(target)} is in ${arcLabel(lookup.predecessor as Id, hop.to)}` : ''
+    return {
+      title: 'Call the owner',
+      what: `${from} names ${to} as the owner${range}.`,
+      why: `It knows ${to} as a successor. ${me} ${op === 'lookup' ? 'checks that it is alive' : `sends the ${op} straight there`}.`,
+      code: code('route', hop.from, ['owner'])
+    }
+  }
+  const space = idSpace(script.last.settings.bits)
+  const [left, after] = [distance(space, hop.from, target), distance(space, hop.to, target)]
+  const share = (steps: bigint): string => `${(Number((steps * 1000n) / space.size) / 10).toFixed(1)} %`
+  const pointer = hop.via === 'finger' ? 'its last finger' : 'the last entry of its successor list'
+  return {
+    title: `Hop ${index + 1}: ${to}`,
+    what: `${from} chooses ${to}, ${pointer} before ${id}.`,
+    why: isDecimal(target)
+      ? `The distance left falls from ${left} to ${after}.`
+      : `The distance left falls from ${share(left)} of the ring to ${share(after)}.`,
+    code: code(
+      'route',
+      hop.from,
+      ['closer'],
+      hop.from === origin ? undefined : `${from} only names the next node. ${me} makes every call.`
+    )
+  }
+}
+
+function replicaStep(script: Script, lookup: LookupView, owner: Id, traced: readonly Call[]): void {
+  const { op, copies } = lookup
+  const [key] = script.keys?.keys ?? []
+  const endMs = lookup.atMs + lookup.tookMs
+  const written = (key?.changes ?? []).filter(({ did, atMs }) => did !== 'dropped' && atMs >= lookup.atMs)
+  const version = written.find(({ atMs }) => atMs <= endMs)?.version
+  const writers = op === 'get' ? [] : unique(written.filter((one) => one.version === version).map(({ node }) => node))
+  const replicas = unique([...writers, ...(key?.holders ?? [])]).filter((node) => node !== owner)
+  const sent =
+    op === 'get'
+      ? []
+      : script.calls(
+          ['replicate'],
+          ({ from, to, startedMs }) => from === owner && replicas.includes(to) && startedMs <= endMs
+        )
+  const calls = unique([...traced.filter(({ from, method }) => from === owner && method === 'confirm'), ...sent])
+  const me = nodeLabel(owner)
+  const roles = new Map([[owner, 'owner'], ...replicas.map((node) => [node, 'replica'] as const)])
+  const senders = new Map(writers.filter((node) => node !== owner).map((node) => [node, owner]))
+  const atMs =
+    op === 'get'
+      ? lookup.atMs
+      : Math.max(endMs, ...written.filter((one) => one.version === version).map((one) => one.atMs))
+  const heading = op === 'delete' ? 'A tombstone replaces the value' : ''
+  const scene = keyScene(script, { heading, subject: owner, owner, roles, atMs, senders })
+  const common = {
+    id: 'replicas',
+    title: replicas.length === 0 ? 'At the owner' : 'The owner and its replicas',
+    atMs: endMs,
+    scene,
+    calls
+  }
+  if (op === 'get') {
+    const checked = unique(calls.map(({ to }) => to))
+    return script.add({
+      ...common,
+      what:
+        checked.length === 0
+          ? `${me} reads the key from its own store.`
+          : `${me} checks with ${nodesListed(checked)} that it still owns the key, and reads it.`,
+      why:
+        checked.length === 0
+          ? 'Every write goes through the owner, so the owner has the newest value.'
+          : 'An owner that has been replaced could otherwise return an old value.',
+      code: code('read', owner, checked.length === 0 ? ['reply'] : ['confirm', 'reply'])
+    })
+  }
+  const stored = `${me} stores ${op === 'put' ? 'the value' : 'a tombstone'}`
+  script.add({
+    ...common,
+    what: senders.size === 0 ? `${stored}.` : `${stored}, and copies it to ${nodesListed(senders.keys())}.`,
+    why:
+      copies === undefined
+        ? 'This ring keeps one copy of each key, so a crash of the owner loses it.'
+        : `It acknowledges the write when ${copies.held} of ${copies.of} replicas ${verb(copies.held, 'have', 'has')} it.`,
+    code: code('write', owner, copies === undefined ? ['store'] : ['store', 'replicate'])
+  })
+}
+
+function answerWords(lookup: LookupView): Words {
+  const { origin, owner, op, ok, result, path, stopped, tookMs, target } = lookup
+  const cost = `${plural(path.length, 'call')} by ${nodeLabel(origin)} and ${shortTime(tookMs)}`
+  if (!ok || owner === null)
+    return {
+      title: 'The request fails',
+      what: `The ${op} fails after ${cost}.`,
+      why: stopped?.why ?? result,
+      code: code('request', origin, ['retry'])
+    }
+  const outcome =
+    op === 'lookup' ? `${nodeLabel(owner)} owns ${keyLabel(target)}` : `${nodeLabel(owner)} replies “${result}”`
+  return {
+    title: 'The answer',
+    what: `${outcome}.`,
+    why:
+      path.length === 0
+        ? `${nodeLabel(origin)} knew that without calling another node.`
+        : `That took ${cost}. No node had to know the whole ring.`,
+    code: code('request', origin, ['reply'])
+  }
+}

@@ -1,0 +1,101 @@
+/** Collects the steps of a walkthrough, and tracks the ring as the events of each step are applied. */
+import type { Recorded } from '../events'
+import { idealNeighbours } from '../ideal-ring'
+import type { Id } from '../ids'
+import { inRingOrder } from '../lab-state'
+import { type LabState, LIVE_STATES } from '../model'
+import { plural } from '../util/words'
+import { replayed, type Ring } from './replay'
+import type { KeySample, Span } from './span'
+import type { Call, EventOf, Step } from './types'
+
+/** A step as its author gives it. The tally defaults to the number of calls. */
+export type Draft = Omit<Step, 'nodes' | 'atMs' | 'tally' | 'calls'> & Partial<Pick<Step, 'atMs' | 'tally' | 'calls'>>
+
+export class Script {
+  readonly span: Span
+  readonly keys: KeySample | null
+  readonly steps: Step[] = []
+  /** The ring after the events applied so far. */
+  ring: Ring
+  readonly #applied = new Set<Recorded>()
+  readonly #subjects: ReadonlySet<Id>
+  #atMs: number
+
+  /** Steps apply the state changes of `subjects` themselves. Those of other nodes are applied as time passes. */
+  constructor(span: Span, keys: KeySample | null, atMs: number, subjects: readonly Id[] = []) {
+    this.span = span
+    this.keys = keys
+    this.ring = span.ring
+    this.#atMs = atMs
+    this.#subjects = new Set(subjects)
+  }
+
+  /** The last whole state of the span. */
+  get last(): LabState {
+    return this.span.states.at(-1) as LabState
+  }
+
+  /** The span's events of one type that satisfy `fits`. */
+  all<T extends Recorded['type']>(type: T, fits: (event: EventOf<T>) => boolean = () => true): EventOf<T>[] {
+    return this.span.events.filter((event): event is EventOf<T> => event.type === type && fits(event as EventOf<T>))
+  }
+
+  /** The calls with one of these methods that satisfy `fits`. */
+  calls(methods: readonly string[], fits: (call: Call) => boolean): Call[] {
+    return this.span.calls.filter((call) => methods.includes(call.method) && fits(call))
+  }
+
+  /** The call that caused an event, if it was recorded. */
+  causeOf({ by }: Recorded): Call[] {
+    return by === undefined || by.rpc === 0 ? [] : this.span.calls.filter(({ rpc }) => rpc === by.rpc)
+  }
+
+  /** The events that no step has applied yet. */
+  get pending(): Recorded[] {
+    return this.span.events.filter((event) => !this.#applied.has(event))
+  }
+
+  /** Applies the events of the next step. Steps are ordered by cause, so concurrent events may belong to later ones. */
+  apply(events: readonly Recorded[]): void {
+    if (events.length === 0) return
+    const lastSeq = events.reduce((last, { seq }) => Math.max(last, seq), 0)
+    this.#atMs = events.reduce((last, { atMs }) => Math.max(last, atMs), 0)
+    const isOutside = ({ node, after }: EventOf<'node-state'>): boolean =>
+      !this.#subjects.has(node) || after === 'crashed'
+    for (const event of [...events, ...this.all('node-state', (one) => one.seq < lastSeq && isOutside(one))])
+      this.#applied.add(event)
+    this.ring = replayed(
+      this.span.ring,
+      this.span.events.filter((event) => this.#applied.has(event))
+    )
+  }
+
+  add({ calls = [], ...draft }: Draft): void {
+    const tally = calls.length === 0 ? '' : plural(calls.length, 'call')
+    this.steps.push({ atMs: this.#atMs, tally, calls, ...draft, nodes: inRingOrder(this.ring.values()) })
+  }
+
+  /** Whether a node answers at this step. The lab does not know the state of a foreign node. */
+  isUp(id: Id): boolean {
+    const state = this.ring.get(id)?.state
+    if (state === undefined) return this.#foreign.includes(id)
+    return state === 'starting' || LIVE_STATES.includes(state)
+  }
+
+  get #foreign(): Id[] {
+    return (this.last.health.strangers ?? []).map(({ id }) => id)
+  }
+
+  /** The members of the ring at this step, in ring order. */
+  get live(): Id[] {
+    const nodes = [...this.ring.values()].filter(({ state }) => LIVE_STATES.includes(state))
+    return [...nodes.map(({ id }) => id), ...this.#foreign].sort()
+  }
+
+  /** The live nodes on either side of a position. */
+  neighboursOf(id: Id): [Id, Id] {
+    const { predecessor, successors } = idealNeighbours(this.live, id, 1)
+    return [predecessor, successors[0] ?? id]
+  }
+}

@@ -1,0 +1,183 @@
+/** Cuts the part of a recording that belongs to one subject: from its first event until the ring is at rest again. */
+import type { Batch } from '../api/stream'
+import type { Recorded } from '../events'
+import { type Id, inArc } from '../ids'
+import { foldBatch } from '../lab-state'
+import { type LabState, LIVE_STATES } from '../model'
+import type { KeyChange } from '../recording/types'
+import { replayed, type Ring } from './replay'
+import { isNodeSubject, isReset, kindOf, MAX_SPAN_MS } from './subjects'
+import type { Call, NodeSubject, Subject } from './types'
+
+/** A key, the nodes that held it when the subject began, and the later changes to its replicas. */
+export interface SampleKey {
+  readonly key: string
+  readonly id: Id
+  readonly holders: readonly Id[]
+  readonly changes: readonly KeyChange[]
+}
+
+/** The first few of `total` keys in (start, end]. */
+export interface KeySample {
+  readonly start: Id
+  readonly end: Id
+  readonly total: number
+  readonly keys: readonly SampleKey[]
+}
+
+/** A state from before a subject, and the batches that follow it. `isFinal`: the recording will not grow. */
+export interface Excerpt {
+  readonly state: LabState
+  readonly batches: readonly Batch[]
+  readonly isFinal: boolean
+  /** The subject's keys; null if it has none, or if the recording lacks them. */
+  readonly keys: KeySample | null
+}
+
+export interface Span {
+  /** The nodes just before the subject. */
+  readonly ring: Ring
+  /** The last whole state before the subject, then the state after each batch. */
+  readonly states: readonly [LabState, ...LabState[]]
+  readonly events: readonly Recorded[]
+  readonly calls: readonly Call[]
+  /** Calls that were made but are not in the recording. */
+  readonly missingCalls: number
+  readonly isComplete: boolean
+}
+
+/** A span ends when nothing has changed for this long after the ring came to rest. */
+const QUIET_MS = 700
+/** After this long without a change, a ring that is not at rest is taken to be stuck. */
+const STUCK_MS = 12_000
+
+const CHANGES: ReadonlySet<Recorded['type']> = new Set([
+  'node-state',
+  'successors-changed',
+  'predecessor-changed',
+  'view-changed',
+  'served-changed',
+  'transfer'
+])
+
+/** The membership changes that a subject consists of. */
+export const partsOf = (subject: Subject): readonly NodeSubject[] =>
+  subject.kind === 'many' ? subject.parts : isNodeSubject(subject) ? [subject] : []
+
+/** Cuts the subject's span from an excerpt. */
+export function spanOf(subject: Subject, excerpt: Pick<Excerpt, 'state' | 'batches' | 'isFinal'>): Span {
+  const isEarlier = ({ seq, atMs }: Recorded): boolean => seq < subject.seq && atMs <= subject.atMs
+  let state = excerpt.state
+  const earlier = excerpt.batches.flatMap(({ events }) => events).filter(isEarlier)
+  const ring = replayed(new Map(state.nodes.map((node) => [node.id, node])), earlier)
+  const states: [LabState, ...LabState[]] = [state]
+  const events: Recorded[] = []
+  const progress = new Progress(subject)
+  let missingCalls = 0
+  for (const batch of excerpt.batches) {
+    state = foldBatch(state, batch)
+    if (batch.lastSeq < subject.seq && batch.atMs <= subject.atMs) {
+      states[0] = state
+      continue
+    }
+    for (const event of batch.events) if (!isEarlier(event) && progress.accepts(event)) events.push(event)
+    if (progress.isOver) break
+    missingCalls += Math.max(0, batch.rpcs - batch.events.filter(({ type }) => type === 'rpc').length)
+    states.push(state)
+    progress.update(state)
+  }
+  const calls = events.filter((event) => event.type === 'rpc').sort((a, b) => a.startedMs - b.startedMs)
+  return { ring, states, events, calls, missingCalls, isComplete: progress.isOver || excerpt.isFinal }
+}
+
+/** Follows a subject through events and states, and decides where it ends. */
+class Progress {
+  readonly #subject: Subject
+  readonly #parts: readonly NodeSubject[]
+  readonly #lastSeq: number
+  #changedMs: number
+  #isRepaired = false
+  #ignored: ReadonlySet<Id> = new Set()
+  isOver = false
+
+  constructor(subject: Subject) {
+    this.#subject = subject
+    this.#parts = partsOf(subject)
+    this.#lastSeq = 'event' in subject ? subject.event.seq : Math.max(subject.seq, ...this.#parts.map(({ seq }) => seq))
+    this.#changedMs = subject.atMs
+  }
+
+  /** Whether the event still belongs to the span. */
+  accepts(event: Recorded): boolean {
+    this.isOver ||= event.seq > this.#lastSeq && this.#ends(event)
+    const actor = 'node' in event ? event.node : event.type === 'transfer' ? event.from : ''
+    const isFailure = event.type === 'transfer' && event.phase !== 'committed'
+    const isChange = CHANGES.has(event.type) && !isFailure && !this.#ignored.has(actor)
+    if (event.seq <= this.#lastSeq || (isChange && !this.#isRequest)) this.#changedMs = event.atMs
+    return !this.isOver
+  }
+
+  get #isRequest(): boolean {
+    return this.#subject.kind === 'request' || 'event' in this.#subject
+  }
+
+  #ends(event: Recorded): boolean {
+    if (isReset(event)) return true
+    const { kind } = this.#subject
+    if (event.type === 'health-changed' && (kind === 'partition' || kind === 'heal'))
+      return (event.sides === undefined) === (kind === 'partition')
+    if (event.type === 'fault') return this.#isRepaired && event.phase === 'began'
+    if (event.type !== 'node-state') return false
+    const isOwn = this.#parts.some(({ node }) => node === event.node)
+    const isBack = event.after === 'starting' || event.before === 'hung'
+    return isOwn ? isBack : this.#isRepaired && (event.after === 'starting' || kindOf(event) !== null)
+  }
+
+  update(state: LabState): void {
+    if (state.seq < this.#lastSeq) return
+    // A hung or isolated node keeps changing its pointers, with no effect on the others.
+    const isolated = (state.health.sides ?? []).flatMap(({ nodes }) => (nodes.length === 1 ? nodes : []))
+    this.#ignored = new Set([...state.nodes.filter((node) => node.state === 'hung').map(({ id }) => id), ...isolated])
+    this.#isRepaired = this.#isRequest || isRepaired(state, this.#parts)
+    const quietMs = state.atMs - this.#changedMs
+    const isAtRest = this.#isRequest || (this.#isRepaired && isSettled(state, this.#parts))
+    const isStuck = quietMs > STUCK_MS && !state.clock.paused && state.held.length === 0
+    const isLong = state.atMs - this.#subject.atMs > MAX_SPAN_MS
+    this.isOver = (isAtRest && quietMs > QUIET_MS) || isStuck || isLong || state.health.live === 0
+  }
+}
+
+/** Whether the nodes of `parts` have finished, and every successor and predecessor is right. */
+function isRepaired({ health, nodes }: LabState, parts: readonly NodeSubject[]): boolean {
+  const isBusy = nodes.some(
+    ({ id, state }) => ['starting', 'joining', 'leaving'].includes(state) && parts.some(({ node }) => node === id)
+  )
+  if (isBusy) return false
+  if (health.sides === undefined) return health.level === 'ideal' || health.level === 'lost'
+  const ring = new Map(nodes.map((node) => [node.id, node]))
+  return health.sides.every((side) => side.nodes.length === 1 || isClosed(ring, side.nodes))
+}
+
+/** Whether these nodes, given in ring order, point to each other as a ring of their own. */
+export function isClosed(ring: Ring, ids: readonly Id[]): boolean {
+  return ids.every((id, i) => {
+    const node = ring.get(id)
+    return node?.successors[0] === ids[(i + 1) % ids.length] && node?.predecessor === ids.at(i - 1)
+  })
+}
+
+/** Whether fingers and replicas have caught up too. */
+function isSettled({ health, nodes, copies }: LabState, parts: readonly NodeSubject[]): boolean {
+  if (health.sides !== undefined) return true
+  const isServed = (id: Id): boolean =>
+    nodes.some(
+      (node) => LIVE_STATES.includes(node.state) && node.servedFrom !== null && inArc(node.servedFrom, id, node.id)
+    )
+  // The range of a hung node stays unserved if no other node has a replica.
+  const needsOwner = ({ kind }: NodeSubject): boolean => kind !== 'hang' || (copies?.wanted ?? 1) > 2
+  return (
+    health.behind.length === 0 &&
+    (copies?.short ?? 0) === 0 &&
+    parts.filter(needsOwner).every(({ node }) => isServed(node))
+  )
+}

@@ -1,0 +1,100 @@
+/**
+ * Turns an excerpt of a recording into a walkthrough. The function is pure and invents nothing: a step whose event is
+ * missing does not appear. The window, its exports and the tests all use it.
+ */
+import { nodeLabel } from '../ids'
+import { plural } from '../util/words'
+import { manySteps, manyTitle } from './many'
+import { membershipSteps } from './membership'
+import { healSteps, partitionSteps } from './partition'
+import { raftSteps } from './raft'
+import { requestSteps, requestTitle } from './request'
+import { Script } from './script'
+import { type Excerpt, partsOf, type Span, spanOf } from './span'
+import { isNodeSubject, kindOf } from './subjects'
+import type { NodeSubject, Subject, Walkthrough } from './types'
+import { listed, unique } from './words'
+
+const PRESENT: Readonly<Record<NodeSubject['kind'], string>> = {
+  join: 'joins',
+  crash: 'crashes',
+  leave: 'leaves',
+  hang: 'hangs',
+  resume: 'resumes'
+}
+
+/** A subject in a few words: "fd12 joins". */
+export function titleOf(subject: Subject): string {
+  if (isNodeSubject(subject)) return `${nodeLabel(subject.node)} ${PRESENT[subject.kind]}`
+  if (subject.kind === 'many') return manyTitle(subject.parts)
+  if (subject.kind === 'request') return requestTitle(subject.lookup)
+  if ('sides' in subject) return subject.kind === 'heal' ? 'The partition heals' : 'A partition'
+  const { node, facts } = subject.event
+  return `${nodeLabel(node)} ${subject.kind === 'election' ? 'is elected' : `commits entry ${String(facts['index'])}`}`
+}
+
+/** The walkthrough of a subject, as far as the excerpt goes. */
+export function walkthroughOf(subject: Subject, excerpt: Excerpt): Walkthrough {
+  const span = spanOf(subject, excerpt)
+  const script = new Script(
+    span,
+    excerpt.keys,
+    subject.atMs,
+    partsOf(subject).map(({ node }) => node)
+  )
+  if (isNodeSubject(subject)) membershipSteps(script, subject)
+  else if (subject.kind === 'many') manySteps(script, subject.parts)
+  else if (subject.kind === 'request') requestSteps(script, subject.lookup)
+  else if ('event' in subject) raftSteps(script, subject)
+  else if (subject.kind === 'partition') partitionSteps(script, subject.sides, subject.atMs)
+  else healSteps(script, subject.sides)
+  const { steps } = script
+  const toMs = Math.max(subject.atMs, ...steps.map(({ atMs }) => atMs))
+  const isOwn = (trace: number | undefined): boolean => subject.kind !== 'request' || trace === subject.lookup.trace
+  const during = span.calls.filter(
+    ({ startedMs, trace }) => startedMs >= subject.atMs && startedMs <= toMs && isOwn(trace)
+  )
+  return {
+    title: titleOf(subject),
+    steps,
+    fromMs: subject.atMs,
+    tookMs: toMs - subject.atMs,
+    calls: unique([...during, ...steps.flatMap(({ calls }) => calls)]).length,
+    bits: span.states[0].settings.bits,
+    density: span.states[0].density,
+    isComplete: span.isComplete,
+    notes: [...interference(subject, span, toMs), ...gaps(span)],
+    parts: subject.kind === 'many' ? subject.parts : []
+  }
+}
+
+/** Describes the other membership changes and the faults that began before the last step. */
+function interference(subject: Subject, { events }: Span, toMs: number): string[] {
+  const parts = partsOf(subject)
+  const during = events.filter(({ atMs }) => atMs <= toMs)
+  const others = during.flatMap((event) => {
+    if (event.type !== 'node-state') return []
+    const kind = kindOf(event)
+    return kind === null || parts.some((part) => part.node === event.node && part.kind === kind)
+      ? []
+      : [{ kind, node: event.node }]
+  })
+  const faults = during.filter(
+    (event) => event.type === 'fault' && event.phase === 'began' && event.kind !== 'hang' && event.kind !== 'crash'
+  )
+  const changes =
+    others.length > 2
+      ? [manyTitle(others)]
+      : others.map((other) => manyTitle([other]).replace('1 node', nodeLabel(other.node)))
+  const all = [...changes, ...(faults.length === 0 ? [] : [`${plural(faults.length, 'fault')} began`])]
+  return all.length === 0 ? [] : [`Meanwhile, ${listed(all)}. The steps show what really happened.`]
+}
+
+function gaps({ missingCalls, calls }: Span): string[] {
+  if (missingCalls === 0) return []
+  return [
+    calls.length === 0
+      ? 'The messages are no longer in the recording.'
+      : `The ring was busy, so ${plural(missingCalls, 'message')} cannot be listed.`
+  ]
+}
