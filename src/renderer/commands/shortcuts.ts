@@ -10,6 +10,7 @@ import { select, showAtLeft, togglePin } from '../actions/window'
 import { ALL_COMMANDS } from './all-commands'
 import { type Command, runCommand } from './command'
 import { comboOf, focusAt, isComposing, isSingleKey, mayAct } from './keys'
+import { playerStore, closeWalkthrough } from '../walkthrough/player'
 
 const BY_COMBO = new Map<string, Command>(
   ALL_COMMANDS.flatMap((entry) => (entry.keys ?? []).map((key) => [key, entry]))
@@ -71,6 +72,7 @@ function stepBack(event: KeyboardEvent): void {
   const state = windowStore.get()
   if (focusAt(event.target) === 'typing' && event.target instanceof HTMLElement) return event.target.blur()
   if (state.sheet === 'request') return leaveRequest()
+  if (playerStore.get() !== null) return closeWalkthrough()
   if (state.fork !== null) return closeFork()
   if (state.outcome.state === 'running') return abandonRequest()
   if (isPlacing()) return setPlacing(false)

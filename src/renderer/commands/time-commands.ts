@@ -7,6 +7,8 @@ import { bookmark, PLAY_RATES, returnToPresent, scrubBy, stepEvent, togglePlay }
 import type { WindowState } from '../state/window-state'
 import { stepTrace } from '../traces/step-trace'
 import type { Command } from './command'
+import { replayLatest } from '../walkthrough/player'
+import { prefer } from '../actions/window'
 
 const noRecording = (state: WindowState): string | null => {
   if (isOneMoment(state)) return 'This snapshot file shows one moment.'
@@ -19,6 +21,21 @@ const STEP_MS = 100
 const STRIDE_MS = 1000
 
 export const TIME_COMMANDS: readonly Command[] = [
+  {
+    id: 'walkthrough.replay',
+    title: 'Replay the last change or request',
+    group: 'Time',
+    keywords: 'walkthrough explain watch join crash migration stabilize',
+    run: () => void replayLatest(),
+    blocked: noRecording
+  },
+  {
+    id: 'walkthrough.explain',
+    title: 'Explain joins, crashes and requests: on or off',
+    group: 'Time',
+    keywords: 'walkthrough replay',
+    run: ({ preferences }) => prefer({ explain: !preferences.explain })
+  },
   { id: 'event.previous', title: 'Previous event', group: 'Time', keys: ['['], run: () => void stepEvent(-1) },
   { id: 'event.next', title: 'Next event', group: 'Time', keys: [']'], run: () => void stepEvent(1) },
   {

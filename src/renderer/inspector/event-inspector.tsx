@@ -20,6 +20,7 @@ import { MomentLink } from './moment-link'
 import { NodeLink } from './node-link'
 import { ScrollRegion } from './scroll-region'
 import { RepairTree, useOtherEnd } from '../explain/repair-tree'
+import { ReplayButton } from '../walkthrough/replay-button'
 
 /** Inspects an event: the nodes involved, its cause, what it changed, and its effects. */
 export function EventInspector({ event }: { event: Recorded }) {
@@ -44,7 +45,7 @@ export function EventInspector({ event }: { event: Recorded }) {
         <ScrollRegion label="Event">
           <dl className="facts section">
             <Fact name="At">
-              <MomentLink atMs={event.atMs} seq={event.seq} />
+              <MomentLink atMs={event.atMs} seq={event.seq} /> <ReplayButton seq={event.seq} />
             </Fact>
             <Fact name="Number">{event.seq}</Fact>
             <Fact name="Who">

@@ -1,5 +1,6 @@
 import type { Caption as Sentences } from '../../shared/caption'
 import type { Narrative } from '../../shared/narrative'
+import { WithTerms } from '../controls/term'
 import { useWaitedMs } from '../frame/use-now'
 import { MomentLink } from '../inspector/moment-link'
 import { useHasOpenQuestion } from '../lessons/lesson-store'
@@ -7,6 +8,7 @@ import { useWindow } from '../state/lab'
 import { useLatestNarrative } from '../state/narrative'
 import type { WindowState } from '../state/window-state'
 import { seconds } from '../text/format'
+import { ReplayButton } from '../walkthrough/replay-button'
 import { CAPTION_PX, type RingFrame } from './geometry/frame'
 
 /** Space for the legend's last row beside the caption, px. */
@@ -14,6 +16,7 @@ const LEGEND_PX = 100
 const EDGE_PX = 12
 const LETTER_PX = 6.3
 const TIME_PX = 60
+const REPLAY_PX = 84
 const MOST_CELLS = 40
 
 /** The caption under the ring: what just happened, why, and its consequence. The time links to that moment. */
@@ -40,7 +43,10 @@ export function Caption({ frame }: { frame: RingFrame }) {
           {refused.message}
         </p>
       ) : latest === null ? null : (
-        <Words caption={latest.caption} space={free} />
+        <>
+          <Words caption={latest.caption} space={free - REPLAY_PX} />
+          <ReplayButton seq={latest.caption.seq} />
+        </>
       )}
       {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
     </div>
@@ -71,12 +77,12 @@ function Words({ caption, space }: { caption: Sentences; space: number }) {
   const letters = (space - TIME_PX) / LETTER_PX
   const hasWhy = what.length + why.length < letters
   const hasMore = hasWhy && what.length + why.length + follows.length < letters
+  const rest = `${hasWhy && why !== '' ? ` ${why}` : ''}${hasMore && follows !== '' ? ` ${follows}` : ''}`
   return (
-    <p title={[what, why, follows].filter(Boolean).join(' ')}>
+    <p title={hasMore ? undefined : [what, why, follows].filter(Boolean).join(' ')}>
       <MomentLink atMs={atMs} seq={seq} className="mono" />
       <b>{what}</b>
-      {hasWhy && why !== '' ? ` ${why}` : null}
-      {hasMore && follows !== '' ? ` ${follows}` : null}
+      {hasMore ? <WithTerms text={rest} /> : rest}
     </p>
   )
 }

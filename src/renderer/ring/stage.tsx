@@ -1,5 +1,7 @@
 /** The stage: the ring and its overlays. */
 import { type CSSProperties, useRef } from 'react'
+import { usePlayer } from '../walkthrough/player'
+import { WalkthroughStage } from '../walkthrough/walkthrough-stage'
 import type { Covered } from './geometry/frame'
 import { RingView } from './ring-view'
 import { useSize } from './use-media'
@@ -11,9 +13,19 @@ const NOTHING: Covered = { left: 0, right: 0 }
 export function Stage({ covered = NOTHING, isCentred = false }: { covered?: Covered; isCentred?: boolean }) {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
+  const player = usePlayer()
   const edges = { '--free-left': `${covered.left}px`, '--free-right': `${covered.right}px` } as CSSProperties
   return (
-    <div ref={box} className="ring-stage" data-testid="stage" style={edges}>
+    <div
+      ref={box}
+      className="ring-stage"
+      data-testid="stage"
+      style={edges}
+      data-walkthrough={player === null ? undefined : true}
+    >
+      {size === null || player === null ? null : (
+        <WalkthroughStage player={player} size={size} covered={covered} isCentred={isCentred} />
+      )}
       {size === null || size.width === 0 || size.height === 0 ? null : (
         <RingView size={size} left={covered.left} right={covered.right} isCentred={isCentred} />
       )}

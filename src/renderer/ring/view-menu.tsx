@@ -6,7 +6,7 @@ import { SERVICE_WORDS, SERVICES } from '../../shared/services'
 import { MenuButton, MenuChoice, MenuItem, MenuLine, MenuTitle } from '../controls/menu'
 import { usePreference } from '../state/lab'
 import type { Layers } from '../state/preferences'
-import { setLayer, setSpacing } from '../actions/window'
+import { setLayer, setSpacing, prefer } from '../actions/window'
 
 const LAYERS: readonly [keyof Layers, string][] = [
   ['fingers', 'Fingers'],
@@ -48,6 +48,7 @@ export function ViewMenu() {
 function Items() {
   const spacing = usePreference('spacing')
   const layers = usePreference('layers')
+  const explain = usePreference('explain')
   return (
     <>
       <MenuTitle>Node positions</MenuTitle>
@@ -60,18 +61,13 @@ function Items() {
       <MenuLine />
       <MenuTitle>Show</MenuTitle>
       {LAYERS.map(([layer, words]) => (
-        <Ariakit.MenuItem
-          key={layer}
-          className="menu-item"
-          role="menuitemcheckbox"
-          aria-checked={layers[layer]}
-          hideOnClick={false}
-          onClick={() => setLayer(layer, !layers[layer])}
-        >
-          <span className="menu-check">{layers[layer] ? <Check size={14} strokeWidth={2} /> : null}</span>
-          {words}
-        </Ariakit.MenuItem>
+        <Toggle key={layer} label={words} isOn={layers[layer]} onChange={(isOn) => setLayer(layer, isOn)} />
       ))}
+      <Toggle
+        label="Explain joins, crashes and requests"
+        isOn={explain}
+        onChange={(isOn) => prefer({ explain: isOn })}
+      />
       {COMMANDS.map((entry) =>
         typeof entry === 'string' ? (
           <div key={entry} role="presentation">
@@ -85,5 +81,20 @@ function Items() {
         )
       )}
     </>
+  )
+}
+
+function Toggle({ label, isOn, onChange }: { label: string; isOn: boolean; onChange: (isOn: boolean) => void }) {
+  return (
+    <Ariakit.MenuItem
+      className="menu-item"
+      role="menuitemcheckbox"
+      aria-checked={isOn}
+      hideOnClick={false}
+      onClick={() => onChange(!isOn)}
+    >
+      <span className="menu-check">{isOn ? <Check size={14} strokeWidth={2} /> : null}</span>
+      {label}
+    </Ariakit.MenuItem>
   )
 }

@@ -38,6 +38,8 @@ export interface Preferences {
   drawerHeight: number | null
   /** Whether single-key shortcuts (without Ctrl) are enabled. */
   singleKeys: boolean
+  /** Whether a walkthrough plays after the user's own join, crash or request. */
+  explain: boolean
   /** The first-run steps that were done or skipped, one bit each. */
   callout: number
 }
@@ -64,6 +66,7 @@ export const DEFAULT_PREFERENCES: Preferences = {
   fingersOpen: null,
   drawerHeight: null,
   singleKeys: true,
+  explain: true,
   callout: 0
 }
 

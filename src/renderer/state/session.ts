@@ -96,11 +96,26 @@ async function readTape(isCurrent: () => boolean): Promise<void> {
 /** The lab's reply to a command. */
 export type Answer<C extends CommandName> = { ok: true; value: Responses[C] } | { ok: false; error: Failure }
 
+type CommandListener = (command: CommandName, reply: Promise<unknown>) => void
+const commandListeners = new Set<CommandListener>()
+
+/** Calls `listener` for each command that this window sends, until the returned function is called. */
+export function subscribeCommands(listener: CommandListener): () => void {
+  commandListeners.add(listener)
+  return () => void commandListeners.delete(listener)
+}
+
 /** Sends a command. A connection error is returned as a failure, not thrown. */
 export async function sendRequest<C extends CommandName>(command: C, request: Request<C>): Promise<Answer<C>> {
   if (connection === null) return { ok: false, error: { code: 'unavailable', message: 'the lab is not connected' } }
   try {
-    return await connection.call(command, request)
+    const reply = connection.call(command, request)
+    for (const listener of commandListeners)
+      listener(
+        command,
+        reply.catch(() => undefined)
+      )
+    return await reply
   } catch (error) {
     return {
       ok: false,

@@ -1,6 +1,7 @@
 /** The timeline: recent events in lanes. */
 import { Flag } from 'lucide-react'
 import { type PointerEvent, useMemo, useRef } from 'react'
+import type { Recorded } from '../../shared/events'
 import { useNow } from '../frame/use-now'
 import { useSize } from '../ring/use-media'
 import { useSession, useWindow } from '../state/lab'
@@ -12,6 +13,7 @@ import { Axis, HealthLane, KeyLane, MemberLane, RateLane, UserLane } from './lan
 import { type Scale, tickTimes } from './lanes'
 import { useSpan } from './span'
 import { useChronicle } from './use-chronicle'
+import { ReplayButton } from '../walkthrough/replay-button'
 import './timeline.css'
 
 /** Margins before the first and after the last moment. */
@@ -109,8 +111,14 @@ function useScrub(timeAt: (x: number) => number, marks: readonly number[], nearM
   return { onPointerDown: onPointer, onPointerMove: onPointer, onPointerUp: onPointer }
 }
 
+/** The number of the last action or change of state up to a moment: the mark that the user has gone to. */
+const markAt = (events: readonly Recorded[], atMs: number): number | undefined =>
+  events.findLast((event) => event.atMs <= atMs + 1 && ['user', 'node-state', 'lookup', 'fault'].includes(event.type))
+    ?.seq
+
 /** Marks the displayed moment and shades the time after it. */
 function PastEdge({ x, liveX, atMs }: { x: number; liveX: number; atMs: number }) {
+  const mark = useSession(({ events }) => markAt(events, atMs))
   return (
     <>
       <div className="lanes-future" style={{ left: x, width: Math.max(0, liveX - x) }} />
@@ -119,6 +127,7 @@ function PastEdge({ x, liveX, atMs }: { x: number; liveX: number; atMs: number }
         <output className="live-flag mono" aria-label="Moment shown">
           {clockTime(atMs)}
         </output>
+        {mark === undefined ? null : <ReplayButton seq={mark} />}
       </div>
     </>
   )

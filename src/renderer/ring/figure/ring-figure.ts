@@ -13,7 +13,7 @@ import { filled, type Shape, stroked } from './shape'
 import { sidesFigure, sideTones } from './sides'
 
 /** Every layer of the ring, back to front. */
-export function ringFigure(model: RingModel, frame: RingFrame): Shape[] {
+export function ringFigure(model: RingModel, frame: RingFrame, hasTickLabels = true): Shape[] {
   if (model.nodes.length === 0) return emptyAxisFigure(frame)
   const ring = placeRing(model, frame)
   const owned = ownedFigure(ring)
@@ -26,7 +26,7 @@ export function ringFigure(model: RingModel, frame: RingFrame): Shape[] {
     ...sidesFigure(ring),
     ...owned.sector,
     ...moves.sector,
-    ...axisFigure(frame, model.spacing, model.bits),
+    ...axisFigure(frame, model.spacing, model.bits).filter(({ tag }) => hasTickLabels || tag !== 'text'),
     ...barsFigure(ring),
     ...labels.map(leaderFigure),
     ...linkFigure(ring),
