@@ -214,7 +214,9 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('snapshot.restore', { text, confirm: true })
   await run('fork.run', { atMs: lab.model.atMs(), forMs: 1000, seed: 1 })
   await run('fork.restore', { atMs: lab.model.atMs(), confirm: true })
-  await run('scenario.run', { text: SCENARIO, confirm: true })
+  await run('scenario.run', { text: SCENARIO, confirm: true, guided: true })
+  await expect.poll(() => lab.model.scenario?.guide?.waiting).toBe(true)
+  await run('scenario.next', {})
   await run('scenario.stop', {})
   await run('lab.reset', { confirm: true })
   const other = ring()
@@ -227,7 +229,7 @@ async function expectFitOfEveryCommand(): Promise<void> {
 }
 
 /** A scenario that runs until it is stopped. */
-const SCENARIO = JSON.stringify({ name: 'Waits', nodes: 1, steps: [{ after: 60_000 }] })
+const SCENARIO = JSON.stringify({ name: 'Waits', nodes: 1, steps: [{ caption: 'Waits.' }, { after: 60_000 }] })
 
 it('fits the answers of every command', () => expectFitOfEveryCommand())
 

@@ -63,6 +63,7 @@ const SCENARIO =
 test('a scenario runs on a temporary ring, and the user’s ring returns when it ends', async ({ win, lab }) => {
   const { page } = win
   await win.showTab('Scenarios')
+  await win.button('Edit JSON').click()
   await page.getByRole('textbox', { name: 'Scenario text' }).fill(SCENARIO)
   await page.getByRole('group', { name: 'Scenario' }).getByRole('button', { name: 'Run' }).click()
   const question = page.getByRole('alertdialog', { name: 'Run “Mine”?' })

@@ -14,6 +14,8 @@ test('a scenario is edited with its errors located, run to its verdict, and reco
   const side = page.getByRole('group', { name: 'Errors and run' })
   const tools = page.getByRole('group', { name: 'Scenario' })
   await page.getByRole('list', { name: 'Built-in scenarios' }).getByRole('button').first().click()
+  await expect(page.getByRole('group', { name: 'Outline' }).getByRole('listitem')).not.toHaveCount(0)
+  await tools.getByRole('button', { name: 'Edit JSON' }).click()
   await expect(text).not.toHaveValue('')
   await expect(side).toContainText('No errors found.')
 
@@ -45,4 +47,41 @@ test('a scenario is edited with its errors located, run to its verdict, and reco
   await tools.getByRole('button', { name: 'Stop recording' }).click()
   await expect(text).toHaveValue(/by hand/)
   await expect(side).toContainText('No errors found.')
+})
+
+test('a scenario with captions waits for Next, by keyboard, and keeps its ring until it is closed', async ({
+  win,
+  lab
+}) => {
+  const { page } = win
+  await win.showTab('Scenarios')
+  await page
+    .getByRole('list', { name: 'Built-in scenarios' })
+    .getByRole('button', { name: /six bits/ })
+    .click()
+  await page.getByRole('group', { name: 'Scenario' }).getByRole('button', { name: 'Play' }).click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Play' }).click()
+  const guide = page.getByRole('region', { name: /^Scenario: / })
+  const press = async (name: string): Promise<void> => {
+    const button = guide.getByRole('button', { name, exact: true })
+    await expect(button).toBeEnabled()
+    await expect(button).toBeFocused()
+    await page.keyboard.press('Enter')
+  }
+  const live = async (): Promise<number> => (await lab.call('lab.state', {})).health.live
+  await press('Start')
+  await expect(guide.getByRole('listitem')).toHaveText([/^Each key is stored/])
+  await press('Next')
+  await expect(guide.getByRole('listitem').last()).toContainText('26 joins')
+  await expect(guide.getByRole('button', { name: 'Next' })).toBeEnabled()
+  expect(await live()).toBe(11)
+  await expectClean(win, 'a guided scenario')
+  await press('Next')
+  await expect(guide).toContainText('Every expectation was met.')
+  expect(await live()).toBe(10)
+  await guide.getByRole('button', { name: 'Edit JSON' }).click()
+  await expect(page.getByRole('textbox', { name: 'Scenario text' })).toHaveValue(/"bits": 6/)
+  await guide.getByRole('button', { name: 'Close', exact: true }).click()
+  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+  await expect(guide).toBeHidden()
 })

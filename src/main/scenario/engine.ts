@@ -1,5 +1,5 @@
 /** Plays a scenario through a driver, step by step, and checks the expectations of each step. */
-import { renamed, wordsOf } from '../../shared/formats/condition'
+import { isLasting, renamed, wordsOf } from '../../shared/formats/condition'
 import { FLAPPING, presetFaults, renamedFault } from '../../shared/api/fault'
 import { type Id, idSpace, parseId, toId } from '../../shared/ids'
 import { type Order, partsOf, placed as withNodes } from '../../shared/services'
@@ -29,6 +29,14 @@ interface Progress {
   caption: string
 }
 
+/** Lets a reader set the pace of a run. */
+export interface Guide {
+  /** Resolves when the reader is ready for the next caption, or with `isEnd` for the faults to be cleared. */
+  ready(isEnd: boolean): Promise<void>
+  /** Receives each caption as its step begins to act. */
+  announce(caption: string): void
+}
+
 interface RunResult {
   readonly outcome: 'passed' | 'failed' | 'cancelled'
   /** One message per failure, with the step number (from 1). */
@@ -48,6 +56,7 @@ export class Engine {
   readonly #added: Id[] = []
   readonly #random: SeededRandom
   readonly #film: Film | null
+  #guide: Guide | null = null
   #caption = ''
   #step = 0
   #startMs = 0
@@ -86,7 +95,8 @@ export class Engine {
   }
 
   /** Plays to the end or to the first failure, and always clears the faults afterwards. */
-  async run(): Promise<RunResult> {
+  async run(guide: Guide | null = null): Promise<RunResult> {
+    this.#guide = guide
     const driver = this.#unguarded
     this.#startMs = driver.nowMs()
     const cancelled = new Promise<string[]>((resolve) => (this.#endNow = () => resolve([])))
@@ -106,7 +116,6 @@ export class Engine {
       await this.#begin()
       this.#startMs = driver.nowMs()
       for (const [i, step] of this.#scenario.steps.entries()) {
-        this.#caption = step.caption ?? this.#caption
         this.#step = i + 1
         this.#onProgress({ step: i, caption: this.#caption })
         this.#captureFrame()
@@ -114,6 +123,7 @@ export class Engine {
         this.#captureFrame(errors.length > 0)
         if (errors.length > 0) return errors.map((error) => `step ${i + 1}: ${error}`)
       }
+      await this.#awaitReader(true)
       return []
     } catch (cause) {
       return [`start: ${messageOf(cause)}`]
@@ -150,6 +160,7 @@ export class Engine {
   async #play(step: ScenarioStep): Promise<readonly string[]> {
     const waited = await this.#wait(step)
     if (waited !== null) return [waited]
+    if (step.caption !== undefined) this.#announce(step.caption)
     await this.#nodes(step)
     await this.#keys(step)
     if (step.load !== undefined)
@@ -161,11 +172,29 @@ export class Engine {
     return unmetExpectations(step.expect, this, this.#driver)
   }
 
+  /** A caption tells what its step does, so it appears only once the step is due. */
+  #announce(caption: string): void {
+    this.#caption = caption
+    this.#onProgress({ step: this.#step - 1, caption })
+    this.#guide?.announce(caption)
+    this.#captureFrame()
+  }
+
+  /** The reader's time does not count towards the steps' `at`. */
+  async #awaitReader(isEnd: boolean): Promise<void> {
+    if (this.#guide === null) return
+    const sinceMs = this.#driver.nowMs()
+    await this.#guide.ready(isEnd)
+    this.#startMs += this.#driver.nowMs() - sinceMs
+  }
+
   /** Waits until the step is due; resolves to an error message on timeout. */
-  async #wait({ at, after, when, withinMs = DEFAULT_WITHIN_MS }: ScenarioStep): Promise<string | null> {
+  async #wait({ at, after, when, caption, withinMs = DEFAULT_WITHIN_MS }: ScenarioStep): Promise<string | null> {
     const never = (): boolean => false
     const pauseMs = at === undefined ? (after ?? 0) : this.#startMs + at - this.#driver.nowMs()
     if (pauseMs > 0) await this.until(never, pauseMs)
+    // A step that is due at a passing moment would miss it while the reader reads.
+    if (caption !== undefined && (when === undefined || isLasting(when))) await this.#awaitReader(false)
     if (when === undefined || 'message' in when) return null
     const condition = renamed(when, (name) => resolve(name, this.ring))
     const came = await this.until(() => holds(condition, this.#driver.facts()), withinMs)

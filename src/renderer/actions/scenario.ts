@@ -1,16 +1,16 @@
 /** Actions that edit a scenario, run it in the lab, or record one from what the user does. */
-import type { ScenarioIssue, ShippedScenario } from '../../shared/formats/scenario'
+import type { ScenarioIssue, ScenarioOutline, ShippedScenario } from '../../shared/formats/scenario'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import { fileName } from '../text/format'
 import { parkedRingText } from '../text/parked-ring'
 import { sendRequest } from '../state/session'
 import { chooseFile, download } from './file'
-import { windowStore } from '../state/lab'
+import { readOnlyReason, windowStore } from '../state/lab'
 import { failureMessage, requestOrToast } from './lab'
 import { returnToParkedRing } from '../state/parked-ring'
 import { createStore, useStore } from '../state/store'
-import { confirmFirst, toast } from './window'
+import { confirmFirst, prefer, toast } from './window'
 
 interface EditorState {
   /** The text being edited. Empty until a scenario is opened. */
@@ -20,10 +20,22 @@ interface EditorState {
   flaws: readonly ScenarioIssue[]
   /** The name declared in the text, if the text is valid. */
   name: string | null
+  /** Its description and captions, if the text is valid. */
+  outline: ScenarioOutline | null
+  /** Whether the tab shows the text rather than the outline. */
+  isEditing: boolean
   isRecording: boolean
 }
 
-const editor = createStore<EditorState>({ text: '', file: null, flaws: [], name: null, isRecording: false })
+const editor = createStore<EditorState>({
+  text: '',
+  file: null,
+  flaws: [],
+  name: null,
+  outline: null,
+  isEditing: false,
+  isRecording: false
+})
 
 export const useScenarioEditor = (): EditorState => useStore(editor, (state) => state)
 
@@ -38,13 +50,25 @@ export function editScenario(text: string, file: string | null = editor.get().fi
   checking = setTimeout(() => void check(text), CHECK_MS)
 }
 
+/** Switches the tab between the scenario's text and its outline. */
+export const showScenarioText = (isEditing: boolean): void => editor.update((state) => ({ ...state, isEditing }))
+
+/** Loads a scenario and plays it. It waits for Next before each caption. */
+export async function playScenario({ text, file }: Pick<ShippedScenario, 'text' | 'file'>): Promise<void> {
+  editor.update((state) => ({ ...state, text, file, isEditing: false }))
+  await check(text)
+  const blocked = readOnlyReason(windowStore.get())
+  if (blocked !== null) toast('warn', blocked)
+  else if (editor.get().text === text) runScenario({ guided: true })
+}
+
 async function check(text: string): Promise<void> {
   const answer = await sendRequest('scenario.check', { text })
   if (editor.get().text !== text) return
   editor.update((state) =>
     answer.ok
-      ? { ...state, flaws: answer.value.flaws, name: answer.value.name }
-      : { ...state, flaws: [{ line: 1, column: 1, message: answer.error.message }], name: null }
+      ? { ...state, flaws: answer.value.flaws, name: answer.value.name, outline: answer.value.outline ?? null }
+      : { ...state, flaws: [{ line: 1, column: 1, message: answer.error.message }], name: null, outline: null }
   )
 }
 
@@ -78,20 +102,24 @@ export function saveScenario(): void {
 }
 
 /** Runs the editor's scenario. Asks first, because its ring replaces the live one. */
-export function runScenario(): void {
-  const { text, name } = editor.get()
+export function runScenario(options: { guided: boolean }): void {
+  const { text, name, outline } = editor.get()
+  const guided = options.guided && outline !== null && outline.captions.length > 0
   const { live } = windowStore.get()
   const run = async (): Promise<void> => {
-    const began = await requestOrToast('scenario.run', { text, confirm: true })
+    const began = await requestOrToast('scenario.run', { text, confirm: true, guided })
     if (began === null) return
+    // A guided scenario has its own panel, which keeps the ring until it is closed.
+    if (guided) return prefer({ drawerOpen: false })
     await hasEnded(began.scenario.startedAtMs)
     if (windowStore.get().live.aside !== undefined) await returnToParkedRing()
   }
   if (live.nodes.length === 0) return void run()
+  const verb = guided ? 'Play' : 'Run'
   confirmFirst({
-    title: `Run “${name ?? 'scenario'}”?`,
-    text: `A scenario runs on a temporary ring. ${parkedRingText(live, 'it has ended')}`,
-    verb: 'Run',
+    title: `${verb} “${name ?? 'scenario'}”?`,
+    text: `A scenario runs on a temporary ring. ${parkedRingText(live, guided ? 'you close it' : 'it has ended')}`,
+    verb,
     run: () => void run()
   })
 }
@@ -118,5 +146,7 @@ export async function toggleRecording(): Promise<void> {
   const answer = await sendRequest('scenario.record', { on: !editor.get().isRecording })
   if (!answer.ok) return toast('bad', failureMessage(answer.error))
   editor.update((state) => ({ ...state, isRecording: answer.value.recording }))
-  if (answer.value.text !== null) editScenario(answer.value.text, null)
+  if (answer.value.text === null) return
+  editScenario(answer.value.text, null)
+  showScenarioText(true)
 }

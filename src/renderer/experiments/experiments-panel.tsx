@@ -10,7 +10,7 @@ import { shallowEqual, useLab, useReadOnlyReason, useWindow } from '../state/lab
 import { clearFaults } from '../actions/lab'
 import { startLoad, stopLoad } from '../actions/load'
 import { showPreview } from '../state/preview'
-import { editScenario, shippedScenarios } from '../actions/scenario'
+import { playScenario, shippedScenarios } from '../actions/scenario'
 import { showAtLeft, showInDrawer } from '../actions/window'
 import { type Experiment, experimentsFor } from './experiments'
 import './experiments.css'
@@ -152,17 +152,13 @@ function Row(props: {
 
 const SHOWN_SCENARIOS = 3
 
-/** The first few built-in scenarios. A click opens one in the editor. */
+/** The first few built-in scenarios. A click plays one. */
 function Scenarios() {
   const [scenarios, setScenarios] = useState<readonly ShippedScenario[]>([])
   useEffect(() => {
     void shippedScenarios().then((found) => setScenarios(found ?? []))
   }, [])
   if (scenarios.length === 0) return null
-  const open = (scenario: ShippedScenario) => {
-    editScenario(scenario.text, scenario.file)
-    showInDrawer('scenarios')
-  }
   return (
     <section aria-label="Scenarios">
       <h3>
@@ -171,7 +167,7 @@ function Scenarios() {
       <ul>
         {scenarios.slice(0, SHOWN_SCENARIOS).map((scenario) => (
           <li key={scenario.file}>
-            <button type="button" className="story" title={scenario.about} onClick={() => open(scenario)}>
+            <button type="button" className="story" title={scenario.about} onClick={() => void playScenario(scenario)}>
               <StepForward size={14} strokeWidth={1.75} aria-hidden="true" />
               <span className="cut">{scenario.name}</span>
             </button>

@@ -2,6 +2,8 @@ import { Inspector } from '../inspector/inspector'
 import { LessonPanel } from '../lessons/lesson-panel'
 import { useLessonRun } from '../lessons/lesson-store'
 import { Stage } from '../ring/stage'
+import { useGuidedRun } from '../scenarios/guide'
+import { GuidePanel } from '../scenarios/guide-panel'
 import { chosenNodes } from '../actions/multi-select'
 import { useWindow } from '../state/lab'
 import { ErrorBoundary } from './error-boundary'
@@ -10,23 +12,29 @@ import type { Viewport } from './viewport'
 
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
- * for both, the inspector replaces the panel, unless that is a lesson.
+ * for both, the inspector replaces the panel, unless that is a lesson or a guided scenario.
  */
 export function Body({ viewport }: { viewport: Viewport }) {
   const lesson = useLessonRun()
+  const guided = useGuidedRun()
   const panel = useWindow((state) => panelAt('left', state))
   const isSelected = useWindow(
     (state) => state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
   )
   const { isWide, side } = viewport
-  const hasLeft = lesson !== null || (panel !== null && (isWide || !isSelected))
+  const hasLeft = lesson !== null || guided !== null || (panel !== null && (isWide || !isSelected))
   const covered = { left: hasLeft ? side : 0, right: isSelected ? side : 0 }
   return (
     <div className="body">
       {hasLeft ? (
-        <aside className="side left" aria-label={lesson === null ? panel?.label : 'Lesson'}>
+        <aside
+          className="side left"
+          aria-label={lesson !== null ? 'Lesson' : guided !== null ? 'Guided scenario' : panel?.label}
+        >
           {lesson !== null ? (
             <LessonPanel run={lesson} />
+          ) : guided !== null ? (
+            <GuidePanel run={guided} />
           ) : panel === null ? null : (
             <ErrorBoundary key={panel.id} name={panel.label}>
               <panel.Component isPinned />

@@ -10,22 +10,25 @@ import {
   runScenario,
   saveScenario,
   shippedScenarios,
+  showScenarioText,
   stopScenario,
   toggleRecording,
   useScenarioEditor
 } from '../actions/scenario'
 import { seconds } from '../text/format'
+import { STATE_WORDS } from './guide'
 import './scenarios.css'
 
-/** The built-in scenarios, an editor that validates as the user types, and the progress of the run. */
+/** The built-in scenarios, the chosen one's outline or an editor for its text, and the progress of the run. */
 export function ScenariosTab() {
   const editor = useRef<HTMLTextAreaElement>(null)
+  const { isEditing, flaws } = useScenarioEditor()
   return (
     <div className="tab">
       <Tools />
       <div className="scenarios">
         <Shipped />
-        <Editor editor={editor} />
+        {isEditing || flaws.length > 0 ? <Editor editor={editor} /> : <Outline />}
         <Side editor={editor} />
       </div>
     </div>
@@ -33,12 +36,13 @@ export function ScenariosTab() {
 }
 
 function Tools() {
-  const { text, flaws, name, isRecording } = useScenarioEditor()
+  const { text, flaws, name, outline, isEditing, isRecording } = useScenarioEditor()
   const running = useLab((lab) => lab.scenario?.state === 'running')
   const readOnly = useReadOnlyReason()
   const reason =
     readOnly ??
     (text === '' ? 'Open a scenario first.' : flaws.length > 0 || name === null ? 'The scenario has errors.' : null)
+  const noGuide = reason ?? (outline?.captions.length === 0 ? 'The scenario has no captions.' : null)
   return (
     <div className="tool-row" role="group" aria-label="Scenario">
       {running ? (
@@ -47,17 +51,36 @@ function Tools() {
           Stop
         </button>
       ) : (
-        <button
-          type="button"
-          className="button small primary"
-          disabled={reason !== null}
-          title={reason ?? undefined}
-          onClick={runScenario}
-        >
-          <Play size={14} strokeWidth={1.75} aria-hidden="true" />
-          Run
-        </button>
+        <>
+          <button
+            type="button"
+            className="button small primary"
+            disabled={noGuide !== null}
+            title={noGuide ?? 'Waits for Next before each caption'}
+            onClick={() => runScenario({ guided: true })}
+          >
+            <Play size={14} strokeWidth={1.75} aria-hidden="true" />
+            Play
+          </button>
+          <button
+            type="button"
+            className="button small"
+            disabled={reason !== null}
+            title={reason ?? 'Runs all steps without waiting'}
+            onClick={() => runScenario({ guided: false })}
+          >
+            Run
+          </button>
+        </>
       )}
+      <button
+        type="button"
+        className="button small"
+        aria-pressed={isEditing || flaws.length > 0}
+        onClick={() => showScenarioText(!isEditing)}
+      >
+        Edit JSON
+      </button>
       <button
         type="button"
         className="button small"
@@ -102,6 +125,27 @@ function Shipped() {
   )
 }
 
+function Outline() {
+  const { name, outline } = useScenarioEditor()
+  return (
+    <div className="scenario-outline scroll" tabIndex={0} role="group" aria-label="Outline">
+      {outline === null ? (
+        <p className="hint">Choose a scenario on the left, open a file, or record what you do.</p>
+      ) : (
+        <>
+          <h3>{name}</h3>
+          {outline.about === '' ? null : <p className="soft">{outline.about}</p>}
+          <ol>
+            {outline.captions.map((caption, i) => (
+              <li key={i}>{caption}</li>
+            ))}
+          </ol>
+        </>
+      )}
+    </div>
+  )
+}
+
 function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
   const { text, flaws } = useScenarioEditor()
   const gutter = useRef<HTMLPreElement>(null)
@@ -124,6 +168,7 @@ function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
         placeholder="Choose a scenario on the left, open a file, or record what you do."
         value={text}
         onChange={(event) => editScenario(event.target.value)}
+        onFocus={() => showScenarioText(true)}
         onScroll={(event) => gutter.current?.scrollTo({ top: event.currentTarget.scrollTop })}
       />
     </div>
@@ -169,13 +214,6 @@ function Issues({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: Re
       ))}
     </ul>
   )
-}
-
-const STATE_WORDS: Record<ScenarioView['state'], string> = {
-  running: 'Running',
-  passed: 'Passed',
-  failed: 'Failed',
-  cancelled: 'Stopped'
 }
 
 function Run({ run }: { run: ScenarioView }) {

@@ -12,6 +12,8 @@ interface NarrativeState {
   source: string
   lastSeq: number
   narratives: Narratives
+  /** The narrative that was the newest when the captions were cleared. */
+  cleared?: Narrative | undefined
 }
 
 const NOTHING: NarrativeState = { source: '', lastSeq: 0, narratives: NO_NARRATIVES }
@@ -29,8 +31,16 @@ export function useNarratives(): void {
 
 /** The newest narrative and its caption; null if nothing has happened yet. */
 export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
-  const narrative = useStore(store, ({ narratives }) => narratives.all.at(-1))
+  const narrative = useStore(store, ({ narratives: { all }, cleared }) =>
+    all.at(-1) === cleared ? undefined : all.at(-1)
+  )
   return useMemo(() => (narrative === undefined ? null : { narrative, caption: captionOf(narrative) }), [narrative])
+}
+
+/** Hides the current caption until something happens or its narrative continues. */
+export function clearCaptions(): void {
+  grow()
+  store.update((state) => ({ ...state, cleared: state.narratives.all.at(-1) }))
 }
 
 function grow(): void {
@@ -42,6 +52,7 @@ function grow(): void {
     const fresh = newerThan(events, base.lastSeq)
     if (fresh.length === 0 && base === before) return before
     return {
+      ...base,
       source,
       lastSeq: Math.max(base.lastSeq, events.at(-1)?.seq ?? 0),
       narratives: narrativesAfter(base.narratives, fresh)

@@ -91,6 +91,15 @@ export function conditionError(condition: Condition, isInner = false): string | 
   return null
 }
 
+/** Whether a condition describes a ring at rest, and so still holds later if nothing else is done. */
+export function isLasting(condition: Condition): boolean {
+  if ('all' in condition) return condition.all.every(isLasting)
+  if ('ring' in condition) return condition.ring === 'ideal'
+  if ('copies' in condition) return condition.copies === 'whole'
+  if ('transfers' in condition) return condition.transfers === 'none'
+  return 'live' in condition || 'keys' in condition
+}
+
 /** The direct subconditions. */
 export function innerOf(condition: Condition): readonly Condition[] {
   if ('not' in condition) return [condition.not]

@@ -204,7 +204,14 @@ export const scenarioCommands = {
   /** Reports every error in a text with its line and column; none if it can run. */
   'scenario.check': z.object({ text }),
   /** Replaces the live ring and runs the scenario. Replies once it has started. */
-  'scenario.run': z.object({ text, confirm: z.literal(true) }),
+  'scenario.run': z.object({
+    text,
+    confirm: z.literal(true),
+    /** Waits for `scenario.next` before each step that has a caption. */
+    guided: z.boolean().optional()
+  }),
+  /** Lets a guided scenario that is waiting continue to its next caption. */
+  'scenario.next': z.object({}),
   /** Stops the run and clears its faults. */
   'scenario.stop': z.object({}),
   /** Starts recording the user's actions, or stops and returns them as a scenario. */
@@ -214,14 +221,23 @@ export const scenarioCommands = {
 const scenarioIssue = z.strictObject({ line: count, column: count, message: z.string() })
 export type ScenarioIssue = z.output<typeof scenarioIssue>
 
+const scenarioOutline = z.strictObject({ about: z.string(), captions: z.array(z.string()) })
+export type ScenarioOutline = z.output<typeof scenarioOutline>
+
 /** A scenario that is bundled with the lab. */
 const shippedScenario = z.strictObject({ file: z.string(), name: z.string(), about: z.string(), text: z.string() })
 export type ShippedScenario = z.output<typeof shippedScenario>
 
 export const scenarioResponses = {
   'scenario.list': z.strictObject({ scenarios: z.array(shippedScenario) }),
-  'scenario.check': z.strictObject({ name: z.string().nullable(), flaws: z.array(scenarioIssue) }),
+  'scenario.check': z.strictObject({
+    name: z.string().nullable(),
+    flaws: z.array(scenarioIssue),
+    /** What a valid scenario says about itself. */
+    outline: scenarioOutline.optional()
+  }),
   'scenario.run': z.strictObject({ scenario: scenarioView }),
+  'scenario.next': z.strictObject({}),
   'scenario.stop': z.strictObject({}),
   'scenario.record': z.strictObject({ recording: z.boolean(), text: z.string().nullable() })
 }

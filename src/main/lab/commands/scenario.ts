@@ -9,19 +9,21 @@ import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { readScenario } from '../../scenario/read'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
+import { outlineOf, ScenarioGuide, withLabels } from '../scenario-guide'
 import { ScenarioRecorder } from '../scenario-recorder'
 import { shippedScenarios } from '../shipped-scenarios'
 
 /** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
 export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands<'scenario'> {
   const { model } = lab
-  let running: { engine: Engine; ended: Promise<void> } | null = null
+  let running: { engine: Engine; guide: ScenarioGuide | null; ended: Promise<void> } | null = null
 
   return {
     'scenario.list': () => ({ scenarios: shippedScenarios() }),
     'scenario.check': ({ text }) => {
       try {
-        return { name: readScenario(text).name, flaws: [] }
+        const scenario = readScenario(text)
+        return { name: scenario.name, flaws: [], outline: outlineOf(scenario) }
       } catch (cause) {
         if (!(cause instanceof TextError)) throw cause
         const issues =
@@ -33,22 +35,26 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
         }
       }
     },
-    'scenario.run': ({ text }) => {
+    'scenario.run': ({ text, guided = false }) => {
       if (running !== null) throw new LabFailure('conflict', `scenario is running: ${model.scenario?.name ?? ''}`)
       const scenario = read(text)
       return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
-        const view = viewOf(scenario, model.atMs())
-        model.setScenario(view)
+        model.setScenario(viewOf(scenario, model.atMs()))
         const driver = new LabDriver(client, lab.timers)
-        const engine = new Engine(scenario, driver, (progress) =>
-          model.setScenario({ ...model.scenario!, ...progress })
+        const engine: Engine = new Engine(scenario, driver, ({ step, caption }) =>
+          model.setScenario({ ...model.scenario!, step, caption: withLabels(caption, engine.ring) })
         )
-        const ended = play(lab, engine, driver).finally(() => {
+        const guide = guided ? new ScenarioGuide(scenario, model, engine) : null
+        const ended = play(lab, engine, driver, guide).finally(() => {
           running = null
         })
-        running = { engine, ended }
-        return { scenario: view }
+        running = { engine, guide, ended }
+        return { scenario: model.scenario! }
       })
+    },
+    'scenario.next': () => {
+      if (running?.guide?.next() !== true) throw new LabFailure('conflict', 'no guided scenario is waiting')
+      return {}
     },
     'scenario.stop': async () => {
       const now = running
@@ -75,17 +81,18 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
   }
 }
 
-async function play(lab: LabContext, engine: Engine, driver: LabDriver): Promise<void> {
+async function play(lab: LabContext, engine: Engine, driver: LabDriver, guide: ScenarioGuide | null): Promise<void> {
   const { model } = lab
   const startedMs = model.atMs()
   const end = (outcome: Exclude<ScenarioView['state'], 'running'>, failures: readonly string[]): void => {
+    guide?.next()
     const view = { ...model.scenario!, state: outcome, failures: [...failures], tookMs: model.atMs() - startedMs }
     model.setScenario(view)
     const why = failures.length === 0 ? '' : `: ${failures[0]}`
     model.emit({ type: 'user', action: 'scenario.end', text: `scenario ${view.name} ${outcome}${why}`, nodes: [] })
   }
   try {
-    const { outcome, failures } = await engine.run().finally(() => driver.close())
+    const { outcome, failures } = await engine.run(guide).finally(() => driver.close())
     end(outcome, failures)
   } catch (cause) {
     end('failed', [failureOf(cause).message])
