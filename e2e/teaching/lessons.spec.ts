@@ -109,8 +109,15 @@ test('a lesson that a teacher wrote is opened and done by keyboard alone; errors
       .press('Enter')
     await (await chosen).setFiles({ name: 'mine.jsonc', mimeType: 'application/json', buffer: Buffer.from(text) })
   }
-  await open(MINE.replace('"minutes": 2', '"minutes": "two"'))
-  await expect(win.messages).toContainText(/mine\.jsonc: line 8, column 3: minutes: .*: "two"/)
+  await open(MINE.replace('"minutes": 2', '"minutes": "two"').replace('"8"', '"20"').replace('"verb"', '"verbs"'))
+  const errors = page.getByRole('alert', { name: 'Errors in the lesson file' })
+  await expect(errors).toContainText('Could not open mine.jsonc')
+  await expect(errors.getByRole('listitem')).toHaveText([
+    /^line 8, column 3: minutes: .*: "two"/,
+    /^line 9, .*the same node as entry 0/,
+    /^line 16, .*unknown field: "verbs"/
+  ])
+  await expectClean(win, 'a lesson file with errors')
   await win.escape()
   await open(MINE)
   await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).press('Enter')
@@ -126,6 +133,25 @@ test('a lesson that a teacher wrote is opened and done by keyboard alone; errors
   await expect(lesson).toContainText('End of the lesson.')
   await lesson.getByRole('button', { name: 'Close', exact: true }).press('Enter')
   await win.expectIdeal(8)
+})
+
+test('a step opens the view of its subject, and the next step starts with a clear scene', async ({ win }) => {
+  const { page } = win
+  await page.keyboard.press('Shift+L')
+  await page.getByRole('button', { name: /^\d+ Kademlia/ }).click()
+  await win.button('Start: Kademlia').click()
+  await page.getByRole('alertdialog').getByRole('button', { name: 'Begin' }).click()
+  const lesson = page.getByRole('region', { name: 'Lesson: Kademlia' })
+  await expect(lesson).toContainText('Answer first, then watch.')
+  await lesson.getByRole('combobox', { name: 'Node' }).click()
+  await page.getByRole('option', { name: 'c6b2', exact: true }).click()
+  await lesson.getByRole('button', { name: 'Look it up both ways' }).click()
+  const comparison = page.getByRole('table', { name: 'Chord and Kademlia' })
+  await expect(comparison).toContainText('Rounds')
+  await lesson.getByRole('button', { name: 'Next' }).click()
+  // The comparison would give away the answer to this step's question.
+  await expect(lesson).toContainText('How many rounds')
+  await expect(comparison).toBeHidden()
 })
 
 test.describe('an empty lab', () => {

@@ -4,12 +4,23 @@ import { messageOf } from '../../shared/util/errors'
 import { plural } from '../../shared/util/words'
 import { sendRequest } from '../state/session'
 import { chooseFile, download } from '../actions/file'
-import { openSheet, toast } from '../actions/window'
+import { openSheet, showAtLeft, toast } from '../actions/window'
+import { createStore, useStore } from '../state/store'
 import { fileName } from '../text/format'
 import { currentProgress, startLesson } from './lesson-store'
 import { resultsCsv } from './progress'
 
 const MAX_LESSON_BYTES = 1024 * 1024
+
+interface Refused {
+  name: string
+  errors: readonly string[]
+}
+
+const refused = createStore<Refused | null>(null)
+
+/** The lesson file that was opened last, if it has errors. */
+export const useRefusedFile = (): Refused | null => useStore(refused, (state) => state)
 
 /** Opens the file picker and starts the lesson. Errors in the file are reported with line and column. */
 export function openLessonFile(): void {
@@ -17,6 +28,7 @@ export function openLessonFile(): void {
 }
 
 async function open(file: File): Promise<void> {
+  refused.update(() => null)
   try {
     if (file.size > MAX_LESSON_BYTES)
       throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_LESSON_BYTES})`)
@@ -25,7 +37,8 @@ async function open(file: File): Promise<void> {
     openSheet(null)
     startLesson(answer.value.lesson)
   } catch (cause) {
-    toast('bad', `${file.name}: ${messageOf(cause)}`)
+    refused.update(() => ({ name: file.name, errors: messageOf(cause).split('\n') }))
+    showAtLeft('lessons')
   }
 }
 

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'react'
-import { filledIn } from '../../shared/formats/lesson-run'
+import { filledIn } from '../../shared/formats/lesson-answers'
 import { PanelHead } from '../controls/panel-head'
+import { WithTerms } from '../controls/term'
 import { confirmFirst } from '../actions/window'
 import { Figure } from './figures'
 import { LessonCheck } from './lesson-check'
@@ -55,6 +56,15 @@ function confirmClose(run: LessonRun): void {
 
 const paragraphs = (text: string | readonly string[]): readonly string[] => (typeof text === 'string' ? [text] : text)
 
+/** Marks the first mention of each term that the text `after` does not mention. */
+function Paragraphs({ texts, after = '' }: { texts: readonly string[]; after?: string }) {
+  return texts.map((text, i) => (
+    <p key={i}>
+      <WithTerms text={text} after={[after, ...texts.slice(0, i)].join(' ')} />
+    </p>
+  ))
+}
+
 function Frame({ run }: { run: LessonRun }) {
   const { lesson, at, phase, guess, verdict, measured, problem } = run
   const frame = lesson.frames[at]
@@ -63,9 +73,7 @@ function Frame({ run }: { run: LessonRun }) {
   const why = frame.ask?.kind === 'choice' ? frame.ask.why : null
   return (
     <>
-      {paragraphs(frame.text).map((text) => (
-        <p key={text}>{text}</p>
-      ))}
+      <Paragraphs texts={paragraphs(frame.text)} />
       {frame.figure === undefined ? null : <Figure figure={frame.figure} run={run} />}
       {frame.ask === undefined ? null : (
         <QuestionForm key={at} question={frame.ask} guess={guess} verdict={verdict} open={phase === 'reading'} />
@@ -73,10 +81,10 @@ function Frame({ run }: { run: LessonRun }) {
       {isRevealed && measured !== null ? (
         <div className="lesson-after" role="status">
           {why === null ? null : <p className="strong">Why</p>}
-          {why === null ? null : paragraphs(why).map((text) => <p key={text}>{text}</p>)}
-          {frame.after === undefined
-            ? null
-            : paragraphs(frame.after).map((text) => <p key={text}>{filledIn(text, measured)}</p>)}
+          <Paragraphs
+            texts={[...paragraphs(why ?? []), ...paragraphs(frame.after ?? []).map((text) => filledIn(text, measured))]}
+            after={paragraphs(frame.text).join(' ')}
+          />
         </div>
       ) : null}
       {problem === null ? null : (

@@ -3,23 +3,22 @@ import { nodeLabel, idLabel } from '../../shared/ids'
 import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/formats/lesson'
 import {
   type Course,
-  type Guess,
-  judge,
   type LessonIo,
   type Measured,
   newCourse,
   runActs,
-  startLessonRing,
-  type Verdict
+  startLessonRing
 } from '../../shared/formats/lesson-run'
+import { type Guess, judge, type Verdict } from '../../shared/formats/lesson-answers'
 import { messageOf } from '../../shared/util/errors'
 import { startPicking, endAnswer, markAnswer } from '../state/quiz-pick'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { failureMessage } from '../actions/lab'
+import { clearScene, openView } from '../actions/scene'
 import { createStore, useStore } from '../state/store'
 import { returnToParkedRing } from '../state/parked-ring'
-import { confirmFirst, select, selectKey, selectNode, selectLookup, toast } from '../actions/window'
+import { confirmFirst, selectKey, selectNode, selectLookup, toast } from '../actions/window'
 import { parkedRingText } from '../text/parked-ring'
 import { saveProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
 
@@ -84,7 +83,10 @@ const ioOf = (runId: number): LessonIo => ({
     runId === currentRunId
       ? sendRequest(command, request)
       : { ok: false, error: { code: 'cancelled', message: 'lesson is over' } },
-  sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+  sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  openView: (view) => {
+    if (runId === currentRunId) openView(view === 'clocks' ? 'time' : view)
+  }
 })
 
 // End the lesson when any window ends its ring. Otherwise its next step would run on the user's ring.
@@ -111,7 +113,7 @@ export function startLesson(lesson: Lesson): void {
 
 async function begin(lesson: Lesson): Promise<void> {
   const runId = ++currentRunId
-  select(null)
+  clearScene()
   endAnswer()
   const fresh: LessonRun = {
     lesson,
@@ -153,14 +155,16 @@ async function enter(runId: number, at: number): Promise<void> {
   const run = store.get().run
   if (run === null) return
   endAnswer()
+  clearScene()
   const frame = run.lesson.frames[at]
   patch({ at, phase: 'preparing', guess: null, verdict: null, measured: null, problem: null })
   if (frame === undefined) {
     if (run.lesson.check.length === 0) finish()
     return patch({ phase: 'reading' })
   }
-  if (frame.before.length > 0) show(await runActs(ioOf(runId), frame.before, run.course))
+  const measured = frame.before.length === 0 ? null : await runActs(ioOf(runId), frame.before, run.course)
   if (runId !== currentRunId) return
+  if (measured !== null) show(measured)
   patch({ phase: 'reading' })
   const kind = frame.ask?.kind
   if (kind === 'place' || kind === 'node') startPicking(kind, (id) => answer({ kind, id }))
@@ -272,6 +276,7 @@ export function startOver(): void {
 function endLesson(): void {
   currentRunId++
   endAnswer()
+  clearScene()
   store.update((state) => ({ ...state, run: null }))
 }
 

@@ -6,7 +6,7 @@ import { PanelHead } from '../controls/panel-head'
 import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'
 import { showAtLeft } from '../actions/window'
-import { openLessonFile, saveResults } from './lesson-files'
+import { openLessonFile, saveResults, useRefusedFile } from './lesson-files'
 import { setLearner, startLesson, useProgress } from './lesson-store'
 import { type Progress, standing } from './progress'
 import './lessons.css'
@@ -46,6 +46,7 @@ export function LessonsPanel() {
           />
         ))}
       </ol>
+      <FileErrors />
       <Teachers progress={progress} />
     </>
   )
@@ -75,6 +76,24 @@ function Entry(props: { lesson: Lesson; number: number; progress: Progress; isOp
         </div>
       ) : null}
     </li>
+  )
+}
+
+/** Every error of the lesson file that could not be opened. */
+function FileErrors() {
+  const file = useRefusedFile()
+  if (file === null) return null
+  return (
+    <div className="lesson-errors scroll" role="alert" tabIndex={0} aria-label="Errors in the lesson file">
+      <p className="strong">{`Could not open ${file.name}`}</p>
+      <ul>
+        {file.errors.map((error, i) => (
+          <li key={i} className="tone-bad">
+            {error}
+          </li>
+        ))}
+      </ul>
+    </div>
   )
 }
 

@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { idLabel, nodeLabel, idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../shared/ids'
 import type { Question } from '../../shared/formats/lesson'
 import { idProblem } from '../overlays/checks'
-import type { Guess, Verdict } from '../../shared/formats/lesson-run'
+import type { Guess, Verdict } from '../../shared/formats/lesson-answers'
 import { Select } from '../controls/select'
 import { shallowEqual, useLab } from '../state/lab'
 import { answer, guessWords } from './lesson-store'
@@ -112,7 +112,7 @@ function PositionAnswer({ guess, open }: { guess: Guess | null; open: boolean })
       <input
         className="input mono"
         aria-label={isSmall ? 'Position, as a number' : 'Position, in hex digits'}
-        placeholder={isSmall ? 'or type a number' : 'or type: 2b'}
+        placeholder={isSmall ? 'or type a number' : 'or type hex digits'}
         autoComplete="off"
         spellCheck={false}
         value={text}

@@ -5,17 +5,20 @@
 import { MAX_BITS } from '../limits'
 import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
-import { idLabel, keyLabel, nodeLabel, type Id, idSpace, turnOf, type IdSpace } from '../ids'
-import { type Lesson, type LessonAct, type LessonNode, type Question, wholeId } from './lesson'
+import type { Id } from '../ids'
+import { type Lesson, type LessonAct, type LessonNode, hasWalkthrough, wholeId } from './lesson'
+import { type Goal, GOALS, isLive } from './lesson-wait'
 import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
-import { isRingBehind, LIVE_STATES, type LookupView, type NodeView } from '../model'
+import { isRingBehind, type LookupView, type NodeView } from '../model'
 import { leaderOf } from '../services/raft-members'
 
 /** Access to a lab and to time. */
 export interface LessonIo {
   call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
   sleep(ms: number): Promise<void>
+  /** Opens a view at once, so that it shows the acts that follow. */
+  openView?(view: Extract<LessonAct, { do: 'view' }>['view']): void
 }
 
 /** What the acts of a frame did to the ring. */
@@ -27,24 +30,12 @@ export interface Measured {
   nodes: Readonly<Record<string, Id>>
   /** Keys that changed owner. */
   movedKeys: readonly string[]
+  /** Live nodes before the acts. */
+  liveBefore: number
+  /** The last event before the act whose walkthrough the window should open. */
+  walkthroughAfter?: number
   /** The node or key that the window should select. */
   show: { node: Id } | { key: string; id: Id } | null
-}
-
-/** The user's answer. */
-export type Guess =
-  | { kind: 'place'; id: Id }
-  | { kind: 'node'; id: Id }
-  | { kind: 'number'; value: number }
-  | { kind: 'keys'; keys: readonly string[] }
-  | { kind: 'choice'; option: number }
-
-/** The result of a guess; `truth` is the correct answer as text. */
-export interface Verdict {
-  isRight: boolean
-  truth: string
-  /** The correct position or node, for the picture. */
-  at: Id | null
 }
 
 /** The lesson cannot continue. */
@@ -55,8 +46,14 @@ export class LessonError extends Error {
 const WAIT_MS = 30_000
 const POLL_MS = 60
 const PUTS_AT_ONCE = 8
+const PUT_ATTEMPTS = 3
 
-async function call<C extends CommandName>(io: LessonIo, command: C, request: Request<C>): Promise<Responses[C]> {
+/** The response to a command. Throws LessonError if it fails. */
+export async function call<C extends CommandName>(
+  io: LessonIo,
+  command: C,
+  request: Request<C>
+): Promise<Responses[C]> {
   const reply = await io.call(command, request)
   if (!reply.ok) throw new LessonError(reply.error.message)
   return reply.value
@@ -74,28 +71,27 @@ export async function startLessonRing(io: LessonIo, { ring }: Lesson): Promise<v
   await waitFor(io, 'ideal')
   const keys = keysOf(ring.keys)
   for (let at = 0; at < keys.length; at += PUTS_AT_ONCE)
-    await Promise.all(
-      keys
-        .slice(at, at + PUTS_AT_ONCE)
-        .map((key) => call(io, 'key.put', { key, value: { encoding: 'utf8', data: `value of ${key}` } }))
-    )
+    await Promise.all(keys.slice(at, at + PUTS_AT_ONCE).map((key) => store(io, key)))
   await waitFor(io, 'settled')
+}
+
+/** Stores one of the initial keys. On a busy computer a put can time out, and repeating it does no harm. */
+async function store(io: LessonIo, key: string): Promise<void> {
+  const request = { key, value: { encoding: 'utf8', data: `value of ${key}` } } as const
+  for (let attempt = 1; attempt < PUT_ATTEMPTS; attempt++) if ((await io.call('key.put', request)).ok) return
+  await call(io, 'key.put', request)
 }
 
 const keysOf = (keys: number | readonly string[]): readonly string[] =>
   typeof keys === 'number' ? Array.from({ length: keys }, (_, i) => `user:${String(i + 1).padStart(4, '0')}`) : keys
 
-async function waitFor(io: LessonIo, goal: 'ideal' | 'settled' | 'leader'): Promise<void> {
+async function waitFor(io: LessonIo, goal: Goal): Promise<void> {
+  const { isReached, error } = GOALS[goal]
   for (let waitedMs = 0; waitedMs < WAIT_MS; waitedMs += POLL_MS) {
-    const { health, nodes, copies } = await call(io, 'lab.state', {})
-    if (goal === 'leader' && leaderOf(nodes) !== null) return
-    const isThere = health.level !== 'healing' && health.level !== 'starting' && !health.behind.some(isRingBehind)
-    const isApart = !health.predicates.some(({ name, level }) => name === 'M1' && level !== 'holds')
-    const isSettled = health.behind.length === 0 && (copies?.short ?? 0) === 0 && isApart
-    if (goal !== 'leader' && isThere && health.joining === 0 && (goal === 'ideal' || isSettled)) return
+    if (isReached(await call(io, 'lab.state', {}))) return
     await io.sleep(POLL_MS)
   }
-  throw new LessonError(`${goal === 'leader' ? 'no leader' : `ring is not ${goal}`} after ${WAIT_MS / 1000} s`)
+  throw new LessonError(`${error} after ${WAIT_MS / 1000} s`)
 }
 
 interface Census {
@@ -116,10 +112,11 @@ export interface Course {
   picked: Id | null
   lookup: LookupView | null
   newest: Id | null
+  gone: Id | null
 }
 
 /** The state at the start of a lesson. */
-export const newCourse = (): Course => ({ picked: null, lookup: null, newest: null })
+export const newCourse = (): Course => ({ picked: null, lookup: null, newest: null, gone: null })
 
 /** Runs the acts in order, updates `course`, and measures what changed. Throws LessonError. */
 export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: Course): Promise<Measured> {
@@ -128,7 +125,13 @@ export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: 
   let show: Measured['show'] = null
   let accepted: number | null = null
   let search: SearchView | null = null
+  let explainedAfter = 0
+  const walkthrough: Pick<Measured, 'walkthroughAfter'> = {}
   for (const one of acts) {
+    if (hasWalkthrough(one)) explainedAfter = (await call(io, 'lab.state', {})).seq
+    if (one.do === 'walkthrough') walkthrough.walkthroughAfter = explainedAfter
+    if (one.do === 'view') io.openView?.(one.view)
+    if (one.do === 'walkthrough' || one.do === 'view') continue
     const done = await doAct(io, one, course)
     lookup = done.lookup ?? lookup
     show = done.show ?? show
@@ -137,7 +140,9 @@ export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: 
     course.lookup = lookup ?? course.lookup
   }
   const after = await census(io)
-  return measure(before, after, { lookup, show, accepted, search, newest: course.newest })
+  const measured = measure(before, after, { lookup, show, accepted, search, newest: course.newest })
+  course.gone = measured.nodes['gone'] ?? course.gone
+  return { ...measured, ...walkthrough }
 }
 
 interface Done {
@@ -147,7 +152,9 @@ interface Done {
   search?: SearchView
 }
 
-async function doAct(io: LessonIo, one: LessonAct, course: Course): Promise<Done> {
+type RingAct = Exclude<LessonAct, { do: 'view' | 'walkthrough' }>
+
+async function doAct(io: LessonIo, one: RingAct, course: Course): Promise<Done> {
   const nodeOf = async (name: LessonNode): Promise<Id> => resolve(io, name, course)
   switch (one.do) {
     case 'add': {
@@ -252,10 +259,9 @@ async function farthest(io: LessonIo, key: string): Promise<LookupView> {
     if (longest === null || lookup.hops > longest.hops) longest = lookup
   }
   if (longest === null) throw new LessonError('no live node to ask')
-  return longest
+  // The caption tells of the last lookup, so that must be the one that the lesson talks about.
+  return call(io, 'key.lookup', { key, from: longest.origin })
 }
-
-const isLive = (node: NodeView): boolean => LIVE_STATES.includes(node.state)
 
 async function resolve(io: LessonIo, name: LessonNode, course: Course): Promise<Id> {
   if (!name.startsWith('$')) {
@@ -270,9 +276,11 @@ async function resolve(io: LessonIo, name: LessonNode, course: Course): Promise<
   return id
 }
 
-async function nodeInRole(io: LessonIo, name: string, { picked, lookup, newest }: Course): Promise<Id | null> {
+async function nodeInRole(io: LessonIo, name: string, { picked, lookup, newest, gone }: Course): Promise<Id | null> {
   if (name === '$picked') return picked
   if (name === '$newest') return newest
+  if (name === '$gone') return gone
+  if (name === '$leader') return leaderOf((await call(io, 'lab.state', {})).nodes)
   if (name === '$origin') return lookup?.origin ?? null
   const owner = lookup?.owner ?? null
   if (name === '$owner' || owner === null) return owner
@@ -321,63 +329,9 @@ function measure(
     nodes['origin'] = lookup.origin
     if (lookup.owner !== null) nodes['owner'] = lookup.owner
   }
-  return { lookup, numbers, nodes, movedKeys, show }
+  return { lookup, numbers, nodes, movedKeys, liveBefore: was.length, show }
 }
 
 /** The server that modulo hashing assigns an id to: id mod count. */
 export const remainder = (id: Id, count: number): number =>
   count === 0 ? 0 : Number(BigInt(`0x${id}`) % BigInt(count))
-
-/** Checks a guess against what the ring did. Throws LessonError if the answer was not measured. */
-export async function judge(io: LessonIo, question: Question, guess: Guess, measured: Measured): Promise<Verdict> {
-  if (question.kind === 'choice' && guess.kind === 'choice')
-    return { isRight: guess.option === question.answer, truth: question.options[question.answer] ?? '', at: null }
-  if (question.kind === 'number' && guess.kind === 'number') {
-    const truth = measured.numbers[question.of]
-    if (truth === undefined) throw new LessonError(`nothing measured: ${question.of}`)
-    return {
-      isRight: Math.abs(guess.value - truth) <= question.within,
-      truth: withUnit(truth, question.unit),
-      at: null
-    }
-  }
-  if (question.kind === 'node' && guess.kind === 'node') {
-    const truth = measured.nodes[question.of]
-    if (truth === undefined) throw new LessonError(`nothing measured: ${question.of}`)
-    return { isRight: guess.id === truth, truth: nodeLabel(truth), at: truth }
-  }
-  if (question.kind === 'keys' && guess.kind === 'keys') {
-    const truth = question.among.filter((key) => measured.movedKeys.includes(key))
-    const isRight = truth.length === guess.keys.length && truth.every((key) => guess.keys.includes(key))
-    return { isRight, truth: truth.length === 0 ? 'none of them' : truth.join(', '), at: null }
-  }
-  if (question.kind === 'place' && guess.kind === 'place') {
-    const { target } = await call(io, 'key.lookup', { key: question.key })
-    const { bits } = (await call(io, 'lab.state', {})).settings
-    return { isRight: apart(idSpace(bits), guess.id, target) <= question.within, truth: idLabel(target), at: target }
-  }
-  throw new LessonError(`wrong kind of answer: ${guess.kind} for ${question.kind}`)
-}
-
-/** The shorter distance between two positions, as a fraction of the ring. */
-function apart(space: IdSpace, a: Id, b: Id): number {
-  const gap = Math.abs(turnOf(space, a) - turnOf(space, b))
-  return Math.min(gap, 1 - gap)
-}
-
-/** Fills in measures such as `{hops}`, `{owner}` and `{target}`. Unknown ones are left unchanged. */
-export function filledIn(text: string, { numbers, nodes, lookup, show }: Measured): string {
-  const target = lookup?.target ?? (show !== null && 'key' in show ? show.id : null)
-  return text.replace(/\{([a-z]+)\}(?: ([a-z]+))?/g, (whole, name: string, next: string = '') => {
-    const id = name === 'target' ? target : nodes[name]
-    if (id != null) return `${name === 'target' ? keyLabel(id) : nodeLabel(id)} ${next}`.trimEnd()
-    const value = numbers[name]
-    return value === undefined ? whole : withUnit(value, next)
-  })
-}
-
-/** A number followed by a word. Lessons name what the lab counts in the plural, so "1 keys" becomes "1 key". */
-export function withUnit(value: number, unit: string): string {
-  const isSingular = value === 1 && /^(key|node|hop|round|timeout)s$/.test(unit)
-  return `${value} ${isSingular ? unit.slice(0, -1) : unit}`.trimEnd()
-}

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { lessonSchema, wholeId } from './lesson'
-import { filledIn, type Guess, judge, type LessonIo, type Measured, remainder } from './lesson-run'
+import { filledIn, type Guess, judge } from './lesson-answers'
+import { type LessonIo, type Measured, remainder } from './lesson-run'
 
 const LESSON = {
   format: 'torus-lab-lesson',
@@ -43,6 +44,9 @@ describe('a lesson file', () => {
     expect(errors(withQuestion({ kind: 'keys', ask: 'Which?', among: ['a', 'b'] }))).toEqual([
       'frames.0.ask.kind: no act that could move keys'
     ])
+    expect(errors({ frames: [{ title: 'Frame', text: 'Text', act: [{ do: 'walkthrough' }] }] })).toEqual([
+      'frames.0.act.0: no act before it has a walkthrough'
+    ])
     const choice = { kind: 'choice', ask: 'Which?', options: ['a', 'b'], answer: 2, why: 'w' }
     expect(errors(withQuestion(choice))).toEqual(['frames.0.ask.answer: only 2 options'])
     expect(errors({ check: [{ ask: 'Which?', options: ['a', 'b'], answer: 3, why: 'w' }] })).toEqual([
@@ -63,6 +67,7 @@ const MEASURED: Measured = {
   numbers: { hops: 3, lost: 0 },
   nodes: { owner: wholeId('8f') },
   movedKeys: ['b', 'c'],
+  liveBefore: 2,
   show: { key: 'k', id: wholeId('2b') }
 }
 
@@ -110,6 +115,7 @@ describe('texts and remainders', () => {
     expect(filledIn('{hops} to {owner} at {target}, {what}', MEASURED)).toBe('3 to 8f00 at 2b00, {what}')
     expect(filledIn('{hops} hops, {owner} keeps it', MEASURED)).toBe('3 hops, 8f00 keeps it')
     expect(filledIn('{hops} hops, {hops} is', { ...MEASURED, numbers: { hops: 1 } })).toBe('1 hop, 1 is')
+    expect(filledIn('{lost} keys are lost', { ...MEASURED, numbers: { lost: 1 } })).toBe('1 key is lost')
   })
 
   it('are those of whole ids', () => {

@@ -25,7 +25,7 @@ const text = z.union([
 const name = z.string().min(1).max(300)
 const idStart = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id begins with 1 to 40 lower-case hex digits')
 /** A node, by id prefix or by its role in the last act. */
-const node = z.union([idStart, z.enum(['$owner', '$next', '$origin', '$picked', '$newest'])])
+const node = z.union([idStart, z.enum(['$owner', '$next', '$origin', '$picked', '$newest', '$gone', '$leader'])])
 const key = z.string().min(1).max(MAX_KEY_BYTES)
 
 /** What a lesson can do to the ring: shorthands for API commands. */
@@ -68,10 +68,14 @@ const act = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('order'), node, order: orderSchema }),
   /** Clears all faults. */
   z.strictObject({ do: z.literal('mend') }),
-  /** Waits until the ring is ideal, until every node's state has converged, or until the Raft group has a leader. */
-  z.strictObject({ do: z.literal('wait'), for: z.enum(['ideal', 'settled', 'leader']) }),
+  /** Waits for one of the goals of lesson-wait.ts. */
+  z.strictObject({ do: z.literal('wait'), for: z.enum(['ideal', 'settled', 'leader', 'buckets', 'clocks']) }),
   z.strictObject({ do: z.literal('select'), node }),
-  z.strictObject({ do: z.literal('select-key'), key })
+  z.strictObject({ do: z.literal('select-key'), key }),
+  /** Opens a service's view until the frame ends. */
+  z.strictObject({ do: z.literal('view'), view: z.enum(['raft', 'kademlia', 'clocks']) }),
+  /** Opens the walkthrough of the latest act before it that changed the ring or made a request. */
+  z.strictObject({ do: z.literal('walkthrough') })
 ])
 
 /** The numbers and nodes that can be measured on the ring after an act. */
@@ -118,24 +122,68 @@ const question = z.discriminatedUnion('kind', [
 /** Figures next to the text, drawn from the current ring. */
 export const FIGURES = ['modulo', 'halving', 'lists', 'copies', 'invariants', 'sides'] as const
 
-const frame = z.strictObject({
-  title: name,
-  text,
-  /** Run when the frame opens, before the question. */
-  before: z.array(act).max(12).default([]),
-  ask: question.optional(),
-  /** Run when the user presses the button, after answering the question. */
-  act: z.array(act).max(12).default([]),
-  /** The button's label. */
-  verb: z.string().min(1).max(40).default('Show'),
-  /** Shown after the act. Measures in braces, such as `{hops}`, are filled in. */
-  after: text.optional(),
-  figure: z.enum(FIGURES).optional()
+const frame = z
+  .strictObject({
+    title: name,
+    text,
+    /** Run when the frame opens, before the question. */
+    before: z.array(act).max(12).default([]),
+    ask: question.optional(),
+    /** Run when the user presses the button, after answering the question. */
+    act: z.array(act).max(12).default([]),
+    /** The button's label. */
+    verb: z.string().min(1).max(40).default('Show'),
+    /** Shown after the act. Measures in braces, such as `{hops}`, are filled in. */
+    after: text.optional(),
+    figure: z.enum(FIGURES).optional()
+  })
+  .superRefine(({ ask, before, act: acts }, context) => {
+    for (const [field, message] of ask === undefined ? [] : questionErrors(ask, acts))
+      addIssue(context, ['ask', field], message)
+    for (const [list, some] of [
+      ['before', before],
+      ['act', acts]
+    ] as const) {
+      const at = some.findIndex((one) => one.do === 'walkthrough')
+      if (at >= 0 && !some.slice(0, at).some(hasWalkthrough))
+        addIssue(context, [list, at], 'no act before it has a walkthrough')
+    }
+  })
+
+const check = z.strictObject({ ask: name, ...choices }).superRefine(({ options, answer }, context) => {
+  if (answer >= options.length) addIssue(context, ['answer'], `only ${options.length} options`)
 })
 
-const check = z.strictObject({ ask: name, ...choices })
+function addIssue(context: z.RefinementCtx, path: PropertyKey[], message: string): void {
+  context.addIssue({ code: 'custom', path, message })
+}
 
-/** A lesson file. */
+const ring = z
+  .strictObject({
+    /** Width of ids. Below 160 bits, the lesson's ids are whole hex numbers instead of prefixes. */
+    bits: z.int().min(MIN_BITS).max(MAX_BITS).default(MAX_BITS),
+    /** Route by fingers only, as in the Chord paper's figures. */
+    fingersOnly: z.boolean().default(false),
+    /** Id prefixes of the initial nodes. */
+    nodes: z.array(idStart).min(1).max(MAX_RING),
+    /** Virtual nodes per machine. `nodes` are assigned round-robin: m1, m2, …, then m1 again. */
+    places: z.int().min(1).max(MAX_RING).default(1),
+    /** The replication factor. */
+    copies: z.int().min(1).max(MAX_REPLICAS).default(1),
+    /** The keys, or how many to generate as `user:0001`, `user:0002` … */
+    keys: z.union([z.int().min(0).max(MAX_KEYS), z.array(key).max(MAX_KEYS)]).default(0)
+  })
+  .superRefine((fields, context) => {
+    const { nodes, places } = fields
+    if (nodes.length % places !== 0)
+      addIssue(context, ['places'], `${nodes.length} nodes do not divide into machines of ${places}`)
+    for (const [i, start] of nodes.entries()) {
+      const first = nodes.findIndex((other) => wholeId(other, fields) === wholeId(start, fields))
+      if (first < i) addIssue(context, ['nodes', i], `the same node as entry ${first}`)
+    }
+  })
+
+/** A lesson file. Its parts check themselves, because zod skips the checks of an object that has a malformed field. */
 export const lessonSchema = z
   .strictObject({
     $schema: z.string().optional(),
@@ -145,42 +193,23 @@ export const lessonSchema = z
     title: name,
     about: z.string().min(1).max(300),
     minutes: z.int().min(1).max(60),
-    ring: z.strictObject({
-      /** Width of ids. Below 160 bits, the lesson's ids are whole hex numbers instead of prefixes. */
-      bits: z.int().min(MIN_BITS).max(MAX_BITS).default(MAX_BITS),
-      /** Route by fingers only, as in the Chord paper's figures. */
-      fingersOnly: z.boolean().default(false),
-      /** Id prefixes of the initial nodes. */
-      nodes: z.array(idStart).min(1).max(MAX_RING),
-      /** Virtual nodes per machine. `nodes` are assigned round-robin: m1, m2, …, then m1 again. */
-      places: z.int().min(1).max(MAX_RING).default(1),
-      /** The replication factor. */
-      copies: z.int().min(1).max(MAX_REPLICAS).default(1),
-      /** The keys, or how many to generate as `user:0001`, `user:0002` … */
-      keys: z.union([z.int().min(0).max(MAX_KEYS), z.array(key).max(MAX_KEYS)]).default(0)
-    }),
+    ring,
     frames: z.array(frame).min(1).max(MAX_FRAMES),
     check: z.array(check).max(10).default([])
   })
   .superRefine((lesson, context) => {
-    const addIssue = (path: PropertyKey[], message: string): void => context.addIssue({ code: 'custom', path, message })
-    const { nodes, places } = lesson.ring
-    if (nodes.length % places !== 0)
-      addIssue(['ring', 'places'], `${nodes.length} nodes do not divide into machines of ${places}`)
     for (const [path, id] of newIds(lesson))
       if (Number(`0x${wholeId(id, lesson.ring)}`) >= 2 ** lesson.ring.bits && lesson.ring.bits < MAX_BITS)
-        addIssue(path, `not an id of ${lesson.ring.bits} bits: ${id}`)
-    for (const [i, start] of nodes.entries()) {
-      const first = nodes.findIndex((other) => wholeId(other, lesson.ring) === wholeId(start, lesson.ring))
-      if (first < i) addIssue(['ring', 'nodes', i], `the same node as entry ${first}`)
-    }
-    for (const [i, { ask, act: acts }] of lesson.frames.entries()) {
-      if (ask !== undefined)
-        questionErrors(ask, acts).forEach(([field, message]) => addIssue(['frames', i, 'ask', field], message))
-    }
-    for (const [i, { options, answer }] of lesson.check.entries())
-      if (answer >= options.length) addIssue(['check', i, 'answer'], `only ${options.length} options`)
+        addIssue(context, path, `not an id of ${lesson.ring.bits} bits: ${id}`)
   })
+
+const EXPLAINED: ReadonlySet<string> = new Set([
+  ...['add', 'crash', 'crash-machine', 'leave', 'restart', 'hang', 'resume'],
+  ...['put', 'get', 'fault', 'mend', 'order']
+])
+
+/** Whether a walkthrough can explain the act. */
+export const hasWalkthrough = (one: { do: string }): boolean => EXPLAINED.has(one.do)
 
 /** Checks that the acts after a question will produce its answer. */
 function questionErrors(posed: Question, acts: readonly LessonAct[]): [field: string, message: string][] {

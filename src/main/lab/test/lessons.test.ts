@@ -1,36 +1,26 @@
-/** Runs every built-in lesson on real nodes: its acts work, and its questions have an answer. */
+/** Plays every built-in lesson on virtual time, and checks each answer, node name and number against the ring. */
 import { afterEach, describe, expect, it } from 'vitest'
-import type { Question } from '../../../shared/formats/lesson'
-import {
-  filledIn,
-  type Guess,
-  judge,
-  type LessonIo,
-  newCourse,
-  runActs,
-  startLessonRing
-} from '../../../shared/formats/lesson-run'
-import type { Lab } from '../lab'
-import { inlineLab, send } from './testing'
+import type { Lesson, LessonFrame, Question } from '../../../shared/formats/lesson'
+import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-answers'
+import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
+import { termsIn } from '../../../shared/glossary'
+import type { LookupView } from '../../../shared/model'
 import { shippedLessons } from '../lessons/shipped'
+import { VirtualLab } from '../virtual-lab'
+import { CLAIMS, Moment } from './lesson-claims'
+import { inlineLab, ok, refusal, send } from './testing'
 
-const LESSONS = [
-  ...['hashing', 'modulo', 'fingers', 'joining', 'crash', 'copies', 'partition', 'invariants'],
-  ...['clocks', 'machines', 'kademlia', 'raft']
-]
+const SEEDS = Number(process.env['LESSON_SEEDS'] ?? 1)
+/** How long the learner reads before each click. Odd seeds click at once. */
+const READING_MS = 5000
 
-let lab: Lab | null = null
+let lab: VirtualLab | null = null
 afterEach(async () => {
   await lab?.close()
   lab = null
 })
 
-const ioOf = (over: Lab): LessonIo => ({
-  call: (command, request) => send(over, command, request),
-  sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms))
-})
-
-/** Any answer of the right kind. It need not be correct, only gradable. */
+/** Any answer of the right kind. The verdict has the correct one. */
 function anyGuess(question: Question): Guess {
   switch (question.kind) {
     case 'place':
@@ -41,43 +31,102 @@ function anyGuess(question: Question): Guess {
     case 'keys':
       return { kind: 'keys', keys: [] }
     case 'choice':
-      return { kind: 'choice', option: question.answer }
+      return { kind: 'choice', option: 0 }
   }
 }
 
-const texts = (text: string | string[] | undefined): string[] => (text === undefined ? [] : [text].flat())
+const joined = (...texts: (string | string[] | undefined)[]): string => texts.flatMap((text) => text ?? []).join(' ')
+const whyOf = ({ ask }: LessonFrame) => (ask?.kind === 'choice' ? ask.why : undefined)
 
-describe('the lessons', () => {
-  it('teach what the issue asks for, in order', () => {
-    expect(shippedLessons().map(({ id }) => id)).toEqual(LESSONS)
+/** The node names and numbers of a step that neither a checked phrase nor one of its own acts accounts for. */
+function unchecked(text: string, phrases: readonly string[], { before, act }: LessonFrame): string[] {
+  const named = JSON.stringify([before, act]).match(/(?<=")(?:[0-9a-f]{4}|user:\d+)(?=")/g) ?? []
+  const rest = [...phrases, ...named].reduce((left, phrase) => left.replaceAll(phrase, ' '), text)
+  return rest.replace(/\b[IDL]\d\b/g, '').match(/\S*\d\S*|\{\w+\}/g) ?? []
+}
+
+/** Plays a lesson and checks each step. Resolves to the number of steps. */
+async function play(lesson: Lesson, seed: number): Promise<number> {
+  // Like a new user's lab. A lesson brings its own ring settings.
+  const over = new VirtualLab({ seed, settings: { replicas: 3 } })
+  lab = over
+  const io: LessonIo = { call: (command, request) => send(over, command, request), sleep: (ms) => over.time.pass(ms) }
+  const lookups: LookupView[] = []
+  over.subscribe((update) => {
+    if (update.kind === 'batch')
+      for (const event of update.events) if (event.type === 'lookup') lookups.push(event.lookup)
   })
+  const moment = async () => new Moment(over.model.state(), (await ok(over, 'key.list', { limit: 1000 })).rows)
+  const read = () => over.time.pass(seed % 2 === 0 ? READING_MS : 0)
+  await startLessonRing(io, lesson)
+  const course = newCourse()
+  for (const [i, frame] of lesson.frames.entries()) {
+    const { title, ask } = frame
+    over.model.flush()
+    lookups.length = 0
+    await runActs(io, frame.before, course)
+    await read()
+    const was = await moment()
+    const measured = await runActs(io, frame.act, course)
+    const step = { was, is: await moment(), lookups: [...lookups] }
+    const { answer, phrases = [], holds = {} } = CLAIMS[lesson.id]?.steps[i]?.(step) ?? {}
+    const truth = ask === undefined ? undefined : (await judge(io, ask, anyGuess(ask), measured)).truth
+    const text = joined(frame.text, ask?.ask, whyOf(frame), frame.verb, filledIn(joined(frame.after), measured))
+    expect.soft(truth, title).toBe(answer)
+    for (const phrase of phrases) expect.soft(text, title).toContain(phrase)
+    for (const [fact, isTrue] of Object.entries(holds)) expect.soft(isTrue, `${title}: ${fact}`).toBe(true)
+    expect.soft(unchecked(text, phrases, frame), title).toEqual([])
+    await read()
+  }
+  return lesson.frames.length
+}
 
-  for (const id of LESSONS)
-    it(`${id} runs to its end on real nodes`, async () => {
-      const lesson = shippedLessons().find((one) => one.id === id)
-      if (lesson === undefined) throw new Error(`unknown lesson: ${id}`)
-      // Like a new user's lab. A lesson brings its own ring settings.
-      lab = inlineLab({ replicas: 3 })
-      const io = ioOf(lab)
-      await startLessonRing(io, lesson)
-      const course = newCourse()
-      const reported: Record<string, string> = {}
-      for (const { title, before, ask, act, after } of lesson.frames) {
-        await runActs(io, before, course)
-        const measured = await runActs(io, act, course)
-        if (ask !== undefined) reported[title] = (await judge(io, ask, anyGuess(ask), measured)).truth
-        for (const text of texts(after)) expect(filledIn(text, measured), title).not.toMatch(/\{[a-z]+\}/)
-      }
-      expect(reported).toMatchObject(TRUTHS[id] ?? {})
-    })
+it('ships the lessons in teaching order', () => {
+  expect(shippedLessons().map(({ id }) => id)).toEqual(Object.keys(CLAIMS))
 })
 
-/** Results that the lesson texts state in advance. */
-const TRUTHS: Record<string, Record<string, unknown>> = {
-  hashing: { 'A circle of numbers': '2bd8', 'The next node clockwise owns it': '5e91' },
-  joining: { 'Keys first, then pointers': 'user:0009, user:0012, user:0033', 'Leaving gracefully': '0 keys' },
-  crash: { 'The ring heals': '5e91' },
-  machines: { 'One machine, three virtual nodes': '0 keys', 'A second failure': '0 keys' },
-  kademlia: { 'A different distance': 'c6b2', 'Three at a time': '2 rounds' },
-  raft: { 'The next leader': '5e91' }
-}
+describe.each(shippedLessons())('the lesson $id', (lesson) => {
+  const first = shippedLessons().indexOf(lesson)
+  it.each(Array.from({ length: SEEDS }, (_, i) => first + i))('is true with seed %i', async (seed) => {
+    expect(await play(lesson, seed)).toBe(CLAIMS[lesson.id]?.steps.length)
+  })
+
+  it('has the right answers in its quiz', () => {
+    const answers = lesson.check.map(({ options, answer }) => options[answer])
+    expect(answers).toEqual(CLAIMS[lesson.id]?.quiz.map((start) => expect.stringContaining(start)))
+  })
+
+  it('asks about no term that it has not introduced', () => {
+    let seen = ''
+    const unknown = ({ ask, options }: { ask: string; options?: string[] }) =>
+      termsIn(joined(ask, options)).filter((term) => !termsIn(seen).includes(term))
+    for (const frame of lesson.frames) {
+      seen = joined(seen, frame.text)
+      if (frame.ask !== undefined) expect.soft(unknown(frame.ask), frame.title).toEqual([])
+      seen = joined(seen, whyOf(frame), frame.after)
+    }
+    for (const question of lesson.check) expect.soft(unknown(question), question.ask).toEqual([])
+  })
+})
+
+it.each(['clocks', 'kademlia', 'raft'])('every step of the lesson %s opens its view', (id) => {
+  const frames = shippedLessons().find((lesson) => lesson.id === id)?.frames ?? []
+  expect(frames).not.toEqual([])
+  for (const { before, act } of frames) expect([...before, ...act]).toContainEqual({ do: 'view', view: id })
+})
+
+it('reports every error of a lesson file, of whatever kind', async () => {
+  const text = `{
+    "format": "torus-lab-lesson", "version": 1, "id": "mine", "title": "Mine", "about": "Mine",
+    "minutes": "two",
+    "ring": { "nodes": ["2", "8", "20"] },
+    "frames": [{ "title": "One", "text": "Text", "ask": { "kind": "number", "ask": "How many?", "of": "hops" } }]
+  }`
+  const real = inlineLab()
+  const { message } = await refusal(real, 'lesson.read', { text }).finally(() => real.close())
+  expect(message.split('\n')).toEqual([
+    expect.stringMatching(/^line 3, column 5: minutes: .*"two"$/),
+    expect.stringMatching(/^line 4, column \d+: ring.nodes.2: the same node as entry 0/),
+    expect.stringMatching(/^line 5, column \d+: frames.0.ask.of: no lookup act to measure hops/)
+  ])
+})

@@ -1,0 +1,447 @@
+/**
+ * What each step of each built-in lesson must say. Phrases are computed from the ring, not from the lesson's own
+ * measures, and the test refuses any node name or number that no phrase covers.
+ */
+import type { KeyRow } from '../../../shared/api/responses'
+import { distance, type Id, nodeLabel, ownerOf, SPACE_160, toNumber } from '../../../shared/ids'
+import { type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
+import type { SearchView } from '../../../shared/services/kademlia'
+import { plural } from '../../../shared/util/words'
+import { BUCKET_SIZE } from '../../chord/services/kademlia/buckets'
+import { AT_A_TIME } from '../../chord/services/kademlia/query'
+import { hashId } from '../../rpc/wire/hash'
+
+/** The ring at one moment. Nodes are named by their labels. */
+export class Moment {
+  readonly state: LabState
+  readonly rows: readonly KeyRow[]
+  readonly live: NodeView[]
+
+  constructor(state: LabState, rows: readonly KeyRow[]) {
+    this.state = state
+    this.rows = rows
+    this.live = state.nodes.filter((node) => LIVE_STATES.includes(node.state))
+  }
+
+  node(label: string): NodeView {
+    const node = this.state.nodes.find(({ id }) => nodeLabel(id) === label)
+    if (node === undefined) throw new Error(`unknown node: ${label}`)
+    return node
+  }
+
+  where(fits: (node: NodeView) => boolean): string[] {
+    return this.live.filter(fits).map(({ id }) => nodeLabel(id))
+  }
+
+  /** The first live node at or after a position, which may be given by its first digits. */
+  at(position: string): string {
+    const ids = this.live.map(({ id }) => id)
+    return nodeLabel(ownerOf(ids, position.padEnd(40, '0')) ?? '')
+  }
+
+  owner(key: string): string {
+    return this.at(idOf(key))
+  }
+
+  next(label: string): string {
+    return this.at(label.padEnd(40, 'f'))
+  }
+
+  previous(label: string): string {
+    return this.where(({ id }) => this.next(nodeLabel(id)) === this.at(label)).join()
+  }
+
+  keysOf(...labels: string[]): number {
+    return this.rows.filter(({ key }) => labels.includes(this.owner(key))).length
+  }
+
+  get leader(): string {
+    return this.where(({ services }) => services?.raft?.role === 'leader').join()
+  }
+
+  holds(text: string): string[] {
+    return this.where(({ services }) => services?.raft?.entries.some((one) => one.text.includes(text)) === true)
+  }
+
+  nearest(key: string): string {
+    const apart = (id: Id): bigint => toNumber(id) ^ toNumber(idOf(key))
+    return nodeLabel(this.live.reduce((best, one) => (apart(one.id) < apart(best.id) ? one : best)).id)
+  }
+
+  /** The fewest machines that hold the copies of any range. */
+  get spread(): number {
+    const machineOf = ({ id }: { id: Id }) => this.live.find((node) => node.id === id)?.machine ?? []
+    const views = this.live.flatMap((node) => node.views ?? [])
+    return Math.min(...views.map(({ members }) => new Set(members.flatMap(machineOf)).size))
+  }
+}
+
+/** A step: the ring when its question is asked, the ring after its acts, and the requests that the lab reported. */
+export interface Step {
+  was: Moment
+  is: Moment
+  lookups: readonly LookupView[]
+}
+
+export interface Claims {
+  /** The correct answer to the step's question. */
+  answer?: string
+  /** Phrases that the step's text must contain. */
+  phrases?: readonly string[]
+  /** Facts that the text states without a name or a number. */
+  holds?: Readonly<Record<string, boolean>>
+}
+
+const idOf = (key: string): Id => hashId(SPACE_160, key)
+const at = (key: string): string => nodeLabel(idOf(key))
+const last = ({ lookups }: Step): LookupView => lookups.at(-1) as LookupView
+const origin = (step: Step): string => nodeLabel(last(step).origin)
+const routed = (step: Step): number => last(step).path.filter(({ ok, via }) => ok && via !== 'owner').length
+const keys = (count: number): string => plural(count, 'key')
+const lost = ({ was, is }: Step): number => was.rows.length - is.rows.length
+const moved = ({ was, is }: Step): string[] =>
+  is.rows.map(({ key }) => key).filter((key) => was.owner(key) !== is.owner(key))
+const reshuffled = ({ was, is }: Step): number =>
+  is.rows.filter(({ id }) => toNumber(id) % BigInt(was.live.length) !== toNumber(id) % BigInt(is.live.length)).length
+const isIdeal = ({ state }: Moment): boolean => state.health.broken.length === 0
+const search = ({ is }: Step): SearchView => is.node('12da').services?.kademlia?.search as SearchView
+
+type Steps = readonly ((step: Step) => Claims)[]
+
+const hashing: Steps = [
+  () => ({
+    answer: at('alice'),
+    phrases: [
+      ...['SHA-256', '160 bits', 'from 0 to 2^160 − 1', '0 is at the top', '4… starts a quarter', '8… at the bottom'],
+      `“alice” starts with ${at('alice')}`,
+      `“alice” is at ${at('alice')}`,
+      `${100 / 16} %`,
+      `0x${at('alice')} out of 0x10000 is ${((Number(`0x${at('alice')}`) / 0x10000) * 100).toFixed(1)} %`
+    ]
+  }),
+  (step) => ({
+    answer: step.is.owner('carol'),
+    phrases: [
+      `“carol” is at ${at('carol')}`,
+      `${step.is.owner('carol')} owns it`,
+      `${origin(step)} made a lookup: it asked ${plural(last(step).path.length, 'node')}`
+    ]
+  }),
+  ({ is }) => ({
+    answer: `${is.at('f500')}, the next one clockwise`,
+    phrases: [
+      `after e8f6 comes ${is.next('e8f6')}`,
+      `“heidi” is at ${at('heidi')}`,
+      `“grace” is at ${at('grace')}`,
+      'starts with f500',
+      `range of 0a1f starts just after ${is.previous('0a1f')}`
+    ]
+  }),
+  (step) => ({
+    phrases: [`Stored at ${step.is.owner('hello')}`, `${origin(step)} asked ${plural(routed(step), 'node')}`]
+  })
+]
+
+const modulo: Steps = [
+  ({ is }) => ({
+    answer: 'About eight in nine',
+    phrases: [
+      'from 0 to N − 1',
+      `this ring's ${keys(is.rows.length)}`,
+      `mod 9 than mod ${is.live.length}`,
+      'mod 8 and mod 9',
+      '8 of every 72'
+    ]
+  }),
+  (step) => ({
+    answer: keys(moved(step).length),
+    phrases: [
+      `7000 is in the range of ${step.was.at('7000')}`,
+      `of the ${keys(step.was.rows.length)}`,
+      `${keys(moved(step).length)} moved, all from ${[...new Set(moved(step).map((key) => step.was.owner(key)))].join()}`,
+      `would have moved ${reshuffled(step)}.`
+    ]
+  }),
+  (step) => ({
+    answer: `${step.was.next('c3d5')} gets all of them`,
+    phrases: [
+      `${step.was.next('c3d5')} is the next node clockwise`,
+      `${keys(moved(step).length)} moved`,
+      `would have moved ${reshuffled(step)} of ${step.is.rows.length}.`
+    ]
+  })
+]
+
+const fingers: Steps = [
+  ({ is }) => ({ answer: `About ${is.live.length / 2}`, phrases: [`This ring has ${is.live.length} nodes`] }),
+  ({ is }) => {
+    const { id, successors } = is.node('02a1')
+    const exponent = distance(SPACE_160, id, successors[0] ?? id).toString(2).length - 1
+    return {
+      answer: 'Their positions all come before the next node',
+      phrases: ['2^i', `It has ${is.state.settings.bits} entries`, `between 2^0 and 2^${exponent} ahead`]
+    }
+  },
+  (step) => ({
+    answer: plural(routed(step), 'hop'),
+    phrases: [
+      `It took ${plural(routed(step), 'hop')} from ${origin(step)}`,
+      `its successor ${step.is.owner('user:0042')} as the owner`,
+      `log2 ${step.is.live.length} = ${Math.log2(step.is.live.length)} hops`
+    ],
+    holds: { 'is the longest route': step.lookups.every(({ hops }) => hops <= routed(step)) }
+  }),
+  (step) => ({
+    answer: 'It succeeds by another route',
+    phrases: [
+      `from 02a1 goes through ${nodeLabel(step.lookups[0]?.path[0]?.to ?? '')}, its longest finger`,
+      `same owner, ${step.was.owner('user:0042')}, in ${plural(routed(step), 'hop')}`
+    ],
+    holds: { 'longest finger': nodeLabel(step.was.node('02a1').fingers.at(-1)?.node ?? '') === '82f7' }
+  })
+]
+
+const joining: Steps = [
+  ({ is }) => ({
+    answer: is.at('7000'),
+    phrases: ['7000 wants to join', `${is.at('7000')} is the first node at or after 7000`]
+  }),
+  (step) => {
+    const among = ['user:0009', 'user:0012', 'user:0033', 'user:0046']
+    return {
+      answer: among.filter((key) => step.is.owner(key) === '7000').join(', '),
+      phrases: [
+        ...among.map((key) => `${key} → ${at(key)}`),
+        `${keys(moved(step).length)} moved in all`,
+        `(${step.is.previous('7000')}, 7000]`
+      ]
+    }
+  },
+  ({ is }) => ({
+    answer: `Only ${is.where(({ successors }) => nodeLabel(successors[0] ?? '') === '7000').join()}`,
+    phrases: [
+      'because 7000 joined',
+      'just before 7000',
+      `${is.where(({ predecessor }) => nodeLabel(predecessor) === '7000').join()} changes its predecessor`
+    ]
+  }),
+  (step) => ({
+    answer: keys(lost(step)),
+    phrases: [`${keys(lost(step))} are lost`, `${keys(moved(step).length)} went back to ${step.is.at('7000')}`]
+  })
+]
+
+const crash: Steps = [
+  ({ was, is }) => ({
+    answer: `Only ${is.where(({ successors }) => nodeLabel(successors[0] ?? '') === '47d0').join()}`,
+    phrases: [`${was.previous('47d0')} comes just before it`, `${keys(was.keysOf('47d0'))} are lost`],
+    holds: { 'all list it': is.live.every(({ successors }) => successors.map(nodeLabel).includes('47d0')) }
+  }),
+  (step) => ({
+    answer: step.is.at('47d0'),
+    phrases: [
+      `${step.is.previous('47d0')} finds its connection to 47d0 refused`,
+      'takes over the range of 47d0',
+      `“user:0007” is at ${at('user:0007')}, in the former range of 47d0`,
+      `${step.is.owner('user:0007')} now answers`
+    ],
+    holds: { ideal: isIdeal(step.is), 'value is lost': last(step).result === 'not found' }
+  }),
+  ({ was, is }) => ({
+    answer: 'r − 1',
+    phrases: ['log2 N', `${is.live.length} nodes remain`, `${was.keysOf('8f22', 'a6b4', 'c3d5')} more keys are lost`],
+    holds: { ideal: isIdeal(is), 'in a row': was.next('8f22') === 'a6b4' && was.next('a6b4') === 'c3d5' }
+  }),
+  ({ is }) => ({ phrases: [`${is.live.length} live nodes and ${keys(is.rows.length)}`] })
+]
+
+const copies: Steps = [
+  ({ was, is }) => ({
+    answer: keys(was.keysOf('5e91')),
+    phrases: [`of the ${keys(was.rows.length)}`, `${keys(was.keysOf('5e91'))} are lost`],
+    holds: { healed: isIdeal(is) }
+  }),
+  ({ is }) => ({
+    answer: 'They are unavailable until it resumes',
+    holds: { 'its range waits': nodeLabel(is.node('a6b4').servedFrom ?? '') === '8f22' }
+  }),
+  ({ is }) => ({
+    phrases: [`the ring has ${keys(is.rows.length)}`],
+    holds: { 'serves its keys': is.node('8f22').keys === is.keysOf('8f22') && is.node('8f22').keys > 0 }
+  }),
+  () => ({ answer: '2', phrases: ['n − 1', 'n = 3 and w = 2', '2 + 2 > 3', 'r = 1'] })
+]
+
+const partition: Steps = [
+  ({ is }) => {
+    const [right, left] = (is.state.health.sides ?? []).map(({ nodes }) => nodes.map(nodeLabel))
+    return {
+      answer: 'It cannot be sure',
+      phrases: [
+        `right half (${right?.[0]} to ${right?.at(-1)})`,
+        `left half (${left?.[0]} to ${left?.at(-1)})`,
+        `crash of ${is.next('5e91')}`
+      ]
+    }
+  },
+  ({ is, lookups }) => {
+    const accepted = lookups.filter(({ ok }) => ok).map((one) => nodeLabel(one.origin))
+    return {
+      answer: 'Only the right side, which has the owner',
+      phrases: [
+        `“user:0001” is at ${at('user:0001')}, so its owner is ${is.owner('user:0001')} on the right`,
+        `accepted ${accepted.length} of ${lookups.length} writes`
+      ],
+      holds: { 'the right side wrote': accepted.join() === '47d0' }
+    }
+  },
+  () => ({
+    answer: 'The left side, with two copies',
+    phrases: ['Suppose that a key has copies on 5e91, 8f22 and a6b4']
+  }),
+  ({ is }) => ({
+    phrases: [`with ${is.live.length} nodes and ${keys(is.rows.length)}`],
+    holds: { 'one ring': isIdeal(is) }
+  })
+]
+
+const invariants: Steps = [
+  ({ is }) => ({ answer: 'L0', holds: { ten: is.state.health.predicates.length === 10 } }),
+  ({ is }) => {
+    const behind = is.where(({ successors }) => successors.map(nodeLabel).includes('c3d5')).length
+    return {
+      answer: `${behind} nodes`,
+      phrases: [`${behind} nodes are behind`],
+      holds: { 'all seven': behind === 7 && is.live.length === 7, healing: is.state.health.level === 'healing' }
+    }
+  },
+  ({ is }) => ({
+    phrases: [`${is.state.health.behind.length} nodes are behind`],
+    holds: { 'all hold': is.state.health.predicates.every(({ level }) => level === 'holds') }
+  })
+]
+
+const clocks: Steps = [
+  (step) => {
+    const [skew] = step.was.state.faults.flatMap(({ what }) => (what.kind === 'clock' ? what.offsetMs / 1000 : []))
+    return {
+      answer: 'The key expires immediately',
+      phrases: [
+        `${skew} s ahead`,
+        'for 60 s',
+        `${(skew ?? 0) - 60} s ago`,
+        `${step.is.owner('ticket')} stored the key`
+      ],
+      holds: { expired: last(step).result === 'not found' }
+    }
+  },
+  ({ is }) => {
+    const steeredMs = is.node(is.owner('ticket')).services?.time?.steeredMs ?? 0
+    return {
+      answer: `By up to ${80 / 2} ms`,
+      phrases: ['takes 80 ms', `jumped back ${Math.round(-steeredMs / 1000)} s`]
+    }
+  },
+  (step) => ({ phrases: [`${step.is.owner('ticket')} keeps the key`], holds: { kept: last(step).result === 'found' } })
+]
+
+const machines: Steps = [
+  (step) => {
+    const [a, b, c] = step.was.where(({ machine }) => machine === 'm2')
+    return {
+      answer: keys(lost(step)),
+      phrases: [
+        `${a}, ${b} and ${c} are the virtual nodes of machine 2`,
+        'machine 2',
+        `of the ${keys(step.was.rows.length)}`,
+        `${keys(lost(step))} are lost, and ${step.is.live.length} nodes are live`
+      ],
+      holds: { 'on three machines': step.was.spread === 3, twelve: step.was.live.length === 12 }
+    }
+  },
+  ({ is }) => ({
+    answer: 'The successor of each of its virtual nodes',
+    phrases: ['machine 2', `with ${is.live.length} nodes and ${keys(is.rows.length)}`],
+    holds: {
+      'on three machines': is.spread === 3,
+      'successors own them': is.rows.every(({ key, owner }) => nodeLabel(owner) === is.owner(key))
+    }
+  }),
+  (step) => ({
+    answer: '0 keys',
+    phrases: ['Machine 3', 'machine 3', `${keys(lost(step))} are lost`],
+    holds: { 'on three machines': step.was.spread === 3 }
+  })
+]
+
+const kademlia: Steps = [
+  ({ is }) => ({
+    answer: is.nearest('user:0077'),
+    phrases: [
+      'writes a 1',
+      `user:0077 is at ${at('user:0077')}`,
+      `${is.nearest('user:0077')} is closest`,
+      `the owner is ${is.owner('user:0077')}`
+    ]
+  }),
+  (step) => {
+    const rounds = plural(new Set(search(step).questions.map(({ round }) => round)).size, 'round')
+    return {
+      answer: rounds,
+      phrases: [`with ${step.is.live.length} nodes`, `It took ${rounds}`],
+      holds: { 'four in a bucket': BUCKET_SIZE === 4, 'three at once': AT_A_TIME === 3 }
+    }
+  },
+  (step) => ({
+    answer: 'It queries other nodes in the meantime',
+    phrases: [`${step.is.nearest('user:0077')} is the closest remaining`],
+    holds: { 'runs into it': search(step).questions.some(({ node }) => nodeLabel(node) === 'c6b2') }
+  })
+]
+
+const raft: Steps = [
+  ({ is }) => {
+    const [a, b, c] =
+      is
+        .node(is.leader)
+        .services?.raft?.members.map(({ id }) => nodeLabel(id))
+        .sort() ?? []
+    return { phrases: [`${a}, ${b} and ${c} form a Raft group`, `${is.leader} is the leader`] }
+  },
+  ({ is }) => {
+    const { commit, last: end } = is.node(is.leader).services?.raft ?? {}
+    return {
+      answer: 'It is committed',
+      phrases: [`${is.holds('colour').join(' and ')} have it`],
+      holds: { committed: commit === end, 'a6b4 lacks it': (is.node('a6b4').services?.raft?.last ?? 0) < (end ?? 0) }
+    }
+  },
+  ({ was, is }) => ({
+    answer: is.leader,
+    phrases: [`${is.leader} is the leader`, `the vote of ${is.leader}`],
+    holds: { 'had the entry': was.holds('colour').includes(is.leader), 'is another': is.leader !== was.leader }
+  }),
+  ({ was, is }) => ({
+    phrases: [`${was.leader} is still the leader`],
+    holds: {
+      follows: is.node('2b3c').services?.raft?.role === 'follower',
+      'has its log': is.holds('colour').includes('2b3c')
+    }
+  })
+]
+
+/** The lessons in teaching order, each with its steps and the answers of its final quiz. */
+export const CLAIMS: Readonly<Record<string, { steps: Steps; quiz: readonly string[] }>> = {
+  hashing: { steps: hashing, quiz: ['5e91', 'So that nodes spread around the circle by themselves'] },
+  modulo: { steps: modulo, quiz: ['K / (N + 1)', 'Give every node a range of the same size'] },
+  fingers: { steps: fingers, quiz: ['Twice as long', 'log2 N'] },
+  joining: { steps: joining, quiz: ['Stabilization', 'No'] },
+  crash: { steps: crash, quiz: ['A connection is refused', 'Pointers to the next nodes'] },
+  copies: { steps: copies, quiz: ['One', 'Those nodes hold all its copies'] },
+  partition: { steps: partition, quiz: ['What to give up', 'Both are accepted'] },
+  invariants: { steps: invariants, quiz: ['No', 'The lab'] },
+  clocks: { steps: clocks, quiz: ['20 ms off', '150 s'] },
+  machines: { steps: machines, quiz: ['When all three are virtual nodes of one machine', 'Keys, and the load'] },
+  kademlia: { steps: kademlia, quiz: ['The old contact', 'Searches take fewer rounds'] },
+  raft: { steps: raft, quiz: ['2', 'It may be overwritten'] }
+}
