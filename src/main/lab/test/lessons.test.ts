@@ -7,7 +7,8 @@ import { termsIn } from '../../../shared/glossary'
 import type { LookupView } from '../../../shared/model'
 import { shippedLessons } from '../lessons/shipped'
 import { VirtualLab } from '../virtual-lab'
-import { CLAIMS, Moment } from './lesson-claims'
+import { CLAIMS } from './lesson-claims'
+import { Moment } from './lesson-moment'
 import { inlineLab, ok, refusal, send } from './testing'
 
 const SEEDS = Number(process.env['LESSON_SEEDS'] ?? 1)
