@@ -107,7 +107,7 @@ test('an event shows what it changed', async ({ win, lab }) => {
   await win.showTab('Events')
   await lab.call('node.add', { id: JOINER })
   await chooseKind(win, 'Pointers')
-  await event(win, new RegExp(`predecessor .* → ${short(JOINER)}`)).click()
+  await event(win, new RegExp(`predecessor from .* to ${short(JOINER)}`)).click()
   const change = win.inspector.getByRole('table', { name: 'What it changed' })
   await expect(change.getByRole('row').nth(1)).toContainText(short(JOINER))
   await expect(change.locator('s').first()).toBeVisible()

@@ -1,5 +1,5 @@
 /** The form that configures a fork: settings, one extra event, duration and seed. */
-import { useId, useState } from 'react'
+import { useId, useRef, useState } from 'react'
 import type { Request } from '../../shared/api/contract'
 import { type Fault, presetFaults, steadyDelay } from '../../shared/api/fault'
 import type { ForkAct } from '../../shared/api/fork'
@@ -13,6 +13,7 @@ import {
   MIN_PERIOD_MS
 } from '../../shared/limits'
 import type { LabState, NodeView } from '../../shared/model'
+import { useFormFocus } from '../controls/focus'
 import { Select } from '../controls/select'
 import { numberProblem, type NumberBounds } from '../overlays/number-row'
 
@@ -102,10 +103,13 @@ export function ForkForm(props: {
   const up = state.nodes.filter((node) => node.state === 'running')
   const [node, setNode] = useState<Id>(up[0]?.id ?? '')
   const [again, setAgain] = useState(true)
+  const form = useRef<HTMLFormElement>(null)
+  useFormFocus(form)
   const problems = FIELDS.map(({ name, label, bounds }) => numberProblem(numbers[name], label, bounds))
   const problem = problems.find((one) => one !== null) ?? null
   return (
     <form
+      ref={form}
       className="fork-form"
       aria-label="What if"
       onSubmit={(event) => {

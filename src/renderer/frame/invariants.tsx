@@ -1,6 +1,7 @@
 import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
 import { memo, type ReactNode } from 'react'
+import type { Recorded } from '../../shared/events'
 import type { PredicateView } from '../../shared/model'
 import { count } from '../../shared/util/words'
 import { Term } from '../controls/term'
@@ -67,6 +68,7 @@ function Invariants() {
 
 const Row = memo(function Row({ predicate }: { predicate: PredicateView }) {
   const { name, title, level, sinceMs, seq, nodes } = predicate
+  const cause = useLab((lab) => (seq === null ? undefined : lab.events.findLast((one) => one.seq === seq)))
   return (
     <li data-predicate={name} data-level={level}>
       <LevelGlyph level={level} />
@@ -78,12 +80,12 @@ const Row = memo(function Row({ predicate }: { predicate: PredicateView }) {
       </span>
       <span className={`tone-${LEVEL_TONES[level]}`}>{level}</span>
       <span className="hint">
-        since <span className="mono">{clockTime(sinceMs)}</span>
+        since <CauseLink event={cause}>{clockTime(sinceMs)}</CauseLink>
       </span>
-      <span className="invariant-meaning cut soft">{requirement(name)}</span>
-      <span className="invariant-cause cut">
-        <Cause seq={seq} />
-      </span>
+      <span className="invariant-meaning soft">{requirement(name)}</span>
+      {level === 'holds' || cause === undefined ? null : (
+        <span className="invariant-cause">{`Why: ${eventWords(cause).text}`}</span>
+      )}
       {nodes.length === 0 ? null : <Nodes nodes={nodes} />}
     </li>
   )
@@ -101,21 +103,19 @@ function Nodes({ nodes }: { nodes: readonly string[] }) {
   )
 }
 
-/** The event that last changed a predicate's level. A click shows it in the inspector. */
-function Cause({ seq }: { seq: number | null }) {
-  const event = useLab((lab) => (seq === null ? undefined : lab.events.findLast((one) => one.seq === seq)))
-  if (seq === null) return <span className="hint">–</span>
-  if (event === undefined) return <span className="hint">{`event ${seq}`}</span>
-  const words = eventWords(event)
+/** Links to the event that last changed a predicate's level, while the log still has it. */
+function CauseLink({ event, children }: { event: Recorded | undefined; children: string }) {
+  if (event === undefined) return <span className="mono">{children}</span>
+  const { text } = eventWords(event)
   return (
     <button
       type="button"
-      className="link"
-      title={words.text}
-      aria-label={`${words.text} (event ${seq})`}
+      className="link mono"
+      title={text}
+      aria-label={`${children}: ${text}`}
       onClick={() => selectEvent(event)}
     >
-      {words.text}
+      {children}
     </button>
   )
 }

@@ -14,6 +14,7 @@ import {
 } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { plural, count } from '../../shared/util/words'
+import { Term, WithTerms } from '../controls/term'
 import { useNow } from '../frame/use-now'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { chooseMachine } from '../actions/multi-select'
@@ -71,7 +72,7 @@ function RingAnswer({ node }: { node: NodeView }) {
   return (
     <p className="section" data-testid="ring-answer">
       <span className="soft">The ring: </span>
-      {answer}
+      <WithTerms text={answer} />
     </p>
   )
 }
@@ -93,7 +94,9 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
       <Fact name="Owns">
         {owns ? (
           <>
-            <span className="mono">{arcLabel(from, node.id)}</span>
+            <span className="mono">
+              <Term name="(a, b]">{arcLabel(from, node.id)}</Term>
+            </span>
             {` · ${percent(share)} · ${node.outside === true ? 'keys unknown' : plural(node.keys, 'key')}`}
           </>
         ) : (
@@ -212,7 +215,10 @@ const HairlineRow = () => (
 function Belief({ row }: { row: BeliefRow }) {
   return (
     <tr data-verdict={row.verdict}>
-      <th scope="row">{row.label}</th>
+      <th scope="row">
+        {/* Only the first successor is a term, so that the list adds one tab stop. */}
+        {row.label === 'predecessor' || row.label === 'successor 1' ? <WithTerms text={row.label} /> : row.label}
+      </th>
       <td>{row.believes === null ? <span className="tone-warn">–</span> : <Believed row={row} />}</td>
       <td className="truth">
         <Truth row={row} />
@@ -283,9 +289,11 @@ function Fingers({ node, detail, short }: { node: NodeView; detail: NodeDetail |
       {open ? (
         <table className="beliefs" aria-label="Finger table">
           <BeliefColumns />
-          <thead className="unseen">
+          <thead>
             <tr>
-              <th scope="col">finger</th>
+              <th scope="col">
+                <Term name="finger" />
+              </th>
               <th scope="col">believes</th>
               <th scope="col">truth</th>
             </tr>
@@ -314,7 +322,7 @@ function Reach({ row, self, bits }: { row: FingerRow; self: Id; bits: number }) 
     return `${idLabel(self)} + ${2 ** row.from} ${wraps ? '≡' : '='} ${idLabel(fingerStart(idSpace(bits), self, row.from))}`
   }
   return (
-    <>
+    <Term name="2ⁱ">
       <Power of={row.from} />
       {row.to === row.from ? null : (
         <>
@@ -322,7 +330,7 @@ function Reach({ row, self, bits }: { row: FingerRow; self: Id; bits: number }) 
           <Power of={row.to} />
         </>
       )}
-    </>
+    </Term>
   )
 }
 

@@ -14,7 +14,7 @@ import type { PlacedRing } from './figure/ring-model'
 import './first-steps.css'
 
 /** In a smaller ring the list would cover the nodes, px. */
-const LEAST_RADIUS_PX = 150
+const LEAST_RADIUS_PX = 170
 
 /** A checklist for new users inside the ring, until it is done or hidden, or the ring has something else to show. */
 export function FirstSteps({ ring }: { ring: PlacedRing }) {
@@ -71,7 +71,7 @@ function hasMoreToShow(state: WindowState): boolean {
 const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
   add: (
     <>
-      Add a node with <Kbd>N</Kbd> and watch keys move
+      Add a node with <Kbd>N</Kbd> and watch
     </>
   ),
   get: <GetStep />,

@@ -6,7 +6,7 @@ import { SERVICE_WORDS } from '../../shared/services'
 import { plural } from '../../shared/util/words'
 import { millis, seconds } from './format'
 import { lookupTitle, resultLine } from './lookups'
-import { LEVEL_TONES } from './predicates'
+import { LEVEL_TONES, requirement, VIOLATIONS } from './predicates'
 
 export type Tone = 'plain' | 'ok' | 'warn' | 'bad' | 'move' | 'accent'
 
@@ -46,7 +46,15 @@ const EVIDENCE = {
   told: ['peer left', 'it says that it is not on the ring']
 } as const
 
-const causeWords = (cause: PointerCause): string => (cause === 'dead' ? 'peer unreachable' : cause)
+const POINTER_CAUSES: Readonly<Record<PointerCause, string>> = {
+  bootstrap: 'as it started the ring',
+  join: 'as it joined',
+  stabilize: 'as it stabilized',
+  notify: 'when it was notified',
+  dead: 'because a peer was unreachable',
+  leave: 'because a peer left',
+  restore: 'from a snapshot'
+}
 
 type Words = { [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { type: T }>>) => EventWords }
 
@@ -59,13 +67,13 @@ const WORDS: Words = {
   'predecessor-changed': ({ node, before, after, cause }) =>
     line(
       'predecessor',
-      `${nodeLabel(node)}: predecessor ${nodeLabel(before)} → ${nodeLabel(after)} (${causeWords(cause)})`,
+      `${nodeLabel(node)} changed its predecessor from ${nodeLabel(before)} to ${nodeLabel(after)} ${POINTER_CAUSES[cause]}`,
       [node, after]
     ),
   'successors-changed': ({ node, before, after, cause }) =>
-    line('successors', `${nodeLabel(node)}: ${changeOf(before, after)} (${causeWords(cause)})`, [node]),
+    line('successors', `${nodeLabel(node)} ${changeOf(before, after)} ${POINTER_CAUSES[cause]}`, [node]),
   'fingers-changed': ({ node, after }) =>
-    line('fingers', `${nodeLabel(node)}: finger table of ${plural(after.length, 'row')}`, [node]),
+    line('fingers', `${nodeLabel(node)} updated its finger table, which has ${plural(after.length, 'row')}`, [node]),
   'served-changed': ({ node, after, cause }) => {
     const range = after === null ? 'serves nothing' : `serves ${arcLabel(after, node)}`
     return line('range', `${nodeLabel(node)} ${range} (${cause})`, [node])
@@ -114,10 +122,15 @@ const WORDS: Words = {
   'health-changed': ({ level, sentence }) => line(level, sentence, [], HEALTH_TONES[level]),
   'invariant-broken': ({ name, level, nodes }) => {
     const who = nodes.length === 0 ? '' : `: ${plural(nodes.length, 'node')}, ${names(nodes)}`
-    return line(`${name} ${level}`, `${name} does not hold${who}`, nodes, LEVEL_TONES[level])
+    return line(`invariant ${level}`, `${VIOLATIONS[name]} (${name})${who}`, nodes, LEVEL_TONES[level])
   },
   'invariant-restored': ({ name, nodes, since, atMs }) =>
-    line(`${name} holds`, `${name} holds again after ${seconds(atMs - since)}`, nodes, LEVEL_TONES.holds),
+    line(
+      'invariant holds',
+      `${requirement(name)} again (${name}), after ${seconds(atMs - since)}`,
+      nodes,
+      LEVEL_TONES.holds
+    ),
   'keys-lost': ({ keys, node, cause, sample }) => {
     const names = `${sample.slice(0, 3).join(', ')}${keys > 3 ? ' …' : ''}`
     const how = cause === undefined ? '' : ` (${cause})`
@@ -179,8 +192,9 @@ const HEALTH_TONES = { none: 'plain', starting: 'move', ideal: 'ok', healing: 'w
 function changeOf(before: readonly Id[], after: readonly Id[]): string {
   const added = after.filter((id) => !before.includes(id))
   const gone = before.filter((id) => !after.includes(id))
-  const parts = [added.length > 0 ? `+ ${names(added)}` : '', gone.length > 0 ? `− ${names(gone)}` : ''].filter(Boolean)
-  return parts.length === 0 ? 'successor list reordered' : `successor list ${parts.join(' ')}`
+  if (added.length === 0)
+    return gone.length === 0 ? 'reordered its successor list' : `dropped ${names(gone)} from its successor list`
+  return `added ${names(added)} to its successor list${gone.length === 0 ? '' : ` and dropped ${names(gone)}`}`
 }
 
 function transferWords(event: Extract<LabEvent, { type: 'transfer' }>): EventWords {

@@ -15,23 +15,23 @@ test('the verdict counts what holds, what heals and what is broken', () => {
   )
 })
 
-test('the log line of an invariant has its name, outcome, duration and nodes', () => {
+test('the log line of an invariant says in words what is wrong, with its code, duration and nodes', () => {
   const nodes = ['aaaa1111', 'bbbb2222']
   const frame = { seq: 9, atMs: 2_300, name: 'L0' as const, nodes, since: 1_500, cause: 7 }
   expect(eventWords({ ...frame, type: 'invariant-broken', level: 'healing' })).toEqual({
-    kind: 'L0 healing',
-    text: 'L0 does not hold: 2 nodes, aaaa bbbb',
+    kind: 'invariant healing',
+    text: 'Some successor lists or predecessors are out of date (L0): 2 nodes, aaaa bbbb',
     tone: 'warn',
     nodes: ['aaaa1111', 'bbbb2222']
   })
   expect(eventWords({ ...frame, type: 'invariant-broken', level: 'broken', nodes: [] })).toMatchObject({
-    kind: 'L0 broken',
-    text: 'L0 does not hold',
+    kind: 'invariant broken',
+    text: 'Some successor lists or predecessors are out of date (L0)',
     tone: 'bad'
   })
   expect(eventWords({ ...frame, type: 'invariant-restored' })).toMatchObject({
-    kind: 'L0 holds',
-    text: 'L0 holds again after 0.8 s',
+    kind: 'invariant holds',
+    text: 'Every successor list and predecessor is correct again (L0), after 0.8 s',
     tone: 'ok'
   })
 })

@@ -160,7 +160,7 @@ describe('an event', () => {
     })
     expect(words).toMatchObject({
       kind: 'successors',
-      text: '8fb0: successor list + f360 − b07c (peer unreachable)',
+      text: '8fb0 added f360 to its successor list and dropped b07c because a peer was unreachable',
       nodes: [id('8fb0')]
     })
   })

@@ -79,8 +79,7 @@ function bowed(chord: Chord, centre: Point, radius: number): Chord {
 /** The text on a hop's pill. */
 export const hopText = (hop: Hop): string => (hop.ok ? millis(hop.tookMs) : 'no answer')
 
-const pillWidth = (hop: Hop | undefined): number =>
-  Math.max(80, 30 + (hop === undefined ? 0 : hopText(hop).length) * 6.6)
+const pillWidth = (hop: Hop | undefined): number => Math.max(80, 30 + (hop === undefined ? 0 : hopText(hop).length) * 7)
 
 function pillFigure(middle: Point, number: number, hop: Hop, small: boolean): Shape[] {
   const tone = hop.ok ? 'accent' : 'bad'

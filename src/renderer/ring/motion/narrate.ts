@@ -100,7 +100,7 @@ function stateFlash(node: Id, after: string): Motion[] {
   return after === 'starting' ? [] : [{ kind: 'flash', node, durationMs: MOVE_MS * 2, tone }]
 }
 
-/** The layer that shows an event's motions; null for changes of nodes and pointers, which are always shown. */
+/** The layer that shows an event's motions; null for changes of nodes and their neighbours, which are always shown. */
 export function layerOf(event: Recorded): 'traffic' | 'maintenance' | null {
   switch (event.type) {
     case 'rpc':
@@ -110,6 +110,7 @@ export function layerOf(event: Recorded): 'traffic' | 'maintenance' | null {
       return event.cause === 'put' || event.cause === 'delete' ? 'traffic' : 'maintenance'
     case 'record-dropped':
     case 'stabilized':
+    case 'fingers-changed':
       return 'maintenance'
     default:
       return null
