@@ -1,13 +1,17 @@
 /** Sets the stage for a step of a lesson or a guided scenario. */
 import type { ServiceName } from '../../shared/services'
+import { subjectsIn } from '../../shared/walkthrough/subjects'
+import type { Subject } from '../../shared/walkthrough/types'
 import { windowStore } from '../state/lab'
 import { clearCaptions } from '../state/narrative'
 import { stage } from '../state/stage-handle'
+import { closeWalkthrough, replay, subjectOfEvent } from '../walkthrough/player'
 import { select } from './window'
 
-/** Removes what earlier steps left on screen: the selection, its route, the open view, the caption and the zoom. */
+/** Removes what earlier steps left on screen: selection, route, view, walkthrough, caption and zoom. */
 export function clearScene(): void {
   select(null)
+  closeWalkthrough()
   windowStore.update((state) => ({ ...state, pinned: null, outcome: { state: 'idle' } }))
   clearCaptions()
   stage()?.fit()
@@ -16,4 +20,11 @@ export function clearScene(): void {
 /** Shows a service's panel and its layer on the ring. */
 export function openView(service: ServiceName): void {
   windowStore.update((state) => ({ ...state, pinned: { kind: 'service', service } }))
+}
+
+/** Plays the walkthrough of the latest event of a kind, together with the events that came with it. */
+export function openWalkthrough(kind: Subject['kind']): Promise<void> {
+  const last = subjectsIn(windowStore.get().live.events).findLast((subject) => subject.kind === kind)
+  const whole = last === undefined ? null : subjectOfEvent(last.seq)
+  return replay(whole?.kind === 'many' ? whole : (last ?? null))
 }

@@ -5,8 +5,8 @@ import { GLOSSARY } from '../../shared/glossary'
 import type { Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { setFaults } from '../actions/fault'
-import { editScenario } from '../actions/scenario'
-import { showInDrawer, toast } from '../actions/window'
+import { playScenario } from '../actions/scenario'
+import { toast } from '../actions/window'
 import { experimentsFor } from '../experiments/experiments'
 import { startLesson } from '../lessons/lesson-store'
 import { readOnlyReason } from '../state/lab'
@@ -48,16 +48,13 @@ export const lessonCommand = (lesson: Lesson): Command => ({
   blocked: readOnlyReason
 })
 
-/** Opens a built-in scenario. */
+/** Plays a built-in scenario. */
 export const scenarioCommand = (scenario: ShippedScenario): Command => ({
   id: `scenario.${scenario.file}`,
   title: scenario.name,
   group: 'Scenario',
   keywords: `${scenario.file.replaceAll('-', ' ')} ${scenario.about}`,
-  run: () => {
-    editScenario(scenario.text, scenario.file)
-    showInDrawer('scenarios')
-  }
+  run: () => void playScenario(scenario)
 })
 
 /** One command per term, which shows its meaning. */

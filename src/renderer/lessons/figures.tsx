@@ -57,12 +57,8 @@ function Modulo({ run }: { run: LessonRun }) {
   const servers = useLab((lab) => live(lab.nodes).length)
   const { measured, phase } = run
   const isRevealed = phase === 'told'
-  const hasChanged = isRevealed && measured !== null && measured.numbers['moved'] !== 0
-  const [from, to] = !hasChanged
-    ? [servers, servers + 1]
-    : servers < 9
-      ? [servers + 1, servers]
-      : [servers - 1, servers]
+  const hasChanged = isRevealed && measured !== null && measured.liveBefore !== measured.numbers['live']
+  const [from, to] = hasChanged ? [measured.liveBefore, servers] : [servers, servers + 1]
   const moves = (row: KeyRow): boolean => isRevealed && remainder(row.id, from) !== remainder(row.id, to)
   const moved = new Set(hasChanged ? measured.movedKeys : [])
   return (

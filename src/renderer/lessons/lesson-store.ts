@@ -2,6 +2,7 @@
 import { nodeLabel, idLabel } from '../../shared/ids'
 import type { Lesson, LessonAct, LessonFrame, Question } from '../../shared/formats/lesson'
 import {
+  call,
   type Course,
   type LessonIo,
   type Measured,
@@ -15,7 +16,7 @@ import { startPicking, endAnswer, markAnswer } from '../state/quiz-pick'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { failureMessage } from '../actions/lab'
-import { clearScene, openView } from '../actions/scene'
+import { clearScene, openView, openWalkthrough } from '../actions/scene'
 import { createStore, useStore } from '../state/store'
 import { returnToParkedRing } from '../state/parked-ring'
 import { confirmFirst, selectKey, selectNode, selectLookup, toast } from '../actions/window'
@@ -165,6 +166,8 @@ async function enter(runId: number, at: number): Promise<void> {
   const measured = frame.before.length === 0 ? null : await runActs(ioOf(runId), frame.before, run.course)
   if (runId !== currentRunId) return
   if (measured !== null) show(measured)
+  await walkThrough(runId, frame.before)
+  if (runId !== currentRunId) return
   patch({ phase: 'reading' })
   const kind = frame.ask?.kind
   if (kind === 'place' || kind === 'node') startPicking(kind, (id) => answer({ kind, id }))
@@ -193,6 +196,7 @@ export async function proceed(): Promise<void> {
     show(measured)
     const verdict =
       frame.ask === undefined || run.guess === null ? null : await judge(ioOf(runId), frame.ask, run.guess, measured)
+    await walkThrough(runId, frame.act)
     if (runId !== currentRunId) return
     if (verdict !== null && run.guess !== null) recordVerdict(run, frame, run.guess, verdict)
     patch({ phase: 'told', measured, verdict })
@@ -218,6 +222,20 @@ function show({ show: what, lookup }: Measured): void {
   else if (what === null) return
   else if ('node' in what) selectNode(what.node)
   else selectKey(what.key, what.id)
+}
+
+/** How often, and how many times at most, to look whether the window has caught up with the lab. */
+const CATCH_UP = { everyMs: 20, times: 250 }
+
+/** Opens the walkthrough that the acts ask for, if any. */
+async function walkThrough(runId: number, acts: readonly LessonAct[]): Promise<void> {
+  const act = acts.findLast((one) => one.do === 'walkthrough')
+  if (act === undefined) return
+  const io = ioOf(runId)
+  // Replies can overtake the stream, which has the events that the walkthrough begins with.
+  const { seq } = await call(io, 'lab.state', {})
+  for (let i = 0; i < CATCH_UP.times && windowStore.get().live.seq < seq; i++) await io.sleep(CATCH_UP.everyMs)
+  if (runId === currentRunId) await openWalkthrough(act.of)
 }
 
 /** Formats a guess for display. */

@@ -6,7 +6,7 @@ import { MAX_BITS } from '../limits'
 import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
 import type { Id } from '../ids'
-import { type Lesson, type LessonAct, type LessonNode, hasWalkthrough, wholeId } from './lesson'
+import { type Lesson, type LessonAct, type LessonNode, wholeId } from './lesson'
 import { type Goal, GOALS, isLive } from './lesson-wait'
 import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
@@ -32,8 +32,6 @@ export interface Measured {
   movedKeys: readonly string[]
   /** Live nodes before the acts. */
   liveBefore: number
-  /** The last event before the act whose walkthrough the window should open. */
-  walkthroughAfter?: number
   /** The node or key that the window should select. */
   show: { node: Id } | { key: string; id: Id } | null
 }
@@ -125,11 +123,7 @@ export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: 
   let show: Measured['show'] = null
   let accepted: number | null = null
   let search: SearchView | null = null
-  let explainedAfter = 0
-  const walkthrough: Pick<Measured, 'walkthroughAfter'> = {}
   for (const one of acts) {
-    if (hasWalkthrough(one)) explainedAfter = (await call(io, 'lab.state', {})).seq
-    if (one.do === 'walkthrough') walkthrough.walkthroughAfter = explainedAfter
     if (one.do === 'view') io.openView?.(one.view)
     if (one.do === 'walkthrough' || one.do === 'view') continue
     const done = await doAct(io, one, course)
@@ -142,7 +136,7 @@ export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: 
   const after = await census(io)
   const measured = measure(before, after, { lookup, show, accepted, search, newest: course.newest })
   course.gone = measured.nodes['gone'] ?? course.gone
-  return { ...measured, ...walkthrough }
+  return measured
 }
 
 interface Done {

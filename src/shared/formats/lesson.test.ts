@@ -44,9 +44,6 @@ describe('a lesson file', () => {
     expect(errors(withQuestion({ kind: 'keys', ask: 'Which?', among: ['a', 'b'] }))).toEqual([
       'frames.0.ask.kind: no act that could move keys'
     ])
-    expect(errors({ frames: [{ title: 'Frame', text: 'Text', act: [{ do: 'walkthrough' }] }] })).toEqual([
-      'frames.0.act.0: no act before it has a walkthrough'
-    ])
     const choice = { kind: 'choice', ask: 'Which?', options: ['a', 'b'], answer: 2, why: 'w' }
     expect(errors(withQuestion(choice))).toEqual(['frames.0.ask.answer: only 2 options'])
     expect(errors({ check: [{ ask: 'Which?', options: ['a', 'b'], answer: 3, why: 'w' }] })).toEqual([

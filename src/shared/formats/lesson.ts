@@ -74,8 +74,11 @@ const act = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('select-key'), key }),
   /** Opens a service's view until the frame ends. */
   z.strictObject({ do: z.literal('view'), view: z.enum(['raft', 'kademlia', 'clocks']) }),
-  /** Opens the walkthrough of the latest act before it that changed the ring or made a request. */
-  z.strictObject({ do: z.literal('walkthrough') })
+  /** Opens the walkthrough of the latest such event, once the other acts are done. */
+  z.strictObject({
+    do: z.literal('walkthrough'),
+    of: z.enum(['join', 'crash', 'leave', 'hang', 'resume', 'request', 'partition', 'heal', 'election', 'commit'])
+  })
 ])
 
 /** The numbers and nodes that can be measured on the ring after an act. */
@@ -137,17 +140,9 @@ const frame = z
     after: text.optional(),
     figure: z.enum(FIGURES).optional()
   })
-  .superRefine(({ ask, before, act: acts }, context) => {
+  .superRefine(({ ask, act: acts }, context) => {
     for (const [field, message] of ask === undefined ? [] : questionErrors(ask, acts))
       addIssue(context, ['ask', field], message)
-    for (const [list, some] of [
-      ['before', before],
-      ['act', acts]
-    ] as const) {
-      const at = some.findIndex((one) => one.do === 'walkthrough')
-      if (at >= 0 && !some.slice(0, at).some(hasWalkthrough))
-        addIssue(context, [list, at], 'no act before it has a walkthrough')
-    }
   })
 
 const check = z.strictObject({ ask: name, ...choices }).superRefine(({ options, answer }, context) => {
@@ -202,14 +197,6 @@ export const lessonSchema = z
       if (Number(`0x${wholeId(id, lesson.ring)}`) >= 2 ** lesson.ring.bits && lesson.ring.bits < MAX_BITS)
         addIssue(context, path, `not an id of ${lesson.ring.bits} bits: ${id}`)
   })
-
-const EXPLAINED: ReadonlySet<string> = new Set([
-  ...['add', 'crash', 'crash-machine', 'leave', 'restart', 'hang', 'resume'],
-  ...['put', 'get', 'fault', 'mend', 'order']
-])
-
-/** Whether a walkthrough can explain the act. */
-export const hasWalkthrough = (one: { do: string }): boolean => EXPLAINED.has(one.do)
 
 /** Checks that the acts after a question will produce its answer. */
 function questionErrors(posed: Question, acts: readonly LessonAct[]): [field: string, message: string][] {
