@@ -6,6 +6,7 @@ import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from '@playwright/test'
 import { type Snapshot, snapshotSchema } from '../../src/shared/formats/snapshot'
+import type { LabState } from '../../src/shared/model'
 import { LabWindow } from '../window/lab-window'
 import { hashId, ownerOf } from '../window/ring'
 import { expect, labState, test } from './electron'
@@ -22,17 +23,8 @@ export interface StartedLab {
 
 /** Runs the whole workflow, until the last process has exited. */
 export async function doMainJob(lab: StartedLab): Promise<void> {
-  const { page } = lab
-  const win = new LabWindow(page)
-  await test.step('a live ring is there', async () => {
-    await expect(win.health).toHaveText('16 nodes · ring ideal · 200 keys, 3 copies each')
-    await expect(win.ring.locator('[data-node][data-state="running"]')).toHaveCount(16)
-  })
-  await test.step('a node joins', () => joins(win))
-  await test.step('a node crashes, and the ring heals', () => crashes(win))
-  await test.step('the window goes back to before the crash, and returns', () => goesBack(win))
-  await test.step('a key is put and looked up', () => putsAndGets(win))
-  await test.step('a snapshot is written to disk', () => exportsSnapshot(win, lab.downloads))
+  await useRing(new LabWindow(lab.page), () => labState(lab.page))
+  await test.step('a snapshot is written to disk', () => exportsSnapshot(new LabWindow(lab.page), lab.downloads))
   await test.step('quits cleanly', async () => {
     expect(processesMentioning(lab.userDataDir)).not.toEqual([])
     // The app may exit before it replies.
@@ -42,33 +34,47 @@ export async function doMainJob(lab: StartedLab): Promise<void> {
   })
 }
 
-async function joins(win: LabWindow): Promise<void> {
-  const before = new Set((await labState(win.page)).nodes.map(({ id }) => id))
+type ReadState = () => Promise<LabState>
+
+/** The part of the workflow that is the same in every window. It ends with the key `desktop` on 17 nodes. */
+export async function useRing(win: LabWindow, state: ReadState): Promise<void> {
+  await test.step('a live ring is there', async () => {
+    await expect(win.health).toHaveText('16 nodes · ring ideal · 200 keys, 3 copies each')
+    await expect(win.ring.locator('[data-node][data-state="running"]')).toHaveCount(16)
+  })
+  await test.step('a node joins', () => joins(win, state))
+  await test.step('a node crashes, and the ring heals', () => crashes(win, state))
+  await test.step('the window goes back to before the crash, and returns', () => goesBack(win, state))
+  await test.step('a key is put and looked up', () => putsAndGets(win, state))
+}
+
+async function joins(win: LabWindow, readState: ReadState): Promise<void> {
+  const before = new Set((await readState()).nodes.map(({ id }) => id))
   await win.button('Add node').click()
   await win.expectIdeal(17)
-  const added = (await labState(win.page)).nodes.find(({ id }) => !before.has(id))
+  const added = (await readState()).nodes.find(({ id }) => !before.has(id))
   expect(added?.id).toBe(hashId(added?.address ?? ''))
   await win.expectState(added?.id ?? '', 'running')
   await expect(win.health).toContainText('200 keys')
 }
 
-async function crashes(win: LabWindow): Promise<void> {
+async function crashes(win: LabWindow, readState: ReadState): Promise<void> {
   const { page } = win
-  const victim = (await labState(page)).nodes[4]
+  const victim = (await readState()).nodes[4]
   const id = victim?.id ?? ''
   await win.select(id)
   await page.keyboard.press('x')
   await win.expectState(id, 'crashed')
-  await expect.poll(async () => (await labState(page)).health.behind).toEqual([])
-  expect((await labState(page)).nodes.filter(({ successors }) => successors.includes(id))).toEqual([])
+  await expect.poll(async () => (await readState()).health.behind).toEqual([])
+  expect((await readState()).nodes.filter(({ successors }) => successors.includes(id))).toEqual([])
   // Other nodes hold replicas of all its keys.
-  const { keys, health } = await labState(page)
+  const { keys, health } = await readState()
   expect([keys, health.lostKeys]).toEqual([200, 0])
 }
 
-async function goesBack(win: LabWindow): Promise<void> {
+async function goesBack(win: LabWindow, readState: ReadState): Promise<void> {
   const { page } = win
-  const { nodes } = await labState(page)
+  const { nodes } = await readState()
   const id = nodes.find(({ state }) => state === 'crashed')?.id ?? ''
   await win.escape()
   // Rewind a second at a time: the node ran for a while before it crashed.
@@ -82,16 +88,16 @@ async function goesBack(win: LabWindow): Promise<void> {
   await win.expectState(id, 'crashed')
   await expect(win.button('Add node')).toBeEnabled()
   // Rewinding did not affect the live ring.
-  expect((await labState(page)).nodes.map(({ id: one, state }) => [one, state])).toEqual(
+  expect((await readState()).nodes.map(({ id: one, state }) => [one, state])).toEqual(
     nodes.map(({ id: one, state }) => [one, state])
   )
 }
 
-async function putsAndGets(win: LabWindow): Promise<void> {
+async function putsAndGets(win: LabWindow, readState: ReadState): Promise<void> {
   await win.request('Put', 'desktop', { value: 'works' })
   await expect(win.outcome).toContainText('stored at')
   await win.request('Get', 'desktop')
-  const live = (await labState(win.page)).nodes.filter(({ state }) => state === 'running').map(({ id }) => id)
+  const live = (await readState()).nodes.filter(({ state }) => state === 'running').map(({ id }) => id)
   await expect(win.outcome).toContainText(`found at ${ownerOf(live, hashId('desktop')).slice(0, 4)}`)
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('works')
 }

@@ -1,8 +1,8 @@
 import { type Page, expect } from '@playwright/test'
 
 /** Tries what the content security policy forbids, and checks that each was reported and none had an effect. */
-export async function expectPolicyHolds(page: Page): Promise<void> {
-  const ran = await page.evaluate(async () => {
+export async function expectPolicyHolds(page: Page, target = 'http://127.0.0.1:9/'): Promise<void> {
+  const ran = await page.evaluate(async (url) => {
     const waiting = new Set(['script-src-elem', 'script-src-attr', 'connect-src'])
     const reported = new Promise<void>((resolve) => {
       document.addEventListener('securitypolicyviolation', ({ effectiveDirective }) => {
@@ -18,9 +18,9 @@ export async function expectPolicyHolds(page: Page): Promise<void> {
     button.setAttribute('onclick', 'window.wasInline = true')
     button.click()
     button.remove()
-    await fetch('http://127.0.0.1:9/').catch(() => {})
+    await fetch(url).catch(() => {})
     await reported
     return 'wasInline' in window
-  })
+  }, target)
   expect(ran).toBe(false)
 }

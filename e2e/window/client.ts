@@ -1,4 +1,5 @@
 /** A second connection to a lab, beside the window under test, to seed the lab and query its true state. */
+import { once } from 'node:events'
 import { WebSocket } from 'ws'
 import type { CommandName, Reply, Request, Responses } from '../../src/shared/api/contract'
 import { type SocketToWindow, socketProtocols, secretIn } from '../../src/shared/api/connection'
@@ -20,37 +21,49 @@ export async function enterLab(link: string, origin: string): Promise<LabSession
   return { cookie: { name, value, url: origin }, secret }
 }
 
-/** Calls a lab over its WebSocket, as a window does. */
-export class SocketClient {
-  readonly #socket: WebSocket
-  readonly #waiting = new Map<number, (reply: Reply) => void>()
-  #last = 0
+/** A command that the window sent, and its reply. */
+export interface Call {
+  command: string
+  request: unknown
+  reply: Reply
+}
 
-  private constructor(socket: WebSocket) {
-    this.#socket = socket
-    socket.on('message', (data) => {
-      const frame = JSON.parse(String(data)) as SocketToWindow
-      if (frame.t === 'update') return socket.send(JSON.stringify({ t: 'ack', n: frame.n }))
-      this.#waiting.get(frame.id)?.(frame.reply)
-      this.#waiting.delete(frame.id)
-    })
+type Send = (command: string, request: unknown) => Promise<Reply>
+
+/** Calls a lab as a window does. */
+export class SocketClient {
+  readonly #send: Send
+  readonly close: () => void
+
+  constructor(send: Send, close = () => {}) {
+    this.#send = send
+    this.close = close
   }
 
-  static open(origin: string, { cookie, secret }: LabSession): Promise<SocketClient> {
+  /** Connects to the WebSocket of a served lab. */
+  static async open(origin: string, { cookie, secret }: LabSession): Promise<SocketClient> {
     const headers = { cookie: `${cookie.name}=${cookie.value}` }
     const url = `${origin.replace('http', 'ws')}/door`
     const socket = new WebSocket(url, socketProtocols(secret), { origin, headers })
-    return new Promise((resolve, reject) => {
-      socket.once('open', () => resolve(new SocketClient(socket)))
-      socket.once('error', reject)
+    const waiting = new Map<number, (reply: Reply) => void>()
+    let lastId = 0
+    socket.on('message', (data) => {
+      const frame = JSON.parse(String(data)) as SocketToWindow
+      if (frame.t === 'update') return socket.send(JSON.stringify({ t: 'ack', n: frame.n }))
+      waiting.get(frame.id)?.(frame.reply)
+      waiting.delete(frame.id)
     })
+    await once(socket, 'open')
+    const send: Send = (command, request) => {
+      socket.send(JSON.stringify({ t: 'call', id: ++lastId, command, request }))
+      return new Promise((resolve) => waiting.set(lastId, resolve))
+    }
+    return new SocketClient(send, () => socket.close())
   }
 
   /** The lab's reply, refusals included. */
   reply<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>> {
-    const id = ++this.#last
-    this.#socket.send(JSON.stringify({ t: 'call', id, command, request }))
-    return new Promise((resolve) => this.#waiting.set(id, (reply) => resolve(reply as Reply<C>)))
+    return this.#send(command, request) as Promise<Reply<C>>
   }
 
   /** The lab's response. Throws if the lab refuses. */
@@ -58,9 +71,5 @@ export class SocketClient {
     const reply = await this.reply(command, request)
     if (!reply.ok) throw new Error(`${command}: ${reply.error.message}`)
     return reply.value
-  }
-
-  close(): void {
-    this.#socket.close()
   }
 }

@@ -1,15 +1,16 @@
 /**
- * Fixtures for window tests on a ring with fixed ids. One lab serves all tests of a worker. Each test starts with its
- * own ring and fresh servers, but the recording continues, so the log still holds events of earlier tests.
+ * Fixtures for window tests on a ring with fixed ids. One served lab is shared by all tests of a worker. Each test
+ * starts with its own ring and fresh servers, but the recording continues, so the log still holds events of earlier
+ * tests. In the project `web`, each test opens the HTML file instead, and its lab ends with its page.
  */
 import { test as base, expect } from '@playwright/test'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Reply } from '../../src/shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
 import { type ServedLab, serveLab } from '../harness/lab'
-import { SocketClient, type LabSession, enterLab } from './client'
+import { tapLab, WEB_URL } from '../harness/web'
+import { type Call, SocketClient, type LabSession, enterLab } from './client'
 import { LabWindow } from './lab-window'
 import { RING_8, type RingSeed, snapshotOf } from './ring'
 
@@ -18,13 +19,6 @@ interface SharedLab {
   served: ServedLab
   client: SocketClient
   session: LabSession
-}
-
-/** A command that the window sent, and its reply. */
-export interface Call {
-  command: string
-  request: unknown
-  reply: Reply
 }
 
 interface Fixtures {
@@ -40,7 +34,14 @@ interface Fixtures {
   win: LabWindow
 }
 
-interface Workers {
+export interface Target {
+  /** Where the lab runs: in `torus-lab serve`, or in the HTML file. */
+  target: 'served' | 'web'
+}
+
+interface Workers extends Target {
+  /** Starts the served lab on first use. */
+  startShared: () => Promise<SharedLab>
   shared: SharedLab
   labOf: string
   /** Whether the lab saves nodes and keys to disk. */
@@ -50,32 +51,49 @@ interface Workers {
 export const test = base.extend<Fixtures, Workers>({
   labOf: ['everybody', { option: true, scope: 'worker' }],
   keeps: [false, { option: true, scope: 'worker' }],
-  shared: [
+  target: ['served', { option: true, scope: 'worker' }],
+  startShared: [
     async ({ labOf: _labOf, keeps }, use) => {
       const folder = keeps ? mkdtempSync(join(tmpdir(), 'torus-lab-data-')) : null
-      const served = await serveLab({ nodes: 0, sampleKeys: 0 }, folder === null ? [] : [`--data=${folder}`])
-      const session = await enterLab(served.link, served.origin)
-      const client = await SocketClient.open(served.origin, session)
-      await use({ served, client, session })
-      client.close()
-      expect(await served.stop(), 'exit code of the lab').toBe(0)
+      let started: Promise<SharedLab> | undefined
+      await use(() => (started ??= serveShared(folder)))
+      if (started !== undefined) {
+        const { client, served } = await started
+        client.close()
+        expect(await served.stop(), 'exit code of the lab').toBe(0)
+      }
       if (folder !== null) rmSync(folder, { recursive: true, force: true })
     },
     { scope: 'worker', timeout: 60_000 }
   ],
+  shared: [async ({ startShared }, use) => use(await startShared()), { scope: 'worker' }],
   seed: [RING_8, { option: true }],
   firstRun: [false, { option: true }],
-  lab: async ({ shared, seed }, use) => {
-    // Settings would otherwise carry over from another test.
-    await shared.client.call('settings.reset', {})
-    await seedLab(shared.client, seed)
-    await use(shared.client)
+  page: async ({ page, firstRun }, use) => {
+    if (!firstRun)
+      await page.addInitScript(() => {
+        const storageKey = 'torus-lab.preferences'
+        if (localStorage.getItem(storageKey) === null) localStorage.setItem(storageKey, '{"callout":7}')
+      })
+    const errors: string[] = []
+    page.on('pageerror', (error) => errors.push(error.stack ?? error.message))
+    await use(page)
+    expect(errors, 'errors in the page').toEqual([])
   },
-  calls: async ({ page }, use) => {
+  lab: async ({ target, startShared, page, seed, calls: _calls }, use) => {
+    const client = target === 'web' ? await tapLab(page, { isHeld: true }) : (await startShared()).client
+    if (target === 'web') await page.goto(WEB_URL)
+    // Settings would otherwise carry over from another test.
+    else await client.call('settings.reset', {})
+    await seedLab(client, seed)
+    await use(client)
+  },
+  calls: async ({ target, page }, use) => {
     const calls: Call[] = []
     const sent = new Map<number, CallFrame>()
     // Listen from the start so that file choosers are intercepted; a listener added with the click may be too late.
     page.on('filechooser', () => undefined)
+    if (target === 'web') await page.exposeFunction('reportCall', (call: Call) => void calls.push(call))
     page.on('websocket', (socket) => {
       socket.on('framesent', ({ payload }) => {
         const frame = JSON.parse(String(payload)) as CallFrame | { t: 'ack' }
@@ -90,25 +108,25 @@ export const test = base.extend<Fixtures, Workers>({
     })
     await use(calls)
   },
-  win: async ({ page, context, lab: _lab, shared, seed, firstRun, calls: _calls }, use) => {
-    const errors: string[] = []
-    page.on('pageerror', (error) => errors.push(error.stack ?? error.message))
-    // Without a listener from the start, the browser may handle the first chooser itself.
-    page.on('filechooser', () => {})
-    await context.addCookies([shared.session.cookie])
-    await page.addInitScript((secret) => localStorage.setItem('torus-lab.door', secret), shared.session.secret)
-    if (!firstRun)
-      await page.addInitScript(() => {
-        const storageKey = 'torus-lab.preferences'
-        if (localStorage.getItem(storageKey) === null) localStorage.setItem(storageKey, '{"callout":7}')
-      })
-    await page.goto(shared.served.origin)
+  win: async ({ target, page, context, lab: _lab, startShared, seed }, use) => {
+    if (target === 'web') await page.evaluate(() => window.labTap.release())
+    else {
+      const { session, served } = await startShared()
+      await context.addCookies([session.cookie])
+      await page.addInitScript((secret) => localStorage.setItem('torus-lab.door', secret), session.secret)
+      await page.goto(served.origin)
+    }
     const win = new LabWindow(page)
     await expect(win.health).toContainText(startOfHealth(seed.ids.length))
     await use(win)
-    expect(errors, 'errors in the page').toEqual([])
   }
 })
+
+async function serveShared(folder: string | null): Promise<SharedLab> {
+  const served = await serveLab({ nodes: 0, sampleKeys: 0 }, folder === null ? [] : [`--data=${folder}`])
+  const session = await enterLab(served.link, served.origin)
+  return { served, session, client: await SocketClient.open(served.origin, session) }
+}
 
 const startOfHealth = (nodes: number): string =>
   nodes === 0 ? 'No nodes running' : nodes === 1 ? '1 node' : `${nodes} nodes`
@@ -145,4 +163,4 @@ export async function fingerprint(client: SocketClient): Promise<object> {
   }
 }
 
-export { expect }
+export { type Call, expect }

@@ -32,9 +32,9 @@ function* filesUnder(path) {
 }
 
 /** A digest of the bundle's sources. It hashes contents, so a checkout does not look like a change. */
-export function sourceDigest() {
+export function sourceDigest(more = []) {
   const hash = createHash('sha256')
-  for (const source of SOURCES)
+  for (const source of [...SOURCES, ...more])
     for (const file of filesUnder(inRoot(source))) hash.update(`${relative(ROOT, file)}\0`).update(readFileSync(file))
   return hash.digest('hex')
 }

@@ -46,6 +46,16 @@ export async function setUpChromium() {
   return code === 0 ? {} : { missing: `Chromium cannot be downloaded: ${output.trim().split('\n').at(-1)}` }
 }
 
+/** The system's Firefox as `{ path }`, or `{ missing }` with the reason. */
+export async function setUpFirefox() {
+  const given = process.env.FIREFOX_PATH
+  if (given) return existsSync(given) ? { path: given } : { missing: `FIREFOX_PATH holds no Firefox: ${given}` }
+  const find = () => ['/usr/bin/firefox-esr', '/usr/bin/firefox'].find(existsSync)
+  const failure = find() === undefined && isDebianRoot() ? await aptInstall(['firefox-esr']) : null
+  const path = find()
+  return path === undefined ? { missing: `there is no Firefox: ${failure ?? 'set FIREFOX_PATH'}` } : { path }
+}
+
 /** Programs that unit tests run, with their Debian packages: shells for completion, OpenSSL, and the rest for `machines`. */
 const UNIT_TEST_TOOLS = {
   zsh: 'zsh',

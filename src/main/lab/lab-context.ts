@@ -1,4 +1,5 @@
 /** The parts of a lab that commands work with, wired together, and the few operations that span several of them. */
+import { MAX_NODES } from '../../shared/limits'
 import type { ClockView, LabSettings } from '../../shared/model'
 import { failureOf } from '../host/failure'
 import type { HostConnection } from '../host/protocol'
@@ -26,6 +27,8 @@ interface LabSystem {
 
 export interface LabOptions extends LabModelOptions {
   random: Random
+  /** Default: `MAX_NODES`. */
+  maxNodes?: number
   /** Absent in a browser tab and on virtual time. */
   system?: LabSystem
   /** Creates a host; called again after a host exits. With `inMemory`, the data on disk belongs to a parked ring. */
@@ -41,6 +44,7 @@ export interface LabOptions extends LabModelOptions {
 export class LabContext {
   readonly timers: Timers
   readonly random: Random
+  readonly maxNodes: number
   readonly system: LabSystem | undefined
   readonly model: LabModel
   readonly host: HostClient
@@ -60,6 +64,7 @@ export class LabContext {
   constructor(options: LabOptions) {
     this.timers = options.timers
     this.random = options.random
+    this.maxNodes = options.maxNodes ?? MAX_NODES
     this.system = options.system
     this.settingsFile = options.settingsFile ?? inMemorySettings()
     this.reader = options.reader ?? inlineReader

@@ -30,6 +30,7 @@ export function labOptionsOn(platform: Platform, options: MemoryLabOptions): Lab
     forker,
     timers,
     random,
+    maxNodes: platform.maxNodes,
     version,
     startedAt: start.startedAt,
     atMs: platform.labTime(start),

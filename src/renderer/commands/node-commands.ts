@@ -1,5 +1,7 @@
 /** Commands that add, select, stop and restart nodes. */
+import { IS_IN_TAB } from '../connection/runtime'
 import { readOnlyReason } from '../state/lab'
+import { copyStartLink } from '../state/links'
 import {
   addNode,
   crashNode,
@@ -27,6 +29,31 @@ const isHung = (state: WindowState): boolean => {
     : selectedNode(state)?.state === 'hung'
 }
 
+const PROCESS_COMMANDS: readonly Command[] = [
+  {
+    id: 'node.addProcess',
+    title: 'Add node in a separate process',
+    group: 'Nodes',
+    run: () => void addNode({ process: true }),
+    blocked: readOnlyReason
+  },
+  {
+    id: 'ring.attach',
+    title: 'Attach to a ring of other processes…',
+    group: 'Nodes',
+    run: () => openSheet('attach'),
+    blocked: readOnlyReason
+  }
+]
+
+const PAPER_RING_LINK: Command = {
+  id: 'link.paperRing',
+  title: 'Copy a link that starts the paper’s ring',
+  keywords: 'small share',
+  group: 'Nodes',
+  run: () => void copyStartLink({ kind: 'ring' })
+}
+
 export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.add',
@@ -51,13 +78,6 @@ export const NODE_COMMANDS: readonly Command[] = [
     title: 'Add node at a chosen id…',
     group: 'Nodes',
     run: () => openAddAt(),
-    blocked: readOnlyReason
-  },
-  {
-    id: 'node.addProcess',
-    title: 'Add node in a separate process',
-    group: 'Nodes',
-    run: () => void addNode({ process: true }),
     blocked: readOnlyReason
   },
   {
@@ -95,13 +115,7 @@ export const NODE_COMMANDS: readonly Command[] = [
     run: () => openSheet('look-up'),
     blocked: readOnlyReason
   },
-  {
-    id: 'ring.attach',
-    title: 'Attach to a ring of other processes…',
-    group: 'Nodes',
-    run: () => openSheet('attach'),
-    blocked: readOnlyReason
-  },
+  ...(IS_IN_TAB ? [PAPER_RING_LINK] : PROCESS_COMMANDS),
   {
     id: 'node.next',
     title: 'Next node in ring order',

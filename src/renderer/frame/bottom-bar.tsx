@@ -1,6 +1,7 @@
 import { Timer } from 'lucide-react'
 import { plural } from '../../shared/util/words'
 import { SPEEDS } from '../commands/command'
+import { IS_IN_TAB } from '../connection/runtime'
 import { MenuButton, MenuChoice, MenuItem, MenuLine, MenuTitle } from '../controls/menu'
 import { PauseIcon, PlayIcon, StepIcon } from '../glyphs/icons'
 import { setRate, stepRound, togglePause } from '../actions/lab'
@@ -9,6 +10,7 @@ import { openSheet, prefer, showAtLeft } from '../actions/window'
 import type { WindowState } from '../state/window-state'
 import { SessionStrip } from '../timeline/session-strip'
 import { clockTime } from '../text/format'
+import { InMemoryNote } from './in-memory'
 import { GROUPS, openPanel, type Panel, PANELS, panelAt } from './panels'
 import { useNow } from './use-now'
 
@@ -25,6 +27,7 @@ export function BottomBar() {
       <SessionStrip />
       <LabTime />
       <LivePill />
+      {IS_IN_TAB ? <InMemoryNote /> : null}
     </footer>
   )
 }

@@ -1,7 +1,7 @@
 import { useState, type FormEvent } from 'react'
 import { exactLabel, idLabel, idSpace, parseLabel } from '../../shared/ids'
-import { MAX_NODES } from '../../shared/limits'
 import { count } from '../../shared/util/words'
+import { IS_IN_TAB, NODE_LIMIT } from '../connection/runtime'
 import { Dialog } from '../controls/dialog'
 import { addNode, addNodes } from '../actions/lab'
 import { useLab, useWindow } from '../state/lab'
@@ -22,7 +22,7 @@ export function AddMany() {
 }
 
 function ManyForm() {
-  const most = useLab((lab) => Math.min(MAX_NODES, 2 ** lab.settings.bits))
+  const most = useLab((lab) => Math.min(NODE_LIMIT, 2 ** lab.settings.bits))
   const capacity = most - useLab((lab) => lab.nodes.length)
   const [text, setText] = useState(String(Math.max(1, Math.min(8, capacity))))
   const [vnodes, setVnodes] = useState('1')
@@ -63,7 +63,7 @@ function ManyForm() {
           ? problem
           : isMachines
             ? 'A machine’s virtual nodes start and stop together. Weight 2 doubles their number.'
-            : `They start at once, each on a free port. At most ${count(most)} in the lab.`}
+            : `They start at once${IS_IN_TAB ? '' : ', each on a free port'}. At most ${count(most)} in the lab.`}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
     </form>
@@ -112,18 +112,20 @@ function AtForm() {
           onChange={(event) => setId(event.target.value)}
         />
       </div>
-      <div className="dialog-row">
-        <label htmlFor="add-at-port">Port</label>
-        <input
-          id="add-at-port"
-          className="input mono"
-          inputMode="numeric"
-          autoComplete="off"
-          placeholder="any free port"
-          value={port}
-          onChange={(event) => setPort(event.target.value)}
-        />
-      </div>
+      {IS_IN_TAB ? null : (
+        <div className="dialog-row">
+          <label htmlFor="add-at-port">Port</label>
+          <input
+            id="add-at-port"
+            className="input mono"
+            inputMode="numeric"
+            autoComplete="off"
+            placeholder="any free port"
+            value={port}
+            onChange={(event) => setPort(event.target.value)}
+          />
+        </div>
+      )}
       <p id="add-at-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
         {wrong ? problem : idHint(bits)}
       </p>

@@ -1,10 +1,11 @@
 import { type FormEvent, useState } from 'react'
 import { defaultCount, MAX_DECIMAL_BITS } from '../../shared/ids'
-import { MAX_BITS, MAX_BULK_KEYS, MAX_NODES, MIN_BITS } from '../../shared/limits'
+import { MAX_BITS, MAX_BULK_KEYS, MIN_BITS } from '../../shared/limits'
 import { count, plural } from '../../shared/util/words'
 import { startNewRing, startPaperRing } from '../actions/new-ring'
 import { usualRing } from '../actions/settings'
 import { openSheet } from '../actions/window'
+import { NODE_LIMIT } from '../connection/runtime'
 import { Dialog } from '../controls/dialog'
 import { Select } from '../controls/select'
 import { useWindow, windowStore } from '../state/lab'
@@ -44,7 +45,7 @@ function NewRingForm() {
   const usual = usualRing(windowStore.get(), bits)
   const { nodes = String(usual.nodes), keys = String(defaultCount(usual.sampleKeys, bits)) } = typed
   const problem =
-    numberProblem(nodes, 'Nodes', { least: 1, most: Math.min(MAX_NODES, 2 ** bits) }) ??
+    numberProblem(nodes, 'Nodes', { least: 1, most: Math.min(NODE_LIMIT, 2 ** bits) }) ??
     numberProblem(keys, 'Sample keys', { least: 0, most: MAX_BULK_KEYS })
   const wrong = tried && problem !== null
   const submit = (event: FormEvent) => {

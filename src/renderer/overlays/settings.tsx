@@ -2,7 +2,6 @@ import { useState } from 'react'
 import type { Request } from '../../shared/api/contract'
 import {
   MAX_BULK_KEYS,
-  MAX_NODES,
   MAX_THREADS,
   NODES_ALONE,
   MAX_PERIOD_MS,
@@ -12,6 +11,7 @@ import {
   MIN_RPC_TIMEOUT_MS
 } from '../../shared/limits'
 import type { SavedSettings } from '../../shared/api/settings'
+import { IS_IN_TAB, NODE_LIMIT } from '../connection/runtime'
 import { ConsistencyField, ConsistencyPromise } from '../controls/consistency'
 import { toggleFingersOnly } from '../actions/new-ring'
 import { Dialog } from '../controls/dialog'
@@ -131,30 +131,38 @@ function AtStart() {
           label="Nodes"
           note={`0 starts with an empty lab. Default: ${defaults.nodes}.`}
           value={kept.nodes}
-          bounds={{ least: 0, most: MAX_NODES }}
+          bounds={{ least: 0, most: NODE_LIMIT }}
           onSave={(nodes) => changeSettings({ nodes })}
         />
         <NumberRow
           label="Sample keys"
-          note={`Default: ${defaults.sampleKeys}. The command line overrides this.`}
+          note={`Default: ${defaults.sampleKeys}.${IS_IN_TAB ? '' : ' The command line overrides this.'}`}
           value={kept.sampleKeys}
           bounds={{ least: 0, most: MAX_BULK_KEYS }}
           onSave={(sampleKeys) => changeSettings({ sampleKeys })}
         />
-        <NumberRow
-          label="Threads"
-          note={`Applies to new nodes. 0 is automatic; up to ${NODES_ALONE} nodes need only one.`}
-          value={kept.threads}
-          bounds={{ least: 0, most: MAX_THREADS }}
-          onSave={(threads) => changeSettings({ threads })}
-        />
-        <Toggle label="Save nodes and keys to disk" keeps={kept.keepData} change={(keepData) => ({ keepData })} />
-        <Toggle
-          label="Save the recording of each run to disk"
-          keeps={kept.keepRecord}
-          change={(keepRecord) => ({ keepRecord })}
-        />
+        {IS_IN_TAB ? null : <ThreadsAndDisk kept={kept} />}
       </section>
+    </>
+  )
+}
+
+function ThreadsAndDisk({ kept }: { kept: SavedSettings }) {
+  return (
+    <>
+      <NumberRow
+        label="Threads"
+        note={`Applies to new nodes. 0 is automatic; up to ${NODES_ALONE} nodes need only one.`}
+        value={kept.threads}
+        bounds={{ least: 0, most: MAX_THREADS }}
+        onSave={(threads) => changeSettings({ threads })}
+      />
+      <Toggle label="Save nodes and keys to disk" keeps={kept.keepData} change={(keepData) => ({ keepData })} />
+      <Toggle
+        label="Save the recording of each run to disk"
+        keeps={kept.keepRecord}
+        change={(keepRecord) => ({ keepRecord })}
+      />
     </>
   )
 }
@@ -167,13 +175,14 @@ function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
     now === kept.replicas
       ? ''
       : ` This ring keeps ${now} while it has a node that cannot replicate; the next ring keeps ${kept.replicas}.`
+  const foreign = IS_IN_TAB ? '' : ' Torus and custom nodes can join only with 1.'
   const few = live > 0 && live < now ? ` ${live} for now: there are no more nodes.` : ''
   return (
     <section aria-label="Copies">
       <h3 className="dialog-sub">Copies</h3>
       <NumberRow
         label="Copies of each key"
-        note={`Held by the owner and its successors; applies at once. Torus and custom nodes can join only with 1. Default: ${usual}.${later}${few}`}
+        note={`Held by the owner and its successors; applies at once.${foreign} Default: ${usual}.${later}${few}`}
         value={kept.replicas}
         bounds={{ least: 1, most: MAX_REPLICAS }}
         onSave={(replicas) => changeSettings({ replicas })}

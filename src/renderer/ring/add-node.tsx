@@ -2,6 +2,7 @@ import { ChevronDown, Plus } from 'lucide-react'
 import { memo } from 'react'
 import { runCommand } from '../commands/command'
 import { command } from '../commands/commands'
+import { IS_IN_TAB } from '../connection/runtime'
 import { MenuButton, MenuItem } from '../controls/menu'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { addNode } from '../actions/lab'
@@ -41,8 +42,12 @@ export const AddNode = memo(function AddNode() {
             </MenuItem>
             <MenuItem onRun={run('node.addAt')}>At a chosen id…</MenuItem>
             <MenuItem onRun={run('node.place')}>Place on the ring…</MenuItem>
-            <MenuItem onRun={run('node.addProcess')}>One, in its own process</MenuItem>
-            <MenuItem onRun={run('ring.attach')}>Attach to a running ring…</MenuItem>
+            {IS_IN_TAB ? null : (
+              <>
+                <MenuItem onRun={run('node.addProcess')}>One, in its own process</MenuItem>
+                <MenuItem onRun={run('ring.attach')}>Attach to a running ring…</MenuItem>
+              </>
+            )}
           </>
         }
       >

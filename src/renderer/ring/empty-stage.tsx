@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'react'
 import { plural } from '../../shared/util/words'
+import { IS_IN_TAB } from '../connection/runtime'
 import { Kbd } from '../controls/kbd'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { shallowEqual } from '../state/store'
@@ -30,7 +31,9 @@ export function EmptyStage() {
       <p>
         A Chord ring spreads keys over many servers, with none in charge.
         <br />
-        Here, every node is a real server with its own port.
+        {IS_IN_TAB
+          ? 'Here, the nodes run in this tab, on a network in memory.'
+          : 'Here, every node is a real server with its own port.'}
         <br />
         Add keys, crash nodes, and watch the ring repair itself.
       </p>

@@ -3,6 +3,7 @@ import { withShortIds } from '../../shared/caption'
 import { nodeLabel } from '../../shared/ids'
 import { LINK_SCHEME } from '../../shared/limits'
 import { keyText } from '../../shared/key-text'
+import { IS_IN_TAB } from '../connection/runtime'
 import { copyText } from '../controls/clipboard'
 import { clockTime } from '../text/format'
 import { isPast, labNowMs, sessionLab, shownLab, windowStore } from './lab'
@@ -11,16 +12,21 @@ import type { LabView } from './lab-view'
 import { reach, reachWords, recordedEvent, recordedLookup } from './recorded'
 import { goTo } from './rewind'
 import { keyRow } from './sources'
+import { parseStartPath, start, startPath, type StartTarget } from './start-links'
 import { select, toast } from '../actions/window'
 import type { Selection } from './window-state'
 
 /** A link's target. Lookups, events and moments belong to one run of the lab, identified by `run`. */
-export type LinkTarget =
+type ShownTarget =
   | { kind: 'node'; id: string }
   | { kind: 'key'; key: string }
   | { kind: 'lookup'; lookup: string; run: string }
   | { kind: 'event'; seq: number; run: string }
   | { kind: 'moment'; atMs: number; run: string }
+
+export type LinkTarget = ShownTarget | StartTarget
+
+const starts = (target: LinkTarget): target is StartTarget => target.kind === 'lesson' || target.kind === 'ring'
 
 const SCHEME = `${LINK_SCHEME}//`
 
@@ -66,8 +72,20 @@ export const linkTo = (selection: Selection, lab: Pick<LabView, 'startedAt'>, or
 export const linkToMoment = (atMs: number, lab: Pick<LabView, 'startedAt'>, origin: string): string =>
   linkAt(`moment/${Math.floor(atMs)}@${runOf(lab)}`, origin)
 
-const linkAt = (path: string, origin: string): string =>
-  origin.startsWith('http') ? `${origin}/#/${path}` : `${SCHEME}${path}`
+function linkAt(path: string, origin: string): string {
+  // The HTML file may have any path, also under file://.
+  if (IS_IN_TAB) return new URL(`#/${path}`, location.href).href
+  return origin.startsWith('http') ? `${origin}/#/${path}` : `${SCHEME}${path}`
+}
+
+/** Copies a link that starts a lesson or the paper's ring. */
+export const copyStartLink = (target: StartTarget): Promise<void> => copy(linkAt(startPath(target), location.origin))
+
+/** Whether the text is a link that brings its own ring. */
+export function startsOwnRing(text: string): boolean {
+  const target = parseLink(text)
+  return target !== null && starts(target)
+}
 
 /** Copies a link to what the inspector shows. */
 export async function copyLink(): Promise<void> {
@@ -91,6 +109,10 @@ async function copy(link: string): Promise<void> {
 export async function openSystemLink(link: string): Promise<void> {
   const target = parseLink(link)
   if (target === null) return toast('bad', `Not a Torus Lab link: ${link.slice(0, 120)}`)
+  if (starts(target)) {
+    while (!windowStore.get().live.loaded) await change()
+    return start(target)
+  }
   let found = await find(target)
   while (typeof found === 'string' && isYoung()) {
     await change()
@@ -114,6 +136,8 @@ export function parseLink(text: string): LinkTarget | null {
   const trimmed = text.trim()
   const mark = trimmed.indexOf('#/')
   const path = trimmed.startsWith(SCHEME) ? trimmed.slice(SCHEME.length) : mark === -1 ? null : trimmed.slice(mark + 2)
+  const started = parseStartPath(path ?? '')
+  if (started !== null) return started
   const [, kind = '', name = '', run = ''] =
     /^(node|key|key64|lookup|event|moment)\/([^@]+)(?:@(\w+))?$/.exec(path ?? '') ?? []
   if (kind === 'node') return /^[0-9a-f]{4,40}$/.test(name) ? { kind, id: name } : null
@@ -132,6 +156,8 @@ export function parseLink(text: string): LinkTarget | null {
 
 /** Describes a link's target: "node 8f22", "key user:0013". */
 export function linkWords(target: LinkTarget): string {
+  if (target.kind === 'lesson') return `lesson ${target.id}`
+  if (target.kind === 'ring') return 'the paper’s ring'
   if (target.kind === 'node') return `node ${nodeLabel(target.id)}`
   if (target.kind === 'key') return `key ${keyText(target.key)}`
   if (target.kind === 'moment') return `moment ${clockTime(target.atMs)}`
@@ -140,7 +166,8 @@ export function linkWords(target: LinkTarget): string {
 
 /** Shows a link's target, or reports that it was not found. */
 export async function openLink(target: LinkTarget): Promise<void> {
-  show(await find(target))
+  if (starts(target)) await start(target)
+  else show(await find(target))
 }
 
 /** A moment that the recording covers, in lab time. */
@@ -154,7 +181,7 @@ function show(found: Selection | FoundMoment | string): void {
   else select(found)
 }
 
-async function find(target: LinkTarget): Promise<Selection | FoundMoment | string> {
+async function find(target: ShownTarget): Promise<Selection | FoundMoment | string> {
   const lab = shownLab(windowStore.get())
   switch (target.kind) {
     case 'node': {
@@ -198,12 +225,14 @@ async function notThere(target: LinkTarget): Promise<string> {
 
 /** Opens the link in the page's URL, now and whenever it changes, until the returned function is called. */
 export function followAddress(): () => void {
-  const follow = () => {
-    const target = parseLink(location.hash)
+  const follow = (event?: HashChangeEvent) => {
+    const { hash } = location
+    const target = parseLink(hash)
     if (target === null) return
     // Clear the hash so that the same link can be opened again.
     history.replaceState(null, '', location.pathname + location.search)
-    void openLink(target)
+    // A lab in a tab starts with its page, so the target may not be there yet.
+    void (IS_IN_TAB && event === undefined ? openSystemLink(hash) : openLink(target))
   }
   follow()
   addEventListener('hashchange', follow)
