@@ -49,6 +49,7 @@ test('above 400 messages per second, flows are summed and the window says what s
 test('maintenance is drawn, and is in the legend, only if View turns it on', async ({ win, lab }) => {
   const legend = win.page.getByRole('list', { name: 'Legend' })
   await lab.call('clock.step', {})
+  await lab.call('clock.set', { paused: false })
   // The stream is ordered, so the round's messages have reached the window when the request's have.
   await expect(async () => {
     await lab.call('key.get', { key: 'missing', from: RING_16.ids[0] })

@@ -11,6 +11,9 @@ test('each thing is ticked off when the user does it, and none comes back by its
   const { page } = win
   const things = page.getByRole('region', { name: 'Three things to try' })
   const done = things.getByRole('listitem').filter({ has: page.getByLabel('done') })
+  // Walkthroughs would take the stage after each step.
+  await page.evaluate(() => localStorage.setItem('torus-lab.preferences', '{"explain":false}'))
+  await page.reload()
   await expect(things.getByRole('listitem')).toHaveCount(3)
   for (const colorScheme of ['dark', 'light'] as const) {
     await page.emulateMedia({ colorScheme })
@@ -21,8 +24,11 @@ test('each thing is ticked off when the user does it, and none comes back by its
   // The list hides while something is selected.
   await expect(things).toBeHidden()
   await page.keyboard.press('Escape')
+  // It also hides behind the tooltip of the node under the pointer.
+  await expect(things).toBeHidden()
+  await page.mouse.move(0, 0)
   await expect(things).toContainText('This is a Chord ring')
-  await win.button('Add node').click()
+  await page.keyboard.press('n')
   await expect(done).toHaveText([/Add a node/])
   await page.reload()
   await expect(done).toHaveCount(1)
@@ -32,6 +38,7 @@ test('each thing is ticked off when the user does it, and none comes back by its
   await page.keyboard.press('x')
   await win.expectState(A, 'crashed')
   await page.keyboard.press('Escape')
+  await page.mouse.move(0, 0)
   await page.reload()
   await win.expectState(A, 'crashed')
   await expect(things).toBeHidden()
@@ -49,10 +56,10 @@ test('each thing is ticked off when the user does it, and none comes back by its
 test.describe('on the default ring', () => {
   test.use({ seed: RING_16 })
 
-  test('the suggested get takes two hops or more', async ({ win }) => {
+  test('the suggested get takes two hops or more', async ({ win, calls }) => {
     const step = win.page.getByRole('region', { name: 'Three things to try' }).getByText(/^Type /)
     await win.request('Get', (await step.locator('b').textContent()) ?? '')
-    await expect(win.ring.locator('[data-hop="2"]')).toBeAttached()
+    await expect.poll(() => calls.find(({ command }) => command === 'key.get')?.reply).toHaveProperty('value.path.1')
   })
 
   test('the centre never shows two texts during a join', async ({ win, lab }) => {

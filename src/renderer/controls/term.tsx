@@ -5,6 +5,8 @@ import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/glo
 import './term.css'
 
 const SHOW_AFTER_MS = 200
+/** The tooltip is rendered outside the window's landmarks, so it needs its own. */
+const LANDMARK = { role: 'region', 'aria-label': 'Explanation' }
 
 /** Shows `text` in a tooltip while the pointer or the keyboard focus is on the children. */
 export function Tip(props: { text: string; className?: string; render?: ReactElement; children: ReactNode }) {
@@ -27,7 +29,15 @@ export function Tip(props: { text: string; className?: string; render?: ReactEle
       >
         {children}
       </Ariakit.TooltipAnchor>
-      <Ariakit.Tooltip store={store} className="tooltip" gutter={6} overflowPadding={8} fixed unmountOnHide>
+      <Ariakit.Tooltip
+        store={store}
+        className="tooltip"
+        wrapperProps={LANDMARK}
+        gutter={6}
+        overflowPadding={8}
+        fixed
+        unmountOnHide
+      >
         {text}
       </Ariakit.Tooltip>
     </>

@@ -63,9 +63,10 @@ export function FirstSteps({ ring }: { ring: PlacedRing }) {
 }
 
 function hasMoreToShow(state: WindowState): boolean {
-  const { health, faults } = shownLab(state)
+  const { health, faults, tasks, workload } = shownLab(state)
   const isChosen = state.selection !== null || state.chosen.size > 0
-  return isChosen || health.level !== 'ideal' || faults.length > 0
+  const hasLoad = workload?.state === 'running' || tasks.some((task) => task.state === 'running')
+  return isChosen || hasLoad || health.level !== 'ideal' || faults.length > 0
 }
 
 const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
