@@ -25,6 +25,8 @@ export function openView(service: ServiceName): void {
 /** Plays the walkthrough of the latest event of a kind, together with the events that came with it. */
 export function openWalkthrough(kind: Subject['kind']): Promise<void> {
   const last = subjectsIn(windowStore.get().live.events).findLast((subject) => subject.kind === kind)
+  // The walkthrough needs the room that the inspector takes.
+  select(null)
   const whole = last === undefined ? null : subjectOfEvent(last.seq)
   return replay(whole?.kind === 'many' ? whole : (last ?? null))
 }

@@ -99,13 +99,18 @@ function Frame({ run }: { run: LessonRun }) {
 
 function Foot({ run }: { run: LessonRun }) {
   const { lesson, at, phase, guess } = run
+  const foot = useRef<HTMLElement>(null)
+  // In a short window the result appears below the visible part of the frame.
+  useEffect(() => {
+    if (phase === 'told') foot.current?.scrollIntoView({ block: 'nearest' })
+  }, [phase])
   const frame = lesson.frames[at]
   if (frame === undefined) return null
   const unanswered = frame.ask !== undefined && guess === null
   const doing = isBusy(run)
   const acts = hasAct(frame) && phase !== 'told'
   return (
-    <footer className="lesson-foot">
+    <footer className="lesson-foot" ref={foot}>
       <button
         type="button"
         className="button primary"

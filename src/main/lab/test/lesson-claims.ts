@@ -71,7 +71,8 @@ const hashing: Steps = [
     ]
   }),
   (step) => ({
-    phrases: [`Stored at ${step.is.owner('hello')}`, `${origin(step)} asked ${plural(routed(step), 'node')}`]
+    phrases: [`Stored at ${step.is.owner('hello')}`, `${origin(step)} already knew`],
+    holds: { straight: last(step).path.length === 1 }
   })
 ]
 
