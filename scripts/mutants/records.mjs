@@ -39,12 +39,26 @@ export const RECORDS = [
       'undefined',
       'records/storage'
     ],
-    ['a doubtful retry is applied', "return { kind: 'doubtful' }", 'void 0', 'records/storage'],
+    ['a doubtful retry is applied', 'if (refusal !== null) return refusal', '', 'records/storage'],
     [
       'an expired record is dropped instead of becoming a tombstone',
       'this.store.set({ ...record, value: NO_BYTES, deleted: true })',
       'this.store.delete(record.keyId, record.key)',
       'records/storage'
+    ]
+  ]),
+  ...rowsOf('records/recent-writes.ts', [
+    [
+      "a retry's time in flight is ignored",
+      "issuedMs - ageMs < restartMs ? { kind: 'doubtful' } : null",
+      'null',
+      'records/storage'
+    ],
+    [
+      'a first attempt from before a restart is applied',
+      "if (ticket === '') return",
+      "if (ticket === '' || ageMs === 0) return",
+      'test/replication/late-attempts'
     ]
   ]),
   ...rowsOf('records/dedup-log.ts', [

@@ -4,12 +4,6 @@ import { rowsOf } from './rows.mjs'
 export const VIEWS = [
   ...rowsOf('replication/coordinator.ts', [
     [
-      'a retry does not grow older while it waits',
-      'withRetryAge(request, clock.now() - startedMs)',
-      'request',
-      'test/replication/retries'
-    ],
-    [
       'an ending view does not report that it stored the write',
       "return 'stored'",
       'return null',
@@ -48,10 +42,18 @@ export const VIEWS = [
       'test/replication/retries'
     ]
   ]),
+  ...rowsOf('replication/ceiling-notices.ts', [
+    [
+      'a neighbour counts as told once the ceiling is sent',
+      'for (const id of due) {',
+      'for (const id of due) {\n      acknowledged.add(id)',
+      'test/replication/versions'
+    ]
+  ]),
   ...rowsOf('routing/requests.ts', [
     [
       'a write that a node stored without acknowledging it is sent again as a new one',
-      'if (mayBeStored(reply)) this.#maybeStoredSinceMs ??= startedMs',
+      'if (mayBeStored(reply)) this.#maybeStoredSinceMs ??= sentMs',
       '',
       'test/replication/retries'
     ]

@@ -69,15 +69,19 @@ export type DataReply =
   | { kind: 'written'; version: Version; existed: boolean; copies: number; members: number }
   /**
    * This node does not serve the key: call `hint` or, if null, repeat the lookup. `wasStored`: this node stored the
-   * write before its view ended, so the next attempt is a retry.
+   * write before its view ended, so the next attempt is a retry. With a `ticket`, this node does serve the key, and
+   * the caller must repeat the write here with that ticket (records/recent-writes.ts).
    */
-  | { kind: 'moved'; hint: NodeRef | null; wasStored?: boolean }
+  | { kind: 'moved'; hint: NodeRef | null; wasStored?: boolean; ticket?: string | undefined }
   /** The only replica is `holder`, which is not responding. */
   | { kind: 'absent'; holder: Id }
   /** The retry was not applied, because an unreachable node may have applied the first attempt. */
   | { kind: 'doubtful' }
-  /** The view of (start, end] had no quorum in time: `reached` of `copies` replied. A write may still be stored. */
-  | { kind: 'unreachable'; start: Id; end: Id; reached: number; copies: number }
+  /**
+   * The view of (start, end] had no quorum in time: `reached` of `copies` replied. A write may still be stored.
+   * `reason` is set if the callee knows a cause other than silence.
+   */
+  | { kind: 'unreachable'; start: Id; end: Id; reached: number; copies: number; reason?: string | undefined }
 
 /** A record's position on the ring. Several keys may share an id, so positions are ordered by id, then by key. */
 export interface RecordPosition {
@@ -111,6 +115,8 @@ export interface WriteRequest {
   deleted: boolean
   operation: string
   ageMs: number
+  /** Proves when this attempt was sent at the earliest (records/recent-writes.ts). */
+  ticket?: string | undefined
   /** How many replicas must hold the write before it is acknowledged. */
   consistency: Consistency
 }

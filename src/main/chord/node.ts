@@ -28,7 +28,7 @@ import type { RingState } from './ring/steps'
 import { Rounds } from './rounds'
 import type { OrderAnswer, ServiceOrder } from '../../shared/services'
 import type { ServicesView } from '../../shared/services/views'
-import { atOwner, lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from './routing/requests'
+import { atOwner, type CallOwner, lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from './routing/requests'
 import type { Incoming, Tracing } from './tracing'
 
 const NO_BYTES = new Uint8Array(0)
@@ -378,9 +378,9 @@ export class ChordNode implements Handler {
     checkKey(key)
     const keyId = this.#environment.hash(key)
     const operation = `${this.life}${(++this.#operationCount).toString(36)}`
-    const firstAttempt: WriteRequest = { keyId, key, value, expiresAtMs, deleted, operation, ageMs: 0, consistency }
-    const send = (owner: Id, leftMs: number, ageMs: number): Promise<DataReply> | DataReply => {
-      const request = ageMs === 0 ? firstAttempt : { ...firstAttempt, ageMs }
+    const send: CallOwner = (owner, leftMs, ageMs, issued) => {
+      const ticket = this.#parts.tickets.for(owner, ageMs, issued)
+      const request = { keyId, key, value, expiresAtMs, deleted, operation, ageMs, consistency, ticket }
       return owner === this.self.id
         ? this.#parts.ranges.router.write(request, leftMs)
         : this.#parts.peers.call(owner, 'write', request, leftMs)

@@ -3,6 +3,7 @@ import type { NodeRef } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import { Storage, TOMBSTONE_MS } from './records/storage'
+import { Tickets } from './records/tickets'
 import { checkRecord } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
 import type { StoredRecord } from './messages'
@@ -31,6 +32,7 @@ export interface NodeParts {
   readonly fingerInvalidation: FingerInvalidation
   readonly lookup: LookupDeps
   readonly storage: Storage
+  readonly tickets: Tickets
   /** Validates a record from another node. Throws ChordError `invalid`. */
   check(record: StoredRecord): void
   /** Emits an event, stamped with the current trace. */
@@ -86,7 +88,7 @@ export function makeParts(
   const ranges = new RangeManager({ ...shared, check, emit, wake, tombstoneMs, maxViews, giveAhead })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })
-  const routing = { tracing, peers, ring, fingers, fingerInvalidation, lookup }
+  const routing = { tracing, peers, ring, fingers, fingerInvalidation, lookup, tickets: new Tickets(clock) }
   return { ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance }, ...routing }
 }
 

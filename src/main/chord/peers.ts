@@ -8,7 +8,9 @@ import type { NodeRef } from '../../shared/model'
 import type { NodeEvent } from '../../shared/events'
 import { keepNewest } from '../../shared/util/bounded-map'
 import { ADDRESS_BOOK_SIZE, AddressBook } from './address-book'
+import { ClockConflicts } from './clock-conflicts'
 import { ChordError } from './errors'
+import { GonePeers } from './gone-peers'
 import { type Evidence, isProof, isSignOfDeath, probeLiveness } from './failure-evidence'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from './messages'
 import type { Incarnation } from './incarnation'
@@ -39,6 +41,8 @@ export interface PeersDeps {
 export class Peers {
   /** A call belongs to the current activity unless its caller names another. */
   readonly tracing: Tracing
+  readonly gone: GonePeers
+  readonly clockConflicts: ClockConflicts
   readonly #self: NodeRef
   readonly #transport: Transport
   readonly #clock: Clock
@@ -61,6 +65,8 @@ export class Peers {
   constructor(deps: PeersDeps) {
     const { self, transport, tracing = new Tracing() } = deps
     this.tracing = tracing
+    this.gone = new GonePeers(deps.clock)
+    this.clockConflicts = new ClockConflicts(deps.clock)
     this.#self = self
     this.#transport = transport
     this.#clock = deps.clock
@@ -275,7 +281,8 @@ export class Peers {
         if (PROMPT_METHODS.has(method)) this.#timeout.answered(tookMs)
         if (isPeer) this.#noteAlive(ref.id)
         if (isPeer) this.#book.used(ref)
-      }
+        this.gone.answered(ref.id, startedMs)
+      } else this.clockConflicts.note(ref.id, error)
       this.#onCall?.(callEvent({ from: this.#self.id, to: ref.id, method, startedMs, tookMs }, trace, error), trace)
     }
     // Attached first, so it runs before the caller sees the reply.

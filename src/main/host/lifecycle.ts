@@ -7,7 +7,7 @@ import { type Id, exactLabel, firstFree } from '../../shared/ids'
 import type { LabSettings, NodeRef, NodeView } from '../../shared/model'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
-import type { LeaveOptions } from '../chord/replication/decommission'
+import { type LeaveOptions, MAX_LEAVE_MS } from '../chord/replication/decommission'
 import type { NodeServer } from '../rpc/link/network'
 import { failureOf, LabFailure } from './failure'
 import type { KeyIndex } from './keys/key-index'
@@ -23,7 +23,7 @@ import { CommandQueues } from './command-queue'
 import { withTimeout } from '../chord/timers'
 import type { Platform } from './platform/platform'
 
-/** Timeouts for a leave, and for a joining node to become ready. */
+/** Timeouts for a leave that makes no progress, and for a joining node to become ready. */
 const LEAVE_TIMEOUT_MS = 10_000
 const READY_TIMEOUT_MS = 10_000
 /** How long to wait for a node that restarts into a paused ring. */
@@ -95,7 +95,9 @@ export class Lifecycle {
       const entry = nodeTable.entry(id)
       const { running } = entry
       if (entry.state !== 'running' || running === null) throw notIn(entry)
-      const outcome = await running.lifetime.unlessOver(running.node.leave(LEAVE_TIMEOUT_MS, options))
+      const outcome = await running.lifetime.unlessOver(
+        running.node.leave(LEAVE_TIMEOUT_MS, { ...options, maxMs: MAX_LEAVE_MS })
+      )
       if (outcome.stays) {
         const unfinished = { reason: outcome.reason ?? 'no node took its range', keys: outcome.keysAtRisk }
         return { node: reporter.view(entry), keysHandedOver: outcome.handedOver, unfinished }

@@ -3,6 +3,9 @@ import type { NodeEvent } from '../../../shared/events'
 import { SimClock } from '../../sim/clock'
 import { MemoryStore } from '../../store/memory-store'
 import type { DataReply, RequestOf, StoredRecord, Version } from '../messages'
+import { RETRY_MS } from './dedup-log'
+import { NO_TICKET, RecentWrites } from './recent-writes'
+import { ticketIn } from './tickets'
 import { Storage } from './storage'
 import { recordWith } from '../test/testing'
 import { deferred } from '../timers'
@@ -135,10 +138,32 @@ describe('operations', () => {
     await one.clock.run(100)
     one.storage.recent.beganAnew({ start: '40', end: '60' }, 100)
     await one.clock.run(10)
-    expect(await one.write('50', 'v', { ageMs: 9, consistency: 'quorum' })).toMatchObject({ kind: 'written' })
-    expect(await one.write('51', 'v', { ageMs: 50, consistency: 'quorum' })).toEqual({ kind: 'doubtful' })
+    const ticket = ticketIn(await one.write('50', 'v', { ageMs: 9, ticket: NO_TICKET }))
+    expect(valueAt(one, '50')).toBeNull()
+    expect(await one.write('50', 'v', { ageMs: 9, ticket })).toMatchObject({ kind: 'written' })
+    // Each of these was in flight for 100 ms, and without a ticket it may have been for any time.
+    await one.clock.run(100)
+    expect(await one.write('51', 'v', { ageMs: 11, ticket })).toEqual({ kind: 'doubtful' })
+    expect(await one.write('51', 'v', { ageMs: 1 })).toEqual({ kind: 'doubtful' })
+    expect(await one.write('51', 'v', { ageMs: 150, consistency: 'quorum' })).toEqual({ kind: 'doubtful' })
     expect(await one.write('51', 'v', { ageMs: 0, consistency: 'quorum' })).toMatchObject({ kind: 'written' })
     expect(await one.write('70', 'v', { ageMs: 50, consistency: 'quorum' })).toMatchObject({ kind: 'written' })
+    await one.clock.run(RETRY_MS)
+    expect(await one.write('52', 'v', { ageMs: 1 })).toMatchObject({ kind: 'written' })
+  })
+
+  test('a ticket from before the last restart of a range, or from an earlier run, is replaced', async () => {
+    const one = fixture()
+    await one.clock.run(100)
+    const earlier = new RecentWrites(0)
+    for (const recent of [earlier, one.storage.recent]) recent.beganAnew({ start: '40', end: '60' }, 100)
+    const request = { keyId: '50', ageMs: 0, ticket: NO_TICKET } as RequestOf<'write'>
+    const ofEarlierRun = ticketIn(earlier.refusalOf(request, 100) as DataReply)
+    const ticket = ticketIn(await one.write('50', 'v', { ticket: ofEarlierRun }))
+    expect(ticket).toBeDefined()
+    await one.clock.run(10)
+    one.storage.recent.beganAnew({ start: '40', end: '60' }, 110)
+    expect(ticketIn(await one.write('50', 'v', { ticket }))).toBeDefined()
   })
 })
 

@@ -24,7 +24,7 @@ type StoredListener = (record: StoredRecord, overwritten: ReplacedWrite | null) 
 export class Storage {
   readonly store: Store
   /** Writes that were overwritten in the last few seconds, so that their retries are still recognised. */
-  readonly recent = new RecentWrites()
+  readonly recent: RecentWrites
   readonly #self: Id
   readonly #clock: Clock
   readonly #emit: (event: NodeEvent) => void
@@ -43,6 +43,7 @@ export class Storage {
     this.store = store
     this.#clock = clock
     this.#emit = emit
+    this.recent = new RecentWrites(clock.wall())
     // An arc from an id to itself is the whole ring.
     this.#fromDisk = new Set(store.range(self, self))
     this.#startedMs = clock.now()
@@ -121,7 +122,8 @@ export class Storage {
     if (previous !== undefined) return this.#acknowledge(previous)
     this.store.check(current === undefined ? key.length + value.length : value.length - current.value.length)
     const nowMs = this.#clock.now()
-    if (this.recent.isDoubtful(keyId, request.ageMs, nowMs)) return { kind: 'doubtful' }
+    const refusal = this.recent.refusalOf(request, nowMs)
+    if (refusal !== null) return refusal
     if (current !== undefined && this.recent.replaced.isFull(nowMs))
       throw new ChordError('full', `too many overwrites in the last ${RETRY_MS / 1000} s: ${key}`)
     return this.#acknowledge(this.#apply(request, current, Math.max(partedMs, current?.partedMs ?? 0), wallMs))

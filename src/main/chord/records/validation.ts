@@ -16,6 +16,8 @@ import type { StoredRecord } from '../messages'
 
 /** Allows for a version ceiling being slightly above the versions that it bounds. */
 const CEILING_MARGIN_MS = 60_000
+/** Only the code and the message of an error cross the wire, so this phrase identifies one that a clock caused. */
+const TOO_FAR_AHEAD = 'is too far ahead of the local clock'
 
 /** A key is 1 to 1,024 bytes of UTF-8, without lone surrogates, which UTF-8 cannot encode. */
 export function checkKey(key: string): void {
@@ -38,9 +40,8 @@ export function checkTtl(ttlMs: number): void {
 /** Checks that an absolute expiry could come from a valid time to live; 0 means none. `wallMs` is the local time. */
 export function checkExpiry(expiresAtMs: number, wallMs: number): void {
   const latestMs = wallMs + MAX_TTL_MS + MAX_VERSION_AHEAD_MS
-  if (!Number.isInteger(expiresAtMs) || expiresAtMs < 0 || expiresAtMs > latestMs) {
-    throw invalid('expiry is out of range', expiresAtMs)
-  }
+  if (!Number.isInteger(expiresAtMs) || expiresAtMs < 0) throw invalid('expiry is out of range', expiresAtMs)
+  if (expiresAtMs > latestMs) throw tooFarAhead('expiry', expiresAtMs, wallMs)
 }
 
 /** Checks a key and recomputes its id, because a wrong id would hide the record. */
@@ -56,12 +57,9 @@ export function checkRecord(record: StoredRecord, hash: (text: string) => Id, wa
   checkValue(record.value)
   checkExpiry(record.expiresAtMs, wallMs)
   checkOperation(record.operation)
-  if (!Number.isInteger(version.wallMs) || version.wallMs < 0 || version.wallMs > wallMs + MAX_VERSION_AHEAD_MS) {
-    throw invalid('version is too far ahead of the local clock', version.wallMs)
-  }
-  if (record.partedMs > wallMs + MAX_VERSION_AHEAD_MS) {
-    throw invalid('partedMs is too far ahead of the local clock', record.partedMs)
-  }
+  if (!Number.isInteger(version.wallMs) || version.wallMs < 0) throw invalid('version is out of range', version.wallMs)
+  if (version.wallMs > wallMs + MAX_VERSION_AHEAD_MS) throw tooFarAhead('version', version.wallMs, wallMs)
+  if (record.partedMs > wallMs + MAX_VERSION_AHEAD_MS) throw tooFarAhead('partedMs', record.partedMs, wallMs)
   if (!Number.isInteger(version.counter) || version.counter < 0 || version.counter > MAX_COUNTER) {
     throw invalid(`version counter not in 0..${MAX_COUNTER}`, version.counter)
   }
@@ -80,6 +78,15 @@ export function checkOperation(operation: string): void {
   if (operation.length > MAX_OPERATION_CHARS) {
     throw invalid(`operation is longer than ${MAX_OPERATION_CHARS} characters`, operation.length)
   }
+}
+
+/** Whether a node, this one or a peer, rejected a timestamp because it is too far ahead of that node's clock. */
+export function isClockError({ code, message }: ChordError): boolean {
+  return code === 'invalid' && message.includes(TOO_FAR_AHEAD)
+}
+
+function tooFarAhead(what: string, timeMs: number, wallMs: number): ChordError {
+  return invalid(`${what} ${TOO_FAR_AHEAD}`, `${timeMs}, by ${Math.round((timeMs - wallMs) / 3_600_000)} h`)
 }
 
 function invalid(what: string, value: unknown): ChordError {

@@ -9,7 +9,6 @@
 import type { Id } from '../../../shared/ids'
 import { majorityOf } from '../../../shared/consistency'
 import type { Incarnation } from '../incarnation'
-import { withRetryAge } from '../records/recent-writes'
 import { isVisible } from '../records/records'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
@@ -18,6 +17,7 @@ import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import { deferred, withTimeout, pause } from '../timers'
+import type { CeilingNotices } from './ceiling-notices'
 import { CommitTracker, type CommitOutcome } from './commit-tracker'
 import { ReplicationQueue } from './replication-queue'
 import { CEILING_LEAD_MS, type ViewMember, nameOf, type View } from './view'
@@ -30,10 +30,9 @@ export interface CoordinatorDeps {
   readonly peers: Peers
   readonly storage: Storage
   readonly clock: Clock
+  readonly notices: CeilingNotices
   /** Whether this node is fenced: it has promised a ballot in a view change, so new records may miss the next view. */
   isFenced(view: View): boolean
-  /** Ring neighbours outside the view. One of them takes over the range if all members die. */
-  neighbours(view: View): readonly Id[]
   /** A member refused a request: it is in another view, has restarted, or is fenced. */
   onRefused(view: View, member: ViewMember, answer: ViewAnswer): void
 }
@@ -49,8 +48,6 @@ export class Coordinator {
   #confirmedCeilingMs: number
   /** The highest wall time that a pending write needs; ahead of this clock if a faster one last wrote the key. */
   #neededWallMs = 0
-  /** The highest ceiling sent to the neighbours. */
-  #neighboursCeilingMs: number
   /** The confirmation round in flight, and the one queued behind it. */
   #confirmRound: Promise<CommitOutcome> | null = null
   #nextConfirmRound: Promise<CommitOutcome> | null = null
@@ -66,7 +63,6 @@ export class Coordinator {
     this.#others = view.members.slice(1)
     this.#majority = majorityOf(view.members.length)
     this.#commits = new CommitTracker(this.#majority)
-    this.#neighboursCeilingMs = view.floorMs
     this.#confirmedCeilingMs = this.isAlone ? Number.POSITIVE_INFINITY : view.floorMs
     this.#queues = this.#others.map((one, index) => this.#createQueue(one, index))
   }
@@ -122,8 +118,7 @@ export class Coordinator {
   /** Serves a write. If the view ends first, resolves to `stored` if the record is stored locally, else to null. */
   async write(request: WriteRequest, timeoutMs: number): Promise<DataReply | 'stored' | null> {
     const { storage, clock } = this.#deps
-    const startedMs = clock.now()
-    const deadlineMs = startedMs + timeoutMs * WAIT_SHARE
+    const deadlineMs = clock.now() + timeoutMs * WAIT_SHARE
     // A version must not exceed the ceiling that a majority has stored, so raise the ceiling first.
     let nextMs: number
     while ((nextMs = storage.nextWallMs(request.keyId, request.key)) > this.#confirmedCeilingMs) {
@@ -137,11 +132,11 @@ export class Coordinator {
     if (this.#isClosedOrFenced) return null
     this.#raiseCeilingEarly()
     // range-manager.ts passes each stored record to `replicate`, which queues it. The disk write is awaited below.
-    const written = storage.write(withRetryAge(request, clock.now() - startedMs), this.view.partedMs, nextMs)
+    const written = storage.write(request, this.view.partedMs, nextMs)
     const record = storage.store.get(request.keyId, request.key)
     // Nothing to replicate: the write is a retry with an unknown outcome, or repeats a delete whose tombstone is gone.
     if (record === undefined) return written
-    if (record.version.wallMs > this.#neighboursCeilingMs) this.#sendCeilingToNeighbours()
+    this.#notifyNeighbours(record.version.wallMs)
     const need = request.consistency === 'all' ? this.view.members.length : this.#majority
     // A retry waits too, because its first attempt may not have reached enough members yet.
     const replicated = this.awaitCopies(record, need)
@@ -158,7 +153,7 @@ export class Coordinator {
   writeAlone(request: WriteRequest): DataReply | Promise<DataReply> {
     const { storage } = this.#deps
     const reply = storage.write(request, this.view.partedMs)
-    if (storage.issuedMs > this.#neighboursCeilingMs) this.#sendCeilingToNeighbours()
+    this.#notifyNeighbours(storage.issuedMs)
     return reply
   }
 
@@ -199,12 +194,10 @@ export class Coordinator {
     if ((await this.#sendRecords(member, [], []))?.verdict === 'granted') this.#commits.noteInSync(member.id)
   }
 
-  /** Neighbours outside the view refuse `confirm` but note its ceiling, and start above it if all members die. */
-  #sendCeilingToNeighbours(): void {
-    const { peers, incarnation, neighbours } = this.#deps
-    this.#neighboursCeilingMs = this.#nextCeilingMs()
-    const request = { view: nameOf(this.view), from: incarnation, ceilingMs: this.#neighboursCeilingMs }
-    for (const id of neighbours(this.view)) peers.send(id, 'confirm', request)
+  /** Raises the ceiling that the neighbours know, if a version has exceeded it. */
+  #notifyNeighbours(wallMs: number): void {
+    const { notices } = this.#deps
+    if (!notices.covers(this.view, wallMs)) notices.raise(this.view, Math.max(wallMs, this.#nextCeilingMs()))
   }
 
   /** Raises the ceiling before it is reached, so that writes need not wait for it. */

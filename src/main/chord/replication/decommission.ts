@@ -16,7 +16,7 @@ import type { ViewReconciler } from './reconciler'
 import type { RequestRouter } from './request-router'
 import type { Orphans } from './orphans'
 import type { Replica } from './replica'
-import { coordinatorOf, type ViewMember, type View } from './view'
+import { coordinatorOf, textOf, type ViewMember, type View } from './view'
 
 /** Options for a leave. */
 export interface LeaveOptions {
@@ -24,6 +24,8 @@ export interface LeaveOptions {
   readonly abandonKeys?: boolean
   /** Nodes that leave at the same time, and so cannot take anything over. */
   readonly together?: readonly Id[]
+  /** While the leave makes progress, its timeout starts again, up to this total. By default the timeout is the total. */
+  readonly maxMs?: number
 }
 
 /** The result of a leave. The node keeps running unless the leave is complete or keys were abandoned. */
@@ -38,6 +40,8 @@ export interface LeaveOutcome {
   readonly reason?: string
 }
 
+/** The usual `maxMs`, for a caller that has no deadline of its own. */
+export const MAX_LEAVE_MS = 120_000
 /** The polling interval. */
 const PAUSE_MS = 20
 /** How often the leave is announced to the nodes that may rely on this one. An announcement expires quickly. */
@@ -81,32 +85,28 @@ export class Decommission {
     return this.#together.includes(id)
   }
 
-  async leave(timeoutMs: number, { abandonKeys = false, together = [] }: LeaveOptions): Promise<LeaveOutcome> {
+  async leave(timeoutMs: number, options: LeaveOptions): Promise<LeaveOutcome> {
+    const { abandonKeys = false, together = [], maxMs = timeoutMs } = options
     this.#together = together
     try {
-      return await this.#leave(timeoutMs, abandonKeys)
+      return await this.#leave(timeoutMs, maxMs, abandonKeys)
     } finally {
       this.#together = []
     }
   }
 
-  async #leave(timeoutMs: number, abandonKeys: boolean): Promise<LeaveOutcome> {
+  async #leave(timeoutMs: number, maxMs: number, abandonKeys: boolean): Promise<LeaveOutcome> {
     const { membership, storage, clock, ring, peers, router, wake } = this.#deps
     const before = storage.liveKeys()
-    const deadlineMs = clock.now() + timeoutMs
-    await this.#awaitFirstView(clock.now() + timeoutMs / 2)
+    const startedMs = clock.now()
+    await this.#awaitFirstView(startedMs + timeoutMs / 2)
     membership.enter('leaves')
     this.#leaves = true
     this.#announcedAtMs = Number.NEGATIVE_INFINITY
-    let reason = this.#reason()
-    while (reason !== null && !ring.isAlone && clock.now() + PAUSE_MS < deadlineMs) {
-      this.#giveAway()
-      await membership.pause(PAUSE_MS)
-      reason = this.#reason()
-    }
-    const shared = reason === null ? [] : await membership.unlessStopped(this.#sharedViews())
+    await this.#handOver(startedMs, timeoutMs, maxMs)
+    const shared = this.#reason() === null ? [] : await membership.unlessStopped(this.#sharedViews())
     // The node may have been released during those calls.
-    reason = this.#reason()
+    const reason = this.#reason()
     const keysAtRisk = reason === null ? 0 : this.#keysAtRisk(shared)
     const handedOver = Math.max(0, before - keysAtRisk)
     // Tombstones count too. A node that is alone only because its peers are unresponsive is not the last node.
@@ -122,6 +122,30 @@ export class Decommission {
     await membership.farewell()
     const outcome = { complete: keysAtRisk === 0, handedOver, keysAtRisk, stays: false }
     return reason === null || keysAtRisk === 0 ? outcome : { ...outcome, reason }
+  }
+
+  /**
+   * Gives everything away, or runs out of time. Each view change and hand-off takes several round trips, and starts
+   * again when a neighbour joins or leaves, so on slow links a healthy leave outlasts any fixed timeout.
+   */
+  async #handOver(startedMs: number, timeoutMs: number, maxMs: number): Promise<void> {
+    const { membership, ring, clock } = this.#deps
+    let deadlineMs = startedMs + timeoutMs
+    let progress = this.#progress()
+    while (this.#reason() !== null && !ring.isAlone && clock.now() + PAUSE_MS < deadlineMs) {
+      this.#giveAway()
+      await membership.pause(PAUSE_MS)
+      const before = progress
+      progress = this.#progress()
+      if (progress !== before) deadlineMs = Math.min(clock.now() + timeoutMs, startedMs + maxMs)
+    }
+  }
+
+  /** Changes whenever this node enters or leaves a view, or has handed off orphans. */
+  #progress(): string {
+    const { replica, storage } = this.#deps
+    const { acceptors } = replica.state
+    return acceptors.length === 0 ? String(storage.store.size) : acceptors.map(({ view }) => textOf(view)).join()
   }
 
   /**
@@ -163,12 +187,14 @@ export class Decommission {
 
   /** Why the node cannot leave yet; null if it can. */
   #reason(): string | null {
-    const { replica, ring, orphans, storage } = this.#deps
+    const { replica, ring, orphans, storage, peers } = this.#deps
     if (ring.isAlone) return storage.store.size === 0 ? null : 'no other node to hand over to'
     const [acceptor] = replica.state.acceptors
-    if (acceptor !== undefined)
-      return `a view still needs this node: (${exactLabel(acceptor.view.start, idLabel)}, ${exactLabel(acceptor.view.end, idLabel)}]`
-    return orphans.none ? null : 'not all records reached their owner in time'
+    if (acceptor === undefined && orphans.none) return null
+    const clocks = peers.clockConflicts.among(ring.state.succ)
+    if (clocks !== undefined) return clocks
+    if (acceptor === undefined) return 'not all records reached their owner in time'
+    return `a view still needs this node: (${exactLabel(acceptor.view.start, idLabel)}, ${exactLabel(acceptor.view.end, idLabel)}]`
   }
 
   #isHeldByOthers(shared: readonly View[]): boolean {

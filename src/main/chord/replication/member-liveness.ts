@@ -28,7 +28,7 @@ export class MemberLiveness {
   readonly #deps: MemberLivenessDeps
   readonly #dead = new Set<string>()
   /** The dead incarnations that an operator declared. Their nodes may still accept connections. */
-  readonly #declared = new Set<string>()
+  readonly #declared = new Map<string, ViewMember>()
   /** When each incarnation was last probed; infinite while a probe is in flight. */
   readonly #probed = new Map<string, number>()
 
@@ -50,15 +50,24 @@ export class MemberLiveness {
   }
 
   /** An operator declares that the member will never answer again. */
-  declareDead({ life }: Incarnation): void {
-    this.#dead.add(life)
-    this.#declared.add(life)
+  declareDead(member: ViewMember): void {
+    this.#dead.add(member.life)
+    this.#declared.set(member.life, member)
   }
 
   /** A message came from this incarnation, so it is alive. Its port may have been blocked rather than closed. */
   spoke(life: string): void {
+    const declared = this.#declared.get(life)
+    // The message may be older than the declaration. Only a reply to a new call revokes that.
+    if (declared !== undefined && this.#deps.peers.gone.has(declared.id)) return this.#recheck(declared)
     this.#dead.delete(life)
     this.#declared.delete(life)
+  }
+
+  #recheck(member: ViewMember): void {
+    if (this.#probed.get(member.life) === Number.POSITIVE_INFINITY) return
+    this.#probed.set(member.life, Number.POSITIVE_INFINITY)
+    void this.#ping(member).finally(() => this.#probed.set(member.life, this.#deps.clock.now()))
   }
 
   /** Whether a probe is in flight. */
@@ -101,6 +110,8 @@ export class MemberLiveness {
     if (found === 'refused') this.#dead.add(member.life)
     else if (found === 'alive') await this.#ping(member)
     else await this.#pingElsewhere(member)
+    // The declaration may have come before this node learned of the member's view.
+    if (peers.gone.has(member.id)) this.declareDead(member)
     if (this.#dead.has(member.life)) onDead()
   }
 

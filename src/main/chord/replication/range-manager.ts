@@ -19,6 +19,7 @@ import type { LookupDeps } from '../routing/lookup'
 import type { Ring } from '../ring/ring'
 import { ViewChange } from './view-change'
 import { Takeover } from './takeover'
+import { CeilingNotices } from './ceiling-notices'
 import { Coordinator } from './coordinator'
 import { ViewReconciler } from './reconciler'
 import { ForeignImport } from './foreign-import'
@@ -71,7 +72,7 @@ export class RangeManager {
   readonly #decommission: Decommission
   readonly #tombstones: Tombstones
   readonly #liveness: MemberLiveness
-  readonly #suspects: Suspects
+  readonly #notices: CeilingNotices
   /** Receives ranges from foreign nodes. */
   readonly foreignImport: ForeignImport
   /** Serves reads and writes. */
@@ -98,14 +99,12 @@ export class RangeManager {
       onDead: () => this.#onMemberDied()
     })
     this.#liveness = liveness
-    this.#suspects = suspects
-    peers.onIncarnationSeen((id, life) => {
-      liveness.spoke(life)
-      suspects.spoke(id)
-    })
+    this.#notices = new CeilingNotices({ ...deps, incarnation: replica.incarnation, audience: () => this.#audience })
+    peers.onIncarnationSeen((_, life) => liveness.spoke(life))
     const sync = new AntiEntropy({
       ...deps,
       incarnation: replica.incarnation,
+      check: (record) => peers.clockConflicts.watch(self.id, () => deps.check(record)),
       epochAt: (id) => replica.acceptorAt(id)?.view.epoch
     })
     this.#tombstones = new Tombstones(deps)
@@ -183,21 +182,23 @@ export class RangeManager {
     this.#reportIfServing()
     this.#reconciler.check(calm)
     this.#takeover.check()
+    this.#notices.check()
     if (calm) void this.#orphans.handOff()
   }
 
   /** Called when there are signs that a process of this peer has exited. */
   mayHaveDied(id: Id): void {
+    this.#notices.forget(id)
     if (!this.#closed) this.#reconciler.mayHaveDied(id)
   }
 
   /** An operator declares that a node will never answer again. All its known incarnations then count as dead. */
   declareGone(id: Id): void {
+    this.#deps.peers.gone.add(id)
     const members = this.replica.state.known.flatMap(({ view }) => view.members.filter((one) => one.id === id))
     for (const member of members) this.#liveness.declareDead(member)
-    // A takeover may also be waiting for it, in case it knows views that no other node does.
-    this.#suspects.declareGone(id)
     this.#onMemberDied()
+    this.#deps.wake()
   }
 
   #onMemberDied(): void {
@@ -234,6 +235,7 @@ export class RangeManager {
     this.#closed = true
     this.#viewChange.close()
     this.#learners.close()
+    this.#notices.close()
     for (const one of this.#coordinators) one.close()
     this.router.close()
   }
@@ -335,7 +337,7 @@ export class RangeManager {
     const coordinator = new Coordinator(view, {
       ...this.#deps,
       incarnation: this.replica.incarnation,
-      neighbours: (of) => this.#audience.filter((id) => of.members.every((one) => one.id !== id)),
+      notices: this.#notices,
       isFenced: (of) => (acceptorOf(this.replica.state, of)?.promised ?? null) !== null,
       onRefused: (of, member, answer) => this.#reconciler.refused(of, member, answer)
     })

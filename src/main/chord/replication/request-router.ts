@@ -7,7 +7,7 @@ import { countOf } from '../../../shared/consistency'
 import { type Id, inArc, exactLabel } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { sameIncarnation } from '../incarnation'
-import { withRetryAge } from '../records/recent-writes'
+import { asRetry } from '../records/recent-writes'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'
 import type { DataReply, RequestOf, ResponseOf, StoredRecord, WriteRequest } from '../messages'
@@ -83,7 +83,7 @@ export class RequestRouter {
     }
     const arrivedMs = this.#deps.clock.now()
     return this.#serveAsCoordinator(keyId, timeoutMs, (one, leftMs, wasStored) =>
-      one.write(withRetryAge(request, this.#deps.clock.now() - arrivedMs, wasStored), leftMs)
+      one.write(wasStored ? asRetry(request, this.#deps.clock.now() - arrivedMs) : request, leftMs)
     )
   }
 
@@ -135,7 +135,7 @@ export class RequestRouter {
   /** Runs a request that any member may serve, in the view that this node currently knows. */
   async #serveAsMember(keyId: Id, work: (view: View) => Promise<DataReply>): Promise<DataReply> {
     const acceptor = this.#closed ? undefined : this.#deps.replica.acceptorAt(keyId)
-    return acceptor === undefined ? this.#redirect(keyId) : work(acceptor.view)
+    return acceptor === undefined ? this.#redirect(keyId) : this.#withReason(await work(acceptor.view), acceptor.view)
   }
 
   /**
@@ -160,7 +160,7 @@ export class RequestRouter {
       if (coordinator !== undefined) {
         const reply = await attempt(coordinator, leftMs, wasStored)
         if (reply === 'stored') wasStored = true
-        else if (reply !== null) return reply
+        else if (reply !== null) return this.#withReason(reply, coordinator.view)
         if (this.coordinatorAt(keyId) !== coordinator) continue
       }
       const acceptor = this.#deps.replica.acceptorAt(keyId)
@@ -176,9 +176,16 @@ export class RequestRouter {
         const { start, end, members } = acceptor.view
         const reached =
           this.#deps.localCoordinatorFor(acceptor.view)?.reached ?? this.#liveMembers(acceptor.view).length
-        return { kind: 'unreachable', start, end, reached, copies: members.length }
+        return this.#withReason({ kind: 'unreachable', start, end, reached, copies: members.length }, acceptor.view)
       }
     }
+  }
+
+  /** Members that reject records because of their clocks look unreachable, so the reply names the real cause. */
+  #withReason(reply: DataReply, { members }: View): DataReply {
+    if (reply.kind !== 'unreachable') return reply
+    const reason = this.#deps.peers.clockConflicts.among(members.map(({ id }) => id))
+    return reason === undefined ? reply : { ...reply, reason }
   }
 
   /** The members believed to be alive, in view order. The first is the coordinator, or will become it. */

@@ -29,27 +29,15 @@ export class Suspects {
   /** The time until which each peer need not be queried again. */
   readonly #settled = new Map<Id, number>()
   readonly #querying = new Set<Id>()
-  /** Peers that an operator declared gone, until they make contact. */
-  readonly #gone = new Set<Id>()
 
   constructor(deps: SuspectsDeps) {
     this.#deps = deps
   }
 
-  /** Stops waiting for a peer that an operator knows will never answer. */
-  declareGone(id: Id): void {
-    this.#gone.add(id)
-  }
-
-  /** The peer is alive, so it becomes a suspect again if it stops answering. */
-  spoke(id: Id): void {
-    this.#gone.delete(id)
-  }
-
   /** Queries the suspects for their views. Returns whether any remain, so that the caller can try again later. */
   probe(): boolean {
-    const { membership, clock } = this.#deps
-    const open = membership.silent.filter((id) => !this.#gone.has(id) && (this.#settled.get(id) ?? 0) <= clock.now())
+    const { membership, peers, clock } = this.#deps
+    const open = membership.silent.filter((id) => !peers.gone.has(id) && (this.#settled.get(id) ?? 0) <= clock.now())
     for (const id of open) void this.#query(id)
     return open.length > 0
   }

@@ -7,7 +7,7 @@ import { between, type Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { type Arc, common, overlaps, without } from '../arcs'
 import { sameIncarnation } from '../incarnation'
-import type { ResponseOf } from '../messages'
+import type { Neighbours, ResponseOf } from '../messages'
 import { isProof } from '../failure-evidence'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
@@ -26,7 +26,7 @@ const HELD_BY_OTHERS_MS = 500
 const NEAR_MS = 500
 /** How long a range must have no known view before it is claimed, since an announcement may be in flight. */
 const UNKNOWN_MS = 3000
-/** How many successors are queried before such a claim. */
+/** How many nodes are queried in each direction before such a claim. */
 const FURTHEST = 64
 
 export interface TakeoverDeps {
@@ -162,9 +162,8 @@ export class Takeover {
     )
     for (const answer of answers) if (answer) this.#learn(answer)
     // An unresponsive neighbour may know a newer view.
-    const isSure = answers.every(
-      (answer, i) => answer !== undefined && (answer !== null || isProof(peers.evidenceOf([...around][i] as Id)))
-    )
+    const isDead = (id: Id): boolean => isProof(peers.evidenceOf(id)) || peers.gone.has(id)
+    const isSure = [...around].every((id, i) => answers[i] !== undefined && (answers[i] !== null || isDead(id)))
     if (!mayClaim() || !isSure) return
     for (const one of this.#abandoned()) {
       if (!(await liveness.areDead(one.view.members))) continue
@@ -178,7 +177,7 @@ export class Takeover {
     // An unresponsive peer may be the one that serves the range.
     if (suspects.probe() || answers.some((answer) => answer?.hasSilent === true)) return
     if (this.#deps.clock.now() < this.#unknownSinceMs + UNKNOWN_MS || !(await this.#isAgreed())) return
-    await this.#querySuccessors()
+    if (!(await this.#isUnlisted())) return
     // Stop if the predecessor changed during the queries.
     if (!mayClaim() || suspects.probe() || ring.state.pred !== start) return
     for (const arc of this.#unknown()) this.#claim(arc, null)
@@ -233,35 +232,59 @@ export class Takeover {
     peers.learn(...members)
     const ids = new Set([ring.state.pred, ...members.map((one) => one.id)])
     ids.delete(self.id)
-    const answers = await Promise.all([...ids].map((id) => this.#agrees(id, own).catch(() => false)))
-    return answers.every((agrees) => agrees)
+    const answers = await Promise.all([...ids].map((id) => this.#queryNode(id, own)))
+    return !answers.includes(false)
   }
 
-  async #agrees(id: Id, own: Arc): Promise<boolean> {
+  /**
+   * Learns a peer's views of the arc, and returns its pointers. False if the peer objects to a claim or the query
+   * fails. Null if it is down; unless it is dead, it then counts as unresponsive.
+   */
+  async #queryNode(id: Id, own: Arc): Promise<Neighbours | false | null> {
     const { peers } = this.#deps
-    const [known, around] = await Promise.all([
+    const answers = await Promise.all([
       peers.callUntilDead(id, 'viewsOf', own),
       peers.callUntilDead(id, 'neighbours', {})
-    ])
-    // A peer that this query finds down counts as unresponsive from now on.
-    if (known === null || around === null) return true
+    ]).catch(() => null)
+    if (answers === null) return false
+    const [known, around] = answers
+    if (known === null || around === null) return null
     this.#learn(known)
-    const living = [around.node, ...around.successors].filter((one) => one.address !== '' && !peers.isDown(one.id))
-    return !known.hasSilent && !living.some((one) => between(own.start, one.id, own.end))
+    return !known.hasSilent && !this.#namesNodeIn(around, own) && around
   }
 
-  /** Walks the successors, since many nodes may have joined before the last member that knows a view of this range. */
-  async #querySuccessors(): Promise<void> {
+  /** Whether a peer is, or lists, a node inside the arc that is not known to be down. */
+  #namesNodeIn({ node, successors }: Neighbours, { start, end }: Arc): boolean {
+    const { peers } = this.#deps
+    const isLiving = ({ id, address }: NodeRef): boolean => address !== '' && !peers.isDown(id) && !peers.gone.has(id)
+    return [node, ...successors].some((one) => isLiving(one) && between(start, one.id, end))
+  }
+
+  /**
+   * Walks the ring in both directions, and returns whether no node that it finds suggests a holder of this node's range.
+   * Many nodes may have joined before the last member that knows a view of it. And when the neighbours of a hung holder
+   * have died, only nodes further back still list that holder, or have found it silent.
+   */
+  async #isUnlisted(): Promise<boolean> {
     const { peers, ring, self } = this.#deps
-    const queried = new Set([self.id])
-    const query = async (ref: NodeRef): Promise<void> => {
-      if (ref.address === '' || queried.has(ref.id) || queried.size > FURTHEST || this.#unknown().length === 0) return
-      queried.add(ref.id)
-      this.#learn(await peers.callAt(ref, 'viewsOf', this.#ownRange, peers.timeoutMs))
-      const { successors } = await peers.callAt(ref, 'neighbours', {}, peers.timeoutMs)
-      await Promise.allSettled(successors.map(query))
+    const own = this.#ownRange
+    const walk = async (first: readonly NodeRef[], next: (around: Neighbours) => NodeRef[]): Promise<boolean> => {
+      const queried = new Set([self.id])
+      const query = async (ref: NodeRef): Promise<boolean> => {
+        if (ref.address === '' || queried.has(ref.id) || queried.size > FURTHEST) return true
+        if (this.#unknown().length === 0) return false
+        queried.add(ref.id)
+        peers.learn(ref)
+        const around = await this.#queryNode(ref.id, own)
+        if (around === null) return true
+        return around !== false && (await Promise.all(next(around).map(query))).every((isClear) => isClear)
+      }
+      return (await Promise.all(first.map(query))).every((isClear) => isClear)
     }
-    await Promise.allSettled(ring.state.succ.map((id) => query(peers.ref(id))))
+    const refs = (ids: readonly Id[]): NodeRef[] => ids.map((id) => peers.ref(id))
+    const ahead = walk(refs(ring.state.succ), ({ successors }) => successors)
+    const behind = walk(refs([ring.state.pred]), ({ predecessor }) => [predecessor])
+    return (await Promise.all([ahead, behind])).every((isClear) => isClear)
   }
 
   /** The members of the views on either side of the gaps in the known views. */

@@ -86,7 +86,10 @@ export class RingMerge {
     const candidates = [...this.#known, peers.ref(ring.state.pred), ...this.#lost.values(), ...peers.known()]
       .filter((ref) => ref.address !== '' && ref.id !== self.id)
       .slice(0, MAX_PROBED)
-    const probed = await this.#probe(new Map(candidates.map((ref) => [ref.id, ref])).values())
+    // A hung process still accepts connections, so a probe cannot confirm that a peer is gone.
+    const probed = (await this.#probe(new Map(candidates.map((ref) => [ref.id, ref])).values())).map((one) =>
+      peers.gone.has(one.ref.id) ? { ...one, found: 'refused' } : one
+    )
     const clockwise = clockwiseFrom(self.id)
     const withResult = (found: ProbeResult): NodeRef[] =>
       probed

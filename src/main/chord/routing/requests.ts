@@ -9,6 +9,7 @@ import { ChordError, endOf, Unsent } from '../errors'
 import type { Activity } from '../tracing'
 import { pause } from '../timers'
 import { find, type Found, type LookupDeps } from './lookup'
+import { ticketIn } from '../records/tickets'
 import type { DataReply, StoredRecord, Version } from '../messages'
 
 /** Default deadline of a request, including all retries. */
@@ -56,9 +57,10 @@ export interface OwnerRequest {
 
 /**
  * Sends the request to one node; a call to this node itself needs no message. `ageMs` is the time since the first
- * attempt that may have been applied without an acknowledgement, or 0 if there was none.
+ * attempt that may have been applied without an acknowledgement, or 0 if there was none. `ticket` is set when
+ * the node has just asked for the write to be repeated with it.
  */
-export type CallOwner = (owner: Id, timeoutMs: number, ageMs: number) => Promise<DataReply> | DataReply
+export type CallOwner = (owner: Id, timeoutMs: number, ageMs: number, ticket?: string) => Promise<DataReply> | DataReply
 
 /** Looks up the owner of `target`; with `confirm`, also pings it. */
 export async function lookupOwner(deps: LookupDeps, target: Id, confirm: boolean): Promise<RequestOutcome> {
@@ -199,8 +201,9 @@ class Attempts {
     return new ChordError('timeout', `owner not reached in ${timeoutMs} ms: ${keyLabel(target)}`)
   }
 
-  /** Explains an `unreachable` reply: too few replicas responded, or they took too long. */
-  #whyUnreachable({ start, end, reached, copies }: Extract<DataReply, { kind: 'unreachable' }>): string {
+  /** Explains an `unreachable` reply: the owner's reason, too few replicas responded, or they took too long. */
+  #whyUnreachable({ start, end, reached, copies, reason }: Extract<DataReply, { kind: 'unreachable' }>): string {
+    if (reason !== undefined) return reason
     const { consistency, timeoutMs } = this.#request
     const arc = arcLabel(start, end)
     return reached < reach(consistency, copies)
@@ -216,18 +219,21 @@ class Attempts {
     for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       const startedMs = clock.now()
       const hop: Hop = { from, to: owner, via: redirects === 0 ? 'owner' : 'predecessor', tookMs: 0, ok: true }
+      let sentMs = startedMs
       let reply: DataReply
       try {
-        reply = await this.#sendOnce(owner, startedMs)
+        reply = await this.#sendOnce(owner, sentMs)
+        const ticket = ticketIn(reply)
+        if (ticket !== undefined) reply = await this.#sendOnce(owner, (sentMs = clock.now()), ticket)
       } catch (cause) {
-        this.#recordFailure(hop, startedMs, ChordError.from(cause))
+        this.#recordFailure(hop, sentMs, ChordError.from(cause))
         return null
       }
       hop.tookMs = clock.now() - startedMs
       if (owner !== self.id || from !== self.id) this.path.push(hop)
       if (reply.kind === 'found' || reply.kind === 'written')
         return this.#outcome(owner, reply, redirects > 0 || this.#request.mayAnswerHere ? null : found.predecessor)
-      if (mayBeStored(reply)) this.#maybeStoredSinceMs ??= startedMs
+      if (mayBeStored(reply)) this.#maybeStoredSinceMs ??= sentMs
       const hint = this.#redirectOf(reply)
       if (hint === null || hint.id === owner || this.avoid().includes(hint.id)) return null
       peers.learn(hint)
@@ -237,14 +243,14 @@ class Attempts {
     return null
   }
 
-  #sendOnce(owner: Id, nowMs: number): Promise<DataReply> | DataReply {
+  #sendOnce(owner: Id, nowMs: number, ticket?: string): Promise<DataReply> | DataReply {
     const { peers, ring } = this.#deps
     const ageMs = this.#maybeStoredSinceMs === null ? 0 : Math.max(1, Math.ceil(nowMs - this.#maybeStoredSinceMs))
     const leftMs = this.deadlineMs - nowMs
     const callMs = Math.min(peers.timeoutMs, leftMs)
     // With replication the owner has to wait for its replicas, so it gets all the remaining time.
     const ownerTimeoutMs = ring.copies > 1 ? leftMs : callMs
-    const pending = peers.tracing.within(this.#activity, () => this.#send(owner, ownerTimeoutMs, ageMs))
+    const pending = peers.tracing.within(this.#activity, () => this.#send(owner, ownerTimeoutMs, ageMs, ticket))
     return callMs < ownerTimeoutMs ? this.#withRpcTimeout(owner, pending, callMs) : pending
   }
 

@@ -6,6 +6,7 @@ import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/limits'
 import type { LabSettings, NodeRef } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { ChordError } from '../../chord/errors'
+import { MAX_LEAVE_MS } from '../../chord/replication/decommission'
 import { OptionError } from '../../startup/options'
 import { Host } from '../../host/host'
 import { hashId } from '../../rpc/wire/hash'
@@ -23,7 +24,7 @@ import { SYSTEM } from '../../host/platform/system'
 
 /** How long calls in flight may take to finish when the node stops. */
 const CLOSE_BOUND_MS = 200
-/** Time limit for a leave that an observer requested. */
+/** How long a leave that an observer requested may go without progress. */
 const LEAVE_BOUND_MS = 10_000
 /** A node that has joined but has no range after this long prints the likely cause. */
 const WAITS_MS = 10_000
@@ -211,7 +212,10 @@ export class NodeProcess {
   }
 
   async #leave({ abandonKeys }: HostRequest<'leave'>): Promise<HostResponse<'leave'>> {
-    const { handedOver, stays, reason, keysAtRisk } = await this.#running.node.leave(LEAVE_BOUND_MS, { abandonKeys })
+    const { handedOver, stays, reason, keysAtRisk } = await this.#running.node.leave(LEAVE_BOUND_MS, {
+      abandonKeys,
+      maxMs: MAX_LEAVE_MS
+    })
     const [node] = this.#host.whole().nodes
     if (node === undefined) throw new ChordError('internal', 'node is not on its own list')
     if (stays) {

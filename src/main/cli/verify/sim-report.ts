@@ -50,6 +50,8 @@ export interface SimSummary {
   readonly mostRoundsShare: number
   readonly slowestHealMs: number
   readonly doubleOwners: number
+  /** Seeds that met a documented limit of the protocol. */
+  readonly knownLimitSeeds: number
   readonly judgedReads: number
 }
 
@@ -69,6 +71,7 @@ export function summaryOf(runs: readonly RunResult[], seconds: number): SimSumma
     mostRoundsShare: Number(most((run) => run.rounds / Math.max(1, run.roundsAllowed)).toFixed(2)),
     slowestHealMs: Math.round(most((run) => run.healMs)),
     doubleOwners: sum((run) => run.doubleOwners),
+    knownLimitSeeds: runs.filter((run) => run.knownLimits > 0).length,
     judgedReads: sum((run) => run.judgedReads)
   }
 }
@@ -78,6 +81,7 @@ export function printRun(run: RunResult, log: boolean): void {
   const regime = run.clean ? "the theorem's assumptions hold" : 'anything may fail'
   printLine(`seed ${run.seed}: ${regime}; ${run.events} events, ${run.faultsPlayed} faults, ${run.requests} requests`)
   printLine(`ideal after ${run.rounds} of ${run.roundsAllowed} rounds allowed, ${Math.round(run.healMs)} ms`)
+  if (run.knownLimits > 0) printLine('met a known limit (docs/replication.md)')
   printLine(`trace ${run.trace}`)
 }
 
@@ -104,6 +108,7 @@ export function printSummary(summary: SimSummary, planned: { first: number; coun
     `slowest to heal: ${summary.mostRounds} rounds (${Math.round(summary.mostRoundsShare * 100)} % of the bound at most), ` +
       `${summary.slowestHealMs} ms`
   )
+  if (summary.knownLimitSeeds > 0) printLine(`${plural(summary.knownLimitSeeds, 'seed')} met a known limit`)
   if (seeds < planned.count) printLine(`out of time: ${plural(planned.count - seeds, 'seed')} not run`)
   printLine(failed === 0 ? '0 failed' : `${failed} failed`)
 }

@@ -112,6 +112,8 @@ const raft: Pick<Arbitraries, keyof RaftMethods> = {
 
 const consistency = fc.constantFrom(...CONSISTENCIES)
 const nothing = fc.constant({})
+/** An empty one is decoded as absent. */
+const optionalText = text.filter((one) => one !== '')
 const dataReply: fc.Arbitrary<DataReply> = fc.oneof(
   fc.record({ kind: fc.constant('found' as const), record: fc.option(record) }),
   fc.record({
@@ -121,10 +123,22 @@ const dataReply: fc.Arbitrary<DataReply> = fc.oneof(
     copies: fc.nat(8),
     members: fc.nat(8)
   }),
-  fc.record({ kind: fc.constant('moved' as const), hint: fc.option(node), wasStored: fc.boolean() }),
+  fc.record({
+    kind: fc.constant('moved' as const),
+    hint: fc.option(node),
+    wasStored: fc.boolean(),
+    ticket: optionalText
+  }),
   fc.record({ kind: fc.constant('absent' as const), holder: id }),
   fc.record({ kind: fc.constant('doubtful' as const) }),
-  fc.record({ kind: fc.constant('unreachable' as const), start: id, end: id, reached: uint, copies: uint })
+  fc.record({
+    kind: fc.constant('unreachable' as const),
+    start: id,
+    end: id,
+    reached: uint,
+    copies: uint,
+    reason: optionalText
+  })
 )
 const routeReply: fc.Arbitrary<RouteReply> = fc.oneof(
   fc.record({
@@ -215,6 +229,7 @@ export const arbitraryMessages: Arbitraries = {
       deleted: fc.boolean(),
       operation: text,
       ageMs: uint,
+      ticket: optionalText,
       consistency
     }),
     response: dataReply

@@ -132,6 +132,17 @@ function several(number: number, most: number, as: 'id' | 'text'): Field<string[
 export const ids = (number: number, most = MAX_LISTED): Field<Id[]> => several(number, most, 'id')
 export const texts = (number: number, most = MAX_LISTED): Field<string[]> => several(number, most, 'text')
 
+/** A text that is undefined if it is absent or empty. */
+export function optionalText(number: number): Field<string | undefined> {
+  const field = text(number)
+  return {
+    ...field,
+    blank: undefined,
+    put: (writer, value) => field.put(writer, value ?? ''),
+    take: (reader) => reader.text() || undefined
+  }
+}
+
 export function text(number: number): Field<string> {
   return {
     number,

@@ -39,7 +39,8 @@ import {
   nodeRef,
   one,
   oneOf,
-  oneOrNull
+  oneOrNull,
+  optionalText
 } from './fields'
 import { sints, text, uint, value, valueInPlace } from './fields'
 import { services } from './service-messages'
@@ -103,10 +104,13 @@ const routeReply = oneOf<RouteReply>({
 const dataReply = oneOf<DataReply>({
   found: [1, message({ record: oneOrNull(1, readRecord) }, 'found')],
   written: [3, message({ version: one(1, version), existed: bool(2), copies: uint(3), members: uint(4) }, 'written')],
-  moved: [2, message({ hint: oneOrNull(1, nodeRef), wasStored: bool(2) }, 'moved')],
+  moved: [2, message({ hint: oneOrNull(1, nodeRef), wasStored: bool(2), ticket: optionalText(3) }, 'moved')],
   absent: [4, message({ holder: id(1) }, 'absent')],
   doubtful: [6, message({}, 'doubtful')],
-  unreachable: [7, message({ start: id(1), end: id(2), reached: uint(3), copies: uint(4) }, 'unreachable')]
+  unreachable: [
+    7,
+    message({ start: id(1), end: id(2), reached: uint(3), copies: uint(4), reason: optionalText(5) }, 'unreachable')
+  ]
 })
 
 /** The handshake of a link. */
@@ -268,7 +272,8 @@ const storage: { [M in Exclude<Method, keyof typeof ring | ReplicaMethod | Servi
       deleted: bool(5),
       operation: text(6),
       ageMs: uint(7),
-      consistency: consistency(8)
+      consistency: consistency(8),
+      ticket: optionalText(9)
     }),
     dataReply
   ],

@@ -8,6 +8,8 @@ import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
+import { NO_TICKET } from '../../chord/records/recent-writes'
+import { ticketIn } from '../../chord/records/tickets'
 import { mayBeStored, type RequestOutcome } from '../../chord/routing/requests'
 import { pause } from '../../chord/timers'
 import { Process } from '../../sim/process'
@@ -126,7 +128,9 @@ class Client {
       ? await this.#through((node) =>
           value === null ? node.delete(key, REQUEST_MS, consistency) : node.put(key, bytes, 0, REQUEST_MS, consistency)
         )
-      : await this.#retry(keyId, (to, ageMs) => this.#call(to, 'write', { ...fields, keyId, ageMs, expiresAtMs: 0 }))
+      : await this.#retry(keyId, (to, ageMs, ticket) =>
+          this.#call(to, 'write', { ...fields, keyId, ageMs, ticket, expiresAtMs: 0 })
+        )
     const version = reply !== null && 'version' in reply ? reply.version : null
     data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
     if (reply === null || version === null) return false
@@ -160,20 +164,26 @@ class Client {
   }
 
   /** Tries one node after another until one completes the request; null if the outcome is unknown. */
-  async #retry(keyId: Id, send: (to: NodeRef, ageMs: number) => Promise<DataReply>): Promise<Done | null> {
+  async #retry(
+    keyId: Id,
+    send: (to: NodeRef, ageMs: number, ticket: string) => Promise<DataReply>
+  ): Promise<Done | null> {
     const { clock } = this.#world
     const endMs = clock.now() + REQUEST_MS - this.#busy.timeoutMs
     let unknownSinceMs: number | null = null
     let redirects = 0
+    let ticket = NO_TICKET
     let to = this.#anySlot()?.ref ?? null
     while (clock.now() < endMs) {
       const sentMs = clock.now()
       try {
         const ageMs = unknownSinceMs === null ? 0 : Math.max(1, Math.ceil(sentMs - unknownSinceMs))
-        const reply = to === null ? null : await send(to, ageMs)
+        const reply = to === null ? null : await send(to, ageMs, ticket)
         if (reply?.kind === 'found' || reply?.kind === 'written') return reply
         if (reply?.kind === 'doubtful' || reply?.kind === 'absent') return null
         if (reply !== null && mayBeStored(reply)) unknownSinceMs ??= sentMs
+        ticket = (reply && ticketIn(reply)) ?? NO_TICKET
+        if (ticket !== NO_TICKET) continue
         to = reply?.kind === 'moved' ? reply.hint : null
         // Two nodes may redirect to each other while no node serves the key.
         if (++redirects % MAX_REDIRECTS === 0) await pause(clock, this.random.magnitude(1, 30))
@@ -182,6 +192,7 @@ class Client {
         this.#noteBug(error)
         if (error.code !== 'refused' && error.code !== 'off-ring') unknownSinceMs ??= sentMs
         to = null
+        ticket = NO_TICKET
         // Some retries come late.
         await pause(clock, this.random.chance(0.1) ? this.random.magnitude(50, 3000) : this.random.magnitude(1, 30))
       }

@@ -3,7 +3,7 @@
  * behind, and what clients read.
  */
 import { type Id, inArc } from '../../../shared/ids'
-import { type Arc, common, overlaps } from '../../chord/arcs'
+import { type Arc, common, idBefore, overlaps } from '../../chord/arcs'
 import { compareVersions, forgettableMs } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { Histories } from './histories'
@@ -65,6 +65,12 @@ export class DataChecker {
       has: (key) => inArc(start, this.#world.hash(key), end),
       isAlone
     })
+  }
+
+  /** An earlier write of this key may come back and outrank later ones (known-limits.ts), so its checks end here. */
+  outranked(keyId: Id, key: string): void {
+    this.#twoLines.push({ start: idBefore(keyId), end: keyId })
+    this.histories.beganAnew({ atMs: this.#world.clock.now(), has: (other) => other === key, isAlone: false })
   }
 
   /** If a refused connection does not prove death, the previous view may continue as well. */

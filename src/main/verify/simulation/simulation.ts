@@ -45,6 +45,8 @@ export interface RunResult {
   readonly healMs: number
   /** How often a second node started to serve a range that another still served. */
   readonly doubleOwners: number
+  /** How often the run met a known limit (known-limits.ts), which is no failure. */
+  readonly knownLimits: number
   /** Reads that were checked for linearizability. */
   readonly judgedReads: number
   readonly failure: RunFailure | null
@@ -148,6 +150,7 @@ class Simulation {
       roundsAllowed: this.#bound?.allowed ?? 0,
       healMs: this.#bound?.tookMs ?? 0,
       doubleOwners: world.data.doubleOwners,
+      knownLimits: world.limits.met,
       judgedReads: world.data.histories.reads(),
       failure: this.#failure,
       log: world.logLines,

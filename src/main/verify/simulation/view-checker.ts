@@ -13,6 +13,7 @@ import { digestOf } from '../../chord/records/records'
 import { sameView, type View, type ViewName } from '../../chord/replication/view'
 import type { Incarnation } from '../../chord/incarnation'
 import { sharesMachine } from '../../invariants/machine-predicate'
+import { KnownLimits } from './known-limits'
 import type { Profile } from './profile'
 import { name, type Slot } from './slot'
 
@@ -30,12 +31,15 @@ interface OpenView extends ViewName {
 
 export class ViewChecker {
   readonly #slots: readonly Slot[]
+  readonly #limits: KnownLimits
   readonly #replicas: number
   readonly #successors: number
   #seen: ViewChanged[] = []
   /** The views, or parts of them, that no later view has replaced. */
   #open: OpenView[] = []
   readonly #forgotten: Pick<View, 'start' | 'end' | 'forgottenMs'>[] = []
+  /** The arcs that were restarted although their members live, because no other node knew of them. */
+  readonly #hidden: Arc[] = []
   /** How many views started, and how many of them were lossy. */
   begun = 0
   lossy = 0
@@ -43,7 +47,8 @@ export class ViewChecker {
   /** Whether a refused connection always proves death. */
   readonly #areProofsTrue: boolean
 
-  constructor(slots: readonly Slot[], { replicas, successors, faults }: Profile) {
+  constructor(slots: readonly Slot[], { replicas, successors, faults }: Profile, limits = new KnownLimits(slots)) {
+    this.#limits = limits
     this.#slots = slots
     // A node replicates only to the nodes in its successor list.
     this.#replicas = Math.min(replicas, successors + 1)
@@ -103,9 +108,11 @@ export class ViewChecker {
       epoch,
       members: event.members.map((id) => ({ id, life: this.#slot(id)?.node?.life ?? '' }))
     })
-    if (unlost !== undefined) {
+    const liveIds = unlost?.members.filter((one) => this.#isLive(one)).map(({ id }) => id) ?? []
+    if (unlost !== undefined && this.#limits.hides(liveIds, unlost, epoch, event.node)) this.#hidden.push(unlost)
+    else if (unlost !== undefined) {
       const detail = `${shown(event)} gives up (${unlost.start.slice(-4)}, ${unlost.end.slice(-4)}] epoch ${unlost.epoch}`
-      const live = unlost.members.filter((one) => this.#isLive(one)).map(({ id }) => this.#name(id))
+      const live = liveIds.map((id) => this.#name(id))
       return {
         predicate: 'V3 nothing given up while enough members live',
         detail: `${detail}: ${live.join(', ')} live`
@@ -126,8 +133,10 @@ export class ViewChecker {
   /**
    * Whether two nodes restarted part of this arc, the second without knowing of the first. With the members dead, no
    * node can decide between them, so two lines of views continue until they meet (docs/replication.md, limits).
+   * The same holds for an arc that was restarted beside its hidden members.
    */
   wasBegunTwice(arc: Arc): boolean {
+    if (this.#hidden.some((one) => overlaps(one, arc))) return true
     const lossy = this.#seen.filter((one) => one.lossy && overlaps(one, arc))
     return lossy.some((second, i) =>
       lossy

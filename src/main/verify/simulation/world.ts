@@ -5,6 +5,7 @@ import { machineNumber } from '../../../shared/machines'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
+import type { RequestOf } from '../../chord/messages'
 import type { Store } from '../../chord/ports'
 import { MemoryDurableState } from '../../chord/services/durable-state'
 import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
@@ -13,6 +14,7 @@ import { MemoryStore } from '../../store/memory-store'
 import { DataChecker } from './data-checker'
 import { Disks } from './disks'
 import { AckedWrites } from './acked-writes'
+import { KnownLimits } from './known-limits'
 import { Process } from '../../sim/process'
 import type { Profile } from './profile'
 import { RingChecker } from './ring-checker'
@@ -48,6 +50,7 @@ export class World {
   readonly views: ViewChecker
   readonly disks: Disks
   readonly slots: Slot[] = []
+  readonly limits = new KnownLimits(this.slots)
   readonly random: { faults: SimRandom; workload: SimRandom }
   /** A log of the faults, each with its event number. */
   readonly logLines: string[] = []
@@ -81,9 +84,14 @@ export class World {
     this.network = new SimNetwork(this.clock, new SimRandom(`${seed}/network`), this.trace, this.faults, conditions)
     this.watch = new RingChecker(successors)
     this.data = new DataChecker(this)
-    this.views = new ViewChecker(this.slots, profile)
+    this.views = new ViewChecker(this.slots, profile, this.limits)
     this.disks = new Disks(this)
-    this.network.checkWire = wireCheck(this.space, ({ message }) => this.data.found('W1 the wire takes it', message))
+    const checkWire = wireCheck(this.space, ({ message }) => this.data.found('W1 the wire takes it', message))
+    this.network.checkWire = (method, part, message) => {
+      if (method === 'confirm' && part === 'request')
+        this.limits.sentCeiling((message as RequestOf<'confirm'>).from.life, this.clock.now())
+      checkWire(method, part, message)
+    }
     this.network.onViews = (views) => this.views.decided(views)
     this.random = { faults: new SimRandom(`${seed}/victims`), workload: new SimRandom(`${seed}/workload`) }
   }
@@ -174,7 +182,7 @@ export class World {
         }
       }
     )
-    endpoint.handler = faultyHandler(node, slot.id, faults, process)
+    endpoint.handler = faultyHandler(this.limits.watching(node), slot.id, faults, process)
     slot.node = node
     slot.endpoint = endpoint
     slot.leaving = false
@@ -231,6 +239,7 @@ export class World {
     const { node, endpoint } = slot
     if (node === null || endpoint === null) return
     this.ends++
+    this.limits.died(node.life, this.clock.now(), this.faults.isPaused(slot.id))
     this.network.close(endpoint, withHost)
     node.halt()
     // The slot's next process must not inherit this one's hang or held messages.
@@ -306,11 +315,12 @@ export class World {
       case 'node-state':
         this.#dirty.add(slot)
         break
-      case 'record-written': {
-        const record = event.deleted ? slot.store.get(event.keyId, event.key) : undefined
-        if (record?.operation === '') this.data.buried(slot, record)
+      case 'record-written':
+        this.#onWritten(slot, event)
         break
-      }
+      case 'peer-dead':
+        if (event.evidence === 'timeout') this.limits.foundSilent(slot.node?.life ?? '', event.peer)
+        break
       case 'record-dropped':
         if (event.cause === 'collected') this.data.droppedAsForgotten(slot, event.key)
         if (event.cause !== 'handed-off') break
@@ -321,6 +331,7 @@ export class World {
         this.viewsChanged = true
         const wrong = this.views.began(event)
         if (wrong !== null) this.data.found(wrong.predicate, wrong.detail)
+        if (event.lossy) this.limits.restarted(event)
         if (event.lossy) this.data.lossy(event.start, event.end)
         break
       }
@@ -341,6 +352,14 @@ export class World {
         break
       default:
     }
+  }
+
+  #onWritten(slot: Slot, { keyId, key, cause }: NodeEvent & { type: 'record-written' }): void {
+    const record = slot.store.get(keyId, key)
+    if (record === undefined) return
+    if (record.deleted && record.operation === '') this.data.buried(slot, record)
+    if (cause !== 'copy' && this.limits.issued(slot.node?.life ?? '', keyId, record.version))
+      this.data.outranked(keyId, key)
   }
 
   #logEvent(slot: Slot, event: NodeEvent): void {

@@ -7,6 +7,8 @@ import { type Id, SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
+import { NO_TICKET } from '../../chord/records/recent-writes'
+import { ticketIn } from '../../chord/records/tickets'
 import { mayBeStored } from '../../chord/routing/requests'
 import { hashId } from '../../rpc/wire/hash'
 import { RingClient } from '../../rpc/client/client'
@@ -91,9 +93,17 @@ export class DirectWrites {
     request: WriteRequest,
     leftMs: number
   ): Promise<'done' | 'no reply' | 'in doubt' | NodeRef | null> {
+    const access = this.#access
+    const sentMs = access.now()
+    const send = (ticket: string): Promise<DataReply> => {
+      const ageMs = request.ageMs === 0 ? 0 : request.ageMs + Math.ceil(access.now() - sentMs)
+      return access.call(to, 'write', { ...request, ageMs, ticket }, Math.min(TIMEOUT_MS, leftMs))
+    }
     let reply: DataReply
     try {
-      reply = await this.#access.call(to, 'write', request, Math.min(TIMEOUT_MS, leftMs))
+      reply = await send(NO_TICKET)
+      const ticket = ticketIn(reply)
+      if (ticket !== undefined) reply = await send(ticket)
     } catch (cause) {
       const { code, message } = ChordError.from(cause)
       if (code === 'invalid') {

@@ -96,3 +96,21 @@ test.each([
   expect((await at(witness).handle('viewsOf', arc, 500)).hasSilent).toBe(true)
   expect(await restarts()).toEqual([])
 })
+
+test.each([
+  ['the node before the predecessor', 7, [2, 3]],
+  ['a node far behind the claimant', 5, [6, 2]]
+])('a range is not restarted while %s still lists its hung holder', async (_, lister, list) => {
+  const { ring, at, view, place, restarts } = setUp()
+  // The neighbours of 2 have died. Node 1 was paused meanwhile and took a list without 2, so only `lister` knows of it.
+  const succ = (digit: number, usual: number[]): number[] => (digit === lister ? list : usual)
+  place(1, 7, [3, 4], [view(7, 1)])
+  place(2, 1, [3, 4], [view(1, 2)])
+  place(3, 1, [4, 5], [view(7, 1), view(2, 3)], true)
+  place(4, 3, [5, 6], [view(3, 4)])
+  place(5, 4, succ(5, [6, 7]), [view(4, 5)])
+  place(6, 5, lister === 7 ? [1] : [7, 1], [view(5, 6)])
+  place(7, 6, succ(7, [1, 3]), [view(6, 7)])
+  ring.network.hang(at(2).self.address)
+  expect(await restarts()).toEqual([])
+})

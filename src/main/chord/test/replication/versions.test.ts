@@ -171,3 +171,43 @@ test('a version stays below the ceiling even if the process pauses in the middle
   const { version } = await ring.finish(client.put(KEY, bytes('x'), 0))
   expect(version?.wallMs).toBeLessThan(beforeMs + 2 * CEILING_LEAD_MS)
 })
+
+test('with one copy, a write wins over the disk of an owner that was cut off while its clock was ahead', async () => {
+  const { ring, c, client, read } = await setting(5, 8, 1)
+  ring.network.cutOff(c.self.address)
+  setClock(ring, 60_000)
+  await c.put(KEY, bytes('ahead'), 0)
+  setClock(ring, 0)
+  await ring.clock.run(300)
+  ring.network.resume(c.self.address)
+  await ring.clock.run(1000)
+  const disk = ring.stores.get(c.self.id)
+  ring.crash(c)
+  await ring.settle()
+  await ring.finish(client.put(KEY, bytes('new'), 0))
+  void ring.make(c.self.address, c.self.id, disk).join([client.self])
+  await ring.settle()
+  expect(await read(client)).toBe('new')
+})
+
+test('a ceiling is not repeated once the neighbours have acknowledged it', async () => {
+  const { ring, c } = await setting(5, 8, 1)
+  await ring.clock.run(5000)
+  ring.network.calls.clear()
+  await c.put(KEY, bytes('new'), 0)
+  await ring.clock.run(10_000)
+  expect(ring.network.calls.get('confirm')).toBe(3)
+})
+
+test.each(['quorum', 'all', 'two'] as const)(
+  'a write at %s that fails because of clocks says so',
+  async (consistency) => {
+    const { ring, c, client } = await setting()
+    ring.faults.set([
+      { fault: 'skew', what: { kind: 'clock', nodes: c.self.id, offsetMs: 48 * HOUR_MS, driftPpm: 0 }, flap: null }
+    ])
+    await expect(ring.finish(client.put(KEY, bytes('new'), 0, 5000, consistency))).rejects.toThrow(
+      /^clocks differ by more than a day \(node \w+: version is too far ahead of the local clock: \d+, by 48 h\): "key"$/
+    )
+  }
+)
