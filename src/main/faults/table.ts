@@ -2,6 +2,7 @@
 import type { MessageCondition } from '../../shared/formats/condition'
 import type { NodeFault } from '../../shared/api/fault'
 import type { Id } from '../../shared/ids'
+import { STEPPING } from '../../shared/stepping'
 import type { Clock } from '../chord/ports'
 import type { FaultableMessage } from './message'
 import { type ActiveFault, LinkRule, NodeRule, ruleOf } from './rules'
@@ -37,6 +38,7 @@ export class FaultTable {
   onSpent: (fault: string, message: FaultableMessage) => void = () => undefined
   /** Whether any fault is active, so that the common case costs one check. */
   #active = false
+  #holdsAll = false
   readonly #listeners = new Set<() => void>()
 
   /** `clock` is real time: faults are not affected by the lab's slow motion. */
@@ -69,7 +71,11 @@ export class FaultTable {
 
   /** Whether any message may be held with its caller's deadline suspended. */
   get freezes(): boolean {
-    return this.#watches.size > 0 || this.#linkRules.some(({ what }) => what.kind === 'hold' && what.freeze)
+    return (
+      this.#holdsAll ||
+      this.#watches.size > 0 ||
+      this.#linkRules.some(({ what }) => what.kind === 'hold' && what.freeze)
+    )
   }
 
   /** Whether no fault affects a call between two nodes, in either direction. */
@@ -87,9 +93,20 @@ export class FaultTable {
 
   /** The watch that wants this message held before its fate is decided; null if there is none. */
   catch(message: FaultableMessage): Caught | null {
-    if (this.#watches.size === 0 || this.#hung.has(message.from)) return null
-    const caughtBy = this.#notice(message)
+    if ((this.#watches.size === 0 && !this.#holdsAll) || this.#hung.has(message.from)) return null
+    const caughtBy = this.#notice(message) ?? (this.#holdsAll ? STEPPING : null)
     return caughtBy === null ? null : { caughtBy }
+  }
+
+  /** Holds every message, for stepping through the ring. Turning that off delivers the messages that it held. */
+  holdAll(isOn: boolean): void {
+    this.#holdsAll = isOn
+    this.#update()
+    const held = isOn ? [] : this.heldMessages.views.filter(({ caughtBy }) => caughtBy === STEPPING)
+    this.heldMessages.decide(
+      held.map((view) => view.held),
+      'deliver'
+    )
   }
 
   /** A hung node neither sends nor replies, but its connections stay open. */
@@ -157,6 +174,7 @@ export class FaultTable {
   /** Clears all faults and delivers all held messages. */
   clear(): void {
     this.#hung.clear()
+    this.#holdsAll = false
     this.#watches.clear()
     this.set([])
     this.heldMessages.releaseAll()
@@ -232,7 +250,8 @@ export class FaultTable {
 
   #update(): void {
     const before = this.#active
-    this.#active = this.#linkRules.length + this.#nodeRules.length + this.#hung.size + this.#watches.size > 0
+    this.#active =
+      this.#holdsAll || this.#linkRules.length + this.#nodeRules.length + this.#hung.size + this.#watches.size > 0
     if (before !== this.#active) for (const listener of this.#listeners) listener()
   }
 }

@@ -1,5 +1,6 @@
 /** Connects the lab to a host's fault table: applies the lab's faults and watches, and reports what the table sees. */
 import type { Decision } from '../../shared/api/held-messages'
+import type { ClockView } from '../../shared/model'
 import type { FaultableMessage } from '../faults/message'
 import type { FaultTable } from '../faults/table'
 import type { NodeFactory } from './node-factory'
@@ -33,6 +34,15 @@ export class HostFaults {
     for (const name of this.#watched) if (!wanted.has(name)) this.#table.unwatch(name)
     for (const watch of watches) if (!this.#watched.has(watch.name)) this.#watch(watch)
     this.#watched = wanted
+  }
+
+  /** Sets the nodes' clock. While stepping, every message is held, and a paused clock also stops its deadlines. */
+  setClock({ rate, paused, stepping }: ClockView): void {
+    const { clock } = this.#factory
+    clock.setRate(rate, paused)
+    clock.setStopped(stepping === true && paused)
+    this.#table.heldMessages.zeroMs = this.#clockAtMs + clock.lagMs
+    this.#table.holdAll(stepping === true)
   }
 
   /** Applies a decision to held messages, and returns how many it found. */
@@ -72,7 +82,8 @@ export class HostFaults {
   }
 
   #hit(name: string, { from, to, method }: FaultableMessage): void {
-    this.#hits.push({ name, from, to, method, atMs: this.#factory.clock.now() + this.#clockAtMs })
+    const { clock } = this.#factory
+    this.#hits.push({ name, from, to, method, atMs: clock.now() + clock.lagMs + this.#clockAtMs })
     this.#changed()
   }
 }

@@ -113,7 +113,15 @@ export class Host {
     const linkStats = this.#linkStats
     const replicas = (): number => this.#factory.settings.replicas ?? 1
     const counts = { nodeTable, index, meter, linkStats, replicas }
-    this.#reporter = new Reporter({ ...counts, timers, atMs, clockAtMs, takeTasks, takeHeld, send })
+    this.#reporter = new Reporter({
+      ...counts,
+      timers,
+      atMs,
+      clockAtMs: () => clockAtMs + clock.lagMs,
+      takeTasks,
+      takeHeld,
+      send
+    })
     this.#lifecycle = new Lifecycle({
       platform,
       nodeTable,
@@ -166,6 +174,7 @@ export class Host {
 
   async close(): Promise<void> {
     this.#tasks.cancelAll()
+    this.#factory.clock.setStopped(false)
     await this.#lifecycle.stopAll('host is closed')
     await this.#factory.close()
     this.#reporter.close()
@@ -224,8 +233,8 @@ export class Host {
       ...this.#requestTable(),
       ...this.#diskTable(passphrase),
       ...keyAnswers(this.#index, () => nodeTable.liveIds(), this.#atMs),
-      clock: ({ rate, paused }) => {
-        factory.clock.setRate(rate, paused)
+      clock: (clock) => {
+        this.#faults.setClock(clock)
         return {}
       },
       httpPorts: (ports) => {
@@ -237,6 +246,7 @@ export class Host {
       settings: ({ settings }) => ({ isKept: factory.setPeriods(settings, this.#upNodes()) }),
       reset: async ({ settings, inMemory = false }) => {
         tasks.cancelAll()
+        factory.clock.setStopped(false)
         await lifecycle.reset(settings, inMemory)
         return {}
       }

@@ -32,7 +32,7 @@ export interface ReporterDeps {
   /** The current lab time. */
   atMs: () => number
   /** The lab time at zero on the nodes' monotonic clock. */
-  clockAtMs: number
+  clockAtMs: () => number
   /** The views of the tasks that changed since the last call. */
   takeTasks: () => HostBatch['tasks']
   /** The changes to held messages, and the watch hits, since the last call. */
@@ -174,7 +174,8 @@ export class Reporter {
   }
 
   #onCall(event: NodeEvent & { type: 'rpc' }, trace: CallTrace | undefined): void {
-    const { nodeTable, linkStats, clockAtMs } = this.#deps
+    const { nodeTable, linkStats } = this.#deps
+    const clockAtMs = this.#deps.clockAtMs()
     const atMs = this.#deps.atMs()
     this.batcher.countRpc()
     // The node reports its own monotonic time.

@@ -31,7 +31,7 @@ const TICK_MS = 1
 
 /**
  * The clock that all nodes of a host share. Protocol time runs at `rate` times real time and stops while paused;
- * deadlines always use real time. At rate 1, a task with no delay runs in the next tick of the event loop.
+ * deadlines use real time, except while the clock is stopped. At rate 1, a task with no delay runs in the next tick of the event loop.
  */
 export class SystemClock implements Clock {
   readonly #tasks = new Set<Task>()
@@ -39,6 +39,13 @@ export class SystemClock implements Clock {
   readonly #slots = new Map<number, Slot>()
   #currentRate = 1
   #isPaused = false
+  /** The reading at which the clock stands, or null while it runs. */
+  #stoppedAtMs: number | null = null
+  /** The time that it has stood still, and a count of its stops and starts. */
+  #lagMs = 0
+  #switches = 0
+  /** Re-arms the deadlines whose timers fired while the clock stood still. */
+  readonly #overdue = new Set<() => void>()
   readonly #timers: Timers
 
   constructor(timers = REAL_TIME) {
@@ -54,7 +61,12 @@ export class SystemClock implements Clock {
   }
 
   now(): number {
-    return this.#timers.now()
+    return this.#stoppedAtMs ?? this.#timers.now() - this.#lagMs
+  }
+
+  /** How far `now` is behind the platform's time. */
+  get lagMs(): number {
+    return this.#stoppedAtMs === null ? this.#lagMs : this.#timers.now() - this.#stoppedAtMs
   }
 
   wall(): number {
@@ -72,7 +84,30 @@ export class SystemClock implements Clock {
 
   deadline(delayMs: number, task: () => void): Cancel {
     if (delayMs === Infinity) return () => undefined
-    return this.#after(delayMs, task)
+    const dueMs = this.now() + delayMs
+    let switches = this.#switches
+    const arm = (): void => {
+      switches = this.#switches
+      cancel = this.#after(Math.max(0, dueMs - this.now()), fire)
+    }
+    const fire = (): void => {
+      if (this.#stoppedAtMs === null) return switches === this.#switches ? task() : arm()
+      this.#overdue.add(arm)
+      cancel = () => void this.#overdue.delete(arm)
+    }
+    let cancel = this.#after(delayMs, fire)
+    return () => cancel()
+  }
+
+  /** Stops or starts `now` and all deadlines, so that no node notices the time in between. Pause the clock too. */
+  setStopped(isStopped: boolean): void {
+    if (isStopped === (this.#stoppedAtMs !== null)) return
+    this.#lagMs = this.lagMs
+    this.#stoppedAtMs = isStopped ? this.now() : null
+    this.#switches++
+    if (isStopped) return
+    for (const arm of this.#overdue) arm()
+    this.#overdue.clear()
   }
 
   /** Sets the rate of protocol time, 0 < rate ≤ 1, and re-arms the scheduled tasks. Throws RangeError. */
@@ -100,7 +135,7 @@ export class SystemClock implements Clock {
 
   #after(delayMs: number, task: () => void): Cancel {
     const gridMs = GRIDS_MS.find((step) => delayMs >= MIN_STEPS * step)
-    if (gridMs !== undefined) return this.#onGrid(Math.ceil((this.now() + delayMs) / gridMs) * gridMs, task)
+    if (gridMs !== undefined) return this.#onGrid(Math.ceil((this.#timers.now() + delayMs) / gridMs) * gridMs, task)
     return this.#timers.deadline(delayMs, task)
   }
 
@@ -127,7 +162,7 @@ export class SystemClock implements Clock {
         task?.()
       })
     }
-    const slot = { tasks, left: 0, cancel: this.#timers.deadline(Math.ceil(atMs - this.now()), end) }
+    const slot = { tasks, left: 0, cancel: this.#timers.deadline(Math.ceil(atMs - this.#timers.now()), end) }
     this.#slots.set(atMs, slot)
     return slot
   }

@@ -51,7 +51,7 @@ export function buildSnapshot(
       ...(replicas === 1 ? {} : { replicas }),
       ...(fingersOnly === true ? { fingersOnly } : {})
     },
-    clock: { ...state.clock },
+    clock: { rate: state.clock.rate, paused: state.clock.paused },
     latency: latencyOf(state.faults),
     health: { level: health.level, sentence: health.sentence, broken: health.broken, lostKeys: health.lostKeys },
     nodes: state.nodes.map(snapshotNode),

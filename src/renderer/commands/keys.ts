@@ -68,6 +68,7 @@ const capital = (word: string) => word.charAt(0).toUpperCase() + word.slice(1)
 const LABELS: Record<string, string | undefined> = {
   enter: '↵',
   escape: 'Esc',
+  '>': 'Shift .',
   '{': 'Shift [',
   '}': 'Shift ]',
   arrowup: '↑',

@@ -6,6 +6,7 @@ import { beginRequest, runRequest } from '../actions/request'
 import { clearAllFaults, decide } from '../actions/fault'
 import { openSheet, showInDrawer } from '../actions/window'
 import { type Command, noNodes, SPEEDS } from './command'
+import { stepThrough } from '../walkthrough/step-through'
 
 export const REQUEST_COMMANDS: readonly Command[] = [
   {
@@ -84,8 +85,17 @@ export const CLOCK_COMMANDS: readonly Command[] = [
     title: 'Step one stabilization round',
     keywords: 'stabilize stabilise maintenance',
     group: 'Clock',
-    keys: ['.'],
+    keys: ['>'],
     run: () => void stepRound(),
+    blocked: noNodes
+  },
+  {
+    id: 'clock.stepThrough',
+    title: 'Step through, one change at a time',
+    keywords: 'slow watch debug hold messages',
+    group: 'Clock',
+    keys: ['.'],
+    run: () => void stepThrough(),
     blocked: noNodes
   },
   ...SPEEDS.map(({ rate, label }): Command => ({

@@ -1,4 +1,4 @@
-import { FlaskConical, Gauge, History, PlugZap, X } from 'lucide-react'
+import { FlaskConical, Gauge, History, PlugZap, X, StepForward } from 'lucide-react'
 import { useState } from 'react'
 import { count, plural } from '../../shared/util/words'
 import { Kbd } from '../controls/kbd'
@@ -18,12 +18,14 @@ import { ago, clockTime } from '../text/format'
 import { waitingWords } from '../text/parked-ring'
 import { HostEnded } from './host-ended'
 import { usePresent } from './use-now'
+import { stepThrough } from '../walkthrough/step-through'
 
 /** The line under the top bar. It appears when the window is not showing the user's live ring, or cannot reach it. */
 export function Banner() {
   const snapshot = useWindow((state) => state.snapshot)
   const connection = useWindow((state) => state.connection)
   const rewound = useWindow((state) => state.rewound)
+  const isStepping = useLab((lab) => lab.clock.stepping === true)
   const ended = useLab((lab) => hostEnd(lab.nodes), sameEnd)
   if (snapshot !== null && rewound !== null) return <Rewinding {...rewound} file={snapshot.fileName} />
   if (snapshot !== null)
@@ -43,6 +45,7 @@ export function Banner() {
       </div>
     )
   if (rewound !== null) return <Rewinding {...rewound} file={null} />
+  if (isStepping && connection.state !== 'closed') return <Stepping />
   if (connection.state !== 'closed') return ended === null ? <Overloaded /> : <HostEnded {...ended} />
   return (
     <div className="banner lost" role="alert">
@@ -54,6 +57,25 @@ export function Banner() {
       {connection.final ? null : <span className="hint">Trying again</span>}
       <button type="button" className="button" onClick={connection.final ? () => location.reload() : reconnect}>
         {connection.final ? 'Reload' : 'Reconnect'}
+      </button>
+    </div>
+  )
+}
+
+function Stepping() {
+  const held = useLab((lab) => lab.held.length)
+  return (
+    <div className="banner past" role="status">
+      <StepForward size={16} strokeWidth={1.75} aria-hidden="true" />
+      <p className="cut">
+        <b>Stepping</b>
+        {` · the nodes' clocks stand still · ${held === 0 ? 'add a node, crash one or send a request' : `${plural(held, 'message')} held`}`}
+      </p>
+      <button type="button" className="button" aria-keyshortcuts="." onClick={() => void stepThrough()}>
+        Next change <Kbd>.</Kbd>
+      </button>
+      <button type="button" className="button" onClick={() => void togglePause()}>
+        Run again
       </button>
     </div>
   )

@@ -40,7 +40,7 @@ const KINDS: Partial<Record<CommandName, readonly Kind[]>> = {
 
 /** Actions that change the ring but have no walkthrough. */
 const OTHER_ACTIONS =
-  /^(lab\.(start|reset|reopen)|clock\.|node\.(forget|declareGone)|key\.(generate|import)|load\.start|scenario\.run|ring\.|held\.decide|\w+\.restore)/
+  /^(lab\.(start|reset|reopen)|clock\.|node\.(forget|declareGone)|key\.(generate|import)|load\.start|scenario\.run|ring\.|held\.(decide|stepThrough)|\w+\.restore)/
 
 /** The user's recent actions, whose events the window is waiting for. */
 interface Expected {

@@ -49,7 +49,8 @@ export function closeUpFigure(closeUp: CloseUp, space: Space): Figure {
     )
   closeUp.arrows.forEach((arrow) => addArrow(figure, arrow, isLabelled(arrow, closeUp), layout))
   closeUp.columns.forEach((column, index) => addColumn(figure, column, index, layout))
-  const more = (closeUp.moreChips ?? 0) + (closeUp.columns[0]?.chips.length ?? 0) - layout.chipRows
+  const more =
+    (closeUp.moreChips ?? 0) + Math.max(...closeUp.columns.map(({ chips }) => chips.length)) - layout.chipRows
   if (hasChips(closeUp) && closeUp.moreChips !== undefined && more > 0) {
     const y = layout.chipsY + layout.chipRows * layout.chipPitch + layout.font
     figure.still.push(text({ x, y }, `and ${count(more)} more`, { size: layout.font }))

@@ -19,6 +19,8 @@ export interface Player {
   readonly sinceMs: number
   /** Whether the side panel is open in a window that is too narrow to show it by default. */
   readonly isUnfolded: boolean
+  /** Set while stepping through the live ring: produces the step after the last one. */
+  readonly advance?: () => void
 }
 
 /** How often to read the recording again while the ring is still working. */
@@ -122,7 +124,9 @@ export function goTo(index: number, isPlaying = false): void {
 /** Moves by `steps` at the user's request. The user then sets the pace, so the player stops. */
 export function stepBy(steps: number): void {
   const player = playerStore.get()
-  if (player !== null) goTo(indexOf(player) + steps)
+  if (player === null) return
+  if (indexOf(player) + steps < player.walkthrough.steps.length) goTo(indexOf(player) + steps)
+  else player.advance?.()
 }
 
 /** How long a step is shown: two seconds for the picture, and more for a long caption. A summary stays longer. */

@@ -22,7 +22,9 @@ export function WalkthroughPanel({ player }: { player: Player }) {
       <header>
         <h2>{walkthrough.title}</h2>
         <p className="hint">
-          Replay of {plural(walkthrough.calls, 'recorded call')} in {shortTime(walkthrough.tookMs)}
+          {player.advance === undefined
+            ? `Replay of ${plural(walkthrough.calls, 'recorded call')} in ${shortTime(walkthrough.tookMs)}`
+            : 'The live ring, one change at a time'}
         </p>
         {walkthrough.notes.map((note) => (
           <p key={note} className="note">
@@ -155,7 +157,7 @@ function Messages({ calls }: { calls: readonly Call[] }) {
               <span className="cut">
                 {nodeLabel(from)} → {nodeLabel(to)} {method}
               </span>
-              <span className="tally">{ok ? shortTime(tookMs) : (error ?? 'failed')} ›</span>
+              <span className="tally">{seq === 0 ? 'delivered' : ok ? shortTime(tookMs) : (error ?? 'failed')} ›</span>
             </button>
           </li>
         ))}

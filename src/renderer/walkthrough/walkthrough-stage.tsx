@@ -126,7 +126,8 @@ function StepCaption({ step: { what, why } }: { step: Step }) {
 function Controls({ player }: { player: Player }) {
   const { steps, isComplete, fromMs, tookMs } = player.walkthrough
   const index = indexOf(player)
-  const isLast = index === steps.length - 1
+  const isStepping = player.advance !== undefined
+  const isLast = index === steps.length - 1 && !isStepping
   const isLive = useWindow((state) => !isPast(state))
   const time = `at ${shortTime(Math.max(0, stepOf(player).atMs - fromMs))} of ${shortTime(tookMs)}`
   return (
@@ -140,9 +141,11 @@ function Controls({ player }: { player: Player }) {
       >
         Back
       </button>
-      <button type="button" className="button play" aria-keyshortcuts="Space" onClick={() => togglePlaying(player)}>
-        {player.isPlaying ? 'Pause' : 'Play'}
-      </button>
+      {isStepping ? null : (
+        <button type="button" className="button play" aria-keyshortcuts="Space" onClick={() => togglePlaying(player)}>
+          {player.isPlaying ? 'Pause' : 'Play'}
+        </button>
+      )}
       <button
         type="button"
         className="button primary"
@@ -154,7 +157,7 @@ function Controls({ player }: { player: Player }) {
       </button>
       <span className="position" data-testid="step-position">
         {isLast && !isComplete ? 'Waiting for the ring…' : `Step ${count(index + 1)} of ${count(steps.length)}`}
-        <span className="time"> · {time}</span>
+        {isStepping ? null : <span className="time"> · {time}</span>}
       </span>
       <button
         type="button"
@@ -165,7 +168,7 @@ function Controls({ player }: { player: Player }) {
         Details
       </button>
       <button type="button" className="button" aria-keyshortcuts="Escape" title="Esc" onClick={closeWalkthrough}>
-        {isLive ? 'Skip to live' : 'Close'}
+        {isLive && !isStepping ? 'Skip to live' : 'Close'}
       </button>
     </div>
   )
@@ -181,7 +184,7 @@ function togglePlaying(player: Player): void {
 function onKey(event: KeyboardEvent, player: Player): void {
   const isOnButton = event.target instanceof HTMLButtonElement
   if (event.key === 'ArrowLeft' || event.key === 'ArrowRight') stepBy(event.key === 'ArrowLeft' ? -1 : 1)
-  else if (event.key === ' ' && !isOnButton) togglePlaying(player)
+  else if (event.key === ' ' && !isOnButton && player.advance === undefined) togglePlaying(player)
   else return
   event.preventDefault()
 }

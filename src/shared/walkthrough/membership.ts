@@ -49,6 +49,19 @@ function joinSteps(script: Script, node: Id): void {
     ),
     calls: lookups
   })
+  copyListStep(script, list, pred)
+  arrivalSteps(script, node, [list, pred])
+}
+
+/** A joining node sets its own pointers. */
+export function copyListStep(
+  script: Script,
+  list: EventOf<'successors-changed'>,
+  pred: EventOf<'predecessor-changed'>
+): void {
+  const { node } = list
+  const nodes = [pred.after, node, list.after[0] as Id]
+  const [before, me, after] = nodes.map(nodeLabel)
   script.apply([
     list,
     pred,
@@ -70,7 +83,6 @@ function joinSteps(script: Script, node: Id): void {
     code: code('join', node, ['copy']),
     calls
   })
-  arrivalSteps(script, node, [list, pred])
 }
 
 function resumeSteps(script: Script, node: Id): void {

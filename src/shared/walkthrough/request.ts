@@ -45,6 +45,11 @@ export function requestSteps(script: Script, lookup: LookupView): void {
     script.add({ id: `hop-${index + 1}`, ...hopWords(script, lookup, hop, index), atMs, scene, calls: own })
   })
   if (lookup.ok && lookup.owner !== null && lookup.op !== 'lookup') replicaStep(script, lookup, lookup.owner, calls)
+  answerStep(script, lookup)
+}
+
+/** The outcome of a request, with its whole path. */
+export function answerStep(script: Script, lookup: LookupView): void {
   script.add({
     id: 'answer',
     ...answerWords(lookup),

@@ -20,6 +20,7 @@ import { LabFailure } from '../../host/failure'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { findNode } from '../node-lookup'
+import { steppingCommands } from './stepping'
 
 export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' | 'held' | 'break'> {
   const { model } = lab
@@ -79,6 +80,7 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     },
     'held.list': () => ({ held: model.held, breaks: lab.faults.breakViews }),
     'held.decide': (request) => decide(lab, request),
+    ...steppingCommands(lab),
     'break.set': ({ when, hold }) => {
       const condition = renamed(when, idOf)
       const error = conditionError(condition)

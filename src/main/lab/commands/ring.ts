@@ -71,13 +71,13 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
     },
     'lab.routing': ({ fingersOnly }) => setRouting(lab, fingersOnly),
     'clock.set': async (request) => {
-      const clock: ClockView = { ...model.clock, ...defined(request) }
+      const clock: ClockView = { rate: model.clock.rate, paused: model.clock.paused, ...defined(request) }
       await lab.act('clock.set', words(clock), [], () => lab.setClock(clock))
       return clock
     },
     'clock.step': () =>
       lab.act('clock.step', 'step one round', [], async () => {
-        if (!model.clock.paused) await lab.setClock({ ...model.clock, paused: true })
+        if (!model.clock.paused || model.clock.stepping) await lab.setClock({ rate: model.clock.rate, paused: true })
         return lab.host.call('step', {})
       }),
     'events.page': ({ beforeSeq = Infinity, limit, of }) => {

@@ -35,7 +35,10 @@ export async function read(lab: VirtualLab, subject: Subject): Promise<Walkthrou
 
 /** The walkthrough of the newest subject of a kind. */
 export async function latest(lab: VirtualLab, kind: Subject['kind']): Promise<Walkthrough> {
-  const find = () => subjectsIn(eventsOf(lab)).findLast((one) => one.kind === kind)
+  const find = () =>
+    subjectsIn(eventsOf(lab))
+      .reverse()
+      .find((one) => one.kind === kind)
   await lab.time.pass(100)
   expect(find(), `a ${kind} in the recording`).toBeDefined()
   return read(lab, find()!)

@@ -200,7 +200,7 @@ test('many crashes give one summary, and each still has its own walkthrough', as
   const { keysLost } = await ok(lab, 'node.bulk', { act: 'crash', nodes: crashed, confirm: true })
   await lab.time.pass(100)
   const events = eventsOf(lab)
-  const many = await read(lab, subjectAt(events, events.findLast(({ type }) => type === 'user')!.seq)!)
+  const many = await read(lab, subjectAt(events, [...events].reverse().find(({ type }) => type === 'user')!.seq)!)
   expect([many.title, ids(many), keysLost]).toEqual(['20 nodes crashed', 'start detect pointers keys catch-up', 0])
   expect(stepOf(many, 'pointers').what).toBe('10 successors and 10 predecessors change.')
   expect(many.parts.map(({ node }) => node)).toEqual(crashed)
@@ -218,7 +218,9 @@ test('a walkthrough names what interfered, has no step without its event, and sa
   await ok(lab, 'node.crash', { node: full('d0') })
   await added
   expect((await latest(lab, 'join')).notes[0]).toBe('Meanwhile, d000 crashed. The steps show what really happened.')
-  const subject = subjectsIn(eventsOf(lab)).findLast(({ kind }) => kind === 'join')!
+  const subject = subjectsIn(eventsOf(lab))
+    .reverse()
+    .find(({ kind }) => kind === 'join')!
   const without = (...types: string[]) => {
     const batches = lab.model.record
       .batches(state.atMs, Infinity, Infinity)
