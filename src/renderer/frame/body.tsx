@@ -9,6 +9,8 @@ import { useWindow } from '../state/lab'
 import { ErrorBoundary } from './error-boundary'
 import { panelAt } from './panels'
 import type { Viewport } from './viewport'
+import { usePlayer } from '../walkthrough/player'
+import { WalkthroughPanel } from '../walkthrough/walkthrough-panel'
 
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
@@ -22,8 +24,11 @@ export function Body({ viewport }: { viewport: Viewport }) {
     (state) => state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
   )
   const { isWide, side } = viewport
-  const hasLeft = lesson !== null || guided !== null || (panel !== null && (isWide || !isSelected))
-  const covered = { left: hasLeft ? side : 0, right: isSelected ? side : 0 }
+  const player = usePlayer()
+  // A narrow window needs all its width for the close-up.
+  const hasRight = player === null ? isSelected : viewport.width !== 'narrow' || player.isUnfolded
+  const hasLeft = lesson !== null || guided !== null || (panel !== null && (isWide || !hasRight))
+  const covered = { left: hasLeft ? side : 0, right: hasRight ? side : 0 }
   return (
     <div className="body">
       {hasLeft ? (
@@ -45,13 +50,19 @@ export function Body({ viewport }: { viewport: Viewport }) {
       <main className="stage" id="stage" aria-label="Ring" tabIndex={-1}>
         <Stage covered={covered} isCentred={isWide} />
       </main>
-      {isSelected ? (
+      {!hasRight ? null : player !== null ? (
+        <aside className="side inspector" aria-label="Walkthrough">
+          <ErrorBoundary name="The walkthrough">
+            <WalkthroughPanel player={player} />
+          </ErrorBoundary>
+        </aside>
+      ) : (
         <aside className="side inspector" aria-label="Inspector">
           <ErrorBoundary name="The selection">
             <Inspector short={viewport.height === 'short'} icons={viewport.width === 'full'} />
           </ErrorBoundary>
         </aside>
-      ) : null}
+      )}
     </div>
   )
 }
