@@ -1,5 +1,7 @@
 /** Stepping through a ring: all messages are held and the nodes' clocks stand still, except during a step. */
 import type { LabEvent } from './events'
+import type { Id } from './ids'
+import type { NodeView } from './model'
 
 /** What `HeldView.caughtBy` says of a message that is held for stepping. */
 export const STEPPING = 'stepping'
@@ -14,5 +16,10 @@ const CHANGES: ReadonlySet<LabEvent['type']> = new Set([
   'lookup'
 ])
 
-/** Whether an event ends a step: a pointer, a view or a key changed, or a request finished. */
-export const endsStep = ({ type }: LabEvent): boolean => CHANGES.has(type)
+/**
+ * Whether an event ends a step: a pointer, a view or a key changed, or a request finished. The fingers that a node
+ * collects before it is on the ring do not count.
+ */
+export function endsStep(event: LabEvent, nodes: ReadonlyMap<Id, NodeView>): boolean {
+  return CHANGES.has(event.type) && !(event.type === 'fingers-changed' && nodes.get(event.node)?.state === 'starting')
+}

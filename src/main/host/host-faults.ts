@@ -8,17 +8,17 @@ import type { FaultsRequest, HostBatch, WatchHit, WatchRequest } from './protoco
 
 export class HostFaults {
   readonly #factory: NodeFactory
-  readonly #clockAtMs: number
+  readonly #clockAtMs: () => number
   readonly #changed: () => void
   #watched = new Set<string>()
   #hits: WatchHit[] = []
 
   /** `clockAtMs` is the lab time at zero on the nodes' clock. `changed` signals work for `takeChanges`. */
-  constructor(factory: NodeFactory, clockAtMs: number, changed: () => void) {
+  constructor(factory: NodeFactory, clockAtMs: () => number, changed: () => void) {
     this.#factory = factory
     this.#clockAtMs = clockAtMs
     this.#changed = changed
-    this.#table.heldMessages.zeroMs = clockAtMs
+    this.#table.heldMessages.zeroMs = clockAtMs()
     this.#table.heldMessages.onChange = changed
     this.#table.onSpent = (fault, message) => this.#hit(fault, message)
   }
@@ -41,7 +41,7 @@ export class HostFaults {
     const { clock } = this.#factory
     clock.setRate(rate, paused)
     clock.setStopped(stepping === true && paused)
-    this.#table.heldMessages.zeroMs = this.#clockAtMs + clock.lagMs
+    this.#table.heldMessages.zeroMs = this.#clockAtMs()
     this.#table.holdAll(stepping === true)
   }
 
@@ -82,8 +82,7 @@ export class HostFaults {
   }
 
   #hit(name: string, { from, to, method }: FaultableMessage): void {
-    const { clock } = this.#factory
-    this.#hits.push({ name, from, to, method, atMs: clock.now() + clock.lagMs + this.#clockAtMs })
+    this.#hits.push({ name, from, to, method, atMs: this.#factory.clock.now() + this.#clockAtMs() })
     this.#changed()
   }
 }

@@ -107,21 +107,14 @@ export class Host {
       torusToken: options.torusToken
     })
     const takeTasks = (): HostBatch['tasks'] => this.#tasks.takeChanges()
-    const clockAtMs = atMs() - clock.now()
+    const zeroMs = atMs() - clock.now()
+    const clockAtMs = (): number => zeroMs + clock.lagMs
     this.#faults = new HostFaults(this.#factory, clockAtMs, () => this.#reporter.batcher.changed())
     const takeHeld = (): Pick<HostBatch, 'held' | 'hits' | 'touched'> => this.#faults.takeChanges()
     const linkStats = this.#linkStats
     const replicas = (): number => this.#factory.settings.replicas ?? 1
     const counts = { nodeTable, index, meter, linkStats, replicas }
-    this.#reporter = new Reporter({
-      ...counts,
-      timers,
-      atMs,
-      clockAtMs: () => clockAtMs + clock.lagMs,
-      takeTasks,
-      takeHeld,
-      send
-    })
+    this.#reporter = new Reporter({ ...counts, timers, atMs, clockAtMs, takeTasks, takeHeld, send })
     this.#lifecycle = new Lifecycle({
       platform,
       nodeTable,

@@ -25,7 +25,11 @@ export function changeSteps(state: LabState, batches: readonly Batch[], delivere
   const all = batches.flatMap(({ events }) => events)
   const start = new Map(state.nodes.map((node) => [node.id, node]))
   const recorded = all.filter((event) => event.type === 'rpc')
-  return groupsOf(all.filter(endsStep)).flatMap((events) => {
+  // A node updates its fingers from its successor list, so that is one change.
+  const isImplied = (event: Recorded): boolean =>
+    event.type === 'fingers-changed' &&
+    all.some((other) => other.type === 'successors-changed' && other.node === event.node)
+  return groupsOf(all.filter((event) => endsStep(event, start) && !isImplied(event))).flatMap((events) => {
     const first = events[0] as Recorded
     const ring = replayed(
       start,

@@ -47,7 +47,7 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
   const delivered: HeldView[] = []
   let changed = false
   const unsubscribe = model.subscribe((update) => {
-    if (update.kind === 'batch') changed ||= update.events.some(endsStep)
+    if (update.kind === 'batch') changed ||= update.events.some((event) => endsStep(event, model.nodes))
   })
   const poll = async (): Promise<void> => {
     await sleep(timers, POLL_MS)
