@@ -10,8 +10,9 @@ const [A = '', B = ''] = RING_8.ids
 test.describe('at 200 % on a screen of 1440 × 900', () => {
   test.use({ viewport: { width: 720, height: 450 }, deviceScaleFactor: 2 })
 
-  test('everything can be reached', async ({ win }) => {
+  test('everything stays on screen', async ({ win }) => {
     const { page } = win
+    for (const id of RING_8.ids) await expect(win.ring.locator(`[data-label="${id}"]`)).toBeInViewport({ ratio: 1 })
     await win.click(A)
     await expect(win.inspector.getByRole('heading', { name: A.slice(0, 4), exact: true })).toBeVisible()
     for (const target of [
@@ -20,8 +21,18 @@ test.describe('at 200 % on a screen of 1440 × 900', () => {
       win.barButton('Tables'),
       page.getByRole('form', { name: 'Request' }).getByRole('button', { name: 'Put', exact: true })
     ]) {
-      await target.scrollIntoViewIfNeeded()
       await expect(target).toBeInViewport({ ratio: 1 })
+    }
+    const overflow = () =>
+      page.evaluate(() => {
+        const { scrollWidth, scrollHeight } = document.documentElement
+        return [scrollWidth - innerWidth, scrollHeight - innerHeight]
+      })
+    await win.escape()
+    for (const panel of ['Timeline', 'Keys', 'Events', 'Statistics', 'Faults', 'Scenarios', 'Load']) {
+      await win.showTab(panel)
+      expect({ panel, overflow: await overflow(), cut: await cutControls(page) })
+        .toEqual({ panel, overflow: [0, 0], cut: [] })
     }
     await page.keyboard.press('Control+,')
     const settings = page.getByRole('dialog', { name: 'Settings' })

@@ -1,5 +1,6 @@
 /** Commands that affect only the window. */
 import { copyLink } from '../state/links'
+import { togglePresenting } from '../state/presentation'
 import { stage } from '../state/stage-handle'
 import {
   openSheet,
@@ -42,6 +43,13 @@ export const VIEW_COMMANDS: readonly Command[] = [
     group: 'View',
     keys: ['/'],
     run: () => openAndFocus(() => showInDrawer('nodes'), '#node-filter')
+  },
+  {
+    id: 'view.present',
+    title: 'Presentation mode, on or off',
+    group: 'View',
+    keys: ['shift+p'],
+    run: togglePresenting
   },
   { id: 'view.theme', title: 'Switch theme', group: 'View', keys: ['t'], run: toggleTheme },
   { id: 'view.spacing', title: 'True angle or even spacing', group: 'View', keys: ['a'], run: toggleSpacing },

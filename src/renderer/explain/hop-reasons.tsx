@@ -39,12 +39,15 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
   const took = contacts(lookup)
   const live = liveIds(moment.nodes).length
   const usual = live > 1 ? (Math.log2(live) / 2).toFixed(1) : '0'
+  // A lookup ends at the node that names the owner; only a request goes on to the owner itself.
+  const endsEarly = lookup.op === 'lookup' && lookup.path.at(-1)?.to !== lookup.owner
+  const needed = Math.max(0, path.length - (endsEarly ? 1 : 0))
   const verdict =
-    took + lookup.timeouts === path.length
+    took + lookup.timeouts === needed
       ? 'as with correct pointers'
-      : took < path.length
+      : took < needed
         ? 'fewer than the tables need'
-        : `${plural(path.length, 'hop')} with correct pointers`
+        : `${plural(needed, 'hop')} with correct pointers`
   return (
     <section className="section" aria-label="Why these hops">
       <h3 className="row-head">

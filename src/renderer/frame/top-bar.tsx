@@ -1,3 +1,5 @@
+import { MAX_BITS } from '../../shared/limits'
+import { MAX_DECIMAL_BITS } from '../../shared/ids'
 import {
   CirclePlus,
   Crosshair,
@@ -8,6 +10,7 @@ import {
   Image,
   Keyboard,
   ListRestart,
+  Presentation,
   Search,
   Settings as SettingsIcon,
   Spline
@@ -21,7 +24,8 @@ import { MenuButton, MenuItem, MenuLine } from '../controls/menu'
 import { ThemeIcon } from '../glyphs/icons'
 import { Mark } from '../glyphs/mark'
 import { RequestBar } from '../request/request-bar'
-import { useWindow } from '../state/lab'
+import { useLab, useWindow } from '../state/lab'
+import { togglePresenting, usePresenting } from '../state/presentation'
 import { openSheet } from '../actions/window'
 import { Health } from './health'
 import type { Viewport } from './viewport'
@@ -37,6 +41,8 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
       </div>
       <RequestBar isShort={viewport.width === 'narrow'} />
       <div className="top-right">
+        {viewport.width === 'full' ? <IdRange /> : null}
+        <StopPresenting />
         <button
           type="button"
           className="button bare"
@@ -55,12 +61,33 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
   )
 }
 
+/** A small ring says how its ids are written. */
+function IdRange() {
+  const bits = useLab((lab) => lab.settings.bits)
+  if (bits === MAX_BITS) return null
+  return (
+    <span className="id-range hint cut" data-testid="id-range">
+      {`${bits}-bit ids${bits <= MAX_DECIMAL_BITS ? `, 0 to ${2 ** bits - 1}` : ''}`}
+    </span>
+  )
+}
+
+function StopPresenting() {
+  if (!usePresenting()) return null
+  return (
+    <button type="button" className="button" aria-keyshortcuts="Shift+P" onClick={togglePresenting}>
+      Stop presenting
+    </button>
+  )
+}
+
 const ICON = { size: 14, strokeWidth: 1.75 } as const
 
 const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<typeof ICON>] | null)[] = [
   ['lab.new', 'New ring…', CirclePlus],
   ['key.lookupId', 'Look up an id…', Crosshair],
   null,
+  ['view.present', 'Presentation mode', Presentation],
   ['view.theme', 'Switch theme', ThemeIcon],
   ['view.settings', 'Settings…', SettingsIcon],
   ['help.keys', 'Keyboard shortcuts', Keyboard],

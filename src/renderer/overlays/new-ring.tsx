@@ -112,12 +112,12 @@ function PaperRing() {
     void startPaperRing()
   }
   return (
-    <div className="dialog-first">
+    <div className="dialog-other">
       <button type="button" className="button" aria-describedby="paper-ring-note" onClick={start}>
         Start the Chord paper’s ring
       </button>
       <p id="paper-ring-note" className="hint">
-        6 bits, ten nodes from N1 to N56, five keys, routing by fingers only.
+        6 bits, nodes N1 to N56, five keys, fingers only.
       </p>
     </div>
   )

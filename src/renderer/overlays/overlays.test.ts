@@ -47,7 +47,7 @@ it('quotes cells of CSV that need it', () => {
 })
 
 it('assigns size classes to windows', () => {
-  expect(viewportOf(1440, 900)).toEqual({ width: 'full', height: 'tall', isWide: true, side: 320 })
-  expect(viewportOf(1279, 799)).toEqual({ width: 'medium', height: 'short', isWide: false, side: 304 })
-  expect(viewportOf(1024, 700)).toEqual({ width: 'narrow', height: 'short', isWide: false, side: 288 })
+  expect(viewportOf(1440, 900)).toEqual({ width: 'full', height: 'tall', isWide: true, side: 320, scale: 1 })
+  expect(viewportOf(1279, 799)).toEqual({ width: 'medium', height: 'short', isWide: false, side: 304, scale: 1 })
+  expect(viewportOf(1024, 700)).toEqual({ width: 'narrow', height: 'short', isWide: false, side: 288, scale: 1 })
 })

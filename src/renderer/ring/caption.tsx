@@ -10,6 +10,7 @@ import type { WindowState } from '../state/window-state'
 import { seconds } from '../text/format'
 import { ReplayButton } from '../walkthrough/replay-button'
 import { CAPTION_PX, type RingFrame } from './geometry/frame'
+import { stageScale } from './geometry/stage-scale'
 
 /** Space for the legend's last row beside the caption, px. */
 const LEGEND_PX = 100
@@ -17,6 +18,8 @@ const EDGE_PX = 12
 const LETTER_PX = 6.3
 const TIME_PX = 60
 const REPLAY_PX = 84
+/** Two lines hold less than twice as much as one, because they break at words. */
+const TWO_LINES = 1.8
 const MOST_CELLS = 40
 
 /** The caption under the ring: what just happened, why, and its consequence. The time links to that moment. */
@@ -26,11 +29,12 @@ export function Caption({ frame }: { frame: RingFrame }) {
   const waiting = useWaiting()
   const hasQuestion = useHasOpenQuestion()
   if (hasQuestion || (latest === null && refused === null && waiting === null)) return null
-  const free = 2 * Math.min(frame.middle - frame.from - LEGEND_PX, frame.to - frame.middle - EDGE_PX)
+  const free = 2 * Math.min(frame.middle - frame.from - LEGEND_PX / stageScale(), frame.to - frame.middle - EDGE_PX)
   return (
     <div
       className="caption"
       data-testid="caption"
+      data-wraps={frame.tiny || undefined}
       style={{ left: frame.middle, maxWidth: free, minHeight: CAPTION_PX - 24 }}
     >
       {waiting !== null ? (
@@ -44,7 +48,7 @@ export function Caption({ frame }: { frame: RingFrame }) {
         </p>
       ) : latest === null ? null : (
         <>
-          <Words caption={latest.caption} space={free - REPLAY_PX} />
+          <Words caption={latest.caption} space={(free - REPLAY_PX) * (frame.tiny ? TWO_LINES : 1)} />
           <ReplayButton seq={latest.caption.seq} />
         </>
       )}

@@ -127,5 +127,5 @@ export function Legend({ ring }: { ring: PlacedRing }) {
 function fits({ frame }: PlacedRing, rows: number): boolean {
   const corner = { x: frame.from + 12 + WIDTH_PX, y: frame.height - 12 - rows * ROW_PX }
   const away = Math.hypot(corner.x - frame.centre.x, corner.y - frame.centre.y)
-  return corner.y > frame.height / 2 && (away > frame.labelLine || frame.zoom > 1)
+  return !frame.tiny && corner.y > frame.height / 2 && (away > frame.labelLine || frame.zoom > 1)
 }

@@ -6,6 +6,7 @@ import { EmptyStage } from './empty-stage'
 import { registerPicture } from './export-picture'
 import { type PlacedRing, placeRing, type RingModel } from './figure/ring-model'
 import { ringFrame } from './geometry/frame'
+import { toWindow } from './geometry/stage-scale'
 import { Ghost } from './layers/ghost'
 import { EmptyRing, KeysCanvas, RingLayers } from './layers/ring-layers'
 import { AddNode } from './add-node'
@@ -32,6 +33,7 @@ import { useMoves } from './use-moves'
 import { usePalette } from './use-palette'
 import { type RingData, useRingData } from './use-ring-data'
 import { KeyName, SightNote } from './visible-keys/key-name'
+import { useKeyIds } from './visible-keys/use-key-ids'
 import { useSight } from './visible-keys/use-sight'
 import { useSpacing } from './use-spacing'
 import { useStageHandle } from './use-stage-handle'
@@ -64,9 +66,8 @@ export function RingView(space: FreeSpace) {
   useEffect(() => registerPicture(() => ({ model: ring.model, palette })), [ring.model, palette])
   const pointOf = useCallback(
     (id: Id) => {
-      const box = svg.current?.getBoundingClientRect()
       const point = ring.byId.get(id)?.point ?? { x: 0, y: 0 }
-      return { x: (box?.left ?? 0) + point.x, y: (box?.top ?? 0) + point.y + 12 }
+      return toWindow(svg.current, { x: point.x, y: point.y + 12 })
     },
     [ring]
   )
@@ -147,6 +148,7 @@ function usePlacedRing(input: {
     [size.width, size.height, nodes.length, zoom.state, left, right, isCentred]
   )
   const sight = useSight(frame, spacing)
+  const keyIds = useKeyIds()
   const model = useMemo(
     (): RingModel => ({
       nodes,
@@ -187,5 +189,5 @@ function usePlacedRing(input: {
       bits
     ]
   )
-  return useMemo(() => placeRing(model, frame), [model, frame])
+  return useMemo(() => placeRing({ ...model, keyIds }, frame), [model, keyIds, frame])
 }

@@ -26,15 +26,14 @@ export interface Size {
   height: number
 }
 
-/** Size of an element in whole CSS pixels; null until it is laid out. */
-export function useSize(target: RefObject<Element | null>): Size | null {
+/** Size of an element in whole CSS pixels, before any transform; null until it is laid out. */
+export function useSize(target: RefObject<HTMLElement | null>): Size | null {
   const [size, setSize] = useState<Size | null>(null)
   useLayoutEffect(() => {
     const element = target.current
     if (element === null) return
     const read = (): void => {
-      const { width, height } = element.getBoundingClientRect()
-      const next = { width: Math.round(width), height: Math.round(height) }
+      const next = { width: element.offsetWidth, height: element.offsetHeight }
       setSize((before) => (before?.width === next.width && before.height === next.height ? before : next))
     }
     read()

@@ -7,6 +7,7 @@ import { choose, clickNode } from '../actions/multi-select'
 import { hover, openContextMenu, select, selectKey, toast } from '../actions/window'
 import type { PlacedRing } from './figure/ring-model'
 import type { Point } from './geometry/polar'
+import { fromWindow } from './geometry/stage-scale'
 import { beginLasso, endLasso, extendLasso, isLassoArmed, nodesInside, useLassoArmed } from './lasso'
 import { setPlacing, usePlacing } from './place-mode'
 import { idAt, nodeAt, onRing } from './ring-pointer'
@@ -43,10 +44,7 @@ export function usePointer(
   const latest = useRef(ring)
   latest.current = ring
   const handlers = useMemo(() => {
-    const pointOf = (event: MouseEvent): Point => {
-      const box = svg.current?.getBoundingClientRect()
-      return { x: event.clientX - (box?.left ?? 0), y: event.clientY - (box?.top ?? 0) }
-    }
+    const pointOf = (event: MouseEvent): Point => fromWindow(svg.current, { x: event.clientX, y: event.clientY })
     return {
       ...lassoHandlers({ pointOf, latest, drawn, placing }),
       onPointerMove: (event: PointerEvent) => {

@@ -7,6 +7,8 @@ import { shownTurn, type Spacing } from '../geometry/spacing'
 import { filled, type Shape, stroked, text } from './shape'
 
 const QUARTERS = [0, 1, 2, 3] as const
+/** In a smaller ring the quarters' labels would meet in the middle, px. */
+const LEAST_LABELLED_RADIUS = 64
 
 /** The label of a quarter of the circle: "0", "40…". */
 export function quarterName(quarter: number, bits: number): string {
@@ -21,7 +23,7 @@ export function axisFigure(frame: RingFrame, spacing: Spacing, bits: number): Sh
   const { centre, radius } = frame
   const shapes = idTicks(frame, spacing, bits)
   const placed: number[] = []
-  for (const quarter of QUARTERS) {
+  for (const quarter of radius < LEAST_LABELLED_RADIUS ? [] : QUARTERS) {
     const turn = shownTurn(spacing, quarter / 4)
     if (placed.some((other) => Math.abs(shortestTurn(other, turn)) * TAU * radius < 48)) continue
     placed.push(turn)

@@ -1,8 +1,9 @@
 /** Chooses the ring's labels and draws them once they are placed. */
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
 import { type Box } from '../geometry/polar'
+import { shownTurn } from '../geometry/spacing'
 import { GLYPH_TONES } from './glyphs'
 import { keyTurn, keyWords, pathNodes } from './lookup'
 import { clearance, type MovingArc, type PlacedNode, type PlacedRing } from './ring-model'
@@ -64,7 +65,26 @@ function wordsOf(ring: PlacedRing): Words[] {
       interest: 90,
       leaderStart: ring.frame.radius + 9
     })
-  return labels
+  return [...labels, ...keyIdWords(ring)]
+}
+
+/** Labels for the few keys of a small ring. They yield to every node, and the lookup's key has its own. */
+function keyIdWords({ model, frame }: PlacedRing): Words[] {
+  return (model.keyIds ?? [])
+    .filter((id) => id !== model.lookup?.target)
+    .map((id) => ({
+      id: `${KEY_LABEL} ${id}`,
+      name: keyLabel(id),
+      role: null,
+      note: null,
+      tone: 'fg-3',
+      noteTone: 'fg-3',
+      bold: false,
+      litLeader: false,
+      turn: shownTurn(model.spacing, turnOf(idSpace(model.bits), id)),
+      interest: -1,
+      leaderStart: frame.radius + 3
+    }))
 }
 
 function nodeWords(

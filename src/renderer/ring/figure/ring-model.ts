@@ -62,6 +62,8 @@ export interface RingModel {
   sight?: Sight | null
   /** The width of the id space, for the tick labels. */
   bits: number
+  /** The ids of the keys that get a label. */
+  keyIds?: readonly Id[]
 }
 
 /** A node with its position in the picture. */

@@ -14,13 +14,27 @@ export interface Caption {
   lines: readonly string[]
 }
 
-/** The SVG text of `shapes` on a `width` × `height` sheet. */
-export function standaloneSvg(
-  shapes: readonly Shape[],
-  { width, height, palette, caption }: { width: number; height: number; palette: Palette; caption: Caption }
-): string {
+interface Sheet {
+  width: number
+  height: number
+  palette: Palette
+  caption: Caption
+}
+
+/** The markup of `shapes`, one line each. */
+export function shapesMarkup(shapes: readonly Shape[], palette: Palette): string {
   const colour = (token: Token): string => palette[token]
   const family = (font: 'mono' | 'sans'): string => FONT_FAMILIES[font]
+  return shapes.map((shape) => shapeToSvg(shape, colour, family)).join('\n')
+}
+
+/** The SVG text of `shapes` on a `width` × `height` sheet. */
+export function standaloneSvg(shapes: readonly Shape[], sheet: Sheet): string {
+  return standaloneSheet(shapesMarkup(shapes, sheet.palette), sheet)
+}
+
+/** The SVG text of a sheet that shows `markup`. */
+export function standaloneSheet(markup: string, { width, height, palette, caption }: Sheet): string {
   const line = (value: string, y: number, size: number, weight: number, tone: Token): string =>
     `<text x="16" y="${y}" font-family="${escaped(FONT_FAMILIES.sans)}" font-size="${size}" font-weight="${weight}" fill="${escaped(palette[tone])}">${escaped(value)}</text>`
   return [
@@ -28,7 +42,7 @@ export function standaloneSvg(
     `<title id="title">${escaped(caption.title)}</title>`,
     `<desc id="desc">${escaped(caption.lines.join('. '))}</desc>`,
     `<rect width="${width}" height="${height}" fill="${escaped(palette.bg)}"/>`,
-    ...shapes.map((shape) => shapeToSvg(shape, colour, family)),
+    markup,
     line(caption.title, 26, 13, 600, 'fg'),
     ...caption.lines.map((value, index) => line(value, 44 + index * 16, 11, 400, 'fg-3')),
     '</svg>',

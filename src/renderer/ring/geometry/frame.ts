@@ -25,6 +25,8 @@ export interface RingFrame {
   to: number
   /** The compact variant, for short stages. */
   small: boolean
+  /** The variant for still shorter stages, whose caption may take two lines. */
+  tiny: boolean
   zoom: number
   /** The centre of the unzoomed ring, px from the left edge. */
   middle: number
@@ -43,6 +45,8 @@ export interface RingFrame {
 
 /** Stages shorter than this use the compact variant, px. */
 const SMALL_BELOW_PX = 640
+/** Stages shorter than this, as at 200 % zoom or in presentation mode, get a thinner band of keys, px. */
+const TINY_BELOW_PX = 440
 /** The height of the caption under the ring. */
 export const CAPTION_PX = 44
 
@@ -65,17 +69,20 @@ export function ringFrame(width: number, height: number, count: number, options:
   const free = isCentred ? width - 2 * SIDE_PX : to - from
   const middle = isCentred ? width / 2 : (from + to) / 2
   const high = (height - CAPTION_PX) / 2
-  const fitting = small ? Math.min(high - 54, free / 2 - 70) : Math.min(high - 78, free / 2 - 92)
+  const tiny = height < TINY_BELOW_PX
+  const saved = tiny ? 10 : 0
+  const fitting = small ? Math.min(high - 54 + saved, free / 2 - 70 + saved) : Math.min(high - 78, free / 2 - 92)
   const radius = Math.max(24, fitting) * zoom.k
-  const bandInner = radius + (small ? 9 : 12)
-  const bandHeight = small ? 14 : 24
-  const labelLine = radius + (small ? 30 : 44)
+  const bandInner = radius + (small ? 9 - saved / 5 : 12)
+  const bandHeight = small ? 14 - saved / 2 : 24
+  const labelLine = radius + (small ? 30 - saved : 44)
   return {
     width,
     height,
     from,
     to,
     small,
+    tiny,
     zoom: zoom.k,
     middle,
     centre: { x: middle * zoom.k + zoom.x, y: high * zoom.k + zoom.y },

@@ -1,12 +1,15 @@
 /** The areas of the controls, the legend and the caption, which labels must avoid. */
 import { CAPTION_PX, type RingFrame } from './frame'
 import type { Box } from './polar'
+import { stageScale } from './stage-scale'
 
 /** The boxes of the overlays on the uncovered part of the stage. */
 export function overlayBoxes({ from, to, height, centre }: RingFrame): Box[] {
+  // Presentation mode does not magnify the controls.
+  const scale = stageScale()
   return [
-    { x: from + 12, y: 12, width: 122, height: 28 },
-    { x: to - 86, y: 12, width: 74, height: 28 },
+    { x: from + 12 / scale, y: 12 / scale, width: 122 / scale, height: 28 / scale },
+    { x: to - 86 / scale, y: 12 / scale, width: 74 / scale, height: 28 / scale },
     { x: from + 12, y: height - 84, width: 104, height: 72 },
     { x: centre.x - 220, y: height - CAPTION_PX + 4, width: 440, height: CAPTION_PX }
   ]

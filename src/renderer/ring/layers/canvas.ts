@@ -1,15 +1,18 @@
 /** Canvas drawing at the screen's pixel density. */
 import type { Bars } from '../figure/bars'
+import { filled, type Shape, stroked } from '../figure/shape'
 import type { Palette } from '../figure/standalone'
+import { diamondPath } from '../geometry/arcs'
 import type { RingFrame } from '../geometry/frame'
 import { TAU } from '../geometry/polar'
+import { stageScale } from '../geometry/stage-scale'
 import { KEY_TONES, type KeyMark } from '../visible-keys/sight'
 
 /** Fits the canvas to its CSS size and the screen's density, and clears it. Null without a 2D context. */
 export function cleared(canvas: HTMLCanvasElement, width: number, height: number): CanvasRenderingContext2D | null {
   const context = canvas.getContext('2d')
   if (context === null) return null
-  const density = globalThis.devicePixelRatio || 1
+  const density = (globalThis.devicePixelRatio || 1) * stageScale()
   const [deviceWidth, deviceHeight] = [Math.round(width * density), Math.round(height * density)]
   if (canvas.width !== deviceWidth || canvas.height !== deviceHeight) {
     canvas.width = deviceWidth
@@ -51,6 +54,16 @@ export function drawBars(
 
 const MARK = 3.5
 
+/** What `drawKeys` draws, as shapes. */
+export function marksFigure(marks: readonly KeyMark[]): Shape[] {
+  return marks.map(({ point, state }) => {
+    const path = diamondPath(point, 2 * MARK)
+    return isSolid(state) ? filled(path, KEY_TONES[state]) : stroked(path, KEY_TONES[state], 1)
+  })
+}
+
+const isSolid = (state: KeyMark['state']): boolean => state === 'held' || state === 'arrived'
+
 /** Draws individual keys as diamonds: hollow if the key is waiting to move or misplaced, otherwise filled. */
 export function drawKeys(context: CanvasRenderingContext2D, marks: readonly KeyMark[], palette: Palette): void {
   for (const { point, state } of marks) {
@@ -62,7 +75,7 @@ export function drawKeys(context: CanvasRenderingContext2D, marks: readonly KeyM
     context.lineTo(x - MARK, y)
     context.closePath()
     context.fillStyle = context.strokeStyle = palette[KEY_TONES[state]]
-    if (state === 'held' || state === 'arrived') context.fill()
+    if (isSolid(state)) context.fill()
     else context.stroke()
   }
 }

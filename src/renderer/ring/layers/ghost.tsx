@@ -2,6 +2,7 @@ import { idLabel } from '../../../shared/ids'
 import { useWindow } from '../../state/lab'
 import type { PlacedRing } from '../figure/ring-model'
 import { type Point, pointAt, turnAt } from '../geometry/polar'
+import { fromWindow } from '../geometry/stage-scale'
 import { idAt } from '../ring-pointer'
 
 /** A preview of a new node: under the pointer while placing, or at the position of an open context menu. */
@@ -24,7 +25,5 @@ export function Ghost({ ring, at }: { ring: PlacedRing; at: Point | null }) {
 }
 
 function menuPoint(menu: { x: number; y: number } | null): Point | null {
-  if (menu === null) return null
-  const box = document.querySelector('[data-testid="ring"]')?.getBoundingClientRect()
-  return box === undefined ? null : { x: menu.x - box.left, y: menu.y - box.top }
+  return menu === null ? null : fromWindow(document.querySelector('[data-testid="ring"]'), menu)
 }

@@ -1,19 +1,20 @@
 /** The SVG layers of a non-empty ring. Each is rebuilt only when its inputs change. */
 import { memo, useLayoutEffect, useMemo, useRef } from 'react'
 import type { Id } from '../../../shared/ids'
+import { setCanvasMarkup } from '../export/svg-of-element'
 import { axisFigure, emptyAxisFigure } from '../figure/axis'
-import { ringBars } from '../figure/bars'
+import { barsFigure, ringBars } from '../figure/bars'
 import { ownedFigure, pointersFigure } from '../figure/focus'
 import { linkFigure } from '../figure/links'
 import { movesFigure } from '../figure/moves'
 import { ringLabels } from '../figure/ring-labels'
 import { sidesFigure } from '../figure/sides'
 import type { PlacedRing } from '../figure/ring-model'
-import type { Palette } from '../figure/standalone'
+import { type Palette, shapesMarkup } from '../figure/standalone'
 import { overlayBoxes } from '../geometry/obstacles'
 import { keyMarks } from '../visible-keys/sight'
 import { usePixelRatio } from '../use-media'
-import { cleared, drawBars, drawKeys } from './canvas'
+import { cleared, drawBars, drawKeys, marksFigure } from './canvas'
 import { LabelLayer, LeaderLayer } from './label-layer'
 import { LookupLayer } from './lookup-layer'
 import { NodeLayer } from './node-layer'
@@ -44,7 +45,7 @@ export const RingLayers = memo(function RingLayers(props: { ring: PlacedRing; fo
   )
   const labels = useMade(
     () => ringLabels(ring, overlayBoxes(frame)),
-    [...layout, model.labels, selected, hovered, lookup, moves, model.sides, atMs]
+    [...layout, model.labels, model.keyIds, selected, hovered, lookup, moves, model.sides, atMs]
   )
   return (
     <>
@@ -88,6 +89,10 @@ export function KeysCanvas({ ring, palette }: { ring: PlacedRing; palette: Palet
     drawBars(context, frame, bars, palette)
     drawKeys(context, marks, palette)
   }, [bars, marks, frame, palette, ratio])
+  useLayoutEffect(() => {
+    if (canvas.current !== null)
+      setCanvasMarkup(canvas.current, () => shapesMarkup([...barsFigure(ring), ...marksFigure(marks)], palette))
+  }, [ring, marks, palette])
   return (
     <canvas
       ref={canvas}

@@ -1,0 +1,42 @@
+/** Embeds the window's fonts in an SVG file, which cannot load them when it is shown as an image. */
+
+/** Basic Latin. The viewer's fonts draw the rest. */
+const LATIN = /^U\+0+-0*FF\b/i
+
+let embedded: Promise<string> | null = null
+
+/** `svg` with the fonts inside. If they cannot be read, it is returned as it is. */
+export async function withFonts(svg: string): Promise<string> {
+  try {
+    const faces = await (embedded ??= fontFaces())
+    return svg.replace(/<\/svg>\s*$/, (end) => `<style>${faces}</style>\n${end}`)
+  } catch {
+    embedded = null
+    return svg
+  }
+}
+
+async function fontFaces(): Promise<string> {
+  const faces = [...document.styleSheets].flatMap((sheet) =>
+    [...sheet.cssRules].flatMap((rule) =>
+      rule instanceof CSSFontFaceRule && LATIN.test(rule.style.getPropertyValue('unicode-range'))
+        ? [fontFace(rule.style, sheet.href ?? document.baseURI)]
+        : []
+    )
+  )
+  return (await Promise.all(faces)).join('')
+}
+
+async function fontFace(style: CSSStyleDeclaration, base: string): Promise<string> {
+  const [, path = ''] = /url\("([^"]+)"\)/.exec(style.getPropertyValue('src')) ?? []
+  const url = path.startsWith('data:') ? path : await dataUrl(new URL(path, base))
+  const copied = ['font-family', 'font-weight', 'unicode-range'].map((name) => `${name}:${style.getPropertyValue(name)}`)
+  return `@font-face{${copied.join(';')};src:url(${url})}`
+}
+
+async function dataUrl(url: URL): Promise<string> {
+  const response = await fetch(url)
+  if (!response.ok) throw new Error(`font not found: ${url.href}`)
+  const bytes = new Uint8Array(await response.arrayBuffer())
+  return `data:font/woff2;base64,${btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(''))}`
+}
