@@ -31,8 +31,11 @@ test.describe('at 200 % on a screen of 1440 × 900', () => {
     await win.escape()
     for (const panel of ['Timeline', 'Keys', 'Events', 'Statistics', 'Faults', 'Scenarios', 'Load']) {
       await win.showTab(panel)
-      expect({ panel, overflow: await overflow(), cut: await cutControls(page) })
-        .toEqual({ panel, overflow: [0, 0], cut: [] })
+      expect({ panel, overflow: await overflow(), cut: await cutControls(page) }).toEqual({
+        panel,
+        overflow: [0, 0],
+        cut: []
+      })
     }
     await page.keyboard.press('Control+,')
     const settings = page.getByRole('dialog', { name: 'Settings' })

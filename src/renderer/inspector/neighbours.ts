@@ -1,6 +1,6 @@
 /** Compares a node's pointers with the correct ones, as table rows. Successor lists are matched by id, not index. */
 import type { NodeDetail } from '../../shared/api/responses'
-import { type Id, MAX_DECIMAL_BITS } from '../../shared/ids'
+import type { Id } from '../../shared/ids'
 import type { FingerSpan, NodeView } from '../../shared/model'
 
 export interface BeliefRow {
@@ -49,13 +49,13 @@ export interface FingerRow {
   truth: Id | null
 }
 
-/**
- * Fingers from farthest to nearest. A new row starts wherever the actual or the correct value changes. A small ring
- * gets a row for each finger, nearest first, as in the paper.
- */
+/** A row for each finger, nearest first, as in the Chord paper's tables. */
+export function everyFinger(believed: readonly FingerSpan[], truth: readonly FingerSpan[], bits: number): FingerRow[] {
+  return Array.from({ length: bits }, (_, i) => ({ from: i, to: i, believes: at(believed, i), truth: at(truth, i) }))
+}
+
+/** Fingers from farthest to nearest. A new row starts wherever the actual or the correct value changes. */
 export function fingerRows(believed: readonly FingerSpan[], truth: readonly FingerSpan[], bits: number): FingerRow[] {
-  if (bits <= MAX_DECIMAL_BITS)
-    return Array.from({ length: bits }, (_, i) => ({ from: i, to: i, believes: at(believed, i), truth: at(truth, i) }))
   const rows: FingerRow[] = []
   for (let exponent = bits - 1; exponent >= 0; exponent--) {
     const believes = at(believed, exponent)

@@ -23,7 +23,7 @@ import { machineTitle } from '../state/machines'
 import { prefer } from '../actions/window'
 import { bytes, clockTime, groupId, millis, percent, seconds } from '../text/format'
 import { statusOf, stateWord } from '../text/node-status'
-import { fingerRows, foldAgreeing, neighbourRows, type BeliefRow, type FingerRow } from './neighbours'
+import { everyFinger, fingerRows, foldAgreeing, neighbourRows, type BeliefRow, type FingerRow } from './neighbours'
 import { Fact } from './fact'
 import { BeliefColumns } from './belief-columns'
 import { ringAnswer } from './ring-answer'
@@ -272,7 +272,8 @@ function Fingers({ node, detail, short }: { node: NodeView; detail: NodeDetail |
   const bits = useLab((lab) => lab.settings.bits)
   const preferred = usePreference('fingersOpen')
   const open = preferred ?? !short
-  const rows = detail === null ? [] : fingerRows(node.fingers, detail.truth.fingers, bits)
+  const rowsOf = isDecimal(node.id) ? everyFinger : fingerRows
+  const rows = detail === null ? [] : rowsOf(node.fingers, detail.truth.fingers, bits)
   const wrong = rows.filter((row) => row.believes !== row.truth).length
   return (
     <section className="section fingers" data-small={isDecimal(node.id) || undefined} aria-label="Fingers">

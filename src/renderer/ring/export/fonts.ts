@@ -30,7 +30,9 @@ async function fontFaces(): Promise<string> {
 async function fontFace(style: CSSStyleDeclaration, base: string): Promise<string> {
   const [, path = ''] = /url\("([^"]+)"\)/.exec(style.getPropertyValue('src')) ?? []
   const url = path.startsWith('data:') ? path : await dataUrl(new URL(path, base))
-  const copied = ['font-family', 'font-weight', 'unicode-range'].map((name) => `${name}:${style.getPropertyValue(name)}`)
+  const copied = ['font-family', 'font-weight', 'unicode-range'].map(
+    (name) => `${name}:${style.getPropertyValue(name)}`
+  )
   return `@font-face{${copied.join(';')};src:url(${url})}`
 }
 
