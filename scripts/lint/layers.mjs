@@ -25,7 +25,7 @@ export const MODULES = {
   'model-check': inMain('chord invariants'),
   interop: inMain('chord rpc'),
   recorder: inMain('util'),
-  scenario: inMain('util chord faults rpc sim invariants model-check recorder'),
+  scenario: inMain('util chord faults rpc invariants model-check recorder'),
   host: inMain('util chord store faults rpc interop recorder'),
   lab: inMain('util chord store faults rpc sim invariants interop recorder scenario host'),
   verify: inMain('util chord store faults rpc sim invariants scenario lab'),
@@ -35,9 +35,6 @@ export const MODULES = {
   desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
   cli: inMain('util chord store rpc sim invariants model-check interop scenario host lab verify startup api gateway')
 }
-
-/** The driver of `scenario --sim` builds a second lab from the simulator's parts, which lie above its module. */
-const EXCEPTIONS = { 'src/main/scenario/sim-stage.ts': ['lab', 'verify'] }
 
 function inMain(imports) {
   return { imports: `shared ${imports}`.trim().split(' '), bans: [ELECTRON, NEW_NODE] }
@@ -61,7 +58,7 @@ function objection(path, source) {
   const target = relative('.', resolve(dirname(path), source))
   if (!target.startsWith(`src${sep}`)) return null
   if (target.split(sep).includes('test')) return 'product code does not import test support.'
-  const allowed = [own, ...rules.imports, ...(EXCEPTIONS[path.replaceAll(sep, '/')] ?? [])]
+  const allowed = [own, ...rules.imports]
   if (allowed.includes(moduleOf(target))) return null
   const below = rules.imports.length === 0 ? 'nothing else of ours' : rules.imports.join(', ')
   return `imports point down only: ${own} may import ${below}. Take what is needed as an argument.`

@@ -8,6 +8,7 @@ import { VirtualTime } from '../sim/virtual-time'
 import { sleep } from '../util/timers'
 import { Lab } from './lab'
 import { labOptionsOn, type MemoryLabOptions } from './memory-lab'
+import { inlineReader, type TextReader } from './import/reader'
 
 /** The time that a command takes at least. A client that is refused at once would otherwise never let time advance. */
 const COMMAND_MS = 0.05
@@ -15,6 +16,11 @@ const COMMAND_MS = 0.05
 export interface VirtualLabOptions extends MemoryLabOptions {
   /** Default: 1. */
   seed?: number
+}
+
+/** Parsing and forks take no virtual time. */
+function outside(time: VirtualTime, reader = inlineReader): TextReader {
+  return { read: (kind, request, watch) => time.outside(reader.read(kind, request, watch)), close: () => reader.close() }
 }
 
 /** Time advances while a command is in progress, and while a caller waits on `time`. Otherwise it stands still. */
@@ -25,7 +31,7 @@ export class VirtualLab extends Lab {
   constructor(options: VirtualLabOptions = {}) {
     const time = new VirtualTime()
     const platform = virtualPlatform(time, options.seed ?? 1)
-    super(labOptionsOn(platform, options))
+    super(labOptionsOn(platform, { ...options, reader: outside(time, options.reader), forker: outside(time, options.forker) }))
     this.time = time
     this.platform = platform
   }

@@ -1,7 +1,6 @@
-/** The interface through which a scenario controls a ring: real nodes in a lab, or simulated ones. */
+/** The interface through which a scenario controls a ring. lab-driver.ts implements it. */
 import type { FaultRequest } from '../faults/schedule'
 import type { RingFacts } from '../faults/conditions'
-import type { Condition } from '../../shared/formats/condition'
 import type { Accepted } from '../../shared/api/contract'
 import type { WorkloadView } from '../../shared/api/load'
 import type { Id } from '../../shared/ids'
@@ -30,8 +29,6 @@ export interface ScenarioDriver {
   picture(): readonly NodePicture[]
   hash(key: string): Id
   facts(): RingFacts
-  /** Throws if this driver's facts cannot decide the condition. */
-  refuseUnknown(condition: Condition): void
   /** Predicates that have been violated since the start. */
   broken(): ReadonlySet<string>
   /** Runs until `done` is true or `limitMs` has passed; resolves to whether it became true. */

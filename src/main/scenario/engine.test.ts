@@ -1,25 +1,35 @@
 /** Runs that could go on forever must end by themselves or when they are cancelled. */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { Scenario } from '../../shared/formats/scenario'
 import { Engine } from './engine'
 import { readScenario } from './read'
-import { SimDriver } from './sim-stage'
 import type { ScenarioDriver } from './driver'
+import { labClient } from '../lab/lab-client'
+import { VirtualLab } from '../lab/virtual-lab'
+import { LabDriver } from './lab-driver'
 
 const scenario = (fields: object): Scenario =>
   readScenario(JSON.stringify({ name: 'x', nodes: 3, steps: [{ crash: 'n0' }], ...fields }))
+
+/** A driver whose lab lets time pass until the test ends. */
+function virtualDriver(): LabDriver {
+  const lab = new VirtualLab()
+  void lab.time.pass(Infinity).catch(() => undefined)
+  onTestFinished(() => lab.close())
+  return new LabDriver(labClient(lab), lab.time)
+}
 
 test('adding a node to a full ring fails with a message', async () => {
   const full = scenario({ nodes: 8, settings: { bits: 3 } })
   // Bypass the reader, which would reject this step.
   const steps = [{ add: 1 }] as Scenario['steps']
-  const { outcome, failures } = await new Engine({ ...full, steps }, new SimDriver()).run()
+  const { outcome, failures } = await new Engine({ ...full, steps }, virtualDriver()).run()
   expect({ outcome, failures }).toEqual({ outcome: 'failed', failures: ['step 1: all 8 positions are taken'] })
 })
 
 test('a ring of one node is a ring', async () => {
   const alone = scenario({ nodes: 1, keys: { a: 'b' }, steps: [{ expect: { ring: 'ideal', value: { a: 'b' } } }] })
-  expect(await new Engine(alone, new SimDriver()).run()).toMatchObject({ outcome: 'passed', failures: [] })
+  expect(await new Engine(alone, virtualDriver()).run()).toMatchObject({ outcome: 'passed', failures: [] })
 })
 
 /** A driver that never completes the call to `member`, and counts the puts that follow it. */
@@ -32,7 +42,7 @@ function stuckAt(member: keyof ScenarioDriver): {
   let signal: () => void = () => undefined
   const reached = new Promise<void>((resolve) => (signal = resolve))
   let isStuck = false
-  const driver = new Proxy<ScenarioDriver>(new SimDriver(), {
+  const driver = new Proxy<ScenarioDriver>(virtualDriver(), {
     get: (target, name) => {
       const value: unknown = Reflect.get(target, name)
       if (typeof value !== 'function') return value
@@ -68,7 +78,7 @@ test('the result of a Raft get is checked against `finds`', async () => {
     get({ 'config/colour': 'red', 'config/size': null }),
     get({ 'config/colour': 'blue' })
   ]
-  const { failures } = await new Engine(scenario({ steps }), new SimDriver()).run()
+  const { failures } = await new Engine(scenario({ steps }), virtualDriver()).run()
   expect(failures).toEqual(['step 4: config/colour expected to be "blue": "red"'])
   expect(() => scenario({ steps: [order({ do: 'compact' }, { finds: {} })] })).toThrow('valid only with a Raft get')
 })

@@ -28,7 +28,6 @@ export async function unmetExpectations(
   engine: RunState,
   driver: ScenarioDriver
 ): Promise<readonly string[]> {
-  if (expect.holds !== undefined) driver.refuseUnknown(expect.holds)
   const withinMs = expect.withinMs ?? DEFAULT_WITHIN_MS
   const untilMs = driver.nowMs() + withinMs
   const leftMs = (): number => Math.max(0, untilMs - driver.nowMs())

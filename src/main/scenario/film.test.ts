@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { readScenario } from './read'
 import { htmlOf } from './report'
-import { playSimulated, withFilm } from '../cli/commands/scenario-run'
+import { playSimulated } from '../cli/commands/scenario-run'
 
 test('a failed run has a film up to its failure, and the page shows it', async () => {
   const steps = [{ caption: 'It <crashes>.', crash: 'n1' }, { expect: { live: 3, withinMs: 500 } }]
   const scenario = readScenario(JSON.stringify({ name: 'x', nodes: ['2', '8', 'c'], settings: { bits: 4 }, steps }))
-  const run = await withFilm(await playSimulated(scenario, 'x.jsonc'), scenario)
+  const run = await playSimulated(scenario, 'x.jsonc')
   const frames = run.film?.frames ?? []
   expect(frames.length).toBeGreaterThan(2)
   const states = frames.map(({ nodes }) => nodes.map(({ state }) => state).join(' '))
@@ -23,5 +23,5 @@ test('a failed run has a film up to its failure, and the page shows it', async (
 
 test('a passed run has no film', async () => {
   const scenario = readScenario(JSON.stringify({ name: 'x', nodes: 2, steps: [{ expect: { live: 2 } }] }))
-  expect((await withFilm(await playSimulated(scenario, 'x.jsonc'), scenario)).film).toBeUndefined()
+  expect((await playSimulated(scenario, 'x.jsonc')).film).toBeUndefined()
 })

@@ -1,4 +1,4 @@
-/** Plays scenarios on real nodes. It uses only the lab's API, so a window shows the same ring. */
+/** Plays scenarios on a lab of any platform. It uses only the lab's API, so a window shows the same ring. */
 import type { Consistency } from '../../shared/consistency'
 import type { Accepted, CommandName, Reply, Request, Responses } from '../../shared/api/contract'
 import { type Fault, targetOf } from '../../shared/api/fault'
@@ -112,17 +112,16 @@ export class LabDriver implements ScenarioDriver {
     return { level, live, joining, keys, lostKeys, movingTransfers, shortKeys, predicates, stateOf, servicesOf }
   }
 
-  refuseUnknown(): void {
-    // The lab's facts can decide every condition.
-  }
-
   broken(): ReadonlySet<string> {
     return this.#violated
   }
 
   async until(done: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = this.#timers.now() + limitMs
-    while (!done()) {
+    let seen: LabState | null = null
+    // Conditions depend on the state alone, so an unchanged state needs no second look.
+    while (seen === this.#state || !done()) {
+      seen = this.#state
       const leftMs = endMs - this.#timers.now()
       if (leftMs <= 0 || this.#isReplaced || this.#isClosed) return false
       await sleep(this.#timers, Math.min(POLL_MS, leftMs))

@@ -17,7 +17,7 @@ export interface RunReport {
   /** For a failed simulator run: the steps (from 1) that suffice to reproduce the failure. */
   readonly enough?: readonly number[]
   /** The frames that lead up to the failure, and the ring's id space. */
-  readonly film?: { readonly frames: readonly Frame[]; readonly space: IdSpace }
+  readonly film?: { readonly frames: readonly Frame[]; readonly space: IdSpace } | undefined
 }
 
 const OUTCOMES = { passed: 'passed', failed: 'FAILED', cancelled: 'STOPPED' } as const

@@ -1,4 +1,4 @@
-/** Runs a scenario to its end, on real nodes or in the simulator. */
+/** Runs a scenario to its end, on real nodes or on virtual time. */
 import { idSpace } from '../../../shared/ids'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { Engine } from '../../scenario/engine'
@@ -6,17 +6,25 @@ import { Film } from '../../scenario/film'
 import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { playAgainstMutants } from '../../scenario/mutants'
 import type { RunReport } from '../../scenario/report'
-import { SimDriver } from '../../scenario/sim-stage'
 import { DEFAULT_BITS } from '../../scenario/driver'
+import { messageOf } from '../../../shared/util/errors'
+import { withTimeout } from '../../chord/timers'
+import { labClient } from '../../lab/lab-client'
+import { VirtualLab } from '../../lab/virtual-lab'
+import { REAL_TIME } from '../../util/timers'
+
+/** On virtual time nobody can end a command that waits forever, such as a join while the clock is paused. */
+const COMMAND_LIMIT_MS = 120_000
 
 /** Runs on a lab, replacing its ring, until done or `stop`. The report of a failed run includes a film. */
 export async function playOnLab(
   lab: LabClient,
   scenario: Scenario,
   file: string,
-  stop?: AbortSignal
+  stop?: AbortSignal,
+  timers = REAL_TIME
 ): Promise<RunReport> {
-  const driver = new LabDriver(lab)
+  const driver = new LabDriver(lab, timers)
   const film = new Film()
   try {
     const engine = new Engine(scenario, driver, undefined, film)
@@ -30,22 +38,32 @@ export async function playOnLab(
   }
 }
 
-/** Runs in a fresh simulation. */
-export async function playSimulated(scenario: Scenario, file: string, film?: Film): Promise<RunReport> {
-  const { outcome, failures, tookMs } = await new Engine(scenario, new SimDriver(), undefined, film).run()
+/** Runs on a fresh lab on virtual time. The scenario's seed determines the whole run. */
+export async function playSimulated(
+  scenario: Scenario,
+  file: string,
+  lab = new VirtualLab({ seed: scenario.seed })
+): Promise<RunReport> {
   const { name, seed } = scenario
-  const run = { file, name, where: 'simulator', seed, tookMs } as const
-  if (outcome !== 'passed' || scenario.mutants === undefined) return { ...run, outcome, failures }
+  const played = await lab.time
+    .run(playOnLab(boundedClient(lab), scenario, file, undefined, lab.time))
+    // An exception in a timer of the lab, which would end the thread of real nodes.
+    .catch((cause: unknown) => ({ outcome: 'failed' as const, failures: [messageOf(cause)], tookMs: lab.model.atMs() }))
+  await lab.close()
+  const run = { ...played, file, name, seed, where: 'simulator' } as const
+  if (run.outcome !== 'passed' || scenario.mutants === undefined) return run
   const against = playAgainstMutants(scenario)
   return { ...run, outcome: against.failures.length > 0 ? 'failed' : 'passed', ...against }
 }
 
-/** Adds a film to a failed simulated run by replaying its seed. */
-export async function withFilm(run: RunReport, scenario: Scenario): Promise<RunReport> {
-  if (run.outcome !== 'failed') return run
-  const film = new Film()
-  await playSimulated(scenario, run.file, film)
-  return { ...run, film: filmed(film, scenario) }
+function boundedClient(lab: VirtualLab): LabClient {
+  const client = labClient(lab)
+  const late = { ok: false, error: { code: 'timeout', message: `no answer within ${COMMAND_LIMIT_MS} ms` } } as const
+  return {
+    ...client,
+    call: async (command, request) =>
+      (await withTimeout(lab.time, client.call(command, request), COMMAND_LIMIT_MS)) ?? late
+  }
 }
 
 const filmed = ({ frames }: Film, { settings }: Scenario): RunReport['film'] => ({

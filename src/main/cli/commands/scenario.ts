@@ -13,7 +13,7 @@ import { writeNamed } from '../../util/write-whole'
 import { threadedHost } from '../../host/thread/worker-host'
 import { readScenario } from '../../scenario/read'
 import { htmlOf, junitOf, type RunReport, textOf } from '../../scenario/report'
-import { playOnLab, playSimulated, withFilm } from './scenario-run'
+import { playOnLab, playSimulated } from './scenario-run'
 import { shrunk } from './scenario-shrink'
 import { EXIT } from '../../startup/exit-codes'
 import { untilStopRequested } from '../stop'
@@ -66,12 +66,13 @@ async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<
   return failed > 0 ? EXIT.failed : isReported ? EXIT.done : EXIT.badInput
 }
 
-/** Runs the scenarios in the simulator. It never yields to a signal handler, so Ctrl+C simply ends the process. */
+/** Runs the scenarios on virtual time. Ctrl+C simply ends the process. */
 async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promise<RunReport[]> {
   const runs: RunReport[] = []
   for (const { file, scenario } of scenarios) {
     const run = await shrunk(await playSimulated(scenario, basename(file)), scenario)
-    runs.push(hasFilm ? await withFilm(run, scenario) : run)
+    // The films of many seeds would fill the memory.
+    runs.push(hasFilm ? run : { ...run, film: undefined })
     printRun(run)
   }
   return runs

@@ -18,9 +18,7 @@ afterEach(async () => {
 })
 
 describe.each(FILES)('%s', (file) => {
-  const { steps } = readScenario(textOf(file))
-  // The simulator's clock cannot be set.
-  test.skipIf(steps.some(({ clock }) => clock !== undefined))('passes in the simulator, with three seeds', async () => {
+  test('passes in the simulator, with three seeds', async () => {
     const scenario = readScenario(textOf(file))
     for (const seed of [1, 2, 3]) {
       const { failures } = await playSimulated({ ...scenario, seed }, file)

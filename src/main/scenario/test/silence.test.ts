@@ -38,11 +38,6 @@ test.each([{ writes: 'kept' }, { writesLost: { atMost: 0 } }, { p99Ms: 1 }])(
   }
 )
 
-test('a condition that the simulator cannot decide fails there', async () => {
-  const steps = [{ expect: { holds: { not: { lostKeys: 1 } } } }]
-  expect(await failuresOf(steps)).toEqual(['step 1: condition not known in the simulator: lostKeys'])
-})
-
 test('an expectation without keys or nodes is rejected', () => {
   const text = JSON.stringify({ name: 'x', nodes: 4, steps: [{ expect: { value: {}, state: {} } }] })
   expect(() => readScenario(text)).toThrow('nothing is expected')

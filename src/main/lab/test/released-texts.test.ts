@@ -1,0 +1,47 @@
+/** The scenario and lesson files of each release still play, unedited. A file that two releases share is stored once. */
+import { readdirSync, readFileSync } from 'node:fs'
+import { expect, onTestFinished, test } from 'vitest'
+import { lessonSchema, type Question } from '../../../shared/formats/lesson'
+import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-run'
+import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
+import { playSimulated } from '../../cli/commands/scenario-run'
+import { readScenario } from '../../scenario/read'
+import { readBySchema } from '../../util/commented-json'
+import { VirtualLab } from '../virtual-lab'
+import { send } from './testing'
+
+const RELEASED = new URL('released/', import.meta.url)
+const textOf = (file: string): string => readFileSync(new URL(file, RELEASED), 'utf8')
+
+const filesOf = (kind: string): string[] =>
+  readdirSync(RELEASED)
+    .filter((folder) => folder.startsWith(`${kind}-`))
+    .flatMap((folder) => readdirSync(new URL(folder, RELEASED)).map((file) => `${folder}/${file}`))
+
+test.each(filesOf('scenarios'))('%s passes', async (file) => {
+  const { outcome, failures } = await playSimulated(readScenario(textOf(file)), file)
+  expect({ outcome, failures }).toEqual({ outcome: 'passed', failures: [] })
+})
+
+const GUESSES: Record<Question['kind'], Guess> = {
+  place: { kind: 'place', id: '0'.repeat(40) },
+  node: { kind: 'node', id: '0'.repeat(40) },
+  number: { kind: 'number', value: 1 },
+  keys: { kind: 'keys', keys: [] },
+  choice: { kind: 'choice', option: 0 }
+}
+
+test.each(filesOf('lessons'))('%s runs to its end, and each question has an answer', async (file) => {
+  const lesson = readBySchema(lessonSchema, textOf(file))
+  const lab = new VirtualLab()
+  onTestFinished(() => lab.close())
+  const io: LessonIo = { call: (command, request) => send(lab, command, request), sleep: (ms) => lab.time.pass(ms) }
+  await startLessonRing(io, lesson)
+  const course = newCourse()
+  for (const { title, before, ask, act, after = [] } of lesson.frames) {
+    await runActs(io, before, course)
+    const measured = await runActs(io, act, course)
+    if (ask !== undefined) expect((await judge(io, ask, GUESSES[ask.kind], measured)).truth, title).not.toBe('')
+    for (const text of [after].flat()) expect(filledIn(text, measured), title).not.toMatch(/\{[a-z]+\}/)
+  }
+})
