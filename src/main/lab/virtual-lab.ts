@@ -20,7 +20,10 @@ export interface VirtualLabOptions extends MemoryLabOptions {
 
 /** Parsing and forks take no virtual time. */
 function outside(time: VirtualTime, reader = inlineReader): TextReader {
-  return { read: (kind, request, watch) => time.outside(reader.read(kind, request, watch)), close: () => reader.close() }
+  return {
+    read: (kind, request, watch) => time.outside(reader.read(kind, request, watch)),
+    close: () => reader.close()
+  }
 }
 
 /** Time advances while a command is in progress, and while a caller waits on `time`. Otherwise it stands still. */
@@ -31,7 +34,13 @@ export class VirtualLab extends Lab {
   constructor(options: VirtualLabOptions = {}) {
     const time = new VirtualTime()
     const platform = virtualPlatform(time, options.seed ?? 1)
-    super(labOptionsOn(platform, { ...options, reader: outside(time, options.reader), forker: outside(time, options.forker) }))
+    super(
+      labOptionsOn(platform, {
+        ...options,
+        reader: outside(time, options.reader),
+        forker: outside(time, options.forker)
+      })
+    )
     this.time = time
     this.platform = platform
   }

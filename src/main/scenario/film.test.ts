@@ -13,7 +13,7 @@ test('a failed run has a film up to its failure, and the page shows it', async (
   expect(states[0]).toBe('running running running')
   expect(states.at(-1)).toBe('running crashed running')
   // The last frame is taken when the expectation times out, not when the ring last changed.
-  expect(frames.at(-1)).toMatchObject({ step: 2, condition: 'ring healing · 2 live' })
+  expect(frames.at(-1)).toMatchObject({ step: 2, condition: 'ring ideal · 2 live' })
   expect(frames.at(-1)!.atMs).toBeGreaterThanOrEqual(500)
   const page = htmlOf([run])
   expect(page.match(/failed here/g)).toHaveLength(1)

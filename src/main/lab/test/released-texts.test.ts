@@ -2,8 +2,15 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { lessonSchema, type Question } from '../../../shared/formats/lesson'
-import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-run'
-import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
+import {
+  filledIn,
+  type Guess,
+  judge,
+  type LessonIo,
+  newCourse,
+  runActs,
+  startLessonRing
+} from '../../../shared/formats/lesson-run'
 import { playSimulated } from '../../cli/commands/scenario-run'
 import { readScenario } from '../../scenario/read'
 import { readBySchema } from '../../util/commented-json'

@@ -6,15 +6,47 @@ import { playOnLab, playSimulated } from '../../cli/commands/scenario-run'
 import type { Lab } from '../lab'
 import { labClient } from '../lab-client'
 import { inlineLab } from './testing'
+import type { RunReport } from '../../scenario/report'
 
 const FOLDER = new URL('../../../../resources/scenarios/', import.meta.url)
 const FILES = readdirSync(FOLDER).filter((file) => file.endsWith('.jsonc'))
 const textOf = (file: string): string => readFileSync(new URL(file, FOLDER), 'utf8')
 
+const HOLD_ALL = { kind: 'hold', from: null, to: null, freeze: true }
+
 let lab: Lab | null = null
 afterEach(async () => {
   await lab?.close()
   lab = null
+})
+
+const simulated = async (fields: object): Promise<RunReport> =>
+  playSimulated(readScenario(JSON.stringify({ name: 'x', nodes: 5, keys: { apple: 'red' }, ...fields })), 'x')
+
+test('a simulated ring heals within a second of a crash, and counts the lost key', async () => {
+  const expected = { ring: 'ideal', live: 4, holds: { lostKeys: 1 }, withinMs: 1000 }
+  expect((await simulated({ steps: [{ crash: 'owner:apple', expect: expected }] })).failures).toEqual([])
+})
+
+test('a simulated run follows the maintenance period and the RPC timeout of its file', async () => {
+  const tookMs = async (settings: object, steps: object[]): Promise<number> => {
+    const run = await simulated({ settings, steps })
+    expect(run.failures).toEqual([])
+    return run.tookMs
+  }
+  const rounds = [{ after: 10_000 }, { stabilize: Array(10).fill('n0') }]
+  const roundsMs = async (stabilizeIntervalMs: number) => (await tookMs({ stabilizeIntervalMs }, rounds)) - 10_000
+  expect(await roundsMs(4000)).toBeGreaterThan(3 * (await roundsMs(500)))
+  const hang = [{ hang: 'n1', expect: { ring: 'ideal', live: 4, withinMs: 60_000 } }]
+  expect(await tookMs({ rpcTimeoutMs: 5000 }, hang)).toBeGreaterThan(await tookMs({ rpcTimeoutMs: 200 }, hang))
+})
+
+test('a simulated command that can never finish fails its step', async () => {
+  const { failures } = await simulated({
+    steps: [{ faults: [HOLD_ALL] }, { put: { pear: 'green' } }],
+    settings: { replicas: 3 }
+  })
+  expect(failures).toEqual(['step 2: key.put: no answer within 120000 ms'])
 })
 
 describe.each(FILES)('%s', (file) => {
