@@ -10,8 +10,11 @@ import { Lab } from './lab'
 import { labOptionsOn, type MemoryLabOptions } from './memory-lab'
 import { inlineReader, type TextReader } from './import/reader'
 
-/** The time that a command takes at least. A client that is refused at once would otherwise never let time advance. */
-const COMMAND_MS = 0.05
+/**
+ * The time that a command takes at least. A client that is refused at once would otherwise never let time advance. It
+ * exceeds a message's delay, so that the next command finds the connections of a crashed node broken, as on loopback.
+ */
+const COMMAND_MS = 0.5
 
 export interface VirtualLabOptions extends MemoryLabOptions {
   /** Default: 1. */

@@ -2,15 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { lessonSchema, type Question } from '../../../shared/formats/lesson'
-import {
-  filledIn,
-  type Guess,
-  judge,
-  type LessonIo,
-  newCourse,
-  runActs,
-  startLessonRing
-} from '../../../shared/formats/lesson-run'
+import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-answers'
+import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
 import { playSimulated } from '../../cli/commands/scenario-run'
 import { readScenario } from '../../scenario/read'
 import { readBySchema } from '../../util/commented-json'
@@ -28,6 +21,12 @@ const filesOf = (kind: string): string[] =>
 test.each(filesOf('scenarios'))('%s passes', async (file) => {
   const { outcome, failures } = await playSimulated(readScenario(textOf(file)), file)
   expect({ outcome, failures }).toEqual({ outcome: 'passed', failures: [] })
+})
+
+// Its last step writes right after two crashes, so it depends on how soon the other nodes notice them.
+test.each([2, 5, 8])('the first split-brain-all.jsonc passes with seed %i too', async (seed) => {
+  const scenario = readScenario(textOf('scenarios-b89f95e/split-brain-all.jsonc'))
+  expect((await playSimulated({ ...scenario, seed }, 'split-brain-all.jsonc')).failures).toEqual([])
 })
 
 const GUESSES: Record<Question['kind'], Guess> = {

@@ -169,7 +169,9 @@ class Connection {
     end: () => this.#toAcceptor((listener) => listener.finished()),
     abort: () => {
       this.#dialler = null
-      this.#forward(() => this.drop(CANCELLED))
+      this.#forward(() => {
+        if (this.#closeAcceptor()) this.#acceptor?.closed(CANCELLED)
+      })
     }
   }
 
@@ -208,12 +210,17 @@ class Connection {
 
   /** Closes the accepting end. The dialler gets `end` after the messages in flight. */
   drop(end: PipeEnd): void {
-    if (this.#server === null) return
-    this.#server.connections.delete(this)
-    this.#server = null
+    if (!this.#closeAcceptor()) return
     this.#closeDialler(end)
     const acceptor = this.#acceptor
     if (acceptor !== null) this.#forward(() => acceptor.closed(CANCELLED))
+  }
+
+  /** Returns whether the accepting end was open. */
+  #closeAcceptor(): boolean {
+    const wasOpen = this.#server?.connections.delete(this) === true
+    this.#server = null
+    return wasOpen
   }
 
   #closeDialler(end: PipeEnd): void {
