@@ -56,3 +56,10 @@ test('a lookup is repeated with Kademlia, and rewinding shows the earlier compar
   await win.page.keyboard.press('Escape')
   await expect(both).toHaveCount(0)
 })
+
+test('the panel compares the key that was typed', async ({ win }) => {
+  await win.chooseFromMenu('View', 'Kademlia')
+  await win.page.getByRole('textbox', { name: 'Key', exact: true }).fill('not-stored')
+  await win.button('Compare not-stored').click()
+  await expect(win.inspector.getByRole('heading', { name: 'not-stored' })).toBeVisible()
+})

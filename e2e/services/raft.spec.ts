@@ -38,6 +38,31 @@ test('five nodes replicate one log, and elect another leader when theirs crashes
   expect(RING_8.ids).toContain(follower?.id)
 })
 
+test('messages are labelled, and the window asks before the group loses its majority', async ({ win, lab }, info) => {
+  const [a = '', b = '', c = ''] = RING_8.ids
+  await win.chooseFromMenu('View', 'Raft group')
+  await lab.call('node.order', { node: a, order: { raft: { do: 'form', nodes: [b, c] } } })
+  await lab.call('clock.set', { paused: true })
+  await lab.call('node.crash', { node: c })
+  await expect(win.inspector).toContainText('1 member down')
+  await expect(async () => {
+    await lab.call('node.order', { node: a, order: { raft: { do: 'set', name: 'config/x', value: '1' } } })
+    await expect(win.page.getByTestId('ring-flights')).toContainText(/AppendEntries \d/, { timeout: 1_500 })
+  }).toPass()
+
+  await win.inspector
+    .getByRole('region', { name: 'Members' })
+    .getByRole('button', { name: short(b) })
+    .click()
+  await win.button(`Remove ${short(b)}`).click()
+  const dialog = win.page.getByRole('alertdialog')
+  await expect(dialog).toContainText('has 1 of 2 voters up, but a majority is 2')
+  await win.page.screenshot({ path: info.outputPath('remove.png') })
+  await dialog.getByRole('button', { name: 'Cancel' }).click()
+  await win.page.keyboard.press('v')
+  await expect(dialog).toContainText('has 1 of 3 voters up, but a majority is 2')
+})
+
 test('the others count down when their leader is cut off', async ({ win, lab }) => {
   await win.chooseFromMenu('View', 'Raft group')
   await win.button('Form a Raft group of 5').click()

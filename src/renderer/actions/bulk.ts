@@ -2,6 +2,7 @@
 import type { Responses } from '../../shared/api/contract'
 import { nodeLabel, type Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
+import { majorityWarning } from '../../shared/services/raft-members'
 import { plural } from '../../shared/util/words'
 import { canDo, consequences, MANY_VERBS, type ManyAct } from '../text/bulk'
 import { sendRequest } from '../state/session'
@@ -21,10 +22,12 @@ export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Pr
   const { nodes, settings } = windowStore.get().live
   const verb = `${MANY_VERBS[act]} ${plural(ids.length, 'node')}`
   const others = chosen.length - eligible.length
+  const warning = act === 'leave' ? majorityWarning(nodes, 'leave', ids) : null
   confirmFirst({
     title: `${verb}?`,
     text: [
       ...consequences({ act, nodes, chosen: eligible, onlyCopies, listLength: settings.successors }),
+      ...(warning === null ? [] : [warning]),
       ...(others === 0 ? [] : [`This does not apply to ${plural(others, 'other chosen node')}.`])
     ].join(' '),
     verb,

@@ -4,6 +4,7 @@ import { withShortIds } from '../../shared/caption'
 import type { CommandName, Failure, Request, Responses } from '../../shared/api/contract'
 import { nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES } from '../../shared/model'
+import { majorityWarning } from '../../shared/services/raft-members'
 import { plural } from '../../shared/util/words'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
@@ -66,10 +67,13 @@ export async function crashNode(id: Id): Promise<void> {
   await crash(id, false)
 }
 
-/** Makes a node hand off its keys and leave. Asks for confirmation if it is the last one. */
+/** Makes a node hand off its keys and leave. Asks first if it is the last one, or a Raft group needs it. */
 export async function leaveNode(id: Id): Promise<void> {
   if (isLastLive(id)) return confirmLastNode(id, 'Leave', () => void leave(id, true))
-  await leave(id, false)
+  const text = majorityWarning(windowStore.get().live.nodes, 'leave', [id])
+  if (text === null) return leave(id, false)
+  const title = `Let ${nodeLabel(id)} leave and lose the majority?`
+  confirmFirst({ title, text, verb: 'Leave', run: () => void leave(id, false) })
 }
 
 function confirmLastNode(id: Id, verb: string, run: () => void): void {

@@ -2,6 +2,7 @@ import { Clock, RefreshCw } from 'lucide-react'
 import type { CSSProperties } from 'react'
 import { type Id, nodeLabel } from '../../shared/ids'
 import { MAX_AGREEING } from '../../shared/limits'
+import { WithTerms } from '../controls/term'
 import { ServiceHead } from '../inspector/service-head'
 import { ScrollRegion } from '../inspector/scroll-region'
 import { setFaults } from '../actions/fault'
@@ -50,8 +51,7 @@ export function ClocksPanel() {
           <p className="section">
             <span className="strong">{clocksSummary(rows)}. </span>
             <span className="soft">
-              A key with a 60 s TTL expires at once if its owner’s clock is 90 s ahead. Once the clocks agree, it lasts
-              60 s.
+              <WithTerms text="A key with a 60 s TTL expires at once if its owner’s clock is 90 s ahead. Once the clocks agree, it lasts 60 s." />
             </span>
           </p>
         </ScrollRegion>

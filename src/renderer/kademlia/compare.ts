@@ -1,4 +1,5 @@
 /** Actions that look up the same key from the same node with both Chord and Kademlia. */
+import type { Id } from '../../shared/ids'
 import { LIVE_STATES, type LookupView } from '../../shared/model'
 import type { SearchView } from '../../shared/services/kademlia'
 import { contacts } from '../text/lookups'
@@ -15,14 +16,18 @@ export async function repeatWithKademlia(lookup: LookupView): Promise<void> {
   windowStore.update((state) => ({ ...state, shownLookup: lookup }))
 }
 
+/** Looks up a key with both protocols. */
+export async function compareKey(key: string, from: Id): Promise<void> {
+  const lookup = await requestOrToast('key.lookup', { key, from })
+  if (lookup !== null) await repeatWithKademlia(lookup)
+}
+
 /** Compares the next key in the list, or the first key if none was looked up yet. */
 export async function anotherKey({ key, origin }: Pick<LookupView, 'key' | 'origin'>): Promise<void> {
   const page = await keyPage({ limit: 1000 })
   const rows = page.ok ? page.value.rows : []
   const next = rows[(rows.findIndex((row) => row.key === key) + 1) % rows.length]
-  if (next === undefined) return
-  const lookup = await requestOrToast('key.lookup', { key: next.key, from: origin })
-  if (lookup !== null) await repeatWithKademlia(lookup)
+  if (next !== undefined) await compareKey(next.key, origin)
 }
 
 /** Compares the same key from the next node on the ring. */

@@ -3,13 +3,14 @@ import type { ReactNode } from 'react'
 import { idLabel, nodeLabel } from '../../shared/ids'
 import { roundsOf } from '../../shared/services/kademlia'
 import { plural } from '../../shared/util/words'
+import { WithTerms } from '../controls/term'
 import { NodeLink } from '../inspector/node-link'
 import { ScrollRegion } from '../inspector/scroll-region'
 import { ServiceHead } from '../inspector/service-head'
-import { useLab, useReadOnlyReason } from '../state/lab'
+import { useLab, useReadOnlyReason, useWindow } from '../state/lab'
 import { millis } from '../text/format'
 import { contacts, lookupTitle } from '../text/lookups'
-import { anotherKey, anotherNode } from './compare'
+import { anotherKey, anotherNode, compareKey } from './compare'
 import type { Compared } from './compared'
 import { ManyKeys } from './many-keys'
 import { useCompared } from './use-compared'
@@ -98,7 +99,9 @@ function Why({ compared: { lookup, search } }: { compared: Compared }) {
     <section className="section" aria-label="Why it ends there">
       <h3 className="row-head strong">{isSame ? 'Both end at the same node' : 'Why they end at different nodes'}</h3>
       <p>
-        {`The key lies at ${target}${between}. Chord takes the next node clockwise. Kademlia takes the smallest XOR distance, and stops when the ${search.nearest.length === 1 ? 'nearest has' : `${search.nearest.length} nearest have`} answered:`}
+        <WithTerms
+          text={`The key lies at ${target}${between}. Chord takes the next node clockwise. Kademlia takes the smallest XOR distance, and stops when the ${search.nearest.length === 1 ? 'nearest has' : `${search.nearest.length} nearest have`} answered:`}
+        />
       </p>
       <ol className="distances">
         {search.nearest.map(({ node, distance }) => (
@@ -116,20 +119,35 @@ function Why({ compared: { lookup, search } }: { compared: Compared }) {
 function Actions({ compared }: { compared: Compared | null }) {
   const readOnly = useReadOnlyReason()
   const keys = useLab((lab) => lab.keys)
-  const first = useLab((lab) => lab.nodes[0]?.id)
+  const first = useLab((lab) => lab.nodes.find(({ state }) => state === 'running')?.id)
+  const typed = useWindow(({ request }) => request.key)
   const start = compared?.lookup ?? (first === undefined ? null : { key: null, origin: first })
-  const noKey = start === null ? 'There are no nodes' : keys === 0 ? 'There are no keys' : null
+  const noNode = start === null ? 'There are no nodes' : null
+  const noKey = noNode ?? (keys === 0 ? 'There are no keys: type one above the ring' : null)
   return (
-    <div className="node-actions" role="group" aria-label="Compare">
-      <button
-        type="button"
-        className="button"
-        disabled={readOnly !== null || noKey !== null}
-        title={readOnly ?? noKey ?? 'Looks up the next key with both protocols'}
-        onClick={() => start !== null && void anotherKey(start)}
-      >
-        {compared === null ? 'Compare a key' : 'Another key'}
-      </button>
+    <div className="node-actions many" role="group" aria-label="Compare">
+      {typed === '' || typed === start?.key ? null : (
+        <button
+          type="button"
+          className="button compare-typed"
+          disabled={readOnly !== null || noNode !== null}
+          title={readOnly ?? noNode ?? 'Looks up the typed key with both protocols'}
+          onClick={() => start !== null && void compareKey(typed, start.origin)}
+        >
+          <span className="cut">{`Compare ${typed}`}</span>
+        </button>
+      )}
+      {compared === null && typed !== '' ? null : (
+        <button
+          type="button"
+          className="button"
+          disabled={readOnly !== null || noKey !== null}
+          title={readOnly ?? noKey ?? 'Looks up the next key with both protocols'}
+          onClick={() => start !== null && void anotherKey(start)}
+        >
+          {compared === null ? 'Compare a key' : 'Another key'}
+        </button>
+      )}
       {compared === null ? null : (
         <button
           type="button"

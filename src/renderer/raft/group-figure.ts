@@ -35,10 +35,10 @@ export interface GroupFigure {
   readonly indexes: readonly number[]
 }
 
-/** The ring's Raft group, or null. Among several, one with a leader and the highest term is preferred. */
-export function groupFigure(nodes: readonly NodeView[]): GroupFigure | null {
-  const up = nodes.filter(({ state }) => LIVE_STATES.includes(state))
-  const newest = (firstMember(up) ?? firstMember(nodes))?.raft
+/** The Raft group that the nodes `among` belong to, or null. */
+export function groupFigure(nodes: readonly NodeView[], among = nodes): GroupFigure | null {
+  const up = among.filter(({ state }) => LIVE_STATES.includes(state))
+  const newest = (firstMember(up) ?? firstMember(among))?.raft
   if (newest === undefined) return null
   const members = newest.members.map(({ id, isLearner }): GroupMember => {
     const node = nodes.find((one) => one.id === id)

@@ -3,6 +3,7 @@ import type { PlacedRing } from '../ring/figure/ring-model'
 import { alongChord, arrowChord, chordBetween, trimmedChord } from '../ring/geometry/chords'
 import { px } from '../ring/geometry/polar'
 import { useLab } from '../state/lab'
+import { FlightLayer } from './flight-layer'
 import { votesSummary } from './group-figure'
 import { useGroup } from './use-group'
 
@@ -12,7 +13,7 @@ const WAIT_MS = 1100
 
 /** Draws the Raft members, the leader, the votes, and the election timers of followers that cannot reach the leader. */
 export function GroupLayer({ ring }: { ring: PlacedRing }) {
-  const group = useGroup()
+  const { group } = useGroup()
   const { paused, rate } = useLab((lab) => lab.clock)
   const sides = useLab((lab) => lab.health.sides)
   if (group === null) return null
@@ -70,6 +71,7 @@ export function GroupLayer({ ring }: { ring: PlacedRing }) {
       <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
         {votesSummary(group)}
       </text>
+      <FlightLayer ring={ring} members={members.map(({ id }) => id)} />
     </g>
   )
 }

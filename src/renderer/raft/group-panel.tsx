@@ -4,18 +4,21 @@ import { nodeLabel } from '../../shared/ids'
 import { MAX_GROUP, MIN_GROUP } from '../../shared/limits'
 import { LIVE_STATES } from '../../shared/model'
 import { promiseOf } from '../../shared/services/raft'
+import { machinesOf } from '../../shared/services/raft-members'
+import { Select } from '../controls/select'
+import { WithTerms } from '../controls/term'
 import { NodeGlyph } from '../glyphs/node-glyph'
 import { ScrollRegion } from '../inspector/scroll-region'
 import { ServiceHead } from '../inspector/service-head'
 import { chosenNodes } from '../actions/multi-select'
 import { crashNode } from '../actions/lab'
 import { shallowEqual, useLab, useReadOnlyReason, useSelection, useWindow } from '../state/lab'
-import { sendToAll } from '../actions/service'
+import { removeMember, sendToAll } from '../actions/service'
 import { selectNode } from '../actions/window'
 import { CommandForm } from './command-form'
 import { behindWords, type GroupFigure, groupSummary, memberWords } from './group-figure'
 import { LogTable } from './log-table'
-import { useGroup } from './use-group'
+import { showGroup, useGroup } from './use-group'
 import './raft.css'
 
 /** The size of a new group if the user has not chosen any nodes. */
@@ -23,23 +26,42 @@ const DEFAULT_SIZE = 5
 
 /** The panel of the Raft group: actions, logs and members. */
 export function GroupPanel() {
-  const group = useGroup()
+  const { group, name, all } = useGroup()
+  const nodes = useLab((lab) => lab.nodes)
+  const voters = all.find((one) => one.name === name)?.voters ?? []
   const size = group?.members.length ?? 0
   return (
     <>
       <ServiceHead
         glyph={<CircleDot size={16} strokeWidth={1.75} />}
         title={group === null ? 'Raft group' : `Raft group of ${size}`}
-        summary={group === null ? 'Nodes that replicate one log and elect a leader.' : promiseOf(size)}
+        summary={
+          group === null ? 'Nodes that replicate one log and elect a leader.' : promiseOf(machinesOf(nodes, voters))
+        }
       />
       <div className="inspector-body">
+        {all.length < 2 ? null : (
+          <div className="node-actions">
+            <Select
+              label="Raft group"
+              value={name}
+              options={all.map((one) => ({
+                value: one.name,
+                label: `Group of ${one.voters.map(nodeLabel).join(', ')}`
+              }))}
+              onChange={showGroup}
+            />
+          </div>
+        )}
         {group === null ? <Form /> : <Actions group={group} />}
         {group === null ? null : (
           <ScrollRegion label="Raft group">
             <LogTable group={group} />
             <section className="section group-members" aria-label="Members">
               <h3 className="padded">Members</h3>
-              <p className="padded soft">{groupSummary(group)}</p>
+              <p className="padded soft">
+                <WithTerms text={groupSummary(group)} />
+              </p>
               {group.members.map((member) => (
                 <button key={member.id} type="button" className="link" onClick={() => selectNode(member.id)}>
                   <span className="mono">{nodeLabel(member.id)}</span>
@@ -63,7 +85,12 @@ function Form() {
   const chosen = useWindow(chosenNodes, shallowEqual)
   const nodes = useLab((lab) => lab.nodes)
   const live = (chosen.length > 0 ? chosen : nodes).filter(({ state }) => LIVE_STATES.includes(state))
-  const some = chosen.length > 0 ? live : live.filter((_, i) => (i * DEFAULT_SIZE) % live.length < DEFAULT_SIZE)
+  // Members on one machine would fail together.
+  const apart = live.filter(
+    ({ machine }, i) => machine === undefined || live.findIndex((one) => one.machine === machine) === i
+  )
+  const pool = apart.length >= MIN_GROUP ? apart : live
+  const some = chosen.length > 0 ? live : pool.filter((_, i) => (i * DEFAULT_SIZE) % pool.length < DEFAULT_SIZE)
   const ids = some.map(({ id }) => id)
   const isFit = ids.length >= MIN_GROUP && ids.length <= MAX_GROUP
   const why = readOnly ?? (isFit ? null : `A Raft group has ${MIN_GROUP} to ${MAX_GROUP} members`)
@@ -84,7 +111,7 @@ function Form() {
       <p className="section soft">
         {chosen.length > 0
           ? isFit
-            ? promiseOf(ids.length)
+            ? promiseOf(machinesOf(nodes, ids))
             : why
           : `Choose ${MIN_GROUP} to ${MAX_GROUP} nodes on the ring, or use these ${ids.length}: ${ids.map(nodeLabel).join(', ')}.`}
       </p>
@@ -142,7 +169,9 @@ function Actions({ group }: { group: GroupFigure }) {
             disabled={readOnly !== null}
             title={readOnly ?? 'Membership changes one node at a time'}
             onClick={() =>
-              void sendToAll([contact], { raft: { do: member === undefined ? 'add' : 'remove', nodes: [selected] } })
+              member === undefined
+                ? void sendToAll([contact], { raft: { do: 'add', nodes: [selected] } })
+                : removeMember(contact, selected)
             }
           >
             {`${member === undefined ? 'Add' : 'Remove'} ${nodeLabel(selected)}`}

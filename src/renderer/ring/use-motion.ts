@@ -1,4 +1,5 @@
 import { type RefObject, useEffect, useRef, useState } from 'react'
+import { useIsRaftView } from '../raft/use-raft-view'
 import { subscribeTraffic } from '../state/traffic'
 import type { PlacedRing } from './figure/ring-model'
 import type { Palette } from './figure/standalone'
@@ -17,7 +18,8 @@ export function useMotion(
   const driver = useRef<MotionDriver>(null)
   driver.current ??= new MotionDriver(board)
   const { current } = driver
-  const { ring, palette, still } = scene
+  const { ring, palette } = scene
+  const still = useIsRaftView() || scene.still
   const [meter, setMeter] = useState<Meter | null>(null)
   const ratio = usePixelRatio()
 

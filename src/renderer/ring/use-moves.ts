@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { idSpace, turnOf } from '../../shared/ids'
 import type { TransferView } from '../../shared/model'
+import { useIsRaftView } from '../raft/use-raft-view'
 import { isPast as isPastShown, shallowEqual, useLab, useWindow } from '../state/lab'
 import type { MovingArc } from './figure/ring-model'
 import { type Move, MoveBoard } from './motion/move-board'
@@ -10,6 +11,7 @@ export interface ShownMoves {
   arcs: readonly MovingArc[]
 }
 
+const NO_TRANSFERS: readonly TransferView[] = []
 const NO_ARCS: readonly MovingArc[] = []
 
 /** How often to poll once all keys have landed, ms. */
@@ -17,7 +19,8 @@ const RESTING_MS = 100
 
 /** The moves on the stage, and their arcs for the picture. */
 export function useMoves(still: boolean): ShownMoves {
-  const transfers = useLab((lab) => lab.transfers)
+  const isRaft = useIsRaftView()
+  const transfers = useLab((lab) => (isRaft ? NO_TRANSFERS : lab.transfers))
   const bits = useLab((lab) => lab.settings.bits)
   const startedAt = useLab((lab) => lab.startedAt)
   const board = useRef<MoveBoard>(null)
@@ -27,7 +30,7 @@ export function useMoves(still: boolean): ShownMoves {
 
   const isPast = useWindow(isPastShown)
   // Do not replay the moves of another ring or another moment.
-  useEffect(() => () => current.clear(), [startedAt, isPast, current])
+  useEffect(() => () => current.clear(), [startedAt, isPast, isRaft, current])
   useEffect(() => {
     current.take(transfers, performance.now())
     let frame = 0

@@ -2,6 +2,7 @@
 import { useEffect, useMemo, useRef, useState } from 'react'
 import type { BehindView, LookupView, NodeView, SideView } from '../../shared/model'
 import type { Id } from '../../shared/ids'
+import { useIsRaftView } from '../raft/use-raft-view'
 import { viewOf } from '../state/key-view'
 import { isPast, labNowMs, useLab, usePreference, useSelection, useShownLookup, useWindow } from '../state/lab'
 import { hasEnded, isOnRing, membersOf } from '../state/members'
@@ -46,7 +47,10 @@ export function useRingData(): RingData {
   }, [all])
   const atMs = useFailureClock(all)
   const nodes = useStillThere(all, atMs)
-  const behind = useMemo(() => behindById(behindList), [behindList])
+  const isRaft = useIsRaftView()
+  const behind = useMemo(() => behindById(isRaft ? [] : behindList), [behindList, isRaft])
+  const heir = useHeir(atMs)
+  const layers = usePreference('layers')
   const selection = useSelection()
   return {
     loaded,
@@ -59,9 +63,9 @@ export function useRingData(): RingData {
     holders: useHolders(views),
     hovered: useWindow((state) => state.hovered),
     lookup: useRoute(),
-    heir: useHeir(atMs),
+    heir: isRaft ? null : heir,
     sides: useLab((lab) => lab.health.sides ?? NO_SIDES),
-    layers: usePreference('layers'),
+    layers: isRaft ? NO_LAYERS : layers,
     labels: usePreference('labels'),
     spacing: usePreference('spacing'),
     atMs
@@ -83,6 +87,16 @@ function useHeir(atMs: number): Heir | null {
   return useMemo(() => (id === null ? null : { id, of }), [id, of])
 }
 
+const NO_LAYERS: Layers = {
+  fingers: false,
+  successors: false,
+  predecessors: false,
+  keys: false,
+  traffic: false,
+  maintenance: false,
+  arcs: false,
+  copies: false
+}
 const HEIR_SHOWN_MS = 15_000
 const NO_SIDES: readonly SideView[] = []
 /** Omits the nodes that ended a while ago. */

@@ -3,6 +3,7 @@ import { useEffect, useMemo } from 'react'
 import { type Caption, captionOf } from '../../shared/caption'
 import type { Recorded } from '../../shared/events'
 import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from '../../shared/narrative'
+import { useIsRaftView } from '../raft/use-raft-view'
 import { pacer } from './user-activity'
 import { shownLab, useWindow, windowStore } from './lab'
 import { createStore, useStore } from './store'
@@ -31,9 +32,12 @@ export function useNarratives(): void {
 
 /** The newest narrative and its caption; null if nothing has happened yet. */
 export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
-  const narrative = useStore(store, ({ narratives: { all }, cleared }) =>
-    all.at(-1) === cleared ? undefined : all.at(-1)
-  )
+  const isRaft = useIsRaftView()
+  const narrative = useStore(store, ({ narratives: { all }, cleared }) => {
+    // The other kinds describe Chord's repair.
+    const newest = all.findLast((one) => !isRaft || one === cleared || one.kind === 'service' || one.kind === 'request')
+    return newest === cleared ? undefined : newest
+  })
   return useMemo(() => (narrative === undefined ? null : { narrative, caption: captionOf(narrative) }), [narrative])
 }
 

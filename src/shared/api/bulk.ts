@@ -25,7 +25,9 @@ export const bulkResponses = {
     keysLost: count,
     keysHandedOver: count,
     /** Clearing these faults undoes the act. */
-    faults: z.array(z.string())
+    faults: z.array(z.string()),
+    /** Present if a leave cost a Raft group its majority. */
+    warning: z.string().optional()
   }),
   /** `keys` would be lost or unreachable; `last`: no live node would remain; `sentence` summarizes both. */
   'node.stake': z.strictObject({ keys: count, last: z.boolean(), sentence: z.string() })

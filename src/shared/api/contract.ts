@@ -264,7 +264,13 @@ export const responses = {
   'node.addMany': manyNodes,
   'node.crash': z.strictObject({ node: nodeView, keysLost: count }),
   /** With `unfinished`, the node did not leave and still serves its range. */
-  'node.leave': z.strictObject({ node: nodeView, keysHandedOver: count, unfinished: unfinishedLeave.optional() }),
+  /** `warning`: without the node, a Raft group has no majority. */
+  'node.leave': z.strictObject({
+    node: nodeView,
+    keysHandedOver: count,
+    unfinished: unfinishedLeave.optional(),
+    warning: z.string().optional()
+  }),
   'node.restart': oneNode,
   'node.hang': oneNode,
   'node.resume': oneNode,

@@ -48,12 +48,14 @@ const search = z.strictObject({
 export type SearchView = z.output<typeof search>
 
 export const kademliaView = z.strictObject({
-  /** The last round of queries found nothing new. */
+  /** The last round of queries found nothing new, and every contact either answers or is stale. */
   settled: z.boolean(),
   /** Nodes in all buckets. */
   contacts: z.int(),
   /** Contacts by the length of the prefix that they share with the node, least recently seen first. */
   buckets: z.array(z.strictObject({ bits: z.int(), nodes: z.array(id) })),
+  /** The contacts that have missed five requests in a row. Each stays until there is a replacement. */
+  stale: z.array(id).optional(),
   /** The last search of this node. */
   search: search.nullable()
 })

@@ -7,16 +7,24 @@ import { describeRaftEvent, RAFT_STEP_EVENTS } from './raft-events'
 import type { ServiceWords } from './words'
 import { plural } from '../util/words'
 
-/** The longest lease of a `service/` entry: one day. */
+/** The longest time to live of an entry: one day. */
 export const MAX_TTL_MS = 24 * 3_600_000
 
 const NAME = /^(config|service)\/[\w.:/-]{0,119}$/
-const name = z.string().regex(NAME, 'a name begins with config/ or service/, such as config/colour')
+const name = z.string().regex(NAME, { error: ({ input }) => nameError(String(input)) })
 const settingName = name.refine((text) => !text.endsWith('/'), 'a name does not end in a slash')
 const nodes = z
   .array(nodeName)
   .min(1)
   .max(MAX_GROUP - 1)
+
+/** Why a text does not match NAME. */
+function nameError(text: string): string {
+  if (!/^(config|service)\//.test(text)) return 'a name begins with config/ or service/, such as config/colour'
+  const [other] = /[^\w.:/-]/u.exec(text) ?? []
+  if (other === undefined) return 'a name has at most 119 characters after config/ or service/'
+  return `a name has only ASCII letters, digits and _ . : / -, not ${JSON.stringify(other)}`
+}
 
 export const raftOrder = z.discriminatedUnion('do', [
   /** Forms a group of these nodes and the one that receives the command. */
@@ -26,8 +34,13 @@ export const raftOrder = z.discriminatedUnion('do', [
   z.strictObject({
     do: z.literal('set'),
     name: settingName,
-    value: z.string().refine((text) => new TextEncoder().encode(text).length <= MAX_SETTING_BYTES, 'too long'),
-    /** The entry expires after this time unless it is set again. For `service/` names only. */
+    value: z
+      .string()
+      .refine(
+        (text) => new TextEncoder().encode(text).length <= MAX_SETTING_BYTES,
+        `a value has at most ${MAX_SETTING_BYTES} bytes`
+      ),
+    /** The entry expires after this time unless it is set again. */
     ttlMs: z.int().min(1000).max(MAX_TTL_MS).optional()
   }),
   z.strictObject({ do: z.literal('delete'), name: settingName }),
@@ -47,6 +60,8 @@ export type RaftAnswer = {
   readonly found: readonly { readonly name: string; readonly value: string }[]
   /** A sentence for the user; may be empty. */
   readonly note: string
+  /** After a membership change, the members that have a vote. */
+  readonly voters?: readonly string[]
 }
 
 const id = z.string()
@@ -94,9 +109,18 @@ export const raftWords: ServiceWords = {
   describe: describeRaftEvent
 }
 
-/** Describes how many failures a group of this size survives, and the cost of an even size. */
-export function promiseOf(members: number): string {
-  const majority = majorityOf(members)
-  const survives = `A majority is ${majority} of ${members}, so the group survives ${plural(members - majority, 'failure')}`
-  return members % 2 === 0 ? `${survives}, as would ${members - 1} with a smaller majority.` : `${survives}.`
+/**
+ * Describes how many failures a group survives, and the cost of an even size. `machines` names the machine of each
+ * voter: voters on one machine fail together.
+ */
+export function promiseOf(machines: readonly string[]): string {
+  const voters = machines.length
+  const majority = majorityOf(voters)
+  const sizes = [...new Set(machines)].map((machine) => machines.filter((one) => one === machine).length)
+  let left = voters
+  const failures = sizes.sort((a, b) => b - a).filter((size) => (left -= size) >= majority).length
+  const survives = `the group survives ${plural(failures, 'failure')}`
+  const start = `A majority is ${majority} of ${voters}`
+  if (failures < voters - majority) return `${start}, but ${sizes[0]} members share a machine, so ${survives}.`
+  return `${start}, so ${survives}${voters % 2 === 0 ? `, as would ${voters - 1} with a smaller majority` : ''}.`
 }

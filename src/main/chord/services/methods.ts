@@ -14,6 +14,7 @@ export const SERVICE_OF = {
   raftVote: 'raft',
   raftAppend: 'raft',
   raftSnapshot: 'raft',
+  raftChunk: 'raft',
   raftInvite: 'raft',
   raftAsk: 'raft'
 } as const satisfies Record<ServiceMethod, ServiceName>

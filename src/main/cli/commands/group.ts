@@ -4,13 +4,19 @@ import { nodeLabel } from '../../../shared/ids'
 import type { Order } from '../../../shared/services'
 import { MAX_TTL_MS, type RaftAnswer, raftOrder, type RaftOrder } from '../../../shared/services/raft'
 import { describeIssue } from '../../../shared/api/contract'
-import { membersUp, firstMember } from '../../../shared/services/raft-members'
+import { currentGroups, type GroupState, groupsOf, inGroup, membersUp } from '../../../shared/services/raft-members'
 import { EXIT } from '../../startup/exit-codes'
-import { type CommandGroup, defineCommand, OptionError, valued } from '../../startup/options'
+import { type CommandGroup, defineCommand, OptionError, valued, type Values } from '../../startup/options'
 import { parseDuration } from '../address'
 import type { LabTarget } from '../target/lab-target'
 import { onLab, TARGET_OPTIONS, type TargetFlags } from '../target/open'
 import { oneLine, remark, printLine, printJson, table } from '../terminal'
+
+const GROUP_OPTIONS = {
+  ...TARGET_OPTIONS,
+  group: valued('NAME', 'the group, if there are several: its name from `group status`, or a prefix of it')
+}
+type GroupFlags = Values<typeof GROUP_OPTIONS>
 
 export const groupCommand: CommandGroup = {
   commands: {
@@ -21,20 +27,20 @@ export const groupCommand: CommandGroup = {
       run: form
     }),
     status: defineCommand({
-      description: "print each member's role, term and log position",
-      options: TARGET_OPTIONS,
+      description: "print each member's role, term and log position; exit code 1 without a leader",
+      options: GROUP_OPTIONS,
       run: status
     }),
     get: defineCommand({
       description: 'print a setting; exit code 1 if there is none',
       arguments: { '<NAME>': 'such as config/colour; a name that ends in a slash lists everything below it' },
-      options: TARGET_OPTIONS,
+      options: GROUP_OPTIONS,
       run: get
     }),
     set: defineCommand({
       description: 'store a setting, or register a service',
       arguments: { '<NAME>': 'such as config/colour or service/web', '<VALUE>': 'the value as text' },
-      options: { ...TARGET_OPTIONS, ttl: valued('TIME', 'expire it after this time unless set again, such as 30s') },
+      options: { ...GROUP_OPTIONS, ttl: valued('TIME', 'expire it after this time unless set again, such as 30s') },
       run: set
     })
   }
@@ -46,21 +52,38 @@ async function form(flags: TargetFlags, first: string, ...nodes: string[]): Prom
   return printAnswer(answer, flags, () => printLine(answer.note))
 }
 
-async function status(flags: TargetFlags): Promise<number> {
-  const members = await onLab(flags, membersOf)
+async function status(flags: GroupFlags): Promise<number> {
+  const nodes = await onLab(flags, nodesOf)
+  const groups = selected(nodes, flags)
+  // Without --group, the members that a defunct group left behind are listed too.
+  const listed = flags.group === undefined ? groupsOf(nodes) : groups
+  const members = listed.flatMap(({ name }) => membersUp(inGroup(nodes, name)))
   if (flags.json === true) printJson(members.map(({ id, services }) => ({ node: id, ...services?.raft })))
-  else if (members.length === 0) remark('no node is in a Raft group')
-  else {
+  else if (members.length > 0) {
     const rows = members.map(({ id, services }) => {
-      const { role, term, commit, last } = services!.raft!
-      return [nodeLabel(id), role, term, commit, last]
+      const { role, term, commit, last, group } = services!.raft!
+      return [nodeLabel(id), role, term, commit, last, group]
     })
-    process.stdout.write(table(['node', 'role', 'term', 'committed', 'last entry'], rows))
+    process.stdout.write(table(['node', 'role', 'term', 'committed', 'last entry', 'group'], rows))
   }
-  return members.length === 0 ? EXIT.failed : EXIT.done
+  if (groups.length === 0) remark('no node is in a Raft group')
+  const leaderless = groups.filter(({ leader }) => leader === null)
+  for (const { name, voters, up } of leaderless)
+    remark(
+      `group ${name} has no leader: ${voters.filter((id) => up.includes(id)).length} of ${voters.length} voters are up`
+    )
+  return groups.length === 0 || leaderless.length > 0 ? EXIT.failed : EXIT.done
 }
 
-async function get(flags: TargetFlags, name: string): Promise<number> {
+/** The group that --group names, or else all current groups. Throws OptionError. */
+function selected(nodes: readonly NodeView[], { group }: GroupFlags): GroupState[] {
+  if (group === undefined) return currentGroups(nodes)
+  const groups = groupsOf(nodes).filter(({ name }) => group !== '' && name.startsWith(group))
+  if (groups.length === 0) throw new OptionError(`unknown Raft group: ${group}`)
+  return groups
+}
+
+async function get(flags: GroupFlags, name: string): Promise<number> {
   const answer = await atMember(flags, { do: 'get', name })
   const isMany = name.endsWith('/')
   for (const one of answer.found)
@@ -70,7 +93,7 @@ async function get(flags: TargetFlags, name: string): Promise<number> {
   return answer.found.length === 0 ? EXIT.failed : EXIT.done
 }
 
-async function set(flags: TargetFlags & { ttl?: string }, name: string, value: string): Promise<number> {
+async function set(flags: GroupFlags & { ttl?: string }, name: string, value: string): Promise<number> {
   const ttl = flags.ttl === undefined ? {} : { ttlMs: parseDuration('--ttl', flags.ttl, MAX_TTL_MS) }
   const answer = await atMember(flags, { do: 'set', name, value, ...ttl })
   return printAnswer(answer, flags, () => remark(`entry ${answer.index}`))
@@ -83,12 +106,18 @@ function printAnswer(answer: RaftAnswer, flags: TargetFlags, printText: () => vo
 }
 
 /** Sends the command to the leader, or else to the most up-to-date member. */
-function atMember(flags: TargetFlags, request: RaftOrder): Promise<RaftAnswer> {
+function atMember(flags: GroupFlags, request: RaftOrder): Promise<RaftAnswer> {
   const order = checked(request)
   return onLab(flags, async (lab) => {
-    const member = firstMember(await membersOf(lab))
-    if (member === null) throw new OptionError('no node is in a Raft group: torus-lab group form')
-    return send(lab, member.id, order)
+    const groups = selected(await nodesOf(lab), flags)
+    const [group] = groups
+    if (group === undefined) throw new OptionError('no node is in a Raft group: torus-lab group form')
+    if (groups.length > 1) {
+      const choices = groups.map(({ name, voters }) => `${name} (${voters.map(nodeLabel).join(', ')})`)
+      throw new OptionError(`there are ${groups.length} Raft groups; name one with --group: ${choices.join(', ')}`)
+    }
+    if (group.contact === null) throw new OptionError(`no member of the Raft group is up: ${group.name}`)
+    return send(lab, group.contact, order)
   })
 }
 
@@ -103,4 +132,4 @@ function checked(request: RaftOrder): Order {
   throw new OptionError(describeIssue('group', parsed.error, request))
 }
 
-const membersOf = async (lab: LabTarget): Promise<NodeView[]> => membersUp((await lab.call('lab.state', {})).nodes)
+const nodesOf = async (lab: LabTarget): Promise<readonly NodeView[]> => (await lab.call('lab.state', {})).nodes

@@ -4,13 +4,13 @@ import { describeIssue } from '../../../shared/api/contract'
 import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, OptionError } from '../../startup/options'
 import { onLab, TARGET_OPTIONS, type TargetFlags } from '../target/open'
-import { printLine, printJson } from '../terminal'
+import { printLine, printJson, remark } from '../terminal'
 
 export const orderCommand = defineCommand({
   arguments: {
     '<NODE>': 'a node id, or a unique prefix of it',
     '<SERVICE>': SERVICES.join(', '),
-    '<WHAT>': 'the command (docs/clocks.md)',
+    '<WHAT>': 'the command, such as follow, set or find',
     '[WITH...]': 'nodes, and other fields as name=value'
   },
   options: TARGET_OPTIONS,
@@ -19,19 +19,27 @@ export const orderCommand = defineCommand({
 
 /** Builds and validates the command. Throws OptionError. */
 export function orderOf(service: string, what: string, more: readonly string[]): Order {
-  const fields = more.filter((one) => one.includes('=')).map((one) => one.split(/=(.*)/s).slice(0, 2))
+  const fields = more.filter((one) => one.includes('=')).map(fieldOf)
   const nodes = more.filter((one) => !one.includes('='))
   const given = { do: what, ...Object.fromEntries(fields), ...(nodes.length === 0 ? {} : { nodes }) }
   if (!SERVICES.some((one) => one === service))
     throw new OptionError(`unknown service: ${service} (${SERVICES.join(', ')})`)
   const parsed = orderSchema.safeParse({ [service]: given })
   if (parsed.success) return parsed.data
-  throw new OptionError(describeIssue(`order to ${service}`, parsed.error, { [service]: given }))
+  throw new OptionError(describeIssue('order', parsed.error, { [service]: given }))
+}
+
+/** Splits `name=value`. Durations, whose names end in `Ms`, are numbers; any other value stays text. */
+function fieldOf(text: string): [name: string, value: string | number] {
+  const [name = '', value = ''] = text.split(/=(.*)/s)
+  return [name, name.endsWith('Ms') && /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value]
 }
 
 async function send(node: string, order: Order, flags: TargetFlags): Promise<number> {
   const { node: view, answer } = await onLab(flags, (lab) => lab.call('node.order', { node, order }))
+  const { warning, ...fields } = answer
+  if (typeof warning === 'string') remark(`warning: ${warning}`)
   if (flags.json === true) printJson({ node: view.id, answer, services: view.services ?? {} })
-  else for (const [name, value] of Object.entries(answer)) printLine(`${name} ${JSON.stringify(value)}`)
+  else for (const [name, value] of Object.entries(fields)) printLine(`${name} ${JSON.stringify(value)}`)
   return EXIT.done
 }

@@ -8,7 +8,8 @@ const RUNS: readonly Budget[] = [
   { ...NOTHING, terms: 2, crashes: 1 },
   { ...NOTHING, terms: 2, wipes: 1 },
   { ...NOTHING, terms: 2, entries: 1 },
-  { ...NOTHING, terms: 2, late: 1 }
+  { ...NOTHING, terms: 2, late: 1 },
+  { ...NOTHING, terms: 1, preVotes: 2 }
 ]
 const NIGHTLY: readonly Budget[] = [
   { ...NOTHING, terms: 2, entries: 2, crashes: 1, lost: 1 },

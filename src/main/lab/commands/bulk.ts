@@ -8,6 +8,7 @@ import { DEAD_STATES } from '../../host/protocol'
 import type { CommandTable } from './types'
 import type { LabContext } from '../lab-context'
 import { findNodes, notIn } from '../node-lookup'
+import { warnOfLeave } from './order'
 
 /** The node states in which each action is allowed. */
 const UP: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung']
@@ -75,7 +76,7 @@ async function run(lab: LabContext, act: BulkAct, ids: string[]): Promise<Outcom
       // The selected nodes can still reach each other.
       return allDone(ids, await lab.faults.set({ faults: presetFaults('split-brain', ids, othersOf(lab, ids)), title }))
     case 'leave': {
-      const outcome = allDone([])
+      const outcome = { ...allDone([]), ...warnOfLeave(lab, ids) }
       for (const together of leavers(lab, ids))
         await Promise.all(together.map((node) => note(outcome, node, () => leave(lab, node, together))))
       return outcome

@@ -1,16 +1,18 @@
 /** Commands on single nodes. */
+import type { Responses } from '../../../shared/api/contract'
 import type { NodeDetail } from '../../../shared/api/responses'
 import { arcShare, idSpace, nodeLabel, exactLabel } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { LabFailure } from '../../host/failure'
-import { DEAD_STATES, type HostResponse } from '../../host/protocol'
+import { DEAD_STATES } from '../../host/protocol'
 import { capacityError } from '../../scenario/names'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { findNode, notIn, readId } from '../node-lookup'
+import { warnOfLeave } from './order'
 import { startNodes } from '../ring-start'
 
 /** Throws LabFailure if `count` more nodes would exceed a limit. */
@@ -106,7 +108,8 @@ function checkHung(all: readonly NodeView[], node: NodeView, text: string, confi
 }
 
 /** Makes a node leave. If it has to stay, emits an error with the reason. */
-async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promise<HostResponse<'leave'>> {
+async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promise<Responses['node.leave']> {
+  const warning = warnOfLeave(lab, [node])
   const answer = await lab.host.call('leave', { node, abandonKeys })
   const { unfinished } = answer
   if (unfinished !== undefined) {
@@ -114,7 +117,7 @@ async function leave(lab: LabContext, node: string, abandonKeys: boolean): Promi
     const text = `${nodeLabel(node)} stays with ${held} that no other node holds: ${unfinished.reason}`
     lab.model.emit({ type: 'error', text, nodes: [node] })
   }
-  return answer
+  return { ...answer, ...warning }
 }
 
 /** A node's view, together with its pointers in the ideal ring. */

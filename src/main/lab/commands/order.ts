@@ -2,9 +2,11 @@
 import { type Id, nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES, type NodeRef, type NodeView } from '../../../shared/model'
 import { partsOf, placed, SERVICE_WORDS, type ServiceOrder } from '../../../shared/services'
+import { promiseOf, type RaftAnswer } from '../../../shared/services/raft'
+import { inGroup, machinesOf, majorityWarning } from '../../../shared/services/raft-members'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
-import { LabFailure } from '../../host/failure'
+import { failureOf, LabFailure } from '../../host/failure'
 import { findNode, notIn } from '../node-lookup'
 
 export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.order'> {
@@ -31,8 +33,29 @@ export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.ord
       const findNamed = order.do === 'remove' ? (name: string) => findMember(name, id) : find
       const request = { node: id, order: { service, order: placed(order, findNamed) } as ServiceOrder }
       const title = `${SERVICE_WORDS[service].title.toLowerCase()}: ${order.do} at ${nodeLabel(id)}`
-      const { answer } = await lab.act('node.order', title, [id], () => lab.host.call('order', request))
-      return { node: findNode(nodes, id), answer }
+      const removed = request.order.order.do === 'remove' ? request.order.order.nodes.map((one) => one.id) : []
+      const group = inGroup([...nodes.values()], nodes.get(id)?.services?.raft?.group ?? '')
+      const warning = majorityWarning(group, 'remove', removed)
+      const work = () => lab.host.call('order', request).catch((cause) => Promise.reject(withWarning(cause, warning)))
+      const { answer } = await lab.act('node.order', title, [id], work)
+      const { voters } = answer as Partial<RaftAnswer>
+      // Only the lab knows which nodes share a machine.
+      const note = voters === undefined ? {} : { note: promiseOf(machinesOf([...nodes.values()], voters)) }
+      return { node: findNode(nodes, id), answer: { ...answer, ...note, ...(warning === null ? {} : { warning }) } }
     }
   }
+}
+
+/** A removal that costs the majority cannot be committed, so it usually ends in a timeout. */
+function withWarning(cause: unknown, warning: string | null): unknown {
+  const { code, message } = failureOf(cause)
+  return warning === null || code !== 'timeout' ? cause : new LabFailure(code, `${message}. ${warning}`, { cause })
+}
+
+/** Logs a warning if a Raft group loses its majority when these nodes leave, and returns it for the reply. */
+export function warnOfLeave({ model }: LabContext, ids: readonly Id[]): { warning?: string } {
+  const warning = majorityWarning([...model.nodes.values()], 'leave', ids)
+  if (warning === null) return {}
+  model.emit({ type: 'error', text: warning, nodes: [...ids] })
+  return { warning }
 }

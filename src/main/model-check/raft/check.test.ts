@@ -5,6 +5,7 @@ import { NOTHING } from './world'
 
 test.each([
   ['a crash', { terms: 2, crashes: 1 }],
+  ['pre-votes, whichever links are cut', { terms: 1, preVotes: 2 }],
   ['an emptied disk', { terms: 2, wipes: 1 }],
   ['entries and a log that is compacted', { terms: 1, entries: 2, compactions: 1 }]
 ])('Raft’s invariants hold in every schedule of three members with %s', (_name, more) => {

@@ -3,7 +3,7 @@
  * as driver.ts calls them. A message may be delayed, or lost if it never arrives. Any member may campaign at any time
  * and all members listen, so the model includes the behaviours that pre-votes and leases prevent.
  */
-import { answerVote, countVote, stand, voteRequest } from '../../chord/services/raft/election-steps'
+import { answerVote, countVote, stand, startPreVote, voteRequest } from '../../chord/services/raft/election-steps'
 import { type RaftMember, membersOf } from '../../chord/services/raft/log'
 import {
   answerAppend,
@@ -73,10 +73,11 @@ export class Moves {
         moves.push({ name: `${id} ${name}`, world: this.#put(spend(world, what), node, next) })
     }
     may('terms', 'stands', this.#rules.stand(raft))
+    may('preVotes', 'starts a pre-vote', startPreVote(raft))
     may('crashes', 'crashes', restart(saved))
     may('wipes', 'loses its disk', restart({ ...saved, cell: `${id}2`, term: 0, vote: '', log: EMPTY_LOG }))
     may('compactions', 'compacts', compact(raft))
-    if (raft.role === 'candidate') moves.push(...this.#requestsVotes(world, node))
+    if (raft.role === 'candidate' || raft.role === 'asking') moves.push(...this.#requestsVotes(world, node))
     if (raft.role !== 'leader') return moves
     may('entries', 'writes', propose(raft, { kind: 'set', name: 'config/x', value: String(left.entries), ttlMs: 0 }))
     for (const next of this.#changes(world, raft)) may('changes', `changes to ${namesOf(membersOf(next.log))}`, next)
@@ -87,11 +88,16 @@ export class Moves {
     return membersOf(raft.log).flatMap(({ cell }) => {
       if (raft.granted.includes(cell)) return []
       const request = voteRequest(raft, cell, true)
-      return this.#exchange(world, `${id} asks ${cell[0]} for its vote`, request.to, {
-        late: { type: 'vote request', request },
-        deliver: (to) => this.#rules.answerVote(to, request),
-        answered: (answer) => ({ type: 'vote answer', request, answer })
-      })
+      return this.#exchange(
+        world,
+        `${id} asks ${cell[0]} for its ${request.isTrial ? 'pre-vote' : 'vote'}`,
+        request.to,
+        {
+          late: { type: 'vote request', request },
+          deliver: (to) => this.#rules.answerVote(to, request),
+          answered: (answer) => ({ type: 'vote answer', request, answer })
+        }
+      )
     })
   }
 
@@ -211,7 +217,7 @@ export class Moves {
 function normalized(raft: Raft): Raft {
   const granted = raft.role === 'leader' ? [] : [...raft.granted].sort()
   const others = raft.others.map((one) => ({ ...one, round: 0, isActive: true }))
-  return { ...raft, leader: '', isLed: false, isOut: false, tried: '', round: 0, granted, others }
+  return { ...raft, leader: '', isLed: false, isOut: false, round: 0, granted, others }
 }
 
 function viewsOf(nodes: readonly Node[]) {

@@ -26,6 +26,8 @@ export type Late =
 export interface Budget {
   /** Candidacies, which also bounds the term. */
   readonly terms: number
+  /** Pre-votes. Each one that succeeds is a candidacy in addition to `terms`. */
+  readonly preVotes: number
   /** Entries other than those that start a leader's term. */
   readonly entries: number
   /** Crashes with a restart from the saved state. */
@@ -46,6 +48,7 @@ export interface Budget {
 
 export const NOTHING: Budget = {
   terms: 0,
+  preVotes: 0,
   entries: 0,
   crashes: 0,
   wipes: 0,

@@ -64,8 +64,20 @@ const clientRequest = fc.oneof(
   fc.record({ kind: kind('get'), name: text }),
   fc.record({ kind: kind('set'), ...setting }),
   fc.record({ kind: kind('delete'), name: text }),
+  fc.record({ kind: kind('expire'), name: text, setAt: uint }),
   fc.record({ kind: fc.constantFrom('add' as const, 'remove' as const), nodes })
 )
+const snapshot = {
+  ...envelope,
+  base: fc.record({
+    index: uint,
+    term: uint,
+    members,
+    registry: fc.array(item, { maxLength: 5 }),
+    operations: fc.array(text, { maxLength: 5 })
+  }),
+  round: uint
+}
 const appended = fc.record({ term: uint, isTaken: fc.boolean(), hintIndex: uint, hintTerm: uint })
 const raft: Pick<Arbitraries, keyof RaftMethods> = {
   raftVote: {
@@ -89,20 +101,8 @@ const raft: Pick<Arbitraries, keyof RaftMethods> = {
     }),
     response: appended
   },
-  raftSnapshot: {
-    request: fc.record({
-      ...envelope,
-      base: fc.record({
-        index: uint,
-        term: uint,
-        members,
-        registry: fc.array(item, { maxLength: 5 }),
-        operations: fc.array(text, { maxLength: 5 })
-      }),
-      round: uint
-    }),
-    response: appended
-  },
+  raftSnapshot: { request: fc.record(snapshot), response: appended },
+  raftChunk: { request: fc.record({ ...snapshot, offset: uint, isLast: fc.boolean() }), response: appended },
   raftInvite: { request: fc.record({ group: text, isTrial: fc.boolean() }), response: fc.record({ cell: text }) },
   raftAsk: {
     request: fc.record({ group: text, wish: clientRequest, operation: text, since: uint }),
@@ -289,7 +289,7 @@ export const arbitraryMessages: Arbitraries = {
     request: nothing,
     response: fc.record({ receivedMs: uint, sentMs: uint, shownMs: uint, follows: fc.oneof(id, fc.constant('')) })
   },
-  findClosest: { request: fc.record({ id, node }), response: fc.record({ nodes }) },
+  findClosest: { request: fc.record({ id, node }), response: fc.record({ nodes, suspects: nodes }) },
   retire: { request: fc.record({ from: incarnation }), response: nothing },
   put: {
     request: fc.record({ key, value, ttlMs: uint, consistency }),

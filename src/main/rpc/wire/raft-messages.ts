@@ -30,7 +30,8 @@ const clientRequest = oneOf<ClientRequest>({
   set: [2, message({ name: text(1), value: text(2), ttlMs: uint(3) }, 'set')],
   delete: [3, message({ name: text(1) }, 'delete')],
   add: [4, message({ nodes }, 'add')],
-  remove: [5, message({ nodes }, 'remove')]
+  remove: [5, message({ nodes }, 'remove')],
+  expire: [6, message({ name: text(1), setAt: uint(2) }, 'expire')]
 })
 
 const envelope = { group: text(1), from: text(2), to: text(3), term: uint(4) }
@@ -55,6 +56,11 @@ export const raft: { [M in keyof RaftMethods]: Row<M> } = {
     appended
   ],
   raftSnapshot: [63, message({ ...envelope, base: one(5, base), round: uint(6) }), appended],
+  raftChunk: [
+    66,
+    message({ ...envelope, base: one(5, base), round: uint(6), offset: uint(7), isLast: bool(8) }),
+    appended
+  ],
   raftInvite: [64, message({ group: text(1), isTrial: bool(2) }), message({ cell: text(1) })],
   raftAsk: [
     65,

@@ -13,5 +13,9 @@ export const services: { [M in ServiceMethod]: Row<M> } = {
     empty<Record<string, never>>(),
     message<Reading>({ receivedMs: uint(1), sentMs: uint(2), shownMs: uint(3), follows: idOrEmpty(4) })
   ],
-  findClosest: [70, message({ id: id(1), node: one(2, nodeRef) }), message({ nodes: many(1, nodeRef) })]
+  findClosest: [
+    70,
+    message({ id: id(1), node: one(2, nodeRef) }),
+    message({ nodes: many(1, nodeRef), suspects: many(2, nodeRef) })
+  ]
 }

@@ -4,7 +4,7 @@ import type { Accepted } from '../../../shared/api/contract'
 import { MAX_SETTING_BYTES, MAX_SETTINGS } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
 import type { RaftAnswer, RaftOrder } from '../../../shared/services/raft'
-import { membersUp } from '../../../shared/services/raft-members'
+import { currentGroups, inGroup, membersUp } from '../../../shared/services/raft-members'
 import { ChordError } from '../../chord/errors'
 import type { Value } from '../../invariants/linearizability'
 import type { ClientOp } from './load-run'
@@ -17,6 +17,9 @@ export type RaftNodeView = Pick<NodeView, 'id' | 'state' | 'services'>
 /** The reason why this load cannot run against the Raft group, or null. */
 export function groupRefusal(nodes: readonly RaftNodeView[], load: Accepted<'load.start'>): string | null {
   if (membersUp(nodes).length === 0) return 'no node is in a Raft group: form one first'
+  const groups = currentGroups(nodes).length
+  if (groups > 1 && load.from === undefined)
+    return `there are ${groups} Raft groups: name the members of one in \`from\``
   if (load.keys > MAX_SETTINGS) return `a Raft group holds at most ${MAX_SETTINGS} settings, not ${load.keys}`
   if (load.valueBytes > MAX_SETTING_BYTES)
     return `a setting holds at most ${MAX_SETTING_BYTES} bytes, not ${load.valueBytes}`
@@ -28,6 +31,8 @@ export class RaftLoad {
   readonly #nodes: () => Iterable<RaftNodeView>
   readonly #send: (node: Id, command: RaftCommand) => Promise<RaftAnswer>
   #requests = 0
+  /** The group of the first request. A history that mixed two groups would not be linearizable. */
+  #group: string | undefined
 
   /** `send` rejects if the command fails. */
   constructor(nodes: () => Iterable<RaftNodeView>, send: (node: Id, command: RaftCommand) => Promise<RaftAnswer>) {
@@ -39,6 +44,7 @@ export class RaftLoad {
   async request(from: Id | null, op: ClientOp, key: string, value: Value): Promise<Value> {
     const name = `config/${key}`
     this.#names.add(name)
+    if (from !== null) this.#group ??= [...this.#nodes()].find(({ id }) => id === from)?.services?.raft?.group
     const commands = {
       get: { do: 'get', name },
       put: { do: 'set', name, value: value ?? '' },
@@ -54,7 +60,9 @@ export class RaftLoad {
   }
 
   #next(): Id {
-    const members = membersUp([...this.#nodes()])
+    const nodes = [...this.#nodes()]
+    this.#group ??= currentGroups(nodes)[0]?.name
+    const members = membersUp(inGroup(nodes, this.#group ?? ''))
     const member = members[this.#requests++ % members.length]
     if (member === undefined) throw new ChordError('unavailable', 'no member of the Raft group is up')
     return member.id

@@ -1,6 +1,6 @@
 /**
- * Kademlia's invariants. B1: each contact is in the bucket for its shared prefix, and no bucket is over capacity. B2: a
- * responsive contact is never evicted. B3: if all buckets are full, a lookup finds the closest nodes.
+ * Kademlia's invariants. B1: each contact is in the bucket for its shared prefix, and no bucket is over capacity. B2:
+ * only a stale contact is evicted. B3: if all buckets are full, a lookup finds the closest nodes.
  */
 import type { Id } from '../../../../shared/ids'
 import type { KademliaView } from '../../../../shared/services/kademlia'

@@ -56,6 +56,24 @@ test('bucket refreshes use only ids in the id space, whatever its size', () => {
   }
 })
 
+test('a contact is stale after five misses in a row, and stays until there is a replacement', () => {
+  const table = new Table('00', 2, TABLE_STEPS, () => {})
+  const see = (id: Id): void => table.onContact({ id, address: id })
+  const miss = (id: Id, times: number): void => Array.from({ length: times }).forEach(() => table.missed(id))
+  const contacts = () => table.buckets()[0]?.nodes.sort()
+  for (const id of ['80', '81', '82']) see(id)
+  miss('80', 4)
+  see('80')
+  miss('80', 4)
+  expect([contacts(), table.stale()]).toEqual([['80', '81'], []])
+  miss('80', 1)
+  expect(contacts()).toEqual(['81', '82'])
+  miss('81', 9)
+  expect([contacts(), table.stale()]).toEqual([['81', '82'], ['81']])
+  see('83')
+  expect([contacts(), table.stale()]).toEqual([['82', '83'], []])
+})
+
 describe('a lookup', () => {
   test.each([1, 2, 4, 5, 24, 200])('finds the nearest of %i nodes', async (count) => {
     const ring = await ringOf(idsOf(count))
@@ -123,7 +141,7 @@ describe('a lookup', () => {
     await expect(ring.find(from, idOf('key'))).rejects.toThrow(/^no node answers: [0-9a-f]{40}/)
   })
 
-  test('also fails when its node has evicted all its contacts, which were unreachable', async () => {
+  test('also fails when its node has only stale contacts', async () => {
     const ring = await ringOf(idsOf(8))
     const from = ring.ids[0] as Id
     ring.network.hang(`node ${from}`)
@@ -142,6 +160,22 @@ describe('a lookup', () => {
     ring.network.resume(`node ${wanted[0]}`)
     await ring.clock.run(2500)
     expect((await ring.find(from, target)).nearest.map(({ node }) => node)).toEqual(wanted)
+  })
+
+  test.each([8, 48])('finds the nearest of %i nodes as soon as a long partition has healed', async (count) => {
+    const ids = idsOf(count)
+    const ring = await ringOf(ids)
+    const sideOf = (address: string): number => ids.findIndex((id) => address.endsWith(id)) % 2
+    ring.network.refuses = (from, to) => sideOf(from) !== sideOf(to)
+    for (const [i, from] of ids.entries()) await ring.find(from, idOf(`key ${i}`))
+    await ring.clock.run(30_000)
+    ring.network.refuses = () => false
+    for (const [i, from] of ids.entries()) {
+      const answer = await ring.find(from, idOf(`key ${i}`))
+      expect(answer.nearest.map(({ node }) => node)).toEqual(nearest(ids, idOf(`key ${i}`)))
+    }
+    ring.check()
+    expect([...ring.broken]).toEqual([])
   })
 
   test('fails when its node stops', async () => {

@@ -27,17 +27,17 @@ const FIRST_ROUNDS = 10
 const ANSWER_MS = 2000
 /** On a fast network, a lookup queries another node when a reply takes longer than this. */
 const SLOW_MS = 30
-/** How long second-hand reports of a node are ignored after it failed to answer. */
-const DOWN_MS = 60_000
 /** Bucket changes within this interval are emitted as one event. */
 const EMIT_DELAY_MS = 50
 
+type FindClosest = KademliaMethods['findClosest']
+
 export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<'kademlia'>, SearchView> {
   readonly answers = {
-    findClosest: ({ id, node }: KademliaMethods['findClosest']['request']): { nodes: NodeRef[] } => {
-      const nodes = this.#table.nearest(id)
+    findClosest: ({ id, node }: FindClosest['request']): FindClosest['response'] => {
+      const candidates = this.#table.candidates(id)
       this.#onContact(node)
-      return { nodes }
+      return candidates
     }
   }
   readonly #context: ServiceContext<KademliaMethods, never>
@@ -45,9 +45,8 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   readonly #table: Table
   readonly #rounds: Maintenance
   readonly #timeout = new AdaptiveTimeout(SLOW_MS)
-  /** The nodes that failed to answer, and when. */
-  readonly #down = new Map<Id, number>()
-  /** The bucket changes since the last event. */
+  readonly #probing = new Set<Id>()
+  /** The bucket changes since the last event. `down` are the removed contacts that were stale. */
   #pending = { in: new Set<Id>(), out: new Set<Id>(), down: new Set<Id>() }
   #cancelEmit: Cancel | null = null
   #changes = 0
@@ -60,7 +59,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   constructor(context: ServiceContext<KademliaMethods, never>, steps = KADEMLIA_STEPS) {
     this.#context = context
     this.#steps = steps
-    this.#table = new Table(context.self.id, BUCKET_SIZE, steps, (added, removed) => this.#changed(added, removed))
+    this.#table = new Table(context.self.id, BUCKET_SIZE, steps, (...change) => this.#changed(...change))
     this.#rounds = new Maintenance(context.clock, context.random, PERIOD_MS, () => this.#round())
     this.#learn(context.peers())
     this.#rounds.start()
@@ -69,7 +68,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   view(): KademliaView {
     const buckets = this.#table.buckets()
     const contacts = buckets.reduce((sum, { nodes }) => sum + nodes.length, 0)
-    return { settled: this.#isSettled, contacts, buckets, search: this.#last }
+    return { settled: this.#isSettled, contacts, buckets, stale: this.#table.stale(), search: this.#last }
   }
 
   /** Finds the nodes closest to a key or an id. */
@@ -90,11 +89,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     const startedMs = clock.now()
     const query = await find(untilMs - clock.now())
     const { questions } = query
-    // A node that has evicted all its contacts sends no requests, but that does not mean that it is alone.
-    const queried =
-      questions.length > 0
-        ? questions.map(({ node }) => node.id)
-        : [...this.#down.keys()].filter((one) => this.#isDown(one))
+    const queried = questions.map(({ node }) => node.id)
     if (queried.length > 0 && !questions.some(({ answer }) => answer === 'answered'))
       throw new ChordError('unavailable', `no node answers: ${queried.join(', ')}`)
     const nearest = found(query)
@@ -118,7 +113,8 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
 
   async #find(id: Id, timeoutMs: number, call: (node: NodeRef) => Promise<Ended>): Promise<Query> {
     const { clock, self } = this.#context
-    const begun = this.#steps.begin(self, this.#table.nearest(id), BUCKET_SIZE, this.#steps.nearestTo(id))
+    // The farther contacts are queried only if the closer ones fail.
+    const begun = this.#steps.begin(self, this.#table.contacts(), BUCKET_SIZE, this.#steps.nearestTo(id))
     const query = await search(begun, timeoutMs, { clock, steps: this.#steps, query: call, slowMs: () => this.#slowMs })
     if (this.#isHalted) throw new ChordError('cancelled', `node stopped: ${exactLabel(self.id)}`)
     return query
@@ -133,18 +129,20 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     const before = this.#changes
     this.#learn(peers())
     const queried = this.#table.questions(random, space).map(({ to, id }) => this.#query(to, id))
+    const probed = this.#table.probes().map((node) => this.#probe(node))
     await new Promise<void>((resolve) => {
       // Do not wait for dead nodes.
       const cancel = clock.deadline(this.#slowMs, resolve)
-      void Promise.all(queried).then(() => {
+      void Promise.all([...queried, ...probed]).then(() => {
         cancel()
         resolve()
       })
     })
     const hasChanged = before !== this.#changes
     this.#roundsToSettle = hasChanged ? Math.max(0, this.#roundsToSettle - 1) : 0
-    if (this.#isSettled === hasChanged) this.#context.changed()
-    this.#isSettled = !hasChanged
+    const isSettled = !hasChanged && !this.#table.hasUndecided
+    if (this.#isSettled !== isSettled) this.#context.changed()
+    this.#isSettled = isSettled
     return false
   }
 
@@ -153,16 +151,15 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     const startedMs = clock.now()
     const tookMs = (): number => clock.now() - startedMs
     try {
-      const { nodes } = await this.#context.call(node, 'findClosest', { id, node: self }, ANSWER_MS)
+      const { nodes, suspects } = await this.#context.call(node, 'findClosest', { id, node: self }, ANSWER_MS)
       this.#timeout.answered(tookMs())
       this.#onContact(node)
-      // A lookup also queries nodes that missed an earlier request, because they may be the closest.
       const named = nodes.slice(0, BUCKET_SIZE)
       this.#learn(named)
-      return { answer: 'answered', tookMs: tookMs(), nodes: named }
+      return { answer: 'answered', tookMs: tookMs(), nodes: [...named, ...suspects.slice(0, BUCKET_SIZE)] }
     } catch (cause) {
       const error = ChordError.from(cause)
-      if (error.code !== 'cancelled') this.#missed(node.id)
+      if (error.code !== 'cancelled') this.#table.missed(node.id)
       return { answer: endOf(error).end ?? 'refused', tookMs: tookMs(), nodes: [] }
     }
   }
@@ -173,29 +170,32 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
   }
 
   #onContact(node: NodeRef): void {
-    this.#down.delete(node.id)
     if (node.address !== '') this.#table.onContact(node)
   }
 
-  #missed(node: Id): void {
-    const nowMs = this.#context.clock.now()
-    for (const [id, atMs] of this.#down) if (atMs + DOWN_MS <= nowMs) this.#down.delete(id)
-    this.#down.set(node, nowMs)
-    this.#pending.down.add(node)
-    this.#table.missed(node)
-  }
-
-  #isDown(node: Id): boolean {
-    return this.#context.clock.now() < (this.#down.get(node) ?? Number.NEGATIVE_INFINITY) + DOWN_MS
-  }
-
+  /** Adds second-hand contacts. One that would replace a stale contact must answer first. */
   #learn(nodes: readonly NodeRef[]): void {
-    for (const node of nodes) if (node.address !== '' && !this.#isDown(node.id)) this.#table.named(node)
+    for (const node of nodes) {
+      if (node.address === '') continue
+      this.#table.named(node)
+      if (this.#table.isReplacement(node.id)) void this.#probe(node)
+    }
   }
 
-  #changed(added: readonly Id[], removed: readonly Id[]): void {
+  /** Asks a node for its neighbours, unless an earlier probe of it is still in flight. */
+  async #probe(node: NodeRef): Promise<void> {
+    if (this.#isHalted || this.#probing.has(node.id)) return
+    this.#probing.add(node.id)
+    await this.#query(node, node.id)
+    this.#probing.delete(node.id)
+  }
+
+  #changed(added: readonly Id[], removed: readonly Id[], stale: readonly Id[]): void {
     this.#changes++
     this.#rounds.shortenPauses()
+    if (this.#isSettled) this.#context.changed()
+    this.#isSettled = false
+    for (const node of removed) if (stale.includes(node)) this.#pending.down.add(node)
     for (const node of added) if (!this.#pending.out.delete(node)) this.#pending.in.add(node)
     for (const node of removed) if (!this.#pending.in.delete(node)) this.#pending.out.add(node)
     // The invariant checker must learn immediately that the buckets are no longer full.

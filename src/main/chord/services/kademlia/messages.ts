@@ -3,6 +3,9 @@ import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 
 export interface KademliaMethods {
-  /** FIND_NODE: returns the contacts closest to `id` by XOR distance. `node` is the caller. */
-  findClosest: { request: { id: Id; node: NodeRef }; response: { nodes: NodeRef[] } }
+  /**
+   * FIND_NODE: returns the contacts closest to `id` by XOR distance. `node` is the caller. `suspects` missed the
+   * callee's last request: a lookup tries them, but a table does not adopt them.
+   */
+  findClosest: { request: { id: Id; node: NodeRef }; response: { nodes: NodeRef[]; suspects: NodeRef[] } }
 }

@@ -1,5 +1,5 @@
 /** Client requests to a Raft group. The leader executes them, and any other member forwards them to the leader. */
-import { nodeLabel } from '../../../../shared/ids'
+import { type Id, nodeLabel } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
 import { ChordError, Unsent } from '../../errors'
@@ -8,13 +8,16 @@ import type { Random } from '../../ports'
 import { insist } from '../../timers'
 import type { Driver } from './driver'
 import { baseAt, fulfilledAt, lastIndex, type RaftMember, membersOf, termAt } from './log'
-import { change, mayChange, propose, question } from './log-steps'
+import { change, expire, mayChange, propose, question } from './log-steps'
 import type { ForwardedRequest, RaftMethods, ClientRequest, ClientReply } from './messages'
 import { found, type RegistryEntry } from './state-machine'
 import { confirmedRound, fateOf, isSettled, type Raft } from './state'
 
 /** How often to check for a new leader while the current one does not answer. */
 const LEADER_POLL_MS = 100
+
+/** Ends the error of an `add` that left a learner behind. Its outcome is known, although it timed out. */
+const ADD_AGAIN = 'Add it again.'
 
 /** Identifies a request in the log, so that a duplicate is recognized. */
 type RequestId = Pick<ForwardedRequest, 'operation' | 'since'>
@@ -73,6 +76,9 @@ export class ClientRequests {
         return this.#write(wish, request, ms)
       case 'delete':
         return this.#write({ ...wish, setAt: 0 }, request, ms)
+      case 'expire':
+        this.#driver.take(expire(this.#leader(), wish.name, wish.setAt))
+        return { index: this.#member().commit, found: [] }
       case 'add':
         return this.#add(wish.nodes, request, ms)
       case 'remove':
@@ -223,8 +229,8 @@ export class ClientRequests {
       // A voter that lacks the log would stall the majority.
       if (this.#writtenAt(step) === 0 && (await this.#driver.until(isReady, leftMs())) === null)
         throw new ChordError(
-          'invalid',
-          `${nodeLabel(id)} has no vote yet: it did not get the log in time. Add it again.`
+          'timeout',
+          `${nodeLabel(id)} has no vote yet: it is a learner that is still receiving the log. ${ADD_AGAIN}`
         )
       const promoted = (one: RaftMember): RaftMember => (one.id === id ? { ...one, isLearner: false } : one)
       last = await this.#change(step, leftMs(), (members) => members.map(promoted))
@@ -232,23 +238,30 @@ export class ClientRequests {
     return last
   }
 
-  /** Removes the nodes one at a time, the leader last. */
+  /** Removes the nodes one at a time. The whole request is validated first, so that a refusal changes nothing. */
   async #remove(nodes: readonly NodeRef[], requestId: RequestId, ms: number): Promise<ClientReply> {
-    const { self, clock } = this.#driver.context
+    const { clock } = this.#driver.context
     const endMs = clock.now() + ms
-    const ids = nodes.map((one) => one.id).sort((a, b) => Number(a === self.id) - Number(b === self.id))
-    let last: ClientReply = { index: this.#leader().commit, found: [] }
-    for (const id of ids) {
-      last = await this.#change(stepOf(requestId, `remove ${id}`), endMs - clock.now(), (members) => {
-        const rest = members.filter((one) => one.id !== id)
-        const name = nodeLabel(id)
-        if (rest.length === members.length) throw new ChordError('invalid', `${name} is not a member of this group`)
-        // Learners alone could never elect a leader.
-        if (rest.length > 0 && rest.every((one) => one.isLearner))
-          throw new ChordError('invalid', `${name} has the only vote: add the others again, or remove them first`)
-        return rest
-      })
+    const stepFor = (id: Id): RequestId => stepOf(requestId, `remove ${id}`)
+    const ids = eachOnce(nodes).map((one) => one.id)
+    await this.#driver.until((now) => now.role !== 'leader' || mayChange(now) || null, ms)
+    const { log, commit, cell } = this.#leader()
+    const current = membersOf(log)
+    // A retry has been validated before.
+    if (ids.every((id) => this.#writtenAt(stepFor(id)) === 0)) {
+      const unknown = ids.find((id) => !current.some((one) => one.id === id))
+      if (unknown !== undefined) throw new ChordError('invalid', `${nodeLabel(unknown)} is not a member of this group`)
+      without(current, ids)
     }
+    // Learners and unresponsive members go first and the leader last, which retains a majority for the longest.
+    const rank = (id: Id): number => {
+      const member = current.find((one) => one.id === id)
+      if (member === undefined || member.isLearner) return 0
+      return member.cell === cell ? 3 : this.#driver.isResponsive(member.cell) ? 2 : 1
+    }
+    let last: ClientReply = { index: commit, found: [] }
+    for (const id of ids.sort((a, b) => rank(a) - rank(b)))
+      last = await this.#change(stepFor(id), endMs - clock.now(), (members) => without(members, [id]))
     return last
   }
 
@@ -266,6 +279,14 @@ export class ClientRequests {
     const changed = change(raft, to(membersOf(raft.log)), step.operation)
     return this.#commits(changed, lastIndex(changed.log), ms)
   }
+}
+
+/** The members that remain. Throws if they are all learners, which could never elect a leader. */
+function without(members: readonly RaftMember[], ids: readonly Id[]): RaftMember[] {
+  const rest = members.filter((one) => !ids.includes(one.id))
+  if (rest.length === 0 || rest.some((one) => !one.isLearner)) return rest
+  const learners = rest.map(({ id }) => nodeLabel(id)).join(', ')
+  throw new ChordError('invalid', `only learners would remain: add them again, or remove them too: ${learners}`)
 }
 
 function checkSize<T>(members: T[]): T[] {
@@ -291,5 +312,7 @@ export function newName(random: Random): string {
 function withUnknownOutcome(cause: unknown): ChordError {
   const error = ChordError.from(cause)
   const isOpen = error.code === 'unavailable' || error.code === 'cancelled' || error.code === 'timeout'
-  return isOpen ? new ChordError('timeout', `${error.message}: it may still take effect`) : error
+  return isOpen && !error.message.endsWith(ADD_AGAIN)
+    ? new ChordError('timeout', `${error.message}: it may still take effect`)
+    : error
 }

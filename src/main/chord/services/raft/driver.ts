@@ -9,8 +9,9 @@ import type { ServiceContext } from '../service'
 import { startPreVote, countVote, doubt, stand, voteRequest } from './election-steps'
 import { RaftEvents } from './events'
 import { lastIndex, restoreLog, type RaftMember, membersOf } from './log'
-import { compact, countAppend, dismissed, isBehind, type LeaderMessage, messageTo } from './log-steps'
-import type { AppendAnswer, RaftMethods } from './messages'
+import { compact, countAppend, dismissed, isBehind, type LeaderMessage } from './log-steps'
+import type { RaftMethods } from './messages'
+import { Sender } from './sender'
 import { applied, type Registry } from './state-machine'
 import { mayStand, type PersistentState, type Raft, restart, votersOf } from './state'
 import { isSeen } from './status'
@@ -28,8 +29,8 @@ const MAX_BACKOFF = 4
 /** Each reply multiplies that factor by this. */
 const BACKOFF_DECAY = 0.9
 /**
- * The maximum random delay after an election timeout, so that one member campaigns first. It is shorter than the waits
- * that a host coalesces across its nodes (host/system-clock.ts).
+ * The maximum random delay after an election timeout on a fast network, so that one member campaigns first. It is
+ * shorter than the waits that a host coalesces across its nodes (host/system-clock.ts).
  */
 const JITTER_MS = 155
 /** A group with no leader for this long may be defunct. An election takes a second or two. */
@@ -64,8 +65,8 @@ export class Driver {
   #cancelOver: Cancel = () => {}
   #cancelWait: Cancel = () => {}
   #cancelBeat: Cancel = () => {}
-  /** The term and cell of each member with a request in flight. */
-  readonly #inFlight = new Set<string>()
+  /** The senders of the current leadership, by cell. */
+  readonly #senders = new Map<string, Sender>()
   readonly #waiting = new Set<(raft: Raft) => void>()
   readonly #timeout = new AdaptiveTimeout(BEAT_MS)
   #backoff = 1
@@ -150,8 +151,7 @@ export class Driver {
     this.#show()
     const isNew = before?.role !== next.role || before.term !== next.term || before.vote !== next.vote
     if (isNew) this.wait()
-    // A repeated pre-vote must not reset the timer, or two members with partial support could retry forever.
-    if (next.tried !== '' && next.tried !== before?.tried) this.wait(true)
+    if (isNew) this.#senders.clear()
     if (isNew && next.role === 'leader') this.#beat(next.term)
     if (isNew && next.role === 'candidate') this.#requestVotes(next)
     if (next.role === 'leader' && (before?.log !== log || before.commit !== next.commit || before.round !== next.round))
@@ -196,9 +196,9 @@ export class Driver {
     return this.#writing
   }
 
-  /** Restarts the timer for a heartbeat, or for the end of an election: its own, or one that a peer has `begun`. */
-  wait(begun = false): void {
-    const isElection = begun || this.#raft?.role === 'asking' || this.#raft?.role === 'candidate'
+  /** Restarts the timer for a heartbeat, or for the end of the member's own election. */
+  wait(): void {
+    const isElection = this.#raft?.role === 'asking' || this.#raft?.role === 'candidate'
     // After a process pause, the last reply appears to have taken as long as the pause.
     const most = (ms: number): number => Math.min(ms, MISSED_BEATS * BEAT_MS)
     if (isElection) this.#waitFor(1, this.#answerMs)
@@ -224,7 +224,9 @@ export class Driver {
       return
     }
     this.#cancelWait()
-    this.#cancelWait = clock.schedule(random.next() * JITTER_MS, () => this.#preVote())
+    // On a slow network, two candidates must start further apart, or they split the vote again and again.
+    const jitterMs = Math.max(JITTER_MS, Math.min(MAX_CALL_TIMEOUT_MS, 2 * this.#timeout.answerMs))
+    this.#cancelWait = clock.schedule(random.next() * jitterMs, () => this.#preVote())
   }
 
   /** Starts a pre-vote, or repeats it if too few members answered. */
@@ -238,6 +240,11 @@ export class Driver {
   /** The current call timeout. */
   get #answerMs(): number {
     return Math.min(MAX_CALL_TIMEOUT_MS, this.#timeout.timeoutMs * this.#backoff)
+  }
+
+  /** Whether a member answered the leader's last request. */
+  isResponsive(cell: string): boolean {
+    return this.#senders.get(cell)?.isResponsive ?? true
   }
 
   /** Starts an election even if there is a leader. */
@@ -307,31 +314,25 @@ export class Driver {
 
   /** Sends one message at a time until the member is up to date. If a call fails, the next heartbeat retries. */
   async #replicateTo(member: RaftMember): Promise<void> {
-    const name = `${this.#raft?.term} ${member.cell}`
-    if (this.#inFlight.has(name)) return
-    this.#inFlight.add(name)
-    for (let sent: LeaderMessage | null = null; ;) {
+    const sender = this.#senders.get(member.cell) ?? new Sender(this.context)
+    if (sender.isBusy) return
+    this.#senders.set(member.cell, sender)
+    sender.isBusy = true
+    for (let sent: LeaderMessage | null = null; this.#senders.get(member.cell) === sender;) {
       const raft = this.#raft
       const progress = raft?.others.find((one) => one.member.cell === member.cell)
-      if (raft === null || progress === undefined || name !== `${raft.term} ${member.cell}`) break
+      if (raft === null || progress === undefined) break
       if (sent !== null && !isBehind(raft, progress, sent)) break
-      const message = messageTo(raft, progress)
-      const answer = await this.#call((timeoutMs) => this.#send(member, message, timeoutMs))
-      if (answer === null) {
+      const exchange = await this.#call((timeoutMs) => sender.send(raft, progress, timeoutMs))
+      if (exchange === null) {
         const isMember = membersOf(raft.log).some((one) => one.cell === member.cell)
         if (!isMember) this.#step((now) => dismissed(now, member.cell))
         break
       }
-      this.#step((now) => this.#steps.countAppend(now, message, answer))
-      sent = message
+      this.#step((now) => this.#steps.countAppend(now, exchange.message, exchange.answer))
+      sent = exchange.message
     }
-    this.#inFlight.delete(name)
-  }
-
-  #send(to: RaftMember, message: LeaderMessage, timeoutMs: number): Promise<AppendAnswer> {
-    return message.method === 'raftAppend'
-      ? this.context.call(to, message.method, message.request, timeoutMs)
-      : this.context.call(to, message.method, message.request, 4 * timeoutMs)
+    sender.isBusy = false
   }
 
   /** Makes a call once the state is saved. Resolves to null if there is no reply. */

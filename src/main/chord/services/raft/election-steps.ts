@@ -12,7 +12,7 @@ export interface Answered<A> {
 
 /** Handles an election timeout. A leader steps down unless a majority has replied since the last one (check quorum). */
 export function doubt(raft: Raft): Raft {
-  if (raft.role !== 'leader') return { ...raft, isLed: false, tried: '' }
+  if (raft.role !== 'leader') return { ...raft, isLed: false }
   const active = raft.others.filter((one) => one.isActive).map((one) => one.member.cell)
   if (!isMajority(raft, [raft.cell, ...active])) return follow(raft, raft.term)
   return { ...raft, others: raft.others.map((one) => ({ ...one, isActive: false })) }
@@ -50,7 +50,8 @@ export function refusalOf(raft: Raft, request: VoteRequest): VoteRefusal | null 
   if (raft.isLed && !isForced) return 'has-leader'
   if (isTrial ? term <= raft.term : term < raft.term) return 'stale-term'
   if (!isUpToDate(raft, request.lastIndex, request.lastTerm)) return 'log-behind'
-  if (isTrial) return letsTry(raft, request) ? null : 'already-voted'
+  // A pre-vote is not exclusive and changes no state: the member that asked first may be unable to reach a majority.
+  if (isTrial) return null
   return term === raft.term && raft.vote !== '' && raft.vote !== from ? 'already-voted' : null
 }
 
@@ -62,15 +63,9 @@ export function answerVote(before: Raft, request: VoteRequest): Answered<VoteAns
   const isGranted = refusal === null
   const isOut = hasLeft(before, request)
   const reply = (raft: Raft): Answered<VoteAnswer> => ({ raft, answer: { term: raft.term, isGranted, isOut } })
-  if (isTrial) return reply(isGranted ? { ...before, role: 'follower', tried: from } : before)
+  if (isTrial) return reply(before)
   const raft = term > before.term && refusal !== 'has-leader' ? follow(before, term) : before
   return reply(isGranted ? { ...raft, vote: from } : raft)
-}
-
-/** Grants one pre-vote at a time, to avoid split votes. A pre-candidate yields to a longer log or a higher cell. */
-function letsTry({ role, cell, tried, log }: Raft, { from, ...request }: VoteRequest): boolean {
-  if (role === 'follower') return tried === '' || tried === from
-  return request.lastTerm > lastTerm(log) || request.lastIndex > lastIndex(log) || from > cell
 }
 
 /** Whether the committed configuration excludes the candidate, and its log has no later entry to add it back. */

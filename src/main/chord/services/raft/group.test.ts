@@ -59,13 +59,13 @@ test('a set without a majority fails in time, and says that it may still take ef
   )
 })
 
-test('a service expires unless renewed, across leader changes; a setting stays', async () => {
+test('a service expires unless renewed, and not early after a leader change; a setting stays', async () => {
   const world = await formed(3)
   await order(world, 0, { do: 'set', name: 'service/web', value: 'n1', ttlMs: 5_000 })
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
   await world.clock.run(4_000)
   await order(world, 1, { do: 'time-out' })
-  await world.clock.run(2_000)
+  await world.clock.run(900)
   expect(view(world, 1)?.role).toBe('leader')
   expect(await order(world, 2, { do: 'get', name: 'service/' })).toMatchObject({ found: [{ value: 'n1' }] })
   await world.clock.run(4_000)

@@ -7,11 +7,12 @@ import { ChordError } from '../../errors'
 import { Driver, RAFT_STEPS, type RaftContext } from './driver'
 import { answerVote, type Answered } from './election-steps'
 import { Expiry } from './expiry'
-import { EMPTY_LOG, membersOf } from './log'
+import { EMPTY_LOG } from './log'
 import { answerAppend, answerSnapshot, compact } from './log-steps'
 import type { RaftMethods, ClientRequest, ClientReply } from './messages'
 import type { Service } from '../service'
-import { mayStand, type Raft, restart } from './state'
+import { SnapshotReceiver } from './snapshot-chunks'
+import { mayStand, type Raft, restart, votersOf } from './state'
 import { viewOf } from './status'
 import { eachOnce, newName, ClientRequests } from './client-requests'
 
@@ -22,6 +23,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
   readonly #driver: Driver
   readonly #requests: ClientRequests
   readonly #expiry: Expiry
+  readonly #receiver = new SnapshotReceiver()
 
   constructor(context: RaftContext, steps = RAFT_STEPS) {
     this.#context = context
@@ -37,6 +39,12 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     },
     raftAppend: (request) => this.#answer(request, answerAppend, () => this.#onLeaderContact(request.commit)),
     raftSnapshot: (request) => this.#answer(request, answerSnapshot, () => this.#onLeaderContact(request.base.index)),
+    raftChunk: (request) =>
+      this.#answer(
+        request,
+        (raft) => this.#receiver.answer(raft, request),
+        () => this.#onLeaderContact(request.base.index)
+      ),
     raftInvite: async ({ group, isTrial }) => {
       if (isTrial) {
         this.#checkFree(group)
@@ -60,8 +68,9 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     const { index, found } = await this.#execute(order, timeoutMs)
     const items = found.map(({ name, value }) => ({ name, value }))
     const isChange = order.do === 'form' || order.do === 'add' || order.do === 'remove'
-    const members = this.#driver.raft === null ? 0 : membersOf(this.#driver.raft.log).length
-    return { index, found: items, note: isChange && members > 0 ? promiseOf(members) : '' }
+    const voters = isChange ? votersOf(this.#member()).map(({ id }) => id) : []
+    if (voters.length === 0) return { index, found: items, note: '' }
+    return { index, found: items, note: promiseOf(voters), voters }
   }
 
   halt(): void {

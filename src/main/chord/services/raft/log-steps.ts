@@ -1,7 +1,17 @@
 /** Log replication and membership changes as pure functions. */
 import type { Answered } from './election-steps'
-import { append, baseAt, changedAt, type Content, entryAt, lastIndex, type RaftMember, membersOf } from './log'
-import { merge, rebased, termAt } from './log'
+import {
+  append,
+  baseAt,
+  changedAt,
+  type Content,
+  type Entry,
+  entryAt,
+  lastIndex,
+  type RaftMember,
+  membersOf
+} from './log'
+import { fitting, merge, rebased, termAt } from './log'
 import type { AppendAnswer, AppendRequest, SnapshotRequest } from './messages'
 import { committed, follow, isSettled, type Progress, type Raft, votersOf } from './state'
 
@@ -11,6 +21,17 @@ const MAX_ENTRIES = 64
 /** Appends an entry to the leader's log, with the id of its client request, if any. */
 export function propose(raft: Raft, content: Content, operation = ''): Raft {
   return committed({ ...raft, log: append(raft.log, { term: raft.term, content, operation }) })
+}
+
+/** Appends the deletion of an item that the entry at `setAt` set, unless it is gone or the log renews or deletes it. */
+export function expire(raft: Raft, name: string, setAt: number): Raft {
+  const { base, entries } = raft.log
+  const isAbout = ({ content }: Entry): boolean =>
+    (content.kind === 'set' || (content.kind === 'delete' && [0, setAt].includes(content.setAt))) &&
+    content.name === name
+  const isSet = setAt > base.index ? setAt <= raft.commit : base.registry.some((one) => one.setAt === setAt)
+  if (!isSet || entries.slice(Math.max(0, setAt - base.index)).some(isAbout)) return raft
+  return propose(raft, { kind: 'delete', name, setAt })
 }
 
 /** Membership changes run one at a time, and only after the leader has committed an entry in its term. */
@@ -53,14 +74,14 @@ export type LeaderMessage =
   | { readonly method: 'raftAppend'; readonly request: AppendRequest }
   | { readonly method: 'raftSnapshot'; readonly request: SnapshotRequest }
 
-export function messageTo(raft: Raft, { member, match, next }: Progress): LeaderMessage {
+export function messageTo(raft: Raft, { member, match, next }: Progress, maxBytes = Infinity): LeaderMessage {
   const { group, cell, term, log, commit, round } = raft
   const envelope = { group, from: cell, to: member.cell, term, round }
   const previousIndex = next - 1
   const previousTerm = termAt(log, previousIndex)
   if (previousTerm === null) return { method: 'raftSnapshot', request: { ...envelope, base: log.base } }
   const first = previousIndex - log.base.index
-  const entries = log.entries.slice(first, first + (match > 0 ? MAX_ENTRIES : 1))
+  const entries = fitting(log.entries.slice(first, first + (match > 0 ? MAX_ENTRIES : 1)), maxBytes)
   return { method: 'raftAppend', request: { ...envelope, previousIndex, previousTerm, entries, commit } }
 }
 

@@ -83,6 +83,20 @@ export function fulfilledAt({ base, entries }: Log, operation: string, since: nu
   return since < forgotten ? null : 0
 }
 
+/** The approximate size of a value in a message, in bytes. */
+export function sizeOf(value: unknown): number {
+  if (typeof value === 'string') return 2 + value.length
+  if (typeof value !== 'object' || value === null) return 4
+  return Object.values(value).reduce((sum: number, one) => sum + sizeOf(one), 2)
+}
+
+/** The longest prefix of `values` within `maxBytes`, but at least one value. */
+export function fitting<T>(values: readonly T[], maxBytes: number): readonly T[] {
+  let bytes = 0
+  const end = values.findIndex((one, i) => (bytes += sizeOf(one)) > maxBytes && i > 0)
+  return end < 0 ? values : values.slice(0, end)
+}
+
 export function append(log: Log, entry: Entry): Log {
   return { ...log, entries: [...log.entries, entry] }
 }

@@ -42,6 +42,13 @@ export interface SnapshotRequest extends Envelope {
   readonly round: number
 }
 
+/** Part of a snapshot. Until the snapshot is complete, the reply is a rejection with the next offset in `hintIndex`. */
+export interface ChunkRequest extends SnapshotRequest {
+  /** How many items and request ids precede those in `base`. */
+  readonly offset: number
+  readonly isLast: boolean
+}
+
 /** The reply to AppendEntries and InstallSnapshot. */
 export interface AppendAnswer {
   readonly term: number
@@ -56,6 +63,8 @@ export type ClientRequest =
   | { readonly kind: 'get'; readonly name: string }
   | { readonly kind: 'set'; readonly name: string; readonly value: string; readonly ttlMs: number }
   | { readonly kind: 'delete'; readonly name: string }
+  /** A follower reports that the TTL of the item that the entry at `setAt` set has run out. */
+  | { readonly kind: 'expire'; readonly name: string; readonly setAt: number }
   | { readonly kind: 'add'; readonly nodes: readonly NodeRef[] }
   | { readonly kind: 'remove'; readonly nodes: readonly NodeRef[] }
 
@@ -79,6 +88,7 @@ export interface RaftMethods {
   raftVote: { request: VoteRequest; response: VoteAnswer }
   raftAppend: { request: AppendRequest; response: AppendAnswer }
   raftSnapshot: { request: SnapshotRequest; response: AppendAnswer }
+  raftChunk: { request: ChunkRequest; response: AppendAnswer }
   /** Invites a node to the group, and returns its cell. With `isTrial`, only checks whether it would accept. */
   raftInvite: { request: { readonly group: string; readonly isTrial: boolean }; response: { readonly cell: string } }
   raftAsk: { request: ForwardedRequest; response: ClientReply }

@@ -1,6 +1,6 @@
 /**
- * The replicated state machine: settings under `config/`, and service registrations under `service/`, which expire
- * unless renewed. It is deterministic and never reads a clock, so members that apply the same entries have the same
+ * The replicated state machine: settings under `config/`, and service registrations under `service/`. Either may have a
+ * time to live. It is deterministic and never reads a clock, so members that apply the same entries have the same
  * state.
  */
 
@@ -8,7 +8,7 @@
 export interface Item {
   readonly name: string
   readonly value: string
-  /** The time to live unless it is set again; 0 for no expiry. The leader times it and appends a delete entry. */
+  /** The time to live unless it is set again; 0 for no expiry. A delete entry ends it (expiry.ts). */
   readonly ttlMs: number
   readonly setAt: number
 }

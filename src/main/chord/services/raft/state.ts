@@ -35,8 +35,6 @@ export interface Raft extends PersistentState {
   readonly isLed: boolean
   /** Whether it has learned of its removal. It then stays idle until a leader contacts it. */
   readonly isOut: boolean
-  /** The cell to which it recently granted a pre-vote; empty for none. */
-  readonly tried: string
   /** The commit index. */
   readonly commit: number
   /** The cells that granted this member their pre-vote or vote. */
@@ -53,7 +51,6 @@ export function restart({ group, cell, term, vote, log }: PersistentState): Raft
     leader: '',
     isLed: false,
     isOut: false,
-    tried: '',
     granted: [],
     others: [],
     round: 0
@@ -72,7 +69,6 @@ export function follow(raft: Raft, term: number, leader = ''): Raft {
     leader,
     isLed: leader !== '',
     isOut: false,
-    tried: '',
     granted: [],
     others: []
   }

@@ -8,7 +8,7 @@ export interface Reading {
   sentMs: number
   /** The corrected clock when the reply left. */
   shownMs: number
-  /** The node whose clock this one follows; empty for none. */
+  /** The node whose clock this one follows, or is about to; empty for none. */
   follows: Id
 }
 

@@ -36,6 +36,8 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
   #task: Task | null
   #goal: (Goal & { readonly atMs: number }) | null = null
   #cancel: Cancel = () => {}
+  /** The `follow` commands that are still checking their source. */
+  readonly #intents = new Set<Task>()
 
   constructor(context: ServiceContext<TimeMethods, Task | null>, steps = TIME_STEPS) {
     this.#context = context
@@ -60,7 +62,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
 
   async order(order: TimeCommand): Promise<OrderAnswer> {
     if (order.do === 'follow' || order.do === 'agree') await this.#begin(order)
-    else if (order.do === 'compare') await this.#compare()
+    else if (order.do === 'compare') checkAnswered(await this.#compare())
     else await this.#set(null)
     const { withinMs = null, steeredMs = 0 } = this.view() ?? {}
     return { withinMs, steeredMs }
@@ -74,16 +76,34 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
     const { id } = this.#context.self
     const nodes = named.filter((one) => one.id !== id)
     if (nodes.length === 0) throw new ChordError('invalid', `a clock cannot be compared with itself: ${exactLabel(id)}`)
-    const found = await Promise.all(nodes.map((one) => this.#probe(one, does)))
-    const missing = nodes.find((_, i) => found[i] === null)
-    if (missing !== undefined) throw new ChordError('unavailable', `clock does not answer: ${exactLabel(missing.id)}`)
-    // Clocks that follow each other in a cycle have no reference, and their errors accumulate.
-    const followed = found[0]?.follows ?? ''
-    if (does === 'follow' && followed !== '')
-      throw new ChordError('invalid', `clock already follows another: ${nodes[0]?.id} follows ${followed}`)
-    this.#samples.clear()
-    await this.#set({ does, nodes })
-    for (let i = 0; i < FIRST_PROBES; i++) await this.#compare()
+    const task = { does, nodes }
+    // The intent is visible before the check starts. Of concurrent commands that would form a cycle, the last to check
+    // therefore sees another one.
+    if (does === 'follow') this.#intents.add(task)
+    try {
+      await Promise.all(nodes.map((node) => this.#checkSource(node, does)))
+      this.#samples.clear()
+      await this.#set(task)
+    } finally {
+      this.#intents.delete(task)
+    }
+    for (let i = 0; i < FIRST_PROBES && this.#task === task; i++) await this.#compare()
+  }
+
+  /** Throws unless the node can serve as a source. Clocks that follow each other in a cycle have no reference. */
+  async #checkSource(node: NodeRef, does: Task['does']): Promise<void> {
+    const { self, call } = this.#context
+    for (let probes = 1; ; probes++) {
+      const reading = await call(node, 'time', {}, ANSWER_MS).catch(() => null)
+      if (reading === null) return checkAnswered([node])
+      if (does === 'agree' || reading.follows === '') return
+      // If two nodes try to follow each other, the higher id gives up at once, so that one command succeeds.
+      if (reading.follows !== self.id || self.id > node.id || probes === FIRST_PROBES)
+        throw new ChordError(
+          'invalid',
+          `clock already follows another: ${exactLabel(node.id)} follows ${exactLabel(reading.follows)}`
+        )
+    }
   }
 
   async #set(task: Task | null): Promise<void> {
@@ -102,12 +122,14 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
     })
   }
 
-  async #compare(): Promise<void> {
+  /** Resolves to the nodes that did not answer. */
+  async #compare(): Promise<NodeRef[]> {
     const task = this.#task
     if (task === null) throw new ChordError('refused', `clock has no reference: ${this.#context.self.id}`)
-    await Promise.all(task.nodes.map((node) => this.#probe(node, task.does)))
+    const readings = await Promise.all(task.nodes.map((node) => this.#probe(node, task.does)))
     // Another command may have arrived meanwhile.
     if (task === this.#task) this.#correct(task)
+    return task.nodes.filter((_, i) => readings[i] === null)
   }
 
   #correct({ does, nodes }: Task): void {
@@ -134,6 +156,8 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
       const probe = { sentMs, gotMs: clock.uncorrectedWall(), atMs, tookMs: clock.now() - atMs }
       // The local clock was skewed during the call.
       if (Math.abs(probe.gotMs - sentMs - probe.tookMs) > 2) return reading
+      // Saved state can hold a cycle, which gives neither clock a reference.
+      if (does === 'follow' && reading.follows === this.#context.self.id) return reading
       const sample = this.#steps.sampleOf(probe, reading, does === 'follow')
       this.#samples.set(node.id, this.#steps.withSample(this.#samples.get(node.id) ?? [], sample))
       return reading
@@ -144,7 +168,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
 
   #reading(receivedMs: number): Reading {
     const { clock } = this.#context
-    const task = this.#task
+    const [task = this.#task] = this.#intents
     const follows = task?.does === 'follow' ? (task.nodes[0]?.id ?? '') : ''
     const { floor } = Math
     return {
@@ -154,4 +178,10 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
       follows
     }
   }
+}
+
+/** Throws if any source did not answer. */
+function checkAnswered(silent: readonly NodeRef[]): void {
+  if (silent.length > 0)
+    throw new ChordError('unavailable', `clock does not answer: ${silent.map(({ id }) => exactLabel(id)).join(', ')}`)
 }

@@ -122,6 +122,26 @@ describe('a clock that follows another one', () => {
     expect(broken()).toMatchObject([{ predicate: 'T1' }])
   })
 
+  test.each([2, 3])('%i concurrent commands form no cycle', async (count) => {
+    const { ring, nodes, views } = await ringOf(count, ([a]) => turned(a!.self.id, 5_000))
+    const follow = (node: ChordNode, i: number) =>
+      node.order({ service: 'time', order: { do: 'follow', nodes: [nodes[(i + 1) % count]!.self] } })
+    const results = await ring.finish(Promise.allSettled(nodes.map(follow)))
+    const accepted = results.filter(({ status }) => status === 'fulfilled').length
+    expect(accepted).toBeLessThan(count)
+    if (count === 2) expect(accepted).toBe(1)
+    expect([...views().values()].filter(({ does }) => does === 'follow')).toHaveLength(accepted)
+  })
+
+  test('fails to compare while its source is down', async () => {
+    const { ring, nodes, order } = await ringOf(3)
+    const [one, other] = nodes
+    await order(one, { do: 'follow', nodes: [other.self] })
+    await order(one, { do: 'compare' })
+    ring.crash(other)
+    await expect(order(one, { do: 'compare' })).rejects.toThrow(`clock does not answer: ${other.self.id}`)
+  })
+
   test('refuses to follow itself, an unresponsive node, or its own follower', async () => {
     const { ring, nodes, order } = await ringOf(3)
     const [one, other, third] = nodes

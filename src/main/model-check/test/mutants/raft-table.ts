@@ -49,6 +49,20 @@ const cut = (log: Log, index: number): Log => ({ ...log, entries: log.entries.sl
 
 const VOTES = [
   mutant(
+    'pre-vote-by-name',
+    'of two pre-candidates, the one with the higher name refuses the other',
+    'E1',
+    {
+      answerVote(raft, request) {
+        const isRefused = request.isTrial && raft.role === 'asking' && request.from < raft.cell
+        return isRefused
+          ? { raft, answer: { term: raft.term, isGranted: false, isOut: false } }
+          : answerVote(raft, request)
+      }
+    },
+    { preVotes: 1 }
+  ),
+  mutant(
     'vote-unkept',
     'a member answers before its vote is saved',
     'R1',

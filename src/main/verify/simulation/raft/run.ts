@@ -1,8 +1,9 @@
 /**
- * One random run of a Raft group: members crash, pause, lose their disks, are partitioned, join and leave, while
- * clients read and write. It checks R1 to R5 at every change, linearizability, the final membership, and recovery after
- * the faults.
+ * One random run of a Raft group: members crash, pause, lose their disks, are partitioned, lose single links, join
+ * and leave, while clients read and write. It checks R1 to R5 at every change, linearizability, the final membership, recovery after
+ * the faults, and an election in which only one member reaches a majority.
  */
+import { majorityOf } from '../../../../shared/consistency'
 import { ChordError } from '../../../chord/errors'
 import type { GroupOrder } from '../../../chord/services/raft/group'
 import { judge, type Operation } from '../../../invariants/linearizability'
@@ -92,7 +93,7 @@ class Run {
       const [violation] = judge(history).violations
       if (violation !== undefined) return this.#result(`${name} not linearizable: ${JSON.stringify(violation)}`)
     }
-    return this.#result(null)
+    return this.#result((await this.#electsHub()) ? null : 'no leader although one member reaches a majority')
   }
 
   #result(failure: string | null): GroupResult {
@@ -116,7 +117,7 @@ class Run {
     const { random, nodes } = world
     const node = random.pick(nodes)
     const down = nodes.filter((one) => one.service === null || one.paused !== null).length
-    switch (random.int(9)) {
+    switch (random.int(10)) {
       case 0:
       case 1:
         return node.service === null ? world.start(node) : down < 2 ? world.crash(node) : undefined
@@ -133,6 +134,13 @@ class Run {
         return this.#order(node, { do: 'compact' })
       case 7:
         return void this.#change(node, random.pick(nodes), random.chance(0.7))
+      case 8: {
+        const cut = new Set(
+          nodes.flatMap((a) => nodes.filter(() => random.chance(0.25)).map((b) => a.ref.id + b.ref.id))
+        )
+        world.isCut = (from, to) => cut.has(from.ref.id + to.ref.id)
+        return
+      }
       default:
         if (node.service !== null || this.#voters() < 3 || this.#wipes-- <= 0) return
         world.wipe(node)
@@ -175,6 +183,7 @@ class Run {
   #heal(): void {
     const world = this.#world
     world.apart = new Set()
+    world.isCut = () => false
     for (const node of world.nodes) {
       world.thaw(node)
       if (node.service === null) world.start(node)
@@ -191,6 +200,24 @@ class Run {
       if (leader !== undefined && (await this.#done({ do: 'get', name: 'config/' }, leader, COMMAND_MS))) return true
     }
     return false
+  }
+
+  /** Crashes the leader, and cuts all links but those of one follower with the whole log. The group must recover. */
+  async #electsHub(): Promise<boolean> {
+    const world = this.#world
+    const leader = world.leader()
+    const led = leader?.service?.view()
+    if (leader === undefined || led === undefined || led === null || led.commit < led.last) return true
+    const voters = led.members.filter((one) => !one.isLearner)
+    const followers = world.nodes.filter((one) => {
+      const view = one.service?.view()
+      return view?.role === 'follower' && view.leader === leader.ref.id && view.commit === led.commit
+    })
+    if (followers.length < majorityOf(voters.length)) return true
+    const hub = world.random.pick(followers)
+    world.crash(leader)
+    world.isCut = (from, to) => from !== hub && to !== hub
+    return this.#recovers()
   }
 
   async #client(): Promise<void> {

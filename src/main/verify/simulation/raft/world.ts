@@ -13,6 +13,7 @@ import type { PersistentState } from '../../../chord/services/raft/state'
 import { RaftInvariants } from '../../../chord/services/raft/invariants'
 import type { BrokenPredicate } from '../../../chord/services/service'
 import { DisciplinedClock } from '../../../chord/disciplined-clock'
+import { bytesOf } from '../../../faults/message'
 import { SimClock } from '../../../sim/clock'
 import { SimRandom } from '../../../sim/random'
 
@@ -23,6 +24,8 @@ export interface SimNode {
   service: RaftGroup | null
   /** Tasks that wait for it to resume; null while it runs. */
   paused: (() => void)[] | null
+  /** Limits the bandwidth of the requests to it. They queue until `freeAtMs`. */
+  link?: { readonly bytesPerSecond: number; freeAtMs: number }
 }
 
 /** The network and disk conditions of a run. */
@@ -48,6 +51,8 @@ export class RaftWorld {
   readonly broken: BrokenPredicate[] = []
   /** One side of a partition: no message passes between these nodes and the others. */
   apart: ReadonlySet<string> = new Set()
+  /** Whether the link from one node to another is cut. */
+  isCut = (_from: SimNode, _to: SimNode): boolean => false
   /** Models a lab that stays paused: protocol timers that are set from now on never fire. */
   isPaused = false
   /** The number of leaders elected. */
@@ -193,7 +198,12 @@ export class RaftWorld {
         const answer = async (): Promise<RaftMethods[M]['response']> => callee.answers[method](request, timeoutMs)
         this.#in(to, callee, () => void answer().then((response) => back(() => resolve(response)), fail))()
       }
-      this.#travel(from, to, arrive)
+      if (to.link === undefined) this.#travel(from, to, arrive)
+      else {
+        const nowMs = this.clock.now()
+        to.link.freeAtMs = Math.max(nowMs, to.link.freeAtMs) + (1000 * bytesOf(request)) / to.link.bytesPerSecond
+        this.clock.schedule(to.link.freeAtMs - nowMs, () => this.#travel(from, to, arrive))
+      }
       // Client commands are rare among the messages, and their duplicates can do the most harm.
       if (!this.random.chance(this.#conditions.duplicates * (method === 'raftAsk' ? 5 : 1))) return
       // Late enough for other clients to have written in between.
@@ -205,7 +215,7 @@ export class RaftWorld {
     const { latencyMs, loss } = this.#conditions
     const isLost = this.random.chance(loss)
     this.clock.schedule(latencyMs * (0.5 + this.random.next() ** 4 * 4), () => {
-      if (!isLost && this.apart.has(from.ref.id) === this.apart.has(to.ref.id)) arrive()
+      if (!isLost && !this.isCut(from, to) && this.apart.has(from.ref.id) === this.apart.has(to.ref.id)) arrive()
     })
   }
 }

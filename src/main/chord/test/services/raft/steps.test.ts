@@ -70,7 +70,7 @@ test('a member that is behind disrupts nothing; one that is up to date is electe
   expect(members.campaign('2', '13')).toMatchObject({ role: 'leader', term: 2 })
 })
 
-test('of two concurrent pre-candidates one yields, and no term is wasted', () => {
+test('a pre-vote is granted to every eligible member, and changes nothing (prevote)', () => {
   const members = new Members('12345')
   for (const id of '23') members.set(id, startPreVote(members.get(id)))
   const isGranted = (from: string, to: string): boolean | undefined => {
@@ -78,13 +78,8 @@ test('of two concurrent pre-candidates one yields, and no term is wasted', () =>
     members.set(to, raft)
     return answer?.isGranted
   }
-  expect([isGranted('2', '4'), isGranted('3', '5'), isGranted('2', '3'), isGranted('3', '2')]).toEqual([
-    true,
-    true,
-    false,
-    true
-  ])
-  expect(isGranted('3', '4')).toBe(false)
+  expect([isGranted('2', '4'), isGranted('3', '4'), isGranted('2', '3'), isGranted('3', '2')]).not.toContain(false)
+  expect([...'234'].map((id) => members.get(id).role)).toEqual(['asking', 'asking', 'follower'])
 })
 
 test('a learner gets a snapshot if the log is compacted, and then a vote (confchange_v1_add_single)', () => {
