@@ -8,6 +8,8 @@
 const GAIN = 1 / 8
 const DEVIATION_GAIN = 1 / 4
 const DEVIATIONS = 4
+/** On a slow but steady link the deviation tends to 0, and the timeout would close in on the round-trip time. */
+const MIN_HEADROOM = 1.5
 /** Upper bound, as a multiple of the minimum: a slower peer is of no use. */
 const MAX_FACTOR = 10
 
@@ -30,7 +32,12 @@ export class AdaptiveTimeout {
 
   get timeoutMs(): number {
     if (this.#meanMs === null) return INITIAL_FACTOR * this.leastMs
-    return Math.min(Math.max(this.leastMs, this.answerMs), MAX_FACTOR * this.leastMs)
+    return Math.min(Math.max(this.leastMs, this.answerMs, MIN_HEADROOM * this.#meanMs), this.mostMs)
+  }
+
+  /** The upper bound on the timeout. */
+  get mostMs(): number {
+    return MAX_FACTOR * this.leastMs
   }
 
   /** Estimated upper bound on the round-trip time; 0 before the first sample. */

@@ -31,3 +31,32 @@ export async function probeLiveness(
   }
   return 'refused'
 }
+
+/**
+ * Distinguishes a silent peer from a network that has just become slow. Silence counts against a peer only if a call
+ * that was sent no earlier than its probe has been answered, as TCP's RACK judges a lost segment (RFC 8985).
+ */
+export class SlowNetworkCheck {
+  /** When the most recent call that has been answered was sent. */
+  #answeredSentMs = Number.NEGATIVE_INFINITY
+  /** No peer answered the last check, and none has since. Waiting again would only delay every verdict. */
+  #isIsolated = false
+
+  /** Records a reply, in time or late, to a call that was sent at `sentMs`. */
+  answered(sentMs: number): void {
+    this.#answeredSentMs = Math.max(this.#answeredSentMs, sentMs)
+    this.#isIsolated = false
+  }
+
+  /** Whether a slow network could explain why a probe that was sent at `sentMs` is unanswered. */
+  isInDoubt(sentMs: number): boolean {
+    return !this.#isIsolated && this.#answeredSentMs < sentMs
+  }
+
+  /** The first of `peers` to answer `ping`; null if none does. */
+  async firstToAnswer(peers: readonly NodeRef[], ping: (peer: NodeRef) => Promise<unknown>): Promise<NodeRef | null> {
+    const first = await Promise.any(peers.map((peer) => ping(peer).then(() => peer))).catch(() => null)
+    this.#isIsolated = first === null
+    return first
+  }
+}

@@ -11,7 +11,7 @@ import { ADDRESS_BOOK_SIZE, AddressBook } from './address-book'
 import { ClockConflicts } from './clock-conflicts'
 import { ChordError } from './errors'
 import { GonePeers } from './gone-peers'
-import { type Evidence, isProof, isSignOfDeath, probeLiveness } from './failure-evidence'
+import { type Evidence, isProof, isSignOfDeath, probeLiveness, SlowNetworkCheck } from './failure-evidence'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from './messages'
 import type { Incarnation } from './incarnation'
 import { AdaptiveTimeout } from './adaptive-timeout'
@@ -49,6 +49,7 @@ export class Peers {
   readonly #emit: (event: NodeEvent) => void
   readonly #onCall: PeersDeps['onCall']
   readonly #timeout: AdaptiveTimeout
+  readonly #slowNetwork = new SlowNetworkCheck()
   readonly #book: AddressBook
   readonly #down = new Map<Id, { sinceMs: number; evidence: Evidence }>()
   readonly #verdicts = new Map<Id, Promise<boolean>>()
@@ -235,6 +236,7 @@ export class Peers {
   /** A late reply still shows that the peer is alive, and is a round-trip sample. */
   #answeredLate(id: Id, tookMs: number): void {
     this.#timeout.answered(tookMs)
+    this.#slowNetwork.answered(this.#clock.now() - tookMs)
     this.#noteAlive(id)
     if (this.#verdicts.has(id)) this.#late.add(id)
   }
@@ -279,6 +281,7 @@ export class Peers {
       if (error === null) {
         if (activity !== null) activity.last = trace.rpc
         if (PROMPT_METHODS.has(method)) this.#timeout.answered(tookMs)
+        this.#slowNetwork.answered(startedMs)
         if (isPeer) this.#noteAlive(ref.id)
         if (isPeer) this.#book.used(ref)
         this.gone.answered(ref.id, startedMs)
@@ -349,9 +352,23 @@ export class Peers {
       if (found === 'alive') return false
       return this.#foundDown(id, found ?? 'timeout', activity)
     }
+    const sentMs = this.#clock.now()
     const answer = await insist(this.#clock, this.timeoutMs, (leftMs) => this.#ping(ref, leftMs, activity))
-    if (answer === null) return !this.#late.has(id) && this.#foundDown(id, 'timeout', activity)
+    if (answer === null) {
+      const isInDoubt = !this.#late.has(id) && this.#slowNetwork.isInDoubt(sentMs)
+      if (isInDoubt && (await this.#firstToAnswer(activity))?.id === id) return false
+      return !this.#late.has(id) && this.#foundDown(id, 'timeout', activity)
+    }
     return answer !== 'alive' && isSignOfDeath(answer) && this.#detect(id, answer, activity)
+  }
+
+  /** Pings all connected peers, for as long as a reply to the call that timed out could still be of use. */
+  #firstToAnswer(activity: Activity): Promise<NodeRef | null> {
+    const linked = this.known().filter(({ id }) => this.isLinked(id))
+    // The silence of a single peer says less about the network than that of several.
+    const leftMs = this.#timeout.mostMs / (linked.length > 1 ? 1 : 2) - 2 * this.timeoutMs
+    const peers = leftMs <= 0 || this.#closed ? [] : linked
+    return this.#slowNetwork.firstToAnswer(peers, (peer) => this.callAt(peer, 'ping', {}, leftMs, activity))
   }
 
   #probe(ref: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | null> {
