@@ -143,7 +143,9 @@ test('unlisted records and missing folders are reported', async () => {
   const data = await DataFolder.open(folder, SETTINGS)
   await data.close()
   expect(data.session?.nodes).toMatchObject([nodeOf('a1'), { id: 'b2', state: 'crashed' }])
-  expect(data.problem).toMatch(/are missing in .*, with their keys: a1; list of nodes lacked the folder of a node in /)
+  expect(data.problem).toMatch(
+    /are missing in .*, with their keys: N161; list of nodes lacked the folder of a node in /
+  )
 })
 
 test('a wrong passphrase opens, creates and encrypts no folder', async () => {
