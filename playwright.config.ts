@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from '@playwright/test'
 import type { HarnessOptions } from './e2e/harness/options'
+import type { Target } from './e2e/window/test'
 
 /** Chromium without its calls home, as an ordinary user or as root. */
 const chromiumArgs = [
@@ -24,7 +25,15 @@ const chromium = {
   }
 }
 
-export default defineConfig<HarnessOptions>({
+/**
+ * The window specs that run against the HTML file instead of a served lab. Their tests tagged `@first` run against
+ * both. Those tagged `@served` need a process, a disk, a port, or a lab that outlives a reload.
+ */
+const ON_WEB = ['keys/keys'].map((name) => `${name}.spec.ts`)
+const SERVED = /@served/
+const ONLY_ON_WEB = new RegExp(`^(?!.*@(served|first)).*(${ON_WEB.join('|').replaceAll('/', '.')})`)
+
+export default defineConfig<HarnessOptions, Target>({
   testDir: 'e2e',
   testMatch: '**/*.spec.ts',
   outputDir: 'test-results/artifacts',
@@ -47,9 +56,18 @@ export default defineConfig<HarnessOptions>({
   projects: [
     {
       name: 'browser',
-      testIgnore: ['**/electron/**', '**/packaged/**', '**/shots/**'],
+      testIgnore: ['**/electron/**', '**/packaged/**', '**/shots/**', '**/e2e/web/**'],
+      grepInvert: ONLY_ON_WEB,
       use: chromium
     },
+    {
+      name: 'web',
+      testMatch: ['**/e2e/web/*.spec.ts', ...ON_WEB],
+      testIgnore: '**/firefox.spec.ts',
+      grepInvert: SERVED,
+      use: { ...chromium, target: 'web' }
+    },
+    { name: 'firefox', testMatch: '**/e2e/web/firefox.spec.ts' },
     { name: 'shots', testMatch: '**/shots/**/*.spec.ts', use: chromium },
     { name: 'electron', testMatch: '**/electron/**/*.spec.ts' },
     // What `npm run package -- --dir` made.

@@ -1,7 +1,7 @@
 // npm test: the tests most likely to catch a mistake, in a few minutes: quick unit tests, one real ring, the window's
 // basics.
 // `--rest` runs everything else; .ci/run runs both.
-// `--only unit|simulator|e2e|browser|electron|packaged` runs one whole suite.
+// `--only unit|simulator|e2e|browser|web|firefox|electron|packaged` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
@@ -10,15 +10,16 @@ import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
 import { complain, inRoot, requireNode, run, print } from './lib/project.mjs'
 import { addResults, noResults, playwrightResults, searchFailure, slowestFiles, vitestResults } from './lib/results.mjs'
-import { setUpChromium, setUpDisplay, setUpElectron, setUpUnitTestTools } from './lib/setup.mjs'
+import { setUpChromium, setUpDisplay, setUpElectron, setUpFirefox, setUpUnitTestTools } from './lib/setup.mjs'
 
 requireNode(20, 19)
 
 const REPORTS = inRoot('test-results')
-const ALL = ['unit', 'simulator', 'browser', 'electron', 'packaged']
+const ALL = ['unit', 'simulator', 'browser', 'firefox', 'electron', 'packaged']
 const GROUPS = {
   ...Object.fromEntries(ALL.map((suite) => [suite, [suite]])),
-  e2e: ['browser', 'electron', 'packaged']
+  web: ['web'],
+  e2e: ['browser', 'firefox', 'electron', 'packaged']
 }
 /** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
 const PARTS = {
@@ -66,10 +67,17 @@ async function simulatorSuite(_part, more) {
   return results.reduce(addResults)
 }
 
-async function playwright(project, { wrap = [], env = {} }, { tag }, more) {
+async function playwright(projects, { wrap = [], env = {} }, { tag }, more) {
+  const [project] = projects
   const report = inRoot(`test-results/${project}.json`)
   const command = [...wrap, process.execPath, inRoot('node_modules/@playwright/test/cli.js'), 'test']
-  const args = [...command, `--project=${project}`, `--output=test-results/${project}-artifacts`, ...tag, ...more]
+  const args = [
+    ...command,
+    ...projects.map((name) => `--project=${name}`),
+    `--output=test-results/${project}-artifacts`,
+    ...tag,
+    ...more
+  ]
   const { code } = await run(args[0], args.slice(1), {
     env: { ...process.env, ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report }
   })
@@ -88,13 +96,34 @@ function withoutTools(suite, reason) {
   return isCi ? { ...noResults(), failed: [`${suite} suite: ${reason}`] } : { ...noResults(), skipped: 1 }
 }
 
+/** Builds the HTML file. A failure counts as a failed test, so that the other suites still run. */
+async function buildPage() {
+  try {
+    await (await import('./lib/web.mjs')).ensureWebBuilt()
+    return noResults()
+  } catch (error) {
+    complain(error.message)
+    return { ...noResults(), failed: ['npm run build:web'] }
+  }
+}
+
+async function inChromium(projects, part, more) {
+  const { path, missing } = await setUpChromium()
+  if (missing !== undefined) return withoutTools('browser', missing)
+  const env = path === undefined ? {} : { CHROMIUM_PATH: path }
+  return addResults(await buildPage(), await playwright(projects, { env }, part, more))
+}
+
 const SUITES = {
   unit: unitSuite,
   simulator: simulatorSuite,
-  async browser(part, more) {
-    const { path, missing } = await setUpChromium()
-    if (missing !== undefined) return withoutTools('browser', missing)
-    return playwright('browser', { env: path === undefined ? {} : { CHROMIUM_PATH: path } }, part, more)
+  // Most window tests run in only one of the two projects (playwright.config.ts).
+  browser: (part, more) => inChromium(['browser', 'web'], part, more),
+  web: (part, more) => inChromium(['web'], part, more),
+  async firefox(part, more) {
+    const { path, missing } = await setUpFirefox()
+    if (missing !== undefined) return withoutTools('Firefox', missing)
+    return addResults(await buildPage(), await playwright(['firefox'], { env: { FIREFOX_PATH: path } }, part, more))
   },
   async electron(part, more) {
     const electron = await setUpElectron()
@@ -102,7 +131,7 @@ const SUITES = {
     const display = await setUpDisplay()
     if (display.missing !== undefined) return withoutTools('Electron', display.missing)
     const env = electron.folder === null ? {} : { ELECTRON_OVERRIDE_DIST_PATH: electron.folder }
-    return playwright('electron', { wrap: display.wrap, env }, part, more)
+    return playwright(['electron'], { wrap: display.wrap, env }, part, more)
   },
   async packaged(part, more) {
     const electron = await setUpElectron()
@@ -116,7 +145,7 @@ const SUITES = {
     print(`Packed ${folder} in ${((performance.now() - startedMs) / 1000).toFixed(0)} s.`)
     if (missing !== undefined) print(`No deb, and no test of it: ${missing}.`)
     const env = deb === undefined ? {} : { TORUS_LAB_DEB: inRoot('dist', deb) }
-    return playwright('packaged', { wrap: display.wrap, env }, part, more)
+    return playwright(['packaged'], { wrap: display.wrap, env }, part, more)
   }
 }
 

@@ -70,8 +70,14 @@ export async function tapLab(page: Page, { isHeld = false } = {}): Promise<Socke
 }
 
 /** Collects the uncaught errors of the page and its workers, and every request that could leave the machine. */
-export function watchPage(page: Page): string[] {
+export async function watchPage(page: Page): Promise<string[]> {
   const problems: string[] = []
+  // Chromium logs nothing for a violation that the script catches.
+  await page.addInitScript(() =>
+    addEventListener('securitypolicyviolation', ({ blockedURI }) =>
+      console.error(`Content Security Policy: ${blockedURI}`)
+    )
+  )
   page.on('pageerror', (error) => problems.push(error.stack ?? error.message))
   page.on('console', (message) => {
     if (/Content.Security.Policy/i.test(message.text())) problems.push(message.text())

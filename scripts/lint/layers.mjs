@@ -8,6 +8,10 @@ const ALL = [/./, 'the protocol core takes a Transport, Clock, Random or Store (
 const SYSTEM = [/^(node:|electron|@grpc|ws$)/, 'take a Transport, Clock, Random or Handler (chord/ports.ts).']
 const NOT_ANYWHERE = [/^(node:|electron|@grpc|ws$|react)/, 'src/shared runs anywhere: plain data and zod only.']
 const NOT_SANDBOXED = [/^(node:|@grpc|ws$|zod)/, 'a sandboxed preload has no Node: call the main process over IPC.']
+const NOT_IN_BROWSER = [
+  /^(node:|electron|@grpc|ws$)/,
+  'a Web Worker has no Node: take what is needed from the Platform.'
+]
 const NOT_IN_WINDOW = [/^(node:|electron|@grpc|ws$)/, 'the window has no Node: call the lab through its LabConnection.']
 
 /** Each module with the modules that it may import and the packages that it may not. It is listed after all that it imports. */
@@ -33,6 +37,7 @@ export const MODULES = {
   api: inMain('startup'),
   gateway: inMain('util recorder startup api'),
   desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
+  web: { ...inMain('util host lab api'), bans: [NOT_IN_BROWSER] },
   cli: inMain('util chord store rpc sim invariants model-check interop scenario host lab verify startup api gateway')
 }
 

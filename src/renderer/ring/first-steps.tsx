@@ -1,5 +1,6 @@
 import { Check } from 'lucide-react'
 import { type ReactNode, useEffect } from 'react'
+import { IS_IN_TAB } from '../connection/runtime'
 import { Kbd } from '../controls/kbd'
 import { startFirstLesson } from '../lessons/lesson-files'
 import { useLessonRun } from '../lessons/lesson-store'
@@ -37,7 +38,7 @@ export function FirstSteps({ ring }: { ring: PlacedRing }) {
       style={{ left: frame.middle }}
     >
       <p className="first-steps-about">
-        This is a Chord ring: each dot is a real server, and it stores the keys on the arc before it.
+        {`This is a Chord ring: each dot is a ${IS_IN_TAB ? 'node' : 'real server'}, and it stores the keys on the arc before it.`}
       </p>
       <h2>Three things to try</h2>
       <ul>

@@ -1,0 +1,93 @@
+/** The main workflow in the HTML file, in the system's Firefox. Playwright drives only its own build, so this uses Puppeteer. */
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from '@playwright/test'
+import { launch, type Page } from 'puppeteer-core'
+import { snapshotSchema } from '../../src/shared/formats/snapshot'
+import { changeOf } from '../../src/main/recorder/checksum'
+import { WEB_URL } from '../harness/web'
+import { hashId, ownerOf } from '../window/ring'
+import { USUAL_HEALTH } from './test'
+
+const HEALTH = '[data-testid=health]'
+const CAPTION = '[data-testid=caption]'
+const RUNNING = '[data-testid=ring] [data-node][data-state=running]'
+
+const expectText = (page: Page, selector: string, text: string) =>
+  expect.poll(() => page.$$eval(selector, (all) => all.map((one) => one.textContent).join())).toContain(text)
+
+const runningNodes = (page: Page) =>
+  page.$$eval(RUNNING, (discs) => discs.map((disc) => disc.getAttribute('data-node') ?? ''))
+
+async function chord(page: Page, modifier: 'Control' | 'Shift', key: 'e' | 'ArrowLeft'): Promise<void> {
+  await page.keyboard.down(modifier)
+  await page.keyboard.press(key)
+  await page.keyboard.up(modifier)
+}
+
+test('the main job in Firefox', async () => {
+  const downloads = test.info().outputPath('downloads')
+  mkdirSync(downloads, { recursive: true })
+  const browser = await launch({
+    browser: 'firefox',
+    executablePath: process.env['FIREFOX_PATH'] ?? '/usr/bin/firefox-esr',
+    defaultViewport: { width: 1440, height: 900 },
+    timeout: 120_000,
+    extraPrefsFirefox: { 'browser.download.folderList': 2, 'browser.download.dir': downloads }
+  })
+  try {
+    const page = await browser.newPage()
+    page.setDefaultTimeout(60_000)
+    const errors: unknown[] = []
+    page.on('pageerror', (error) => errors.push(error))
+    await page.goto(WEB_URL)
+    await expectText(page, HEALTH, USUAL_HEALTH)
+
+    await test.step('a node joins, and another crashes', async () => {
+      await page.keyboard.press('n')
+      await expectText(page, HEALTH, '17 nodes · ring ideal')
+      await page.keyboard.press('ArrowDown')
+      await page.waitForSelector('[aria-label=Inspector]')
+      await page.keyboard.press('x')
+      await expectText(page, HEALTH, USUAL_HEALTH)
+      await page.keyboard.press('Escape')
+    })
+
+    await test.step('the window goes back to before the crash, and returns', async () => {
+      await expect(async () => {
+        await chord(page, 'Shift', 'ArrowLeft')
+        await expectText(page, '[data-testid=live-pill]', 'PAST')
+        await page.waitForSelector('[data-testid=ring] [data-state=crashed]', { hidden: true, timeout: 1000 })
+      }).toPass()
+      await page.keyboard.press('l')
+      await page.waitForSelector('[data-testid=ring] [data-state=crashed]')
+    })
+
+    await test.step('a key is looked up', async () => {
+      const owner = ownerOf(await runningNodes(page), hashId('user:0007'))
+      await page.locator('form[aria-label=Request] input[aria-label=Key]').fill('user:0007')
+      await page.keyboard.press('Enter')
+      await expectText(page, CAPTION, `found at ${owner.slice(0, 4)}`)
+    })
+
+    await test.step('a snapshot is downloaded, and a second worker opens it', async () => {
+      await chord(page, 'Control', 'e')
+      const read = () => readFileSync(join(downloads, readdirSync(downloads)[0] ?? ''), 'utf8')
+      await expect(() => expect(snapshotSchema.parse(JSON.parse(read())).nodes).toHaveLength(17)).toPass()
+      expect(changeOf(JSON.parse(read()))).toBeUndefined()
+      await page.$eval(
+        '.frame',
+        (frame, text) => {
+          const dataTransfer = new DataTransfer()
+          dataTransfer.items.add(new File([text], 'dropped.json'))
+          frame.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true }))
+        },
+        read()
+      )
+      await expectText(page, '.banner', 'Viewing dropped.json')
+    })
+    expect(errors).toEqual([])
+  } finally {
+    await browser.close()
+  }
+})

@@ -1,0 +1,153 @@
+/** Builds the lab as one HTML file: the window, the lab's worker, styles, fonts and licenses, all inline. */
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
+import { relative } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import react from '@vitejs/plugin-react'
+import { build } from 'vite'
+import { sourceDigest } from './build.mjs'
+import { ROOT, complain, inRoot } from './project.mjs'
+
+export const WEB_FILE = 'dist/torus-lab.html'
+const STAMP = 'dist/.web-built-from'
+const MAX_GZIP_BYTES = 1_000_000
+const LICENSES = 'licenses.json'
+/** Otherwise zod tries `new Function` as the first schema is defined, which the policy reports as a violation. */
+const NO_EVAL = 'globalThis.__zod_globalConfig = { jitless: true };'
+
+/** Fails the build if the bundle reaches Node or gRPC, and shows the chain of imports that does. */
+function browserOnly() {
+  const banned = new Set()
+  return {
+    name: 'browser-only',
+    enforce: 'pre',
+    resolveId(source) {
+      if (!isBuiltin(source) && !source.startsWith('@grpc/')) return null
+      banned.add(source)
+      return { id: source, external: true }
+    },
+    generateBundle() {
+      const problems = [...this.getModuleIds()].flatMap((id) =>
+        (this.getModuleInfo(id)?.importedIds ?? [])
+          .filter((source) => banned.has(source))
+          .map((source) => [source, ...chainTo(this, id)].join(' <- '))
+      )
+      if (problems.length === 0) return
+      const advice = 'Take what is needed from the Platform, or give the module a .web.ts sibling.'
+      this.error(`a browser has neither Node nor gRPC. ${advice}\n${problems.join('\n')}`)
+    }
+  }
+}
+
+/** The shortest chain of importers from a module up to the entry point. */
+function chainTo(context, id) {
+  const chains = new Map([[id, [id]]])
+  for (const [at, chain] of chains) {
+    const { isEntry, importers } = context.getModuleInfo(at)
+    if (isEntry) return chain.map((file) => relative(ROOT, file))
+    for (const importer of importers) if (!chains.has(importer)) chains.set(importer, [...chain, importer])
+  }
+  return [relative(ROOT, id)]
+}
+
+/** Keeps only the Latin subset of each font; the others would add a third to the file. System fonts fill in. */
+const latinFonts = {
+  name: 'latin-fonts',
+  enforce: 'pre',
+  transform: (css, id) =>
+    id.includes('@fontsource') && id.endsWith('.css')
+      ? css.replace(/@font-face\s*{[^}]*}/g, (face) => (face.includes('-latin-wght-') ? face : ''))
+      : null
+}
+
+/** Bundles an entry point for a browser, preferring `x.web.ts` to `x.ts`. Returns its script, styles and licenses. */
+export async function bundle(entry, define = {}) {
+  const { output } = await build({
+    root: ROOT,
+    configFile: false,
+    publicDir: false,
+    logLevel: 'warn',
+    plugins: [browserOnly(), latinFonts, react()],
+    define: { 'process.env.NODE_ENV': '"production"', ...define },
+    resolve: { extensions: ['.web.ts', '.ts', '.tsx', '.mjs', '.js', '.json'] },
+    build: {
+      write: false,
+      target: ['chrome114', 'firefox128', 'safari17'],
+      license: { fileName: LICENSES },
+      assetsInlineLimit: () => true,
+      cssCodeSplit: false,
+      modulePreload: false,
+      reportCompressedSize: false,
+      chunkSizeWarningLimit: Infinity,
+      // A page from file:// cannot start a module worker.
+      rollupOptions: { input: entry, output: { format: 'iife', intro: NO_EVAL } }
+    }
+  })
+  const text = (ending) => String(output.find(({ fileName }) => fileName.endsWith(ending))?.source ?? '')
+  return { script: output[0].code, styles: text('.css'), licenses: JSON.parse(text(LICENSES) || '[]') }
+}
+
+/** The page may run its own script and style, and start workers from blobs. It may not connect anywhere. */
+function policy(script, styles) {
+  const hashOf = (text) => `'sha256-${createHash('sha256').update(text).digest('base64')}'`
+  return [
+    "default-src 'none'",
+    `script-src ${hashOf(script)}`,
+    `style-src ${hashOf(styles)}`,
+    'worker-src blob:',
+    'img-src data: blob:',
+    'font-src data:',
+    "base-uri 'none'",
+    "form-action 'none'"
+  ].join('; ')
+}
+
+function licenseComment(licenses) {
+  const unique = new Map(licenses.map((one) => [`${one.name} ${one.version} (${one.identifier})`, one.text ?? '']))
+  const parts = [['Torus Lab', readFileSync(inRoot('LICENSE'), 'utf8')], ...unique].map((part) => part.join('\n\n'))
+  return `<!--\n${parts.join('\n\n\n').replace(/--!?>|<!--/g, '')}\n-->\n`
+}
+
+/** The desktop window's index.html, with everything that it refers to inline. */
+function page({ script: code, styles }, licenses) {
+  // These two sequences would end a script element early, or keep it from ending.
+  const script = code.replace(/<(?=\/script|!--)/gi, '\\x3C')
+  const icon = readFileSync(inRoot('src/renderer/icon.svg')).toString('base64')
+  const inline = {
+    '<title>': `<style>${styles}</style>\n    <title>`,
+    '<meta name="viewport"': `<meta http-equiv="Content-Security-Policy" content="${policy(script, styles)}" />\n    <meta name="viewport"`,
+    './icon.svg': `data:image/svg+xml;base64,${icon}`,
+    '<script type="module" src="./main.tsx"></script>': `<script>${script}</script>`
+  }
+  let html = readFileSync(inRoot('src/renderer/index.html'), 'utf8')
+  for (const [marker, text] of Object.entries(inline)) {
+    if (!html.includes(marker)) throw new Error(`src/renderer/index.html lacks: ${marker}`)
+    html = html.replace(marker, () => text)
+  }
+  return html + licenseComment(licenses)
+}
+
+/** Writes the file and returns its sizes. Throws if it is too large. */
+export async function buildWeb(digest = webDigest()) {
+  const lab = await bundle(inRoot('src/main/web/worker.ts'))
+  const window = await bundle(inRoot('src/renderer/main.tsx'), { LAB_WORKER_SCRIPT: JSON.stringify(lab.script) })
+  const html = Buffer.from(page(window, [...lab.licenses, ...window.licenses]))
+  const gzipBytes = gzipSync(html).length
+  if (gzipBytes > MAX_GZIP_BYTES) throw new Error(`${WEB_FILE} is over ${MAX_GZIP_BYTES} bytes gzipped: ${gzipBytes}`)
+  mkdirSync(inRoot('dist'), { recursive: true })
+  writeFileSync(inRoot(WEB_FILE), html)
+  writeFileSync(inRoot(STAMP), digest)
+  return { bytes: html.length, gzipBytes }
+}
+
+const webDigest = () => sourceDigest(['scripts/lib/web.mjs'])
+
+/** Builds the file if the sources have changed since it was built. */
+export async function ensureWebBuilt() {
+  const digest = webDigest()
+  const exists = [WEB_FILE, STAMP].every((path) => existsSync(inRoot(path)))
+  if (exists && readFileSync(inRoot(STAMP), 'utf8') === digest) return
+  complain('Building the web page…')
+  await buildWeb(digest)
+}
