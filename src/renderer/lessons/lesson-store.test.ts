@@ -82,3 +82,11 @@ test('a lesson ends when another client restores the parked ring, and does nothi
   await closeLesson()
   expectUserRing()
 })
+
+test('a lesson ends when a scenario replaces its ring', async () => {
+  await expect.poll(() => currentRun()?.phase).toBe('reading')
+  const progress = { step: 0, steps: 1, caption: '', failures: [], startedAtMs: 1, tookMs: null }
+  const scenario = { name: 'Mine', seed: 1, state: 'running' as const, ...progress }
+  windowStore.update((state) => ({ ...state, live: { ...state.live, scenario } }))
+  expect(currentRun()).toBeNull()
+})

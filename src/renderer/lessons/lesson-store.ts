@@ -90,12 +90,15 @@ const ioOf = (runId: number): LessonIo => ({
   }
 })
 
-// End the lesson when any window ends its ring. Otherwise its next step would run on the user's ring.
-let wasParked = false
+// End the lesson when any window ends its ring. Otherwise its next step would run on the user's or a scenario's.
+let previous = windowStore.get().live
 windowStore.subscribe(() => {
-  const isParked = windowStore.get().live.aside !== undefined
-  if (wasParked && !isParked && currentRun() !== null) endLesson()
-  wasParked = isParked
+  const { aside, scenario } = previous
+  const { live } = windowStore.get()
+  previous = live
+  const isReturned = aside !== undefined && live.aside === undefined
+  const isReplaced = live.scenario?.state === 'running' && live.scenario.startedAtMs !== scenario?.startedAtMs
+  if ((isReturned || isReplaced) && currentRun() !== null) endLesson()
 })
 
 /** Starts a lesson. Its ring replaces the live one until the lesson is closed. */
@@ -294,8 +297,8 @@ export function startOver(): void {
 function endLesson(): void {
   currentRunId++
   endAnswer()
-  clearScene()
   store.update((state) => ({ ...state, run: null }))
+  clearScene()
 }
 
 /** Closes the lesson and restores the user's ring. */

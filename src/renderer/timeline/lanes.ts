@@ -165,17 +165,19 @@ function placedSpan(
 
 /** Loss marks on the Invariants lane; nearby losses are summed. Labels go left, clear of blocks and their labels. */
 export function lossMarks(losses: readonly LossMark[], spans: readonly PlacedSpan[], scale: Scale): PlacedMark[] {
-  const groups: { first: LossMark; lastMs: number; keys: number }[] = []
+  const groups: { first: LossMark; lastMs: number; keys: number; areLost: boolean }[] = []
   for (const loss of inside(losses, scale)) {
     const last = groups.at(-1)
     if (last !== undefined && (loss.atMs - last.lastMs) * scale.pxPerMs < MARK_PX) {
       last.keys += loss.keys
+      last.areLost &&= loss.cause !== 'hung'
       last.lastMs = loss.atMs
-    } else groups.push({ first: loss, lastMs: loss.atMs, keys: loss.keys })
+    } else groups.push({ first: loss, lastMs: loss.atMs, keys: loss.keys, areLost: loss.cause !== 'hung' })
   }
   let freeFrom = scale.fromMs * scale.pxPerMs
-  return groups.map(({ first, keys }) => {
-    const label = `${plural(keys, 'key')} lost`
+  return groups.map(({ first, keys, areLost }) => {
+    // A hung node still has its keys.
+    const label = `${plural(keys, 'key')} ${areLost ? 'lost' : 'out of reach'}`
     const x = first.atMs * scale.pxPerMs
     const start = x - MARK_PX - label.length * LETTER_PX
     const taken = spans.some(

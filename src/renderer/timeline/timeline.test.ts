@@ -56,6 +56,11 @@ describe('chronicle', () => {
     expect(healthSpans(spans, scale, 60_000).map(({ label }) => label)).toEqual([null, 'healed in 1.9 s', null])
   })
 
+  test('the keys of a hung node are not called lost', () => {
+    const hung = at(30_000, { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 11, sample: [] })
+    expect(lossMarks(extended(EMPTY_CHRONICLE, [hung]).losses, [], scale)[0]?.label).toBe('11 keys out of reach')
+  })
+
   test('health spans are contiguous, and the last one is open', () => {
     const { health: spans } = extended(EMPTY_CHRONICLE, [
       health(0, 'ideal'),

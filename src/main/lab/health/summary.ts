@@ -98,7 +98,7 @@ const FATES: Record<LossCause, [alone: string, among: string]> = {
 export function lossSummary(by: LossCounts): Summary {
   const causes = (Object.keys(FATES) as LossCause[]).filter((cause) => (by[cause] ?? 0) > 0)
   const total = causes.reduce((sum, cause) => sum + (by[cause] ?? 0), 0)
-  const short = `${plural(total, 'key')} ${causes.every((cause) => cause === 'hung') ? 'out of reach' : 'lost'}`
+  const short = `${plural(total, 'key')} ${causes.includes('hung') ? 'out of reach' : 'lost'}`
   const [first] = causes
   if (first === undefined) return { sentence: short, short }
   if (causes.length === 1) return { sentence: `${short}: ${FATES[first][0]}`, short }
