@@ -29,6 +29,7 @@ import type { NodeRef } from '../../shared/model'
 import type { NodeServer } from '../rpc/link/network'
 import { measureLinks, runWorkload } from './load/bench-load'
 import type { Platform } from './platform/platform'
+import type { RecordedRing } from './recorded-ring'
 
 type Handlers = { [O in HostOp]: (request: HostRequest<O>) => Promise<HostResponse<O>> | HostResponse<O> }
 
@@ -147,6 +148,11 @@ export class Host {
   /** Adds a node whose server and store the caller has created. The caller also joins it to the ring. */
   adopt(server: NodeServer, self: NodeRef, deps: PerNodeDeps): RunningNode {
     return this.#lifecycle.adopt(server, self, deps)
+  }
+
+  /** Starts nodes as they were at a recorded moment. */
+  place(ring: RecordedRing): Promise<void> {
+    return this.#lifecycle.starts.resume(ring)
   }
 
   /** How many live keys a node holds. */

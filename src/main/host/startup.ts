@@ -16,6 +16,7 @@ import type { FolderError, BootstrapStep, HostRequest, HostResponse } from './pr
 import type { Reporter } from './reporter'
 import type { NodeTable } from './node-table'
 import type { Unlock, CommandQueues } from './command-queue'
+import { placeRecorded, type RecordedRing } from './recorded-ring'
 
 /** The limit on concurrent joins. More nodes would wait for each other's replies until they suspected each other. */
 const WAVE = 64
@@ -83,6 +84,20 @@ export class Startup {
     if (up.length === 0 && !errors.some(({ code }) => code !== undefined))
       throw new LabFailure('unavailable', `no node came up: 0 of ${count}`)
     return { nodes: up, ...(errors.length === 0 ? {} : { troubles: errors }) }
+  }
+
+  /** Starts the nodes of a recorded moment. Does not wait for those that were still joining. */
+  async resume(ring: RecordedRing): Promise<void> {
+    const { nodeTable, factory, begin, prepare, bringUp } = this.#deps
+    const queues = await begin()
+    const starting: StartingNode[] = []
+    for (const { id, port, machine } of ring.nodes) starting.push(await prepare(queues, id, port, machine))
+    const joining = new Set(placeRecorded(nodeTable, ring, factory.settings.successors))
+    for (const { entry, unlock } of starting) {
+      // On failure, the node's entry holds the error.
+      if (joining.has(entry.id)) bringUp(entry).then(unlock, unlock)
+      else unlock()
+    }
   }
 
   /** Runs one step of a bootstrap across threads. `bind` returns the bound founders, `verify` the serving ones. */

@@ -73,9 +73,7 @@ export class MemoryNetwork {
     this.servers.delete(address)
     const gone = this.transports.get(address)
     this.transports.delete(address)
-    if (gone === undefined) return
-    void gone.close()
-    for (const other of this.transports.values()) other.lose(gone.self)
+    void gone?.close()
   }
 }
 
@@ -164,6 +162,8 @@ export class MemoryTransport implements Transport {
   close(): Promise<void> {
     this.#closed = true
     for (const pending of [...this.#pending]) pending.fail(new ChordError('cancelled', 'transport closed'))
+    this.#linked.clear()
+    for (const other of this.#network.transports.values()) other.lose(this.self)
     return Promise.resolve()
   }
 

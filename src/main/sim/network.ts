@@ -121,7 +121,12 @@ export class SimNetwork {
     for (const adoption of this.adoptions) if (adoption.adopter === endpoint.ref.id) this.adoptions.delete(adoption)
     if (this.endpoints.get(address) === endpoint) this.endpoints.delete(address)
     if (withHost) this.vanished.add(address)
-    else for (const other of this.endpoints.values()) this.#reset(other, endpoint.ref)
+    else this.disconnect(endpoint.ref)
+  }
+
+  /** Lets the peers of a node see their connections to it close. */
+  disconnect(node: NodeRef): void {
+    for (const other of this.endpoints.values()) this.#reset(other, node)
   }
 
   /** Resets the connection between two nodes, and notifies both ends. */

@@ -190,6 +190,8 @@ export class SimTransport implements Transport {
   close(): Promise<void> {
     this.#closed = true
     for (const pending of [...this.#pending]) pending.fail(new ChordError('cancelled', 'transport closed'))
+    this.#linked.clear()
+    this.#network.disconnect(this.#self)
     return Promise.resolve()
   }
 

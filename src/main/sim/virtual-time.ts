@@ -21,6 +21,7 @@ export class VirtualTime implements Timers {
   readonly #queue = new TaskQueue()
   readonly #waiters = new Set<Waiter>()
   readonly #startWallMs: number
+  readonly #readingMs: number
   #nowMs = 0
   #ran = 0
   /** How many pieces of outside work are in progress. */
@@ -28,12 +29,13 @@ export class VirtualTime implements Timers {
   /** Set while timers are being run. */
   #resumePacing: (() => void) | null = null
 
-  constructor(startWallMs = START_WALL_MS) {
+  constructor(startWallMs = START_WALL_MS, readingMs = READING_MS) {
+    this.#readingMs = readingMs
     this.#startWallMs = startWallMs
   }
 
   now(): number {
-    return (this.#nowMs += READING_MS)
+    return (this.#nowMs += this.#readingMs)
   }
 
   wall(): number {

@@ -3,6 +3,7 @@ import { LabFailure } from '../failure'
 import { Host } from '../host'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
 import type { Platform } from './platform'
+import type { RecordedRing } from '../recorded-ring'
 
 export class PlatformHost implements HostConnection {
   readonly #host: Host
@@ -19,6 +20,11 @@ export class PlatformHost implements HostConnection {
   call<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
     if (this.#closed) return Promise.reject(new LabFailure('cancelled', 'host is closed'))
     return this.#host.call(op, request)
+  }
+
+  /** Starts nodes as they were at a recorded moment. */
+  place(ring: RecordedRing): Promise<void> {
+    return this.#host.place(ring)
   }
 
   onBatch(listener: (batch: HostBatch) => void): void {

@@ -1,11 +1,11 @@
 /** Runs a fork: the same ring twice from the same seed, once unchanged and once with the user's changes. */
 import type { ForkAct, ForkResult } from '../../../shared/api/fork'
-import type { Id } from '../../../shared/ids'
+import { type Id, ownerOf } from '../../../shared/ids'
 import { isForkable } from '../../../shared/api/fork'
 import type { Fault } from '../../../shared/api/fault'
 import type { LabSettings, LabState } from '../../../shared/model'
-import type { ActiveFault } from '../../faults/rules'
-import { type ForkRecord, ForkWorld } from './fork-world'
+import { DEAD_STATES } from '../../host/protocol'
+import { type ForkSetup, runFrom } from './fork-run'
 
 /** A key as the fork's thread receives it, without its value. */
 export interface ForkKey {
@@ -36,21 +36,31 @@ export interface ForkPlan {
 export async function runFork(plan: ForkPlan): Promise<ForkResult> {
   const { state, keys, again, settings, acts, faults, seed, forMs } = plan
   const records = keys.map(recordOf)
-  const base = { state, records, seed, forMs }
-  const before = faultsOf(state)
-  const same = await new ForkWorld({ ...base, settings: state.settings, acts: again, faults: before }).run()
-  const changed = await new ForkWorld({
+  const before = state.faults.filter(({ state: phase, what }) => phase === 'on' && isForkable(what))
+  const base = { state, seed, forMs }
+  const same = await runFrom({ ...base, records, settings: state.settings, acts: again, faults: before })
+  const dropsReplicas = settings.replicas === 1 && (state.settings.replicas ?? 1) > 1
+  const changed = await runFrom({
     ...base,
+    records: dropsReplicas ? atOwners(records, state) : records,
     settings: { ...state.settings, ...settings },
     acts: [...again, ...acts].sort((a, b) => a.afterMs - b.afterMs),
-    faults: [...before, ...faults.map((what, i): ActiveFault => ({ fault: `fork-${i}`, what, flap: null }))]
-  }).run()
+    faults: [...before, ...faults.map((what) => ({ what }))]
+  })
   return { same, changed, again }
 }
 
-/** The faults that were on at the moment. */
-const faultsOf = ({ faults }: LabState): ActiveFault[] =>
-  faults.filter(({ state, what }) => state === 'on' && isForkable(what))
+type ForkRecord = ForkSetup['records'][number]
+
+/** If the fork turns replication off, only the owner gets a key: the old replicas would hide what a crash loses. */
+function atOwners(records: readonly ForkRecord[], { nodes }: LabState): ForkRecord[] {
+  const up = new Set(nodes.filter(({ state }) => !DEAD_STATES.includes(state)).map(({ id }) => id))
+  const ring = [...up].sort()
+  return records.map(({ record, holders }) => {
+    const owner = ownerOf(ring, record.keyId)
+    return { record, holders: owner !== undefined && holders.some((id) => up.has(id)) ? [owner] : holders }
+  })
+}
 
 /** The value is zeros of the original length, because nothing reads its content. */
 function recordOf({ key, id, size, version, expiresAtMs, deleted, holders }: ForkKey): ForkRecord {

@@ -11,6 +11,8 @@ export const LOSS_NOTICE_MS = 20_000
 type LossEvent = Recorded<Extract<LabEvent, { type: 'keys-lost' }>>
 
 export class LossNotices {
+  /** Losses are counted but never announced. Set in a fork, where no user could acknowledge a notice. */
+  isMuted = false
   /** Losses reported by the current host. */
   #counts: LossCounts = {}
   /** Keys lost with earlier hosts. */
@@ -43,7 +45,7 @@ export class LossNotices {
 
   /** Returns true if the event reports a loss. */
   onEvent(event: Recorded): boolean {
-    if (event.type !== 'keys-lost') return false
+    if (event.type !== 'keys-lost' || this.isMuted) return false
     this.#newest = event
     return true
   }

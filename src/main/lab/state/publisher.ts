@@ -18,7 +18,7 @@ export interface Draft {
 export class Publisher {
   /** State changes since the last batch. */
   changes = noChanges()
-  #seq = 0
+  #seq: number
   #events: Timed[] = []
   #calls: RpcColumns[] = []
   readonly #timers: Timers
@@ -27,8 +27,9 @@ export class Publisher {
   readonly #callListeners = new Set<(calls: RpcColumns) => void>()
   readonly #flush: () => void
 
-  /** `flush` runs when the timer of `flushSoon` fires. */
-  constructor(timers: Timers, flush: () => void) {
+  /** `flush` runs when the timer of `flushSoon` fires. `seq` is the number before that of the first event. */
+  constructor(timers: Timers, flush: () => void, seq: number) {
+    this.#seq = seq
     this.#timers = timers
     this.#flush = flush
   }

@@ -1,20 +1,37 @@
 import { afterEach, expect, test } from 'vitest'
-import type { ForkRun } from '../../../shared/api/fork'
+import { steadyDelay } from '../../../shared/api/fault'
+import { forkResult, type ForkRun } from '../../../shared/api/fork'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState } from '../../../shared/model'
 import { actsIn } from '../fork/acts'
-import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from './testing'
+import { inMemorySettings, withCopies } from '../settings-store'
+import { VirtualLab } from '../virtual-lab'
+import { ok, refusal, send } from './testing'
 
-let lab: Lab
+let lab: VirtualLab
 afterEach(() => lab.close())
 
 const endOf = ({ state, batches }: ForkRun): LabState => batches.reduce(foldBatch, state)
 
+const PERIOD_MS = 200
+
+async function until(done: () => boolean): Promise<void> {
+  expect(await lab.time.until(done, 60_000)).toBe(true)
+}
+
+/** Waits until the ring has this many nodes, and every pointer is right. */
+async function settled(count: number): Promise<LabState> {
+  await until(() => {
+    const { live, joining, behind, broken } = lab.model.health
+    return live === count && joining + behind.length + broken.length === 0
+  })
+  return lab.model.state()
+}
+
 async function ringOf(count: number, keys: number, replicas = 1): Promise<void> {
-  lab = inlineLab({ stabilizeIntervalMs: 200, replicas })
+  lab = new VirtualLab({ settings: { stabilizeIntervalMs: PERIOD_MS }, settingsFile: withCopies(inMemorySettings(), replicas) })
   await ok(lab, 'lab.start', { count, sampleKeys: keys })
-  await settled(lab, count)
+  await settled(count)
 }
 
 test('a fork begins with the ring, the keys and the beliefs of the moment, and runs the same for the same seed', async () => {
@@ -22,7 +39,7 @@ test('a fork begins with the ring, the keys and the beliefs of the moment, and r
   const { atMs, nodes } = lab.model.state()
   const victim = nodes[2]?.id ?? ''
   await ok(lab, 'node.crash', { node: victim })
-  await settled(lab, 7)
+  await settled(7)
   const request = { atMs, forMs: 4000, seed: 7, settings: { successors: 2 } }
   const fork = await ok(lab, 'fork.run', request)
   const beliefs = (state: LabState) => state.nodes.map(({ id, predecessor, keys }) => ({ id, predecessor, keys }))
@@ -55,13 +72,49 @@ test('a fork begins with the ring, the keys and the beliefs of the moment, and r
 
 test('a fork of a quiet ring begins as quiet as that was', async () => {
   await ringOf(8, 40, 3)
-  const { same } = await ok(lab, 'fork.run', { atMs: lab.model.atMs(), forMs: 8000, seed: 1 })
-  const callsIn = (fromMs: number, toMs: number): number =>
-    same.batches
-      .filter(({ atMs }) => atMs - same.state.atMs > fromMs && atMs - same.state.atMs <= toMs)
-      .reduce((sum, { rpcs }) => sum + rpcs, 0)
-  // Copies are compared once at the start.
-  expect(callsIn(0, 1000)).toBeLessThan(2.5 * callsIn(7000, 8000))
+  await lab.time.pass(5000)
+  const { atMs, nodes } = lab.model.state()
+  const { same } = await ok(lab, 'fork.run', { atMs, forMs: 8000, seed: 1 })
+  const events = same.batches.flatMap((batch) => batch.events)
+  // No pointer, view or state changes, and no record moves.
+  expect([...new Set(events.map(({ type }) => type))]).toEqual(['stabilized'])
+  expect(same.state.nodes.map(({ id, address, sinceMs }) => [id, address, sinceMs])).toEqual(
+    nodes.map(({ id, address, sinceMs }) => [id, address, sinceMs])
+  )
+  // After a change, a node would run its rounds at short intervals.
+  for (const { id } of nodes) {
+    const rounds = events.filter((event) => event.type === 'stabilized' && event.node === id)
+    const gapsMs = rounds.slice(1).map((round, i) => round.atMs - rounds[i]!.atMs)
+    expect(rounds.length).toBeGreaterThan(8000 / PERIOD_MS / 2)
+    expect(Math.min(...gapsMs)).toBeGreaterThan(PERIOD_MS * 0.7)
+  }
+})
+
+test('a fork continues a hang, a leave and a join, and restarts a node that was down', async () => {
+  await ringOf(6, 60)
+  const [hung = '', dead = '', leaver = ''] = [0, 2, 4].map((i) => lab.model.state().nodes[i]!.id)
+  const fresh = `8${'0'.repeat(39)}`
+  await ok(lab, 'node.crash', { node: dead })
+  await settled(5)
+  await ok(lab, 'node.hang', { node: hung })
+  await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 50)] })
+  const changes = Promise.all([send(lab, 'node.leave', { node: leaver }), send(lab, 'node.add', { id: fresh })])
+  await until(() => lab.model.nodes.get(leaver)?.state === 'leaving' && lab.model.nodes.has(fresh))
+  const { atMs, health, seq } = lab.model.state()
+  await changes
+  const acts = [
+    { afterMs: 200, do: 'resume' as const, node: hung },
+    { afterMs: 5000, do: 'join' as const, node: dead }
+  ]
+  const { changed } = await ok(lab, 'fork.run', { atMs, forMs: 20_000, seed: 1, acts, again: false })
+  const statesOf = ({ nodes }: LabState) => [hung, dead, leaver, fresh].map((id) => nodes.find((node) => node.id === id)?.state)
+  expect(statesOf(changed.state)).toEqual(['hung', 'crashed', 'leaving', 'starting'])
+  expect(changed.state).toMatchObject({ atMs, health: { lostKeys: health.lostKeys, lostBy: health.lostBy } })
+  expect(changed.state.seq).toBeGreaterThanOrEqual(seq)
+  expect(changed.batches[0]?.firstSeq).toBe(changed.state.seq + 1)
+  expect(statesOf(endOf(changed))).toEqual(['running', 'running', 'left', 'running'])
+  expect(endOf(changed).health.lostKeys).toBe(health.lostBy?.crashed ?? 0)
+  expect(forkResult.shape.changed.parse(changed)).toEqual(changed)
 })
 
 test('with one copy in place of three a crash loses what the node owned, whichever node had a spare one', async () => {
@@ -138,7 +191,7 @@ test('a ring with more copies, or fewer, makes or drops them', async () => {
     await ringOf(6, 60, before)
     const copiesOf = (state: LabState): number =>
       state.nodes.reduce((sum, { keys, copies = 0 }) => sum + keys + copies, 0)
-    await expect.poll(() => copiesOf(lab.model.state())).toBe(60 * before)
+    await until(() => copiesOf(lab.model.state()) === 60 * before)
     const { atMs } = lab.model.state()
     const request = { atMs, forMs: 20_000, seed: 1, settings: { replicas: after } }
     const { same, changed } = await ok(lab, 'fork.run', request)
@@ -173,7 +226,7 @@ test('a moment becomes the live ring: its nodes, its keys and their values', asy
   await ok(lab, 'node.crash', { node: before.nodes[0]?.id ?? '' })
   const { nodes } = await ok(lab, 'fork.restore', { atMs: before.atMs, confirm: true })
   expect(nodes.sort()).toEqual(before.nodes.map(({ id }) => id))
-  const after = await settled(lab, 4)
+  const after = await settled(4)
   expect(after.keys).toBe(11)
   expect((await ok(lab, 'key.get', { key: 'colour' })).value?.data).toBe('blue')
   // The earlier recording is still there.
@@ -208,7 +261,7 @@ test('a fork of a ring with copies begins with them: a crash loses nothing, and 
   await ringOf(6, 60, 3)
   const whole = (state: LabState): boolean =>
     state.nodes.filter(({ state: one }) => one === 'running').reduce((sum, { copies = 0 }) => sum + copies, 0) === 120
-  await expect.poll(() => whole(lab.model.state())).toBe(true)
+  await until(() => whole(lab.model.state()))
   const { atMs, nodes } = lab.model.state()
   const acts = [{ afterMs: 0, do: 'crash' as const, node: nodes[1]?.id ?? '' }]
   const { same, changed } = await ok(lab, 'fork.run', { atMs, forMs: 8000, seed: 1, acts })
