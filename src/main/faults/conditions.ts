@@ -20,20 +20,6 @@ export interface RingFacts {
   servicesOf(node: string): ServicesView | undefined
 }
 
-/** The facts before any observation. */
-export const NO_FACTS: RingFacts = {
-  level: 'none',
-  live: 0,
-  joining: 0,
-  keys: 0,
-  lostKeys: 0,
-  movingTransfers: 0,
-  shortKeys: 0,
-  predicates: [],
-  stateOf: () => null,
-  servicesOf: () => undefined
-}
-
 /** Whether the ring has the expected level. `lost` is shown for a while over an ideal ring, so it counts as ideal. */
 export const isRing = (level: HealthView['level'], expected: HealthView['level']): boolean =>
   level === expected || (level === 'lost' && expected === 'ideal')

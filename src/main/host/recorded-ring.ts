@@ -21,12 +21,10 @@ export function placeRecorded(table: NodeTable, ring: RecordedRing, maxSuccessor
   // The members of a view have new incarnations here.
   const views = ring.nodes
     .flatMap((node) => node.views ?? [])
-    .map(
-      ({ start, end, epoch, members }): View => ({
-        ...{ start, end, epoch, ...NO_PAST },
-        members: members.map(({ id, life }) => ({ ...ref(id), life: nodeOf(id)?.life ?? life }))
-      })
-    )
+    .map(({ start, end, epoch, members }): View => ({
+      ...{ start, end, epoch, ...NO_PAST },
+      members: members.map(({ id, life }) => ({ ...ref(id), life: nodeOf(id)?.life ?? life }))
+    }))
   for (const { id, predecessor, successors, fingers, servedFrom } of ring.nodes) {
     if (servedFrom === null) continue
     const { node } = table.up(id)

@@ -74,7 +74,12 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
   return { state, batches }
 }
 
-async function placeRing(host: HostClient, connection: PlatformHost, faults: FaultController, setup: ForkSetup): Promise<void> {
+async function placeRing(
+  host: HostClient,
+  connection: PlatformHost,
+  faults: FaultController,
+  setup: ForkSetup
+): Promise<void> {
   const { state, records, seed } = setup
   // Recorded addresses may be on other machines. The nodes get local ones, and `ForkView` shows the recorded ones.
   const nodes = state.nodes.map((node, i) => ({ ...node, port: i + 1, address: `127.0.0.1:${i + 1}` }))
@@ -130,6 +135,12 @@ class ForkView {
     const { address, port, sinceMs, startedAtMs } = recorded
     const isAsRecorded = node.state === recorded.state && node.sinceMs <= this.#atMs
     const times = { sinceMs: isAsRecorded ? sinceMs : node.sinceMs }
-    return { ...node, ...times, address, port, startedAtMs: node.startedAtMs <= this.#atMs ? startedAtMs : node.startedAtMs }
+    return {
+      ...node,
+      ...times,
+      address,
+      port,
+      startedAtMs: node.startedAtMs <= this.#atMs ? startedAtMs : node.startedAtMs
+    }
   }
 }

@@ -29,7 +29,10 @@ async function settled(count: number): Promise<LabState> {
 }
 
 async function ringOf(count: number, keys: number, replicas = 1): Promise<void> {
-  lab = new VirtualLab({ settings: { stabilizeIntervalMs: PERIOD_MS }, settingsFile: withCopies(inMemorySettings(), replicas) })
+  lab = new VirtualLab({
+    settings: { stabilizeIntervalMs: PERIOD_MS },
+    settingsFile: withCopies(inMemorySettings(), replicas)
+  })
   await ok(lab, 'lab.start', { count, sampleKeys: keys })
   await settled(count)
 }
@@ -107,7 +110,8 @@ test('a fork continues a hang, a leave and a join, and restarts a node that was 
     { afterMs: 5000, do: 'join' as const, node: dead }
   ]
   const { changed } = await ok(lab, 'fork.run', { atMs, forMs: 20_000, seed: 1, acts, again: false })
-  const statesOf = ({ nodes }: LabState) => [hung, dead, leaver, fresh].map((id) => nodes.find((node) => node.id === id)?.state)
+  const statesOf = ({ nodes }: LabState) =>
+    [hung, dead, leaver, fresh].map((id) => nodes.find((node) => node.id === id)?.state)
   expect(statesOf(changed.state)).toEqual(['hung', 'crashed', 'leaving', 'starting'])
   expect(changed.state).toMatchObject({ atMs, health: { lostKeys: health.lostKeys, lostBy: health.lostBy } })
   expect(changed.state.seq).toBeGreaterThanOrEqual(seq)

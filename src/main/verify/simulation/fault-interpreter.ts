@@ -1,11 +1,9 @@
 /**
  * Applies faults in the simulator: message and clock faults go into the fault table, and nodes crash, hang or pause.
- * Both scenarios and the faults that a seed draws use it.
  */
-import { isMessage, type MessageCondition } from '../../../shared/formats/condition'
+import type { MessageCondition } from '../../../shared/formats/condition'
 import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from '../../../shared/api/fault'
 import type { Id } from '../../../shared/ids'
-import type { RingFacts } from '../../faults/conditions'
 import type { FaultableMessage } from '../../faults/message'
 import { type FaultRequest, FaultSchedule } from '../../faults/schedule'
 import type { Slot } from './slot'
@@ -39,36 +37,9 @@ export class SimFaults {
     })
   }
 
-  get views(): FaultView[] {
-    return this.#schedule.views
-  }
-
   /** Sets faults. Immediate ones are in effect when it resolves, within the same simulation event. */
-  async set(order: FaultRequest): Promise<FaultView[]> {
-    const views = await this.#schedule.set(order)
-    const [view] = views
-    if (view !== undefined && order.when !== undefined && isMessage(order.when)) this.#await(order.when, view.group)
-    return views
-  }
-
-  /** Starts a group of faults before the message that triggers them is sent, so they also affect that message. */
-  #await(message: MessageCondition, group: string): void {
-    const { faults } = this.#world
-    const deliver = (): void => {
-      const mine = faults.heldMessages.views.filter(({ caughtBy }) => caughtBy === group)
-      faults.heldMessages.decide(
-        mine.map(({ held }) => held),
-        'deliver'
-      )
-    }
-    faults.watch({
-      name: group,
-      message,
-      seen: () => {
-        void this.#schedule.comeTrue(group).then(deliver)
-        return true
-      }
-    })
+  set(order: Omit<FaultRequest, 'when'>): Promise<FaultView[]> {
+    return this.#schedule.set(order)
   }
 
   /**
@@ -91,11 +62,6 @@ export class SimFaults {
   /** Clears the faults that match `which`. */
   clear(which: (fault: FaultView) => boolean): Promise<number> {
     return this.#schedule.clear(which)
-  }
-
-  /** Starts the faults whose conditions now hold. */
-  check(facts: RingFacts): void {
-    this.#schedule.check(facts)
   }
 
   /** Drops a node from a fault whose effect the caller has ended directly. */

@@ -32,8 +32,6 @@ export interface Slot {
   pausedMs: number
   /** Its records are on a disk, which outlives this process. */
   hasDisk: boolean
-  /** How its last process ended. */
-  ended: 'crashed' | 'left'
   /** Callbacks of waiting clients, called when the process dies. */
   onDeath: Set<() => void>
 }

@@ -64,8 +64,6 @@ export class World {
   armed = false
   /** Whether a view has started or ended since the last check. */
   viewsChanged = false
-  /** Called with every service event. */
-  onService: (event: NodeEvent & { atMs: number }) => void = () => undefined
   readonly #dirty = new Set<Slot>()
   readonly #byId = new Map<Id, Slot>()
   #hashes = new Map<string, Id>()
@@ -134,7 +132,6 @@ export class World {
       hasStabilized: false,
       pausedMs: Number.NEGATIVE_INFINITY,
       hasDisk: false,
-      ended: 'crashed',
       onDeath: new Set()
     }
     this.slots.push(slot)
@@ -225,7 +222,6 @@ export class World {
     if (slot.node === null) return
     this.data.dies(slot)
     this.#end(slot, withHost)
-    slot.ended = 'crashed'
     if (slot.hasDisk) return this.disks.cutOff(slot)
     this.ledger.destroy(
       slot.store,
@@ -269,7 +265,6 @@ export class World {
         this.log(`${name(slot)} left${outcome.complete ? '' : `: ${outcome.reason}`}`)
         this.data.left(slot)
         this.#end(slot, false)
-        slot.ended = 'left'
         // It was not allowed to abandon keys, so a record that it failed to hand off is not forgiven.
         slot.store = new MemoryStore()
         slot.disk = null
@@ -335,9 +330,6 @@ export class World {
         if (event.lossy) this.data.lossy(event.start, event.end)
         break
       }
-      case 'service':
-        this.onService({ ...event, atMs: this.clock.now() })
-        break
       case 'transfer':
         if (event.phase === 'started') this.data.handsOver(slot, event.to)
         break
