@@ -1,6 +1,6 @@
 // npm run shots: captures the screenshots and film for README.md and docs/tour.md from a real lab
 // (e2e/shots/*.spec.ts).
-// With `-- --pictures`, captures the baselines of e2e/appearance/pictures.spec.ts. Other arguments go to Playwright.
+// With `-- --pictures`, captures the baselines of each pictures.spec.ts. Other arguments go to Playwright.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
@@ -11,7 +11,7 @@ const SETS = {
   shots: { folder: 'docs/images', args: ['--project=shots'] },
   pictures: {
     folder: 'e2e/pictures',
-    args: ['--project=browser', 'e2e/appearance/pictures.spec.ts', '--update-snapshots=all']
+    args: ['--project=browser', 'pictures.spec.ts', '--update-snapshots=all']
   }
 }
 

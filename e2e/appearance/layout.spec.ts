@@ -176,7 +176,7 @@ test('maintenance is paused, stepped round by round, and resumed', async ({ win,
   await expect(win.row(dead)).toHaveAccessibleName(/crashed/)
   expect((await lab.call('key.get', { key: keysOf(RING_8, RING_8.ids[6] ?? '')[0] ?? '' })).ok).toBe(true)
   await expect(async () => {
-    await win.button('Step one round').click()
+    await win.chooseFromMenu(/^Speed/, /^Step one round/)
     await expect.poll(async () => (await lab.call('lab.state', {})).health.behind.length, { timeout: 3000 }).toBe(0)
   }).toPass()
   expect((await lab.call('lab.state', {})).clock.paused).toBe(true)

@@ -13,17 +13,15 @@ import { BROKEN, MEASURED, splitOf } from '../window/broken'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { NO_RING, RING_16, RING_8, type RingSeed, idOf, ownerOf, ringOf, sampleKeys, snapshotOf } from '../window/ring'
-import { type StillOptions, fixFigures } from '../window/still'
+import { type StillOptions, fixFigures, STEADY_TEXT } from '../window/still'
 import { expect, test } from '../window/test'
 
-/** Disables the machine's font hinting and colour profile. */
-const STEADY = ['--font-render-hinting=none', '--disable-lcd-text', '--force-color-profile=srgb', '--hide-scrollbars']
 test.describe.configure({ timeout: 300_000 })
 test.use({
   seed: NO_RING,
   contextOptions: { reducedMotion: 'reduce' },
   launchOptions: async ({ launchOptions }, use) => {
-    await use({ ...launchOptions, args: [...(launchOptions.args ?? []), ...STEADY] })
+    await use({ ...launchOptions, args: [...(launchOptions.args ?? []), ...STEADY_TEXT] })
   }
 })
 
@@ -73,7 +71,7 @@ async function still({ page }: LabWindow, options: StillOptions, callout = 7): P
   await fixFigures(page, options)
   await page.evaluate(
     (preferences) => localStorage.setItem('torus-lab.preferences', preferences),
-    JSON.stringify({ callout })
+    JSON.stringify({ callout, explain: false })
   )
   await page.reload()
 }

@@ -56,6 +56,16 @@ async function joins(win: LabWindow, readState: ReadState): Promise<void> {
   expect(added?.id).toBe(hashId(added?.address ?? ''))
   await win.expectState(added?.id ?? '', 'running')
   await expect(win.health).toContainText('200 keys')
+  await explains(win, `${added?.id.slice(0, 4)} joins`, 'looks up its own id')
+}
+
+/** A walkthrough has started by itself. It is ended, to return to the live ring. */
+async function explains(win: LabWindow, title: string, firstCaption: string): Promise<void> {
+  const player = win.page.getByRole('group', { name: `Walkthrough: ${title}` })
+  await player.getByRole('button', { name: 'Pause' }).click()
+  await win.page.getByRole('list', { name: 'Steps' }).getByRole('button').first().click()
+  await expect(player).toContainText(firstCaption)
+  await win.button('Skip to live').click()
 }
 
 async function crashes(win: LabWindow, readState: ReadState): Promise<void> {
@@ -65,6 +75,7 @@ async function crashes(win: LabWindow, readState: ReadState): Promise<void> {
   await win.select(id)
   await page.keyboard.press('x')
   await win.expectState(id, 'crashed')
+  await explains(win, `${id.slice(0, 4)} crashes`, 'crashes without warning')
   await expect.poll(async () => (await readState()).health.behind).toEqual([])
   expect((await readState()).nodes.filter(({ successors }) => successors.includes(id))).toEqual([])
   // Other nodes hold replicas of all its keys.
@@ -95,8 +106,10 @@ async function goesBack(win: LabWindow, readState: ReadState): Promise<void> {
 
 async function putsAndGets(win: LabWindow, readState: ReadState): Promise<void> {
   await win.request('Put', 'desktop', { value: 'works' })
+  await explains(win, '', 'hashes desktop')
   await expect(win.outcome).toContainText('stored at')
   await win.request('Get', 'desktop')
+  await explains(win, '', 'hashes desktop')
   const live = (await readState()).nodes.filter(({ state }) => state === 'running').map(({ id }) => id)
   await expect(win.outcome).toContainText(`found at ${ownerOf(live, hashId('desktop')).slice(0, 4)}`)
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('works')

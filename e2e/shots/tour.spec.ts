@@ -138,7 +138,9 @@ test('single keys', async ({ win }) => {
 
 test('statistics', async ({ win, lab }) => {
   const { page } = win
-  await page.evaluate(() => localStorage.setItem('torus-lab.preferences', '{"callout":7,"drawerHeight":420}'))
+  await page.evaluate(() =>
+    localStorage.setItem('torus-lab.preferences', '{"explain":false,"callout":7,"drawerHeight":420}')
+  )
   await page.reload()
   await win.showTab('Statistics')
   for (const key of Object.keys(RING_16.keys)) {

@@ -170,3 +170,11 @@ const health = (view: HealthView): HealthView => ({
   short: view.short.replace(/\d+\.\d s/, '0.5 s'),
   predicates: view.predicates.map((one) => ({ ...one, sinceMs: 0, seq: null }))
 })
+
+/** Disables the machine's font hinting and colour profile. */
+export const STEADY_TEXT = [
+  '--font-render-hinting=none',
+  '--disable-lcd-text',
+  '--force-color-profile=srgb',
+  '--hide-scrollbars'
+]

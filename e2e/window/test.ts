@@ -30,6 +30,8 @@ interface Fixtures {
   calls: Call[]
   /** Whether the window shows the first steps, as it does to a new user. */
   firstRun: boolean
+  /** Whether walkthroughs start by themselves. On a first run they always do. */
+  explains: boolean
   /** The window, open on the seeded ring. */
   win: LabWindow
 }
@@ -69,12 +71,14 @@ export const test = base.extend<Fixtures, Workers>({
   shared: [async ({ startShared }, use) => use(await startShared()), { scope: 'worker' }],
   seed: [RING_8, { option: true }],
   firstRun: [false, { option: true }],
-  page: async ({ page, firstRun }, use) => {
+  explains: [false, { option: true }],
+  page: async ({ page, firstRun, explains }, use) => {
     if (!firstRun)
-      await page.addInitScript(() => {
+      await page.addInitScript((explain) => {
         const storageKey = 'torus-lab.preferences'
-        if (localStorage.getItem(storageKey) === null) localStorage.setItem(storageKey, '{"callout":7}')
-      })
+        if (localStorage.getItem(storageKey) === null)
+          localStorage.setItem(storageKey, JSON.stringify({ callout: 7, explain }))
+      }, explains)
     const errors: string[] = []
     page.on('pageerror', (error) => errors.push(error.stack ?? error.message))
     await use(page)

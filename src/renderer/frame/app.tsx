@@ -16,6 +16,8 @@ import { Body } from './body'
 import { LiveRegion, Toasts } from './toasts'
 import { TopBar } from './top-bar'
 import { useRootStyle, useViewport } from './viewport'
+import { startWalkthroughs } from '../walkthrough/auto-start'
+import { currentRun } from '../lessons/lesson-store'
 
 /** The whole window: top bar, banner, the ring with its side panels, drawer and bottom bar. */
 export function App() {
@@ -24,6 +26,7 @@ export function App() {
   // Register this first, so that typing through an input method also counts as activity.
   useEffect(watchAttention, [])
   useEffect(listenToKeys, [])
+  useEffect(() => startWalkthroughs(() => currentRun() !== null), [])
   useEffect(watchScenes, [])
   const open = useWindow((state) => state.connection.state === 'open')
   useEffect(() => {

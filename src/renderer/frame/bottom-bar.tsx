@@ -13,6 +13,8 @@ import { clockTime } from '../text/format'
 import { InMemoryNote } from './in-memory'
 import { GROUPS, openPanel, type Panel, PANELS, panelAt } from './panels'
 import { useNow } from './use-now'
+import { stepThrough } from '../walkthrough/step-through'
+import { usePlayer } from '../walkthrough/player'
 
 /** The fixed bottom bar: panel buttons, protocol speed, and a strip that covers the whole session. */
 export function BottomBar() {
@@ -96,11 +98,11 @@ function ClockControls() {
       <button
         type="button"
         className="button bare icon"
-        aria-label="Step one round"
+        aria-label="Step through"
         aria-keyshortcuts="."
-        title={reason ?? 'Step one round (.)'}
+        title={reason ?? 'Step through, one change at a time (.)'}
         disabled={off}
-        onClick={() => void stepRound()}
+        onClick={() => void stepThrough()}
       >
         <StepIcon />
       </button>
@@ -117,6 +119,9 @@ function ClockControls() {
               </MenuChoice>
             ))}
             <MenuLine />
+            <MenuItem shortcut="Shift ." onRun={() => void stepRound()}>
+              Step one round
+            </MenuItem>
             <MenuItem icon={<Timer size={14} />} onRun={() => openSheet('latency')}>
               {latency === 0 ? 'Delay messages…' : `${plural(latency, 'delay')} active…`}
             </MenuItem>
@@ -147,7 +152,9 @@ function LabTime() {
 
 /** Shows whether the window displays the present. */
 function LivePill() {
+  const player = usePlayer()
   const pill = useWindow((state) => {
+    if (player !== null && player.advance === undefined) return 'REPLAY'
     if (state.snapshot !== null) return 'FILE'
     if (state.rewound !== null) return 'PAST'
     if (state.connection.state === 'closed' || state.connection.state === 'silent') return 'OFFLINE'

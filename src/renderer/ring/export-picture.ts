@@ -37,7 +37,7 @@ export async function exportPicture(kind: 'svg' | 'png'): Promise<Blob> {
 }
 
 /** The part of the stage that no panel covers, with every layer and caption, as a standalone SVG. */
-export function stageSvg(): string {
+export function stageSvg(caption: Caption = captionOf(shownLab(windowStore.get()))): string {
   const stage = document.querySelector<HTMLElement>('.ring-stage')
   if (stage === null) throw new Error('no ring on screen to export')
   // A hop or a chip that is still appearing belongs in the picture.
@@ -54,7 +54,6 @@ export function stageSvg(): string {
   const markup = svgOfElement(stage) + (panel === null ? '' : svgOfElement(panel))
   const view = [box.left + covered('left'), box.top, width, height].join(' ')
   const body = `<svg y="${TITLE_PX}" width="${width}" height="${height}" viewBox="${view}">${markup}</svg>`
-  const caption = captionOf(shownLab(windowStore.get()))
   return standaloneSheet(body, { width, height: height + TITLE_PX, palette: onScreen().palette, caption })
 }
 

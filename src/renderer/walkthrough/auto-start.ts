@@ -72,6 +72,7 @@ export function startWalkthroughs(isGuided: () => boolean): () => void {
       if (playerStore.get() !== null) expected = null
       closeWalkthrough()
     }
+    if (before.live.clock.stepping === true && last.live.clock.stepping !== true) closeWalkthrough()
     if (before.live.events !== last.live.events || before.shownLookup !== last.shownLookup) startIfDue()
   })
   return () => {

@@ -25,10 +25,11 @@ export function stepFigure(
   walkthrough: Walkthrough,
   step: Step,
   frame: RingFrame,
-  height: number
+  height: number,
+  keyIds: readonly Id[]
 ): Figure & { ring: PlacedRing | null } {
   const { scene } = step
-  const model = modelOf(walkthrough, step)
+  const model = { ...modelOf(walkthrough, step), keyIds }
   const ring = placeRing(model, frame)
   const { centre, radius } = frame
   const inside: Space = { centre, halfWidth: radius * 0.8, halfHeight: radius * 0.6, reach: radius - 16 }
@@ -48,7 +49,7 @@ export function stepFigure(
   const around = [
     ...shadedArc(ring, scene),
     ...fingerFigure(ring, scene),
-    ...ringFigure(model, frame, !hasMiddle),
+    ...ringFigure(model, frame, { ticks: true, sides: hasMiddle }),
     ...marks(ring, scene)
   ]
   return { ring, still: [...around, ...middle.still], entering: [...waveFigure(ring, scene), ...middle.entering] }

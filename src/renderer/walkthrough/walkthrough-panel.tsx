@@ -10,6 +10,8 @@ import { WithTerms } from '../controls/term'
 import { ValueView } from '../inspector/value-view'
 import { usePreference, useWindow } from '../state/lab'
 import { goTo, indexOf, type Player, replay, setPlaying, stepOf } from './player'
+import { MenuButton, MenuItem } from '../controls/menu'
+import { exportWalkthrough } from './export'
 
 const MAX_CALLS = 6
 
@@ -38,11 +40,23 @@ export function WalkthroughPanel({ player }: { player: Player }) {
       {step.code === null ? null : <Pseudocode code={step.code} />}
       {step.calls.length === 0 ? null : <Messages calls={step.calls} />}
       {walkthrough.parts.length === 0 ? null : <Parts parts={walkthrough.parts} />}
-      <footer>
+      <footer onFocus={() => setPlaying(false)}>
         <label className="check">
           <input type="checkbox" checked={explains} onChange={({ target }) => prefer({ explain: target.checked })} />
           Explain joins, crashes and requests
         </label>
+        <MenuButton
+          label="Export the walkthrough"
+          placement="bottom-start"
+          items={
+            <>
+              <MenuItem onRun={() => void exportWalkthrough('zip')}>A picture per step (PNG)</MenuItem>
+              <MenuItem onRun={() => void exportWalkthrough('gif')}>An animation (GIF)</MenuItem>
+            </>
+          }
+        >
+          Export…
+        </MenuButton>
       </footer>
     </div>
   )

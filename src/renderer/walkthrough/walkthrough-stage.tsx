@@ -29,6 +29,7 @@ import {
   stepOf
 } from './player'
 import { stepFigure } from './step-figure'
+import { useKeyIds } from '../ring/visible-keys/use-key-ids'
 import './walkthrough.css'
 
 /** The height of the caption and the controls. On a narrow stage the caption may take three lines. */
@@ -45,11 +46,12 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
   const { walkthrough } = player
   const step = stepOf(player)
   const { left, right } = covered
+  const keyIds = useKeyIds()
   const figure = useMemo(() => {
     const height = size.height - FOOT_PX
     const frame = ringFrame(size.width, height + CAPTION_PX, step.nodes.length, { covered: { left, right }, isCentred })
-    return { frame, ...stepFigure(walkthrough, step, frame, height) }
-  }, [walkthrough, step, size.width, size.height, left, right, isCentred])
+    return { frame, ...stepFigure(walkthrough, step, frame, height, keyIds) }
+  }, [walkthrough, step, size.width, size.height, left, right, isCentred, keyIds])
   const { frame } = figure
   const group = useRef<HTMLDivElement>(null)
   useAdvance(player)

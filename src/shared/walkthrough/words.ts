@@ -4,7 +4,7 @@ import { count } from '../util/words'
 
 /** "a", "a and b", "a, b and c", or "a, b, c and 4 more". `total` counts items that are not in `names` too. */
 export function listed(names: readonly string[], total = names.length, most = 3): string {
-  const shown = names.slice(0, most)
+  const shown = names.slice(0, total === most + 1 ? total : most)
   const all = total > shown.length ? [...shown, `${count(total - shown.length)} more`] : shown
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
 }

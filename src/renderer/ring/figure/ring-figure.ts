@@ -12,8 +12,12 @@ import { labelFigure, leaderFigure, ringLabels } from './ring-labels'
 import { filled, type Shape, stroked } from './shape'
 import { sidesFigure, sideTones } from './sides'
 
-/** Every layer of the ring, back to front. */
-export function ringFigure(model: RingModel, frame: RingFrame, hasTickLabels = true): Shape[] {
+/** Every layer of the ring, back to front. `omits` names the labels inside the ring that are to be left out. */
+export function ringFigure(
+  model: RingModel,
+  frame: RingFrame,
+  omits: { ticks?: boolean; sides?: boolean } = {}
+): Shape[] {
   if (model.nodes.length === 0) return emptyAxisFigure(frame)
   const ring = placeRing(model, frame)
   const owned = ownedFigure(ring)
@@ -23,10 +27,10 @@ export function ringFigure(model: RingModel, frame: RingFrame, hasTickLabels = t
   const path = pathNodes(model.lookup)
   const sides = sideTones(model.sides ?? [])
   return [
-    ...sidesFigure(ring),
+    ...sidesFigure(ring).filter(({ tag }) => omits.sides !== true || tag !== 'text'),
     ...owned.sector,
     ...moves.sector,
-    ...axisFigure(frame, model.spacing, model.bits).filter(({ tag }) => hasTickLabels || tag !== 'text'),
+    ...axisFigure(frame, model.spacing, model.bits).filter(({ tag }) => omits.ticks !== true || tag !== 'text'),
     ...barsFigure(ring),
     ...labels.map(leaderFigure),
     ...linkFigure(ring),
