@@ -1,0 +1,69 @@
+/**
+ * A picture of every step of every walkthrough, compared with those in e2e/pictures. `npm run shots -- --pictures`
+ * retakes them. The recordings are exports of a ring of ten nodes, so that ids and times are the same in every run.
+ */
+import { readFileSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import type { Page } from '@playwright/test'
+import { NO_RING } from '../window/ring'
+import { STEADY_TEXT } from '../window/still'
+import { expect, test } from '../window/test'
+
+test.use({
+  seed: NO_RING,
+  contextOptions: { reducedMotion: 'reduce' },
+  launchOptions: async ({ launchOptions }, use) => {
+    await use({ ...launchOptions, args: [...(launchOptions.args ?? []), ...STEADY_TEXT] })
+  }
+})
+
+const DARK = { width: 1440, height: 900, colorScheme: 'dark' } as const
+const SMALL = { width: 880, height: 600, colorScheme: 'light' } as const
+const LIGHT = { ...DARK, colorScheme: 'light' } as const
+
+/** Pairs of texts in the picture that overprint each other. */
+const overprinted = (page: Page): Promise<string[]> =>
+  page.getByTestId('close-up').evaluate((svg) => {
+    const texts = [...svg.querySelectorAll('text')].map((text) => ({
+      name: text.textContent,
+      box: text.getBoundingClientRect()
+    }))
+    // A text's box includes the space for accents and descenders.
+    const overlap = (a: DOMRect, b: DOMRect) =>
+      a.left < b.right && b.left < a.right && a.top + 3 < b.bottom && b.top + 3 < a.bottom
+    return texts.flatMap((a, i) =>
+      texts.slice(0, i).flatMap((b) => (overlap(a.box, b.box) ? [`${a.name} / ${b.name}`] : []))
+    )
+  })
+
+for (const name of ['join', 'crash', 'leave', 'hang', 'put', 'partition', 'heal', 'election', 'commit', 'many'])
+  test(name, async ({ win, page }) => {
+    const buffer = gunzipSync(readFileSync(new URL(`recordings/${name}.torus.json.gz`, import.meta.url)))
+    const chooser = page.waitForEvent('filechooser')
+    await page.keyboard.press('Control+o')
+    await (await chooser).setFiles({ name: `${name}.torus.json`, mimeType: 'application/json', buffer })
+    await expect(win.banner).toContainText(`Viewing ${name}`)
+    await win.command('Replay the last')
+    const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')
+    await expect(steps.first()).toBeVisible()
+    const count = await steps.count()
+    await page.getByRole('group', { name: /^Walkthrough/ }).focus()
+    for (const { colorScheme, ...size } of name === 'join' ? [DARK, LIGHT, SMALL] : [DARK, SMALL]) {
+      await page.emulateMedia({ colorScheme })
+      await page.setViewportSize(size)
+      await page.evaluate(() => document.fonts.ready)
+      for (let step = 1; step < count; step++) await page.keyboard.press('ArrowLeft')
+      for (let step = 1; step <= count; step++) {
+        await expect(page.getByTestId('step-position')).toContainText(`Step ${step} of`)
+        await expect(page.locator('.body')).toHaveScreenshot(
+          `walkthrough-${name}-${step}-${size.width}-${colorScheme}.png`,
+          {
+            maxDiffPixels: 600,
+            threshold: 0.25
+          }
+        )
+        expect.soft(await overprinted(page), `step ${step} at ${size.width}`).toEqual([])
+        await page.keyboard.press('ArrowRight')
+      }
+    }
+  })

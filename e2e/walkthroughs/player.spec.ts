@@ -1,0 +1,160 @@
+/** The walkthrough player on a live ring. */
+import { readFileSync } from 'node:fs'
+import type { Page } from '@playwright/test'
+import { unzipSync } from 'fflate'
+import sharp from 'sharp'
+import { expectClean } from '../window/axe'
+import { RING_8, idOf } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ seed: { ...RING_8, copies: 3 }, explains: true })
+
+const playerOf = (page: Page, title: string | RegExp = /^Walkthrough/) => page.getByRole('group', { name: title })
+const captionOf = (page: Page) => page.getByTestId('step-caption')
+
+test(
+  'Add node explains the join by itself, and returns to the live ring',
+  { tag: '@first' },
+  async ({ win, lab, page }) => {
+    // Record each caption as a screen reader would hear it, so that none can be missed.
+    await page.evaluate(() => {
+      const captions: string[] = []
+      Object.assign(window, { captions })
+      new MutationObserver(() => {
+        const text = document.querySelector('[role=status].step-caption')?.textContent ?? undefined
+        if (text !== undefined && text !== captions.at(-1)) captions.push(text)
+      }).observe(document.body, { subtree: true, childList: true, characterData: true })
+    })
+    await win.button('Add node').click()
+    await expect(page.getByTestId('live-pill')).toHaveText('REPLAY')
+    await expect(win.button('Add node')).toBeFocused()
+    await expect(playerOf(page)).toBeHidden({ timeout: 120_000 })
+    const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !RING_8.ids.includes(id))!
+    const [before, me, after] = [added.predecessor, added.id, added.successors[0]!].map((id) => id.slice(0, 4))
+    expect(await page.evaluate(() => (window as unknown as { captions: string[] }).captions)).toEqual(
+      expect.arrayContaining(
+        [
+          `${me} takes ${after} as its successor, and ${before} as its predecessor.`,
+          `${me} notifies ${after}, and ${after} accepts it as its predecessor.`,
+          `${before} learns from ${after} about ${me}, and makes it its successor.`,
+          added.keys === 0 ? `${after} has no keys` : `${after} copies ${added.keys} key`,
+          `4 pointers changed, at ${me}, ${after} and ${before}`
+        ].map((text) => expect.stringContaining(text))
+      )
+    )
+    await expect(win.disc(added.id)).toBeVisible()
+  }
+)
+
+test.describe('with reduced motion', () => {
+  test.use({ contextOptions: { reducedMotion: 'reduce' } })
+
+  test('a crash by keyboard alone: the player takes the lost focus, and waits for Next', async ({ win, page }) => {
+    await win.select(idOf('5e91'))
+    await win.inspector.getByRole('button', { name: /^Crash/ }).press('Enter')
+    await expect(playerOf(page, 'Walkthrough: 5e91 crashes')).toBeFocused()
+    await expect(win.button('Play')).toBeVisible()
+    const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')
+    await expect(steps.last()).toContainText('Summary')
+    await page.keyboard.press('ArrowRight')
+    await page.keyboard.press('ArrowRight')
+    await expect(captionOf(page)).toContainText('47d0 drops 5e91 and makes 8f22 its successor.')
+    await expect(page.locator('.pseudocode mark')).toHaveText('if s is down: drop s, start over')
+    await expect(win.banner).toBeHidden()
+    await expectClean(win, 'a walkthrough')
+    await page.keyboard.press('ArrowRight')
+    await page
+      .getByRole('button', { name: /^47d0 → 8f22 notify/ })
+      .first()
+      .press('Enter')
+    await expect(win.panel('Traces')).toContainText('notify')
+    await page.keyboard.press('Escape')
+    await expect(playerOf(page)).toBeHidden()
+    await expect(page.getByRole('main', { name: 'Ring' })).toBeFocused()
+  })
+
+  test('a new action acts on the live ring at once, and replaces the walkthrough', async ({ win, page }) => {
+    await win.button('Add node').click()
+    await expect(playerOf(page, /joins$/)).toBeVisible()
+    await win.request('Get', 'user:0001')
+    await expect(playerOf(page, /gets user:0001$/)).toBeVisible()
+    await expect(page.getByRole('complementary', { name: 'Walkthrough' })).toContainText('value of user:0001')
+    await page.locator(`[data-target="${idOf('c3d5')}"]`).click()
+    await expect(win.inspector.getByRole('heading', { name: 'c3d5', exact: true })).toBeVisible()
+    await expect(playerOf(page)).toBeHidden()
+  })
+
+  test('several nodes get one summary, and each has its own walkthrough', async ({ win, page }) => {
+    await win.select(idOf('2b3c'))
+    await win.click(idOf('a6b4'), { modifiers: ['Control'] })
+    await win.inspector.getByRole('button', { name: /^Crash/ }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Crash 2 nodes' }).click()
+    await expect(playerOf(page, 'Walkthrough: 2 nodes crashed')).toBeVisible()
+    await win.button('2b3c crashes').click()
+    await expect(page.getByRole('complementary', { name: 'Walkthrough' })).toContainText('Meanwhile, a6b4 crashed.')
+  })
+
+  test('a program starts none; its caption and its timeline mark replay it; the choice is saved', async ({
+    win,
+    lab,
+    page
+  }) => {
+    await lab.call('node.leave', { node: idOf('8f22') })
+    await expect(win.outcome).toContainText('8f22')
+    await expect(playerOf(page)).toBeHidden()
+    await win.outcome.getByRole('button', { name: 'Replay' }).click()
+    await expect(playerOf(page, 'Walkthrough: 8f22 leaves')).toBeVisible()
+    await page.getByLabel('Explain joins, crashes and requests').uncheck()
+    await win.button('Skip to live').click()
+    await win.showTab('Timeline')
+    await page.locator('.user-mark').last().click({ force: true })
+    await page.getByTestId('timeline').getByRole('button', { name: 'Replay' }).click()
+    await expect(playerOf(page, 'Walkthrough: 8f22 leaves')).toBeVisible()
+    expect(await page.evaluate(() => localStorage.getItem('torus-lab.preferences'))).toContain('"explain":false')
+    await page.keyboard.press('l')
+    await win.button('Add node').click()
+    await win.expectIdeal(8)
+    await expect(win.outcome).toContainText('joined')
+    await expect(playerOf(page)).toBeHidden()
+  })
+
+  test('exports a picture per step, and an animation', async ({ win, page }) => {
+    await win.button('Add node').click()
+    await expect(page.getByRole('list', { name: 'Steps' }).getByRole('button').last()).toContainText('Summary')
+    const exported = async (item: RegExp) => {
+      const download = page.waitForEvent('download')
+      await win.chooseFromMenu('Export the walkthrough', item)
+      return readFileSync(await (await download).path())
+    }
+    const files = unzipSync(await exported(/^A picture/))
+    expect(Object.keys(files).slice(0, 3)).toEqual(['01-find.png', '02-copy-list.png', '03-notify.png'])
+    expect(new Set(Object.values(files).map(({ length }) => length)).size).toBe(8)
+    const gif = await exported(/^An animation/)
+    expect(await sharp(gif, { animated: true }).metadata()).toMatchObject({ format: 'gif', pages: 8 })
+    await expect(page.getByTestId('step-position')).toContainText('Step 1 of 8')
+  })
+
+  test('Step through advances the real ring one change at a time', async ({ win, lab, page }) => {
+    await page.keyboard.press('.')
+    await expect(win.banner).toContainText('Stepping')
+    const joiner = idOf('7000')
+    const added = lab.call('node.add', { id: joiner })
+    await expect(win.banner).toContainText('held')
+    const predecessor = async () =>
+      (await lab.call('lab.state', {})).nodes.find(({ id }) => id === idOf('8f22'))?.predecessor
+    await page.keyboard.press('.')
+    await expect(captionOf(page)).toContainText('7000 takes 8f22 as its successor')
+    expect(await predecessor()).toBe(idOf('5e91'))
+    // The new node may complete its list or its fingers first.
+    while (!(await captionOf(page).innerText()).includes('7000 notifies 8f22')) {
+      const caption = await captionOf(page).innerText()
+      await win.button('Next').click()
+      await expect(captionOf(page)).not.toHaveText(caption, { useInnerText: true })
+    }
+    expect(await predecessor()).toBe(joiner)
+    await win.button('Run again').click()
+    await added
+    await win.expectIdeal(9)
+    await expect(playerOf(page)).toBeHidden()
+  })
+})
