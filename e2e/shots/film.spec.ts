@@ -1,17 +1,15 @@
-/** Twenty seconds of a real lab for README.md and docs/tour.md: a join, a lookup, a crash and its repair. */
-import { steadyDelay } from '../../src/shared/api/fault'
+/** The README's film: a user presses Add node in a real lab, and the walkthrough plays. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CDPSession, Page } from '@playwright/test'
 import sharp from 'sharp'
-import { RING_16, hashId, idOf, ownerOf } from '../window/ring'
+import { RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'
 
 const SIZE = { width: 1280, height: 800 }
-const SHOWN = { width: 960, height: 600 }
-const LENGTH_MS = 20_000
+const SHOWN = { width: 1120, height: 700 }
 const FRAME_MS = 125
 
-test.use({ seed: RING_16, colorScheme: 'dark', viewport: SIZE })
+test.use({ seed: { ...RING_16, copies: 3 }, explains: true, colorScheme: 'dark', viewport: SIZE })
 test.describe.configure({ timeout: 120_000 })
 
 interface Frame {
@@ -47,8 +45,9 @@ class Film {
 /** The newest frame drawn by each tick of the film. Consecutive equal frames merge into one longer frame. */
 function paced(frames: readonly Frame[]): { png: Buffer; ms: number }[] {
   const first = frames[0]?.atMs ?? 0
+  const lengthMs = (frames.at(-1)?.atMs ?? 0) - first
   const shown: { png: Buffer; ms: number }[] = []
-  for (let at = 0; at < LENGTH_MS; at += FRAME_MS) {
+  for (let at = 0; at <= lengthMs; at += FRAME_MS) {
     const frame = frames.filter(({ atMs }) => atMs - first <= at).at(-1)
     if (frame === undefined) break
     const last = shown.at(-1)
@@ -58,48 +57,21 @@ function paced(frames: readonly Frame[]): { png: Buffer; ms: number }[] {
   return shown
 }
 
-test('film', async ({ win, lab }) => {
+test('film', async ({ win }) => {
   const { page } = win
-  const joiner = idOf('4a00')
-  const giver = ownerOf(RING_16.ids, joiner)
-  const origin = idOf('8fb0')
-  const victim = idOf('b07c')
   await page.mouse.move(0, 0)
-  await expect(win.disc(giver)).toBeVisible()
   const film = await Film.begin(page)
-  const startMs = Date.now()
-  /** Waits until this second of the film. Unlike a test, a film depends on wall-clock timing. */
-  const until = (second: number) => sleep(Math.max(0, startMs + second * 1000 - Date.now()))
-
-  await until(1.5)
-  await win.click(giver)
-  await lab.call('fault.set', { faults: [steadyDelay(giver, null, 110)] })
-  await until(3)
-  await lab.call('node.add', { id: joiner })
-  await lab.call('fault.clear', {})
-  await until(8)
-  await page.keyboard.press('Escape')
-  await lab.call('fault.set', { faults: [steadyDelay(null, null, 30)] })
-  const key = Object.keys(RING_16.keys).find((name) => ownerOf(RING_16.ids, hashId(name)) === idOf('7b15')) ?? ''
-  await win.request('Get', key, { from: origin })
-  await expect(win.outcome).toContainText('found at')
-  await lab.call('fault.clear', {})
-  await until(12.5)
-  await page.keyboard.press('Escape')
-  await win.click(idOf('a2c8'))
-  await lab.call('clock.set', { paused: true })
-  await until(13.5)
-  await lab.call('node.crash', { node: victim })
-  await until(16)
-  for (let i = 0; i < 3; i++) await lab.call('clock.step', {})
-  await lab.call('clock.set', { paused: false })
-  await until(18)
-  await lab.call('node.restart', { node: victim })
-  await until(LENGTH_MS / 1000 + 0.5)
+  // Unlike a test, a film depends on wall-clock timing.
+  await sleep(1200)
+  await win.button('Add node').click()
+  const player = page.getByRole('group', { name: /^Walkthrough/ })
+  await expect(player).toBeVisible()
+  await expect(player).toBeHidden()
+  await sleep(500)
   const shown = paced(await film.stop())
-  expect(shown.length).toBeGreaterThan(30)
+  expect(shown.length).toBeGreaterThan(15)
   const frames = await Promise.all(shown.map(({ png }) => sharp(png).resize(SHOWN).png().toBuffer()))
   await sharp(frames, { join: { animated: true } })
-    .webp({ quality: 72, effort: 4, loop: 0, delay: shown.map(({ ms }) => ms) })
+    .webp({ quality: 80, effort: 4, loop: 0, delay: shown.map(({ ms }) => ms) })
     .toFile('docs/images/film.webp')
 })
