@@ -173,3 +173,10 @@ test('a put has the same caption in a snapshot, which has no replica writes', ()
   const live = eventsOf('put 3')
   expect(captionAfter(live.filter(({ type }) => type !== 'record-written'))).toBe(captionAfter(live))
 })
+
+test('a lookup that asks no other node is answered by its origin, not by the owner', () => {
+  const lookup = { op: 'lookup', key: 'carol', origin: '47d0', owner: '5e91', path: [], tookMs: 12, ok: true }
+  expect(captionAfter([event(1, { type: 'lookup', lookup })])).toBe(
+    'carol belongs to 5e91. 47d0 answered locally, in 12 ms.'
+  )
+})
