@@ -65,7 +65,7 @@ test('a crash shows its effects, a node its stale pointers, and a lookup the rea
   await win.inspector.getByRole('button', { name: /now crashed$/ }).click()
   const tree = win.inspector.getByRole('region', { name: 'Tree of effects' })
   await expect(tree).toContainText(/ended after \d/)
-  await expect(tree.getByRole('listitem').filter({ hasText: 'dead' }).first()).toBeVisible()
+  await expect(tree.getByRole('listitem').filter({ hasText: 'gave up on' }).first()).toBeVisible()
 
   const key = Object.keys(RING_8.keys).find((one) => ownerOf(RING_8.ids, hashId(one)) !== SECOND) ?? ''
   await win.request('Get', key, { from: FIRST })
