@@ -29,7 +29,9 @@ const chromium = {
  * The window specs that run against the HTML file instead of a served lab. Their tests tagged `@first` run against
  * both. Those tagged `@served` need a process, a disk, a port, or a lab that outlives a reload.
  */
-const ON_WEB = ['keys/keys'].map((name) => `${name}.spec.ts`)
+const ON_WEB = ['history/fork', 'keys/keys', 'nodes/faults', 'services/raft', 'teaching/lessons'].map(
+  (name) => `${name}.spec.ts`
+)
 const SERVED = /@served/
 const ONLY_ON_WEB = new RegExp(`^(?!.*@(served|first)).*(${ON_WEB.join('|').replaceAll('/', '.')})`)
 

@@ -8,6 +8,7 @@ import { serveLab } from '../harness/lab'
 import { expectPolicyHolds } from '../harness/policy'
 import { WEB_FILE, WEB_URL } from '../harness/web'
 import { enterLab, SocketClient } from '../window/client'
+import { ringOf, snapshotOf } from '../window/ring'
 import { expect, test, USUAL_HEALTH } from './test'
 
 test('on a static host it asks for nothing but itself, and its policy holds, in the worker too', async ({ page }) => {
@@ -89,6 +90,9 @@ test('links start the paper’s ring or a lesson, and copied links name the file
   expect((await lab.call('lab.state', {})).nodes.map(({ id }) => id)).toEqual(PAPER_RING.ids)
   await win.command('Copy a link that starts')
   await expect(win.messages).toContainText(`${WEB_URL}#/ring/paper`)
+  await page.keyboard.press('Shift+L')
+  await page.getByRole('complementary', { name: 'Lessons' }).getByRole('button', { name: 'Copy link' }).click()
+  await expect(win.messages).toContainText(`${WEB_URL}#/lesson/hashing`)
   await page.evaluate(() => (location.hash = '#/lesson/nothing'))
   await expect(win.messages).toContainText('Unknown lesson: nothing')
 
@@ -119,6 +123,18 @@ test('no node is found dead after the browser has suspended the worker', async (
   expect(types).toContain('stabilized')
   expect(types).not.toContain('peer-dead')
   await expect(win.health).toContainText(USUAL_HEALTH)
+})
+
+test('it runs 256 nodes and refuses more, also in a snapshot', async ({ win, lab }) => {
+  await win.page.goto(WEB_URL)
+  await expect(win.health).toHaveText(USUAL_HEALTH)
+  const refusal = { ok: false, error: { message: 'too many nodes: 257 (limit 256)' } }
+  const text = JSON.stringify(snapshotOf(ringOf(257)))
+  expect(await lab.reply('snapshot.restore', { text, confirm: true })).toMatchObject(refusal)
+  expect(await lab.reply('node.addMany', { count: 241 })).toMatchObject(refusal)
+  await expect(win.health).toHaveText(USUAL_HEALTH)
+  await lab.call('node.addMany', { count: 240 })
+  await expect(win.health).toContainText('256 nodes · ring ideal · 200 keys', { timeout: 150_000 })
 })
 
 test('snapshots with their recordings go to a lab on gRPC and back', async ({ win, lab }) => {

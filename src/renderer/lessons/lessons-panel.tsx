@@ -2,7 +2,9 @@ import { Check } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import type { Lesson } from '../../shared/formats/lesson'
 import { plural } from '../../shared/util/words'
+import { IS_IN_TAB } from '../connection/runtime'
 import { PanelHead } from '../controls/panel-head'
+import { copyStartLink } from '../state/links'
 import { sendRequest } from '../state/session'
 import { failureMessage } from '../actions/lab'
 import { showAtLeft } from '../actions/window'
@@ -73,6 +75,15 @@ function Entry(props: { lesson: Lesson; number: number; progress: Progress; isOp
           >
             {isDone ? 'Repeat' : 'Start'}
           </button>
+          {IS_IN_TAB ? (
+            <button
+              type="button"
+              className="button"
+              onClick={() => void copyStartLink({ kind: 'lesson', id: lesson.id })}
+            >
+              Copy link
+            </button>
+          ) : null}
         </div>
       ) : null}
     </li>

@@ -1,7 +1,7 @@
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import type { LabState } from '../../../shared/model'
 import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from '../test/testing'
+import { ok, refusal, settled, virtualLab, waitFor } from '../test/testing'
 
 let lab: Lab
 afterEach(() => lab.close())
@@ -12,11 +12,11 @@ const rowsOf = ({ nodes }: LabState): object[] => nodes.map((node) => ({ ...node
 
 /** A lab with some history, and its snapshot with the whole recording. */
 async function exported(): Promise<{ text: string; before: LabState; after: LabState }> {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
   // Nodes report their keys shortly after they get them.
-  const before = await vi.waitFor(() => {
+  const before = await waitFor(lab, () => {
     const state = lab.model.state()
     expect(state.nodes.reduce((sum, { keys }) => sum + keys, 0)).toBe(20)
     return state
@@ -27,7 +27,7 @@ async function exported(): Promise<{ text: string; before: LabState; after: LabS
   await ok(lab, 'node.crash', { node: before.nodes[1]?.id as string, confirm: true })
   await settled(lab, 3)
   // Ranges follow a moment after the pointers.
-  await vi.waitFor(() => expect(lab.model.live().every((one) => one.servedFrom === one.predecessor)).toBe(true))
+  await waitFor(lab, () => expect(lab.model.live().every((one) => one.servedFrom === one.predecessor)).toBe(true))
   const after = await ok(lab, 'lab.state', {})
   const { text } = await ok(lab, 'record.export', { format: 'snapshot' })
   const lines = text.split('\n').length - 2
@@ -41,7 +41,7 @@ test('a snapshot with its recording opens elsewhere, with every moment, trace an
   const { text, before, after } = await exported()
   const { trace } = await ok(lab, 'key.put', { key: 'later', value: { encoding: 'utf8', data: 'x' } })
   await lab.close()
-  lab = inlineLab()
+  lab = virtualLab()
   const { snapshot, record } = await ok(lab, 'snapshot.read', { text })
   expect(snapshot.version).toBe(2)
   expect(record?.flaws).toEqual([])
@@ -78,7 +78,7 @@ test('an opened recording has the keys of every moment, and a span of it can be 
   expect(living.total).toBeGreaterThan(0)
   expect(living.value?.data).not.toBe('changed')
   await lab.close()
-  lab = inlineLab()
+  lab = virtualLab()
   const of = (await recordOf(text))?.of as string
   expect(await request(of)).toEqual(living)
   // A span that ends earlier has the ring at that time as its snapshot.
@@ -94,7 +94,7 @@ test('an opened recording has the keys of every moment, and a span of it can be 
 test('a moment of an opened recording can be forked, and can become the live ring', async () => {
   const { text, before } = await exported()
   await lab.close()
-  lab = inlineLab()
+  lab = virtualLab()
   const of = (await recordOf(text))?.of as string
   const { atMs } = before
   const fork = await ok(lab, 'fork.run', { atMs, forMs: 5000, seed: 1, of })
@@ -168,7 +168,7 @@ test('a recording differs from an earlier copy of itself from where the copy end
 })
 
 test('spans outside the recording are refused with the available range', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   const early = await refusal(lab, 'record.export', { format: 'html', fromMs: 1e9 })
   expect(early.message).toMatch(/^span not in the recording: 1000000000 ms and later \(it covers \d+ to \d+ ms\)$/)

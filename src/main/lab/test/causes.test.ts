@@ -1,7 +1,7 @@
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from './testing'
+import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
@@ -24,7 +24,7 @@ function expectTree(rpcs: readonly TracedRpc[]): void {
 }
 
 test('the calls of a put are one tree over the nodes, with their times', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 12, sampleKeys: 0 })
   await settled(lab, 12)
   // Enough keys that some lookups pass through other nodes.
@@ -34,7 +34,7 @@ test('the calls of a put are one tree over the nodes, with their times', async (
   const away = clean.filter(({ origin, owner }) => origin !== owner)
   const longest = away.reduce((a, b) => (b.path.length > a.path.length ? b : a))
   expect(longest.path.length).toBeGreaterThan(1)
-  const { kind, rpcs, more } = await vi.waitFor(async () => {
+  const { kind, rpcs, more } = await waitFor(lab, async () => {
     const found = await ok(lab, 'record.trace', { trace: longest.trace as number })
     // The last call is reported shortly after the reply, and a write that was answered late was sent twice.
     expect(found.rpcs.some((rpc) => rpc.method === 'write' && rpc.ok)).toBe(true)
@@ -53,23 +53,23 @@ test('the calls of a put are one tree over the nodes, with their times', async (
     expect(lamportReceived).toBeGreaterThan(lamportSent)
     expect((thereMs ?? Infinity) + (queueMs ?? Infinity) + (handlerMs ?? Infinity)).toBeLessThanOrEqual(tookMs + 0.01)
   }
-  await vi.waitFor(async () => {
+  await waitFor(lab, async () => {
     const { like } = await ok(lab, 'record.trace', { trace: longest.trace as number })
     expect(like?.traces).toBeGreaterThanOrEqual(clean.length - 1)
   })
   // A call that was not awaited may be reported after the others.
-  await vi.waitFor(async () => {
+  await waitFor(lab, async () => {
     const byCall = await ok(lab, 'record.trace', { rpc: rpcs[0]?.rpc as number })
     expect(byCall.rpcs).toEqual((await ok(lab, 'record.trace', { trace: longest.trace as number })).rpcs)
   })
 })
 
 test('a request sent to a named node has a trace too, and events say which call caused them', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 0 })
   await settled(lab, 5)
   const { trace, owner } = await put('a key')
-  await vi.waitFor(() => ok(lab, 'record.trace', { trace: trace as number }))
+  await waitFor(lab, () => ok(lab, 'record.trace', { trace: trace as number }))
   const { rpcs, events } = await ok(lab, 'record.trace', { trace: trace as number })
   const written = events.find((event) => event.type === 'record-written')
   expect(written).toMatchObject({ node: owner, key: 'a key', by: { trace, kind: 'request' } })
@@ -79,7 +79,7 @@ test('a request sent to a named node has a trace too, and events say which call 
 })
 
 test('a crash is the cause of the reactions of the nodes that detected it', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 6, sampleKeys: 0 })
   const { nodes } = await settled(lab, 6)
   const [victim] = nodes
@@ -97,7 +97,7 @@ test('a crash is the cause of the reactions of the nodes that detected it', asyn
 })
 
 test('a join is a trace, and the hand-off that it leads to another one with a cause', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 50 })
   await settled(lab, 4)
   // Join at a key's id, because nothing is pushed to a node that gets no keys.
@@ -116,12 +116,12 @@ test('a join is a trace, and the hand-off that it leads to another one with a ca
 })
 
 test('the history of a node is what concerns it, the newest last', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
   const { nodes } = await settled(lab, 3)
   const id = nodes[0]?.id as string
   // A statically bootstrapped ring is ideal before its nodes have exchanged many messages.
-  const { events, rpcs, more } = await vi.waitFor(async () => {
+  const { events, rpcs, more } = await waitFor(lab, async () => {
     const history = await ok(lab, 'record.history', { node: id, limit: 20_000 })
     expect(Math.min(history.events.length, history.rpcs.length)).toBeGreaterThan(2)
     return history
@@ -135,7 +135,7 @@ test('the history of a node is what concerns it, the newest last', async () => {
 })
 
 test('anything outside the recording is refused by name', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 1, sampleKeys: 0 })
   expect((await refusal(lab, 'record.trace', { trace: 5 })).message).toBe('trace not in the recording: 5')
   expect((await refusal(lab, 'record.trace', { rpc: 7 })).message).toBe('call not in the recording: 7')
@@ -143,5 +143,5 @@ test('anything outside the recording is refused by name', async () => {
   expect((await refusal(lab, 'record.trace', {})).code).toBe('invalid')
   expect((await refusal(lab, 'record.history', {})).code).toBe('invalid')
   expect((await refusal(lab, 'record.info', { of: 'opened-9' })).message).toBe('recording is not open: opened-9')
-  await vi.waitFor(() => expect(lab.model.state().health.live).toBe(1))
+  await waitFor(lab, () => expect(lab.model.state().health.live).toBe(1))
 })

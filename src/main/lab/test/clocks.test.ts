@@ -1,13 +1,13 @@
-/** Clocks of real nodes, driven by the commands that a window sends. */
+/** Clocks of nodes, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from './testing'
+import { ok, refusal, settled, virtualLab } from './testing'
 
 let lab: Lab
 let ids: string[]
 
 beforeAll(async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 5 })
   ids = (await settled(lab, 5)).nodes.map(({ id }) => id)
 })

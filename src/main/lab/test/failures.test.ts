@@ -1,8 +1,8 @@
 /** The effect of a hung node, which accepts connections and never answers, on the others. */
-import { afterEach, describe, expect, test, vi } from 'vitest'
+import { afterEach, describe, expect, test } from 'vitest'
 import { nodeLabel } from '../../../shared/ids'
 import type { Lab } from '../lab'
-import { inlineLab, keysSettled, ok, send, settled } from './testing'
+import { keysSettled, ok, send, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 
@@ -10,7 +10,7 @@ afterEach(async () => lab.close())
 
 describe('a hung node', () => {
   test('of four keeps its range: writes there wait for it, and all others go on', async () => {
-    lab = inlineLab()
+    lab = virtualLab()
     const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 40 })
     await settled(lab, 4)
     await keysSettled(lab, 40)
@@ -36,7 +36,7 @@ describe('a hung node', () => {
     expect(written.length).toBeLessThan(60)
     await ok(lab, 'node.resume', { node: hung })
     await settled(lab, 4)
-    await vi.waitFor(() => expect(lab.model.state().health).toMatchObject({ level: 'ideal', lostKeys: 0 }))
+    await waitFor(lab, () => expect(lab.model.state().health).toMatchObject({ level: 'ideal', lostKeys: 0 }))
     expect(lab.model.record.page(Infinity, 5000).events).toContainEqual(
       expect.objectContaining({ type: 'keys-found', node: hung, cause: 'hung', keys: held })
     )
@@ -44,7 +44,7 @@ describe('a hung node', () => {
   })
 
   test('that is declared gone is replaced, and hands off its records when it resumes', async () => {
-    lab = inlineLab()
+    lab = virtualLab()
     const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 40 })
     await settled(lab, 4)
     // Ids are random, so not every node has a key.
@@ -56,8 +56,8 @@ describe('a hung node', () => {
     expect((await send(lab, 'node.declareGone', { node: gone })).ok).toBe(false)
     await ok(lab, 'node.declareGone', { node: gone, confirm: true })
     const read = async (): Promise<unknown> => (await ok(lab, 'key.get', { from: reader, key: own })).value
-    await vi.waitFor(async () => expect(await read()).toBeNull())
+    await waitFor(lab, async () => expect(await read()).toBeNull())
     await ok(lab, 'node.resume', { node: gone })
-    await vi.waitFor(async () => expect(await read()).not.toBeNull())
+    await waitFor(lab, async () => expect(await read()).not.toBeNull())
   })
 })

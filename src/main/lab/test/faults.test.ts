@@ -1,17 +1,17 @@
-/** Faults, held messages, breakpoints and scenario runs of a lab, on real nodes. */
+/** Faults, held messages, breakpoints and scenario runs of a lab. */
 import { nodeLabel } from '../../../shared/ids'
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import { isLinkFault, namesOf } from '../../../shared/api/fault'
 import type { Lab } from '../lab'
-import { inlineLab, nodeOf, ok, refusal, settled } from './testing'
+import { nodeOf, ok, refusal, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
 
-const until = (done: () => void): Promise<void> => vi.waitFor(done, { interval: 5 })
+const until = (done: () => void): Promise<void> => waitFor(lab, done)
 
 async function ring(count: number): Promise<string[]> {
-  lab = inlineLab({ stabilizeIntervalMs: 300 })
+  lab = virtualLab({ stabilizeIntervalMs: 300 })
   await ok(lab, 'lab.start', { count })
   await settled(lab, count)
   return [...lab.model.nodes.keys()].sort()
@@ -125,7 +125,7 @@ test('a scenario shows its progress, clears its faults when stopped, and leaves 
   })
   await ok(lab, 'scenario.run', { text, confirm: true })
   expect(await refusal(lab, 'scenario.run', { text, confirm: true })).toMatchObject({ code: 'conflict' })
-  await until(() => expect(lab.model.state()).toMatchObject({ scenario: { step: 1, caption: 'and waits' } }))
+  await until(() => expect(lab.model.state()).toMatchObject({ scenario: { step: 1, caption: 'all is late' } }))
   expect(lab.model.faults).toHaveLength(1)
   expect((await ok(lab, 'settings.get', {})).kept.rpcTimeoutMs).toBe(777)
   await ok(lab, 'scenario.stop', {})
@@ -142,7 +142,11 @@ test('what is done by hand becomes a scenario that can be played', async () => {
   await ok(lab, 'fault.preset', { preset: 'flaky', nodes: [a], forMs: 10 })
   await ok(lab, 'node.bulk', { act: 'leave', nodes: [a] })
   const { text } = await ok(lab, 'scenario.record', { on: false })
-  expect(await ok(lab, 'scenario.check', { text: text ?? '' })).toEqual({ name: 'Recorded by hand', flaws: [] })
+  expect(await ok(lab, 'scenario.check', { text: text ?? '' })).toEqual({
+    name: 'Recorded by hand',
+    flaws: [],
+    outline: { about: '', captions: [] }
+  })
   expect(JSON.parse((text ?? '').replace(/^\/\/.*\n/, ''))).toMatchObject({
     nodes: [a, expect.any(String), expect.any(String)],
     steps: [
@@ -212,7 +216,7 @@ test('a load shows what it does, and its histories are judged when it is over', 
 })
 
 test('every key is readable when links become so slow that two replies take as long as a lease', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 60 })
   const [reader] = (await settled(lab, 5)).nodes
   const { rows } = await ok(lab, 'key.list', { limit: 60 })
@@ -223,7 +227,7 @@ test('every key is readable when links become so slow that two replies take as l
 })
 
 test('a node that joins over slow links gets its range on the first hand-off', async () => {
-  lab = inlineLab({ replicas: 1 })
+  lab = virtualLab({ replicas: 1 })
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 60 })
   await settled(lab, 5)
   await ok(lab, 'fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 100 }] })

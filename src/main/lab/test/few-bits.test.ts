@@ -1,8 +1,8 @@
-/** Kademlia on real nodes with short ids, driven by the commands that a window sends. */
+/** Kademlia with short ids, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { SearchView } from '../../../shared/services/kademlia'
 import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from './testing'
+import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 
 /** One, two and four of the others share two, one and none of the first bits with each. */
 const IDS = ['00', '08', '10', '18', '20', '28', '30', '38']
@@ -10,7 +10,7 @@ const IDS = ['00', '08', '10', '18', '20', '28', '30', '38']
 let lab: Lab
 
 beforeAll(async () => {
-  lab = inlineLab({ bits: 6 })
+  lab = virtualLab({ bits: 6 })
   await ok(lab, 'lab.start', { count: IDS.length, ids: IDS })
   await settled(lab, IDS.length)
 })
@@ -31,7 +31,7 @@ test('the same key is found by Kademlia, and each node knows all others', async 
     const { nodes } = await ok(lab, 'lab.state', {})
     return nodes.map(({ services }) => services?.kademlia?.contacts)
   }
-  await expect.poll(contacts).toEqual(IDS.map(() => IDS.length - 1))
+  await waitFor(lab, async () => expect(await contacts()).toEqual(IDS.map(() => IDS.length - 1)))
 })
 
 test.each(['7f', 'abc'])('an id that the ring does not have is refused: %s', async (id) => {

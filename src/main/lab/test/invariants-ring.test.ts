@@ -2,16 +2,16 @@ import { afterEach, expect, test } from 'vitest'
 import type { Recorded } from '../../../shared/events'
 import type { PredicateView } from '../../../shared/model'
 import type { Lab } from '../lab'
-import { inlineLab, Listener, ok, settled } from './testing'
+import { Listener, ok, settled, virtualLab } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
 
 const goal = (predicates: readonly PredicateView[]): PredicateView => predicates.find((one) => one.name === 'L0')!
 
-test('a crash in a real ring: L0 heals, names nodes and the crash, then holds, with its events in order', async () => {
+test('a crash in a running ring: L0 heals, names nodes and the crash, then holds, with its events in order', async () => {
   // No other node may be suspected, however busy the computer is.
-  lab = inlineLab({ successors: 3, rpcTimeoutMs: 10_000 })
+  lab = virtualLab({ successors: 3, rpcTimeoutMs: 10_000 })
   const { nodes } = await ok(lab, 'lab.start', { count: 8, sampleKeys: 0 })
   const before = await settled(lab, 8)
   expect(before.health.regime).toBe('full')

@@ -1,8 +1,8 @@
-/** Machines with several virtual nodes: real nodes that join, leave and share keys as one machine. */
+/** Machines with several virtual nodes: nodes that join, leave and share keys as one machine. */
 import { afterEach, expect, test } from 'vitest'
 import type { NodeView } from '../../../shared/model'
 import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from './testing'
+import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
@@ -23,12 +23,12 @@ async function spread(live: number): Promise<void> {
 }
 
 test('the virtual nodes of a machine crash, restart, hang, resume and leave together, and no key is lost', async () => {
-  lab = inlineLab({ successors: 8, replicas: 3 })
+  lab = virtualLab({ successors: 8, replicas: 3 })
   await ok(lab, 'lab.start', { count: 4, places: 3 })
   expect(virtualNodes('m4')).toHaveLength(3)
   await spread(12)
   await ok(lab, 'key.generate', { count: 60 })
-  await expect.poll(() => lab.model.tasks.at(-1)?.state).toBe('done')
+  await waitFor(lab, () => expect(lab.model.tasks.at(-1)?.state).toBe('done'))
   await spread(12)
 
   const seq = lab.model.state().seq
@@ -64,7 +64,7 @@ test('the virtual nodes of a machine crash, restart, hang, resume and leave toge
 
 test('a ring that many machines begin together has its copies on different ones from the start', async () => {
   // On a busy computer a late node would be suspected, which would start view changes.
-  lab = inlineLab({ successors: 8, replicas: 3, rpcTimeoutMs: 10_000 })
+  lab = virtualLab({ successors: 8, replicas: 3, rpcTimeoutMs: 10_000 })
   await ok(lab, 'lab.start', { count: 17, places: 4 })
   const { health, nodes } = await settled(lab, 68)
   expect(health.predicates.find(({ name }) => name === 'M1')?.level).toBe('holds')
@@ -72,7 +72,7 @@ test('a ring that many machines begin together has its copies on different ones 
 })
 
 test('a heavier machine has more virtual nodes, and a snapshot records their machine', async () => {
-  lab = inlineLab({ successors: 3, replicas: 1 })
+  lab = virtualLab({ successors: 3, replicas: 1 })
   await ok(lab, 'lab.start', { count: 2 })
   await ok(lab, 'node.addMany', { count: 2, places: 2, weight: 1.5 })
   await ok(lab, 'node.addMany', { count: 1, places: 4, weight: 0.25 })
@@ -83,7 +83,7 @@ test('a heavier machine has more virtual nodes, and a snapshot records their mac
 })
 
 test('invalid machine parameters are refused by name, and change nothing', async () => {
-  lab = inlineLab({ successors: 3 })
+  lab = virtualLab({ successors: 3 })
   await ok(lab, 'lab.start', { count: 2 })
   for (const weight of [0, 1000])
     expect((await refusal(lab, 'node.addMany', { count: 1, places: 2, weight })).message).toMatch(

@@ -3,13 +3,13 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { unjudgedWords } from '../../../shared/api/load'
 import { leaderOf } from '../../../shared/services/raft-members'
 import type { Lab } from '../lab'
-import { inlineLab, ok, refusal, settled } from './testing'
+import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 let ids: string[]
 
 beforeEach(async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 5 })
   ids = (await settled(lab, 5)).nodes.map(({ id }) => id)
 })
@@ -24,13 +24,13 @@ test("the clients' history is linearizable when the leader is killed, hung and c
   await ok(lab, 'load.start', { asks: 'group', keys: 2, inFlight: 4, ratePerSecond: 200, forMs: 600_000 })
   const leader = async (): Promise<string> => {
     const current = async () => leaderOf((await ok(lab, 'lab.state', {})).nodes)
-    await expect.poll(current).not.toBeNull()
+    await waitFor(lab, async () => expect(await current()).not.toBeNull())
     return (await current()) ?? (ids[0] as string)
   }
   const answered = async (): Promise<number> => (await ok(lab, 'lab.state', {})).workload?.answered ?? 0
   const goesOn = async (): Promise<void> => {
     const before = await answered()
-    await expect.poll(answered).toBeGreaterThan(before + 10)
+    await waitFor(lab, async () => expect(await answered()).toBeGreaterThan(before + 10))
   }
   await goesOn()
   const killed = await leader()
@@ -52,7 +52,7 @@ test("the clients' history is linearizable when the leader is killed, hung and c
   const found = async () =>
     (await ok(lab, 'node.order', { node: ids[1] as string, order: { raft: { do: 'get', name: 'config/' } } })).answer
       .found
-  await expect.poll(found).toEqual([])
+  await waitFor(lab, async () => expect(await found()).toEqual([]))
 })
 
 test('a load is refused if there is no Raft group, or the group has no capacity for it', async () => {

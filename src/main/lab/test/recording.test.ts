@@ -1,11 +1,11 @@
 import fc from 'fast-check'
-import { afterEach, expect, test, vi } from 'vitest'
+import { afterEach, expect, test } from 'vitest'
 import type { FaultInput } from '../../../shared/api/fault'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState } from '../../../shared/model'
 import type { Batch } from '../../../shared/api/stream'
 import type { Lab } from '../lab'
-import { inlineLab, Listener, ok, send, refusal, settled } from './testing'
+import { Listener, ok, send, refusal, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
@@ -17,7 +17,7 @@ const comparable = (state: LabState): unknown => {
 }
 
 test('any moment of a random run is rebuilt as it was', async () => {
-  lab = inlineLab({ stabilizeIntervalMs: 200 })
+  lab = virtualLab({ stabilizeIntervalMs: 200 })
   await ok(lab, 'lab.start', { count: 6, sampleKeys: 40 })
   const truths: { atMs: number; state: unknown; keys: unknown }[] = []
   const note = async (): Promise<void> => {
@@ -55,7 +55,7 @@ test('any moment of a random run is rebuilt as it was', async () => {
 })
 
 test('any moment of a random run with faults, held messages and breakpoints is rebuilt as it was', async () => {
-  lab = inlineLab({ stabilizeIntervalMs: 200 })
+  lab = virtualLab({ stabilizeIntervalMs: 200 })
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 10 })
   const truths: { atMs: number; state: unknown }[] = []
   const note = (): void => {
@@ -88,7 +88,7 @@ test('any moment of a random run with faults, held messages and breakpoints is r
   await send(lab, 'fault.clear', {})
   await send(lab, 'node.add', {})
   await set({ kind: 'hold', from: null, to: null })
-  await vi.waitFor(() => expect(lab.model.state().held).not.toEqual([]))
+  await waitFor(lab, () => expect(lab.model.state().held).not.toEqual([]))
   note()
   expect(truths.some(({ state }) => (state as LabState).breaks.length > 0)).toBe(true)
   expect(new Set(truths.map(({ state }) => JSON.stringify((state as LabState).faults))).size).toBeGreaterThan(15)
@@ -97,7 +97,7 @@ test('any moment of a random run with faults, held messages and breakpoints is r
 })
 
 test('the batches between two moments are those that windows got, including calls', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
   const listener = new Listener(lab)
   const [first] = listener.updates
@@ -116,12 +116,12 @@ test('the batches between two moments are those that windows got, including call
 })
 
 test('every call is in the recording, including those whose events were dropped', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 8, sampleKeys: 0 })
   const { task } = await ok(lab, 'key.generate', { count: 3000 })
   expect(task.state).toBe('running')
   const listener = new Listener(lab)
-  await expect.poll(() => lab.model.tasks.find((one) => one.task === task.task)?.state).toBe('done')
+  await waitFor(lab, () => expect(lab.model.tasks.find((one) => one.task === task.task)?.state).toBe('done'))
   listener.stop()
   const [first, last] = [listener.batches[0] as Batch, listener.batches.at(-1) as Batch]
   const calls = lab.model.record.calls(first.atMs, last.atMs, 1_000_000)
@@ -135,7 +135,7 @@ test('every call is in the recording, including those whose events were dropped'
 })
 
 test('a moment outside the recording is refused with the available range', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   expect((await refusal(lab, 'record.moment', { atMs: 1e9 })).message).toMatch(
     /^moment not in the recording: 1000000000 ms \(it covers \d+ to \d+ ms\)$/
@@ -150,7 +150,7 @@ test('a moment outside the recording is refused with the available range', async
 })
 
 test('a reset does not end the recording: earlier moments can still be viewed', async () => {
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
   const before = lab.model.state()
   await ok(lab, 'lab.reset', { confirm: true })

@@ -1,21 +1,19 @@
-/** What a real ring reports besides its state: the nodes contacted, the held messages' requests, and transfers. */
-import { afterEach, expect, test, vi } from 'vitest'
+/** What a running ring reports besides its state: the nodes contacted, the held messages' requests, and transfers. */
+import { afterEach, expect, test } from 'vitest'
 import type { Lab } from '../lab'
-import { inlineLab, ok, settled } from './testing'
-
-const WAIT = { timeout: 20_000, interval: 5 }
+import { ok, settled, virtualLab, waitFor } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
 
 test('transfers, requests, held messages and faults say what the window has to know', async () => {
   // On a busy computer, replicas would otherwise count as late.
-  lab = inlineLab({ replicas: 3, rpcTimeoutMs: 10_000 })
+  lab = virtualLab({ replicas: 3, rpcTimeoutMs: 10_000 })
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
   const { node } = await ok(lab, 'node.add', {})
   await settled(lab, 5)
-  await vi.waitFor(() => {
+  await waitFor(lab, () => {
     const gained = lab.model.state().transfers.filter(({ to, cause }) => to === node.id && cause === 'join')
     expect(gained.map(({ brings, end }) => [brings, end])).toContainEqual(['ownership', node.id])
   })
@@ -23,7 +21,7 @@ test('transfers, requests, held messages and faults say what the window has to k
   const put = await ok(lab, 'key.put', { key: 'apple', value: { encoding: 'utf8', data: 'red' } })
   // A read that coincides with a query about the new views shares that RPC, and has none of its own to report.
   const reads: string[] = []
-  await vi.waitFor(async () => {
+  await waitFor(lab, async () => {
     reads.push((await ok(lab, 'key.get', { key: 'apple', from: node.id })).lookup)
     const reported = await Promise.all(reads.map((lookup) => ok(lab, 'record.lookup', { lookup })))
     const copies = reported.map(({ asked = [], owner }) =>
@@ -33,23 +31,23 @@ test('transfers, requests, held messages and faults say what the window has to k
       [true, 'answered'],
       [true, 'answered']
     ])
-  }, WAIT)
+  })
 
   await ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request', count: 1 }] })
   // The owner may have heard from its replicas just before, and then calls none of them.
   const origin = lab.model.live().find(({ id }) => id !== put.owner)?.id ?? ''
   const got = ok(lab, 'key.get', { key: 'apple', from: origin })
-  await vi.waitFor(() => expect(lab.model.held).toHaveLength(1), WAIT)
+  await waitFor(lab, () => expect(lab.model.held).toHaveLength(1))
   const [held] = lab.model.held
   expect(held?.request).toEqual({ op: 'get', key: 'apple', target: put.target, origin })
   await ok(lab, 'held.decide', { decision: 'deliver' })
   expect((await got).trace).toBe(held?.trace?.trace)
 
   await ok(lab, 'fault.set', { faults: [{ kind: 'duplicate', from: null, to: null, percent: 50 }] })
-  await vi.waitFor(() => {
+  await waitFor(lab, () => {
     const { messages = 0, of = 0 } = lab.model.faults[0]?.touched ?? {}
     expect([messages > 0, messages < of]).toEqual([true, true])
-  }, WAIT)
+  })
   await ok(lab, 'fault.clear', {})
 
   await ok(lab, 'node.crash', { node: node.id })

@@ -3,13 +3,13 @@ import { steadyDelay } from '../../../shared/api/fault'
 import { afterEach, expect, test } from 'vitest'
 import { latencyOf, snapshotSchema } from '../../../shared/formats/snapshot'
 import type { Lab } from '../lab'
-import { inlineLab, keysSettled, Listener, nodeOf, ok, settled } from './testing'
+import { keysSettled, Listener, nodeOf, ok, settled, virtualLab } from './testing'
 
 let lab: Lab
 afterEach(() => lab.close())
 
 test('a ring survives export, reading and restoring', async () => {
-  lab = inlineLab({ successors: 3 })
+  lab = virtualLab({ successors: 3 })
   const { nodes } = await ok(lab, 'lab.start', { count: 6, sampleKeys: 30 })
   await ok(lab, 'key.put', { key: 'binary', value: { encoding: 'base64', data: '/wD+' }, ttlSeconds: 3600 })
   await ok(lab, 'key.put', { key: 'deleted', value: { encoding: 'utf8', data: 'x' } })
@@ -49,7 +49,7 @@ test('a ring survives export, reading and restoring', async () => {
 
   // Restoring brings the same ring to life in another lab.
   await lab.close()
-  lab = inlineLab()
+  lab = virtualLab()
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 5 })
   const restored = await ok(lab, 'snapshot.restore', { text, confirm: true })
   expect(new Set(restored.nodes)).toEqual(new Set(nodes.filter((id) => id !== victim)))

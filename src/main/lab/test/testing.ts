@@ -1,4 +1,5 @@
 /** Helpers for the lab's tests. */
+import { Socket } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { expect, vi } from 'vitest'
 import {
@@ -17,6 +18,8 @@ import { InlineHost } from '../../host/inline-host'
 import type { HostOp, HostRequest, HostResponse } from '../../host/protocol'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
+import { inMemorySettings, withCopies } from '../settings-store'
+import { VirtualLab } from '../virtual-lab'
 
 export const PROTO_DIR = fileURLToPath(new URL('../../../../proto', import.meta.url))
 
@@ -36,6 +39,22 @@ export function inlineLab(settings: Partial<LabSettings> = {}): Lab {
     replicas,
     threads: HOSTS
   })
+}
+
+/** Forbids sockets until it closes: its addresses are made up, but a test's own client would dial them for real. */
+class SocketlessLab extends VirtualLab {
+  readonly #guard = vi.spyOn(Socket.prototype, 'connect').mockImplementation(() => {
+    throw new Error('a test on virtual time opened a socket: use inlineLab')
+  })
+
+  override close(): Promise<void> {
+    return super.close().finally(() => this.#guard.mockRestore())
+  }
+}
+
+/** Like `inlineLab`, but on virtual time, for tests that need neither a socket nor a disk. Wait with `waitFor`. */
+export function virtualLab(settings: Partial<LabSettings> = {}): VirtualLab {
+  return new SocketlessLab({ settings, settingsFile: withCopies(inMemorySettings(), settings.replicas ?? 1) })
 }
 
 /** A host that fails the operations listed in `next`. For one with several steps, name the step (`replace end`). */
@@ -75,27 +94,42 @@ export async function refusal(lab: Lab, command: CommandName, request: unknown):
   return reply.error
 }
 
+/** How long a condition may take to hold on virtual time. */
+const VIRTUAL_LIMIT_MS = 60_000
+const INTERVAL_MS = 5
+
+/** Repeats `check` until it does not throw. A virtual lab's time advances between the attempts. */
+export async function waitFor<T>(lab: Lab, check: () => T | Promise<T>): Promise<T> {
+  if (!(lab instanceof VirtualLab)) return vi.waitFor(check, { interval: INTERVAL_MS })
+  const limitMs = lab.time.now() + VIRTUAL_LIMIT_MS
+  // Attempts get rarer, so that a condition that never holds fails soon.
+  for (let waitMs = INTERVAL_MS; ; waitMs = Math.min(waitMs * 1.2, 100)) {
+    try {
+      return await check()
+    } catch (cause) {
+      if (lab.time.now() > limitMs) throw cause
+    }
+    await lab.time.pass(waitMs)
+  }
+}
+
 /** Waits until every list, predecessor and finger is right. */
 export async function settled(lab: Lab, live: number): Promise<LabState> {
-  const state = (): LabState => lab.model.state()
-  await vi.waitFor(
-    () => {
-      const { health } = state()
-      expect({ live: health.live, joining: health.joining, behind: health.behind, broken: health.broken }).toEqual({
-        live,
-        joining: 0,
-        behind: [],
-        broken: []
-      })
-    },
-    { interval: 5 }
-  )
-  return state()
+  await waitFor(lab, () => {
+    const { health } = lab.model.state()
+    expect({ live: health.live, joining: health.joining, behind: health.behind, broken: health.broken }).toEqual({
+      live,
+      joining: 0,
+      behind: [],
+      broken: []
+    })
+  })
+  return lab.model.state()
 }
 
 /** Waits until the observer counts this many keys. */
 export async function keysSettled(lab: Lab, keys: number): Promise<void> {
-  await vi.waitFor(() => expect(lab.model.state().keys).toBe(keys), { interval: 5 })
+  await waitFor(lab, () => expect(lab.model.state().keys).toBe(keys))
 }
 
 export function nodeOf(lab: Lab, id: string): NodeView {
