@@ -36,8 +36,8 @@ export async function startLab(count: number, sampleKeys: number): Promise<void>
   await requestOrToast('lab.start', { count, sampleKeys })
 }
 
-/** Adds one node, at `id` or at the hash of its address. With `process`, it runs in a separate process. */
-export async function addNode(options: { id?: Id; port?: number; process?: boolean } = {}): Promise<Id | null> {
+/** Adds one node. By default it joins where it takes over many keys, so that there is a migration to watch. */
+export async function addNode(options: Request<'node.add'> = { mostKeys: true }): Promise<Id | null> {
   return (await requestOrToast('node.add', options))?.node.id ?? null
 }
 

@@ -72,7 +72,7 @@ export async function runRequest(): Promise<void> {
   const state = windowStore.get()
   const blocked = readOnlyReason(state)
   const problem = blocked ?? requestProblem(state.request)
-  if (state.request.key === '') focusFirst(document, KEY_FIELD)
+  if (state.request.key === '' && requestForm.current !== null) focusFirst(requestForm.current, KEY_FIELD)
   if (problem !== null) return refuse(problem)
   const number = ++lastRequest
   leaveRequest()
@@ -152,6 +152,9 @@ export async function repeatLookup(lookup: LookupView): Promise<string | null> {
   return null
 }
 
+/** The form's element, while it is mounted. */
+export const requestForm: { current: HTMLFormElement | null } = { current: null }
+
 const KEY_FIELD = '#request-key'
 
 /** The control that had the focus when a command opened the form. */
@@ -178,8 +181,7 @@ export function openRequestOptions(): void {
 
 /** Closes the form's options and gives the focus back, so that shortcuts work again. */
 export function leaveRequest(): void {
-  const form = document.querySelector('form.request')
-  if (form !== null) returnFocus(form, opener)
+  if (requestForm.current !== null) returnFocus(requestForm.current, opener)
   opener = null
   if (windowStore.get().sheet === 'request') openSheet(null)
 }

@@ -1,7 +1,7 @@
 import { ChevronDown } from 'lucide-react'
-import { type KeyboardEvent, useEffect, useRef } from 'react'
+import { type KeyboardEvent, useEffect } from 'react'
 import { useLab, useReadOnlyReason, useWindow } from '../state/lab'
-import { editRequest, leaveRequest, openRequestOptions, runRequest } from '../actions/request'
+import { editRequest, leaveRequest, openRequestOptions, requestForm, runRequest } from '../actions/request'
 import { useExampleKey } from '../state/use-example-key'
 import { openSheet } from '../actions/window'
 import type { RequestOp } from '../state/window-state'
@@ -16,11 +16,10 @@ function useOff(): string | null {
 
 /** The request form above the ring: a key to get or put. The chevron opens the other options. */
 export function RequestBar({ isShort }: { isShort: boolean }) {
-  const form = useRef<HTMLFormElement>(null)
   const key = useWindow((state) => state.request.key)
   const isOpen = useWindow((state) => state.sheet === 'request')
   const off = useOff()
-  useOutsideClick(form, isOpen)
+  useOutsideClick(requestForm, isOpen)
   const example = useExampleKey()
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== 'Escape' || !isOpen) return
@@ -29,7 +28,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   }
   return (
     <form
-      ref={form}
+      ref={requestForm}
       className="request"
       aria-label="Request"
       title={off ?? undefined}

@@ -97,8 +97,16 @@ const schemas = {
   /** Sets whether all nodes of this ring route by fingers only, as in the Chord paper's figures. */
   'lab.routing': z.object({ fingersOnly: z.boolean() }),
 
-  /** `process`: run the node in a separate process, which a crash really kills and a hang really stops. */
-  'node.add': z.object({ id: id.optional(), port: port.optional(), process: z.boolean().default(false) }),
+  /**
+   * `process`: run the node in a separate process, which a crash really kills and a hang really stops. `mostKeys`: try
+   * a few free ports, and keep the one whose hash takes over the most keys without crowding a neighbour.
+   */
+  'node.add': z.object({
+    id: id.optional(),
+    port: port.optional(),
+    process: z.boolean().default(false),
+    mostKeys: z.boolean().default(false)
+  }),
   'node.addMany': z.object({ count: z.int().min(1).max(MAX_NODES), ...machines }),
   /** Requires `confirm` for the last live node. */
   'node.crash': z.object({ node, confirm: z.boolean().default(false) }),

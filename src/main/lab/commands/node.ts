@@ -1,5 +1,5 @@
 /** Commands on single nodes. */
-import type { Responses } from '../../../shared/api/contract'
+import type { Accepted, Responses } from '../../../shared/api/contract'
 import type { NodeDetail } from '../../../shared/api/responses'
 import { arcShare, idSpace, nodeLabel, exactLabel } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
@@ -9,6 +9,7 @@ import { LabFailure } from '../../host/failure'
 import { DEAD_STATES } from '../../host/protocol'
 import { capacityError } from '../../scenario/names'
 import type { Commands } from './types'
+import { addWithMostKeys } from '../join-position'
 import type { LabContext } from '../lab-context'
 import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { findNode, notIn, readId } from '../node-lookup'
@@ -32,15 +33,7 @@ export function nodeCommands(
     lab.act(`node.${verb}`, `${verb} ${nodeLabel(node.id)}`, [node.id], work)
 
   return {
-    'node.add': ({ id: text, port = 0, process }) => {
-      checkCapacity(lab, 1)
-      const id = text === undefined ? null : readId(lab.model.settings, text)
-      if (id !== null && model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${exactLabel(id)}`)
-      checkPort(lab, port)
-      const nodes = id === null ? [] : [id]
-      const what = process ? 'add 1 in its own process' : 'add 1'
-      return lab.act('node.add', what, nodes, () => lab.host.call('add', { id, port, process }))
-    },
+    'node.add': (request) => addNode(lab, request),
     'node.addMany': (machines) => {
       checkCapacity(lab, nodesOf(machines))
       const start = async () => ({ nodes: (await startNodes(lab, startOf(lab, machines))).nodes })
@@ -95,6 +88,23 @@ export function nodeCommands(
       return { ...withIdeal(lab, find(text)), recentRpcs: rows, ...(use === undefined ? {} : { process: use }) }
     }
   }
+}
+
+function addNode(
+  lab: LabContext,
+  { id: text, port = 0, process, mostKeys }: Accepted<'node.add'>
+): Promise<Responses['node.add']> {
+  if (mostKeys && (text !== undefined || port !== 0 || process))
+    throw new LabFailure('invalid', 'mostKeys chooses the port, so it excludes id, port and process')
+  checkCapacity(lab, 1)
+  const id = text === undefined ? null : readId(lab.model.settings, text)
+  if (id !== null && lab.model.nodes.has(id)) throw new LabFailure('conflict', `duplicate id: ${exactLabel(id)}`)
+  checkPort(lab, port)
+  const nodes = id === null ? [] : [id]
+  const what = process ? 'add 1 in its own process' : 'add 1'
+  return lab.act('node.add', what, nodes, () =>
+    mostKeys ? addWithMostKeys(lab) : lab.host.call('add', { id, port, process })
+  )
 }
 
 /** Only a hung node can be declared gone. That loses the keys that only it holds, so the user must confirm. */
