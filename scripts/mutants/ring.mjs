@@ -63,7 +63,7 @@ export const RING = [
       'const answer = null as ChordError | null',
       'peers'
     ],
-    ['an answer that comes too late is not a sign of life', '!this.#late.has(id) && ', '', 'peers'],
+    ['an answer that comes too late is not a sign of life', 'return !this.#late.has(id) && ', 'return ', 'peers'],
     ['a verdict of death is final', 'this.#lastVerdicts.delete(id)\n    this.#down.delete(id)', '', 'peers'],
     ['a restart of a peer is not noticed', 'if (before !== undefined) this.#onRestart(id)', '', 'peers'],
     ['a second address is never tried', 'if (this.#book.promoteAlternate(id)) return false', '', 'peers']
