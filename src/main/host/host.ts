@@ -5,6 +5,7 @@
 import type { NodeEvent } from '../../shared/events'
 import { type Id, idSpace } from '../../shared/ids'
 import { MAX_TRAFFIC_PER_BATCH } from '../../shared/limits'
+import { prepareProcessFolder } from './data/process-folder'
 import { LabFailure, failureOf } from './failure'
 import { keyAnswers } from './keys/queries'
 import { KeyIndex } from './keys/key-index'
@@ -78,6 +79,7 @@ export class Host {
     this.#index = new KeyIndex({ space: idSpace(settings.bits), wall: () => clock.wall(), atMs, forgets: isExtra })
     this.#tasks = new BulkTasks({
       atMs,
+      wall: () => clock.wall(),
       hash: (key) => this.#factory.hash(key),
       origin: () => nodeTable.origin(null).self.id,
       put: (from, key, value, ttlMs) =>
@@ -279,7 +281,9 @@ export class Host {
   }
 
   /** The operations on the data folder, if the lab has one. */
-  #diskTable(passphrase: string | undefined): Pick<Handlers, 'session' | 'kept' | 'unlist' | 'replace'> {
+  #diskTable(
+    passphrase: string | undefined
+  ): Pick<Handlers, 'session' | 'kept' | 'processFolder' | 'unlist' | 'replace'> {
     const factory = this.#factory
     return {
       session: async () => {
@@ -289,6 +293,7 @@ export class Host {
       kept: async ({ folders }) => ({
         keys: (await (await factory.dataFolder())?.keysIn(folders, passphrase)) ?? folders.map(() => null)
       }),
+      processFolder: (request) => prepareProcessFolder(factory, request, passphrase),
       unlist: async ({ nodes, erase }) => ({ left: (await (await factory.dataFolder())?.forget(nodes, erase)) ?? [] }),
       replace: async ({ step }) => {
         const data = await factory.dataFolder()

@@ -74,6 +74,8 @@ export interface BulkEntry extends Bytes {
   key: string
   /** The time to live; 0 means forever. */
   ttlMs: number
+  /** For a restored key: its original expiry in ms since 1970, which replaces `ttlMs`. */
+  expiresAtMs?: number
 }
 
 export interface KeyQuery {
@@ -221,12 +223,29 @@ interface KeyOps {
   ringLink: { request: { count: number }; response: { oneUs: number } }
 }
 
+/** What a process needs to open its folder. The folder is named by the id, so id and port are fixed beforehand. */
+export interface ProcessFolder {
+  id: Id
+  port: number
+  path: string
+  passphrase?: string | undefined
+}
+
+/** The id and port that the user chose (null and 0 if none), and those of the ring's other nodes. */
+export interface ProcessFolderRequest {
+  id: Id | null
+  port: number
+  taken: { id: Id; port: number }[]
+}
+
 /** Operations on the data folder. */
 interface DiskOps {
   /** The saved nodes and ring settings of the previous run. `problem`: what was wrong with them. */
   session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
   /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
   kept: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
+  /** Prepares the folder of a node that is about to start in its own process. */
+  processFolder: { request: ProcessFolderRequest; response: ProcessFolder }
   /** Removes forgotten nodes from the manifest, and with `erase` their data. `left`: which records stay, and where. */
   unlist: { request: { nodes: Id[]; erase: boolean }; response: { left: string[] } }
   /**

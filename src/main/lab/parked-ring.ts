@@ -10,7 +10,7 @@ import type { LabContext } from './lab-context'
 import { ringNow } from './history/moments'
 import { machinesOf } from './virtual-nodes'
 import { planOfLiving, type StoppedRing, type RingPlan } from './ring-plan'
-import { fillRing, savedKeys, recallSaved, sizeOf, type Started, startNodes } from './ring-start'
+import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startSaved } from './ring-start'
 
 /** `down` counts the listed nodes that were already down. */
 export type Reopened = Started & { down: number }
@@ -70,10 +70,11 @@ export async function reopen(lab: LabContext, bits?: number): Promise<Reopened> 
     )
     const [ids, ports] = [up.map(({ id }) => id), up.map(({ port }) => port)]
     const request = { count: up.length, ids, ports, machines: machinesOf(up) }
-    const started = up.length === 0 ? { nodes: [] } : await startNodes(lab, request, nodes)
-    if (problem === null) return { ...started, down: down.length }
-    lab.model.emit({ type: 'error', text: problem, nodes: [] })
-    return { ...started, down: down.length, troubles: [problem, ...(started.troubles ?? [])] }
+    const started = up.length === 0 ? { nodes: [] } : await startSaved(lab, request, nodes)
+    if (problem !== null) lab.model.emit({ type: 'error', text: problem, nodes: [] })
+    const outOfReach = await reportOutOfReach(lab, keysIn)
+    const errors = [...(problem === null ? [] : [problem]), ...(started.troubles ?? []), ...outOfReach]
+    return { nodes: started.nodes, down: down.length, ...(errors.length === 0 ? {} : { troubles: errors }) }
   })
 }
 

@@ -31,7 +31,7 @@ export interface RingPlan {
   clock: ClockView
   latency: LatencyRule[]
   nodes: SnapshotNode[]
-  /** The keys to put, with their remaining TTLs. */
+  /** The keys to put, with their expiry times. */
   entries: BulkEntry[]
 }
 
@@ -58,13 +58,14 @@ export function planOfLiving(state: LabState, records: SnapshotRecord[], nowMs: 
   return { settings, clock, latency: latencyOf(faults), nodes, entries: entriesOf(records, nowMs) }
 }
 
-/** The live keys, with their remaining TTLs at `nowMs`. */
+/** The keys that are live at `nowMs`. */
 function entriesOf(keys: readonly SnapshotRecord[], nowMs: number): BulkEntry[] {
   const alive = keys.filter((record) => !record.deleted && (record.expiresAt === null || record.expiresAt > nowMs))
   return alive.map(({ key, encoding, value, expiresAt }) => ({
     key,
     encoding,
     data: value,
-    ttlMs: expiresAt === null ? 0 : Math.max(1, Math.round(expiresAt - nowMs))
+    ttlMs: 0,
+    ...(expiresAt === null ? {} : { expiresAtMs: expiresAt })
   }))
 }

@@ -2,7 +2,7 @@
 import { type Id, nodeLabel } from '../../shared/ids'
 import { delaysOf } from '../../shared/formats/snapshot'
 import { plural } from '../../shared/util/words'
-import { LabFailure } from '../host/failure'
+import { failureOf, LabFailure } from '../host/failure'
 import type { ManifestNode } from '../host/data/manifest'
 import type { DeadNode, HostRequest } from '../host/protocol'
 import { checkDone, startBulk } from './commands/key'
@@ -45,6 +45,34 @@ export async function startNodes(
     return message
   })
   return { nodes, troubles: messages }
+}
+
+/** Starts a saved ring. If one thread refuses, the others stop too: they would report its keys as not found. */
+export async function startSaved(
+  lab: LabContext,
+  request: HostRequest<'start'>,
+  saved: readonly ManifestNode[]
+): Promise<Started> {
+  try {
+    return await startNodes(lab, request, saved)
+  } catch (cause) {
+    if (failureOf(cause).code === 'invalid' && lab.model.live().length > 0)
+      await lab.host.call('reset', { settings: lab.model.settings })
+    throw cause
+  }
+}
+
+/** Reports each down node whose folder has keys that no running node holds, so that they are not missed silently. */
+export async function reportOutOfReach(lab: LabContext, keysIn: ReadonlyMap<Id, string[]>): Promise<string[]> {
+  if ([...keysIn.values()].every((keys) => keys.length === 0)) return []
+  const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
+  return [...keysIn].flatMap(([node, keys]) => {
+    const alone = keys.filter((key) => !held.has(key)).length
+    if (alone === 0) return []
+    const text = `node ${nodeLabel(node)} is down: no running node has ${plural(alone, 'key')} of its folder; restart it`
+    lab.model.emit({ type: 'error', text, nodes: [node] })
+    return [text]
+  })
 }
 
 /** Describes how many keys exist only in an unused folder. `keys` is undefined if that is unknown. */

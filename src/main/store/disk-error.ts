@@ -18,6 +18,8 @@ export type DiskErrorReason =
   | 'foreign'
   /** The passphrase is wrong or missing. */
   | 'sealed'
+  /** Its records are dated too far after this machine's clock. */
+  | 'clock'
 
 export class DiskError extends ChordError {
   readonly why: DiskErrorReason

@@ -8,6 +8,7 @@ import { ChordError } from '../chord/errors'
 import type { Forgotten, StoredRecord } from '../chord/messages'
 import type { Cancel, DurableState, Clock } from '../chord/ports'
 import { MemoryDurableState } from '../chord/services/durable-state'
+import { checkClock } from './clock-check'
 import { claimFor, type Disk, type DiskWrite, openDisk } from './disk'
 import { diskError, reasonOf } from './disk-error'
 import { MemoryStore } from './memory-store'
@@ -46,7 +47,9 @@ export async function openDiskStore(
   const { disk, identity } = await openDisk(folder, KIND, node, options.onError)
   try {
     const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, DURABLE_STATE], folder)
-    return { store: await loadStore(open, options), node: identity?.of ?? node ?? null }
+    const store = await loadStore(open, options)
+    checkClock(folder, store, Date.now())
+    return { store, node: identity?.of ?? node ?? null }
   } catch (cause) {
     await disk.close()
     throw diskError(folder, cause)

@@ -81,7 +81,7 @@ async function runNode(flags: Flags): Promise<number> {
   let replicas: number
   let store: ManagedStore | undefined
   try {
-    const saved = await openData(flags, options, server.address)
+    const saved = await openData(flags, options, server.address, observation?.passphrase)
     store = saved?.store
     self = { id: saved?.id ?? options.id ?? hashId(options.space, server.address), address: server.address }
     const found = await findContacts(options.join, self, options.space, credentials, torusToken)
@@ -147,13 +147,14 @@ async function listen(
 async function openData(
   { data: folder, 'passphrase-file': passphraseFile }: Flags,
   { id, space }: Options,
-  address: string
+  address: string,
+  parentPassphrase: string | undefined
 ): Promise<{ store: ManagedStore; id: Id } | null> {
   if (folder === undefined) {
     if (passphraseFile === undefined) return null
     throw new OptionError(`--passphrase-file needs a data folder: --data (${passphraseFile})`)
   }
-  const passphrase = passphraseFile === undefined ? undefined : secretIn(passphraseFile, 'passphrase')
+  const passphrase = passphraseFile === undefined ? parentPassphrase : secretIn(passphraseFile, 'passphrase')
   try {
     const saved = await openOrRecover(folder, id ?? undefined, {
       onError: (text) => remark(`torus-lab node: ${text}`),

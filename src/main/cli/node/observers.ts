@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream'
 import { fileToken } from '../../startup/api-options'
 import { OptionError } from '../../startup/options'
-import type { RingToEnter } from '../../host/remote/child-process'
+import type { ChildSecrets } from '../../host/remote/child-process'
 import { Credentials } from '../../rpc/security/credentials'
 import { standardInput } from '../input'
 
@@ -10,10 +10,9 @@ import { standardInput } from '../input'
 const LINE_MS = 10_000
 const LINE_CHARS = 65_536
 
-/** What the parent process passes in: the observers' credentials, and the ring that the node is to join. */
-export interface FromParent {
+/** What the parent process passes in: the observers' credentials, and the node's other secrets. */
+export interface FromParent extends ChildSecrets {
   observers: Credentials
-  ring?: RingToEnter
 }
 
 /**
@@ -28,8 +27,8 @@ export async function readObservers(file: string): Promise<FromParent> {
   input.on('close', () => process.exit(0))
   input.resume()
   if (!line.startsWith('{')) return { observers: Credentials.ofRing(line) }
-  const { secret, ring } = JSON.parse(line) as { secret: string; ring: RingToEnter }
-  return { observers: Credentials.ofRing(secret), ring }
+  const { secret, ring, passphrase } = JSON.parse(line) as ChildSecrets & { secret: string }
+  return { observers: Credentials.ofRing(secret), ring, passphrase }
 }
 
 function firstLine(input: Readable): Promise<string> {

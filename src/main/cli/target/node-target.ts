@@ -95,6 +95,7 @@ export class NodeTarget implements Target {
         hash: (key) => hashId(this.#space, key),
         origin: () => '',
         put,
+        wall: () => Date.now(),
         lastNumber: () => 0,
         changed: () => tasks.takeChanges().forEach(onProgress)
       })

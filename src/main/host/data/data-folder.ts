@@ -96,7 +96,7 @@ export class DataFolder {
 
   /** Whether the node has a folder. */
   has(node: Id): boolean {
-    return existsSync(this.#folderOf(node))
+    return existsSync(this.folderOf(node))
   }
 
   /** Opens a node's store once its previous store has closed. Throws FolderFailure. */
@@ -113,8 +113,10 @@ export class DataFolder {
     await (this.#fits ??= this.#checkPassphrase(node, options))
     await this.#ending.get(node)
     try {
-      return (await openOrRecover(this.#folderOf(node), node, options)).store
+      return (await openOrRecover(this.folderOf(node), node, options)).store
     } catch (cause) {
+      // A wrong clock is no fault of this folder. Without its node the ring would start with keys missing.
+      if (cause instanceof DiskError && cause.why === 'clock') throw asFailure(cause)
       throw new FolderFailure(node, asFailure(cause))
     }
   }
@@ -124,7 +126,7 @@ export class DataFolder {
     const listed = (this.session?.nodes ?? []).map(({ id }) => id)
     // Try the node's own folder first: other threads may have theirs open.
     const ids = listed.includes(node) ? [...new Set([node, ...listed])] : listed
-    const folders = ids.map((id) => this.#folderOf(id)).filter(existsSync)
+    const folders = ids.map((id) => this.folderOf(id)).filter(existsSync)
     await checkPassphrase(folders, options).catch((cause: unknown) => {
       this.#fits = null
       throw asFailure(cause)
@@ -165,14 +167,14 @@ export class DataFolder {
     await this.released()
     const keys = new Map<string, string[] | null>()
     await inParallel(folders, FOLDERS_AT_ONCE, async (folder) => {
-      keys.set(folder, this.has(folder) ? await keysIn(this.#folderOf(folder), passphrase) : [])
+      keys.set(folder, this.has(folder) ? await keysIn(this.folderOf(folder), passphrase) : [])
     })
     return folders.map((folder) => keys.get(folder) ?? null)
   }
 
   /** Deletes the folder that an aborted start created, unless it holds records. */
   discard(node: Id): void {
-    const folder = this.#folderOf(node)
+    const folder = this.folderOf(node)
     const gone = (this.#ending.get(node) ?? Promise.resolve()).then(async () => {
       const isFull = existsSync(folder) && (await holdsRecords(folder, node).catch(() => false))
       if (!isFull) rmSync(folder, { recursive: true, force: true })
@@ -235,7 +237,8 @@ export class DataFolder {
     return join(this.#folder, 'nodes.before')
   }
 
-  #folderOf(node: Id): string {
+  /** The path of a node's folder, which need not exist. */
+  folderOf(node: Id): string {
     return join(this.#nodes, node)
   }
 
@@ -262,7 +265,7 @@ export class DataFolder {
       nodes.filter((node) => this.has(node)),
       FOLDERS_AT_ONCE,
       async (node) => {
-        const folder = this.#folderOf(node)
+        const folder = this.folderOf(node)
         try {
           const isFull = await holdsRecords(folder, node).catch((cause: unknown) => {
             if (cause instanceof DiskError && cause.why !== 'in-use') return true

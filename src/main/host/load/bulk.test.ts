@@ -17,6 +17,7 @@ function setUp(put: (one: Put) => Promise<void> = async () => undefined, origin?
   let origins = 0
   const tasks = new BulkTasks({
     atMs: () => 7,
+    wall: () => 1000,
     lastNumber: () => 3,
     // Ids sort by the last digits, so ring order differs from key order.
     hash: (key) => [...key].reverse().join(''),
@@ -35,6 +36,22 @@ function setUp(put: (one: Put) => Promise<void> = async () => undefined, origin?
 }
 
 const base = { task: 't', title: 'Test', from: null }
+
+test('two tasks that run at once generate different keys', async () => {
+  const { tasks, puts } = setUp()
+  const source = { kind: 'generate', count: 10, prefix: 'user:' } as const
+  await Promise.all(['a', 'b'].map((task) => tasks.run({ ...base, task, source })))
+  expect(new Set(puts.map(({ key }) => key)).size).toBe(20)
+})
+
+test('a restored key gets the time that it has left when it is put, and is skipped if that is none', async () => {
+  const { tasks, puts } = setUp()
+  const entries = [1000, 1250].map(
+    (expiresAtMs) => ({ key: `until ${expiresAtMs}`, encoding: 'utf8', data: '', ttlMs: 0, expiresAtMs }) as const
+  )
+  expect(await tasks.run({ ...base, source: { kind: 'entries', entries } })).toMatchObject({ state: 'done' })
+  expect(puts).toMatchObject([{ key: 'until 1250', ttlMs: 250 }])
+})
 
 test('generated keys continue after the last number, at most 64 at once', async () => {
   const { tasks, puts, inFlight } = setUp()

@@ -7,6 +7,7 @@ import type { TaskView } from '../../../shared/model'
 import { eachPaced } from '../../util/pace'
 import { LabFailure, failureOf } from '../failure'
 import type { BulkEntry, BulkRequest } from '../protocol'
+import { KeyNumbers } from './key-numbers'
 import { bytesOf } from '../keys/values'
 
 /** The maximum number of concurrent puts. */
@@ -20,6 +21,8 @@ const RUN = 256
 
 export interface BulkDeps {
   atMs: () => number
+  /** Milliseconds since 1970. */
+  wall: () => number
   hash: (key: string) => Id
   /** Returns a running node, a different one each time. */
   origin: () => Id
@@ -33,6 +36,7 @@ export interface BulkDeps {
 export class BulkTasks {
   readonly #deps: BulkDeps
   readonly #running = new Map<string, TaskView>()
+  readonly #numbers = new KeyNumbers()
   #dirty = new Map<string, TaskView>()
 
   constructor(deps: BulkDeps) {
@@ -85,13 +89,19 @@ export class BulkTasks {
 
   /** If the caller named no origin, retries once from another node: the first may have gone. */
   async #put(entry: BulkEntry, origin: Id, from: Id | null): Promise<void> {
-    const { put } = this.#deps
+    const { put, wall } = this.#deps
     const value = bytesOf(entry)
+    const putFrom = async (node: Id): Promise<void> => {
+      if (entry.expiresAtMs === undefined) return void (await put(node, entry.key, value, entry.ttlMs))
+      // A restore may take longer than a key has left to live.
+      const leftMs = Math.floor(entry.expiresAtMs) - Math.floor(wall())
+      if (leftMs > 0) await put(node, entry.key, value, leftMs)
+    }
     try {
-      await put(origin, entry.key, value, entry.ttlMs)
+      await putFrom(origin)
     } catch (cause) {
       if (from !== null) throw cause
-      await put(this.#deps.origin(), entry.key, value, entry.ttlMs)
+      await putFrom(this.#deps.origin())
     }
   }
 
@@ -117,7 +127,7 @@ export class BulkTasks {
   }
 
   *#generate({ count, prefix, ...numbers }: Generated): Generator<BulkEntry> {
-    const last = numbers.after ?? this.#deps.lastNumber(prefix)
+    const last = numbers.after ?? this.#numbers.reserve({ prefix, count }, this.#deps.lastNumber(prefix))
     const width = numbers.width ?? widthOf(last + count)
     for (let n = last + 1; n <= last + count; n++)
       yield { key: `${prefix}${String(n).padStart(width, '0')}`, encoding: 'utf8', data: sampleValue(n), ttlMs: 0 }
@@ -128,6 +138,7 @@ export class BulkTasks {
     view.state = state
     if (reason !== undefined) view.reason = reason
     this.#running.delete(view.task)
+    if (this.#running.size === 0) this.#numbers.clear()
     this.#touch(view)
   }
 

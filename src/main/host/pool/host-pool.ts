@@ -48,11 +48,13 @@ export class HostPool implements HostConnection {
       onExit: (thread, reason) => this.#onThreadExit(thread, reason),
       onFirstRestarted: () => this.#manifest.clear()
     }))
+    this.#manifest = new ManifestWriter(() => (config.isPersistent && threads.all[0]?.isUp ? threads.first : null))
     const processes = (this.#processes = new Processes({
       config,
       threads,
       directory: () => this.#directory,
       stream: () => this.#stream,
+      manifest: this.#manifest,
       isClosed,
       reset,
       onForgotten: async () => {
@@ -63,7 +65,6 @@ export class HostPool implements HostConnection {
     const directory = (this.#directory = new Directory(threads, processes))
     const parts = { config, threads, processes, directory, tasks: new SplitTasks() }
     this.#stream = new PoolStream({ ...parts, isClosed })
-    this.#manifest = new ManifestWriter(() => (config.isPersistent && threads.all[0]?.isUp ? threads.first : null))
     this.#handlers = poolCommands({ ...parts, stream: this.#stream, reset, call: this.call.bind(this) })
     threads.connect(0).isUp = true
   }
@@ -97,7 +98,6 @@ export class HostPool implements HostConnection {
   }
 
   async close(): Promise<void> {
-    if (this.#config.isPersistent) await this.#processes.handOver()
     this.#isClosed = true
     this.#manifest.isPaused = true
     await this.#threads.settled()

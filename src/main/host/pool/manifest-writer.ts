@@ -1,4 +1,4 @@
-/** Forwards the node states of other threads to the first thread, which writes the manifest for all. */
+/** Forwards the node states of other threads and of processes to the first thread, which writes the manifest for all. */
 import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import type { ManifestNode } from '../data/manifest'
@@ -6,7 +6,7 @@ import type { HostBatch, HostConnection } from '../protocol'
 import type { Thread } from './threads'
 
 export class ManifestWriter {
-  /** The states last recorded for nodes in other threads. */
+  /** The states last recorded for nodes in other hosts. */
   readonly #noted = new Map<Id, ManifestNode['state']>()
   readonly #writer: () => HostConnection | null
   isPaused = false
@@ -18,8 +18,22 @@ export class ManifestWriter {
 
   onBatch({ index }: Thread, { nodes: views, removed }: HostBatch): void {
     for (const id of removed) this.#noted.delete(id)
+    if (index !== 0) this.#note(views)
+  }
+
+  /**
+   * Ctrl+C in a terminal also makes the lab's processes leave, possibly with keys on their disks. The next run must
+   * start them, so only a leave that the lab commanded is recorded.
+   */
+  onProcessView(view: NodeView, isLeaveCommanded: boolean): void {
+    // Preparing its folder has listed it as up.
+    if (view.state === 'starting') this.#noted.set(view.id, 'up')
+    if (view.state !== 'left' || isLeaveCommanded) this.#note([view])
+  }
+
+  #note(views: readonly NodeView[]): void {
     const writer = this.#writer()
-    if (index === 0 || this.isPaused || writer === null) return
+    if (this.isPaused || writer === null) return
     // A node's start may still be aborted.
     const nodes = views.filter(({ state }) => state !== 'starting').map(manifestNode)
     const changed = nodes.filter(({ id, state }) => this.#noted.get(id) !== state)

@@ -5,29 +5,32 @@ import type { NodeView } from '../../../shared/model'
 import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
 import { failureOf, LabFailure } from '../failure'
-import type { HostBatch, HostOp, HostRequest, HostResponse, RingCredentials } from '../protocol'
+import type { HostBatch, HostOp, HostRequest, HostResponse, ProcessFolder, RingCredentials } from '../protocol'
 import type { NodeProgram } from '../remote/child-process'
 import { ProcessHost, TakenId } from '../remote/process-host'
 import type { RemoteHost, NodeSpec } from '../remote/remote-host'
 import { Attachment, settingsOf } from './attachment'
 import type { PoolConfig } from './config'
+import type { ManifestWriter } from './manifest-writer'
 import type { PoolHost, Threads } from './threads'
-import { withTimeout } from '../../chord/timers'
-import { REAL_TIMER } from '../real-timer'
 
 /** How many contact addresses a process gets. */
 const CONTACTS = 3
 /** How many system-assigned ports to try for a free id. In a small id space their hashes collide. */
 const IDS_TRIED = 16
-/** How long a closing lab waits for processes to hand off their keys. */
-const HAND_OVER_MS = 5000
 
 export interface ProcessesDeps {
   readonly config: PoolConfig
-  readonly threads: Pick<Threads, 'live'>
+  readonly threads: Pick<Threads, 'open'>
   /** The directory and the stream are built from the processes, so they exist only after the constructor. */
-  directory(): { readonly live: NodeView[]; has(node: Id): boolean; homeOf(node: Id): PoolHost }
+  directory(): {
+    readonly nodes: NodeView[]
+    readonly live: NodeView[]
+    has(node: Id): boolean
+    homeOf(node: Id): PoolHost
+  }
   stream(): ProcessStream
+  readonly manifest: Pick<ManifestWriter, 'onProcessView'>
   isClosed(): boolean
   reset(request: HostRequest<'reset'>): Promise<void>
   onForgotten(): Promise<void>
@@ -50,6 +53,9 @@ export class Processes {
   #attachment: Attachment | null = null
   /** Processes that are still starting. */
   readonly #starting = new Set<ProcessHost>()
+  /** The folders of processes that are still starting, and the last request for one. */
+  readonly #reserved = new Set<ProcessFolder>()
+  #preparing: Promise<unknown> = Promise.resolve()
 
   constructor(deps: ProcessesDeps) {
     this.#deps = deps
@@ -94,7 +100,7 @@ export class Processes {
   /** Starts a process with a node that joins the ring. */
   async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
     const { byId } = this
-    const { config, directory, stream, isClosed } = this.#deps
+    const { config, directory, stream, manifest, isClosed } = this.#deps
     const starting = this.#starting
     if (isClosed()) throw new LabFailure('cancelled', 'host is closed')
     const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + starting.size
@@ -109,6 +115,7 @@ export class Processes {
       isTaken: (found) => directory().has(found),
       send: (batch) => {
         if (host.view !== null) byId.set(host.view.id, host)
+        for (const view of batch.nodes) manifest.onProcessView(view, host.isLeaveCommanded)
         stream().onProcessBatch(host, batch)
       }
     })
@@ -117,9 +124,12 @@ export class Processes {
       if (stream().spread === null) await stream().beginSpread()
       for (let tried = 1; ; tried++) {
         try {
-          return await host.start(this.#specOf(id, port))
+          return await this.#start(host, id, port)
         } catch (cause) {
-          if (!(cause instanceof TakenId) || id !== null || port !== 0 || tried === IDS_TRIED) throw cause
+          // A port that was chosen for the process may be taken before the process binds it.
+          const isPortLost = host.view === null && failureOf(cause).message.includes('port in use')
+          const mayRetry = port === 0 && (isPortLost || (cause instanceof TakenId && id === null))
+          if (!mayRetry || tried === IDS_TRIED) throw cause
         }
       }
     } finally {
@@ -130,7 +140,33 @@ export class Processes {
   /** Restarts a node's process. */
   async restart(node: Id): Promise<NodeView> {
     const host = this.#deps.directory().homeOf(node) as RemoteHost
-    return host.start(this.#specOf(node, host.view?.port ?? 0))
+    return this.#start(host, node, host.view?.port ?? 0)
+  }
+
+  /** Starts a host's process, with a folder if it belongs to the lab and the lab saves its nodes. */
+  async #start(host: RemoteHost, id: Id | null, port: number): Promise<NodeView> {
+    const { config, threads, directory } = this.#deps
+    if (!config.isPersistent || !(host instanceof ProcessHost)) return host.start(this.#specOf(id, port))
+    const { host: first } = await threads.open(0)
+    // One at a time, so that each sees the id and port of the one before.
+    const prepared = this.#preparing.then(async () => {
+      const others = [...directory().nodes.filter((node) => node.id !== host.view?.id), ...this.#reserved]
+      const taken = others.map((node) => ({ id: node.id, port: node.port }))
+      const one = await first.call('processFolder', { id, port, taken })
+      this.#reserved.add(one)
+      return one
+    })
+    this.#preparing = prepared.catch(() => undefined)
+    const folder = await prepared
+    try {
+      return await host.start({ ...this.#specOf(folder.id, folder.port), folder })
+    } catch (cause) {
+      // The node never appeared in the lab, so the next run must not start it.
+      if (host.view === null) await first.call('unlist', { nodes: [folder.id], erase: false }).catch(() => undefined)
+      throw cause
+    } finally {
+      this.#reserved.delete(folder)
+    }
   }
 
   /** Removes a node from the list and ends what is left of its process. */
@@ -174,13 +210,6 @@ export class Processes {
     if (settings.successors !== own.successors || settings.replicas !== (own.replicas ?? 1))
       await reset({ settings, inMemory: config.inMemory })
     return { nodes, settings }
-  }
-
-  /** Lab processes have no disk, so they leave the ring and the nodes in threads save their keys for the next run. */
-  async handOver(): Promise<void> {
-    if (!this.#deps.threads.live().some(({ state }) => state === 'running')) return
-    const own = this.answering.filter((host) => host instanceof ProcessHost)
-    await withTimeout(REAL_TIMER, Promise.allSettled(own.map((host) => host.handOver())), HAND_OVER_MS)
   }
 
   /** Ends the lab's processes and detaches from external ones. */

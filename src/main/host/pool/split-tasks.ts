@@ -1,6 +1,7 @@
 /** Splits a bulk task across hosts and reports its parts as one task. */
 import type { TaskView } from '../../../shared/model'
 import { widthOf } from '../load/bulk'
+import { KeyNumbers } from '../load/key-numbers'
 import type { BulkEntry, BulkRequest, HostBatch } from '../protocol'
 import type { PoolHost } from './threads'
 
@@ -58,6 +59,7 @@ interface Split {
 /** The running tasks, by name. */
 export class SplitTasks {
   readonly #running = new Map<string, Split>()
+  readonly #numbers = new KeyNumbers()
 
   /** Runs a task on these hosts and returns its final state. `last`: the highest number in use after a prefix. */
   async run(
@@ -70,7 +72,7 @@ export class SplitTasks {
     const split: Split = { total, members, parts: new Map(), isBegun: false, isCancelled: false }
     this.#running.set(task, split)
     try {
-      const after = source.kind === 'generate' ? await last(source.prefix) : 0
+      const after = source.kind === 'generate' ? this.#numbers.reserve(source, await last(source.prefix)) : 0
       if (split.isCancelled) return { task, title, done: 0, total, state: 'cancelled', startedAtMs: 0 }
       const parts = partsOf(source, members.length, after)
       split.isBegun = true
@@ -82,6 +84,7 @@ export class SplitTasks {
       return wholeOf(ended, total)
     } finally {
       this.#running.delete(task)
+      if (this.#running.size === 0) this.#numbers.clear()
     }
   }
 

@@ -21,6 +21,14 @@ export interface RingToEnter {
   tls?: TlsMaterial | undefined
 }
 
+/** What a child gets through its standard input, because other users can read its command line. */
+export interface ChildSecrets {
+  /** How to enroll in a ring that requires it. */
+  ring?: RingToEnter | undefined
+  /** The passphrase of its data folder. */
+  passphrase?: string | undefined
+}
+
 export interface Listening {
   id: Id
   address: string
@@ -42,12 +50,12 @@ export class NodeChild {
   readonly #child: ChildProcess
   readonly #lines: string[] = []
 
-  /** `secret` signs observer tokens; random by default. `ring`: how to enroll in a ring that requires it. */
+  /** `secret` signs observer tokens; random by default. */
   constructor(
     program: NodeProgram,
     args: readonly string[],
     secret = randomBytes(32).toString('base64url'),
-    ring?: RingToEnter
+    { ring, passphrase }: ChildSecrets = {}
   ) {
     this.token = mintToken(secret, 'admin')
     this.#child = spawn(program.command, [...program.args, 'node', '--json', '--observers', '-', ...args], {
@@ -59,7 +67,8 @@ export class NodeChild {
     guard(pid)
     // The child reads the secret from stdin, and treats the end of that pipe as its parent's exit.
     stdin?.on('error', () => undefined)
-    stdin?.write(`${ring === undefined ? secret : JSON.stringify({ secret, ring })}\n`)
+    const isPlain = ring === undefined && passphrase === undefined
+    stdin?.write(`${isPlain ? secret : JSON.stringify({ secret, ring, passphrase })}\n`)
     eachLine(stderr, (line) => this.#keep(line))
     this.ended = new Promise((resolve) => {
       this.#child.on('error', (cause) => {

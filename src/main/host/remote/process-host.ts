@@ -39,14 +39,22 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   /** It runs on this machine, so it shares our clock. */
   readonly clock = null
   view: NodeView | null = null
+  /** Whether the process is leaving, or has left, on the lab's command rather than on a signal. */
+  isLeaveCommanded = false
   #child: NodeChild | null = null
+  #hasFolder = false
 
   /** Starts the process and resolves when its node serves. Rejects with a LabFailure that quotes its last output. */
   async start(spec: NodeSpec): Promise<NodeView> {
     if (this.isClosed) throw new LabFailure('cancelled', 'lab was reset')
     if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${spec.id}`)
     const { options } = this
-    const child = new NodeChild(options.program, argsOf(spec, options.known().settings), undefined, spec.ring)
+    const child = new NodeChild(options.program, argsOf(spec, options.known().settings), undefined, {
+      ring: spec.ring,
+      passphrase: spec.folder?.passphrase
+    })
+    this.isLeaveCommanded = false
+    this.#hasFolder = spec.folder !== undefined
     this.#child = child
     const isFirst = this.view === null
     const self = await addressOf(child, (id) => isFirst && options.isTaken(id)).catch((cause: unknown) => {
@@ -117,15 +125,11 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
     const child = this.#up()
     const { id } = this.#seen()
+    this.isLeaveCommanded = true
     const answer = await this.callProcess('leave', { node: id, abandonKeys })
-    if (answer.unfinished === undefined) await child.ended
+    if (answer.unfinished !== undefined) this.isLeaveCommanded = false
+    else await child.ended
     return { ...answer, node: this.#seen() }
-  }
-
-  /** Leaves, or waits for a leave in progress: Ctrl+C in a terminal also reaches the child. */
-  async handOver(): Promise<void> {
-    const { ended } = this.#up()
-    await this.leave(false).catch(() => ended)
   }
 
   /** Rejects with LabFailure if the process does not answer. */
@@ -159,11 +163,13 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
   }
 
   #onChildBatch({ pid }: NodeChild, batch: HostBatch, missed: number): void {
-    if (!this.isSilent) return this.onBatch(batch, missed, { process: { pid } })
+    const { keys = 0, copies = 0 } = batch.nodes.at(-1) ?? {}
+    const seen = { process: { pid }, ...(this.#hasFolder ? { kept: keys + copies } : {}) }
+    if (!this.isSilent) return this.onBatch(batch, missed, seen)
     // A state that it reports while being paused is out of date.
     const { state, sinceMs } = this.#seen()
     const events = batch.events.filter(({ type }) => type !== 'node-state')
-    this.onBatch({ ...batch, events }, missed, { state, sinceMs, process: { pid } })
+    this.onBatch({ ...batch, events }, missed, { ...seen, state, sinceMs })
   }
 
   /** Handles the exit of the process, whatever caused it. */
@@ -186,12 +192,13 @@ async function addressOf(child: NodeChild, isTaken: (id: Id) => boolean): Promis
   return found
 }
 
-function argsOf({ id, port, contacts }: NodeSpec, settings: LabSettings): string[] {
+function argsOf({ id, port, contacts, folder }: NodeSpec, settings: LabSettings): string[] {
   const { bits, successors, stabilizeIntervalMs, replicas = 1 } = settings
   return [
     ...['--listen', String(port), '--bits', String(bits), '--successors', String(successors)],
     ...['--stabilize', `${stabilizeIntervalMs}ms`, '--replicas', String(replicas)],
     ...(id === null ? [] : ['--id', id]),
+    ...(folder === undefined ? [] : ['--data', folder.path]),
     ...(contacts.length === 0 ? [] : ['--join', ...contacts])
   ]
 }

@@ -10,6 +10,7 @@ import {
   type HostOp,
   type HostRequest,
   type HostResponse,
+  type ProcessFolder,
   type Timed
 } from '../protocol'
 import type { RemoteNode } from './remote-node'
@@ -146,4 +147,6 @@ export interface NodeSpec {
   contacts: readonly string[]
   /** Present if the ring authenticates its nodes. */
   ring?: RingToEnter | undefined
+  /** Present if the node saves its records. */
+  folder?: Pick<ProcessFolder, 'path' | 'passphrase'>
 }

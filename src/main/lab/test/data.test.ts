@@ -3,6 +3,8 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, expect, onTestFinished, test, vi } from 'vitest'
+import { nodeLabel } from '../../../shared/ids'
+import { plural } from '../../../shared/util/words'
 import { InlineHost } from '../../host/inline-host'
 import { startRing } from '../../api/start-ring'
 import { createLab } from '../create-lab'
@@ -97,12 +99,13 @@ test('a node that crashed brings its keys back when it starts again, in this run
   await ok(first, 'node.restart', { node: one })
   await expectKeys(first, keys)
   expect((await ok(first, 'losses.list', {})).total).toBe(0)
-  await ok(first, 'node.crash', { node: other })
+  const { keysLost } = await ok(first, 'node.crash', { node: other })
   await first.close()
 
   const second = labOf(folder, { replicas: 1 })
+  const report = ` Node ${nodeLabel(other)} is down: no running node has ${plural(keysLost, 'key')} of its folder; restart it.`
   expect(await startRing(second, { nodes: undefined, sampleKeys: undefined })).toBe(
-    '2 nodes are back with their saved data; 1 that was down stays on the list.'
+    `2 nodes are back with their saved data; 1 that was down stays on the list.${keysLost === 0 ? '' : report}`
   )
   expect(second.model.nodes.get(other)?.state).toBe('crashed')
   await ok(second, 'node.restart', { node: other })

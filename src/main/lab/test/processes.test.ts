@@ -24,7 +24,13 @@ afterEach(async () => {
 })
 afterAll(() => rm(outDir, { recursive: true, force: true }))
 
-function processLab(args = [join(outDir, 'cli.cjs')], threads = 1, replicas = 3, dataDir?: string): Lab {
+function processLab(
+  args = [join(outDir, 'cli.cjs')],
+  threads = 1,
+  replicas = 3,
+  dataDir?: string,
+  passphrase?: string
+): Lab {
   const program = { command: process.execPath, args }
   return createLab({
     connect: (options) => new InlineHost(options),
@@ -32,7 +38,8 @@ function processLab(args = [join(outDir, 'cli.cjs')], threads = 1, replicas = 3,
     protoDir: PROTO_DIR,
     threads,
     replicas,
-    dataDir
+    dataDir,
+    passphrase
   })
 }
 
@@ -138,15 +145,38 @@ test('with one copy, the keys of a process beside several threads are out of rea
   expect([lab.model.nodes.size, listener.gaps()]).toEqual([4, []])
 })
 
-test('a process has no disk, so it hands its keys over when a lab with a data folder ends', async () => {
-  const open = () => processLab(undefined, 1, 1, join(outDir, 'data'))
+test('the keys of a process are in the data folder when it is killed, and when its lab ends', async () => {
+  const open = () => processLab(undefined, 1, 1, join(outDir, 'data'), 'a passphrase')
+  const total = async () => (await ok(lab, 'key.list', {})).total
   lab = open()
-  await ok(lab, 'lab.start', { count: 1, ids: ['1'.repeat(40)], sampleKeys: 20 })
-  await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })
+  const { id } = (await ok(lab, 'node.add', { process: true })).node
+  await ok(lab, 'key.generate', { count: 20 })
+  await vi.waitFor(() => expect(lab.model.tasks.at(-1)?.state).toBe('done'))
+  await ok(lab, 'node.crash', { node: id, confirm: true })
+  expect(nodeOf(lab, id).kept).toBe(20)
+  await ok(lab, 'node.restart', { node: id })
+  expect(await total()).toBe(20)
+  // No other node could take the keys over, and the lab kills its processes without notice.
   await lab.close()
   lab = open()
-  await ok(lab, 'lab.reopen', {})
-  expect((await ok(lab, 'key.list', {})).total).toBe(20)
+  expect(await ok(lab, 'lab.reopen', {})).toEqual({ nodes: [id], down: 0 })
+  expect(await total()).toBe(20)
+})
+
+test('a start reports the keys that only a crashed process holds', async () => {
+  const open = () => processLab(undefined, 1, 1, join(outDir, 'crashed'))
+  lab = open()
+  await ok(lab, 'lab.start', { count: 1, ids: ['0'.repeat(40)], sampleKeys: 20 })
+  const { id } = (await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })).node
+  await vi.waitFor(() => expect(nodeOf(lab, '0'.repeat(40)).keys).toBe(0))
+  await ok(lab, 'node.crash', { node: id, confirm: true })
+  await lab.close()
+  lab = open()
+  expect((await ok(lab, 'lab.reopen', {})).troubles).toEqual([
+    'node ffff is down: no running node has 20 keys of its folder; restart it'
+  ])
+  await ok(lab, 'node.restart', { node: id })
+  await keysSettled(lab, 20)
 })
 
 test('a ring of processes alone answers, and ends with its lab, even if one is paused', async () => {
