@@ -81,7 +81,11 @@ export async function bundle(entry, define = {}) {
       reportCompressedSize: false,
       chunkSizeWarningLimit: Infinity,
       // A page from file:// cannot start a module worker.
-      rollupOptions: { input: entry, output: { format: 'iife', intro: NO_EVAL } }
+      rollupOptions: {
+        input: entry,
+        transform: { define: { 'import.meta': '{}' } },
+        output: { format: 'iife', intro: NO_EVAL }
+      }
     }
   })
   const text = (ending) => String(output.find(({ fileName }) => fileName.endsWith(ending))?.source ?? '')
