@@ -33,12 +33,13 @@ export const MODULES = {
   host: inMain('util chord store faults rpc interop recorder'),
   lab: inMain('util chord store faults rpc sim invariants interop recorder scenario host'),
   verify: inMain('util chord store faults rpc sim invariants scenario lab'),
+  programs: inMain('util chord faults rpc recorder scenario host lab'),
   startup: inMain('util'),
   api: inMain('startup'),
   gateway: inMain('util recorder startup api'),
   desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
   web: { ...inMain('util host lab api'), bans: [NOT_IN_BROWSER] },
-  cli: inMain('util chord store rpc sim invariants model-check interop scenario host lab verify startup api gateway')
+  cli: inMain('util chord store rpc sim invariants model-check interop scenario host lab verify programs startup api gateway')
 }
 
 function inMain(imports) {

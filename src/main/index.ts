@@ -4,6 +4,7 @@ import { COMMANDS } from './cli/program'
 import { createLab } from './lab/create-lab'
 import type { Lab } from './lab/lab'
 import { threadedReader } from './lab/import/reader'
+import { programLab } from './programs/program-lab'
 import { nodeProgram } from './startup/node-program'
 import { BUNDLE } from './startup/paths'
 import { threadedHost } from './host/thread/worker-host'
@@ -13,8 +14,8 @@ import { runProgram } from './desktop/program'
 let created: Lab | null = null
 
 runProgram({
-  createLab: (settingsFolder, { ring, threads, data, passphrase, torusToken }) =>
-    (created = createLab({
+  createLab: (settingsFolder, { program, ring, threads, data, passphrase, torusToken }) =>
+    (created = program !== undefined ? programLab({ command: program, folder: process.cwd(), bits: ring.bits, reader: threadedReader(BUNDLE.readerEntry) }) : createLab({
       connect: threadedHost(BUNDLE.hostEntry),
       threads: threads ?? 'auto',
       program: nodeProgram(),

@@ -152,3 +152,6 @@ export const MAX_CALLS_PER_LINK = 8192
 /** Bytes buffered for one link, and for all links of a process. */
 export const MAX_LINK_BUFFER_BYTES = 64 * 1024 * 1024
 export const MAX_LINK_BUFFERS_BYTES = 256 * 1024 * 1024
+
+/** The name of an RPC method, or the type of a message between a student's nodes. */
+export const METHOD_NAME = /^[a-zA-Z][a-zA-Z0-9_]{0,39}$/

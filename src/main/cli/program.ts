@@ -88,6 +88,18 @@ export const COMMANDS: Commands = {
     description: 'run one scenario file and report whether its expectations were met',
     load: async () => (await import('./commands/scenario')).checkCommand
   },
+  starter: {
+    description: 'write the skeleton of your own Chord node, in Python, JavaScript or Go',
+    load: async () => (await import('./commands/starter')).starterCommand
+  },
+  levels: {
+    description: 'check your own Chord node, and explain its first wrong step',
+    load: async () => (await import('./commands/levels')).levelsCommand
+  },
+  grade: {
+    description: "play the levels on students' submissions, and write their grades",
+    load: async () => (await import('./commands/grade')).gradeCommand
+  },
   paper: {
     description: 'reproduce the figures of the Chord papers',
     load: async () => (await import('./verify/paper')).paperCommand

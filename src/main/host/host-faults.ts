@@ -7,14 +7,14 @@ import type { NodeFactory } from './node-factory'
 import type { FaultsRequest, HostBatch, WatchHit, WatchRequest } from './protocol'
 
 export class HostFaults {
-  readonly #factory: NodeFactory
+  readonly #factory: Pick<NodeFactory, 'faults' | 'clock'>
   readonly #clockAtMs: () => number
   readonly #changed: () => void
   #watched = new Set<string>()
   #hits: WatchHit[] = []
 
   /** `clockAtMs` is the lab time at zero on the nodes' clock. `changed` signals work for `takeChanges`. */
-  constructor(factory: NodeFactory, clockAtMs: () => number, changed: () => void) {
+  constructor(factory: Pick<NodeFactory, 'faults' | 'clock'>, clockAtMs: () => number, changed: () => void) {
     this.#factory = factory
     this.#clockAtMs = clockAtMs
     this.#changed = changed

@@ -20,12 +20,14 @@ export class Lab {
   #closing: Promise<void> | null = null
   #flushing: Promise<void> | null = null
 
-  constructor(options: LabOptions) {
+  /** `overrides` replace commands of the table. */
+  constructor(options: LabOptions, overrides: (table: CommandTable) => Partial<CommandTable> = () => ({})) {
     this.#context = new LabContext(options)
     const { model, host } = this.#context
     this.model = model
     this.#monitors = [options.system?.monitorForeignNodes(model), new PartitionKeys(model, host)]
-    this.#commands = commandTable(this.#context, labClient(this))
+    const table = commandTable(this.#context, labClient(this))
+    this.#commands = { ...table, ...overrides(table) }
   }
 
   /** Runs one command that the API has validated. Never rejects. A refused command changes nothing. */

@@ -4,6 +4,7 @@ import type { LabSettings } from '../../shared/model'
 import { memoryPlatform } from '../host/platform/memory'
 import type { Platform } from '../host/platform/platform'
 import { PlatformHost } from '../host/platform/platform-host'
+import type { HostConnection } from '../host/protocol'
 import { Lab } from './lab'
 import type { LabOptions } from './lab-context'
 import { initialSettings, inMemorySettings } from './settings-store'
@@ -11,6 +12,8 @@ import { initialSettings, inMemorySettings } from './settings-store'
 export interface MemoryLabOptions extends Pick<LabOptions, 'settingsFile' | 'reader' | 'forker'> {
   /** Override the saved settings for the first ring. */
   settings?: Partial<LabSettings>
+  /** Creates a host of other nodes than the lab's own. `atMs` returns the lab time. */
+  connect?: (settings: LabSettings, platform: Platform, atMs: () => number) => HostConnection
 }
 
 /** A lab in real time, as in a browser tab. */
@@ -23,6 +26,7 @@ export function labOptionsOn(platform: Platform, options: MemoryLabOptions): Lab
   const { timers, random } = platform
   const { settingsFile = inMemorySettings(), reader, forker } = options
   const start = { startedAt: timers.wall(), startedTick: timers.now() }
+  const atMs = platform.labTime(start)
   return {
     settings: initialSettings(settingsFile, options.settings),
     settingsFile,
@@ -33,7 +37,7 @@ export function labOptionsOn(platform: Platform, options: MemoryLabOptions): Lab
     maxNodes: platform.maxNodes,
     version,
     startedAt: start.startedAt,
-    atMs: platform.labTime(start),
-    connect: (settings) => new PlatformHost(platform, { ...start, settings, protoDir: '' })
+    atMs,
+    connect: (settings) => options.connect?.(settings, platform, atMs) ?? new PlatformHost(platform, { ...start, settings, protoDir: '' })
   }
 }

@@ -31,7 +31,7 @@ export function buildSnapshot(
   writer: string
 ): Snapshot {
   const { health } = state
-  const { bits, successors, stabilizeIntervalMs, replicas = 1, fingersOnly } = state.settings
+  const { bits, successors, stabilizeIntervalMs, replicas = 1, fingersOnly, program } = state.settings
   const known = new Set(state.nodes.map(({ id }) => id))
   // A node may hold keys a moment before it first appears in the state.
   const withKnownHolders = (key: SnapshotRecord): SnapshotRecord =>
@@ -49,7 +49,8 @@ export function buildSnapshot(
       successors,
       stabilizeIntervalMs,
       ...(replicas === 1 ? {} : { replicas }),
-      ...(fingersOnly === true ? { fingersOnly } : {})
+      ...(fingersOnly === true ? { fingersOnly } : {}),
+      ...(program === true ? { program } : {})
     },
     clock: { rate: state.clock.rate, paused: state.clock.paused },
     latency: latencyOf(state.faults),

@@ -3,7 +3,7 @@ import type { FaultRequest } from '../faults/schedule'
 import type { RingFacts } from '../faults/conditions'
 import type { Accepted } from '../../shared/api/contract'
 import type { WorkloadView } from '../../shared/api/load'
-import type { Id } from '../../shared/ids'
+import type { Id, IdSpace } from '../../shared/ids'
 import type { VirtualNode } from '../../shared/machines'
 import type { NodeState } from '../../shared/model'
 import type { Fault } from '../../shared/api/fault'
@@ -49,6 +49,11 @@ export interface ScenarioDriver {
   remove(key: string): Promise<void>
   get(key: string): Promise<string | null>
   owner(key: string): Promise<Id>
+  /** Looks up an id, starting at the node `from`. */
+  lookup(from: Id, id: Id): Promise<{ owner: Id | null; hops: number }>
+  space(): IdSpace
+  /** How many fingers of live nodes are wrong. */
+  wrongFingers(): number
   /** Starts a load. */
   load(order: Accepted<'load.start'>): Promise<void>
   /** Stops the load; resolves to its checked results, or to null if there was no load. */

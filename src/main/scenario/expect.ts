@@ -1,6 +1,7 @@
 /** Checks the expectations of a scenario step, polling until they are met or time out. */
 import { renamed, wordsOf } from '../../shared/formats/condition'
 import { unjudgedWords, type WorkloadView } from '../../shared/api/load'
+import { type Id, nextId, ownerOf, toId } from '../../shared/ids'
 import { quantile } from '../../shared/util/quantile'
 import type { Expectation } from '../../shared/formats/scenario'
 import type { RaftAnswer } from '../../shared/services/raft'
@@ -21,6 +22,7 @@ interface RunState {
 
 /** Pause between two attempts to read the keys, ms. */
 const READ_AGAIN_MS = 100
+const MAX_ORIGINS = 8
 
 /** One message for each expectation that is not met in time. */
 export async function unmetExpectations(
@@ -51,6 +53,8 @@ function stateErrors(expect: Expectation, { ring }: RunState, driver: ScenarioDr
     errors.push(`ring ${expect.ring} expected: ${facts.level}`)
   if (expect.live !== undefined && (facts.live !== expect.live || facts.joining > 0))
     errors.push(`${expect.live} live nodes expected: ${liveWords(facts)}`)
+  if (expect.fingers !== undefined && driver.wrongFingers() > 0)
+    errors.push(`ideal fingers expected: ${driver.wrongFingers()} wrong`)
   for (const [name, state] of Object.entries(expect.state ?? {})) {
     const found = facts.stateOf(resolve(name, ring))
     if (found !== state) errors.push(`${name} expected to be ${state}: ${found ?? 'unknown'}`)
@@ -73,6 +77,7 @@ async function requestErrors(expect: Expectation, engine: RunState, driver: Scen
     const error = await readError(driver, key, value)
     if (error !== null) errors.push(error.words)
   }
+  if (expect.lookups !== undefined) errors.push(...(await lookupErrors(expect.lookups, ring.live(), driver)))
   if (expect.writes !== undefined || expect.writesLost !== undefined)
     errors.push(...(await writeErrors(expect, written, driver)))
   if (expect.p99Ms !== undefined) {
@@ -87,6 +92,33 @@ async function requestErrors(expect: Expectation, engine: RunState, driver: Scen
   return errors
 }
 
+/** Each origin looks up all targets at once. A large ring has only some origins. */
+async function lookupErrors(
+  { hopsAtMost = Infinity }: NonNullable<Expectation['lookups']>,
+  nodes: readonly Id[],
+  driver: ScenarioDriver
+): Promise<string[]> {
+  const live = [...nodes].sort()
+  if (live.length === 0) return ['lookups expected to find the owner: no node is live']
+  const space = driver.space()
+  const targets = [...new Set([...live, ...live.map((id) => nextId(space, id)), toId(space, 0n)])]
+  const origins = live.filter((_, i) => i % Math.ceil(live.length / MAX_ORIGINS) === 0)
+  const errors: string[] = []
+  let hops = 0
+  for (const from of origins) {
+    const check = async (id: Id): Promise<void> => {
+      const found = await driver.lookup(from, id).catch((cause: unknown) => ({ owner: messageOf(cause), hops: 0 }))
+      const owner = ownerOf(live, id)
+      hops += found.hops
+      if (found.owner !== owner) errors.push(`owner of ${id}, from ${from}, expected to be ${owner}: ${found.owner}`)
+    }
+    await Promise.all(targets.map(check))
+  }
+  const mean = hops / (origins.length * targets.length)
+  if (errors.length > 0 || mean <= hopsAtMost) return errors.slice(0, 3)
+  return [`at most ${hopsAtMost} hops expected on average: ${mean.toFixed(1)}`]
+}
+
 async function writeErrors(
   { writes, writesLost }: Expectation,
   written: Written,
@@ -98,7 +130,9 @@ async function writeErrors(
     const error = await readError(driver, key, value)
     if (error !== null) found.push(error)
   }
-  const errors = writes === 'kept' ? found.slice(0, 3).map(({ words }) => words) : []
+  const mayFail = writes === 'not-lost' && found.length < written.values.size
+  const wrong = writes === undefined ? [] : found.filter(({ isAnswered }) => isAnswered || !mayFail)
+  const errors = wrong.slice(0, 3).map(({ words }) => words)
   if (writesLost === undefined) return errors
   // An unanswered read leaves open whether the write is lost, so it counts against both bounds.
   const { atLeast = 0, atMost = Infinity } = writesLost

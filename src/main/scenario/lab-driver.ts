@@ -3,7 +3,7 @@ import type { Consistency } from '../../shared/consistency'
 import type { Accepted, CommandName, Reply, Request, Responses } from '../../shared/api/contract'
 import { type Fault, targetOf } from '../../shared/api/fault'
 import { heldThatFit } from '../../shared/api/held-messages'
-import { type Id, idSpace } from '../../shared/ids'
+import { type Id, type IdSpace, idSpace } from '../../shared/ids'
 import { foldBatch } from '../../shared/lab-state'
 import type { WorkloadView } from '../../shared/api/load'
 import type { VirtualNode } from '../../shared/machines'
@@ -99,7 +99,7 @@ export class LabDriver implements ScenarioDriver {
   }
 
   hash(key: string): Id {
-    return hashId(idSpace(this.#state.settings.bits), key)
+    return hashId(this.space(), key)
   }
 
   facts(): RingFacts {
@@ -182,6 +182,18 @@ export class LabDriver implements ScenarioDriver {
     const { owner, result } = await this.#call('key.lookup', { key })
     if (owner === null) throw new Error(result)
     return owner
+  }
+
+  lookup(from: Id, id: Id): Promise<{ owner: Id | null; hops: number }> {
+    return this.#call('key.lookup', { from, id })
+  }
+
+  space(): IdSpace {
+    return idSpace(this.#state.settings.bits)
+  }
+
+  wrongFingers(): number {
+    return this.#state.health.behind.reduce((sum, { fingersWrong }) => sum + fingersWrong, 0)
   }
 
   async load(order: Accepted<'load.start'>): Promise<void> {

@@ -7,7 +7,7 @@ import { FILM_STYLE, filmOf } from './film-page'
 export interface RunReport {
   readonly file: string
   readonly name: string
-  readonly where: 'real nodes' | 'simulator'
+  readonly where: 'real nodes' | 'simulator' | 'program'
   readonly seed: number
   readonly outcome: 'passed' | 'failed' | 'cancelled'
   readonly failures: readonly string[]

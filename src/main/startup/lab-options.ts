@@ -14,7 +14,11 @@ import {
 } from './options'
 import { secretIn, torusTokenOf } from './secret-file'
 
+/** The only source of a command that the lab runs. */
+export const PROGRAM_OPTION = valued('CMD', 'the command that runs one node of your own Chord (docs/build/protocol.md)')
+
 const RING = {
+  program: PROGRAM_OPTION,
   nodes: valued('N', 'nodes to start with; 0 for an empty lab (default: 16, at most half the ids)'),
   bits: valued('N', 'width of ids, 3 to 160 (default: that of the saved ring, else 160)'),
   vnodes: valued('N', 'virtual nodes per machine; --nodes then counts machines (default: 1)', { alias: 'places' }),
@@ -52,6 +56,8 @@ export const WINDOW_OPTIONS = {
 /** The lab that the command line asks for. */
 export interface LabStart {
   readonly ring: RingFlags
+  /** The command that runs a node, if the nodes are a student's program. */
+  readonly program?: string | undefined
   readonly threads: number | undefined
   /** Folder in which nodes and keys are saved. */
   readonly data: string | undefined
@@ -69,12 +75,22 @@ function withBits(ring: RingFlags, text: string | undefined): RingFlags {
   return { ...ring, bits }
 }
 
+/** Throws OptionError. */
+export function checkedProgram(command: string): string {
+  if (command.trim() === '') throw new OptionError('--program is empty')
+  return command
+}
+
 /** Checks the lab options. Throws OptionError. */
 export function labStart(values: Values<typeof RING>): LabStart {
   const { data, 'passphrase-file': file } = values
   if (file !== undefined && data === undefined)
     throw new OptionError(`--passphrase-file needs a data folder: --data (${file})`)
+  const { program } = values
+  const unfit = (['vnodes', 'replicas', 'threads', 'data', 'torus-token'] as const).find((name) => name in values)
+  if (program !== undefined && unfit !== undefined) throw new OptionError(`--program does not work with --${unfit}`)
   return {
+    program: program === undefined ? undefined : checkedProgram(program),
     ring: withBits(ringOptions(values.nodes, values['sample-keys'], values.replicas, values.vnodes), values.bits),
     threads: wholeNumber('threads', values.threads, { least: 1, most: MAX_THREADS, fallback: undefined }),
     data: data === undefined ? undefined : resolve(data),

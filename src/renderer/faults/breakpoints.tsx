@@ -1,5 +1,6 @@
 import { X } from 'lucide-react'
 import { useState, type FormEvent } from 'react'
+import { METHOD_NAME } from '../../shared/limits'
 import { wordsOf } from '../../shared/formats/condition'
 import { nodeLabel, type Id } from '../../shared/ids'
 import { count } from '../../shared/util/words'
@@ -51,7 +52,7 @@ function BreakpointForm() {
   // The sender must be a single node, so do not offer the chosen ones.
   const from = { ...usePickedEnd(node, setNode), chosen: 0 }
   const readOnly = useReadOnlyReason()
-  const isWord = moment !== MESSAGE || /^[a-zA-Z]{1,40}$/.test(method.trim())
+  const isWord = moment !== MESSAGE || METHOD_NAME.test(method.trim())
   const submit = (event: FormEvent) => {
     event.preventDefault()
     const message = { message: method.trim(), ...(node === null ? {} : { from: node }) }

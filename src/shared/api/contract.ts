@@ -31,6 +31,7 @@ import { faultCommands } from './fault'
 import { forkRequestSchema, forkResult } from './fork'
 import { heldCommands } from './held-messages'
 import { keyCommands, keyResponses } from './key'
+import { levelCommands, levelResponses } from './levels'
 import { loadCommands } from './load'
 import { nodeDetail, unfinishedLeave } from './responses'
 import { faultResponses } from './schemas/faults'
@@ -233,6 +234,7 @@ const schemas = {
   /** What differs between two recordings, and since when. `a` defaults to the live one. */
   'record.compare': z.object({ a: z.string().max(64).optional(), b: z.string().max(64) }),
   ...lessonCommands,
+  ...levelCommands,
 
   /** Recorded events older than `beforeSeq`, newest last. */
   'events.page': z.object({
@@ -329,6 +331,7 @@ export const responses = {
   'record.compare': comparison,
   'lesson.list': z.strictObject({ lessons: z.array(lessonSchema) }),
   'lesson.read': z.strictObject({ lesson: lessonSchema }),
+  ...levelResponses,
   'events.page': z.strictObject({ events, oldestSeq: count })
 } satisfies Record<CommandName, z.ZodType>
 

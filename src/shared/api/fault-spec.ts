@@ -1,7 +1,7 @@
 /** The faults that users and files can inject, on real nodes and in the simulator. main/faults implements them. */
 import { z } from 'zod'
 import { nodeName } from '../formats/condition'
-import { MAX_FAULT_MS, MAX_LATENCY_MS, MAX_NODES } from '../limits'
+import { MAX_FAULT_MS, MAX_LATENCY_MS, MAX_NODES, METHOD_NAME } from '../limits'
 import { TRACE_KINDS } from '../recording/trace'
 
 /** The senders or receivers that a fault applies to: any node (null), one node, or a list. */
@@ -12,7 +12,7 @@ const ms = z.number().min(0).max(MAX_LATENCY_MS)
 const ends = { from: end, to: end }
 
 /** The name of an RPC method, or `pull` for a range transfer stream. */
-const method = z.string().regex(/^[a-zA-Z]{1,40}$/, 'a method is one word, such as notify')
+const method = z.string().regex(METHOD_NAME, 'a method is one word, such as notify')
 
 export const faultSchema = z.discriminatedUnion('kind', [
   /** Drops a percentage of messages. If a reply is dropped, the request took effect but the caller cannot know. */

@@ -1,10 +1,10 @@
 /** Conditions on a ring, which faults, breakpoints and scenarios wait for: their schema and descriptions. */
 import { z } from 'zod'
-import { MAX_NODES } from '../limits'
+import { MAX_NODES, METHOD_NAME } from '../limits'
 
 /** A node as users name it: its id, an unambiguous prefix of it, its port or its address. */
 export const nodeName = z.string().min(1).max(64)
-const METHOD = z.string().regex(/^[a-zA-Z]{1,40}$/, 'a method is one word, such as notify')
+const METHOD = z.string().regex(METHOD_NAME, 'a method is one word, such as notify')
 
 /** Only primitives can be compared with a field. */
 const isPrimitive = (value: unknown): boolean => value === null || typeof value !== 'object'

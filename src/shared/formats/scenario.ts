@@ -21,6 +21,7 @@ import {
   MAX_SUCCESSORS,
   MAX_TTL_MS,
   MAX_VALUE_BYTES,
+  METHOD_NAME,
   MIN_CLOCK_RATE,
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
@@ -62,8 +63,12 @@ const expectSchema = z.strictObject({
   owner: z.record(z.string().min(1), nodeName).optional(),
   /** The value that a get returns for each key; null for not found. */
   value: z.record(z.string().min(1), z.string().nullable()).optional(),
-  /** Every write acknowledged in this run can be read back. */
-  writes: z.literal('kept').optional(),
+  /** Every write acknowledged in this run can be read back. With `not-lost`, some reads may fail, but none is wrong. */
+  writes: z.enum(['kept', 'not-lost']).optional(),
+  /** Lookups of every live node's id, of each id + 1 and of zero find the owner. `hopsAtMost` bounds their mean. */
+  lookups: z.strictObject({ hopsAtMost: z.number().min(0).optional() }).optional(),
+  /** Every finger of every live node is correct. */
+  fingers: z.literal('ideal').optional(),
   /** Bounds on the number of writes acknowledged in this run that cannot be read back. */
   writesLost: z.strictObject({ atLeast: z.int().min(0).optional(), atMost: z.int().min(0).optional() }).optional(),
   /** An upper bound on the 99th-percentile latency of this run's requests. */
@@ -80,7 +85,7 @@ const heldSchema = z.strictObject({
   ms: ms.optional(),
   method: z
     .string()
-    .regex(/^[a-zA-Z]{1,40}$/)
+    .regex(METHOD_NAME)
     .optional(),
   from: z.string().min(1).optional(),
   to: z.string().min(1).optional(),
@@ -155,6 +160,9 @@ export const scenarioSchema = z.strictObject({
   version: z.int().default(SCENARIO_VERSION),
   name: z.string().min(1).max(80),
   about: z.string().max(2000).optional(),
+  /** What the scenario is worth as a level (docs/build/grading.md); 1 by default. A `bonus` level is optional. */
+  points: z.number().min(0).max(1000).optional(),
+  bonus: z.boolean().optional(),
   /** The seed for ids and faults, and in the simulator for everything else. */
   seed: z
     .int()

@@ -86,7 +86,9 @@ export const snapshotSchema = z.object({
     /** Copies of each record; left out for one. */
     replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
     /** Left out unless lookups route by fingers only. */
-    fingersOnly: z.boolean().optional()
+    fingersOnly: z.boolean().optional(),
+    /** Left out unless the nodes were a student's program. */
+    program: z.literal(true).optional()
   }),
   clock: z.object({ rate: z.number().min(MIN_CLOCK_RATE).max(MAX_CLOCK_RATE), paused: z.boolean() }),
   latency: z

@@ -1,18 +1,18 @@
 /** `scenario` and `check` (one file, for graders): run scenario files without a window. */
 import { basename } from 'node:path'
-import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
-import { TextError } from '../../../shared/util/text'
+import type { Scenario } from '../../../shared/formats/scenario'
 import { messageOf } from '../../../shared/util/errors'
 import { createLab } from '../../lab/create-lab'
 import { labClient } from '../../lab/lab-client'
+import { playLevel } from '../../programs/levels'
+import { STEP_LIMIT_MS } from '../../programs/node-process'
+import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
 import { defineCommand, flag, valued, type Values, wholeNumber } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
-import { ValidationError, describeIssue } from '../../util/commented-json'
-import { FileError, readTextFile, whyUnread } from '../../util/regular-file'
 import { writeNamed } from '../../util/write-whole'
 import { threadedHost } from '../../host/thread/worker-host'
-import { readScenario } from '../../scenario/read'
 import { htmlOf, junitOf, type RunReport, textOf } from '../../scenario/report'
+import { readScenarios, type ScenarioFile } from './scenario-files'
 import { playOnLab, playSimulated } from './scenario-run'
 import { shrunk } from './scenario-shrink'
 import { EXIT } from '../../startup/exit-codes'
@@ -21,6 +21,7 @@ import { remark, printLine, shown } from '../terminal'
 
 const OPTIONS = {
   sim: flag('use simulated nodes, network and time'),
+  program: PROGRAM_OPTION,
   seeds: valued('N', "run N seeds, starting with the file's (default: 1)"),
   junit: valued('FILE', 'write a JUnit report'),
   html: valued('FILE', 'write an HTML report, with a film of each failure')
@@ -33,29 +34,16 @@ const SHARED = { options: OPTIONS, notes, strict: true, run }
 export const scenarioCommand = defineCommand({ ...SHARED, arguments: { '<FILE...>': 'scenario files' } })
 export const checkCommand = defineCommand({ ...SHARED, arguments: { '<FILE>': 'a scenario file' } })
 
-interface Read {
-  readonly file: string
-  readonly scenario: Scenario
-}
-
 async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<number> {
   const { sim = false, junit, html } = values
+  const program = values.program === undefined ? undefined : checkedProgram(values.program)
   const seeds = wholeNumber('seeds', values.seeds, { least: 1, most: 100_000, fallback: 1 })
-  const scenarios: Read[] = []
-  let hasErrors = false
-  for (const file of files) {
-    const read = await readFile(file)
-    if (Array.isArray(read)) {
-      hasErrors = true
-      for (const issue of read) remark(shown(issue, process.stderr))
-    } else scenarios.push({ file, scenario: read })
-  }
-  // Run nothing if any file is invalid.
-  if (hasErrors) return EXIT.badInput
+  const scenarios = await readScenarios(files, program !== undefined)
+  if (scenarios === null) return EXIT.badInput
   const seeded = scenarios.flatMap(({ file, scenario }) =>
     Array.from({ length: seeds }, (_, i) => ({ file, scenario: { ...scenario, seed: scenario.seed + i } }))
   )
-  const runs = await (sim ? simulateAll(seeded, html !== undefined) : playAll(seeded))
+  const runs = await (sim && program === undefined ? simulateAll(seeded, html !== undefined) : playAll(seeded, program))
   const countOf = (outcome: RunReport['outcome']): number => runs.filter((run) => run.outcome === outcome).length
   const [passed, failed] = [countOf('passed'), countOf('failed')]
   // Runs that never started count as stopped.
@@ -67,7 +55,7 @@ async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<
 }
 
 /** Runs the scenarios on virtual time. Ctrl+C simply ends the process. */
-async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promise<RunReport[]> {
+async function simulateAll(scenarios: readonly ScenarioFile[], hasFilm: boolean): Promise<RunReport[]> {
   const runs: RunReport[] = []
   for (const { file, scenario } of scenarios) {
     const run = await shrunk(await playSimulated(scenario, basename(file)), scenario)
@@ -78,14 +66,14 @@ async function simulateAll(scenarios: readonly Read[], hasFilm: boolean): Promis
   return runs
 }
 
-/** Runs the scenarios on real nodes, one at a time. Ctrl+C stops the current run and skips the rest. */
-async function playAll(scenarios: readonly Read[]): Promise<RunReport[]> {
+/** Runs the scenarios on real nodes or on a program, one at a time. Ctrl+C stops the current run and skips the rest. */
+async function playAll(scenarios: readonly ScenarioFile[], program: string | undefined): Promise<RunReport[]> {
   const runs: RunReport[] = []
   const stop = new AbortController()
   void untilStopRequested(() => 'no report is written').then(() => stop.abort())
   for (const { file, scenario } of scenarios) {
     if (stop.signal.aborted) break
-    const run = await playReal(scenario, file, stop.signal)
+    const run = await (program === undefined ? playReal(scenario, file, stop.signal) : playProgram(program, { file, scenario }, stop.signal))
     runs.push(run)
     printRun(run)
   }
@@ -106,22 +94,23 @@ function writeReport(file: string | undefined, report: () => string): boolean {
   }
 }
 
+async function playProgram(command: string, { file, scenario }: ScenarioFile, signal: AbortSignal): Promise<RunReport> {
+  const run = { file: basename(file), name: scenario.name, where: 'program', seed: scenario.seed } as const
+  try {
+    const program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS }
+    const { failure, tookMs } = (await playLevel(program, { level: 1, scenario }, { signal })).result
+    return { ...run, tookMs, outcome: failure === null ? 'passed' : 'failed', failures: failure === null ? [] : [failure.text] }
+  } catch (cause) {
+    if (signal.aborted) return { ...run, tookMs: 0, outcome: 'cancelled', failures: [] }
+    throw cause
+  }
+}
+
 async function playReal(scenario: Scenario, file: string, stop: AbortSignal): Promise<RunReport> {
   const lab = createLab({ connect: threadedHost(BUNDLE.hostEntry), protoDir: BUNDLE.protoDir })
   try {
     return await playOnLab(labClient(lab), scenario, basename(file), stop)
   } finally {
     await lab.close()
-  }
-}
-
-/** Returns the scenario, or the errors in its file. */
-async function readFile(file: string): Promise<Scenario | string[]> {
-  try {
-    return readScenario(await readTextFile(file, MAX_SCENARIO_CHARS))
-  } catch (cause) {
-    if (cause instanceof ValidationError) return cause.issues.map((issue) => `${file}: ${describeIssue(issue)}`)
-    if (cause instanceof TextError || cause instanceof FileError) return [whyUnread(file, cause)]
-    throw cause
   }
 }

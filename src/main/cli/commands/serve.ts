@@ -66,11 +66,27 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
     () =>
       `Stopping: ${isAttached ? 'the lab closes, and the ring keeps running' : 'every node leaves and the lab closes'}.`
   )
-  const lab = createLab({
+  if (isAttached && options.program !== undefined) throw new OptionError('--program does not work with attach')
+  const lab = await labOf(options)
+  try {
+    const begun = await begin?.(lab)
+    return await openToBrowsers(lab, options, stopRequested, begun)
+  } finally {
+    await lab.close()
+  }
+}
+
+async function labOf(options: ServeOptions): Promise<Lab> {
+  const reader = threadedReader(BUNDLE.readerEntry)
+  if (options.program !== undefined) {
+    const { programLab } = await import('../../programs/program-lab')
+    return programLab({ command: options.program, folder: process.cwd(), bits: options.ring.bits, reader })
+  }
+  return createLab({
     connect: threadedHost(BUNDLE.hostEntry),
     threads: options.threads ?? 'auto',
     program: nodeProgram(),
-    reader: threadedReader(BUNDLE.readerEntry),
+    reader,
     forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
     protoDir: BUNDLE.protoDir,
     settingsFolder: options.settingsFolder ?? settingsFolder(),
@@ -80,12 +96,6 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
     bits: options.ring.bits,
     torusToken: options.torusToken
   })
-  try {
-    const begun = await begin?.(lab)
-    return await openToBrowsers(lab, options, stopRequested, begun)
-  } finally {
-    await lab.close()
-  }
 }
 
 async function openToBrowsers(

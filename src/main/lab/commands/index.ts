@@ -10,6 +10,7 @@ import type { LabClient } from '../../scenario/lab-driver'
 import type { LabContext } from '../lab-context'
 import { loadCommandsOf } from './load'
 import { lessonCommands } from './lesson'
+import { levelCommands } from './level'
 import { lossCommands } from './loss'
 import { nodeCommands } from './node'
 import { orderCommands } from './order'
@@ -37,6 +38,7 @@ export function commandTable(lab: LabContext, client: LabClient): CommandTable {
     ...settingsCommands(lab),
     ...recordingCommands(lab),
     ...forkCommands(lab),
-    ...lessonCommands()
+    ...lessonCommands(),
+    ...levelCommands()
   }
 }

@@ -1,0 +1,129 @@
+/** `levels`: plays the levels on a student's program, and explains its first failure. */
+import { join } from 'node:path'
+import type { LevelResult } from '../../../shared/api/levels'
+import type { Scenario } from '../../../shared/formats/scenario'
+import { seconds } from '../../../shared/util/words'
+import { type Level, numbered, passesAll, playLevel, shippedLevels, skipped } from '../../programs/levels'
+import { type Program, STEP_LIMIT_MS } from '../../programs/node-process'
+import { detailsOf, titleOf } from '../../programs/report'
+import { lastSaved } from '../../programs/sources'
+import { EXIT } from '../../startup/exit-codes'
+import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
+import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
+import { REAL_TIME, sleep } from '../../util/timers'
+import { writeNamed } from '../../util/write-whole'
+import { untilStopRequested } from '../stop'
+import { coloured, printJson, printLine, ProgressLine, remark, visible } from '../terminal'
+import { readScenarios } from './scenario-files'
+
+export const LEVEL_OPTIONS = {
+  program: { ...PROGRAM_OPTION, required: true },
+  levels: valued('FILE', 'scenario files to play instead of the built-in levels', { variadic: true }),
+  seed: valued('S', "the seed of the ids and the timing (default: each level's own)")
+} as const
+
+const OPTIONS = {
+  ...LEVEL_OPTIONS,
+  level: valued('N', 'play only this level'),
+  json: flag('print the results as JSON'),
+  watch: flag('play again whenever a source file is saved'),
+  recordings: valued('DIR', 'save the recording of each failed level in DIR'),
+  all: flag('play the remaining levels even after one that hangs')
+}
+const WATCH_MS = 300
+
+export const levelsCommand = defineCommand({
+  options: OPTIONS,
+  notes: `docs/build/protocol.md describes the messages and the levels.
+Exit codes: 0 all levels pass, bonus levels aside; 1 one fails; 2 bad input.`,
+  strict: true,
+  run
+})
+
+export const seedOf = (text: string | undefined): number | undefined =>
+  wholeNumber('seed', text, { least: 0, most: 2 ** 31 - 1, fallback: undefined })
+
+export const recordingName = (level: number): string => `level-${level}.torus.json`
+
+/** The built-in levels, or those in `files`; null if a file is invalid, which has then been reported. */
+export async function levelsOf(files: readonly string[] | undefined): Promise<Level[] | null> {
+  if (files === undefined) return shippedLevels()
+  const read = await readScenarios(files, true)
+  return read === null ? null : numbered(read.map(({ scenario }): Scenario => scenario))
+}
+
+async function run(values: Values<typeof OPTIONS>): Promise<number> {
+  const program: Program = { command: checkedProgram(values.program), folder: process.cwd(), stepMs: STEP_LIMIT_MS }
+  const seed = seedOf(values.seed)
+  const all = await levelsOf(values.levels)
+  if (all === null) return EXIT.badInput
+  const only = wholeNumber('level', values.level, { least: 1, most: all.length, fallback: undefined })
+  const levels = all.filter(({ level }) => only === undefined || level === only)
+  if (values.watch === true && lastSaved(program) === null)
+    throw new OptionError(`--watch finds no source file in ${program.folder}`)
+  const stop = new AbortController()
+  const { signal } = stop
+  void untilStopRequested().then(() => stop.abort())
+  try {
+    for (;;) {
+      const before = lastSaved(program)?.at
+      const code = report(await playAll(program, levels, { ...values, seed }, signal), values.json === true)
+      if (values.watch !== true) return code
+      remark('\nWaiting for a change. Ctrl+C stops.')
+      while (!signal.aborted && lastSaved(program)?.at === before) await sleep(REAL_TIME, WATCH_MS)
+      if (signal.aborted) return code
+      remark(`\n${visible(lastSaved(program)?.file ?? 'A file')} was saved.`)
+    }
+  } catch (cause) {
+    if (signal.aborted) return EXIT.interrupted
+    throw cause
+  }
+}
+
+type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all'> & { seed: number | undefined }
+
+async function playAll(program: Program, levels: readonly Level[], options: PlayOptions, signal: AbortSignal): Promise<LevelResult[]> {
+  const { seed, recordings } = options
+  const results: LevelResult[] = []
+  const progress = new ProgressLine()
+  let isStuck = false
+  for (const level of levels) {
+    let result = skipped(level, seed)
+    if (!isStuck) {
+      progress.show(`${titleOf(result)} …`)
+      // The second level is the cheapest one with several nodes.
+      const repeat = level.level === 2 || levels.length === 1
+      const played = await playLevel(program, level, { seed, signal, repeat, record: recordings !== undefined }).finally(() => progress.end())
+      result = played.result
+      const { rule, step } = result.failure ?? {}
+      const cannotStart = played.fault !== null && step?.number === 1
+      isStuck = cannotStart || (options.all !== true && (rule === 'stuck' || rule === 'budget'))
+      if (recordings !== undefined && played.recording !== null)
+        writeNamed(join(recordings, recordingName(level.level)), played.recording, { makesFolder: true })
+    }
+    results.push(result)
+    if (options.json !== true) printLine(lineOf(result))
+  }
+  return results
+}
+
+function lineOf(result: LevelResult): string {
+  const { outcome, bonus, tookMs } = result
+  const word = (outcome === 'failed' && !bonus ? 'FAILED' : outcome).padEnd(7)
+  const colour = outcome === 'passed' ? 'green' : outcome === 'failed' && !bonus ? 'red' : 'dim'
+  return `${coloured(word, colour)} ${visible(titleOf(result))}${outcome === 'skipped' ? '' : `, ${seconds(tookMs)}`}`
+}
+
+/** Prints the first failure, or with `json` everything. Returns the exit code. */
+function report(results: readonly LevelResult[], json: boolean): number {
+  const passed = passesAll(results)
+  const first = results.find(({ failure }) => failure !== null)
+  if (json) printJson({ passed, levels: results })
+  else {
+    if (passed && first !== undefined) printLine('\nAll required levels pass.')
+    if (first !== undefined)
+      printLine(`\n${coloured(`Level ${first.level} failed (seed ${first.seed}).`, 'bold')} ${visible(detailsOf({ ...first, notes: [] }))}`)
+    for (const note of new Set(results.flatMap(({ notes }) => notes))) printLine(`\n${note}`)
+  }
+  return passed ? EXIT.done : first?.failure?.rule === 'missing' ? EXIT.badInput : EXIT.failed
+}

@@ -1,0 +1,36 @@
+/// <reference types="vite/client" />
+/** `starter`: writes the skeleton of a student's node. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import go from '../../../../resources/starters/node.go?raw'
+import javascript from '../../../../resources/starters/node.mjs?raw'
+import python from '../../../../resources/starters/node.py?raw'
+import { EXIT } from '../../startup/exit-codes'
+import { defineCommand, OptionError } from '../../startup/options'
+import { writeNamed } from '../../util/write-whole'
+import { printLine } from '../terminal'
+
+const STARTERS = new Map([
+  ['python', { name: 'node.py', text: python, command: `${process.platform === 'win32' ? 'py' : 'python3'} node.py` }],
+  ['javascript', { name: 'node.mjs', text: javascript, command: 'node node.mjs' }],
+  ['go', { name: 'node.go', text: go, command: 'go run node.go' }]
+])
+const LANGUAGES = [...STARTERS.keys()]
+
+export const starterCommand = defineCommand({
+  arguments: { '<LANGUAGE>': LANGUAGES.join(', '), '[DIR]': 'the folder to write to (default: the current one)' },
+  completions: LANGUAGES,
+  options: {},
+  notes: 'docs/build/protocol.md describes the messages and the levels.',
+  strict: true,
+  run(_values, language = '', folder = '.') {
+    const starter = STARTERS.get(language)
+    if (starter === undefined) throw new OptionError(`unknown language: ${language} (use ${LANGUAGES.join(', ')})`)
+    const file = join(folder, starter.name)
+    if (existsSync(file)) throw new OptionError(`file exists, and was not changed: ${file}`)
+    writeNamed(file, starter.text, { makesFolder: true })
+    printLine(`Wrote ${file}. Fill in its handlers, and check it from its folder with:`)
+    printLine(`  torus-lab levels --program "${starter.command}"`)
+    return EXIT.done
+  }
+})

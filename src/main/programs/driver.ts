@@ -1,0 +1,89 @@
+/** Plays a scenario on a ring of programs. Their nodes join one by one, and only the lab's protocol defines "ideal". */
+import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
+import type { Id } from '../../shared/ids'
+import type { VirtualNode } from '../../shared/machines'
+import type { RingFacts } from '../faults/conditions'
+import { labClient } from '../lab/lab-client'
+import type { VirtualLab } from '../lab/virtual-lab'
+import { LabDriver } from '../scenario/lab-driver'
+import type { ClientRequest, Evidence, Finding } from './explain/evidence'
+import { misplacedWrite, wrongRead } from './explain/keys'
+import { wrongFingers } from './explain/lookups'
+import { MAX_PROGRAM_NODES } from './host'
+import { PROGRAM_SETTINGS } from './protocol'
+
+const HEAL_ROUNDS = 60
+const SETTLE_ROUNDS = 4
+
+export class ProgramDriver extends LabDriver {
+  readonly #lab: VirtualLab
+  readonly #evidence: () => Evidence
+  readonly #fail: (finding: Finding) => void
+
+  constructor(lab: VirtualLab, evidence: () => Evidence, fail: (finding: Finding) => void) {
+    super(labClient(lab), lab.time)
+    this.#lab = lab
+    this.#evidence = evidence
+    this.#fail = fail
+  }
+
+  override async start({ seed }: Scenario, nodes: readonly VirtualNode[]): Promise<void> {
+    await this.#lab.handle('fault.seed', { seed })
+    const roundMs = this.#lab.model.settings.stabilizeIntervalMs
+    const expect = async (done: () => boolean, what: string): Promise<void> => {
+      if (!(await this.until(done, HEAL_ROUNDS * roundMs))) throw new Error(`${what} within ${HEAL_ROUNDS} rounds`)
+    }
+    // In the order of their ids, every node would join at the same place.
+    const order = nodes.map(({ id }) => ({ id, rank: this.#lab.platform.random.next() })).sort((a, b) => a.rank - b.rank)
+    for (const { id } of order) {
+      await this.add(id)
+      await expect(() => this.#evidence().node(id).state === 'running', `${id} did not join`)
+    }
+    await expect(() => this.#evidence().isIdeal(), 'ring not ideal')
+    await this.until(() => false, SETTLE_ROUNDS * roundMs)
+  }
+
+  override facts(): RingFacts {
+    const facts = super.facts()
+    return facts.live === 0 ? facts : { ...facts, level: this.#evidence().isIdeal() ? 'ideal' : 'healing' }
+  }
+
+  override wrongFingers(): number {
+    return wrongFingers(this.#evidence()).length
+  }
+
+  /** On a calm ring, also checks that the owner got the write, and reads it back through another node. */
+  override async put(key: string, value: string, ttlMs: number, from: Id | null): Promise<void> {
+    const evidence = this.#evidence()
+    const isCalm = evidence.isCalm() && this.#lab.model.workload?.state !== 'running'
+    await super.put(key, value, ttlMs, from)
+    if (!isCalm) return
+    const latest = (): ClientRequest => evidence.requests.at(-1) as ClientRequest
+    let finding = misplacedWrite(evidence, latest())
+    // Requests go to the nodes in turn.
+    if (finding === null) await this.get(key)
+    finding ??= wrongRead(evidence, latest())
+    if (finding !== null) this.#fail(finding)
+  }
+}
+
+/** The first thing in a scenario that programs cannot do, or null. */
+export function unsupportedIn({ places, mutants, settings, steps, nodes }: Scenario): string | null {
+  const lists = [nodes, ...steps.map(({ add }) => add ?? 0)]
+  const total = lists.reduce<number>((sum, one) => sum + (typeof one === 'number' ? one : one.length), 0)
+  if (total > MAX_PROGRAM_NODES) return `${total} nodes (limit ${MAX_PROGRAM_NODES})`
+  const { bits = PROGRAM_SETTINGS.bits } = settings
+  const wide = lists.flat().find((id) => typeof id === 'string' && BigInt(`0x${id}`) >> BigInt(bits) > 0n)
+  if (wide !== undefined) return `an id of more than ${bits} bits, ${wide} (set settings.bits)`
+  if ((places ?? 1) > 1) return 'places'
+  if (mutants !== undefined) return 'mutants'
+  if ((settings.replicas ?? 1) > 1) return 'settings.replicas'
+  const fields: (keyof ScenarioStep)[] = ['places', 'leave', 'order', 'stabilize', 'delete', 'ttlSeconds']
+  for (const [i, step] of steps.entries()) {
+    const field = fields.find((name) => step[name] !== undefined)
+    if (field !== undefined) return `steps.${i}.${field}`
+    if (step.load?.asks === 'group') return `steps.${i}.load.asks`
+    if ((step.load?.mix.delete ?? 0) > 0) return `steps.${i}.load.mix.delete (set it to 0)`
+  }
+  return null
+}

@@ -1,0 +1,82 @@
+/** Explains why calls failed. */
+import type { Id } from '../../../shared/ids'
+import { isReply } from '../protocol'
+import type { Call, Step, Trace } from '../ring'
+import { callError } from '../views'
+import { type Evidence, lastOf, receiverOf, senderOf } from './evidence'
+import { code, errorText, fieldsText, trigger } from './words'
+
+export interface Cause {
+  readonly text: string
+  readonly step: Step | undefined
+  readonly hint?: string
+}
+
+/** Describes a trace whose calls repeat without end, or returns null. */
+export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
+  const nameOf = ({ message }: Call): string => `${message.dest} ${message.body.type} ${fieldsText(message.body)}`
+  const last = calls.at(-1)
+  if (last === undefined || calls.length < 3 * evidence.ring.nodes.size + 10) return null
+  const similar = calls.filter(({ message }) => message.body.type === last.message.body.type).slice(-40)
+  const visited = similar.map(({ message }) => message.dest)
+  const start = visited.lastIndexOf(last.message.dest, -2)
+  if (start === -1 || visited.length < 10) return null
+  const cycle = visited.slice(start)
+  const route = cycle.length === 2 ? `to ${last.message.dest} again and again` : `in a circle: ${cycle.join(' → ')}`
+  const first = calls.find((call, i) => calls.slice(0, i).some((one) => nameOf(one) === nameOf(call))) ?? last
+  return {
+    text: `${code(last.message.body.type)} ${fieldsText(last.message.body)} is sent ${route}.`,
+    step: senderOf(first),
+    hint: 'A search must stop at the node whose interval (node, successor] holds the id, and otherwise move closer to the id without reaching it. That interval may wrap past zero, or be the whole ring.'
+  }
+}
+
+/** Why a call between nodes failed, following nested calls to the first failure. */
+export function failureOf(evidence: Evidence, call: Call): Cause {
+  const nested = call.trace.calls.find((one) => one.parent === call && hasFailed(one))
+  if (nested !== undefined) return failureOf(evidence, nested)
+  const { src, dest, body } = call.message
+  const type = code(body.type)
+  if (!evidence.isLive(dest))
+    return {
+      text: `${src} sent ${type} to ${dest}, which ${evidence.fate(dest)}.`,
+      step: senderOf(call),
+      hint: 'When a call fails, forget that node wherever it is listed, fingers included, and keep refreshing the fingers.'
+    }
+  const step = receiverOf(call)
+  if (call.reply != null) return { text: `${dest} got ${type} from ${src} and ${errorText(call)}.`, step }
+  const isAnswered = call.trace.steps.some(
+    ({ node, sent }) => node === dest && sent.some((one) => one.dest === src && one.body.in_reply_to === body.msg_id)
+  )
+  if (step === undefined || isAnswered) return { text: `${type} from ${src} to ${dest} timed out.`, step: senderOf(call) }
+  const hint = 'Every request needs a reply with its msg_id as in_reply_to, on every path through its handler.'
+  return { text: `${dest} got the request ${type} from ${src} and never replied.`, step, hint }
+}
+
+export const hasFailed = (call: Call): boolean => call.endedMs !== undefined && callError(call) !== null
+
+/** Why the work of a trace did not finish; null if none of its calls shows a reason. */
+export function causeIn(evidence: Evidence, trace: Trace): Cause | null {
+  const failed = lastOf(trace.calls, hasFailed)
+  return cycleIn(evidence, trace) ?? (failed === undefined ? null : failureOf(evidence, failed))
+}
+
+/** Why a client's request failed. */
+export function requestFailure(evidence: Evidence, { trace, reply }: Call): Cause {
+  const step = trace.steps.at(-1)
+  const cause = causeIn(evidence, trace)
+  if (cause !== null || reply !== null || step === undefined) return cause ?? { text: '', step }
+  const did = step.sent.some(isReply) ? 'did not reply to the client' : 'sent no reply'
+  return {
+    text: `The last step was at ${step.node}, ${trigger(step)}, and it ${did}.`,
+    step,
+    hint: "The node that got the client's request must reply to it, however the work ends."
+  }
+}
+
+/** Why the recent calls of a node to a live peer fail; null if they do not. */
+export function recurringFailure(evidence: Evidence, id: Id, peer: Id): Cause | null {
+  const calls = evidence.callsOf(id, evidence.atMs() - 4 * evidence.roundMs)
+  const failed = lastOf(calls, (call) => call.message.dest === peer && hasFailed(call))
+  return failed === undefined ? null : failureOf(evidence, failed)
+}

@@ -1,0 +1,213 @@
+/** Explains a ring that did not become ideal. The rules go from causes to symptoms. */
+import { between, type Id } from '../../../shared/ids'
+import { plural } from '../../../shared/util/words'
+import { isReply } from '../protocol'
+import type { ProgramNode, Step } from '../ring'
+import { isSameList } from '../views'
+import { causeIn, hasFailed, recurringFailure } from './calls'
+import { type Evidence, type Finding, lastOf } from './evidence'
+import { capitalized, code, fieldsText, listText, mentions, trigger } from './words'
+
+const RECENT_ROUNDS = 4
+
+export function wrongPointer(evidence: Evidence): Finding | null {
+  for (const rule of [notJoined, deadNeighbor, ignoredSuccessor, ignoredPredecessor, splitRing, wrongList]) {
+    const finding = rule(evidence)
+    if (finding !== null) return finding
+  }
+  return null
+}
+
+const successorOf = ({ id, reported }: ProgramNode): Id => reported.successors[0] ?? id
+
+const recentSteps = (evidence: Evidence, id: Id): Step[] =>
+  evidence.stepsOf(id, evidence.atMs() - RECENT_ROUNDS * evidence.roundMs)
+
+const lastTick = (evidence: Evidence, id: Id): Step | undefined =>
+  lastOf(evidence.steps, ({ node, call }) => node === id && call === null)
+
+function notJoined(evidence: Evidence): Finding | null {
+  const node = evidence.live().find(({ reported }) => reported.successors.length === 0)
+  if (node === undefined) return null
+  const { id, contact, startedAtMs } = node
+  const steps = evidence.stepsOf(id)
+  const opening = `${id} started ${evidence.ago(startedAtMs)} and still reports no successor.`
+  const hint = 'To join, ask the contact for the owner of your own id, and make that node your successor.'
+  const found = { rule: 'not-joined', nodes: contact === null ? [id] : [id, contact], hint, step: steps[0] }
+  if (contact === null)
+    return {
+      ...found,
+      text: `${opening} It has no contact, so it must create the ring.`,
+      hint: 'A ring of one node is a node that is its own successor.'
+    }
+  const [call] = evidence.callsOf(id)
+  if (call === undefined) return { ...found, text: `${opening} It has sent nothing to its contact, ${contact}.` }
+  const cause = causeIn(evidence, call.trace)
+  if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
+  const step = lastOf(call.trace.steps, (one) => one.node === id && one.received.src !== id)
+  if (step === undefined || step === steps[0])
+    return { ...found, text: `${opening} It sent ${code(call.message.body.type)} to ${call.message.dest}, and got nothing back.` }
+  return { ...found, step, text: `${opening} ${capitalized(trigger(step))}, it got ${fieldsText(step.received.body)} but did not join.` }
+}
+
+/** A dead predecessor comes first, because its node passes it on to others. */
+function deadNeighbor(evidence: Evidence): Finding | null {
+  for (const kind of ['predecessor', 'successor'] as const)
+    for (const node of evidence.live()) {
+      const { id } = node
+      const pointerIn = (state: Step['after']): Id | null | undefined =>
+        kind === 'predecessor' ? state?.predecessor : state?.successors[0]
+      const dead = pointerIn(node.reported)
+      if (dead == null || evidence.isLive(dead)) continue
+      const { sinceMs } = evidence.node(dead)
+      const steps = evidence.stepsOf(id, sinceMs)
+      const { predecessor, successors } = evidence.ideal(id)
+      const expected = kind === 'predecessor' ? predecessor : (successors[0] as Id)
+      const found = { rule: `dead-${kind}`, nodes: [id, dead], pointer: { kind, actual: dead, expected } }
+      const opening = `${id} still names ${dead} as its ${kind}, which ${evidence.fate(dead)}.`
+      const back = lastOf(steps, ({ before, after }) => pointerIn(before) !== dead && pointerIn(after) === dead)
+      if (back !== undefined && back.atMs > evidence.atMs() - RECENT_ROUNDS * evidence.roundMs) {
+        const hint = 'A node that has failed must not come back from an old copy: your own, or that of a peer.'
+        return { ...found, step: back, hint, text: `${opening} It keeps returning to it, last ${trigger(back)}.` }
+      }
+      const failed = steps.filter(({ call, received }) => received.src === dead && call !== null && hasFailed(call))
+      const hint =
+        kind === 'predecessor'
+          ? 'Call the predecessor in every round, and forget it when the call fails.'
+          : 'When a call to the successor fails, continue with the next entry of the successor list.'
+      const evidenceText =
+        failed.length > 0
+          ? `${plural(failed.length, 'request')} to it timed out, and changed nothing.`
+          : 'It has sent it no request since, so it cannot notice.'
+      const step = failed.find(({ before }) => pointerIn(before) === dead) ?? lastTick(evidence, id)
+      return { ...found, step, hint, text: `${opening} ${evidenceText}` }
+    }
+  return null
+}
+
+/** Adds that only intervals across zero are affected, if that is so. */
+function wrapNote(intervals: readonly (readonly [Id, Id])[]): string {
+  const [[from, to] = ['', '']] = intervals
+  if (from === to) return ` The interval (${from}, ${to}) is the whole ring.`
+  return intervals.every(([a, b]) => a >= b) ? ` The interval (${from}, ${to}) wraps past zero.` : ''
+}
+
+function ignoredSuccessor(evidence: Evidence): Finding | null {
+  const cases = evidence.live().flatMap((node) => {
+    const successor = successorOf(node)
+    const closer = evidence.node(successor).reported.predecessor
+    return closer !== null && between(node.id, closer, successor) ? [{ id: node.id, successor, closer }] : []
+  })
+  if (cases[0] === undefined) return null
+  const { id, successor, closer } = cases[0]
+  const found = {
+    rule: 'ignored-successor',
+    nodes: [...new Set([id, successor, closer])],
+    pointer: { kind: 'successor' as const, actual: successor, expected: closer },
+    hint: "Stabilize in every round: ask the successor for its predecessor, and take that node if it lies between you and the successor. This also applies to a node that is its own successor."
+  }
+  const note = wrapNote(cases.map((one) => [one.id, one.successor]))
+  const opening =
+    successor === id
+      ? `${id} is still its own successor, although it knows ${closer} as its predecessor.`
+      : `${id} keeps ${successor} as its successor, although ${successor}'s predecessor ${closer} lies between them.`
+  const step = lastOf(recentSteps(evidence, id), ({ received }) => received.src === successor && mentions(received.body, closer))
+  if (step !== undefined)
+    return { ...found, step, text: `${opening} It learned of ${closer} ${trigger(step)}, and did not take it.${note}` }
+  const cause = recurringFailure(evidence, id, successor)
+  if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
+  const tick = lastTick(evidence, id)
+  const calls = tick?.trace.calls.filter(({ message }) => message.src === id && message.dest === successor) ?? []
+  const reply = lastOf(tick?.trace.steps ?? [], (one) => one.node === id && one.call === calls[0] && isReply(one.received))
+  if (successor === id) return { ...found, step: tick, text: `${opening} Its ticks do not change that.${note}` }
+  const detail =
+    reply === undefined
+      ? `On a tick, it does not ask ${successor} for anything.`
+      : `${successor} does not name ${closer}: it answers ${code(calls[0]?.message.body.type ?? '')} with ${fieldsText(reply.received.body)}.`
+  return { ...found, step: reply ?? tick, text: `${opening} ${detail}` }
+}
+
+function ignoredPredecessor(evidence: Evidence): Finding | null {
+  const cases = evidence.live().flatMap((node) => {
+    const id = successorOf(node)
+    const actual = evidence.node(id).reported.predecessor
+    return id !== node.id && between(actual ?? id, node.id, id) ? [{ id, actual, closer: node.id }] : []
+  })
+  if (cases[0] === undefined) return null
+  const { id, actual, closer } = cases[0]
+  const found = {
+    rule: 'ignored-predecessor',
+    nodes: [id, closer],
+    pointer: { kind: 'predecessor' as const, actual, expected: closer },
+    hint: 'In every round, a node notifies its successor. The successor takes the sender as its predecessor if it has none, or if the sender lies between the current one and itself.'
+  }
+  const has = actual === null ? 'has no predecessor' : `keeps ${actual === id ? 'itself' : actual} as its predecessor`
+  const opening = `${id} ${has}, although ${closer} ${actual === null ? '' : 'is closer and '}has it as its successor.`
+  const received = recentSteps(evidence, id).filter((step) => step.received.src === closer && !isReply(step.received))
+  const types = [...new Set(received.map((step) => code(step.received.body.type)))]
+  const cause = recurringFailure(evidence, closer, id)
+  if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
+  if (types.length === 0)
+    return { ...found, step: lastTick(evidence, closer), text: `${opening} ${closer} no longer sends it anything.` }
+  // A notification is the message that has set a predecessor elsewhere, or else one that needs no answer.
+  const setters = evidence.steps.filter(({ before, after }) => before.predecessor !== after?.predecessor)
+  const isNotice = ({ received: { body } }: Step): boolean => setters.some((one) => one.received.body.type === body.type)
+  const step = lastOf(received, isNotice) ?? lastOf(received, (one) => one.received.body.msg_id == null)
+  const note = actual === null ? '' : wrapNote(cases.map((one) => [one.actual ?? one.id, one.id]))
+  if (step !== undefined) return { ...found, step, text: `${opening} It changed nothing ${trigger(step)}.${note}` }
+  const text = `${opening} ${closer} sends it only ${types.join(' and ')}, and none of that changes its predecessor.`
+  return { ...found, step: received.at(-1), text }
+}
+
+/** Every node agrees with its neighbors, but the successors do not form one ordered ring. */
+function splitRing(evidence: Evidence): Finding | null {
+  const wrong = evidence.live().filter((node) => successorOf(node) !== evidence.ideal(node.id).successors[0])
+  const node = wrong.find((one) => successorOf(one) === one.id && one.contact !== null) ?? wrong[0]
+  if (node === undefined) return null
+  const { id, contact } = node
+  const [actual, expected] = [successorOf(node), evidence.ideal(id).successors[0] as Id]
+  const step = lastOf(evidence.stepsOf(id), ({ before, after }) => before.successors[0] !== after?.successors[0])
+  const when = step === undefined ? '' : ` ${trigger(step)}`
+  const [call] = evidence.callsOf(id)
+  const cause = call === undefined || actual !== id ? null : causeIn(evidence, call.trace)
+  const text =
+    actual === id && contact !== null
+      ? `${id} is a ring of its own: it made itself its successor${when}, although it was to join through ${contact}.`
+      : `The successors do not form one ring in the order of the ids: ${id} took ${actual}${when}, but ${expected} comes first.`
+  return {
+    rule: 'split-ring',
+    text: cause === null ? text : `${text} ${cause.text}`,
+    hint: 'Only the first node creates a ring. Any other asks its contact for the owner of its own id.',
+    step,
+    nodes: [id, expected],
+    pointer: { kind: 'successor', actual, expected }
+  }
+}
+
+/** Reports the list whose error is nearest to its head, since the others copy it. */
+function wrongList(evidence: Evidence): Finding | null {
+  const lists = evidence.live().flatMap(({ id, reported: { successors: actual } }) => {
+    const expected = evidence.ideal(id).successors
+    const at = expected.findIndex((one, i) => one !== actual[i])
+    return isSameList(actual, expected) ? [] : [{ id, actual, expected, at: at === -1 ? expected.length : at }]
+  })
+  const [list] = lists.sort((a, b) => a.at - b.at)
+  if (list === undefined) return null
+  const { id, actual, expected, at } = list
+  const entry = actual[at]
+  const steps = evidence.stepsOf(id)
+  const change = lastOf(steps, ({ before, after }) => !isSameList(before.successors, after?.successors ?? []))
+  const detail =
+    entry === undefined
+      ? `\`init\` asked for ${plural(evidence.ring.settings.successors, 'entry', 'entries')}, and the lab stops reading at a repeated id.`
+      : evidence.isLive(entry)
+        ? `It last changed the list ${evidence.ago(change?.atMs ?? 0)}.`
+        : `${entry} ${evidence.fate(entry)}.`
+  return {
+    rule: entry === undefined ? 'short-list' : 'wrong-list',
+    text: `${id}'s successor list is ${listText(actual)}, but should be ${listText(expected)}. ${detail}`,
+    hint: "In every round, rebuild the list: the successor, then the successor's own list, cut to the requested length.",
+    step: change,
+    nodes: [id, ...expected]
+  }
+}

@@ -1,0 +1,136 @@
+/** The messages between the lab and a student's program, their limits, and their validation (docs/build/protocol.md). */
+import type { ProgramState } from '../../shared/api/levels'
+import { type Id, type IdSpace, isId } from '../../shared/ids'
+import { METHOD_NAME } from '../../shared/limits'
+import { quoted } from '../../shared/util/text'
+
+export const CLIENT = 'client'
+export const LAB = 'lab'
+export const ERROR_CODES = { timeout: 0, absent: 20 } as const
+
+/** The defaults of a ring of programs. */
+export const PROGRAM_SETTINGS = { bits: 16, successors: 3, stabilizeIntervalMs: 500, rpcTimeoutMs: 200 } as const
+export const CLIENT_TIMEOUT_MS = 1000
+
+export interface Body {
+  readonly type: string
+  readonly msg_id?: number | null
+  readonly in_reply_to?: number | null
+  readonly [field: string]: unknown
+}
+
+export interface Message {
+  readonly src: string
+  readonly dest: string
+  readonly body: Body
+}
+
+export const isReply = ({ body }: Pick<Message, 'body'>): boolean => body.in_reply_to != null
+
+/** The state of a node that has not answered `init`. */
+export const NO_STATE: ProgramState = { predecessor: null, successors: [], fingers: [], keys: null }
+
+const HINTS = {
+  missing: 'The command runs in the folder of the program. Try it there in a terminal.',
+  exit: 'The error output names the line. A node must keep reading stdin until it ends.',
+  memory: 'Look for a collection that grows without bound.',
+  stdout: 'Only messages belong on stdout, one JSON object per line. Log to stderr.',
+  flush: 'Output to a pipe is buffered. End each message with a newline, and flush.',
+  stuck: 'A step must end with the reply to `state`. Replies from peers arrive as later messages.',
+  flood: 'Every chain of messages needs a case that ends it.',
+  fork: 'A node is one process, and needs no others.',
+  message: 'Compare the message with the protocol page.',
+  state: 'An id is a string of lower-case hex digits, padded with zeros to a fixed width.'
+} as const
+
+/** A program broke the protocol or a limit. The message continues "Node 4f2a …". */
+export class ProgramFault extends Error {
+  readonly rule: keyof typeof HINTS
+  readonly hint: string
+  /** A limit on real time was exceeded, and a busy machine may be the cause. */
+  readonly isUncertain: boolean
+
+  constructor(rule: keyof typeof HINTS, message: string, isUncertain = false) {
+    super(message)
+    this.rule = rule
+    this.hint = HINTS[rule]
+    this.isUncertain = isUncertain
+  }
+}
+
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+/** Parses a line that node `src` wrote. Throws ProgramFault. */
+export function parseLine(src: Id, line: string): Message {
+  let value: unknown
+  try {
+    value = JSON.parse(line)
+  } catch {
+    throw new ProgramFault('stdout', `wrote a line to stdout that is not JSON: ${quoted(line, 120)}`)
+  }
+  if (!isObject(value) || !isObject(value['body']))
+    throw new ProgramFault('stdout', `wrote a line to stdout that is not a message with a body: ${quoted(value, 120)}`)
+  const { dest, body } = value
+  const { type } = body
+  if (typeof type !== 'string' || !METHOD_NAME.test(type))
+    throw new ProgramFault('message', `sent a message without a valid type: ${quoted(body, 120)}`)
+  for (const field of ['msg_id', 'in_reply_to'])
+    if (body[field] != null && !Number.isSafeInteger(body[field]))
+      throw new ProgramFault('message', `sent \`${type}\` with a ${field} that is no integer: ${quoted(body[field])}`)
+  if (typeof dest !== 'string')
+    throw new ProgramFault('message', `sent \`${type}\` to ${quoted(dest ?? null)}, which is not a node's id`)
+  return { src, dest, body: body as Body }
+}
+
+/** Throws ProgramFault unless `value` is an id. `what` names it: "as its predecessor". */
+export function checkedId(space: IdSpace, value: unknown, what: string): Id {
+  if (typeof value === 'string' && isId(space, value)) return value
+  const form = `a string of ${Math.ceil(space.bits / 4)} lower-case hex digits`
+  throw new ProgramFault('state', `reported ${quoted(value ?? null)} ${what}, but an id is ${form}`)
+}
+
+/** Validates `state_ok`, and cuts the successor list as the protocol says. Throws ProgramFault. */
+export function parseState({ src, body }: Message, space: IdSpace, length: number): ProgramState {
+  if (body.type !== 'state_ok') throw new ProgramFault('message', `answered \`state\` with ${quoted(body, 120)}`)
+  const list = (field: string): unknown[] => {
+    const value = body[field] ?? []
+    if (Array.isArray(value)) return value
+    throw new ProgramFault('message', `reported ${quoted(value)} as its ${field}, which must be a list`)
+  }
+  if (!('successors' in body))
+    throw new ProgramFault('message', `answered \`state\` without the field successors: ${quoted(body, 120)}`)
+  const successors: Id[] = []
+  for (const entry of list('successors').slice(0, length)) {
+    const id = checkedId(space, entry, 'in its successor list')
+    if (successors.includes(id) || (id === src && successors.length > 0)) break
+    successors.push(id)
+    if (id === src) break
+  }
+  const fingers = list('fingers').map((entry, i) => (entry === null ? null : checkedId(space, entry, `as finger ${i}`)))
+  if (fingers.length > 0 && fingers.length !== space.bits)
+    throw new ProgramFault('message', `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`)
+  const { predecessor = null, keys = null } = body
+  if (keys !== null && !(Number.isSafeInteger(keys) && (keys as number) >= 0))
+    throw new ProgramFault('message', `reported ${quoted(keys)} as its keys, which must be a count`)
+  return {
+    predecessor: predecessor === null ? null : checkedId(space, predecessor, 'as its predecessor'),
+    successors,
+    fingers,
+    keys: keys as number | null
+  }
+}
+
+/** Throws ProgramFault unless `reply` is a well-formed answer to a client's request. */
+export function checkClientReply(space: IdSpace, { type }: Body, reply: Body): void {
+  const refuse = (why: string): never => {
+    throw new ProgramFault('message', `answered \`${type}\` with ${quoted(reply, 120)}, ${why}`)
+  }
+  if (reply.type === 'error' && type !== 'init') {
+    if (!Number.isInteger(reply['code'])) refuse('which has no integer code')
+  } else if (reply.type !== `${type}_ok`) refuse(`whose type must be ${type}_ok`)
+  else if (type === 'lookup' && reply['owner'] == null) refuse('which names no owner')
+  else if (type === 'lookup') checkedId(space, reply['owner'], 'as the owner')
+  else if (type === 'read' && typeof reply['value'] !== 'string')
+    refuse('whose value is not a string. An absent key is an error with code 20')
+}

@@ -1,0 +1,220 @@
+/** One run of a scenario on a program, on virtual time: plays it, and finds the first wrong step. */
+import type { LevelFailure, ProgramMessage, ProgramStep } from '../../shared/api/levels'
+import type { Expectation, Scenario } from '../../shared/formats/scenario'
+import { messageOf } from '../../shared/util/errors'
+import { textHash } from '../../shared/util/text'
+import { labClient } from '../lab/lab-client'
+import { VirtualLab } from '../lab/virtual-lab'
+import { Engine } from '../scenario/engine'
+import { ProgramDriver } from './driver'
+import { cycleIn } from './explain/calls'
+import { type ClientRequest, Evidence, type Finding } from './explain/evidence'
+import { failedRequest, missingKeys, wrongRead } from './explain/keys'
+import { isWrongLookup, tooManyHops, wrongFinger, wrongLookup } from './explain/lookups'
+import { wrongPointer } from './explain/pointers'
+import { wrongStep } from './explain/steps'
+import { faultText } from './explain/words'
+import { ProgramHost, type RunObserver } from './host'
+import type { Program } from './node-process'
+import { type Message, PROGRAM_SETTINGS, type ProgramFault } from './protocol'
+import type { Call, Step } from './ring'
+
+/** The budget of a run. A textbook node needs a twentieth of it. */
+const MAX_STEPS = 300_000
+const MAX_OUTPUT_CHARS = 200 * 2 ** 20
+const MAX_REAL_MS = 120_000
+/** Virtual time after which a run counts as stuck, as when a scenario leaves a request's message held. */
+const MAX_VIRTUAL_MS = 3_600_000
+const SHOWN = { bodyChars: 600, sent: 20, earlier: 4, stderrChars: 1500 }
+
+export interface RunOutcome {
+  failure: LevelFailure | null
+  /** Set if the failure is a fault of the process. */
+  fault: ProgramFault | null
+  steps: number
+  virtualMs: number
+  /** Equal for runs in which the nodes took the same steps. */
+  digest: number
+  /** The recording of a failed run, if it was requested. */
+  recording: string | null
+}
+
+export interface RunOptions {
+  record?: boolean
+  signal?: AbortSignal | undefined
+}
+
+export class ProgramRun implements RunObserver {
+  readonly #scenario: Scenario
+  readonly #lab: VirtualLab
+  readonly #driver: ProgramDriver
+  readonly #engine: Engine
+  readonly #startedMs = performance.now()
+  #evidence!: Evidence
+  #finding: Finding | null = null
+  #fault: ProgramFault | null = null
+  #isOver = false
+  /** The scenario's current step, and the requests that had ended before it. */
+  #position = { step: -1, requests: 0 }
+
+  constructor(program: Program, scenario: Scenario) {
+    const { consistency: _, ...given } = scenario.settings
+    const settings = { ...PROGRAM_SETTINGS, ...given, replicas: 1 } as Required<typeof given>
+    this.#scenario = { ...scenario, settings }
+    const lab: VirtualLab = new VirtualLab({
+      seed: scenario.seed,
+      settings: { ...settings, program: true },
+      connect: (current, { timers, random }, atMs) => {
+        const outside = <T>(work: Promise<T>): Promise<T> => lab.time.outside(work)
+        const host = new ProgramHost({ program, timers, random, atMs, outside, observer: this }, current)
+        this.#evidence = new Evidence(host.ring, atMs)
+        return host
+      }
+    })
+    this.#lab = lab
+    this.#driver = new ProgramDriver(lab, () => this.#evidence, (finding) => this.#fail(finding))
+    this.#engine = new Engine(this.#scenario, this.#driver, ({ step }) => {
+      if (step !== this.#position.step) this.#position = { step, requests: this.#evidence.requests.length }
+    })
+  }
+
+  async play({ record = false, signal }: RunOptions = {}): Promise<RunOutcome> {
+    const lab = this.#lab
+    const cancel = (): void => this.#engine.cancel()
+    signal?.throwIfAborted()
+    signal?.addEventListener('abort', cancel)
+    try {
+      await lab.callHost('sync', {})
+      const stuck = lab.time.background(MAX_VIRTUAL_MS, () => this.#overBudget('an hour of virtual time'))
+      const { outcome, failures } = await lab.time.run(this.#engine.run()).finally(stuck)
+      signal?.throwIfAborted()
+      if (outcome === 'failed' && this.#finding === null) this.#fail(await this.#diagnose(failures[0] ?? ''))
+      if (outcome === 'passed' && this.#checksPlacement()) this.#fail(missingKeys(this.#evidence))
+      this.#isOver = true
+      const { steps } = this.#evidence
+      const virtualMs = lab.model.atMs()
+      const digest = textHash(steps.map(({ node, received, sent }) => `${node}${received.body.type}${sent.length}`).join())
+      const recording = record && this.#finding !== null ? await this.#export() : null
+      const failure = this.#finding === null ? null : this.#viewOf(this.#finding)
+      return { failure, fault: this.#fault, steps: steps.length, virtualMs, digest, recording }
+    } finally {
+      signal?.removeEventListener('abort', cancel)
+      await this.#driver.close()
+      await lab.close()
+    }
+  }
+
+  onStep(step: Step): void {
+    if (this.#isOver) return
+    const evidence = this.#evidence
+    const { length } = evidence.steps
+    evidence.steps.push(step)
+    this.#fail(wrongStep(evidence, step))
+    const chars = [...evidence.ring.nodes.values()].reduce((sum, { process }) => sum + process.chars, 0)
+    if (length >= MAX_STEPS) this.#overBudget(`${MAX_STEPS} steps`)
+    else if (chars > MAX_OUTPUT_CHARS) this.#overBudget('200 MiB of messages')
+    else if (performance.now() - this.#startedMs > MAX_REAL_MS) this.#overBudget('2 minutes of real time')
+  }
+
+  onFault(step: Step, fault: ProgramFault): void {
+    if (this.#isOver) return
+    this.#evidence.steps.push(step)
+    this.#fault = fault
+    const found = { rule: fault.rule, hint: fault.hint, step, nodes: [step.node], text: faultText(step, fault) }
+    const cycle = fault.rule === 'flood' ? cycleIn(this.#evidence, step.trace) : null
+    const { dest, body } = step.trace.root
+    const origin = step.trace.kind === 'join' ? `The join of ${dest}` : `A ${body.type} at ${dest}`
+    this.#fail(cycle === null ? found : { ...found, ...cycle, rule: 'endless-search', text: `${origin} never ends: ${cycle.text}` })
+  }
+
+  onRequest(call: Call): void {
+    const { type, id, key = '' } = call.message.body
+    const evidence = this.#evidence
+    evidence.requests.push({ call, type, id: String(id), key: String(key), owner: evidence.ownerOf(String(id)) })
+  }
+
+  #fail(finding: Finding | null): void {
+    if (finding === null || this.#isOver) return
+    this.#isOver = true
+    this.#finding = finding
+    this.#engine.cancel()
+  }
+
+  #overBudget(what: string): void {
+    const hint = 'A round of maintenance needs only a few small messages, and a step should not sleep.'
+    this.#fail({ rule: 'budget', text: `The run took more than ${what}.`, hint, step: this.#evidence.steps.at(-1), nodes: [] })
+  }
+
+  /** Whether the scenario ends by requiring all keys, on a ring where each must be at its owner. */
+  #checksPlacement(): boolean {
+    return this.#scenario.steps.at(-1)?.expect?.writes === 'kept' && this.#evidence.isCalm()
+  }
+
+  /** Finds the cause of an unmet expectation; `message` is the engine's account of it. */
+  async #diagnose(message: string): Promise<Finding> {
+    const evidence = this.#evidence
+    const expect: Expectation = this.#scenario.steps[this.#position.step]?.expect ?? {}
+    const requests = evidence.requests.slice(expect.load === undefined ? this.#position.requests : 0)
+    const mayFail = expect.writes === 'not-lost' || expect.load !== undefined
+    const lookups = [...new Map(requests.filter(({ type }) => type === 'lookup').map((one) => [`${one.call.message.dest}${one.id}`, one])).values()]
+    const ofKeys = (rule: typeof wrongRead): Finding | null => {
+      for (const request of requests) {
+        const finding = request.type === 'lookup' ? null : rule(evidence, request)
+        if (finding !== null) return finding
+      }
+      return null
+    }
+    return (
+      (mayFail ? null : wrongPointer(evidence)) ??
+      (expect.fingers === undefined ? null : wrongFinger(evidence)) ??
+      ofKeys((_, request) => wrongRead(evidence, request) ?? (mayFail ? null : failedRequest(evidence, request))) ??
+      wrongLookup(evidence, lookups, await this.#isRightAlone(lookups.find(isWrongLookup))) ??
+      tooManyHops(evidence, lookups, expect.lookups?.hopsAtMost ?? Infinity) ??
+      (expect.load === undefined ? ofKeys(failedRequest) : null) ?? {
+        rule: 'expectation',
+        text: `An expectation was not met: ${message}.`,
+        hint: 'Open the recording, and follow the requests that the expectation is about.',
+        step: undefined,
+        nodes: []
+      }
+    )
+  }
+
+  async #isRightAlone(lookup: ClientRequest | undefined): Promise<boolean> {
+    if (lookup === undefined || !this.#evidence.isCalm()) return false
+    const { call, id, owner } = lookup
+    // A node's pointers may have improved since, so the lookups must also fail again when they run together.
+    const find = (target: string): Promise<string | null> =>
+      this.#driver.lookup(call.message.dest, target).then((found) => found.owner, messageOf)
+    if ((await this.#lab.time.run(find(id))) !== owner) return false
+    const targets = [id, ...this.#evidence.liveIds()]
+    const together = await this.#lab.time.run(Promise.all(targets.map(find)))
+    return together.some((found, i) => found !== this.#evidence.ownerOf(targets[i] as string))
+  }
+
+  async #export(): Promise<string | null> {
+    // Pause the ring, so that the recording ends at the failure.
+    await this.#lab.callHost('clock', { rate: 1, paused: true })
+    const reply = await labClient(this.#lab).call('record.export', { format: 'snapshot' })
+    return reply.ok ? (JSON.parse(JSON.stringify(reply.value.text)) as string) : null
+  }
+
+  #viewOf({ step, ...finding }: Finding): LevelFailure {
+    if (step === undefined) return { ...finding, step: null, earlier: [] }
+    const view = (one: Step): ProgramStep => {
+      const { number, atMs, trace, node, received, sent, before, after } = one
+      const { lastStep, process } = this.#evidence.node(node)
+      const stderr = (lastStep === one ? process.stderr : one.stderr).slice(-SHOWN.stderrChars)
+      const messages = { received: messageView(received), sent: sent.slice(0, SHOWN.sent).map(messageView) }
+      return { number, atMs, trace: trace.id, node, ...messages, before, after, stderr }
+    }
+    const earlier = step.trace.steps.filter(({ number }) => number < step.number).slice(-SHOWN.earlier)
+    return { ...finding, step: view(step), earlier: earlier.map(view) }
+  }
+}
+
+function messageView({ src, dest, body }: Message): ProgramMessage {
+  const text = JSON.stringify(body)
+  const shown = text.length > SHOWN.bodyChars ? `${text.slice(0, SHOWN.bodyChars)}…` : text
+  return { src, dest: dest.slice(0, 64), type: body.type, body: shown }
+}
