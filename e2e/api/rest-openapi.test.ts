@@ -9,6 +9,7 @@ import { COMMANDS } from '../../src/shared/api/contract'
 import type { Update } from '../../src/shared/api/stream'
 import type { Lab } from '../../src/main/lab/lab'
 import { ok, settled } from '../../src/main/lab/test/testing'
+import { programLab } from '../../src/main/programs/program-lab'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import type { LabApi } from '../../src/main/api/lab-api'
 import { type Answer, httpRequest, BEARER, ring, type RestOfLab, restOf } from './rest-harness'
@@ -233,6 +234,21 @@ const SCENARIO = JSON.stringify({ name: 'Waits', nodes: 1, steps: [{ caption: 'W
 
 it('fits the answers of every command', () => expectFitOfEveryCommand())
 
+it('fits the answers of a lab that runs a program', async () => {
+  // The program exits at once, so its first level fails.
+  const students = programLab({ command: 'exit 3', folder })
+  const { rest, port } = await restOf(students)
+  await students.handle('node.add', { id: '1', process: false })
+  const requests = { list: {}, run: { level: 1 }, recording: { level: 1 }, stderr: { node: '0001' } }
+  for (const [name, request] of Object.entries(requests)) {
+    const answer = await httpRequest(port, 'POST', `/api/lab/level.${name}`, { body: JSON.stringify(request) })
+    expect(answer.status, answer.text.slice(0, 300)).toBe(200)
+    expectFit(`/api/lab/level.${name}`, 'POST', answer)
+  }
+  await rest.close()
+  await students.close()
+})
+
 it('fits the refusals of every command', async () => {
   // `REQUESTS` holds requests that pass validation and so reach the lab.
   for (const command of COMMANDS) {
@@ -294,6 +310,9 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'record.export': { format: 'csv' },
   'record.compare': { b: 'x' },
   'record.open': { run: 'x' },
+  'level.run': { level: 1 },
+  'level.recording': { level: 1 },
+  'level.stderr': { node: 'x' },
   'lesson.read': { text: '' }
 }
 

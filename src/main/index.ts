@@ -15,20 +15,28 @@ let created: Lab | null = null
 
 runProgram({
   createLab: (settingsFolder, { program, ring, threads, data, passphrase, torusToken }) =>
-    (created = program !== undefined ? programLab({ command: program, folder: process.cwd(), bits: ring.bits, reader: threadedReader(BUNDLE.readerEntry) }) : createLab({
-      connect: threadedHost(BUNDLE.hostEntry),
-      threads: threads ?? 'auto',
-      program: nodeProgram(),
-      reader: threadedReader(BUNDLE.readerEntry),
-      forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
-      protoDir: BUNDLE.protoDir,
-      settingsFolder,
-      replicas: ring.replicas,
-      bits: ring.bits,
-      dataDir: data,
-      passphrase,
-      torusToken
-    })),
+    (created =
+      program !== undefined
+        ? programLab({
+            command: program,
+            folder: process.cwd(),
+            bits: ring.bits,
+            reader: threadedReader(BUNDLE.readerEntry)
+          })
+        : createLab({
+            connect: threadedHost(BUNDLE.hostEntry),
+            threads: threads ?? 'auto',
+            program: nodeProgram(),
+            reader: threadedReader(BUNDLE.readerEntry),
+            forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
+            protoDir: BUNDLE.protoDir,
+            settingsFolder,
+            replicas: ring.replicas,
+            bits: ring.bits,
+            dataDir: data,
+            passphrase,
+            torusToken
+          })),
   // Loaded on demand, so that the window opens sooner.
   openApi: async (lab, { port, settings }) => {
     const { labRest } = await import('./gateway/rest/lab-rest')

@@ -38,6 +38,7 @@ export function labOptionsOn(platform: Platform, options: MemoryLabOptions): Lab
     version,
     startedAt: start.startedAt,
     atMs,
-    connect: (settings) => options.connect?.(settings, platform, atMs) ?? new PlatformHost(platform, { ...start, settings, protoDir: '' })
+    connect: (settings) =>
+      options.connect?.(settings, platform, atMs) ?? new PlatformHost(platform, { ...start, settings, protoDir: '' })
   }
 }

@@ -34,7 +34,9 @@ export class ProgramDriver extends LabDriver {
       if (!(await this.until(done, HEAL_ROUNDS * roundMs))) throw new Error(`${what} within ${HEAL_ROUNDS} rounds`)
     }
     // In the order of their ids, every node would join at the same place.
-    const order = nodes.map(({ id }) => ({ id, rank: this.#lab.platform.random.next() })).sort((a, b) => a.rank - b.rank)
+    const order = nodes
+      .map(({ id }) => ({ id, rank: this.#lab.platform.random.next() }))
+      .sort((a, b) => a.rank - b.rank)
     for (const { id } of order) {
       await this.add(id)
       await expect(() => this.#evidence().node(id).state === 'running', `${id} did not join`)

@@ -84,7 +84,9 @@ export class ProgramHost implements HostConnection {
     }
     this.#batcher = new Batcher({ timers, atMs, send, collect: () => this.#collect() })
     const changed = (): void => this.#batcher.changed()
-    this.#faults = new HostFaults(this.ring, atMs() - timers.now(), changed)
+    const { clock } = this.ring
+    const zeroMs = atMs() - clock.now()
+    this.#faults = new HostFaults(this.ring, () => zeroMs + clock.lagMs, changed)
     this.#tasks = new BulkTasks({
       atMs,
       changed,

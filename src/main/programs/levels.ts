@@ -6,7 +6,11 @@ import { readScenario } from '../scenario/read'
 import type { Program } from './node-process'
 import { ProgramRun, type RunOptions, type RunOutcome } from './run'
 
-const TEXTS = import.meta.glob<string>('../../../resources/levels/*.jsonc', { query: '?raw', import: 'default', eager: true })
+const TEXTS = import.meta.glob<string>('../../../resources/levels/*.jsonc', {
+  query: '?raw',
+  import: 'default',
+  eager: true
+})
 
 export interface Level {
   /** From 1. */
@@ -18,10 +22,15 @@ export interface PlayedLevel extends Pick<RunOutcome, 'fault' | 'recording'> {
   readonly result: LevelResult
 }
 
-export const numbered = (scenarios: readonly Scenario[]): Level[] => scenarios.map((scenario, i) => ({ level: i + 1, scenario }))
+export const numbered = (scenarios: readonly Scenario[]): Level[] =>
+  scenarios.map((scenario, i) => ({ level: i + 1, scenario }))
 
 export function shippedLevels(): Level[] {
-  return numbered(Object.keys(TEXTS).sort().map((path) => readScenario(TEXTS[path] as string)))
+  return numbered(
+    Object.keys(TEXTS)
+      .sort()
+      .map((path) => readScenario(TEXTS[path] as string))
+  )
 }
 
 /** The result of a level that was not played. */
@@ -47,8 +56,15 @@ export async function playLevel(program: Program, level: Level, options: LevelOp
   const { failure, fault, steps, recording } = run
   const tookMs = performance.now() - startedMs
   const notes: string[] = []
-  if (options.repeat === true && fault === null && failure?.rule !== 'budget' && (await play({ signal })).digest !== run.digest)
-    notes.push('The same seed gave two different runs. The program depends on the real clock, on unseeded random numbers or on the order of a hash table, so a failure may not repeat.')
+  if (
+    options.repeat === true &&
+    fault === null &&
+    failure?.rule !== 'budget' &&
+    (await play({ signal })).digest !== run.digest
+  )
+    notes.push(
+      'The same seed gave two different runs. The program depends on the real clock, on unseeded random numbers or on the order of a hash table, so a failure may not repeat.'
+    )
   const outcome = failure === null ? 'passed' : 'failed'
   return { result: { ...skipped(level, seed), outcome, steps, tookMs, failure, notes }, fault, recording }
 }

@@ -189,7 +189,10 @@ export class NodeProcess {
       return pending.resolve(message)
     }
     if (body.type === 'state_ok' && (dest === LAB || body.in_reply_to === STATE_ID))
-      throw new ProgramFault('message', `must answer \`state\` to "lab" with its msg_id as in_reply_to: ${quoted(line)}`)
+      throw new ProgramFault(
+        'message',
+        `must answer \`state\` to "lab" with its msg_id as in_reply_to: ${quoted(line)}`
+      )
     if (pending.sent.push(message) > MAX_STEP_MESSAGES)
       throw new ProgramFault('flood', `sent more than ${count(MAX_STEP_MESSAGES)} messages, the last \`${body.type}\``)
     if ((pending.chars += line.length) > MAX_STEP_CHARS) throw new ProgramFault('flood', 'sent more than 16 MiB')
@@ -231,7 +234,8 @@ export class NodeProcess {
 
   #exitFault(code: number | null, signal: string | null): ProgramFault {
     const lines = this.stderr.split(/\r?\n/).filter((line) => line.trim() !== '')
-    const isCause = (line: string): boolean => /^\S.*(error|exception)\b|^(error|panic|fatal)|^\S+:\d+:\d+: /i.test(line)
+    const isCause = (line: string): boolean =>
+      /^\S.*(error|exception)\b|^(error|panic|fatal)|^\S+:\d+:\d+: /i.test(line)
     const cause = (lines.filter(isCause).at(-1) ?? lines.at(-1) ?? '').trim().slice(0, 200)
     const detail = cause === '' ? '' : `: ${cause}`
     if (/MemoryError|out of memory|bad_alloc|cannot allocate memory|allocation failed/i.test(this.stderr))

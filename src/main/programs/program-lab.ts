@@ -38,7 +38,14 @@ export interface ProgramLabOptions extends Pick<MemoryLabOptions, 'reader'> {
 export function programLab({ command, folder, bits = PROGRAM_SETTINGS.bits, reader }: ProgramLabOptions): Lab {
   const program: Program = { command, folder, stepMs: null }
   const { stabilizeIntervalMs, rpcTimeoutMs } = PROGRAM_SETTINGS
-  const defaults = { ...DEFAULT_SAVED_SETTINGS, stabilizeIntervalMs, rpcTimeoutMs, replicas: 1, nodes: 6, sampleKeys: 0 }
+  const defaults = {
+    ...DEFAULT_SAVED_SETTINGS,
+    stabilizeIntervalMs,
+    rpcTimeoutMs,
+    replicas: 1,
+    nodes: 6,
+    sampleKeys: 0
+  }
   const closing = new AbortController()
   let host: ProgramHost | undefined
   const options = labOptionsOn(memoryPlatform(MAX_PROGRAM_NODES), {
@@ -49,7 +56,8 @@ export function programLab({ command, folder, bits = PROGRAM_SETTINGS.bits, read
     connect: (settings, { timers, random }, atMs) =>
       (host = new ProgramHost({ program, timers, random, atMs, outside: (work) => work }, settings))
   })
-  const stderrOf = (name: string): string => host?.ring.nodes.get(findNode(lab.model.nodes, name).id)?.process.stderr ?? ''
+  const stderrOf = (name: string): string =>
+    host?.ring.nodes.get(findNode(lab.model.nodes, name).id)?.process.stderr ?? ''
   const lab: Lab = new (class extends Lab {
     override close(): Promise<void> {
       closing.abort()
@@ -69,7 +77,8 @@ function restrictions(table: CommandTable, defaults: typeof DEFAULT_SAVED_SETTIN
   }
   return {
     ...Object.fromEntries(REFUSED.map((name) => [name, () => refuse(name)])),
-    'lab.reset': (request) => (request.aside ? refuse('a temporary ring') : table['lab.reset']({ ...request, replicas: 1 })),
+    'lab.reset': (request) =>
+      request.aside ? refuse('a temporary ring') : table['lab.reset']({ ...request, replicas: 1 }),
     'node.bulk': (request) => (request.act === 'leave' ? refuse('leave') : table['node.bulk'](request)),
     'load.start': (request) => (request.mix.delete > 0 ? refuse('a load with deletes') : table['load.start'](request)),
     'settings.set': (request) => ((request.replicas ?? 1) > 1 ? refuse('replicas') : table['settings.set'](request)),

@@ -109,7 +109,10 @@ export function parseState({ src, body }: Message, space: IdSpace, length: numbe
   }
   const fingers = list('fingers').map((entry, i) => (entry === null ? null : checkedId(space, entry, `as finger ${i}`)))
   if (fingers.length > 0 && fingers.length !== space.bits)
-    throw new ProgramFault('message', `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`)
+    throw new ProgramFault(
+      'message',
+      `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`
+    )
   const { predecessor = null, keys = null } = body
   if (keys !== null && !(Number.isSafeInteger(keys) && (keys as number) >= 0))
     throw new ProgramFault('message', `reported ${quoted(keys)} as its keys, which must be a count`)

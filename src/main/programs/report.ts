@@ -8,7 +8,8 @@ import type { RunReport } from '../scenario/report'
 const SHOWN_SENT = 5
 const STDERR_LINES = 12
 
-export const titleOf = ({ level, name, bonus }: LevelResult): string => `Level ${level}: ${name}${bonus ? ' (bonus)' : ''}`
+export const titleOf = ({ level, name, bonus }: LevelResult): string =>
+  `Level ${level}: ${name}${bonus ? ' (bonus)' : ''}`
 
 function stateLines({ before, after }: ProgramStep, hasFingers: boolean): string[] {
   const rows: [string, (state: ProgramState) => string][] = [
@@ -18,7 +19,10 @@ function stateLines({ before, after }: ProgramStep, hasFingers: boolean): string
   ]
   const changed = (after?.fingers ?? []).flatMap((finger, i) => (finger === (before.fingers[i] ?? null) ? [] : [i]))
   for (const i of hasFingers ? changed.slice(-4) : []) rows.push([`finger ${i}`, ({ fingers }) => fingers[i] ?? 'null'])
-  const cells = [['', 'before', 'after'], ...rows.map(([name, of]) => [name, of(before), after === null ? '-' : of(after)])]
+  const cells = [
+    ['', 'before', 'after'],
+    ...rows.map(([name, of]) => [name, of(before), after === null ? '-' : of(after)])
+  ]
   const width = Math.max(...cells.map(([, cell = '']) => cell.length))
   return cells.map(([name = '', was = '', is = '']) => `  ${name.padEnd(12)} ${was.padEnd(width)}  ${is}`)
 }
@@ -100,7 +104,9 @@ export function studentPage({ name, results, recordings }: Graded): string {
     const file = recordings.get(result.level)
     const link = `<p>Open the <a href="${escaped(encodeURIComponent(file ?? ''))}">recording</a> with <code>torus-lab ${escaped(file ?? '')}</code>.</p>`
     const details = detailsOf(result)
-    return details === '' ? [] : [`<h2>${escaped(titleOf(result))}</h2><pre>${escaped(details)}</pre>${file === undefined ? '' : link}`]
+    return details === ''
+      ? []
+      : [`<h2>${escaped(titleOf(result))}</h2><pre>${escaped(details)}</pre>${file === undefined ? '' : link}`]
   })
   const body = `<h1>${escaped(title)}</h1>${table(['Level', 'Verdict', 'Seed', 'Points'], rows)}\n${sections.join('\n')}`
   return pageOf(title, body, 'pre{white-space:pre-wrap;overflow-wrap:anywhere;font:12px/1.5 ui-monospace,monospace}')

@@ -125,7 +125,7 @@ export class ProgramRing {
     this.#deps = deps
     this.settings = settings
     this.clock = new SystemClock(deps.timers)
-    this.faults = new FaultTable(deps.timers)
+    this.faults = new FaultTable(this.clock)
   }
 
   get space(): IdSpace {
@@ -378,7 +378,10 @@ function unexpectedReply(node: ProgramNode, { sent, trace }: Step, message: Mess
   const what = `sent \`${body.type}\` to ${quoted(dest)} in reply to ${body.in_reply_to}`
   const sender = [...node.unanswered.keys()].find((key) => key.endsWith(`/${body.in_reply_to}`))?.split('/')[0]
   const isSame = (one: Message): boolean => one.dest === dest && one.body.in_reply_to === body.in_reply_to
-  const earlier = [...trace.steps.flatMap((one) => (one.node === node.id && one.sent !== sent ? one.sent : [])), ...sent]
+  const earlier = [
+    ...trace.steps.flatMap((one) => (one.node === node.id && one.sent !== sent ? one.sent : [])),
+    ...sent
+  ]
   if (earlier.find(isSame) !== message) return `${what}, but it had already answered that request`
   return `${what}, but ${sender === undefined ? 'has no open request with that msg_id' : `that request came from ${sender}`}`
 }

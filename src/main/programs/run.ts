@@ -72,7 +72,11 @@ export class ProgramRun implements RunObserver {
       }
     })
     this.#lab = lab
-    this.#driver = new ProgramDriver(lab, () => this.#evidence, (finding) => this.#fail(finding))
+    this.#driver = new ProgramDriver(
+      lab,
+      () => this.#evidence,
+      (finding) => this.#fail(finding)
+    )
     this.#engine = new Engine(this.#scenario, this.#driver, ({ step }) => {
       if (step !== this.#position.step) this.#position = { step, requests: this.#evidence.requests.length }
     })
@@ -93,7 +97,9 @@ export class ProgramRun implements RunObserver {
       this.#isOver = true
       const { steps } = this.#evidence
       const virtualMs = lab.model.atMs()
-      const digest = textHash(steps.map(({ node, received, sent }) => `${node}${received.body.type}${sent.length}`).join())
+      const digest = textHash(
+        steps.map(({ node, received, sent }) => `${node}${received.body.type}${sent.length}`).join()
+      )
       const recording = record && this.#finding !== null ? await this.#export() : null
       const failure = this.#finding === null ? null : this.#viewOf(this.#finding)
       return { failure, fault: this.#fault, steps: steps.length, virtualMs, digest, recording }
@@ -124,7 +130,11 @@ export class ProgramRun implements RunObserver {
     const cycle = fault.rule === 'flood' ? cycleIn(this.#evidence, step.trace) : null
     const { dest, body } = step.trace.root
     const origin = step.trace.kind === 'join' ? `The join of ${dest}` : `A ${body.type} at ${dest}`
-    this.#fail(cycle === null ? found : { ...found, ...cycle, rule: 'endless-search', text: `${origin} never ends: ${cycle.text}` })
+    this.#fail(
+      cycle === null
+        ? found
+        : { ...found, ...cycle, rule: 'endless-search', text: `${origin} never ends: ${cycle.text}` }
+    )
   }
 
   onRequest(call: Call): void {
@@ -142,7 +152,13 @@ export class ProgramRun implements RunObserver {
 
   #overBudget(what: string): void {
     const hint = 'A round of maintenance needs only a few small messages, and a step should not sleep.'
-    this.#fail({ rule: 'budget', text: `The run took more than ${what}.`, hint, step: this.#evidence.steps.at(-1), nodes: [] })
+    this.#fail({
+      rule: 'budget',
+      text: `The run took more than ${what}.`,
+      hint,
+      step: this.#evidence.steps.at(-1),
+      nodes: []
+    })
   }
 
   /** Whether the scenario ends by requiring all keys, on a ring where each must be at its owner. */
@@ -156,7 +172,11 @@ export class ProgramRun implements RunObserver {
     const expect: Expectation = this.#scenario.steps[this.#position.step]?.expect ?? {}
     const requests = evidence.requests.slice(expect.load === undefined ? this.#position.requests : 0)
     const mayFail = expect.writes === 'not-lost' || expect.load !== undefined
-    const lookups = [...new Map(requests.filter(({ type }) => type === 'lookup').map((one) => [`${one.call.message.dest}${one.id}`, one])).values()]
+    const lookups = [
+      ...new Map(
+        requests.filter(({ type }) => type === 'lookup').map((one) => [`${one.call.message.dest}${one.id}`, one])
+      ).values()
+    ]
     const ofKeys = (rule: typeof wrongRead): Finding | null => {
       for (const request of requests) {
         const finding = request.type === 'lookup' ? null : rule(evidence, request)

@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path'
 import type { Program } from './node-process'
 
 /** Only sources count, because a run may write logs and build products. */
-const SOURCE = /\.(py|[cm]?[jt]s|go|rs|java|kts?|scala|c|cc|cpp|h|hpp|cs|fs|rb|php|pl|lua|exs?|erl|hs|ml|clj|swift|zig|dart|jl|sh)$/
+const SOURCE =
+  /\.(py|[cm]?[jt]s|go|rs|java|kts?|scala|c|cc|cpp|h|hpp|cs|fs|rb|php|pl|lua|exs?|erl|hs|ml|clj|swift|zig|dart|jl|sh)$/
 const SKIPPED = /^(\.|node_modules$|__pycache__$|target$|build$|venv$)/
 const MAX_DEPTH = 4
 const MAX_ENTRIES = 2000

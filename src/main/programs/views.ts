@@ -99,9 +99,11 @@ function pathOf({ trace, message }: Call): Hop[] {
     const { src: from, dest: to, body } = call.message
     if (seen.has(to)) return []
     seen.add(to)
-    const { successors = [], fingers = [] } = trace.steps.find((step) => step.sent.some((one) => one.body === body))?.before ?? {}
+    const { successors = [], fingers = [] } =
+      trace.steps.find((step) => step.sent.some((one) => one.body === body))?.before ?? {}
     const exponent = fingers.lastIndexOf(to)
-    const via = successors[0] === to || exponent === -1 ? { via: 'successor' as const } : { via: 'finger' as const, exponent }
+    const via =
+      successors[0] === to || exponent === -1 ? { via: 'successor' as const } : { via: 'finger' as const, exponent }
     const tookMs = (call.arrivedMs ?? call.endedMs ?? call.startedMs) - call.startedMs
     return [{ from, to, ...via, tookMs, ...(call.arrivedMs === undefined ? { ok: false, end: 'late' } : { ok: true }) }]
   })

@@ -83,10 +83,7 @@ const expectSchema = z.strictObject({
 const heldSchema = z.strictObject({
   decision: z.enum(['deliver', 'drop', 'duplicate', 'delay']),
   ms: ms.optional(),
-  method: z
-    .string()
-    .regex(METHOD_NAME)
-    .optional(),
+  method: z.string().regex(METHOD_NAME).optional(),
   from: z.string().min(1).optional(),
   to: z.string().min(1).optional(),
   answers: z.boolean().optional(),

@@ -49,7 +49,8 @@ async function run(values: Values<typeof OPTIONS>, ...given: string[]): Promise<
   if (seed !== undefined) args.push(`--seed=${seed}`)
   if (values.levels !== undefined) args.push('--levels', ...values.levels.map((file) => resolve(file)))
   // Find out now, and not after all the work, if the folder cannot be written.
-  if (out !== undefined && !existsSync(join(out, 'grades.csv'))) writeNamed(join(out, 'grades.csv'), '', { makesFolder: true })
+  if (out !== undefined && !existsSync(join(out, 'grades.csv')))
+    writeNamed(join(out, 'grades.csv'), '', { makesFolder: true })
 
   const stop = new AbortController()
   void untilStopRequested(() => 'no grades are written').then(() => stop.abort())
@@ -57,7 +58,9 @@ async function run(values: Values<typeof OPTIONS>, ...given: string[]): Promise<
   const graded: Graded[] = []
   let done = 0
   const showProgress = (): void =>
-    progress.show(`[${'#'.repeat(Math.floor((BAR_CHARS * done) / folders.length)).padEnd(BAR_CHARS)}] ${done} of ${folders.length}`)
+    progress.show(
+      `[${'#'.repeat(Math.floor((BAR_CHARS * done) / folders.length)).padEnd(BAR_CHARS)}] ${done} of ${folders.length}`
+    )
   showProgress()
   await inParallel(namesOf(folders).entries(), jobs, async ([i, name]) => {
     if (stop.signal.aborted) return
@@ -77,7 +80,9 @@ async function run(values: Values<typeof OPTIONS>, ...given: string[]): Promise<
     writeNamed(join(out, 'grades.csv'), gradesCsv(graded))
     writeNamed(join(out, 'junit.xml'), junitOf(graded.flatMap(runReports)))
   }
-  printLine(`Graded ${plural(graded.length, 'submission')}: ${out === undefined ? gradescope : join(out, 'grades.csv')}`)
+  printLine(
+    `Graded ${plural(graded.length, 'submission')}: ${out === undefined ? gradescope : join(out, 'grades.csv')}`
+  )
   return EXIT.done
 }
 
@@ -116,10 +121,17 @@ interface Submission {
 }
 
 /** Resolves to null if it was stopped. */
-async function gradeOne({ folder, name, target, args, levels, seed }: Submission, signal: AbortSignal): Promise<Graded | null> {
+async function gradeOne(
+  { folder, name, target, args, levels, seed }: Submission,
+  signal: AbortSignal
+): Promise<Graded | null> {
   const pathOf = (level: number): string => join(target ?? '', recordingName(level))
   if (target !== null) for (const { level } of levels) rmSync(pathOf(level), { force: true })
-  const { stdout, stderr } = await runLevels(folder, target === null ? args : [...args, `--recordings=${target}`], signal)
+  const { stdout, stderr } = await runLevels(
+    folder,
+    target === null ? args : [...args, `--recordings=${target}`],
+    signal
+  )
   if (signal.aborted) return null
   let results: LevelResult[]
   try {
@@ -135,10 +147,19 @@ async function gradeOne({ folder, name, target, args, levels, seed }: Submission
   return graded
 }
 
-function runLevels(cwd: string, args: readonly string[], signal: AbortSignal): Promise<{ stdout: string; stderr: string }> {
+function runLevels(
+  cwd: string,
+  args: readonly string[],
+  signal: AbortSignal
+): Promise<{ stdout: string; stderr: string }> {
   const { command, args: prefix, env } = nodeProgram()
   const output = { stdout: '', stderr: '' }
-  const child = spawn(command, [...prefix, ...args], { cwd, env: { ...process.env, ...env }, signal, stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(command, [...prefix, ...args], {
+    cwd,
+    env: { ...process.env, ...env },
+    signal,
+    stdio: ['ignore', 'pipe', 'pipe']
+  })
   for (const stream of ['stdout', 'stderr'] as const)
     child[stream].setEncoding('utf8').on('data', (chunk: string) => (output[stream] += chunk))
   child.on('error', ({ message }) => (output.stderr += message))

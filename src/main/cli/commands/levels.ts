@@ -82,7 +82,12 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
 
 type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all'> & { seed: number | undefined }
 
-async function playAll(program: Program, levels: readonly Level[], options: PlayOptions, signal: AbortSignal): Promise<LevelResult[]> {
+async function playAll(
+  program: Program,
+  levels: readonly Level[],
+  options: PlayOptions,
+  signal: AbortSignal
+): Promise<LevelResult[]> {
   const { seed, recordings } = options
   const results: LevelResult[] = []
   const progress = new ProgressLine()
@@ -93,7 +98,12 @@ async function playAll(program: Program, levels: readonly Level[], options: Play
       progress.show(`${titleOf(result)} …`)
       // The second level is the cheapest one with several nodes.
       const repeat = level.level === 2 || levels.length === 1
-      const played = await playLevel(program, level, { seed, signal, repeat, record: recordings !== undefined }).finally(() => progress.end())
+      const played = await playLevel(program, level, {
+        seed,
+        signal,
+        repeat,
+        record: recordings !== undefined
+      }).finally(() => progress.end())
       result = played.result
       const { rule, step } = result.failure ?? {}
       const cannotStart = played.fault !== null && step?.number === 1
@@ -122,7 +132,9 @@ function report(results: readonly LevelResult[], json: boolean): number {
   else {
     if (passed && first !== undefined) printLine('\nAll required levels pass.')
     if (first !== undefined)
-      printLine(`\n${coloured(`Level ${first.level} failed (seed ${first.seed}).`, 'bold')} ${visible(detailsOf({ ...first, notes: [] }))}`)
+      printLine(
+        `\n${coloured(`Level ${first.level} failed (seed ${first.seed}).`, 'bold')} ${visible(detailsOf({ ...first, notes: [] }))}`
+      )
     for (const note of new Set(results.flatMap(({ notes }) => notes))) printLine(`\n${note}`)
   }
   return passed ? EXIT.done : first?.failure?.rule === 'missing' ? EXIT.badInput : EXIT.failed

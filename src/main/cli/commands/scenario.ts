@@ -73,7 +73,9 @@ async function playAll(scenarios: readonly ScenarioFile[], program: string | und
   void untilStopRequested(() => 'no report is written').then(() => stop.abort())
   for (const { file, scenario } of scenarios) {
     if (stop.signal.aborted) break
-    const run = await (program === undefined ? playReal(scenario, file, stop.signal) : playProgram(program, { file, scenario }, stop.signal))
+    const run = await (program === undefined
+      ? playReal(scenario, file, stop.signal)
+      : playProgram(program, { file, scenario }, stop.signal))
     runs.push(run)
     printRun(run)
   }
@@ -99,7 +101,12 @@ async function playProgram(command: string, { file, scenario }: ScenarioFile, si
   try {
     const program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS }
     const { failure, tookMs } = (await playLevel(program, { level: 1, scenario }, { signal })).result
-    return { ...run, tookMs, outcome: failure === null ? 'passed' : 'failed', failures: failure === null ? [] : [failure.text] }
+    return {
+      ...run,
+      tookMs,
+      outcome: failure === null ? 'passed' : 'failed',
+      failures: failure === null ? [] : [failure.text]
+    }
   } catch (cause) {
     if (signal.aborted) return { ...run, tookMs: 0, outcome: 'cancelled', failures: [] }
     throw cause

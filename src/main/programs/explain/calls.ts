@@ -48,7 +48,8 @@ export function failureOf(evidence: Evidence, call: Call): Cause {
   const isAnswered = call.trace.steps.some(
     ({ node, sent }) => node === dest && sent.some((one) => one.dest === src && one.body.in_reply_to === body.msg_id)
   )
-  if (step === undefined || isAnswered) return { text: `${type} from ${src} to ${dest} timed out.`, step: senderOf(call) }
+  if (step === undefined || isAnswered)
+    return { text: `${type} from ${src} to ${dest} timed out.`, step: senderOf(call) }
   const hint = 'Every request needs a reply with its msg_id as in_reply_to, on every path through its handler.'
   return { text: `${dest} got the request ${type} from ${src} and never replied.`, step, hint }
 }

@@ -108,7 +108,9 @@ export class Evidence {
 }
 
 /** The step in which a call was sent. */
-export const senderOf = (call: Call): Step | undefined => call.trace.steps.find(({ sent }) => sent.includes(call.message))
+export const senderOf = (call: Call): Step | undefined =>
+  call.trace.steps.find(({ sent }) => sent.includes(call.message))
 
 /** The step in which a call arrived. */
-export const receiverOf = (call: Call): Step | undefined => call.trace.steps.find((one) => one.received === call.message)
+export const receiverOf = (call: Call): Step | undefined =>
+  call.trace.steps.find((one) => one.received === call.message)

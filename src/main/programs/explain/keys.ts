@@ -10,11 +10,12 @@ import { code, errorText, mentions, trigger } from './words'
 
 const ROUTE_HINT = "Look up the owner of the key's id, pass the request to it, and reply when it has answered."
 const MOVE_HINT =
-  "A node that joins takes over the keys in (its predecessor, itself] from its successor, which keeps the others. That interval may wrap past zero."
+  'A node that joins takes over the keys in (its predecessor, itself] from its successor, which keeps the others. That interval may wrap past zero.'
 
 const nameOf = ({ key, id }: ClientRequest): string => `${quoted(key)} (id ${id})`
 const endOf = ({ call }: ClientRequest): number => (callError(call) === null ? (call.endedMs ?? Infinity) : Infinity)
-const valueOf = ({ type, call }: ClientRequest): unknown => (type === 'write' ? call.message.body['value'] : (call.reply?.['value'] ?? null))
+const valueOf = ({ type, call }: ClientRequest): unknown =>
+  type === 'write' ? call.message.body['value'] : (call.reply?.['value'] ?? null)
 const keysAdded = ({ before, after }: Step): number => (after?.keys ?? 0) - (before.keys ?? 0)
 
 /** The steps of a request up to its reply. */
@@ -36,7 +37,9 @@ export function failedRequest(evidence: Evidence, request: ClientRequest): Findi
     hint: ROUTE_HINT,
     nodes: [call.message.dest],
     ...cause,
-    text: [`Asked to ${type} ${nameOf(request)}, node ${call.message.dest} ${errorText(call)}.`, absent || cause.text].join(' ').trim()
+    text: [`Asked to ${type} ${nameOf(request)}, node ${call.message.dest} ${errorText(call)}.`, absent || cause.text]
+      .join(' ')
+      .trim()
   }
 }
 
@@ -48,14 +51,25 @@ export function misplacedWrite(evidence: Evidence, write: ClientRequest): Findin
   const isAtOwner = stepsOf(write).some((step) => step.node === owner && (stored === undefined || keysAdded(step) > 0))
   if (isAtOwner) return null
   const origin = call.message.dest
-  const isOnItsRoute = call.trace.calls.some(({ message, arrivedMs }) => message.dest === owner && arrivedMs === undefined)
+  const isOnItsRoute = call.trace.calls.some(
+    ({ message, arrivedMs }) => message.dest === owner && arrivedMs === undefined
+  )
   const found = { rule: 'misplaced-key', hint: ROUTE_HINT, nodes: [...new Set([stored?.node ?? origin, owner])] }
   if (isOnItsRoute || (stored === undefined && call.trace.calls.some(({ endedMs }) => endedMs === undefined)))
-    return { ...found, rule: 'early-reply', step: stepsOf(write).at(-1), text: `${origin} acknowledged the write of ${nameOf(write)} before its owner, ${owner}, had received it.` }
+    return {
+      ...found,
+      rule: 'early-reply',
+      step: stepsOf(write).at(-1),
+      text: `${origin} acknowledged the write of ${nameOf(write)} before its owner, ${owner}, had received it.`
+    }
   const where = stored === undefined ? `went no further than ${served?.node ?? origin}` : `was stored at ${stored.node}`
   const live = evidence.liveIds()
   const note = inArc(live.at(-1) as Id, write.id, live[0] as Id) ? ', whose interval wraps past zero' : ''
-  return { ...found, step: stored ?? served, text: `${nameOf(write)}, written through ${origin}, ${where}, but belongs to ${owner}${note}.` }
+  return {
+    ...found,
+    step: stored ?? served,
+    text: `${nameOf(write)}, written through ${origin}, ${where}, but belongs to ${owner}${note}.`
+  }
 }
 
 /** A read whose answer no order of the writes explains. */
@@ -65,63 +79,128 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding | nu
   const write = lastOf(writes, (one) => endOf(one) <= read.call.startedMs)
   const value = valueOf(read)
   const sources = writes.filter((one) => valueOf(one) === value)
-  if (value === null ? write === undefined : sources.some((one) => endOf(one) >= (write?.call.startedMs ?? 0))) return null
+  if (value === null ? write === undefined : sources.some((one) => endOf(one) >= (write?.call.startedMs ?? 0)))
+    return null
   const origin = read.call.message.dest
   const step = servedBy(read)
   const opening = `Read through ${origin}, ${nameOf(read)} ${value === null ? 'is absent' : `is ${quoted(value)}`}`
   const found = { rule: 'wrong-read', step, nodes: [...new Set([step?.node ?? origin, read.owner])] }
   const other = evidence.requests.find((one) => one.type === 'write' && one.key !== read.key && valueOf(one) === value)
   if (value !== null && sources.length === 0 && other !== undefined)
-    return { ...found, text: `${opening}, which is the value of ${nameOf(other)}.`, hint: 'Different keys can have the same id, and several requests can be in progress at once.' }
+    return {
+      ...found,
+      text: `${opening}, which is the value of ${nameOf(other)}.`,
+      hint: 'Different keys can have the same id, and several requests can be in progress at once.'
+    }
   if (write === undefined)
     return { ...found, text: `${opening}, but it was never written.`, hint: 'An absent key is an error with code 20.' }
-  const wrote = value === null ? 'although it was written' : `although ${quoted(valueOf(write))} was written${sources.length > 0 ? ' later' : ''}`
+  const wrote =
+    value === null
+      ? 'although it was written'
+      : `although ${quoted(valueOf(write))} was written${sources.length > 0 ? ' later' : ''}`
   const cause = causeOf(evidence, read, write)
   return { ...found, ...cause, text: `${opening}, ${wrote}. ${cause.text}` }
 }
 
+const moved = (step: Step): string => `${step.received.src} sent it to ${step.node} in ${code(step.received.body.type)}`
+
+type KeyCause = Pick<Finding, 'text' | 'hint'> & Partial<Finding>
+
+/** `between` are the steps of maintenance between the write and the read. */
+function notHandedOver(evidence: Evidence, read: ClientRequest, holder: Id, between: readonly Step[]): KeyCause {
+  const { owner, key } = read
+  const move = lastOf(between, ({ received }) => mentions(received.body, key))
+  const { startedAtMs } = evidence.node(owner)
+  const handOff = between.find((step) => step.node === owner && keysAdded(step) > 0)
+  const loss = between.find((step) => step.node === holder && step.atMs >= startedAtMs && keysAdded(step) < 0)
+  const { predecessor } = evidence.ideal(owner)
+  const edge =
+    read.id === owner
+      ? " Its id equals the new owner's."
+      : predecessor > owner
+        ? ` The interval (${predecessor}, ${owner}] wraps past zero.`
+        : ''
+  const fate =
+    move !== undefined
+      ? `${moved(move)} instead`
+      : handOff === undefined
+        ? 'it was not handed over'
+        : `it was not among the ${plural(keysAdded(handOff), 'key')} handed over`
+  const step =
+    move ?? handOff ?? loss ?? between.find(({ node, before }) => node === owner && before.successors.length === 0)
+  return {
+    rule: 'key-not-moved',
+    step,
+    nodes: [holder, owner],
+    hint: MOVE_HINT,
+    text: `It was written at ${holder} and belongs to ${owner}, which joined ${evidence.ago(startedAtMs)}, but ${fate}.${edge}`
+  }
+}
+
 /** Follows a key from its write to a read that missed it. */
-function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest): Pick<Finding, 'text' | 'hint'> & Partial<Finding> {
+function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest): KeyCause {
   const { owner, key } = read
   const failure = causeIn(evidence, read.call.trace)
   if (failure !== null && valueOf(read) === null)
-    return { ...failure, hint: 'A call that failed says nothing about the key. Reply with code 20 only if the owner lacks it.' }
+    return {
+      ...failure,
+      hint: 'A call that failed says nothing about the key. Reply with code 20 only if the owner lacks it.'
+    }
   const holder = servedBy(write)?.node ?? write.owner
   const server = servedBy(read)?.node ?? read.call.message.dest
-  if (!evidence.isLive(holder)) return { text: `It was stored at ${holder}, which ${evidence.fate(holder)}.`, hint: 'Only a replica survives a crash.' }
-  const between = evidence.steps.filter(({ atMs, trace }) => atMs >= endOf(write) && atMs <= endOf(read) && trace.kind !== 'request')
+  if (!evidence.isLive(holder))
+    return {
+      text: `It was stored at ${holder}, which ${evidence.fate(holder)}.`,
+      hint: 'Only a replica survives a crash.'
+    }
+  const between = evidence.steps.filter(
+    ({ atMs, trace }) => atMs >= endOf(write) && atMs <= endOf(read) && trace.kind !== 'request'
+  )
   const moves = between.filter(({ received }) => mentions(received.body, key))
   const arrival = moves.find(({ node }) => node === owner)
   const move = moves.at(-1)
-  const moved = (step: Step): string => `${step.received.src} sent it to ${step.node} in ${code(step.received.body.type)}`
   if (!reaches(read, owner) || (server !== owner && !evidence.ring.faults.quiet))
-    return { text: `The read was served by ${server}, but the key belongs to ${owner}.`, hint: evidence.isCalm() ? ROUTE_HINT : 'A node should serve a key only while it knows that it owns it.' }
-  if (holder !== owner && arrival === undefined) {
-    const { startedAtMs } = evidence.node(owner)
-    const handOff = between.find((step) => step.node === owner && keysAdded(step) > 0)
-    const loss = between.find((step) => step.node === holder && step.atMs >= startedAtMs && keysAdded(step) < 0)
-    const { predecessor } = evidence.ideal(owner)
-    const edge = read.id === owner ? " Its id equals the new owner's." : predecessor > owner ? ` The interval (${predecessor}, ${owner}] wraps past zero.` : ''
-    const fate = move !== undefined ? `${moved(move)} instead` : handOff === undefined ? 'it was not handed over' : `it was not among the ${plural(keysAdded(handOff), 'key')} handed over`
-    const step = move ?? handOff ?? loss ?? between.find(({ node, before }) => node === owner && before.successors.length === 0)
-    return { rule: 'key-not-moved', step, nodes: [holder, owner], hint: MOVE_HINT, text: `It was written at ${holder} and belongs to ${owner}, which joined ${evidence.ago(startedAtMs)}, but ${fate}.${edge}` }
-  }
+    return {
+      text: `The read was served by ${server}, but the key belongs to ${owner}.`,
+      hint: evidence.isCalm() ? ROUTE_HINT : 'A node should serve a key only while it knows that it owns it.'
+    }
+  if (holder !== owner && arrival === undefined) return notHandedOver(evidence, read, holder, between)
   if (move !== undefined && move.node !== owner)
     return { rule: 'key-moved-away', step: move, hint: MOVE_HINT, text: `It belongs to ${owner}, but ${moved(move)}.` }
   const drop = between.find((step) => step.node === owner && step.atMs >= (arrival?.atMs ?? 0) && keysAdded(step) < 0)
   if (drop !== undefined && valueOf(read) === null)
-    return { rule: 'key-dropped', step: drop, hint: MOVE_HINT, text: `Its owner, ${owner}, deleted ${plural(-keysAdded(drop), 'key')} ${trigger(drop)}.` }
+    return {
+      rule: 'key-dropped',
+      step: drop,
+      hint: MOVE_HINT,
+      text: `Its owner, ${owner}, deleted ${plural(-keysAdded(drop), 'key')} ${trigger(drop)}.`
+    }
   if (move !== undefined && holder === owner)
-    return { step: move, hint: 'A key that is handed over must not replace a newer value.', text: `After that write, ${moved(move)}.` }
-  if (move !== undefined) return { step: move, hint: 'Store the keys that are handed over as you store those that are written.', text: `${moved(move)}, but ${owner} does not return it.` }
-  return { step: valueOf(read) === null ? servedBy(read) : servedBy(write), hint: 'Store each value, even an empty one, under its key, replacing any earlier value.', text: `Both the write and the read reached its owner, ${owner}.` }
+    return {
+      step: move,
+      hint: 'A key that is handed over must not replace a newer value.',
+      text: `After that write, ${moved(move)}.`
+    }
+  if (move !== undefined)
+    return {
+      step: move,
+      hint: 'Store the keys that are handed over as you store those that are written.',
+      text: `${moved(move)}, but ${owner} does not return it.`
+    }
+  return {
+    step: valueOf(read) === null ? servedBy(read) : servedBy(write),
+    hint: 'Store each value, even an empty one, under its key, replacing any earlier value.',
+    text: `Both the write and the read reached its owner, ${owner}.`
+  }
 }
 
 /** An owner that reports fewer keys than it owns, although all can be read. */
 export function missingKeys(evidence: Evidence): Finding | null {
   const live = evidence.live()
   if (live.every(({ reported }) => !reported.keys)) return null
-  const written = new Map(evidence.requests.filter((one) => one.type === 'write' && endOf(one) < Infinity).map(({ key, id }) => [key, id]))
+  const written = new Map(
+    evidence.requests.filter((one) => one.type === 'write' && endOf(one) < Infinity).map(({ key, id }) => [key, id])
+  )
   for (const { id, reported, lastStep } of live) {
     const owned = [...written.values()].filter((keyId) => evidence.ownerOf(keyId) === id).length
     if (reported.keys === null || reported.keys >= owned) continue

@@ -20,14 +20,21 @@ function patternOf(evidence: Evidence, wrong: readonly ClientRequest[], all: num
   if (every(({ id, owner }) => id === owner)) return ": only lookups of a node's own id go wrong"
   if (every(({ id }) => inArc(highest, id, lowest)))
     return `: only ids in (${highest}, ${lowest}] go wrong, the interval that wraps past zero`
-  if (every((one) => answerOf(one) === evidence.ideal(one.owner, live).predecessor) && (live.length > 2 || wrong.length === all))
+  if (
+    every((one) => answerOf(one) === evidence.ideal(one.owner, live).predecessor) &&
+    (live.length > 2 || wrong.length === all)
+  )
     return ': every wrong answer is the node before the owner'
   if (every((one) => answerOf(one) === one.id)) return ': every wrong answer is the id itself'
   return ''
 }
 
 /** `lookups` are the latest attempt. `isRightAlone`: the first wrong one succeeded when it was repeated alone. */
-export function wrongLookup(evidence: Evidence, lookups: readonly ClientRequest[], isRightAlone: boolean): Finding | null {
+export function wrongLookup(
+  evidence: Evidence,
+  lookups: readonly ClientRequest[],
+  isRightAlone: boolean
+): Finding | null {
   const wrong = lookups.filter(isWrongLookup)
   if (wrong[0] === undefined) return null
   const { call, id, owner } = wrong[0]
@@ -43,11 +50,17 @@ export function wrongLookup(evidence: Evidence, lookups: readonly ClientRequest[
   const opening = `Asked for the owner of ${id}, node ${origin}`
   if (callError(call) !== null || call.reply?.type === 'error') {
     const cause = requestFailure(evidence, call)
-    return { ...found, ...cause, rule: 'failed-lookup', text: [`${opening} ${errorText(call)}.`, cause.text, truth].filter(Boolean).join(' ') }
+    return {
+      ...found,
+      ...cause,
+      rule: 'failed-lookup',
+      text: [`${opening} ${errorText(call)}.`, cause.text, truth].filter(Boolean).join(' ')
+    }
   }
   const answer = String(answerOf(wrong[0]))
   const { steps } = call.trace
-  const decides = ({ sent, received }: Step): boolean => !isReply(received) && sent.some((one) => isReply(one) && mentions(one.body, answer))
+  const decides = ({ sent, received }: Step): boolean =>
+    !isReply(received) && sent.some((one) => isReply(one) && mentions(one.body, answer))
   const step = lastOf(steps, decides) ?? steps.at(-1)
   const dead = evidence.ring.nodes.has(answer) && !evidence.isLive(answer) ? `, which ${evidence.fate(answer)}` : ''
   const source =
@@ -57,7 +70,12 @@ export function wrongLookup(evidence: Evidence, lookups: readonly ClientRequest[
         ? ''
         : `, as told by ${step.node}`
   const cause = causeIn(evidence, call.trace)
-  return { ...found, step, ...(cause?.hint === undefined ? {} : { hint: cause.hint }), text: [`${opening} answered ${answer}${dead}${source}.`, cause?.text, truth].filter(Boolean).join(' ') }
+  return {
+    ...found,
+    step,
+    ...(cause?.hint === undefined ? {} : { hint: cause.hint }),
+    text: [`${opening} answered ${answer}${dead}${source}.`, cause?.text, truth].filter(Boolean).join(' ')
+  }
 }
 
 function hopsOf({ call }: ClientRequest): number {
@@ -99,7 +117,9 @@ interface WrongFinger {
 export function wrongFingers(evidence: Evidence): WrongFinger[] {
   return evidence.live().flatMap(({ id, reported }) => {
     const ideal = evidence.idealFingers(id)
-    return ideal.flatMap((owner, i) => (reported.fingers[i] === owner ? [] : [{ id, i, actual: reported.fingers[i] ?? null, ideal }]))
+    return ideal.flatMap((owner, i) =>
+      reported.fingers[i] === owner ? [] : [{ id, i, actual: reported.fingers[i] ?? null, ideal }]
+    )
   })
 }
 
@@ -116,8 +136,14 @@ function fingerPattern(evidence: Evidence, wrong: readonly WrongFinger[]): strin
       ? 'No finger is wrong, but some are never set.'
       : `The nodes never set ${indexes.length === 1 ? 'finger' : 'fingers'} ${indexes.join(', ')}.`
   if (set.every((one) => one.actual === startOf(one))) return 'The wrong fingers hold their start, not its owner.'
-  for (const [shift, power] of [[-1, 'i - 1'], [1, 'i + 1']] as const)
-    if (set.every(({ i, actual, ideal, id }) => actual === (ideal[i + shift] ?? (shift === 1 ? id : ideal[0]))) && set.length > evidence.live().length)
+  for (const [shift, power] of [
+    [-1, 'i - 1'],
+    [1, 'i + 1']
+  ] as const)
+    if (
+      set.every(({ i, actual, ideal, id }) => actual === (ideal[i + shift] ?? (shift === 1 ? id : ideal[0]))) &&
+      set.length > evidence.live().length
+    )
       return `Every wrong finger i is the owner of id + 2^(${power}).`
   if (set.every(({ id, actual }) => actual === evidence.node(id).reported.successors[0]))
     return "Every wrong finger is the node's successor."
@@ -132,11 +158,21 @@ export function wrongFinger(evidence: Evidence): Finding | null {
   if (first === undefined) return null
   const { id, i, actual, ideal } = first
   const expected = ideal[i] as Id
-  const hint = 'Finger i is the owner of (id + 2^i) mod 2^bits. Look one up in every round, in turn, and start over after the last.'
+  const hint =
+    'Finger i is the owner of (id + 2^i) mod 2^bits. Look one up in every round, in turn, and start over after the last.'
   const steps = evidence.stepsOf(id)
-  const found = { rule: 'wrong-finger', hint, nodes: [id, expected], pointer: { kind: 'finger' as const, actual, expected } }
+  const found = {
+    rule: 'wrong-finger',
+    hint,
+    nodes: [id, expected],
+    pointer: { kind: 'finger' as const, actual, expected }
+  }
   if (evidence.live().every(({ reported }) => reported.fingers.every((finger) => finger === null)))
-    return { ...found, step: lastOf(steps, ({ call }) => call === null), text: `${id} reports no fingers, and neither does any other node.` }
+    return {
+      ...found,
+      step: lastOf(steps, ({ call }) => call === null),
+      text: `${id} reports no fingers, and neither does any other node.`
+    }
   const step = lastOf(steps, ({ before, after }) => (before.fingers[i] ?? null) !== (after?.fingers[i] ?? null))
   const start = fingerStart(evidence.ring.space, id, i)
   const lastChange = lastOf(steps, ({ before, after }) => !isSameList(before.fingers, after?.fingers ?? []))

@@ -46,8 +46,15 @@ function notJoined(evidence: Evidence): Finding | null {
   if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
   const step = lastOf(call.trace.steps, (one) => one.node === id && one.received.src !== id)
   if (step === undefined || step === steps[0])
-    return { ...found, text: `${opening} It sent ${code(call.message.body.type)} to ${call.message.dest}, and got nothing back.` }
-  return { ...found, step, text: `${opening} ${capitalized(trigger(step))}, it got ${fieldsText(step.received.body)} but did not join.` }
+    return {
+      ...found,
+      text: `${opening} It sent ${code(call.message.body.type)} to ${call.message.dest}, and got nothing back.`
+    }
+  return {
+    ...found,
+    step,
+    text: `${opening} ${capitalized(trigger(step))}, it got ${fieldsText(step.received.body)} but did not join.`
+  }
 }
 
 /** A dead predecessor comes first, because its node passes it on to others. */
@@ -104,21 +111,27 @@ function ignoredSuccessor(evidence: Evidence): Finding | null {
     rule: 'ignored-successor',
     nodes: [...new Set([id, successor, closer])],
     pointer: { kind: 'successor' as const, actual: successor, expected: closer },
-    hint: "Stabilize in every round: ask the successor for its predecessor, and take that node if it lies between you and the successor. This also applies to a node that is its own successor."
+    hint: 'Stabilize in every round: ask the successor for its predecessor, and take that node if it lies between you and the successor. This also applies to a node that is its own successor.'
   }
   const note = wrapNote(cases.map((one) => [one.id, one.successor]))
   const opening =
     successor === id
       ? `${id} is still its own successor, although it knows ${closer} as its predecessor.`
       : `${id} keeps ${successor} as its successor, although ${successor}'s predecessor ${closer} lies between them.`
-  const step = lastOf(recentSteps(evidence, id), ({ received }) => received.src === successor && mentions(received.body, closer))
+  const step = lastOf(
+    recentSteps(evidence, id),
+    ({ received }) => received.src === successor && mentions(received.body, closer)
+  )
   if (step !== undefined)
     return { ...found, step, text: `${opening} It learned of ${closer} ${trigger(step)}, and did not take it.${note}` }
   const cause = recurringFailure(evidence, id, successor)
   if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
   const tick = lastTick(evidence, id)
   const calls = tick?.trace.calls.filter(({ message }) => message.src === id && message.dest === successor) ?? []
-  const reply = lastOf(tick?.trace.steps ?? [], (one) => one.node === id && one.call === calls[0] && isReply(one.received))
+  const reply = lastOf(
+    tick?.trace.steps ?? [],
+    (one) => one.node === id && one.call === calls[0] && isReply(one.received)
+  )
   if (successor === id) return { ...found, step: tick, text: `${opening} Its ticks do not change that.${note}` }
   const detail =
     reply === undefined
@@ -151,7 +164,8 @@ function ignoredPredecessor(evidence: Evidence): Finding | null {
     return { ...found, step: lastTick(evidence, closer), text: `${opening} ${closer} no longer sends it anything.` }
   // A notification is the message that has set a predecessor elsewhere, or else one that needs no answer.
   const setters = evidence.steps.filter(({ before, after }) => before.predecessor !== after?.predecessor)
-  const isNotice = ({ received: { body } }: Step): boolean => setters.some((one) => one.received.body.type === body.type)
+  const isNotice = ({ received: { body } }: Step): boolean =>
+    setters.some((one) => one.received.body.type === body.type)
   const step = lastOf(received, isNotice) ?? lastOf(received, (one) => one.received.body.msg_id == null)
   const note = actual === null ? '' : wrapNote(cases.map((one) => [one.actual ?? one.id, one.id]))
   if (step !== undefined) return { ...found, step, text: `${opening} It changed nothing ${trigger(step)}.${note}` }

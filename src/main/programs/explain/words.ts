@@ -25,7 +25,8 @@ export function faultText(step: Step, { message }: ProgramFault): string {
 
 /** How a call failed: "answered with error 11". */
 export function errorText({ reply, message }: Call): string {
-  if (reply == null) return `did not answer ${message.src === CLIENT ? `within ${seconds(CLIENT_TIMEOUT_MS)}` : 'in time'}`
+  if (reply == null)
+    return `did not answer ${message.src === CLIENT ? `within ${seconds(CLIENT_TIMEOUT_MS)}` : 'in time'}`
   return `answered with error ${quoted(reply['code'] ?? null)}${reply['text'] ? ` (${quoted(reply['text'], 80)})` : ''}`
 }
 
