@@ -39,7 +39,9 @@ export const MODULES = {
   gateway: inMain('util recorder startup api'),
   desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
   web: { ...inMain('util host lab api'), bans: [NOT_IN_BROWSER] },
-  cli: inMain('util chord store rpc sim invariants model-check interop scenario host lab verify programs startup api gateway')
+  cli: inMain(
+    'util chord store rpc sim invariants model-check interop scenario host lab verify programs startup api gateway'
+  )
 }
 
 function inMain(imports) {

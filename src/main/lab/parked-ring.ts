@@ -84,6 +84,9 @@ export async function reopen(lab: LabContext, bits?: number): Promise<Reopened> 
  */
 export async function replaceRing(lab: LabContext, plan: RingPlan, park = false): Promise<{ nodes: Id[] }> {
   const { settings } = plan
+  // A file never names a command to run.
+  if (settings.program === true)
+    throw new LabFailure('conflict', "the ring of a student's program can be viewed, but not restored")
   const userRing = await userRingOf(lab)
   try {
     if (park) await parkRing(lab, settings)

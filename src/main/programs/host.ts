@@ -90,6 +90,7 @@ export class ProgramHost implements HostConnection {
     this.#tasks = new BulkTasks({
       atMs,
       changed,
+      wall: () => timers.wall(),
       hash: (key) => hashId(this.ring.space, key),
       origin: () => this.#origin(),
       lastNumber: () => this.#generated,
@@ -197,6 +198,7 @@ export class ProgramHost implements HostConnection {
       },
       reset: ({ settings }) => {
         this.#clear()
+        ring.clock.setStopped(false)
         ring.settings = settings
         return done(ring.clock.setRate(1, false))
       }

@@ -211,7 +211,9 @@ export class ProgramRing {
   #awaitReply(call: Call, timeoutMs: number, onEnd: () => void): (reply: Body | null) => void {
     const { timers, atMs } = this.#deps
     const heldMs = (): number => this.faults.heldMessages.standstill.heldMs(call.trace.id)
-    let dueMs = call.startedMs + timeoutMs - heldMs()
+    // This clock stands still while the user steps through messages.
+    const { clock } = this
+    let dueMs = clock.now() + timeoutMs - heldMs()
     const end = (reply: Body | null): void => {
       if (call.endedMs !== undefined) return
       cancel()
@@ -220,8 +222,8 @@ export class ProgramRing {
       onEnd()
     }
     const check = (): void => {
-      if (this.#isStalled()) dueMs = atMs() + timeoutMs - heldMs()
-      const leftMs = dueMs + heldMs() - atMs()
+      if (this.#isStalled()) dueMs = clock.now() + timeoutMs - heldMs()
+      const leftMs = dueMs + heldMs() - clock.now()
       if (leftMs > 1) cancel = timers.background(leftMs, check)
       else end(null)
     }
