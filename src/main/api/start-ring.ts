@@ -1,6 +1,7 @@
 import { defaultCount } from '../../shared/ids'
 import { MAX_BITS } from '../../shared/limits'
 import type { LabApi } from './lab-api'
+import { beginOpening } from './opening'
 import { OptionError, type RingFlags } from '../startup/options'
 
 type Ring = Pick<RingFlags, 'nodes' | 'sampleKeys' | 'places' | 'bits'>
@@ -18,7 +19,11 @@ export function startingRing(lab: LabApi): Promise<unknown> | null {
  * Rejects with OptionError if the saved ring has another width than `bits`.
  */
 export function startRing(lab: LabApi, options: Ring): Promise<string> {
-  const started = begin(lab, options).finally(() => starting.delete(lab))
+  const onOpened = beginOpening(lab)
+  const started = begin(lab, options, onOpened).finally(() => {
+    onOpened()
+    starting.delete(lab)
+  })
   starting.set(
     lab,
     started.catch(() => undefined)
@@ -26,7 +31,7 @@ export function startRing(lab: LabApi, options: Ring): Promise<string> {
   return started
 }
 
-async function begin(lab: LabApi, options: Ring): Promise<string> {
+async function begin(lab: LabApi, options: Ring, onOpened: () => void): Promise<string> {
   const settings = await lab.handle('settings.get', {})
   if (!settings.ok) return `The ring did not start: ${settings.error.message}`
   const { kept, problem } = settings.value
@@ -44,7 +49,9 @@ async function begin(lab: LabApi, options: Ring): Promise<string> {
   if (back.length + down > 0)
     return [`${warning}${restoredSummary(back.length, down)}`, ...troubles.map(punctuated)].join(' ')
   if (nodes === 0) return `${warning}The lab is empty: add the first node in the window.`
-  const reply = await lab.handle('lab.start', { count: nodes, places, weight: 1, ids: [], sampleKeys })
+  const pending = lab.handle('lab.start', { count: nodes, places, weight: 1, ids: [], sampleKeys })
+  onOpened()
+  const reply = await pending
   if (!reply.ok) return `${warning}The ring did not start: ${reply.error.message}`
   const keys = sampleKeys === 1 ? '1 sample key' : `${sampleKeys} sample keys`
   const { length } = reply.value.nodes

@@ -90,7 +90,7 @@ export class Api {
         return send(request, response, 204, { ...headers, ...PREFLIGHT_HEADERS }, '')
       if (this.#isStream(request)) return this.#openStream(request, response, headers)
       const { route, call } = await this.#accept(request, node)
-      if (route.need === 'torus') await this.#untilStarted()
+      if (route.need === 'torus' || route.needsRing?.(call.parameter) === true) await this.#untilStarted()
       const body = await withoutIdleTimeout(response, async () => route.run(call))
       const type = 'contentType' in route.answer ? route.answer.contentType : JSON_TYPE
       const all = { ...headers, 'content-type': type }

@@ -11,6 +11,8 @@ import { noQuery } from './schemas'
 
 /** Commands that carry whole files. */
 const WITH_FILES: ReadonlySet<string> = new Set(['key.import', 'key.stake', 'snapshot.read', 'snapshot.restore'])
+/** Commands that watch or abort the start of the first ring, and so do not wait for it. */
+const DURING_START: ReadonlySet<string> = new Set(['lab.state', 'lab.alive', 'lab.reset'])
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024
 
 /** The single route for all commands. */
@@ -20,6 +22,7 @@ export function labRoutes(lab: LabApi): Route[] {
       method: 'POST',
       path: '/api/lab/{command}',
       need: 'token',
+      needsRing: (command) => !DURING_START.has(command),
       summary: 'Runs a command of the lab',
       query: noQuery,
       body: { limitBytes: (command) => (WITH_FILES.has(command) ? MAX_FRAME_BYTES : MAX_REQUEST_BYTES) },

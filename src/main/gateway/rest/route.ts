@@ -19,6 +19,8 @@ export interface Route {
   /** In OpenAPI syntax, with at most one `{parameter}`, at the end. */
   readonly path: string
   readonly need: Need
+  /** Whether a request waits for the first ring to start. Torus's routes always do. */
+  readonly needsRing?: (parameter: string) => boolean
   readonly summary: string
   readonly query: z.ZodObject
   readonly body?: {
