@@ -90,3 +90,10 @@ export function newMachines(existing: Iterable<string>, count: number, perMachin
   const last = Math.max(0, ...[...existing].map((name) => machineNumber(name) ?? 0))
   return Array.from({ length: count * perMachine }, (_, i) => machineName(last + 1 + (i % count)))
 }
+
+/** The virtual nodes of a machine with this weight, where one of weight 1 has `base`. At least one. */
+export const weightedCount = (base: number, weight: number): number => Math.max(1, Math.round(base * weight))
+
+/** Whether rounding to whole virtual nodes cancels the weight. */
+export const isWeightLost = (base: number, weight: number): boolean =>
+  weight !== 1 && weightedCount(base, weight) === base

@@ -14,8 +14,8 @@ export interface SettingsFile {
 /** Where settings are saved. */
 interface Target {
   readonly file: string
-  /** Throws LabFailure. */
-  write(settings: SavedSettings): void
+  /** Saves what differs from `before`. Returns what is wrong with the file, if anything. Throws LabFailure. */
+  write(settings: SavedSettings, before: SavedSettings): string | null | void
 }
 
 export class SettingsStore implements SettingsFile {
@@ -35,9 +35,8 @@ export class SettingsStore implements SettingsFile {
   }
 
   keep(settings: SavedSettings): void {
-    this.#target?.write(settings)
+    this.#problem = this.#target?.write(settings, this.#saved) ?? null
     this.#saved = settings
-    this.#problem = null
   }
 }
 

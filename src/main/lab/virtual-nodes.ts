@@ -1,7 +1,8 @@
 /** Plans new machines: how many virtual nodes each gets, and their positions on the ring. */
 import { type Id, idSpace } from '../../shared/ids'
-import { drawVirtualNodes, newMachines, type VirtualNode } from '../../shared/machines'
+import { drawVirtualNodes, isWeightLost, newMachines, type VirtualNode, weightedCount } from '../../shared/machines'
 import { plural } from '../../shared/util/words'
+import { LabFailure } from '../host/failure'
 import type { HostRequest } from '../host/protocol'
 import type { Random } from '../chord/ports'
 import type { LabModel } from './state/model'
@@ -14,10 +15,18 @@ export interface NewMachines {
 }
 
 /** Virtual nodes per machine, at least one. */
-export const virtualNodeCount = ({ places, weight }: NewMachines): number => Math.max(1, Math.round(places * weight))
+export const virtualNodeCount = ({ places, weight }: NewMachines): number => weightedCount(places, weight)
 
-/** The total number of nodes. */
-export const nodesOf = (machines: NewMachines): number => machines.count * virtualNodeCount(machines)
+/** The total number of nodes. Throws LabFailure if the weight would have no effect. */
+export function nodesOf(machines: NewMachines): number {
+  const { count, places, weight } = machines
+  if (isWeightLost(places, weight))
+    throw new LabFailure(
+      'invalid',
+      `weight has no effect on ${plural(places, 'virtual node')}, raise \`places\`: ${weight}`
+    )
+  return count * virtualNodeCount(machines)
+}
 
 /** `3 nodes`, or `3 machines with 4 virtual nodes each`. */
 export function machineWords(machines: NewMachines): string {

@@ -2,6 +2,7 @@
 import { idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../shared/ids'
 import { MAX_WEIGHT, MIN_WEIGHT } from '../../shared/limits'
 import { messageOf } from '../../shared/util/errors'
+import { isWeightLost, weightedCount } from '../../shared/machines'
 import { count, plural } from '../../shared/util/words'
 
 /** A count from 1 to `most`. */
@@ -24,7 +25,9 @@ export function machinesProblem(
   const heavy = Number(weight)
   if (weight.trim() === '' || !(heavy >= MIN_WEIGHT && heavy <= MAX_WEIGHT))
     return `Weight is not from ${MIN_WEIGHT} to ${MAX_WEIGHT}: ${weight}`
-  const total = Number(text) * Math.max(1, Math.round(Number(vnodes) * heavy))
+  if (isWeightLost(Number(vnodes), heavy))
+    return `Weight has no effect on ${plural(Number(vnodes), 'virtual node')}: ${weight}`
+  const total = Number(text) * weightedCount(Number(vnodes), heavy)
   return total > most ? `Total is over ${plural(most, 'node')}: ${count(total)}` : null
 }
 

@@ -63,7 +63,7 @@ export const settingsView = z.strictObject({
   defaults: settingsSchema,
   /** The settings file, or null if the settings are not saved. */
   file: z.string().nullable(),
-  /** What was wrong with the file at startup, or null. */
+  /** What was wrong with the file when it was last read, or null. */
   problem: z.string().nullable()
 })
 export type SettingsView = z.output<typeof settingsView>

@@ -89,6 +89,8 @@ test('invalid machine parameters are refused by name, and change nothing', async
     expect((await refusal(lab, 'node.addMany', { count: 1, places: 2, weight })).message).toMatch(
       new RegExp(`^node.addMany weight: .*: ${weight}$`)
     )
+  for (const command of ['lab.start', 'node.addMany'] as const)
+    expect((await refusal(lab, command, { count: 1, weight: 1.4 })).message).toMatch(/^weight has no effect.*: 1.4$/)
   const many = { count: 30, places: 40 }
   expect((await refusal(lab, 'node.addMany', many)).message).toBe('too many nodes: 1202 (limit 1024)')
   expect((await refusal(lab, 'node.addMany', { count: 1, places: 2000 })).message).toMatch(/places: .*: 2000$/)

@@ -60,11 +60,37 @@ describe('a settings file', () => {
     expect(openSettings(folder).view()).toMatchObject({ kept: { ...DEFAULT_SAVED_SETTINGS, nodes: 3 }, problem: null })
   })
 
+  it('may be the example of the docs', () => {
+    written(/```jsonc\n([^`]+)```/.exec(readFileSync('docs/settings.md', 'utf8'))?.[1])
+    expect(openSettings(folder).view()).toMatchObject({ kept: { nodes: 8, keepData: true }, problem: null })
+  })
+
+  it('with an unknown name applies the rest, and reports that name', () => {
+    written('{\n"nodes": 3,\n"keepdata": true\n}')
+    expect(openSettings(folder).view()).toMatchObject({
+      kept: { nodes: 3, keepData: false },
+      problem: `1 unknown setting ignored in ${file()}: "keepdata" (line 3; did you mean "keepData"?)`
+    })
+  })
+
+  it('retains comments, unknown names and later edits when a setting is saved', () => {
+    written('{ "nodes": 3 }')
+    const store = openSettings(folder)
+    written('\ufeff{\n  "nodes": 4, // mine\n  "later": 1,\n  "threads": 1,\n}')
+    store.keep({ ...store.view().kept, replicas: 2, threads: 2 })
+    expect(readFileSync(file(), 'utf8')).toContain('"nodes": 4, // mine\n  "later": 1')
+    expect(openSettings(folder).view().kept).toMatchObject({ nodes: 4, replicas: 2, threads: 2 })
+    written('{ "nodes": 5')
+    store.keep({ ...store.view().kept, replicas: 1 })
+    expect(store.view().problem).toContain('set aside')
+    expect(readFileSync(join(folder, 'settings.bad.json'), 'utf8')).toBe('{ "nodes": 5')
+  })
+
   it.each([
     ['{', 'JSON'],
     [{ format: 'torus-lab-settings', version: 1, nodes: 9999 }, 'nodes'],
     [{ format: 'torus-lab-settings', version: 2 }, 'version'],
-    [{ nodes: 3 }, 'format']
+    [{ format: 'other', nodes: 3 }, 'format']
   ])('that is invalid is quarantined and named: %j', (content, word) => {
     written(content)
     const { kept, problem } = openSettings(folder).view()
