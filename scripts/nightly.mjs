@@ -33,13 +33,20 @@ await runScript(async () => {
   await ensureInstalled()
   await ensureBuilt()
   const failed = []
+  const unjudged = []
   for (const search of SEARCHES) {
     const name = search.join(' ').replace(inRoot(''), '')
     print(`\n== ${name} ==`)
     const { code } = await run(process.execPath, search)
-    if (code !== 0) failed.push(name)
+    // The largest model checks are meant to end at their bound on states.
+    if (code === 2 && search.includes('--nightly')) unjudged.push(name)
+    else if (code !== 0) failed.push(name)
   }
-  print(`\n${SEARCHES.length - failed.length} passed, ${failed.length} failed (FUZZ_SEED=${process.env.FUZZ_SEED})`)
+  const passed = SEARCHES.length - failed.length - unjudged.length
+  print(
+    `\n${passed} passed, ${unjudged.length} not judged, ${failed.length} failed (FUZZ_SEED=${process.env.FUZZ_SEED})`
+  )
+  for (const name of unjudged) print(`not judged: ${name}`)
   for (const name of failed) print(`failed: ${name}`)
   return failed.length === 0 ? 0 : 1
 })

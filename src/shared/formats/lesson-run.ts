@@ -101,7 +101,12 @@ interface Census {
 
 async function census(io: LessonIo): Promise<Census> {
   const { nodes, health } = await call(io, 'lab.state', {})
-  const { rows } = await call(io, 'key.list', { limit: 1000 })
+  const rows: KeyRow[] = []
+  for (;;) {
+    const page = await call(io, 'key.list', { offset: rows.length, limit: 1000 })
+    rows.push(...page.rows)
+    if (page.rows.length === 0 || rows.length >= page.total) break
+  }
   return { nodes, rows, lost: health.lostKeys, behind: health.behind.filter(isRingBehind).length }
 }
 

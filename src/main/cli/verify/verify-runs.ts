@@ -12,7 +12,7 @@ interface Runs<Run, Report extends { readonly outcome: string }> {
   describe(run: Run, report: Report, tookMs: number): readonly string[]
 }
 
-/** Runs the checks until one is not clean, prints their figures, and returns the exit code. */
+/** Runs the checks until one finds a violation, prints their figures, and returns the exit code. */
 export function verifyRuns<Run, Report extends { readonly outcome: string }>(
   { runs, codes, check, toJson, describe }: Runs<Run, Report>,
   json: boolean
@@ -25,8 +25,9 @@ export function verifyRuns<Run, Report extends { readonly outcome: string }>(
     const tookMs = Math.round(performance.now() - began)
     reports.push({ ...toJson(run, report), tookMs })
     if (!json) print(`${describe(run, report, tookMs).join('\n  ')}\n\n`)
+    if (report.outcome === 'clean') continue
     code = codes[report.outcome as Report['outcome']]
-    if (code !== EXIT.done) break
+    if (report.outcome !== 'undecided') break
   }
   if (json) print(`${JSON.stringify(reports, null, 2)}\n`)
   return code
@@ -41,7 +42,7 @@ interface Explorations<Budget, Report extends Exploration> {
   readonly counted?: (report: Report) => string
 }
 
-/** Like `verifyRuns`, for bounded searches: reaching the bound is not a failure. */
+/** Like `verifyRuns`, for bounded searches: one that reaches the bound is not judged. */
 export function verifyAll<Budget extends object, Report extends Exploration>(
   { budgets, check, of, counted = () => '' }: Explorations<Budget, Report>,
   json: boolean
@@ -55,11 +56,11 @@ export function verifyAll<Budget extends object, Report extends Exploration>(
         ? []
         : [`broken: ${broken}`, `shortest schedule (${schedule.length}): ${schedule.join(' · ')}`]),
       outcome === 'undecided'
-        ? `stopped at the bound of ${count(MAX_STATES)} states: no violation in any schedule of up to ${steps} steps`
+        ? `not judged: stopped at the bound of ${count(MAX_STATES)} states, with no violation in any schedule of up to ${steps} steps`
         : outcome
     ]
   }
-  const codes = { ...EXIT_OF, undecided: EXIT.done }
+  const codes = { ...EXIT_OF, undecided: EXIT.undecided }
   return verifyRuns(
     { runs: budgets, codes, check, toJson: (budget, report) => ({ budget, ...report }), describe },
     json

@@ -1,5 +1,8 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { ran } from '../test/testing'
+import { checkGroup } from '../../model-check/raft/check'
+import { NOTHING } from '../../model-check/raft/world'
+import { verifyAll } from './verify-runs'
 
 const run = (...argv: string[]) => ran('verify', ...argv)
 
@@ -37,4 +40,16 @@ test('a broken invariant exits with 1, an unreachable Ideal with 3, each with it
   expect(JSON.parse(liveness.out)).toMatchObject([
     { outcome: 'liveness', mutant: 'ask-nobody', schedule: ['join 2@1'] }
   ])
+})
+
+test('a search that reaches its bound exits with 2, after the remaining searches', () => {
+  const check = vi.fn<(budget: typeof NOTHING) => ReturnType<typeof checkGroup>>((budget) =>
+    checkGroup({ budget, after: ['a stands'], maxStates: 10 })
+  )
+  const budgets = [
+    { ...NOTHING, terms: 2, crashes: 1 },
+    { ...NOTHING, terms: 2, late: 1 }
+  ]
+  expect(verifyAll({ budgets, check, of: 'a Raft group' }, false)).toBe(2)
+  expect(check).toHaveBeenCalledTimes(2)
 })

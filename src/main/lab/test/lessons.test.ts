@@ -131,3 +131,12 @@ it('reports every error of a lesson file, of whatever kind', async () => {
     expect.stringMatching(/^line 5, column \d+: frames.0.ask.of: no lookup act to measure hops/)
   ])
 })
+
+it('a lesson measures all keys, not only the first page of the list', async () => {
+  const over = (lab = new VirtualLab())
+  const io: LessonIo = { call: (command, request) => send(over, command, request), sleep: (ms) => over.time.pass(ms) }
+  await ok(over, 'lab.start', { count: 1, ids: ['8'.padEnd(40, '0')], sampleKeys: 1100 })
+  // The new node directly precedes the old one, so it takes over every key.
+  const { numbers } = await runActs(io, [{ do: 'add', id: '7'.padEnd(40, 'f') }], newCourse())
+  expect(numbers['moved']).toBe(1100)
+})
