@@ -44,3 +44,18 @@ test('load is typed, started and stopped by keyboard, from the chosen nodes, and
   expect(calls.find(({ command }) => command === 'load.start')?.request).toMatchObject({ keys: 7, from: [A, B] })
   expect((await lab.call('lab.state', {})).workload).toMatchObject({ state: 'stopped', failed: 0, staleReads: 0 })
 })
+
+test('a lost write is explained in a sentence and as client lanes with the crashes', async ({ win, lab }) => {
+  await win.page.keyboard.press('9')
+  const mix = { get: 95, put: 5, delete: 0 }
+  await lab.call('load.start', { mix, keys: 200, inFlight: 4, forMs: 600_000 })
+  const workload = async () => (await lab.call('lab.state', {})).workload
+  await expect.poll(async () => (await workload())?.answered, { timeout: 60_000 }).toBeGreaterThan(2000)
+  for (const node of RING_8.ids.slice(0, 4)) await lab.call('node.crash', { node, confirm: true })
+  await expect.poll(async () => (await workload())?.staleReads, { timeout: 60_000 }).toBeGreaterThan(0)
+  await lab.call('load.stop', {})
+  const figure = win.page.getByRole('figure', { name: 'First violation' })
+  await expect(figure).toContainText(/client \d found the key absent at .* no client deleted it afterwards/)
+  await expect(figure.getByRole('img')).toHaveAccessibleName(/put \d+.*get: absent.*node \w+ crashed/)
+  await expectClean(win, 'load is not linearizable')
+})

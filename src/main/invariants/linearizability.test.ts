@@ -1,6 +1,9 @@
+import { existsSync, readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isLinearizable, judge, type Operation, type Value } from './linearizability'
+import { explain } from './linearizability-explain'
+import { search } from './linearizability-search'
 
 function write(value: Value, startMs: number, endMs: number): Operation {
   return { kind: 'write', value, startMs, endMs }
@@ -103,10 +106,92 @@ test('a violation says what could have been read', () => {
   expect(judge([write('a', 0, 1), write('b', 2, 3), read('a', 4, 5)]).violations[0]?.allowed).toEqual(['b'])
 })
 
+/** Too concurrent for the search: each write has a late read, and the loss rules out pruning. */
+const CONTENDED: Operation[] = [
+  { kind: 'loss', value: null, startMs: 0, endMs: 10 },
+  ...Array.from({ length: 24 }, (_, i) => [write(`v${i}`, 0, 10), read(`v${i}`, 20, 30)]).flat()
+]
+
 test('a search that exceeds its limit is undecided', () => {
-  const history = Array.from({ length: 12 }, (_, i) => write(`v${i}`, 0, 10))
-  expect(judge(history, null, 50)).toEqual({ violations: [], undecided: true })
-  expect(() => isLinearizable(Array.from({ length: 24 }, (_, i) => write(`v${i}`, 0, 10)))).toThrow('too concurrent')
+  expect(judge(CONTENDED, null, 50).undecided).toBe(true)
+  expect(() => isLinearizable(CONTENDED)).toThrow('too concurrent')
+})
+
+test('an undecided piece does not hide a later violation', () => {
+  const history = [...CONTENDED, write('a', 40, 41), write('b', 42, 43), read('a', 44, 45)]
+  const { violations, undecided } = judge(history, null, 50)
+  expect([violations.at(-1)?.operation, undecided]).toEqual([read('a', 44, 45), true])
+})
+
+/** A correct register with about 50 operations in flight at all times. */
+function busyHistory(length: number, deleteShare: number): Operation[] {
+  let seed = 1
+  const random = (): number => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647
+  let held: Value = null
+  return Array.from({ length }, (_, atMs) => {
+    const [startMs, endMs, drawn] = [atMs - random() * 50, atMs + random() * 50, random()]
+    if (drawn < 0.5) return read(held, startMs, endMs)
+    held = drawn < 0.5 + deleteShare ? null : `v${atMs}`
+    return write(held, startMs, endMs)
+  })
+}
+
+test.each([
+  [100_000, 0],
+  [5000, 0.05]
+])('decides %i operations of 50 clients, with a share of %d deletes', (length, deleteShare) => {
+  const history = busyHistory(length, deleteShare)
+  expect(judge(history)).toEqual({ violations: [], undecided: false })
+  const stale = read(history.find(({ value }) => value !== null)?.value ?? null, length, length + 1)
+  expect(judge([...history, stale])).toMatchObject({ violations: [{ operation: stale }], undecided: false })
+})
+
+/** The verdict of the search alone. */
+function searchAccepts(history: readonly Operation[], initial: Value = null): boolean {
+  const steps = search(history, initial, 50_000)
+  let step = steps.next()
+  while (step.done !== true) step = steps.next()
+  expect(step.value.undecided).toBe(false)
+  return step.value.violations.length === 0
+}
+
+interface KnownHistory {
+  name: string
+  linearizable: boolean
+  initial: Value
+  keys: Record<string, { kind: 'read' | 'write'; value: Value; start: number; end: number | null }[]>
+}
+
+/** Histories with Porcupine's verdicts. They are not part of this repository. */
+const KNOWN = '../shared/histories/derived-read-write.jsonl'
+
+test.runIf(existsSync(KNOWN))('the zone test and the search agree with Porcupine', () => {
+  for (const line of readFileSync(KNOWN, 'utf8').trim().split('\n')) {
+    const { name, linearizable, initial, keys } = JSON.parse(line) as KnownHistory
+    const histories = Object.values(keys).map((operations) =>
+      operations.map(({ kind, value, start, end }) => ({ kind, value, startMs: start, endMs: end ?? Infinity }))
+    )
+    const verdicts = [isLinearizable, searchAccepts].map((accepts) => histories.every((one) => accepts(one, initial)))
+    expect(verdicts, name).toEqual([linearizable, linearizable])
+  }
+})
+
+test.each([
+  [
+    'an old value after a newer one was acknowledged',
+    'a client read "a" at 0.0040 s, although a client had written "a" by 0.0010 s, and then a client had written "b" by 0.0030 s'
+  ],
+  ['a value that was never written', 'although no client wrote that value'],
+  ['a value before it was written', 'began to write it only at 0.0020 s'],
+  ['a deleted value that comes back', 'and then a client had deleted the key by 0.0030 s'],
+  ['nothing where a value was acknowledged', 'had written "a" by 0.0010 s and no client deleted it afterwards'],
+  ['new, old, new during one write', 'and then a client had read "b" by 0.0040 s'],
+  ['one unknown delete takes two values away', 'no order of the preceding writes and deletes']
+])('explains %s by operations that are not linearizable on their own', (name, words) => {
+  const { history } = wrong[name]!
+  const { text, operations } = explain(history, judge(history).violations[0]!.operation)
+  expect(text).toContain(words)
+  expect(isLinearizable(operations)).toBe(false)
 })
 
 /** Brute force over all orders: slow, but too simple to be wrong. */
@@ -145,7 +230,9 @@ const someHistory = fc
 test('agrees with trying every order', () => {
   fc.assert(
     fc.property(someHistory, (history) => {
-      expect(isLinearizable(history)).toBe(hasOrder(history))
+      expect([isLinearizable(history), searchAccepts(history)]).toEqual([hasOrder(history), hasOrder(history)])
+      const withoutDeletes = history.filter(({ kind, value }) => kind === 'read' || value !== null)
+      expect(isLinearizable(withoutDeletes)).toBe(hasOrder(withoutDeletes))
     }),
     { numRuns: 3000 }
   )

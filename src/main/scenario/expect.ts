@@ -160,8 +160,10 @@ function loadErrors(expect: NonNullable<Expectation['load']>, seen: WorkloadView
   const unjudged = unjudgedWords(seen)
   if (expect.linearizable === true && (unjudged !== null || verdict === null))
     errors.push(`load expected to be linearizable: not judged, ${unjudged ?? 'still running'}`)
-  else if (expect.linearizable === true && verdict !== null && verdict.wrongReads > 0)
-    errors.push(`load expected to be linearizable: ${plural(verdict.wrongReads, 'non-linearizable read')}`)
+  else if (expect.linearizable === true && verdict !== null && verdict.wrongReads > 0) {
+    const why = verdict.violation === undefined ? '' : `. ${verdict.violation.text}`
+    errors.push(`load expected to be linearizable: ${plural(verdict.wrongReads, 'non-linearizable read')}${why}`)
+  }
   if (expect.failedAtMost !== undefined && (failed > expect.failedAtMost || answered === 0))
     errors.push(
       `at most ${expect.failedAtMost} failed requests expected: ${failed}${answered === 0 ? ', and nothing was answered' : ''}`

@@ -1,8 +1,10 @@
 /** Formats the results of scenario runs as text, as JUnit XML for CI, and as HTML. */
+import type { LoadViolation } from '../../shared/api/load'
 import type { IdSpace } from '../../shared/ids'
 import { escaped, pageOf } from '../recorder/exports/page'
 import type { Frame } from './film'
 import { FILM_STYLE, filmOf } from './film-page'
+import { LANES_STYLE, lanesOf } from './lanes-page'
 
 export interface RunReport {
   readonly file: string
@@ -18,6 +20,8 @@ export interface RunReport {
   readonly enough?: readonly number[]
   /** The frames that lead up to the failure, and the ring's id space. */
   readonly film?: { readonly frames: readonly Frame[]; readonly space: IdSpace } | undefined
+  /** Why the load was not linearizable, if the run failed for that reason. */
+  readonly violation?: LoadViolation | undefined
 }
 
 const OUTCOMES = { passed: 'passed', failed: 'FAILED', cancelled: 'STOPPED' } as const
@@ -63,11 +67,12 @@ export function htmlOf(runs: readonly RunReport[]): string {
       `<td>${where}</td><td>${seed}</td><td>${(tookMs / 1000).toFixed(1)} s</td>` +
       `<td>${[...failures, ...enoughWords({ enough }), ...remarks].map((one) => `<div>${escaped(one)}</div>`).join('')}</td></tr>`
   )
-  const films = runs.flatMap(({ name, where, seed, failures, film }, i) =>
+  const films = runs.flatMap(({ name, where, seed, failures, film, violation }, i) =>
     film === undefined || film.frames.length === 0
       ? []
       : [
           `<section><h2>${escaped(name)} (${where}, seed ${seed})</h2><p>${escaped(failures[0] ?? '')}</p>` +
+            (violation === undefined ? '' : lanesOf(violation)) +
             `${filmOf(film.frames, film.space, `film-${i}`)}</section>`
         ]
   )
@@ -78,5 +83,5 @@ export function htmlOf(runs: readonly RunReport[]): string {
   return pageOf(`Scenarios: ${title}`, `<h1>${title}</h1>\n${table}\n${films.join('\n')}`, REPORT_STYLE)
 }
 
-const REPORT_STYLE = `${FILM_STYLE}
+const REPORT_STYLE = `${FILM_STYLE}${LANES_STYLE}
 .failed td:first-child,.cancelled td:first-child{color:var(--dead);font-weight:600}`

@@ -6,6 +6,7 @@ import { lastSeconds } from '../drawer/statistics'
 import { secondsCard } from '../drawer/use-cards'
 import { useLab } from '../state/lab'
 import { millis, seconds } from '../text/format'
+import { LoadLanes } from './load-lanes'
 import { LoadVerdict } from './load-verdict'
 
 const SHOWN_SECONDS = 60
@@ -27,9 +28,11 @@ export function LoadResults({ workload }: { workload: WorkloadView | null }) {
         </p>
       </div>
     )
+  const violation = workload.verdict?.violation
   return (
     <div className="load-seen scroll" tabIndex={0} role="group" aria-label="What clients see">
       <Figures workload={workload} />
+      {violation === undefined ? null : <LoadLanes violation={violation} />}
       <RateChart workload={workload} />
     </div>
   )

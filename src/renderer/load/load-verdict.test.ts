@@ -12,14 +12,20 @@ const shown = (seen: Partial<WorkloadView>): string => {
   return renderToStaticMarkup(createElement(LoadVerdict, { workload })).replace(/<[^>]*>/g, '')
 }
 
-it('reports a load with no answers as not checked, even if an older recording has a verdict', () => {
-  expect(shown({})).toBe('Not checked: nothing was answered.')
-  expect(shown({ verdict: NOTHING })).toBe('Not checked: nothing was answered.')
-  expect(shown({ answered: 3 })).toBe('Not checked: no read could be checked.')
+it('reports a load with no answers as not judged, even if an older recording has a verdict', () => {
+  expect(shown({})).toBe('Not judged: nothing was answered.')
+  expect(shown({ verdict: NOTHING })).toBe('Not judged: nothing was answered.')
+  expect(shown({ answered: 3 })).toBe('Not judged: no read could be checked.')
 })
 
 it('says nothing before a load is over, and the verdict of one that was checked', () => {
   expect(shown({ state: 'running' })).toBe('')
   expect(shown({ state: 'judging', answered: 3 })).toBe('')
   expect(shown({ answered: 40, verdict: NOTHING })).toContain('Linearizable: one order explains the 40 operations')
+})
+
+it('never shows a cut or undecided history as linearizable', () => {
+  expect(shown({ answered: 50, verdict: NOTHING })).toBe('Not judged: only 40 of 50 operations were checked.')
+  expect(shown({ answered: 40, verdict: { ...NOTHING, undecidedKeys: 1 } })).toMatch(/^Not judged: 1 key had too many/)
+  expect(shown({ answered: 50, verdict: { ...NOTHING, wrongReads: 1 } })).toMatch(/^Not linearizable/)
 })

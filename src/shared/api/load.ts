@@ -3,8 +3,10 @@ import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { CONSISTENCIES } from '../consistency'
 import { MAX_NODES } from '../limits'
+import { count, plural } from '../util/words'
 import type { WorkloadView } from './schemas/lab'
 
+export type { LoadIncident, LoadViolation } from './schemas/load'
 export type { WorkloadView }
 
 /** The minimum, maximum and default of each load parameter. */
@@ -63,10 +65,17 @@ export const loadCommands = {
   'load.stop': z.object({})
 } as const
 
-/** Briefly, why a finished load had nothing to check; null if it was checked or is still running. */
+/**
+ * Briefly, why a finished load is not judged, which is never a pass. Null if it is still running, if it has a violation,
+ * or if all of it was checked.
+ */
 export function unjudgedWords({ state, answered, verdict }: WorkloadView): string | null {
   if (state === 'running' || state === 'judging') return null
   // Ignore the verdict: recordings from earlier versions report success when nothing was answered.
   if (answered === 0) return 'nothing was answered'
-  return verdict === null ? 'no read could be checked' : null
+  if (verdict === null) return 'no read could be checked'
+  const { wrongReads, operations, undecidedKeys } = verdict
+  if (wrongReads > 0) return null
+  if (operations < answered) return `only ${count(operations)} of ${plural(answered, 'operation')} were checked`
+  return undecidedKeys > 0 ? `${plural(undecidedKeys, 'key')} had too many concurrent requests with deletes` : null
 }

@@ -21,3 +21,6 @@ export function shortTime(ms: number): string {
   if (ms >= 1000) return seconds(ms)
   return `${ms < 10 ? ms.toFixed(2) : Math.round(ms)} ms`
 }
+
+/** Seconds to a tenth of a millisecond, which tells consecutive requests apart: `10.4123 s`. */
+export const preciseSeconds = (ms: number): string => `${(ms / 1000).toFixed(4)} s`

@@ -32,7 +32,8 @@ export async function playOnLab(
     const { outcome, failures, tookMs } = await engine.run()
     const { name, seed } = scenario
     const run = { file, name, where: 'real nodes', seed, outcome, failures, tookMs } as const
-    return outcome === 'failed' ? { ...run, film: filmed(film, scenario) } : run
+    if (outcome !== 'failed') return run
+    return { ...run, film: filmed(film, scenario), violation: await violationIn(lab, failures) }
   } finally {
     await driver.close()
   }
@@ -54,6 +55,13 @@ export async function playSimulated(
   if (run.outcome !== 'passed' || scenario.mutants === undefined) return run
   const against = playAgainstMutants(scenario)
   return { ...run, outcome: against.failures.length > 0 ? 'failed' : 'passed', ...against }
+}
+
+/** The violation of the lab's last load, if it is one of the failures. */
+async function violationIn(lab: LabClient, failures: readonly string[]): Promise<RunReport['violation']> {
+  const state = await lab.call('lab.state', {})
+  const violation = state.ok ? state.value.workload?.verdict?.violation : undefined
+  return violation !== undefined && failures.some((one) => one.includes(violation.text)) ? violation : undefined
 }
 
 function boundedClient(lab: VirtualLab): LabClient {

@@ -51,6 +51,7 @@ test('the summary has the counts, and a ring that does not settle has failed', (
     'at rest 1.5 s after the last fault',
     '1 acknowledged, 0 lost, 0 stale, 0 non-linearizable, 0.0 s unavailable'
   ])
+  expect(report({ ...outcome, clients: { ...clients, acknowledged: 0 } }).failed).toBe(true)
   const restless = report({ ...outcome, rest: { tookMs: 60_000, missing: '1 nodes behind' } })
   expect(restless.failed).toBe(true)
   expect(restless.lines.at(-2)).toBe('not at rest 60.0 s after the last fault: 1 nodes behind')

@@ -8,6 +8,7 @@ import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { findServingNode } from '../node-lookup'
+import { watchIncidents } from '../state/incidents'
 import { sleep } from '../../util/timers'
 
 export function loadCommandsOf(lab: LabContext): Commands<'load'> {
@@ -29,12 +30,13 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
       return lab.act('load.start', text, from, () => {
         const identity = { number: ++count, startedAtMs: model.atMs() }
         const group = targetsGroup ? groupOf(lab) : null
-        const run = new LoadRun(worldOf(lab, group, request.consistency), { ...request, from }, identity, (view) =>
-          model.setWorkload(view)
-        )
+        const incidents = watchIncidents(model)
+        const world = { ...worldOf(lab, group, request.consistency), incidents: incidents.list }
+        const run = new LoadRun(world, { ...request, from }, identity, (view) => model.setWorkload(view))
         running = run
         void run.ended.finally(() => {
           running = null
+          incidents.stop()
           // Best effort: delete the settings that the load wrote.
           group?.clear().catch(() => undefined)
         })

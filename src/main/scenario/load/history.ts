@@ -5,14 +5,12 @@ import type { Operation, Value } from '../../invariants/linearizability'
 export type EndOperation = (kind: Operation['kind'], value: Value, endMs: number | null) => void
 
 export class History {
-  /** `untilMs` is the start of the first operation on the key that a limit excluded. */
+  /** `untilMs` is the start of the first operation on the key that the limit excluded. */
   readonly #keys = new Map<string, { readonly operations: Operation[]; untilMs: number }>()
-  readonly #maxPerKey: number
   #remaining: number
 
-  constructor(maxOperations = Infinity, maxPerKey = Infinity) {
+  constructor(maxOperations = Infinity) {
     this.#remaining = maxOperations
-    this.#maxPerKey = maxPerKey
   }
 
   /** The keys, in order of first use. */
@@ -25,26 +23,26 @@ export class History {
     return this.#entry(key).operations
   }
 
-  /** Starts an operation. The first one that exceeds a limit ends the history of its key. */
-  begin(key: string, startMs: number): EndOperation {
+  /** Starts an operation. The first one that exceeds the limit ends the history of its key. */
+  begin(key: string, startMs: number, client?: number): EndOperation {
     const entry = this.#entry(key)
-    if (this.#remaining === 0 || entry.operations.length >= this.#maxPerKey)
-      entry.untilMs = Math.min(entry.untilMs, startMs)
+    if (this.#remaining === 0) entry.untilMs = Math.min(entry.untilMs, startMs)
     if (entry.untilMs !== Infinity) return () => undefined
     this.#remaining--
     return (kind, value, endMs) => {
       // A failed write may have taken effect, or still may. A failed read shows nothing.
-      if (endMs !== null || kind !== 'read') entry.operations.push({ kind, value, startMs, endMs: endMs ?? Infinity })
+      if (endMs !== null || kind !== 'read')
+        entry.operations.push({ kind, value, startMs, endMs: endMs ?? Infinity, client })
     }
   }
 
-  /** The part that is safe to check: writes that started, and reads that ended, before a limit excluded anything. */
-  checkable(key: string): Operation[] {
+  /** The part that is safe to check: writes that started, and reads that ended, before the limit excluded anything. */
+  checkable(key: string): readonly Operation[] {
     const { operations, untilMs } = this.#entry(key)
+    if (untilMs === Infinity) return operations
     return operations
       .filter(({ kind, startMs, endMs }) => startMs < untilMs && (kind === 'write' || endMs < untilMs))
       .map((one) => (one.endMs < untilMs ? one : { ...one, endMs: Infinity }))
-      .sort((a, b) => a.startMs - b.startMs)
   }
 
   #entry(key: string): { readonly operations: Operation[]; untilMs: number } {

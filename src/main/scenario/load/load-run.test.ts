@@ -1,7 +1,10 @@
 import { expect, it } from 'vitest'
 import { loadSchema } from '../../../shared/api/load'
+import { History } from './history'
 import { LoadRun } from './load-run'
+import { verdictOf } from './verdict'
 import { readScenario } from '../read'
+import { htmlOf } from '../report'
 import { playSimulated } from '../../cli/commands/scenario-run'
 
 it('detects a ring that forgets acknowledged writes', async () => {
@@ -33,4 +36,25 @@ it('loads simulated nodes beside the steps of a scenario', async () => {
   expect(failures).toEqual([
     expect.stringMatching(/^step 5: p99 latency of the load expected within 0.001 ms: \d+\.\d/)
   ])
+})
+
+it('judges the whole history, and the report explains a late violation', async () => {
+  const load = { keys: 4, inFlight: 4, ratePerSecond: 500, mix: { get: 90, put: 10, delete: 0 }, forMs: 60_000 }
+  const steps = [
+    { load },
+    { after: 4000, crash: ['n1', 'n2', 'n3'] },
+    { after: 3000, expect: { load: { linearizable: true }, withinMs: 0 } }
+  ]
+  const text = JSON.stringify({ name: 'x', nodes: 4, settings: { replicas: 1 }, steps })
+  const run = await playSimulated(readScenario(text), 'x')
+  expect(run.failures).toEqual([expect.stringMatching(/client \d found the key absent at .* no client deleted it/)])
+  expect(run.violation?.operations.map(({ op }) => op)).toEqual(['put', 'get'])
+  expect(htmlOf([run])).toMatch(/<figure class="lanes">.*node \w+ crashed<\/text>.*get: absent<\/text>/)
+})
+
+it('counts only the operations before the limit of a history, so that the rest is not judged', async () => {
+  const history = new History(2)
+  for (const atMs of [0, 2, 4]) history.begin('k', atMs)('read', null, atMs + 1)
+  expect(await verdictOf(history, 0, [])).toMatchObject({ operations: 2, wrongReads: 0 })
+  expect(await verdictOf(history, 1, [])).toMatchObject({ wrongReads: 1 })
 })

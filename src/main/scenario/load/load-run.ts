@@ -2,24 +2,22 @@
  * A load generator: runs clients against a ring, measures throughput, latency and errors, and checks linearizability.
  */
 import type { Accepted } from '../../../shared/api/contract'
-import type { WorkloadView } from '../../../shared/api/load'
+import type { LoadIncident, WorkloadView } from '../../../shared/api/load'
 import { quantile } from '../../../shared/util/quantile'
 import { SeededRandom } from '../../faults/seeded-random'
-import { judge, type Value } from '../../invariants/linearizability'
+import type { Value } from '../../invariants/linearizability'
 import { ClosedLoop } from './closed-loop'
 import { History } from './history'
 import { StaleReads } from './stale-reads'
+import { verdictOf } from './verdict'
 
-/** Limits on the operations recorded for the linearizability check, per key and in total. */
-const MAX_OPERATIONS_OF_KEY = 400
-const MAX_OPERATIONS = 20_000
-/** State limit of one search; a history that exceeds it is reported as undecided. */
-const MAX_STATES = 5000
+/** The limit on recorded operations, about 120 MB. A longer load is reported as not judged. */
+const MAX_OPERATIONS = 1_000_000
 /** How many recent latencies the percentiles cover, and the interval of progress reports. */
 const MAX_LATENCIES = 2000
 const PROGRESS_MS = 250
 const HOT_SHARE = 0.5
-const MAX_SAMPLE = 5
+const MAX_LABEL_CHARS = 16
 
 export type ClientOp = 'get' | 'put' | 'delete'
 
@@ -30,6 +28,8 @@ export interface LoadWorld {
   pause(ms: number): Promise<void>
   /** Sends a request to `from`, or to any node; resolves to the value read or the error code. */
   request(from: string | null, op: ClientOp, key: string, value: string | null): Promise<ClientAnswer>
+  /** The crashes and faults so far, in time order, with times since the start of the load. */
+  incidents?(): readonly LoadIncident[]
 }
 
 export interface ClientAnswer {
@@ -46,7 +46,7 @@ export class LoadRun {
   readonly #random: SeededRandom
   readonly #prefix: string
   readonly #weights: number[]
-  readonly #history = new History(MAX_OPERATIONS, MAX_OPERATIONS_OF_KEY)
+  readonly #history = new History(MAX_OPERATIONS)
   readonly #clients = new ClosedLoop()
   readonly #staleness = new StaleReads()
   #staleReads = 0
@@ -115,12 +115,12 @@ export class LoadRun {
 
   async #run(from: readonly string[]): Promise<void> {
     void this.#reportProgress()
-    this.#clients.start(this.#options.inFlight, () => this.#step(from))
+    this.#clients.start(this.#options.inFlight, (client) => this.#step(client + 1, from))
     await this.#clients.ended()
     this.#isOver = true
     this.#tookMs = this.#world.now() - this.#startMs
     this.#onProgress(this.view('judging'))
-    await this.#judge()
+    this.#verdict = await verdictOf(this.#history, this.#staleReads, this.#world.incidents?.() ?? [])
     this.#onProgress(this.view(this.#clients.isStopped ? 'stopped' : 'done'))
   }
 
@@ -133,7 +133,7 @@ export class LoadRun {
   }
 
   /** Makes the next request when the rate allows it; false once the time is up. */
-  async #step(from: readonly string[]): Promise<boolean> {
+  async #step(client: number, from: readonly string[]): Promise<boolean> {
     const { forMs, ratePerSecond } = this.#options
     const world = this.#world
     if (world.now() - this.#startMs >= forMs) return false
@@ -143,27 +143,29 @@ export class LoadRun {
       if (world.now() + pauseMs > this.#startMs + forMs) return false
       if (pauseMs > 0) await world.pause(pauseMs)
     }
-    await this.#request(from)
+    await this.#request(client, from)
     return true
   }
 
-  async #request(from: readonly string[]): Promise<void> {
+  async #request(client: number, from: readonly string[]): Promise<void> {
     const key = `${this.#prefix}${this.#pickKey()}`
     const op = this.#pickOp()
     const start = from.length === 0 ? null : (from[Math.floor(this.#random.next() * from.length)] as string)
-    const data = op === 'put' ? `${++this.#writes} `.padEnd(this.#options.valueBytes, '.') : null
-    const startMs = this.#world.now()
+    const data = op === 'put' ? this.#valueOf(++this.#writes) : null
+    const written = data === null ? null : String(this.#writes)
+    const startMs = this.#world.now() - this.#startMs
     const isStale = op === 'get' ? this.#staleness.reads(key) : null
-    const wrote = op === 'get' ? null : this.#staleness.writes(key, data, startMs)
-    const end = this.#history.begin(key, startMs)
-    const { code, value: read } = await this.#world.request(start, op, key, data)
-    const endMs = this.#world.now()
+    const wrote = op === 'get' ? null : this.#staleness.writes(key, written, startMs)
+    const end = this.#history.begin(key, startMs, client)
+    const { code, value } = await this.#world.request(start, op, key, data)
+    const endMs = this.#world.now() - this.#startMs
+    const read = op === 'get' ? this.#labelOf(value) : null
     this.#note(endMs - startMs, code)
     if (code === null) {
       wrote?.(endMs)
       if (isStale?.(read) === true) this.#staleReads++
     }
-    end(op === 'get' ? 'read' : 'write', op === 'get' ? read : data, code === null ? endMs : null)
+    end(op === 'get' ? 'read' : 'write', op === 'get' ? read : written, code === null ? endMs : null)
   }
 
   #note(tookMs: number, code: string | null): void {
@@ -179,26 +181,15 @@ export class LoadRun {
     if (sinceMs >= 1000) this.#second = { atMs: this.#world.now(), ended: 0, rate: (second.ended / sinceMs) * 1000 }
   }
 
-  async #judge(): Promise<void> {
-    const verdict = { keys: 0, operations: 0, wrongReads: 0, undecidedKeys: 0, sample: [] as string[] }
-    let judgedReads = 0
-    for (const key of this.#history.keys()) {
-      const operations = this.#history.checkable(key)
-      // Unanswered writes take part in the search, but prove nothing on their own.
-      const answered = operations.filter(({ endMs }) => endMs !== Infinity)
-      if (answered.length === 0) continue
-      const { violations, undecided } = judge(operations, null, MAX_STATES)
-      verdict.keys++
-      verdict.operations += answered.length
-      if (!undecided) judgedReads += answered.filter(({ kind }) => kind === 'read').length
-      verdict.wrongReads += violations.length
-      if (undecided) verdict.undecidedKeys++
-      if (violations.length > 0 && verdict.sample.length < MAX_SAMPLE) verdict.sample.push(key)
-      // Yield to other work between keys.
-      await this.#world.pause(0)
-    }
-    // Only a read can be wrong: a history without reads is always linearizable.
-    this.#verdict = judgedReads + verdict.wrongReads === 0 ? null : verdict
+  #valueOf(write: number): string {
+    return `${write} `.padEnd(this.#options.valueBytes, '.')
+  }
+
+  /** The history holds a value's number instead of its up to 64 KiB. A damaged value gets a label that no write has. */
+  #labelOf(value: Value): Value {
+    if (value === null) return null
+    const write = Number.parseInt(value, 10)
+    return value === this.#valueOf(write) ? String(write) : `${value.slice(0, MAX_LABEL_CHARS)}…`
   }
 
   #pickOp(): ClientOp {

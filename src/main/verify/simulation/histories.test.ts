@@ -49,3 +49,13 @@ test('a key is not checked if its old view may continue beside the new one', () 
   expect(histories.wrongAnswers()).toEqual([])
   expect(histories.reads()).toBe(0)
 })
+
+test('a history that the search cannot decide is not a pass', () => {
+  const histories = new Histories()
+  histories.note('k', { kind: 'loss', value: null, startMs: 0, endMs: 10 })
+  for (let i = 0; i < 24; i++) {
+    histories.note('k', { kind: 'write', value: `${i}`, startMs: 0, endMs: 10 })
+    histories.note('k', { kind: 'read', value: `${i}`, startMs: 20, endMs: 30 })
+  }
+  expect(histories.wrongAnswers().at(-1)).toEqual({ key: 'k', detail: 'history of k not judged: too concurrent' })
+})

@@ -38,15 +38,17 @@ export class Histories {
     return this.#restarts.some(({ atMs, has }) => atMs >= sinceMs && has(key))
   }
 
-  /** The responses that cannot be linearized. */
+  /** The responses that cannot be linearized, and the histories that the search could not decide. */
   wrongAnswers(): WrongAnswer[] {
     return this.#judged().flatMap(({ key, history }) => {
-      return judge(history).violations.map(({ operation, allowed }) => {
+      const { violations, undecided } = judge(history)
+      const wrong = violations.map(({ operation, allowed }) => {
         const { kind, value, startMs, endMs } = operation
         const wanted = allowed === 'any' ? 'any written value' : allowed.map(shown).join(' or ')
         const when = `${startMs.toFixed(1)} to ${endMs.toFixed(1)} ms`
         return { key, detail: `${kind} of ${key} gave ${shown(value)} (${when}), expected ${wanted}` }
       })
+      return undecided ? [...wrong, { key, detail: `history of ${key} not judged: too concurrent` }] : wrong
     })
   }
 

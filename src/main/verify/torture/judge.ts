@@ -7,6 +7,7 @@ export interface KeyVerdict {
   readonly end: 'right' | 'missing' | 'stale' | 'resurrected' | 'unanswered'
   /** Reads that returned a value after an acknowledged write had replaced it. */
   readonly staleReads: number
+  /** False also if the history is undecided. */
   readonly linearizable: boolean
   /** The linearizability search exceeded its limit. */
   readonly undecided: boolean
@@ -27,7 +28,7 @@ export function judgeKey(key: string, history: readonly Operation[], answered: b
     key,
     end: answered ? (end === undefined ? 'right' : howWrong(end.operation.value, end.allowed)) : 'unanswered',
     staleReads: stale.length,
-    linearizable: violations.length === 0,
+    linearizable: violations.length === 0 && !undecided,
     undecided,
     detail:
       first === undefined

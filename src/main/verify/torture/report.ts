@@ -35,7 +35,7 @@ export function report(outcome: TortureOutcome): { lines: readonly string[]; fai
   const count = (is: (one: KeyVerdict) => boolean): number => keys.filter(is).length
   const ends = (end: KeyVerdict['end']): number => count((one) => one.end === end)
   const lost = count(({ end }) => end !== 'right' && end !== 'resurrected')
-  const broken = count((one) => !one.linearizable)
+  const broken = count((one) => one.detail !== null)
   const undecided = count((one) => one.undecided)
   const stale = keys.reduce((sum, one) => sum + one.staleReads, 0)
   const awayMs = [...clients.keys.values()].reduce((sum, one) => sum + one.awayMs, 0) / clients.keys.size
@@ -49,12 +49,14 @@ export function report(outcome: TortureOutcome): { lines: readonly string[]; fai
     `${clients.answered} requests answered, ${clients.failed} failed; p50 ${at(0.5)} ms, p99 ${at(0.99)} ms; ${clients.direct.retries} writes resent`,
     `${churn.excused} keys lost with killed nodes that held the only copy`,
     `in the end: ${ends('missing')} missing, ${ends('stale')} stale, ${ends('resurrected')} resurrected, ${ends('unanswered')} unanswered`,
-    ...(undecided > 0 ? [`${undecided} histories too concurrent to judge`] : []),
+    ...(undecided > 0 ? [`${undecided} histories not judged: too concurrent`] : []),
+    ...(clients.acknowledged === 0 ? ['not judged: no write was acknowledged'] : []),
     verdictLine(outcome.verdicts),
     restLine(rest),
     `${clients.acknowledged} acknowledged, ${lost} lost, ${stale} stale, ${broken} non-linearizable, ${(awayMs / 1000).toFixed(1)} s unavailable`
   ]
-  return { lines, failed: lost + broken + undecided + errors.length > 0 || rest.missing !== null }
+  const isLinearizable = clients.acknowledged > 0 && keys.every(({ linearizable }) => linearizable)
+  return { lines, failed: !isLinearizable || lost + errors.length > 0 || rest.missing !== null }
 }
 
 function keyLines({ keys, losses }: TortureOutcome): string[] {

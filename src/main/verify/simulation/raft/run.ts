@@ -90,8 +90,10 @@ class Run {
     const wrong = this.#wrongMember()
     if (wrong !== undefined) return this.#result(`the last change of member ${wrong} was undone`)
     for (const [name, history] of this.#histories) {
-      const [violation] = judge(history).violations
+      const { violations, undecided } = judge(history)
+      const [violation] = violations
       if (violation !== undefined) return this.#result(`${name} not linearizable: ${JSON.stringify(violation)}`)
+      if (undecided) return this.#result(`history of ${name} not judged: too concurrent`)
     }
     return this.#result((await this.#electsHub()) ? null : 'no leader although one member reaches a majority')
   }
