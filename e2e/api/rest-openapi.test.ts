@@ -184,6 +184,9 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('scenario.record', { on: true })
   await run('scenario.record', { on: false })
   await run('break.set', { when: { keys: 1_000_000 } })
+  await run('lab.routing', { fingersOnly: false })
+  await run('held.stepThrough', {})
+  await run('held.next', {})
   await run('clock.step', {})
   await run('clock.set', { paused: false })
   for (const command of ['settings.get', 'settings.reset', 'record.info', 'record.tape'] as const)
@@ -294,6 +297,7 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'latency.set': { from: null, to: null, ms: 1 },
   'fault.ping': { from: 'x', to: 'y' },
   'held.decide': { decision: 'drop' },
+  'lab.routing': { fingersOnly: false },
   'ring.attach': { address: 'x' },
   'node.bulk': { act: 'crash', nodes: ['x'] },
   'node.stake': { act: 'crash', nodes: ['x'] },
