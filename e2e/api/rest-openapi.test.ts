@@ -241,7 +241,7 @@ it('fits the answers of a lab that runs a program', async () => {
   // The program exits at once, so its first level fails.
   const students = programLab({ command: 'exit 3', folder })
   const { rest, port } = await restOf(students)
-  await students.handle('node.add', { id: '1', process: false })
+  await students.handle('node.add', { id: '1', process: false, mostKeys: false })
   const requests = { list: {}, run: { level: 1 }, recording: { level: 1 }, stderr: { node: '0001' } }
   for (const [name, request] of Object.entries(requests)) {
     const answer = await httpRequest(port, 'POST', `/api/lab/level.${name}`, { body: JSON.stringify(request) })

@@ -193,7 +193,10 @@ const INVARIANTS = {
   M1: { meaning: 'The copies of a key are on different machines.', pattern: 'M1' }
 } as const satisfies Record<PredicateName, GlossaryEntry>
 
-/** The terms by topic, in the order of docs/glossary.md. */
+/**
+ * The terms by topic, in the order of docs/glossary.md, which its test generates.
+ * @internal
+ */
 export const GLOSSARY_SECTIONS: Readonly<Record<string, Readonly<Record<string, GlossaryEntry>>>> = {
   'The ring': RING,
   'Keys and copies': DATA,
