@@ -6,6 +6,7 @@
  */
 import type { Departure } from './departure'
 import { type Id, keyLabel, nodeLabel } from './ids'
+import { keyText } from './key-text'
 import type { LookupView } from './model'
 import { SERVICE_WORDS } from './services'
 import type { Newcomer, Narrative } from './narrative'
@@ -259,7 +260,8 @@ const MOST_KEY = 32
 
 function request({ lookup }: NarrativeOf<'request'>): Words {
   const { op, key, target, origin, path, tookMs, owner, ok, result, stopped } = lookup
-  const name = key === null ? keyLabel(target) : key.length > MOST_KEY ? `${key.slice(0, MOST_KEY)}…` : key
+  const text = key === null ? keyLabel(target) : keyText(key)
+  const name = text.length > MOST_KEY ? `${text.slice(0, MOST_KEY)}…` : text
   const nodes = [...new Set([origin, ...path.map(({ to }) => to)])]
   if (!ok || owner === null) {
     const verb = op.charAt(0).toUpperCase() + op.slice(1)
