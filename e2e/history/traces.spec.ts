@@ -33,9 +33,7 @@ test('a thousand lookups are compared with ½·log₂ N, and those with the most
   await win.button('Look up 1,000 ids').click()
   await expect(
     win.page.getByRole('img', { name: /^Hops of (1,000|9\d\d) lookups: mean [\d.]+, expected 1\.50$/ })
-  ).toBeVisible({
-    timeout: 30_000
-  })
+  ).toBeVisible()
   await win.page.getByRole('list', { name: 'Lookups with the most hops' }).getByRole('button').first().click()
   await expect(win.inspector.getByRole('region', { name: 'Why these hops' })).toBeVisible()
 })
