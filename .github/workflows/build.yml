@@ -36,6 +36,7 @@ jobs:
           - suite: unit
           - suite: simulator
           - { suite: browser, args: --grep-invert=@night }
+          - suite: firefox
           - { suite: electron, args: --grep-invert=@night }
           - { suite: packaged, args: --grep-invert=@night }
     runs-on: ubuntu-24.04

@@ -58,7 +58,7 @@ describe('help and completion', () => {
       const text = `${script}\nCOMP_WORDS=(${typed}); COMP_CWORD=${words.length - 1}; _torus_lab; printf '%s\\n' "\${COMPREPLY[@]}"`
       return spawnSync('bash', ['--norc', '-c', text], { encoding: 'utf8' }).stdout.trim().split('\n')
     }
-    expect(complete('torus-lab', 'sta')).toEqual(['status'])
+    expect(complete('torus-lab', 'sta').sort()).toEqual(['starter', 'status'])
     expect(complete('torus-lab', 'node', '--lis')).toEqual(['--listen'])
     expect(complete('torus-lab', 'sim', '--fir')).toEqual(['--first-seed'])
     expect(complete('torus-lab', 'snapshot', 'ex')).toEqual(['export'])
@@ -70,7 +70,7 @@ describe('help and completion', () => {
 
   /** Command lines before and after Tab. */
   const COMPLETED = [
-    ['torus-lab sta', 'torus-lab status'],
+    ['torus-lab stat', 'torus-lab status'],
     ['torus-lab node --lis', 'torus-lab node --listen'],
     ['torus-lab snapshot ex', 'torus-lab snapshot export'],
     ['torus-lab completion fi', 'torus-lab completion fish']
