@@ -7,8 +7,8 @@ const NAMED = /torus-lab[-:](\d+\.\d+\.\d+)|newTag: (\d+\.\d+\.\d+)/g
 test.each([
   'README.md',
   '.github/workflows/build.yml',
-  'docs/install.md',
-  'docs/kubernetes.md',
+  'docs/run/install.md',
+  'docs/run/kubernetes.md',
   'resources/kubernetes/ring/kustomization.yaml',
   'resources/kubernetes/window/kustomization.yaml'
 ])('%s names the version of package.json', (path) => {

@@ -1,4 +1,4 @@
-/** Runs the curl commands of docs/rest.md as a reader would paste them. */
+/** Runs the curl commands of docs/reference/rest.md as a reader would paste them. */
 import { execFile } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import { ring, restOf, TOKEN } from './rest-harness'
 
-const PAGE = new URL('../../docs/rest.md', import.meta.url)
+const PAGE = new URL('../../docs/reference/rest.md', import.meta.url)
 
 /** The last code block of the section, which holds the commands to type while the lab runs. */
 function pasted(): string {

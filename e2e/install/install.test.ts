@@ -108,10 +108,10 @@ async function expectToRun(): Promise<void> {
   })
 }
 
-test('CI runs every install command of the README and of docs/install.md', () => {
+test('CI runs every install command of the README and of docs/run/install.md', () => {
   const deb = `sudo apt install ./torus-lab-${version}-amd64.deb`
   expect(commandsIn('README.md', 'Limits').sort()).toEqual([...Object.values(COMMANDS), 'npm test', deb].sort())
-  expect(Object.values(COMMANDS)).toEqual(expect.arrayContaining(commandsIn('docs/install.md', 'Installers')))
+  expect(Object.values(COMMANDS)).toEqual(expect.arrayContaining(commandsIn('docs/run/install.md', 'Installers')))
   // This one changes the system, so only the workflow runs it.
   expect(readFileSync(join(ROOT, '.github/workflows/build.yml'), 'utf8')).toContain(deb)
 })

@@ -1,4 +1,4 @@
-/** The pictures of README.md and docs/tour.md, taken of a real lab on a ring with chosen ids: `npm run shots`. */
+/** The pictures of README.md and docs/learn/tour.md, taken of a real lab on a ring with chosen ids: `npm run shots`. */
 import { steadyDelay } from '../../src/shared/api/fault'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { SocketClient } from '../window/client'

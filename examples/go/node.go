@@ -1,5 +1,5 @@
 // A member of a ring of Torus Lab with gRPC's own tools for Go. What each method must do stands in
-// proto/own-node.proto, and why in docs/own-node.md.
+// proto/own-node.proto, and why in docs/run/custom-nodes.md.
 //
 //	go run . 127.0.0.1:8450 [127.0.0.1:8440, a member of the ring to join]
 package main

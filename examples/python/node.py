@@ -1,4 +1,4 @@
-"""A member of a ring of Torus Lab with gRPC's own tools for Python; docs/own-node.md goes through it step by step.
+"""A member of a ring of Torus Lab with gRPC's own tools for Python; docs/run/custom-nodes.md goes through it step by step.
 
 python -m grpc_tools.protoc -I../../proto --python_out=. --grpc_python_out=. own-node.proto
 python node.py 127.0.0.1:8450 [127.0.0.1:8440, a member of the ring to join]

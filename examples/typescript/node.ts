@@ -1,5 +1,5 @@
 // A member of a ring of Torus Lab with gRPC's own tools for Node. What each method must do stands in
-// proto/own-node.proto, and why in docs/own-node.md.
+// proto/own-node.proto, and why in docs/run/custom-nodes.md.
 //   node node.js 127.0.0.1:8450 [127.0.0.1:8440, a member of the ring to join]
 import { createHash, randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'

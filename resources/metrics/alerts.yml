@@ -1,4 +1,4 @@
-# Alerts for a Torus Lab ring. docs/metrics.md says how to load them.
+# Alerts for a Torus Lab ring. docs/run/metrics.md says how to load them.
 groups:
   - name: torus-lab
     rules:

@@ -15,7 +15,7 @@
 //
 // Only one handler runs at a time, so you need no locks; do not start goroutines. Other handlers can
 // run during a call, and change the node's state. Go randomizes the order of a map: sort its keys before
-// you send one message for each. The protocol and the levels: docs/build/protocol.md in Torus Lab.
+// you send one message for each. The protocol and the levels: docs/reference/program-protocol.md in Torus Lab.
 package main
 
 import (

@@ -14,7 +14,7 @@
 //     console.error('anything')                           console.log is reserved for messages
 //
 // Other handlers can run during an await, and change the node's state. An RpcError that a handler
-// does not catch becomes its reply. The protocol and the levels: docs/build/protocol.md in Torus Lab.
+// does not catch becomes its reply. The protocol and the levels: docs/reference/program-protocol.md in Torus Lab.
 import { createInterface } from 'node:readline'
 
 export const [TIMEOUT, UNAVAILABLE, KEY_ABSENT] = [0, 11, 20]

@@ -14,7 +14,7 @@ the sender and the body, and returns the fields of its reply, if any.
     log("anything")                                 print() is reserved for messages
 
 Other handlers can run during an await, and change the node's state. An RpcError that a handler
-does not catch becomes its reply. The protocol and the levels: docs/build/protocol.md in Torus Lab.
+does not catch becomes its reply. The protocol and the levels: docs/reference/program-protocol.md in Torus Lab.
 """
 import json
 import sys

@@ -36,8 +36,8 @@ const row = ([name, { meaning, page }]: [string, GlossaryEntry]): string =>
   `| **${name}** | ${meaning}${page === undefined ? '' : ` [More](${page})`} |\n`
 
 // `npx vitest run src/shared/glossary -u` rewrites the page.
-test('docs/glossary.md lists the glossary', async () => {
-  const path = fileURLToPath(new URL('../../docs/glossary.md', import.meta.url))
+test('docs/reference/glossary.md lists the glossary', async () => {
+  const path = fileURLToPath(new URL('../../docs/reference/glossary.md', import.meta.url))
   const page = readFileSync(path, 'utf8')
   const tables = Object.entries(GLOSSARY_SECTIONS).map(
     ([title, terms]) => `## ${title}\n\n| Term | Meaning |\n|---|---|\n${Object.entries(terms).map(row).join('')}\n`

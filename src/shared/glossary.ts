@@ -1,4 +1,4 @@
-/** The glossary: one sentence per term. The window's tooltips and docs/glossary.md both come from it. */
+/** The glossary: one sentence per term. The window's tooltips and docs/reference/glossary.md both come from it. */
 import type { PredicateName } from './model'
 
 export interface GlossaryEntry {
@@ -44,7 +44,7 @@ const RING = {
   stabilize: {
     meaning: 'The periodic step in which a node asks its successor for its neighbours and corrects its own pointers.',
     pattern: 'stabiliz(?:es?|ed|ing|ation)',
-    page: 'protocol.md'
+    page: '../internals/protocol.md'
   },
   notify: {
     meaning: 'The message with which a node tells its successor that it may be its predecessor.',
@@ -57,7 +57,7 @@ const RING = {
   ideal: {
     meaning: 'The state of a ring in which every successor list and predecessor is correct.',
     pattern: 'ideal',
-    page: 'protocol.md#predicates'
+    page: '../internals/protocol.md#predicates'
   },
   invariant: { meaning: 'A condition that must hold at every moment, even during repair.', pattern: 'invariants?' }
 } as const
@@ -69,7 +69,7 @@ const DATA = {
   view: {
     meaning: 'A replica configuration: the nodes that hold the copies of an arc, changed only by their agreement.',
     pattern: 'view changes?',
-    page: 'replication.md#terms'
+    page: '../internals/replication.md#terms'
   },
   member: { meaning: 'An incarnation of a node in a view.' },
   coordinator: {
@@ -123,7 +123,7 @@ const SERVICES = {
   'Raft group': {
     meaning: 'Nodes that elect a leader and replicate one log with Raft.',
     pattern: 'Raft groups?',
-    page: 'raft.md'
+    page: '../learn/raft.md'
   },
   leader: { meaning: 'The one member of a Raft group that may add log entries in its term.', pattern: 'leaders?' },
   follower: { meaning: 'A member of a Raft group that copies the leader’s log.', pattern: 'followers?' },
@@ -143,7 +143,7 @@ const SERVICES = {
   'XOR distance': {
     meaning: 'Kademlia’s distance between two ids: the more leading bits they share, the closer they are.',
     pattern: 'XOR distances?|XOR',
-    page: 'kademlia.md'
+    page: '../learn/kademlia.md'
   },
   bucket: {
     meaning: 'A Kademlia node’s list of contacts whose ids first differ from its own at the same bit.',
@@ -152,7 +152,7 @@ const SERVICES = {
   drift: {
     meaning: 'The rate at which a clock runs too fast or too slow.',
     pattern: 'drifts?',
-    page: 'clocks.md'
+    page: '../learn/clocks.md'
   }
 } as const
 
@@ -161,17 +161,21 @@ const LAB = {
   'foreign node': {
     meaning: 'A node of another program, which stores one copy of each record: a Torus node or a custom node.',
     pattern: 'foreign nodes?',
-    page: 'torus.md'
+    page: '../run/torus.md'
   },
-  'custom node': { meaning: 'A foreign node that you write.', pattern: 'custom nodes?', page: 'own-node.md' },
+  'custom node': {
+    meaning: 'A foreign node that you write.',
+    pattern: 'custom nodes?',
+    page: '../run/custom-nodes.md'
+  },
   'virtual node': {
     meaning: 'One of several positions that a single machine takes on the ring, which evens out its share of keys.',
     pattern: 'virtual nodes?',
-    page: 'machines.md'
+    page: '../run/machines.md'
   },
   machine: { meaning: 'A set of virtual nodes that start, crash and leave together.' },
   host: { meaning: 'A thread or a process that runs nodes, on this computer or another.' },
-  recording: { meaning: 'The history of a run.', page: 'past.md' },
+  recording: { meaning: 'The history of a run.', page: '../learn/time-travel.md' },
   trace: { meaning: 'All calls caused by one request or one maintenance round.' },
   'temporary ring': {
     meaning: 'The in-memory ring of a lesson or scenario; your ring returns afterwards.',
@@ -194,7 +198,7 @@ const INVARIANTS = {
 } as const satisfies Record<PredicateName, GlossaryEntry>
 
 /**
- * The terms by topic, in the order of docs/glossary.md, which its test generates.
+ * The terms by topic, in the order of docs/reference/glossary.md, which its test generates.
  * @internal
  */
 export const GLOSSARY_SECTIONS: Readonly<Record<string, Readonly<Record<string, GlossaryEntry>>>> = {

@@ -34,7 +34,7 @@ const three = fc.tuple(number160, number160, number160, fc.constantFrom(0, 1, 2,
   return kind === 3 ? ([a, b, a] as const) : ([a, b, c] as const)
 })
 
-/** docs/protocol.md §1, by counting steps: x is inside if it comes before b going clockwise from a. */
+/** docs/internals/protocol.md §1, by counting steps: x is inside if it comes before b going clockwise from a. */
 function betweenByCounting(size: bigint, a: bigint, x: bigint, b: bigint): boolean {
   const steps = (to: bigint): bigint => (((to - a) % size) + size) % size
   const whole = steps(b) === 0n ? size : steps(b)
@@ -45,7 +45,7 @@ function inArcByCounting(size: bigint, a: bigint, x: bigint, b: bigint): boolean
   return a === b || x === b || betweenByCounting(size, a, x, b)
 }
 
-describe('between and inArc (docs/protocol.md §1)', () => {
+describe('between and inArc (docs/internals/protocol.md §1)', () => {
   test.each([1, 2, 3, 4, 5])('agree with counting on every triple of a circle of %i bits', (bits) => {
     const space = idSpace(bits)
     const all = Array.from({ length: 2 ** bits }, (_, i) => BigInt(i))

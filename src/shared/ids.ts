@@ -1,5 +1,5 @@
 /**
- * Identifiers on the circle 2^m, and their arithmetic (Stoica et al., §2; docs/protocol.md §1).
+ * Identifiers on the circle 2^m, and their arithmetic (Stoica et al., §2; docs/internals/protocol.md §1).
  *
  * An id is a fixed-width lower-case hex string, so ids compare as strings and serve directly as map keys. BigInt is
  * used only for powers of two and distances.

@@ -1,4 +1,4 @@
-/** The limits that every API and every node enforces (docs/limits.md). Units come last in the names. */
+/** The limits that every API and every node enforces (docs/reference/limits.md). Units come last in the names. */
 export const MAX_KEY_BYTES = 1024
 export const MAX_VALUE_BYTES = 1024 * 1024
 /** How far a version may be ahead of the receiving node's clock: one day. */

@@ -1,4 +1,4 @@
-// Wrong Chord programs, as edits of the Python reference solutions. They were written from docs/build/protocol.md
+// Wrong Chord programs, as edits of the Python reference solutions. They were written from docs/reference/program-protocol.md
 // alone, without knowledge of the rules that check and explain a run.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -274,7 +274,7 @@ const messages = [
   ])
 ]
 
-/** Every wrong program. Each one violates docs/build/protocol.md within levels 1 to 5. */
+/** Every wrong program. Each one violates docs/reference/program-protocol.md within levels 1 to 5. */
 export const MISTAKES: Mistake[] = [...intervals, ...ring, ...lookups, ...keys, ...fingers, ...crashes, ...messages]
 
 /** Writes the program as node.py into the folder and returns the file's path. Each edit must match exactly once. */

@@ -1,7 +1,7 @@
 // The protocol for a custom node: the minimum that a program must implement to join a Torus Lab ring.
 //
 // This is a subset of ring.proto and storage.proto, with the same package, services, methods, messages and field
-// numbers. Generate your stubs from this file alone. docs/own-node.md is a step-by-step guide, and `torus-lab
+// numbers. Generate your stubs from this file alone. docs/run/custom-nodes.md is a step-by-step guide, and `torus-lab
 // check-node HOST:PORT` reports what a node gets wrong.
 //
 // Conventions:

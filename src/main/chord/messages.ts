@@ -183,7 +183,7 @@ export interface Methods extends ServiceMethods {
     request: { from: Incarnation; records: readonly StoredRecord[]; range: GivenRange | null }
     response: { refused: number[] }
   }
-  /** The coordinator sends records to a member of its view (docs/replication.md). */
+  /** The coordinator sends records to a member of its view (docs/internals/replication.md). */
   replicate: {
     request: {
       view: ViewName

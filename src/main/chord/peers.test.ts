@@ -1,4 +1,4 @@
-/** The failure detector on replies, silence and refusals: docs/protocol.md §2, evidence of death. */
+/** The failure detector on replies, silence and refusals: docs/internals/protocol.md §2, evidence of death. */
 import { expect, test } from 'vitest'
 import { MemoryRing } from './test/memory-ring'
 import { SimClock } from '../sim/clock'

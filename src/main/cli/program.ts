@@ -41,7 +41,7 @@ export const COMMANDS: Commands = {
     load: async () => (await import('./commands/order')).orderCommand
   },
   group: {
-    description: 'form and use a Raft group of lab nodes (docs/raft.md)',
+    description: 'form and use a Raft group of lab nodes (docs/learn/raft.md)',
     load: async () => (await import('./commands/group')).groupCommand
   },
   status: {

@@ -1,5 +1,5 @@
 /**
- * The ring invariants, as pure functions of the live nodes' pointers (docs/protocol.md §2; Zave, TSE 2017). The model
+ * The ring invariants, as pure functions of the live nodes' pointers (docs/internals/protocol.md §2; Zave, TSE 2017). The model
  * checker, the simulator and the lab's monitor all use them.
  *
  * I1 and I2 together are the inductive invariant; D1 to D7 follow from it; L0 is the goal of repair. The theorem needs
@@ -21,7 +21,7 @@ export type SafetyPredicate = 'I1' | 'I2' | 'D1' | 'D2' | 'D3' | 'D4' | 'D5' | '
 export type Predicate = SafetyPredicate | 'L0'
 export type Regime = 'empty' | 'bootstrap' | 'full'
 
-/** The names of the predicates, as docs/protocol.md §2 gives them. */
+/** The names of the predicates, as docs/internals/protocol.md §2 gives them. */
 export const PREDICATE_NAMES: Readonly<Record<Predicate, string>> = {
   I1: 'OneLiveSuccessor',
   I2: 'SufficientPrincipals',

@@ -54,7 +54,7 @@ export class ScenarioRecorder {
       nodes: [...this.#nodes],
       steps: [...(this.#steps as ScenarioStep[]), { expect: { ring: 'ideal', withinMs: 30_000 } }]
     }
-    return `// Recorded by hand; docs/scenarios.md describes the format.\n${JSON.stringify(scenario, null, 2)}\n`
+    return `// Recorded by hand; docs/teach/scenarios.md describes the format.\n${JSON.stringify(scenario, null, 2)}\n`
   }
 }
 

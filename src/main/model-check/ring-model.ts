@@ -13,7 +13,7 @@ import type { Belief } from '../invariants/predicates'
 import { CODE_BITS, MAX_CODES, NO_NODE } from './locals'
 import type { Moves } from './moves'
 
-/** When a node may fail (docs/protocol.md §2). */
+/** When a node may fail (docs/internals/protocol.md §2). */
 export type Guard =
   /** Zave's precondition: all others keep a live successor, and a principal fails only if there are more than r + 1. */
   | 'principals'

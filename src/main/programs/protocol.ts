@@ -1,4 +1,4 @@
-/** The messages between the lab and a student's program, their limits, and their validation (docs/build/protocol.md). */
+/** The messages between the lab and a student's program, their limits, and their validation (docs/reference/program-protocol.md). */
 import type { ProgramState } from '../../shared/api/levels'
 import { type Id, type IdSpace, isId } from '../../shared/ids'
 import { METHOD_NAME } from '../../shared/limits'

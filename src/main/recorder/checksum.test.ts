@@ -7,7 +7,7 @@ import { hashId } from '../rpc/wire/hash'
 import { changeOf, withSum } from './checksum'
 import { readSnapshot } from './snapshot'
 
-const docs = readFileSync(new URL('../../../docs/snapshot.md', import.meta.url), 'utf8')
+const docs = readFileSync(new URL('../../../docs/reference/snapshot.md', import.meta.url), 'utf8')
 const document = JSON.parse(/```json\n([^]*?)```/.exec(docs)![1]!) as Snapshot
 
 test('the checksum detects a change, but survives reformatting', async () => {

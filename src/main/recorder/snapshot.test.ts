@@ -155,7 +155,7 @@ test.each(violations)('%s is refused by name', (_name, spoil, message) => {
 })
 
 test('the example of the documentation is a snapshot, and every field of it is documented', () => {
-  const text = readFileSync(new URL('../../../docs/snapshot.md', import.meta.url), 'utf8')
+  const text = readFileSync(new URL('../../../docs/reference/snapshot.md', import.meta.url), 'utf8')
   const example = JSON.parse(/```json\n([^]*?)```/.exec(text)![1]!)
   expect(read(example)).toEqual(example)
   const documented = text.slice(0, text.indexOf('## Example'))

@@ -1,4 +1,4 @@
-/** Builds snapshot documents (docs/snapshot.md) from a ring, and validates them when they are read. */
+/** Builds snapshot documents (docs/reference/snapshot.md) from a ring, and validates them when they are read. */
 import { type Id, type IdSpace, idSpace, isId } from '../../shared/ids'
 import type { LabState } from '../../shared/model'
 import type { Recorded } from '../../shared/events'

@@ -38,7 +38,7 @@ export function mainHelp(commands: Commands): string {
     commands: Object.fromEntries(Object.entries(commands).map(([name, { description }]) => [name, { description }]))
   }).usage('[options] [FILE] [LINK] | torus-lab COMMAND [options]')
   return `${help.helpInformation()}
-torus-lab COMMAND --help explains a command; docs/command-line.md covers all.
+torus-lab COMMAND --help explains a command; docs/reference/command-line.md covers all.
 Exit codes: 0 success, 1 negative result or no answer, 2 bad input.
 sim and verify: 1 safety violation, 3 liveness violation, 4 crash.
 `

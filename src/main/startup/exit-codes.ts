@@ -1,4 +1,4 @@
-/** Exit codes of all commands and of the desktop app. docs/command-line.md has the same table. */
+/** Exit codes of all commands and of the desktop app. docs/reference/command-line.md has the same table. */
 export const EXIT = {
   done: 0,
   /** A negative result: a missing key, keys that could not be handed over, a ring that did not answer. */

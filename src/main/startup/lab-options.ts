@@ -15,7 +15,10 @@ import {
 import { secretIn, torusTokenOf } from './secret-file'
 
 /** The only source of a command that the lab runs. */
-export const PROGRAM_OPTION = valued('CMD', 'the command that runs one node of your own Chord (docs/build/protocol.md)')
+export const PROGRAM_OPTION = valued(
+  'CMD',
+  'the command that runs one node of your own Chord (docs/reference/program-protocol.md)'
+)
 
 const RING = {
   program: PROGRAM_OPTION,
@@ -47,7 +50,10 @@ export const WINDOW_OPTIONS = {
   open: valued('FILE', 'open a snapshot (.torus.json) read-only beside the live ring'),
   'user-data-dir': valued('DIR', 'store settings and logs in DIR'),
   ...RING,
-  'api-port': valued('N', 'serve the REST API (docs/rest.md) on this port of 127.0.0.1; the next six options need it'),
+  'api-port': valued(
+    'N',
+    'serve the REST API (docs/reference/rest.md) on this port of 127.0.0.1; the next six options need it'
+  ),
   ...API_OPTIONS,
   version,
   help: { ...flag('print this help and exit'), short: 'h' }

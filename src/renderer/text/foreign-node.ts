@@ -1,4 +1,4 @@
-/** What each kind of foreign node lacks, and which guarantees its keys lose: see docs/torus.md, docs/own-node.md. */
+/** What each kind of foreign node lacks, and which guarantees its keys lose: see docs/run/torus.md, docs/run/custom-nodes.md. */
 import type { ForeignNodeView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
 

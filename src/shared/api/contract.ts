@@ -60,7 +60,7 @@ const of = z.string().max(64).optional()
 /** The number of a trace or a call. */
 const number = z.int().min(1)
 const bits = z.int().min(MIN_BITS).max(MAX_BITS)
-/** With virtual nodes (`places`), `count` counts machines (docs/machines.md). Weight 2 doubles the virtual nodes. */
+/** With virtual nodes (`places`), `count` counts machines (docs/run/machines.md). Weight 2 doubles the virtual nodes. */
 const machines = {
   places: z.int().min(1).max(MAX_NODES).default(1),
   weight: z.number().min(MIN_WEIGHT).max(MAX_WEIGHT).default(1)
@@ -156,7 +156,7 @@ const schemas = {
   /** Restores the defaults. */
   'settings.reset': z.object({}),
 
-  /** The ring as a snapshot document (docs/snapshot.md). */
+  /** The ring as a snapshot document (docs/reference/snapshot.md). */
   'snapshot.export': z.object({}),
   /** Validates a snapshot text and returns it with the state that it shows. Changes nothing. */
   'snapshot.read': z.object({ text: z.string().max(MAX_SNAPSHOT_CHARS) }),

@@ -1,4 +1,4 @@
-/** Commands of a lab whose nodes are a student's program: its levels and their results (docs/build/protocol.md). */
+/** Commands of a lab whose nodes are a student's program: its levels and their results (docs/reference/program-protocol.md). */
 import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { count, id, ids, ms } from './schemas/fields'

@@ -27,7 +27,7 @@ const figure = (name: keyof typeof LOAD_FIGURES) => {
 }
 
 const loadFields = {
-  /** The target: the ring's keys, or the settings of the Raft group (docs/raft.md). */
+  /** The target: the ring's keys, or the settings of the Raft group (docs/learn/raft.md). */
   asks: z.enum(['keys', 'group']).default('keys'),
   /** Shares of reads, writes and deletes. */
   mix: z.strictObject({ get: share, put: share, delete: share }).default({

@@ -1,5 +1,5 @@
 /**
- * The format of lesson files, which are guided tours of a live ring (docs/teaching.md). A lesson has an initial ring,
+ * The format of lesson files, which are guided tours of a live ring (docs/teach/lessons.md). A lesson has an initial ring,
  * frames that each present one idea, ask a question and then demonstrate the answer, and a final quiz. The window runs
  * it through API commands, so what it says about the ring is measured, not scripted.
  */

@@ -1,5 +1,5 @@
 /**
- * The format of scenario files: a ring, timed steps, and expectations (docs/scenarios.md). Files are JSON with
+ * The format of scenario files: a ring, timed steps, and expectations (docs/teach/scenarios.md). Files are JSON with
  * comments. `resources/scenario.schema.json` is generated from this schema for completion in editors.
  */
 import { z } from 'zod'
@@ -157,7 +157,7 @@ export const scenarioSchema = z.strictObject({
   version: z.int().default(SCENARIO_VERSION),
   name: z.string().min(1).max(80),
   about: z.string().max(2000).optional(),
-  /** What the scenario is worth as a level (docs/build/grading.md); 1 by default. A `bonus` level is optional. */
+  /** What the scenario is worth as a level (docs/teach/grading.md); 1 by default. A `bonus` level is optional. */
   points: z.number().min(0).max(1000).optional(),
   bonus: z.boolean().optional(),
   /** The seed for ids and faults, and in the simulator for everything else. */

@@ -1,5 +1,5 @@
 /**
- * The snapshot format: a ring at one moment, to inspect or to restore (docs/snapshot.md). A reader rejects newer
+ * The snapshot format: a ring at one moment, to inspect or to restore (docs/reference/snapshot.md). A reader rejects newer
  * versions, naming the version, and migrates older ones.
  */
 import { z } from 'zod'

@@ -1,4 +1,4 @@
-/** The Raft service: its commands, replies and view, and descriptions of its events (docs/raft.md). */
+/** The Raft service: its commands, replies and view, and descriptions of its events (docs/learn/raft.md). */
 import { z } from 'zod'
 import { nodeName } from '../formats/condition'
 import { majorityOf } from '../consistency'

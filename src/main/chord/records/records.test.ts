@@ -36,7 +36,7 @@ function merge(held: Held, incoming: Iterable<StoredRecord>): Held {
 const holding = (incoming: readonly StoredRecord[]): Held => merge(new Map(), incoming)
 const sign = (a: Version, b: Version): number => Math.sign(compareVersions(a, b))
 
-describe('order of versions (docs/protocol.md §4)', () => {
+describe('order of versions (docs/internals/protocol.md §4)', () => {
   test('is total: antisymmetric, transitive, and equal only for the same version', () => {
     fc.assert(
       fc.property(version, version, version, (a, b, c) => {

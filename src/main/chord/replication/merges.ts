@@ -2,7 +2,7 @@
  * Merges adjacent views. Every join splits a view, so without merges their number would keep growing, and each death
  * would change them all. Two views run separate Paxos instances, so all members of the first view *tie* it to the
  * second: they fence it and propose nothing until the second has decided. The second then chooses the merged view like
- * any other successor. docs/replication.md has the safety argument.
+ * any other successor. docs/internals/replication.md has the safety argument.
  */
 import type { Storage } from '../records/storage'
 import type { Peers } from '../peers'

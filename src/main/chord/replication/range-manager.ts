@@ -1,6 +1,6 @@
 /**
  * The root of a node's replication layer, for any replication factor. It creates the components, routes events between
- * them, and starts and stops coordinators as views change. docs/replication.md describes the protocol and why it is
+ * them, and starts and stops coordinators as views change. docs/internals/replication.md describes the protocol and why it is
  * safe.
  */
 import type { Id } from '../../../shared/ids'

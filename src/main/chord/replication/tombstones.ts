@@ -1,7 +1,7 @@
 /**
  * Garbage collection of tombstones. A tombstone is dropped once every member holds it. The horizon (`forgottenMs`) is
  * part of the next view and is chosen by Paxos with it. So every later coordinator knows that an older record,
- * returning from a disk or an absent node, was deleted rather than missed. docs/replication.md has the safety argument.
+ * returning from a disk or an absent node, was deleted rather than missed. docs/internals/replication.md has the safety argument.
  */
 import type { Id } from '../../../shared/ids'
 import { overlaps } from '../arcs'

@@ -6,7 +6,7 @@
  *
  * `quorum` and `all` requests are linearizable unless a majority of a view dies (see `lossy`) or the key is also written
  * with a replica count. Two views with the same epoch overlap only if live members were wrongly declared dead;
- * `outranks` in acceptor-steps.ts then breaks the tie. See docs/replication.md.
+ * `outranks` in acceptor-steps.ts then breaks the tie. See docs/internals/replication.md.
  */
 import type { Arc } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'

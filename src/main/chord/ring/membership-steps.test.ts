@@ -4,7 +4,7 @@ import { type MemberInput, type MembershipState, nextState } from './membership-
 const STATES: MembershipState[] = ['starting', 'joining', 'running', 'leaving', 'stopped']
 const INPUTS: MemberInput[] = ['placed', 'joined', 'serves', 'leaves', 'stays', 'stops']
 
-/** The table of docs/protocol.md §8; an empty field is no step. */
+/** The table of docs/internals/protocol.md §8; an empty field is no step. */
 const TABLE = `
             placed   joined   serves   leaves   stays    stops
   starting  running  joining  -        -        -        stopped

@@ -1,5 +1,5 @@
 /**
- * The ring protocol as pure functions: Chord as corrected by Zave (TSE 2017); see docs/protocol.md. A step takes a
+ * The ring protocol as pure functions: Chord as corrected by Zave (TSE 2017); see docs/internals/protocol.md. A step takes a
  * node's state and a peer's reply, and returns the node's next state. The driver (ring.ts) makes the calls, both in
  * real nodes and in the simulator, and the model checker enumerates these same functions.
  *

@@ -107,8 +107,8 @@ describe('help and completion', () => {
     }
   })
 
-  test('docs/command-line.md lists every command', () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../../docs/command-line.md'), 'utf8')
+  test('docs/reference/command-line.md lists every command', () => {
+    const page = readFileSync(join(import.meta.dirname, '../../../../docs/reference/command-line.md'), 'utf8')
     for (const name of Object.keys(COMMANDS)) expect(page).toContain(`torus-lab ${name}`)
   })
 })

@@ -29,7 +29,7 @@ const BAR_CHARS = 24
 export const gradeCommand = defineCommand({
   arguments: { '<DIR...>': 'the submissions; the command runs in each of these folders' },
   options: OPTIONS,
-  notes: `The programs run with your rights: docs/build/grading.md shows how to use a container.
+  notes: `The programs run with your rights: docs/teach/grading.md shows how to use a container.
 Exit codes: 0 the grades are written, whatever they are; 2 bad input.`,
   strict: true,
   run

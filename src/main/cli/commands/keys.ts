@@ -17,7 +17,9 @@ import { oneLine, remark, printLine, printJson, table, visible } from '../termin
 const KEY = { '<KEY>': 'the key' }
 const KEY_OPTIONS = {
   ...TARGET_OPTIONS,
-  consistency: valued('LEVEL', 'how many copies to wait for (docs/replication.md)', { choices: CONSISTENCIES })
+  consistency: valued('LEVEL', 'how many copies to wait for (docs/internals/replication.md)', {
+    choices: CONSISTENCIES
+  })
 }
 const PUT_OPTIONS = {
   ...KEY_OPTIONS,

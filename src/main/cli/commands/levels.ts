@@ -34,7 +34,7 @@ const WATCH_MS = 300
 
 export const levelsCommand = defineCommand({
   options: OPTIONS,
-  notes: `docs/build/protocol.md describes the messages and the levels.
+  notes: `docs/reference/program-protocol.md describes the messages and the levels.
 Exit codes: 0 all levels pass, bonus levels aside; 1 one fails; 2 bad input.`,
   strict: true,
   run

@@ -26,7 +26,7 @@ const OPTIONS = {
   junit: valued('FILE', 'write a JUnit report'),
   html: valued('FILE', 'write an HTML report, with a film of each failure')
 }
-const notes = `docs/scenarios.md describes the file format.
+const notes = `docs/teach/scenarios.md describes the file format.
 Exit codes: 0 all expectations met, 1 some not met, 2 a file is invalid (errors
 give line and column) or a report cannot be written.`
 const SHARED = { options: OPTIONS, notes, strict: true, run }

@@ -23,7 +23,7 @@ export const starterCommand = defineCommand({
   arguments: { '<LANGUAGE>': LANGUAGES.join(', '), '[DIR]': 'the folder to write to (default: the current one)' },
   completions: LANGUAGES,
   options: {},
-  notes: 'docs/build/protocol.md describes the messages and the levels.',
+  notes: 'docs/reference/program-protocol.md describes the messages and the levels.',
   strict: true,
   run(_values, language = '', folder = '.') {
     const starter = STARTERS.get(language)

@@ -12,7 +12,7 @@ import { checksOf, runExperiments } from '../../verify/paper/run'
 
 const OPTIONS = {
   seed: valued('N', 'random seed (default: 1)'),
-  out: valued('DIR', 'folder for paper.md and its figures (default: docs; with --quick, nothing is written)'),
+  out: valued('DIR', 'folder for paper.md and its figures (default: docs/learn; with --quick, nothing is written)'),
   quick: flag('run smaller experiments with wider bounds')
 }
 const MAX_SEED = 2 ** 32 - 1
@@ -28,7 +28,7 @@ or a folder that cannot be written.`,
 /** Runs the experiments and prints each figure beside the paper's. Throws OptionError or FileError. */
 async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const seed = wholeNumber('seed', values.seed, { least: 0, most: MAX_SEED, fallback: 1 })
-  const { quick = false, out = quick ? null : 'docs' } = values
+  const { quick = false, out = quick ? null : 'docs/learn' } = values
   const startedMs = performance.now()
   const elapsed = (): string => `${((performance.now() - startedMs) / 1000).toFixed(1)} s`
   const results = await runExperiments(

@@ -81,7 +81,7 @@ export function printRun(run: RunResult, log: boolean): void {
   const regime = run.clean ? "the theorem's assumptions hold" : 'anything may fail'
   printLine(`seed ${run.seed}: ${regime}; ${run.events} events, ${run.faultsPlayed} faults, ${run.requests} requests`)
   printLine(`ideal after ${run.rounds} of ${run.roundsAllowed} rounds allowed, ${Math.round(run.healMs)} ms`)
-  if (run.knownLimits > 0) printLine('met a known limit (docs/replication.md)')
+  if (run.knownLimits > 0) printLine('met a known limit (docs/internals/replication.md)')
   printLine(`trace ${run.trace}`)
 }
 

@@ -61,7 +61,7 @@ describe('a settings file', () => {
   })
 
   it('may be the example of the docs', () => {
-    written(/```jsonc\n([^`]+)```/.exec(readFileSync('docs/settings.md', 'utf8'))?.[1])
+    written(/```jsonc\n([^`]+)```/.exec(readFileSync('docs/reference/settings.md', 'utf8'))?.[1])
     expect(openSettings(folder).view()).toMatchObject({ kept: { nodes: 8, keepData: true }, problem: null })
   })
 

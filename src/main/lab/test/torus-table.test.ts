@@ -1,4 +1,4 @@
-/** Tests each row of docs/torus.md on our ring: what loses keys in Torus, and what happens to them here. */
+/** Tests each row of docs/run/torus.md on our ring: what loses keys in Torus, and what happens to them here. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Lab } from '../lab'
 import { inlineLab, ok, send, settled } from './testing'

@@ -1,6 +1,6 @@
 /**
  * Exports a span as a ShiViz log (Beschastnikh et al., CACM 2016). Each event takes two lines: the host with its vector
- * clock, and a description. docs/past.md has the parser expression.
+ * clock, and a description. docs/learn/time-travel.md has the parser expression.
  */
 import type { Recorded } from '../../../shared/events'
 import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'

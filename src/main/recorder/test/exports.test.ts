@@ -78,7 +78,8 @@ const EVIDENCE: ReportEvidence = {
 }
 
 test('ShiViz: two lines an event, read by the documented expression; a receiver knows what the sender knew', () => {
-  const [, expression = ''] = /its parser expression is `([^`]+)`/.exec(readFileSync('docs/past.md', 'utf8')) ?? []
+  const [, expression = ''] =
+    /its parser expression is `([^`]+)`/.exec(readFileSync('docs/learn/time-travel.md', 'utf8')) ?? []
   const text = [...shivizLog(EVIDENCE)].join('')
   const events = [...text.matchAll(new RegExp(expression, 'g'))].map(({ groups }) => ({
     host: groups?.['host'] as string,

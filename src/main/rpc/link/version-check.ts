@@ -3,7 +3,7 @@ import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
-/** The release that last changed the RPCs between nodes. Raise it with every such change (docs/releasing.md). */
+/** The release that last changed the RPCs between nodes. Raise it with every such change (docs/internals/releasing.md). */
 export const PROTOCOL_VERSION = '0.2.0'
 
 /** The version assumed for a node that sends none: the last release without the field. */

@@ -1,4 +1,4 @@
-/** Released field numbers and enum values keep their meaning forever, or stay reserved (docs/releasing.md). */
+/** Released field numbers and enum values keep their meaning forever, or stay reserved (docs/internals/releasing.md). */
 import { Enum, Root, Type } from 'protobufjs'
 import { expect, test } from 'vitest'
 import RELEASED from './released-numbers.json'

@@ -1,4 +1,4 @@
-/** Hashes names to ids: the leading bits of SHA-256 (docs/protocol.md §1). */
+/** Hashes names to ids: the leading bits of SHA-256 (docs/internals/protocol.md §1). */
 import { type Id, type IdSpace, idSpace, toId } from '../../../shared/ids'
 import { textHash } from '../../../shared/util/text'
 import { MACHINE_DIGITS } from '../../chord/incarnation'

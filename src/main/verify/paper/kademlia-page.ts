@@ -1,4 +1,4 @@
-/** Generates the Kademlia section of docs/paper.md and its chart. */
+/** Generates the Kademlia section of docs/learn/paper.md and its chart. */
 import { expectedHops } from './figures'
 import type { Plot, Point, SeriesKind } from './plot'
 import { doublings, fixed, type Results } from './run'

@@ -1,4 +1,4 @@
-/** Generates docs/paper.md and its charts, which compare our results with the paper's. */
+/** Generates docs/learn/paper.md and its charts, which compare our results with the paper's. */
 import { clockSection } from './clocks'
 import { expectedHops, LOAD_STATED, TABLE_TWO, type Check } from './figures'
 import { kademliaPlot, kademliaSection } from './kademlia-page'
@@ -150,7 +150,7 @@ function machines({ machines: rows, budget }: Results): string {
   })
   return `## Keys per machine, on real nodes (SIGCOMM §6.2)
 
-${count} [machines](machines.md) with v virtual nodes each, all of them full nodes. A machine's share is the range that its nodes report serving, in multiples of
+${count} [machines](../run/machines.md) with v virtual nodes each, all of them full nodes. A machine's share is the range that its nodes report serving, in multiples of
 the mean. In one ring it has the variance (M − 1) ∕ (Mv + 1), and over many rings it follows Gamma(v, 1/v).
 
 | v | rings | variance, formula | ours | distance to Gamma | critical value | fewest keys | most keys |

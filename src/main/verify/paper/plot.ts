@@ -1,4 +1,4 @@
-/** Draws the SVG charts of docs/paper.md, readable on light and dark backgrounds. */
+/** Draws the SVG charts of docs/learn/paper.md, readable on light and dark backgrounds. */
 import { scaleLinear, scaleLog } from 'd3-scale'
 import { line } from 'd3-shape'
 

@@ -1,5 +1,5 @@
 /**
- * The guard that limits failures to what the theorem allows (docs/protocol.md §2): every node keeps a live successor,
+ * The guard that limits failures to what the theorem allows (docs/internals/protocol.md §2): every node keeps a live successor,
  * and a principal fails only while there are more than r + 1. Zave's steps are atomic, but ours have replies in flight,
  * so the guard also checks the ring as it will be once they are applied. It uses global knowledge that no node has.
  */

@@ -1,5 +1,5 @@
 /**
- * The bound on how long a ring may take to become Ideal after the last fault (docs/protocol.md §2): r rounds after
+ * The bound on how long a ring may take to become Ideal after the last fault (docs/internals/protocol.md §2): r rounds after
  * crashes, g + r after g joins into one gap, and 2(r + log2 N) more if nodes may have been cut off or falsely
  * suspected. A round ends when every live node has stabilized once since the previous round; the slowest node may
  * differ each time.

@@ -9,7 +9,7 @@ import type { Conditions } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 
 /**
- * Faults that respect the theorem's assumptions: failures are detected reliably, and never too many (docs/protocol.md
+ * Faults that respect the theorem's assumptions: failures are detected reliably, and never too many (docs/internals/protocol.md
  * §2).
  */
 export const CLEAN_KINDS = ['join', 'mass-join', 'restart', 'leave', 'crash', 'crash-in-step'] as const

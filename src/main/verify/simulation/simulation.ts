@@ -1,6 +1,6 @@
 /**
  * One simulated run. In the fault phase, the safety predicates are checked after every event. Then the faults stop, and
- * the ring must become Ideal within the bounds of docs/protocol.md §2, serve every key once, and return every write
+ * the ring must become Ideal within the bounds of docs/internals/protocol.md §2, serve every key once, and return every write
  * that it owes.
  */
 import { nodeLabel } from '../../../shared/ids'
@@ -66,7 +66,7 @@ const COPIES_POLL_MS = 100
 /** Timeout of each read in the final check, ms. */
 const READ_LIMIT_MS = 10_000
 /**
- * After a range restarts, the records that other nodes hold return within this time, ms (docs/replication.md,
+ * After a range restarts, the records that other nodes hold return within this time, ms (docs/internals/replication.md,
  * "Limits").
  */
 const HOME_MS = 10_000

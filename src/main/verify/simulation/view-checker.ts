@@ -118,7 +118,7 @@ export class ViewChecker {
         detail: `${detail}: ${live.join(', ')} live`
       }
     }
-    // If a refusal does not prove death, two lines of views may exist (docs/replication.md).
+    // If a refusal does not prove death, two lines of views may exist (docs/internals/replication.md).
     if (other === undefined || isTainted || event.lossy || !this.#areProofsTrue) return null
     return { predicate: 'V1 one view of an epoch', detail: `${shown(other)} and ${shown(event)}` }
   }
@@ -132,7 +132,7 @@ export class ViewChecker {
 
   /**
    * Whether two nodes restarted part of this arc, the second without knowing of the first. With the members dead, no
-   * node can decide between them, so two lines of views continue until they meet (docs/replication.md, limits).
+   * node can decide between them, so two lines of views continue until they meet (docs/internals/replication.md, limits).
    * The same holds for an arc that was restarted beside its hidden members.
    */
   wasBegunTwice(arc: Arc): boolean {
@@ -157,7 +157,7 @@ export class ViewChecker {
   /**
    * Whether a live node knows such a view from before epoch `next`. A node that decides a view alone may die before
    * announcing it; the members then have the records, but cannot continue a view that they do not know
-   * (docs/replication.md, limits).
+   * (docs/internals/replication.md, limits).
    */
   #isKnown(id: Id, epoch: number, next: number): boolean {
     return this.#slots.some(({ node }) => {

@@ -1,4 +1,4 @@
-/** Regression tests for leaves that once lost data: docs/protocol.md §7. */
+/** Regression tests for leaves that once lost data: docs/internals/protocol.md §7. */
 import { describe, expect, test } from 'vitest'
 import { MemoryRing } from '../memory-ring'
 import type { ChordNode } from '../../node'

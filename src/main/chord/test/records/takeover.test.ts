@@ -1,4 +1,4 @@
-/** Nodes that hang and return must not lose, resurrect or invent data: docs/protocol.md §5. */
+/** Nodes that hang and return must not lose, resurrect or invent data: docs/internals/protocol.md §5. */
 import { describe, expect, test } from 'vitest'
 import { nodeLabel } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
