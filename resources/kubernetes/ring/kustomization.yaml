@@ -8,4 +8,4 @@ resources:
 images:
   - name: torus-lab
     newName: registry.example/torus-lab
-    newTag: 0.2.0
+    newTag: 0.3.0

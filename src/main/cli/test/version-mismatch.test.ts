@@ -21,7 +21,7 @@ afterEach(async () => {
 })
 
 const mismatch = (old: NodeRef, own: NodeRef): string =>
-  `nodes of two releases: ${old.address} runs Torus Lab 0.1.0, ${own.address} runs 0.2.0: install one release for all nodes of a ring`
+  `nodes of two releases: ${old.address} runs Torus Lab 0.1.0, ${own.address} runs 0.2.0 or later: install one release for all nodes of a ring`
 
 /** Identifies itself and answers a hello, as those releases do. */
 async function releasedNode(): Promise<NodeRef> {

@@ -3,7 +3,7 @@ import type { NodeRef } from '../../../shared/model'
 import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
-/** The release that last changed the RPCs between nodes. Raise it with every such change (docs/internals/releasing.md). */
+/** The last release that changed the RPCs between nodes incompatibly (docs/internals/releasing.md). */
 export const PROTOCOL_VERSION = '0.2.0'
 
 /** The version assumed for a node that sends none: the last release without the field. */
@@ -23,7 +23,7 @@ export class VersionMismatch extends ChordError {
 
   constructor(self: NodeRef, { node, release }: Hello, isDialled: boolean) {
     const theirs = `${node.address} runs Torus Lab ${release === '' ? UNVERSIONED : release}`
-    const message = `${PREFIX}${theirs}, ${self.address} runs ${PROTOCOL_VERSION}: install one release for all nodes of a ring`
+    const message = `${PREFIX}${theirs}, ${self.address} runs ${PROTOCOL_VERSION} or later: install one release for all nodes of a ring`
     // The dialler treats the peer as off the ring. The listener answers `refused`, which older releases treat the same.
     super(isDialled ? 'off-ring' : 'refused', message)
     this.name = 'VersionMismatch'
