@@ -4,6 +4,7 @@ import { cpus, release, totalmem, type } from 'node:os'
 import { OptionError, parseOptions } from '../src/main/startup/options'
 import { copiesRestored, joinWithKeys } from './copies'
 import { elections } from './elections'
+import { etcdFigures } from './etcd'
 import { exportFigures } from './exports'
 import { faultFigures } from './faults'
 import { Report } from './figures'
@@ -75,6 +76,8 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
     await joinWithKeys(report, 8, options.quick ? 5000 : 100_000)
     await idle(report, { nodes: 5, keys: 10_000, replicas: 3, aimPct: 2 })
   },
+  etcd: (report) => etcdFigures(report, 'memory', runs),
+  'etcd-disk': (report) => etcdFigures(report, 'disk', runs),
   elections: (report) => elections(report, options.quick ? 20 : 200),
   hung: (report) => hungNode(report, Math.min(runs, 3)),
   idle: async (report) => {
