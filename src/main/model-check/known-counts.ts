@@ -1,6 +1,6 @@
 /**
  * The number of states that each check of the correct protocol visits. The first two match an independent model
- * (docs/internals/protocol.md §2); the others come from this checker. docs/internals/performance.md has the same table.
+ * (docs/internals/protocol.md §2); the others come from this checker. docs/internals/correctness.md has the same table.
  */
 import type { Guard, Network } from './ring-model'
 
