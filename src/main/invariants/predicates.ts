@@ -1,6 +1,6 @@
 /**
- * The ring invariants, as pure functions of the live nodes' pointers (docs/internals/protocol.md §2; Zave, TSE 2017). The model
- * checker, the simulator and the lab's monitor all use them.
+ * The ring invariants, as pure functions of the live nodes' pointers (docs/internals/protocol.md §2; Zave, TSE 2017).
+ * The model checker, the simulator and the lab's monitor all use them.
  *
  * I1 and I2 together are the inductive invariant; D1 to D7 follow from it; L0 is the goal of repair. The theorem needs
  * r + 1 live nodes: in the bootstrap regime I2 does not apply, and a list may be as short as the ring.

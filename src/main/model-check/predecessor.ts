@@ -1,6 +1,6 @@
 /**
- * Predicates on how a step may change a predecessor (docs/internals/protocol.md §2). I1 to D7 cover only successors and could
- * miss a predecessor bug, which matters because a node serves the keys from its predecessor on.
+ * Predicates on how a step may change a predecessor (docs/internals/protocol.md §2). I1 to D7 cover only successors and
+ * could miss a predecessor bug, which matters because a node serves the keys from its predecessor on.
  */
 import type { RingState } from '../chord/ring/steps'
 import { between } from '../../shared/ids'

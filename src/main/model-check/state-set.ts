@@ -14,7 +14,7 @@ export class StateSet {
     this.#mask = this.#table.length - 1
   }
 
-  /** Adds a state if it is new, and returns its index. Compare `size` before and after to tell. */
+  /** Adds a state if it is new, and returns its index. `size` grows only if it was new. */
   add(a: number, b: number, c: number): number {
     let at = hash(a, b, c) & this.#mask
     for (;;) {

@@ -172,7 +172,7 @@ export class Engine {
     return unmetExpectations(step.expect, this, this.#driver)
   }
 
-  /** A caption tells what its step does, so it appears only once the step is due. */
+  /** A caption describes its step, so it appears only once the step is due. */
   #announce(caption: string): void {
     this.#caption = caption
     this.#onProgress({ step: this.#step - 1, caption })
@@ -193,7 +193,7 @@ export class Engine {
     const never = (): boolean => false
     const pauseMs = at === undefined ? (after ?? 0) : this.#startMs + at - this.#driver.nowMs()
     if (pauseMs > 0) await this.until(never, pauseMs)
-    // A step that is due at a passing moment would miss it while the reader reads.
+    // A step that waits for a transient condition would miss it while the user reads the caption.
     if (caption !== undefined && (when === undefined || isLasting(when))) await this.#awaitReader(false)
     if (when === undefined || 'message' in when) return null
     const condition = renamed(when, (name) => resolve(name, this.ring))

@@ -92,7 +92,7 @@ async function requestErrors(expect: Expectation, engine: RunState, driver: Scen
   return errors
 }
 
-/** Each origin looks up all targets at once. A large ring has only some origins. */
+/** Each origin looks up all targets at once. On a large ring, only some nodes are origins. */
 async function lookupErrors(
   { hopsAtMost = Infinity }: NonNullable<Expectation['lookups']>,
   nodes: readonly Id[],

@@ -119,7 +119,7 @@ export class LabDriver implements ScenarioDriver {
   async until(done: () => boolean, limitMs: number): Promise<boolean> {
     const endMs = this.#timers.now() + limitMs
     let seen: LabState | null = null
-    // Conditions depend on the state alone, so an unchanged state needs no second look.
+    // Conditions depend on the state alone, so an unchanged state need not be checked again.
     while (seen === this.#state || !done()) {
       seen = this.#state
       const leftMs = endMs - this.#timers.now()

@@ -67,7 +67,7 @@ function tokenOfFile(file: string): Token {
   return { token: fileToken(file, 'token'), tokenFrom: file }
 }
 
-/** Reads the token or secret in `file`, creating it if missing; `noun` names it in errors. Throws OptionError or FileError. */
+/** Reads a token or secret file, creating it if missing. `noun` names it in errors. Throws OptionError or FileError. */
 export function fileToken(file: string, noun: 'token' | 'secret'): string {
   // Readable by the owner only.
   if (!existsSync(file)) writeNew(file, `${newToken()}\n`, true)

@@ -1,4 +1,4 @@
-/** The desktop app's command line. Chromium reads it too, so its switches are skipped; any other unknown option is an error. */
+/** The desktop app's command line. Chromium's switches are skipped; any other unknown option is an error. */
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { LINK_SCHEME } from '../../shared/limits'

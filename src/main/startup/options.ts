@@ -1,6 +1,6 @@
 /**
- * The command-line parser. Each command has one option table, from which commander parses its arguments and prints its help,
- * and from which shell completion is generated.
+ * The command-line parser. Each command has one option table, from which commander parses its arguments and prints its
+ * help, and from which shell completion is generated.
  */
 import { Command, type CommanderError, Option as CommanderOption } from 'commander'
 import { MAX_BULK_KEYS, MAX_NODES, MAX_REPLICAS } from '../../shared/limits'
@@ -71,7 +71,7 @@ export interface CommandSpec<T extends Options = Options> {
   readonly options: T
   /** Printed at the end of the help. */
   readonly notes?: string
-  /** Refuses an option value that is empty or looks like an option. The other commands were released without this check. */
+  /** Refuses an option value that is empty or looks like an option. Off for commands released without the check. */
   readonly strict?: boolean
   /** Returns the exit code. Throws OptionError. */
   run(values: Values<T>, ...args: string[]): Promise<number> | number
@@ -150,8 +150,8 @@ function addOptions(command: Command, { options = {}, strict }: Partial<CommandS
 }
 
 /**
- * Builds a command and its subcommands, to parse `args`. It throws OptionError for bad input, and CommanderError once it has
- * printed its help. `onExit` receives the exit code of the command that ran.
+ * Builds a command and its subcommands, to parse `args`. It throws OptionError for bad input, and CommanderError once
+ * it has printed its help. `onExit` receives the exit code of the command that ran.
  */
 export function buildCommand(
   name: string,

@@ -41,8 +41,9 @@ export function gauge(name: string, help: string, labelNames: string[], samples:
 }
 
 /**
- * A histogram that reads its buckets from `source` at each scrape. prom-client's `Histogram` cannot be filled from bucket
- * counts, and its `observe` is too slow to call for every RPC, so this overrides the public `get` instead of `collect`.
+ * A histogram that reads its buckets from `source` at each scrape. prom-client's `Histogram` cannot be filled from
+ * bucket counts, and its `observe` is too slow to call for every RPC, so this overrides the public `get` instead of
+ * `collect`.
  */
 export function histogram(name: string, help: string, source: Histograms): Gauge {
   // prom-client declares a numeric enum, but uses strings.

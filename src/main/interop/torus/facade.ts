@@ -100,7 +100,7 @@ export class TorusFacade {
   /** Called before a range is compared with a peer. If the peer will serve it, sends the unnamed values ahead. */
   async giveAhead(to: NodeRef, { start, end }: Arc, onAnswer: () => void): Promise<void> {
     if (this.#unnamedValues.size === 0) return
-    // A mere replica would send them back seconds later, overwriting newer writes and deletes.
+    // A node that is only a replica would send them back seconds later, overwriting newer writes and deletes.
     if (to.id !== end && this.#attached().copies() > 1 && !this.#attached().leaves()) return
     await this.#rangeImport.stopTaking(to)
     const items = this.#unnamedValues.where(

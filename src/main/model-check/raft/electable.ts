@@ -1,6 +1,6 @@
 /**
- * E1, elections under partial connectivity: a voter that can exchange messages with a majority, none of which has a more
- * recent log, wins an election without a message from any other member.
+ * E1, elections under partial connectivity: a voter that can exchange messages with a majority, none of which has a
+ * more recent log, wins an election without a message from any other member.
  */
 import { startPreVote, voteRequest } from '../../chord/services/raft/election-steps'
 import { lastIndex, lastTerm } from '../../chord/services/raft/log'

@@ -211,7 +211,7 @@ export class Moves {
         ...answer
       })
     }
-    // Data that arrives after the others sufficed: this view change passes it to no other node.
+    // The data arrived after a quorum had replied, so this view change forwards it to no other node.
     const isLate =
       phase !== 'preparing' && has(promised, member) && !has(collected, member) && held.version > own.version
     const late = { name: `${IDS[at]} takes late what ${member.id} holds`, world: put(world, at, { held }) }

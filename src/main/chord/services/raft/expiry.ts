@@ -61,7 +61,7 @@ export class Expiry {
 
   #wait(lease: Lease, ms: number): void {
     lease.cancel = this.#driver.context.clock.schedule(ms, () => {
-      // A follower first leaves the leader time to act on its own timer.
+      // A follower waits one interval before it reports, so that the leader's own timer can fire first.
       if (lease.isOverdue) this.#report(lease.item)
       lease.isOverdue = true
       this.#wait(lease, REPORT_MS)
