@@ -87,7 +87,7 @@ export class FingerTable {
     return true
   }
 
-  /** fix_fingers (§4.4): checks every far finger. Returns whether all were correct. */
+  /** fix_fingers (Stoica et al., §4.4): checks every far finger. Returns whether all were correct. */
   async fixAll(): Promise<boolean> {
     const { bits } = this.#space
     this.#activity = this.#peers.tracing.current ?? this.#activity

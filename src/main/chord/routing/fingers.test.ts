@@ -1,3 +1,4 @@
+/** Section numbers refer to the Chord paper (Stoica et al.). */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {

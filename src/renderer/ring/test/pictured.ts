@@ -1,4 +1,4 @@
-/** The ring of the design mock-ups, and a lookup on it. */
+/** A fixed ring for tests of the picture, and a lookup on it. */
 import type { LookupView } from '../../../shared/model'
 
 export const PICTURED_IDS = [
@@ -20,7 +20,7 @@ export const PICTURED_IDS = [
   'f360'
 ].map((start) => start + 'f040c47d8048c261b4dc9d92e17a50a50d4f')
 
-/** The lookup in the mock-up. */
+/** A lookup on that ring. */
 export function pictureLookup(): LookupView {
   const full = (start: string): string => PICTURED_IDS.find((id) => id.startsWith(start)) ?? start
   return {
