@@ -12,7 +12,7 @@ const PAGE = new URL('../../docs/reference/rest.md', import.meta.url)
 
 /** The last code block of the section, which holds the commands to type while the lab runs. */
 function pasted(): string {
-  const chapter = /### curl and Prometheus\n([\s\S]*?)\n##/.exec(readFileSync(PAGE, 'utf8'))?.[1] ?? ''
+  const chapter = /## Try it\n([\s\S]*?)\n##/.exec(readFileSync(PAGE, 'utf8'))?.[1] ?? ''
   return [...chapter.matchAll(/```\n([\s\S]*?)```/g)].at(-1)?.[1] ?? ''
 }
 

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { GLOSSARY, GLOSSARY_SECTIONS, type GlossaryEntry, splitAtTerms, termsIn } from './glossary'
@@ -38,11 +37,10 @@ const row = ([name, { meaning, page }]: [string, GlossaryEntry]): string =>
 // `npx vitest run src/shared/glossary -u` rewrites the page.
 test('docs/reference/glossary.md lists the glossary', async () => {
   const path = fileURLToPath(new URL('../../docs/reference/glossary.md', import.meta.url))
-  const page = readFileSync(path, 'utf8')
   const tables = Object.entries(GLOSSARY_SECTIONS).map(
-    ([title, terms]) => `## ${title}\n\n| Term | Meaning |\n|---|---|\n${Object.entries(terms).map(row).join('')}\n`
+    ([title, terms]) => `## ${title}\n\n| Term | Meaning |\n|---|---|\n${Object.entries(terms).map(row).join('')}`
   )
   const intro =
     '# Glossary\n\nIn the window, point at a term with a dotted underline, or focus it, to read its entry.\n\n'
-  await expect(intro + tables.join('') + page.slice(page.indexOf('## Older words'))).toMatchFileSnapshot(path)
+  await expect(intro + tables.join('\n')).toMatchFileSnapshot(path)
 })

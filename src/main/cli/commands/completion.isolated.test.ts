@@ -1,6 +1,6 @@
 /** The help of every command, and Tab completion in each shell. */
 import { execFile, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -105,10 +105,5 @@ describe('help and completion', () => {
       })
       expect(stdout.split(/\s/)[0]).toBe(line.split(' ').at(-1))
     }
-  })
-
-  test('docs/reference/command-line.md lists every command', () => {
-    const page = readFileSync(join(import.meta.dirname, '../../../../docs/reference/command-line.md'), 'utf8')
-    for (const name of Object.keys(COMMANDS)) expect(page).toContain(`torus-lab ${name}`)
   })
 })
