@@ -49,6 +49,7 @@ test('nodes chosen by clicks and by a line around them crash at once, and come b
   await question.getByRole('button', { name: 'Crash 2 nodes' }).click()
   await expect(win.messages).toContainText(`2 nodes crashed · ${lost} keys lost`)
   await win.messages.getByRole('button', { name: 'Restart all' }).click()
+  await expect(win.messages).toContainText('2 nodes restarted')
   await win.acknowledgeLosses()
   await win.expectIdeal(8)
 

@@ -54,6 +54,8 @@ export class Lifecycle {
   #stopped: Promise<void> = Promise.resolve()
   /** Every node that has a server, even if no entry refers to it any more. */
   readonly #running = new Set<RunningNode>()
+  /** For each node that is down, the function that releases its port. */
+  readonly #reserved = new Map<NodeEntry, (() => void) | undefined>()
 
   constructor(deps: LifecycleDeps) {
     this.#deps = deps
@@ -107,6 +109,7 @@ export class Lifecycle {
       void this.#note(entry, 'left')
       await queues.run.unlessOver(running.close(CLOSE_BOUND_MS))
       this.#running.delete(running)
+      this.#reservePort(entry)
       reporter.enter(entry, 'left', outcome.complete ? undefined : outcome.reason)
       return { node: reporter.view(entry), keysHandedOver: outcome.handedOver }
     })
@@ -120,6 +123,7 @@ export class Lifecycle {
     return queues.during(id, async () => {
       const entry = nodeTable.entry(id)
       if (!DEAD_STATES.includes(entry.state)) throw notIn(entry)
+      this.#releasePort(entry)
       const server = await queues.run
         .unlessOver(factory.bind(entry.port), (late) => late.crash())
         .catch((cause: unknown) => {
@@ -217,6 +221,7 @@ export class Lifecycle {
     const { nodeTable, reporter, index, factory } = this.#deps
     const running = [...this.#running].reverse()
     this.#running.clear()
+    for (const entry of this.#reserved.keys()) this.#releasePort(entry)
     // The caller asked to stop every holder, so the keys do not count as lost.
     index.clear(factory.space)
     // Halt all nodes first, so that none treats the others' shutdown as a failure to repair.
@@ -292,7 +297,18 @@ export class Lifecycle {
     this.#deps.reporter.inserted(entry)
   }
 
+  #reservePort(entry: NodeEntry): void {
+    this.#releasePort(entry)
+    this.#reserved.set(entry, this.#deps.platform.network.reserve?.(entry.port))
+  }
+
+  #releasePort(entry: NodeEntry): void {
+    this.#reserved.get(entry)?.()
+    this.#reserved.delete(entry)
+  }
+
   #remove(entry: NodeEntry): void {
+    this.#releasePort(entry)
     this.#deps.nodeTable.remove(entry)
     this.#deps.reporter.forgotten(entry)
   }
@@ -348,6 +364,7 @@ export class Lifecycle {
     entry.captureView()
     this.#running.delete(running)
     const lost = running.crash(reason)
+    this.#reservePort(entry)
     if (state !== null) void this.#note(entry, state)
     this.#deps.factory.data?.release(entry.id, running.records.ended)
     return lost

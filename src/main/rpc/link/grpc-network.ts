@@ -1,6 +1,7 @@
 /** The real network: gRPC over TCP. */
 import { randomBytes } from 'node:crypto'
 import { REAL_TIME } from '../../util/timers'
+import { reservePort } from '../server/reserve-port'
 import { RingServer } from '../server/server'
 import { flusher } from './flush-soon'
 import { dialStream } from './grpc-pipes'
@@ -11,6 +12,7 @@ const NONCE_BYTES = 16
 
 export const GRPC_NETWORK: Network = {
   listen: (options) => RingServer.bind(options),
+  reserve: reservePort,
   dial: dialStream,
   probe: probeAddress,
   newNonce: () => randomBytes(NONCE_BYTES).toString('base64url'),

@@ -105,6 +105,8 @@ export type ProbeResult = 'alive' | 'refused' | 'silent'
 export interface Network {
   /** Rejects with ChordError `refused` if the port is in use or the address is not local. */
   listen(options: ListenOptions): Promise<NodeServer>
+  /** Keeps a closed port from being assigned to another program. Returns a function that releases it. */
+  reserve?(port: number): () => void
   /** Messages may be written at once. Throws ChordError `invalid` for an address that nodes may not dial. */
   dial(address: string, listener: DialListener, options: DialOptions): Pipe
   probe(address: string, timeoutMs: number, clock: Clock): Promise<ProbeResult>
