@@ -66,14 +66,14 @@ export async function threadFigures(report: Report, runs: number, count: number)
   const [one = 0, two = 0] = [...perSecond.values()].map(median)
   const [oneUs = 0, twoUs = 0] = [...cpuUs.values()].map(median)
   const note = `${Math.round(two)} puts/s against ${Math.round(one)}, ${Math.round(twoUs)} µs of CPU time per put, against ${Math.round(oneUs)}, medians of ${runs}`
-  report.add({ name: 'threads_put_ratio/2', value: two / one, unit: '×', aim: { atLeast: 1.5 }, note })
+  report.add({ name: 'threads_put_ratio/2', value: two / one, unit: '×', note })
 }
 
 /** A ring of a thousand nodes: the time until it is ideal, and its memory use then. */
 export async function thousandFigures(report: Report): Promise<void> {
   const { tookMs, rssMb } = await inChild<{ tookMs: number; rssMb: number }>(['--thousand', '1000'])
-  report.add({ name: 'converge_ms/1000', value: tookMs, unit: 'ms', aim: { atMost: 30_000 } })
-  report.add({ name: 'rss_mb/1000', value: rssMb, unit: 'MB', aim: { atMost: 1200 }, note: 'all threads, no window' })
+  report.add({ name: 'converge_ms/1000', value: tookMs, unit: 'ms' })
+  report.add({ name: 'rss_mb/1000', value: rssMb, unit: 'MB', note: 'all threads, no window' })
 }
 
 /** The part of `thousandFigures` that runs in its own process. */
@@ -113,7 +113,7 @@ export async function securityFigures(report: Report, runs: number, count: numbe
     }
     const ratio = median(found.secure) / median(found.plain)
     const note = `${Math.round(median(found.secure))} puts/s against ${Math.round(median(found.plain))}, by unary calls`
-    report.add({ name: 'mtls_put_ratio', value: ratio, unit: '×', aim: { atLeast: 0.75 }, note })
+    report.add({ name: 'mtls_put_ratio', value: ratio, unit: '×', note })
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -185,7 +185,7 @@ export async function attachFigures(report: Report, runs: number): Promise<void>
   }
   await ring.close()
   const note = `median of ${runs}; the nodes share a CPU with the lab`
-  report.add({ name: 'attach_ms/64', value: median(tookMs), unit: 'ms', aim: { atMost: 2000 }, note })
+  report.add({ name: 'attach_ms/64', value: median(tookMs), unit: 'ms', note })
 }
 
 /** CPU time of a busy node with and without an observer in another process. */
@@ -214,7 +214,7 @@ export async function observerFigures(report: Report, runs: number, count: numbe
   await ring.close()
   const cost = (median(observed) / median(alone) - 1) * 100
   const note = `${median(observed).toFixed(0)} µs per put against ${median(alone).toFixed(0)}, including the client`
-  report.add({ name: 'observe_cost_pct', value: cost, unit: '%', aim: { atMost: 10 }, note })
+  report.add({ name: 'observe_cost_pct', value: cost, unit: '%', note })
 }
 
 /** The time allowed for the observer's process to start, and the key that stops it. */

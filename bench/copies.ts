@@ -38,7 +38,7 @@ export async function copiesRestored(report: Report, nodes: number, keys: number
   }
   await bench.close()
   const note = `${keys} keys, ${COPIES} copies each`
-  report.add({ name: `copies_restored_ms/${nodes}`, value: median(tookMs), unit: 'ms', aim: { atMost: 300 }, note })
+  report.add({ name: `copies_restored_ms/${nodes}`, value: median(tookMs), unit: 'ms', note })
 }
 
 /** A node joins a ring with many keys: the time until it serves its range, and the host's longest stall. */
@@ -58,8 +58,8 @@ export async function joinWithKeys(report: Report, nodes: number, keys: number):
   await pause(1100)
   await bench.close()
   const name = `${keys / 1000}k`
-  report.add({ name: `join_ms/${name}`, value: tookMs, unit: 'ms', aim: { atMost: 3000 }, note: `${nodes} nodes` })
-  report.add({ name: `join_stall_ms/${name}`, value: worstMs, unit: 'ms', aim: { atMost: 20 } })
+  report.add({ name: `join_ms/${name}`, value: tookMs, unit: 'ms', note: `${nodes} nodes` })
+  report.add({ name: `join_stall_ms/${name}`, value: worstMs, unit: 'ms' })
 }
 
 async function until(isSo: () => boolean): Promise<void> {

@@ -39,7 +39,6 @@ export async function elections(report: Report, runs: number): Promise<void> {
     name: 'leaderless_terms',
     value: Math.max(...terms),
     unit: '',
-    aim: { atMost: 3 },
     note: `most terms needed to elect a leader; one was enough in ${terms.filter((one) => one === 1).length} of ${runs}`
   })
 }

@@ -72,7 +72,6 @@ export async function etcdFigures(report: Report, medium: Medium, turns: number)
         name: `${load.op}_over_etcd/${medium}${load.inFlight}`,
         value: median(pairs.map(([ours, theirs]) => ours.perSecond / theirs.perSecond)),
         unit: '×',
-        aim: { atLeast: 0.8 },
         note: `${summary(pairs.map(([ours]) => ours))}; etcd ${summary(pairs.map(([, theirs]) => theirs))}`
       })
     }

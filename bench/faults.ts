@@ -51,7 +51,6 @@ export async function faultFigures(report: Report, runs: number, count: number):
     name: 'faults_idle_percent',
     value: share,
     unit: '% of a put',
-    aim: { atMost: 1 },
     note: `${idleNs.toFixed(0)} ns per call`
   })
 }

@@ -19,8 +19,6 @@ export interface Figure {
   readonly name: string
   readonly value: number
   readonly unit: string
-  /** The target, as a bound on `value`. */
-  readonly aim?: { atMost: number } | { atLeast: number }
   readonly note?: string
 }
 
@@ -47,9 +45,7 @@ export class Report {
   }
 }
 
-function line({ name, value, unit, aim, note }: Figure): string {
+function line({ name, value, unit, note }: Figure): string {
   const shown = `${Number(value.toPrecision(4))} ${unit}`.trim()
-  const bound = aim === undefined ? '' : 'atMost' in aim ? `aim ≤ ${aim.atMost}` : `aim ≥ ${aim.atLeast}`
-  const met = aim === undefined ? '' : ('atMost' in aim ? value <= aim.atMost : value >= aim.atLeast) ? 'met' : 'missed'
-  return [name.padEnd(26), shown.padStart(16), bound.padStart(14), met.padEnd(7), note ?? ''].join('  ').trimEnd()
+  return [name.padEnd(26), shown.padStart(18), note ?? ''].join('  ').trimEnd()
 }

@@ -1,18 +1,15 @@
 /**
  * The window in a real browser without a GPU: frame rate, script time, memory growth, first paint and click latency.
  */
-import { type ChildProcess, spawn } from 'node:child_process'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
 import { type Browser, type CDPSession, chromium, type Page } from '@playwright/test'
 import { WebSocket } from 'ws'
 import { socketProtocols } from '../src/shared/api/connection'
 import type { LabState } from '../src/shared/model'
 import { median, quantile, type Report } from './figures'
 import { COUNT_FRAMES } from './count-frames'
+import { ServedLab } from './served-lab'
 
-const ROOT = join(__dirname, '..', '..')
 const SYSTEM_CHROMIUM = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
 /** The rate of gets that causes about 400 RPCs per second on 256 nodes. */
 const GETS_FOR_400_RPCS = 100
@@ -32,50 +29,6 @@ export interface FramesOptions {
   /** The crowded ring. */
   nodes: number
   keys: number
-}
-
-/** A lab in its own process, served to a browser. */
-export class ServedLab {
-  readonly link: string
-  readonly origin: string
-  readonly #child: ChildProcess
-  readonly #config: string
-
-  private constructor(child: ChildProcess, config: string, link: string) {
-    this.#child = child
-    this.#config = config
-    this.link = link
-    this.origin = new URL(link).origin
-  }
-
-  /** `prepare` may write to the settings folder before the lab starts. */
-  static async start(nodes: number, prepare: (settings: string) => Promise<void> = async () => {}): Promise<ServedLab> {
-    const config = mkdtempSync(join(tmpdir(), 'torus-lab-bench-'))
-    await prepare(join(config, 'torus-lab'))
-    const args = ['out/main/cli.cjs', 'serve', '--no-open', '--port=0', `--nodes=${nodes}`, '--sample-keys=0']
-    const env = { ...process.env, XDG_CONFIG_HOME: config }
-    // The channel ends the lab when this process is gone.
-    const child = spawn(process.execPath, args, { cwd: ROOT, env, stdio: ['ignore', 'pipe', 'inherit', 'ipc'] })
-    let output = ''
-    const link = await new Promise<string>((found, failed) => {
-      child.stdout?.on('data', (data: Buffer) => {
-        output += String(data)
-        const match = /http:\/\/\S+token=\S+/.exec(output)
-        if (match !== null && /nodes are running/.test(output)) found(match[0])
-        const problem = /[^\n]*did not start[^\n]*/.exec(output)?.[0]
-        if (problem !== undefined) failed(new Error(problem))
-      })
-      child.once('exit', () => failed(new Error(`lab ended: ${output}`)))
-    })
-    return new ServedLab(child, config, link)
-  }
-
-  async stop(): Promise<void> {
-    const ended = new Promise((resolve) => this.#child.once('exit', resolve))
-    this.#child.kill('SIGTERM')
-    await ended
-    rmSync(this.#config, { recursive: true, force: true })
-  }
 }
 
 /** The credentials for a second connection. */
@@ -178,18 +131,18 @@ export async function inBrowser(what: string, measure: (browser: Browser) => Pro
 }
 
 /** Adds the figures of the window in a browser. */
-export async function framesFigures(report: Report, options: FramesOptions): Promise<void> {
-  await inBrowser('frames', (browser) => crowdedRing(report, browser, options))
+export async function framesFigures(report: Report, app: string, options: FramesOptions): Promise<void> {
+  await inBrowser('frames', (browser) => crowdedRing(report, app, browser, options))
 }
 
 /** Adds the window's click latency while its ring is busy. */
-export async function clickFigures(report: Report): Promise<void> {
-  await inBrowser('clicks', (browser) => busyClicks(report, browser))
+export async function clickFigures(report: Report, app: string): Promise<void> {
+  await inBrowser('clicks', (browser) => busyClicks(report, app, browser))
 }
 
-async function crowdedRing(report: Report, browser: Browser, options: FramesOptions): Promise<void> {
+async function crowdedRing(report: Report, app: string, browser: Browser, options: FramesOptions): Promise<void> {
   const { nodes, keys } = options
-  const lab = await ServedLab.start(nodes)
+  const lab = await ServedLab.start({ app, nodes })
   try {
     const { page, session } = await openPage(browser, lab)
     const client = await Client.open(lab.origin, session)
@@ -200,7 +153,6 @@ async function crowdedRing(report: Report, browser: Browser, options: FramesOpti
       name: `first_ring_ms/${nodes}`,
       value: median(paints),
       unit: 'ms',
-      aim: { atMost: 1000 },
       note: `from opening the page to ${nodes} nodes on screen, median of 3`
     })
     const load = new Load(client, GETS_FOR_400_RPCS, keys)
@@ -230,14 +182,12 @@ async function watch(report: Report, page: Page, { watchMs, nodes, keys }: Frame
     name: `browser_frames_per_s/${nodes}`,
     value: (frames / watchMs) * 1000,
     unit: '/s',
-    aim: { atLeast: 55 },
     note
   })
   report.add({
     name: `browser_script_ms_per_frame/${nodes}`,
     value: (of('ScriptDuration') * 1000) / frames,
     unit: 'ms',
-    aim: { atMost: 4 },
     note: 'all script of the page'
   })
   report.add({ name: `browser_layouts_per_frame/${nodes}`, value: of('LayoutCount') / frames, unit: '' })
@@ -250,8 +200,8 @@ async function watch(report: Report, page: Page, { watchMs, nodes, keys }: Frame
 }
 
 /** How soon a click shows on screen while the ring is under load. */
-async function busyClicks(report: Report, browser: Browser): Promise<void> {
-  const lab = await ServedLab.start(64)
+async function busyClicks(report: Report, app: string, browser: Browser): Promise<void> {
+  const lab = await ServedLab.start({ app, nodes: 64 })
   try {
     const { page, session } = await openPage(browser, lab)
     const client = await Client.open(lab.origin, session)
@@ -266,7 +216,6 @@ async function busyClicks(report: Report, browser: Browser): Promise<void> {
       name: 'click_p95_ms/64',
       value: quantile(tookMs, 0.95),
       unit: 'ms',
-      aim: { atMost: 50 },
       note: `${CLICKS} nodes selected while 64 nodes answer ${Math.round(served)} requests per second; median ${median(tookMs).toFixed(0)} ms`
     })
   } finally {

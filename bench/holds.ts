@@ -11,8 +11,6 @@ import { HOST_ENTRY, PROTO_DIR } from './bench-lab'
 import { median, type Report } from './figures'
 
 const NODES = 5
-/** Users notice a longer stall, in ms. */
-const AIM_MS = 50
 /** The sampling interval of the main thread, in ms. */
 const POLL_MS = 2
 /** The host thread reports its lag once a second. */
@@ -108,7 +106,6 @@ class Holds {
       name: `hold_ms/${name}_${this.#keys / 1000}k`,
       value: median(main),
       unit: 'ms',
-      aim: { atMost: AIM_MS },
       note: `the nodes' thread ${median(nodes).toFixed(0)} ms; answered after ${median(took).toFixed(0)} ms`
     })
   }

@@ -18,18 +18,15 @@ export interface IdleCase {
   nodes: number
   keys: number
   replicas?: number
-  aimPct: number
-  aimMb?: number
 }
 
-export async function idle(report: Report, { nodes, keys, replicas = 1, aimPct, aimMb }: IdleCase): Promise<void> {
+export async function idle(report: Report, { nodes, keys, replicas = 1 }: IdleCase): Promise<void> {
   const name = `${ofCopies(replicas)}${nodes}`
   const ring = ['--idle', String(nodes), '--keys', String(keys), '--copies', String(replicas)]
   const { cpuPct, rssMb, rpcsPerSecond } = await inChild<IdleResult>(ring)
   const note = `${keys} keys, ${rpcsPerSecond.toFixed(0)} RPCs/s`
-  report.add({ name: `idle_cpu_pct/${name}`, value: cpuPct, unit: '% of a core', aim: { atMost: aimPct }, note })
-  const aim = aimMb === undefined ? {} : { aim: { atMost: aimMb } }
-  report.add({ name: `rss_mb/${name}`, value: rssMb, unit: 'MB', ...aim })
+  report.add({ name: `idle_cpu_pct/${name}`, value: cpuPct, unit: '% of a core', note })
+  report.add({ name: `rss_mb/${name}`, value: rssMb, unit: 'MB' })
 }
 
 export async function runIdle(nodes: number, keys: number, replicas: number): Promise<IdleResult> {

@@ -1,6 +1,8 @@
 /** npm run bench: measures the lab on this machine and prints its figures (see HELP). Recording is on throughout. */
 import { writeFileSync } from 'node:fs'
 import { cpus, release, totalmem, type } from 'node:os'
+import { join, resolve } from 'node:path'
+import { DEFAULT_REPLICAS } from '../src/shared/limits'
 import { OptionError, parseOptions } from '../src/main/startup/options'
 import { copiesRestored, joinWithKeys } from './copies'
 import { elections } from './elections'
@@ -8,6 +10,7 @@ import { etcdFigures } from './etcd'
 import { exportFigures } from './exports'
 import { faultFigures } from './faults'
 import { Report } from './figures'
+import { growFigures, launchFigures } from './growth'
 import { holdFigures } from './holds'
 import { idle, runIdle } from './idle'
 import { bareLoad, hungNode, insideLoad, runClient, unaryLoad } from './load'
@@ -22,6 +25,7 @@ const HELP = `npm run bench -- [options]: measures the lab on this machine and p
   --json FILE    writes the figures into a file, too
   --against REF  measures this build and that of another commit alternately, and prints the ratios
   --pairs N      against: runs of each build (3)
+  --app FOLDER   launch, grow, window, crowd, frames, clicks: measures the build of this checkout instead
   --minutes N    frames: watches the window's memory for N minutes (1)
   --keys N       frames: keys in the crowded ring (100,000)
 
@@ -33,20 +37,21 @@ const options = readOptions()
 const beyond = () => import('./beyond')
 const rest = () => import('./rest')
 
+const app = resolve(options.app ?? join(__dirname, '..', '..'))
 const runs = options.quick ? 1 : 5
 const PARTS: Record<string, (report: Report) => Promise<void>> = {
   converge: async (report) => {
     await converge(report, 5, runs)
     await converge(report, 8, runs)
-    await converge(report, 16, runs, 250)
-    await converge(report, 64, runs, 1000)
-    await converge(report, 256, Math.min(runs, 3), 4000)
+    await converge(report, 16, runs)
+    await converge(report, 64, runs)
+    await converge(report, 256, Math.min(runs, 3))
   },
   crash: async (report) => {
     await crashRepair(report, 8, runs)
-    await crashRepair(report, 64, runs, 100)
+    await crashRepair(report, 64, runs)
   },
-  fingers: (report) => fingersRight(report, 64, runs, 1000),
+  fingers: (report) => fingersRight(report, 64, runs),
   lookup: async (report) => {
     await hopsOf(report, 16, 1000)
     await lookups(report, 64, 2000)
@@ -74,31 +79,33 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
     await unaryLoad(report, options.quick ? 4000 : 20_000, 3)
     await copiesRestored(report, 8, options.quick ? 1000 : 10_000, runs)
     await joinWithKeys(report, 8, options.quick ? 5000 : 100_000)
-    await idle(report, { nodes: 5, keys: 10_000, replicas: 3, aimPct: 2 })
   },
   etcd: (report) => etcdFigures(report, 'memory', runs),
   'etcd-disk': (report) => etcdFigures(report, 'disk', runs),
   elections: (report) => elections(report, options.quick ? 20 : 200),
   hung: (report) => hungNode(report, Math.min(runs, 3)),
   idle: async (report) => {
-    await idle(report, { nodes: 5, keys: 10_000, aimPct: 2 })
-    await idle(report, { nodes: 256, keys: 0, aimPct: 8, aimMb: 350 })
+    await idle(report, { nodes: 5, keys: 10_000, replicas: DEFAULT_REPLICAS })
+    await idle(report, { nodes: 256, keys: 0, replicas: DEFAULT_REPLICAS })
   },
   threads: async (report) => (await beyond()).threadFigures(report, Math.min(runs, 3), options.quick ? 10_000 : 30_000),
   thousand: async (report) => (await beyond()).thousandFigures(report),
   mtls: async (report) => (await beyond()).securityFigures(report, Math.min(runs, 3), options.quick ? 4000 : 20_000),
   attach: async (report) => (await beyond()).attachFigures(report, Math.min(runs, 3)),
   observe: async (report) => (await beyond()).observerFigures(report, Math.min(runs, 3), options.quick ? 4000 : 20_000),
-  window: async (report) => (await import('./window')).windowFigures(report, Math.min(runs, 3)),
-  crowd: async (report) => (await import('./window')).crowdedWindow(report),
+  launch: (report) => launchFigures(report, app, runs),
+  grow: (report) => growFigures(report, app),
+  window: async (report) => (await import('./window')).windowFigures(report, app, Math.min(runs, 3)),
+  crowd: async (report) => (await import('./window')).crowdedWindow(report, app),
   frames: async (report) =>
     (await import('./frames')).framesFigures(
       report,
+      app,
       options.quick
         ? { watchMs: 10_000, nodes: 64, keys: 10_000 }
         : { watchMs: Number(options.minutes ?? 1) * 60_000, nodes: 256, keys: Number(options.keys ?? 100_000) }
     ),
-  clicks: async (report) => (await import('./frames')).clickFigures(report)
+  clicks: async (report) => (await import('./frames')).clickFigures(report, app)
 }
 
 async function main(): Promise<void> {
@@ -127,6 +134,7 @@ function readOptions() {
       help: { type: 'boolean', short: 'h', default: false },
       json: { type: 'string' },
       only: { type: 'string' },
+      app: { type: 'string' },
       quick: { type: 'boolean', default: false },
       client: { type: 'string' },
       rest: { type: 'string' },

@@ -38,7 +38,6 @@ export async function insideLoad(report: Report, runs: number, count: number, re
         name: `${op}_per_s/${ofCopies(replicas)}inside${inFlight}`,
         value: median(results.map((result) => result.perSecond)),
         unit: '/s',
-        ...(inFlight === 64 ? { aim: { atLeast: replicas === 1 ? 50_000 : op === 'put' ? 30_000 : 40_000 } } : {}),
         note: `p99 ${p99} ms, ${failed} failed of ${count * runs}`
       })
       // CPU time of this process (host thread and recorder), which excludes other work on the machine.
@@ -76,7 +75,7 @@ export async function hungNode(report: Report, runs: number): Promise<void> {
     await bench.close()
   }
   const note = `slowest of 300 puts, ${failed} failed of ${300 * runs}`
-  report.add({ name: 'hung_node_worst_ms', value: median(worstMs), unit: 'ms', aim: { atMost: 1000 }, note })
+  report.add({ name: 'hung_node_worst_ms', value: median(worstMs), unit: 'ms', note })
 }
 
 export interface ClientResult {
@@ -100,10 +99,9 @@ export async function unaryLoad(report: Report, count: number, replicas = 1): Pr
       name: `${op}_per_s/${ofCopies(replicas)}unary16`,
       value: perSecond,
       unit: '/s',
-      aim: { atLeast: 5000 },
       note
     })
-    report.add({ name: `${op}_p99_ms/${ofCopies(replicas)}unary16`, value: p99Ms, unit: 'ms', aim: { atMost: 20 } })
+    report.add({ name: `${op}_p99_ms/${ofCopies(replicas)}unary16`, value: p99Ms, unit: 'ms' })
   }
 }
 

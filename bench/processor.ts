@@ -24,6 +24,21 @@ export async function processorShare(root: number, ms: number): Promise<number |
   return (used / tookMs) * 1e5
 }
 
+/** The resident memory of a process in MB, or null without /proc. */
+export function residentMb(id: number): number | null {
+  try {
+    return (Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${id}/status`, 'utf8'))?.[1]) * 1024) / 1e6
+  } catch {
+    return null
+  }
+}
+
+/** The CPU time that a process has used in ms, or null without /proc. */
+export function processorMs(id: number): number | null {
+  const found = processOf(String(id))
+  return found === null ? null : found.used * 1000
+}
+
 function family(root: number): Map<number, Process> | null {
   const all = new Map<number, Process>()
   try {

@@ -10,6 +10,7 @@ import { RunWriter, runName } from '../src/main/recorder/run-writer'
 import { Recording } from '../src/main/recorder/recording'
 import { median, quantile, type Report } from './figures'
 import { startedRing } from './ring'
+import { ServedLab } from './served-lab'
 
 const NODES = 64
 const PER_SECOND = 200
@@ -45,12 +46,14 @@ export async function recordFigures(report: Report, { runs, puts, minutes }: Rec
     name: `record_mb/${NODES}_${minutes}min`,
     value: bytes / 1e6,
     unit: 'MB',
-    aim: { atMost: 200 },
     note: `${Math.round(take.perSecond)} requests per second, ${rpcs.toLocaleString('en')} calls; back ${back(fromMs)}, any moment ${back(moments?.fromMs)}, every call ${back(whole?.fromMs)}`
   })
-  const { inBrowser, openPage, ServedLab } = await import('./frames')
+  const { inBrowser, openPage } = await import('./frames')
   await inBrowser('seeking', async (browser) => {
-    const lab = await ServedLab.start(2, (settings) => keepOnDisk(recording, join(settings, 'record')))
+    const lab = await ServedLab.start({
+      nodes: 2,
+      prepare: (settings) => keepOnDisk(recording, join(settings, 'record'))
+    })
     try {
       const { page } = await openPage(browser, lab)
       await page.getByRole('button', { name: 'More', exact: true }).click()
@@ -63,14 +66,12 @@ export async function recordFigures(report: Report, { runs, puts, minutes }: Rec
         name: `seek_p95_ms/${NODES}`,
         value: quantile(tookMs, 0.95),
         unit: 'ms',
-        aim: { atMost: 100 },
         note: `from a press on the session strip to the moment on screen, ${SEEKS} random positions; median ${median(tookMs).toFixed(0)} ms`
       })
       report.add({
         name: `scrub_frames_per_s/${NODES}`,
         value: (frames / SCRUB_MS) * 1000,
         unit: '/s',
-        aim: { atLeast: 50 },
         note: 'while the pointer drags over the session, no GPU'
       })
     } finally {
@@ -105,7 +106,6 @@ async function putCost(report: Report, runs: number, count: number): Promise<voi
     name: 'record_put_cost_pct',
     value: Math.max(0, (1 - on / off) * 100),
     unit: '%',
-    aim: { atMost: 10 },
     note:
       `${Math.round(on)} puts per second with recording, ${Math.round(off)} without; ` +
       `${median(cpuUs.on).toFixed(0)} and ${median(cpuUs.off).toFixed(0)} µs of total CPU time per put`

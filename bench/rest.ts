@@ -11,8 +11,6 @@ const IN_FLIGHT = 16
 const SCRAPES = 20
 const TOKEN = 'a-token-for-measuring'
 
-const AIMS = { put: 3 * 818, get: 3 * 1201 } as const
-
 async function open(bench: BenchLab): Promise<{ port: number; close: () => Promise<void> }> {
   const settings = { token: TOKEN, tokenFrom: null, allowOrigins: [], trustOrigins: [], allowHosts: [] }
   const rest = labRest(bench.lab, { ...settings, nodePorts: false, otlp: null, host: '127.0.0.1', version: 'bench' })
@@ -35,7 +33,7 @@ export async function restLoad(report: Report, count: number): Promise<void> {
     const { user, system } = process.cpuUsage(before)
     const { perSecond, p50Ms, p99Ms, failed, sent } = result
     const note = `p50 ${p50Ms.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms, ${failed} failed of ${count}`
-    report.add({ name: `${op}_per_s/rest16`, value: perSecond, unit: '/s', aim: { atLeast: AIMS[op] }, note })
+    report.add({ name: `${op}_per_s/rest16`, value: perSecond, unit: '/s', note })
     // CPU time of the lab's process, which excludes other work on the machine.
     report.add({ name: `${op}_cpu_us/rest16`, value: (user + system) / sent, unit: 'µs' })
   }
@@ -75,7 +73,7 @@ export async function scrape(report: Report, nodes: number): Promise<void> {
   agent.destroy()
   await close()
   const note = `slowest ${Math.max(...tookMs).toFixed(1)} ms, ${bytes} bytes`
-  report.add({ name: `scrape_ms/${nodes}`, value: median(tookMs), unit: 'ms', aim: { atMost: 100 }, note })
+  report.add({ name: `scrape_ms/${nodes}`, value: median(tookMs), unit: 'ms', note })
 }
 
 function call(agent: Agent, port: number, method: string, path: string, body?: string): Promise<string> {

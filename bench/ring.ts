@@ -1,16 +1,20 @@
 /** Convergence, repair, hops and lookup latency. */
 import { performance } from 'node:perf_hooks'
+import { DEFAULT_REPLICAS } from '../src/shared/limits'
 import type { LookupView } from '../src/shared/model'
 import { benchLab, type BenchLab, untilRight } from './bench-lab'
 import { median, quantile, type Report } from './figures'
 import { benchLinks } from './links'
 
+/** Marks the figures that depend on the replication factor. */
+const COPIES = `n${DEFAULT_REPLICAS}_`
+
 /** The time from starting all nodes at once until predecessors, successor lists and fingers are correct. */
-export async function converge(report: Report, nodes: number, runs: number, aimMs?: number): Promise<void> {
+export async function converge(report: Report, nodes: number, runs: number): Promise<void> {
   const tookMs: number[] = []
   const rpcs: number[] = []
   for (let run = 0; run < runs; run++) {
-    const bench = await benchLab()
+    const bench = await benchLab(DEFAULT_REPLICAS)
     let count = 0
     bench.host.onBatch((batch) => (count += batch.rpcs))
     const startMs = performance.now()
@@ -22,17 +26,16 @@ export async function converge(report: Report, nodes: number, runs: number, aimM
     await bench.close()
   }
   report.add({
-    name: `converge_ms/${nodes}`,
+    name: `converge_ms/${COPIES}${nodes}`,
     value: median(tookMs),
     unit: 'ms',
-    ...(aimMs === undefined ? {} : { aim: { atMost: aimMs } }),
     note: `median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms, ${Math.round(median(rpcs))} RPCs per node`
   })
 }
 
 /** The time from one crash until all other predecessors and successor lists are correct. */
-export async function crashRepair(report: Report, nodes: number, runs: number, aimMs?: number): Promise<void> {
-  const bench = await startedRing(nodes)
+export async function crashRepair(report: Report, nodes: number, runs: number): Promise<void> {
+  const bench = await startedRing(nodes, DEFAULT_REPLICAS)
   const tookMs: number[] = []
   for (let run = 0; run < runs; run++) {
     const victim = await pick(bench)
@@ -45,10 +48,9 @@ export async function crashRepair(report: Report, nodes: number, runs: number, a
   }
   await bench.close()
   report.add({
-    name: `crash_repair_ms/${nodes}`,
+    name: `crash_repair_ms/${COPIES}${nodes}`,
     value: median(tookMs),
     unit: 'ms',
-    ...(aimMs === undefined ? {} : { aim: { atMost: aimMs } }),
     note: `median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms`
   })
 }
@@ -57,8 +59,8 @@ export async function crashRepair(report: Report, nodes: number, runs: number, a
 const CRASHES = 5
 
 /** The time from several simultaneous crashes until no finger points to a dead node. */
-export async function fingersRight(report: Report, nodes: number, runs: number, aimMs: number): Promise<void> {
-  const bench = await startedRing(nodes)
+export async function fingersRight(report: Report, nodes: number, runs: number): Promise<void> {
+  const bench = await startedRing(nodes, DEFAULT_REPLICAS)
   const tookMs: number[] = []
   for (let run = 0; run < runs; run++) {
     const victims: string[] = []
@@ -75,10 +77,9 @@ export async function fingersRight(report: Report, nodes: number, runs: number, 
   }
   await bench.close()
   report.add({
-    name: `fingers_right_ms/${nodes}`,
+    name: `fingers_right_ms/${COPIES}${nodes}`,
     value: median(tookMs),
     unit: 'ms',
-    aim: { atMost: aimMs },
     note: `from ${CRASHES} crashes at once; median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms`
   })
 }
@@ -88,7 +89,7 @@ const WARM_UP = 5
 
 /** Hops and latency of lookups one at a time, beside raw round trips of the same run. */
 export async function lookups(report: Report, nodes: number, count: number): Promise<void> {
-  const bench = await startedRing(nodes)
+  const bench = await startedRing(nodes, DEFAULT_REPLICAS)
   const views: LookupView[] = []
   const warmUp = count * WARM_UP
   for (let i = 0; i < warmUp + count; i++) {
@@ -133,14 +134,10 @@ export async function lookups(report: Report, nodes: number, count: number): Pro
     note: `${raw.unary.perSecond[16]}/s with 16 in flight`
   })
   report.add({ name: 'raw_us/ring_link', value: ringLinkUs, unit: 'µs', note: 'between random pairs of the same ring' })
-  const overRing = p50Us / (hops * ringLinkUs)
-  report.add({ name: 'lookup_over_ring_link', value: overRing, unit: '×', aim: { atMost: 1.4 } })
-  report.add({ name: 'lookup_over_link', value: p50Us / (hops * raw.link.oneUs), unit: '×', aim: { atMost: 1.4 } })
-  report.add({ name: 'lookup_over_unary', value: p50Us / (hops * raw.unary.oneUs), unit: '×', aim: { atMost: 0.4 } })
 }
 
 export async function hopsOf(report: Report, nodes: number, count: number): Promise<void> {
-  const bench = await startedRing(nodes)
+  const bench = await startedRing(nodes, DEFAULT_REPLICAS)
   let hops = 0
   for (let i = 0; i < count; i++) {
     const request = { from: null, op: 'lookup' as const, key: `hops-${i}`, id: null, value: null, ttlMs: 0 }

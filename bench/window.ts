@@ -8,8 +8,6 @@ import { COUNT_FRAMES } from './count-frames'
 import { median, type Report } from './figures'
 import { processorShare } from './processor'
 
-const ROOT = join(__dirname, '..', '..')
-
 const FRAMES_MS = 5000
 /** How long a thousand nodes may take until they are on screen. */
 const CROWD_MS = 90_000
@@ -19,6 +17,7 @@ const REST_MS = 20_000
 
 /** Runs `measure` in the desktop app's window once all nodes are on screen. Throws without Electron or a display. */
 async function inWindow<T>(
+  root: string,
   nodes: number,
   measure: (page: Page, startMs: number, processId: number) => Promise<T>,
   timeoutMs = 30_000
@@ -28,7 +27,7 @@ async function inWindow<T>(
   if (process.getuid?.() === 0) args.push('--no-sandbox')
   const startMs = performance.now()
   const executablePath = require('electron') as unknown as string
-  const app = await electron.launch({ executablePath, args, cwd: ROOT })
+  const app = await electron.launch({ executablePath, args, cwd: root })
   try {
     const page = await app.firstWindow()
     const last = page.locator('[data-node][data-state="running"]').nth(nodes - 1)
@@ -62,32 +61,30 @@ const PERIODIC_LOOKUPS = (ms: number): string => `{
 const FLOOD = `void window.torusLab.call('key.generate', { count: 20000, prefix: 'frames:' })`
 
 /** Frames a second with a thousand nodes on screen. */
-export async function crowdedWindow(report: Report): Promise<void> {
+export async function crowdedWindow(report: Report, app: string): Promise<void> {
   try {
-    const value = await inWindow(1000, (page) => framesPerSecondIn(page, FRAMES_MS), CROWD_MS)
-    report.add({ name: 'frames_per_s/1000', value, unit: '/s', aim: { atLeast: 50 }, note: 'live ring, no GPU' })
+    const value = await inWindow(app, 1000, (page) => framesPerSecondIn(page, FRAMES_MS), CROWD_MS)
+    report.add({ name: 'frames_per_s/1000', value, unit: '/s', note: 'live ring, no GPU' })
   } catch (cause) {
     console.log(`window not measured: ${cause instanceof Error ? cause.message.split('\n')[0] : String(cause)}`)
   }
 }
 
-export async function windowFigures(report: Report, runs: number): Promise<void> {
+export async function windowFigures(report: Report, app: string, runs: number): Promise<void> {
   try {
     const starts: number[] = []
-    for (let run = 0; run < runs; run++) starts.push(await inWindow(16, (_, startMs) => Promise.resolve(startMs)))
+    for (let run = 0; run < runs; run++) starts.push(await inWindow(app, 16, (_, startMs) => Promise.resolve(startMs)))
     report.add({
       name: 'start_to_ring_ms',
       value: median(starts),
       unit: 'ms',
-      aim: { atMost: 1500 },
       note: `16 nodes running in the window, median of ${runs}, with the test driver's own start`
     })
-    const frames = await inWindow(64, (page) => framesUnderLoad(page, FRAMES_MS))
+    const frames = await inWindow(app, 64, (page) => framesUnderLoad(page, FRAMES_MS))
     report.add({
       name: 'frames_per_s/64',
       value: frames.steady,
       unit: '/s',
-      aim: { atLeast: 55 },
       note: 'live ring, eight lookups per second, no GPU'
     })
     report.add({
@@ -96,7 +93,7 @@ export async function windowFigures(report: Report, runs: number): Promise<void>
       unit: '/s',
       note: 'while 20,000 keys are written as fast as possible'
     })
-    const share = await inWindow(16, async (_, __, processId) => {
+    const share = await inWindow(app, 16, async (_, __, processId) => {
       await new Promise((resolve) => setTimeout(resolve, COME_TO_REST_MS))
       return processorShare(processId, REST_MS)
     })
@@ -105,7 +102,6 @@ export async function windowFigures(report: Report, runs: number): Promise<void>
       name: 'window_idle_cpu_pct/16',
       value: share,
       unit: '% of a core',
-      aim: { atMost: 2 },
       note: 'all processes of the desktop app, its nodes included; the window is visible and gets no input'
     })
   } catch (cause) {

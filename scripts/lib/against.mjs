@@ -1,6 +1,6 @@
 /**
- * Benchmarks this build and another commit alternately, each with its own benchmark, and compares figures of the same
- * name.
+ * Benchmarks this build and another commit alternately, and compares figures of the same name. Parts that link the lab's
+ * code run each build's own benchmark. Parts that drive the built program from outside run this benchmark on both.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
@@ -10,6 +10,8 @@ import { parseOnce } from './options.mjs'
 import { ROOT, inRoot, run, runTool, print } from './project.mjs'
 
 const OPTIONS = { against: { type: 'string' }, pairs: { type: 'string', default: '3' }, only: { type: 'string' } }
+
+const OUTSIDE = ['launch', 'grow', 'window', 'crowd', 'frames', 'clicks']
 
 /** Bundles the benchmark of a built checkout, and returns its path. */
 export async function buildBench(root = ROOT) {
@@ -35,18 +37,26 @@ export async function compare(args, ownBench, { wrap, env }) {
   await inWorktree(against, ROOT, async (folder) => {
     await build('electron-vite/bin/electron-vite.js', [], folder)
     const otherBench = await buildBench(folder)
-    const parts = only === undefined ? [] : ['--only', only]
-    const measure = async (bench) => {
+    const named = only?.split(',')
+    const outside = named?.filter((part) => OUTSIDE.includes(part)) ?? OUTSIDE
+    const inside = named?.filter((part) => !OUTSIDE.includes(part))
+    const measure = async (label, bench, parts, ...more) => {
+      if (parts?.length === 0) return []
+      if (parts !== undefined) more.push('--only', parts.join(','))
       const file = join(folder, 'figures.json')
-      const [command, ...rest] = [...wrap, process.execPath, '--expose-gc', bench, ...parts, '--json', file]
+      const [command, ...rest] = [...wrap, process.execPath, '--expose-gc', bench, ...more, '--json', file]
       const { code, output } = await run(command, rest, { env, quiet: true })
-      if (code !== 0) throw new Error(`${bench === ownBench ? 'this build' : against} cannot be measured:\n${output}`)
-      return new Map(figuresOf(JSON.parse(readFileSync(file, 'utf8'))))
+      if (code !== 0) throw new Error(`${label} cannot be measured:\n${output}`)
+      return [...figuresOf(readJson(file))]
     }
     const ratios = new Map()
     for (let pair = 1; pair <= Number(pairs); pair++) {
       print(row(`pair ${pair} of ${pairs}`, 'this build', against.slice(0, 10), 'ratio'))
-      const [own, other] = [await measure(ownBench), await measure(otherBench)]
+      const own = new Map(await measure('this build', ownBench, named))
+      const other = new Map([
+        ...(await measure(against, otherBench, inside)),
+        ...(await measure(against, ownBench, outside, '--app', folder))
+      ])
       for (const name of [...own.keys()].filter((key) => other.has(key))) {
         const ratio = own.get(name) / other.get(name)
         ratios.set(name, [...(ratios.get(name) ?? []), ratio])
