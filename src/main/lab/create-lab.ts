@@ -15,8 +15,8 @@ import { initialSettings, inMemorySettings, withCopies } from './settings-store'
 import { SecureRandom } from '../host/platform/secure-random'
 import { readCertificate } from '../rpc/security/certificate-folder'
 import { REAL_TIME } from '../util/timers'
-import { ForeignNodeMonitor } from './health/foreign-nodes'
 import { SavedRecordings } from './history/saved-recordings'
+import type { LabModel } from './state/model'
 
 export interface CreateLabOptions {
   /** Creates the nodes' host: in a worker thread (`WorkerHost`) or in this thread (`InlineHost`). */
@@ -78,7 +78,7 @@ export function createLab(options: CreateLabOptions): Lab {
     random: new SecureRandom(),
     system: {
       readCertificate,
-      monitorForeignNodes: (model) => new ForeignNodeMonitor(model, torusToken),
+      monitorForeignNodes: (model) => monitorForeignNodes(model, torusToken),
       savedRecordings: (model, queryKeys) => new SavedRecordings(recordDir, model, startedAt, queryKeys)
     },
     startedAt,
@@ -100,4 +100,25 @@ export function createLab(options: CreateLabOptions): Lab {
       })
     }
   })
+}
+
+/** Loads the monitor, and with it gRPC, when the first foreign node appears. Most rings never have one. */
+function monitorForeignNodes(model: LabModel, torusToken: string | undefined): { close(): void } {
+  let monitor: { close(): void } | undefined
+  let isLoading = false
+  let isClosed = false
+  const unsubscribe = model.subscribe(() => {
+    if (isLoading || (model.health.strangers ?? []).length === 0) return
+    isLoading = true
+    void import('./health/foreign-nodes').then(({ ForeignNodeMonitor }) => {
+      if (!isClosed) monitor = new ForeignNodeMonitor(model, torusToken)
+    })
+  })
+  return {
+    close: () => {
+      isClosed = true
+      unsubscribe()
+      monitor?.close()
+    }
+  }
 }

@@ -1,15 +1,16 @@
-/** A pool's single-node processes: those that the lab starts, and those of an attached external ring. */
+/**
+ * A pool's single-node processes: those that the lab starts, and those of an attached external ring. Their clients are
+ * imported on first use, so that a lab without processes does not load gRPC in its main thread.
+ */
 import { type Id, idSpace } from '../../../shared/ids'
 import { MAX_PROCESSES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
-import { Credentials } from '../../rpc/security/credentials'
-import { RingTls } from '../../rpc/security/ring-tls'
 import { failureOf, LabFailure } from '../failure'
 import type { HostBatch, HostOp, HostRequest, HostResponse, ProcessFolder, RingCredentials } from '../protocol'
 import type { NodeProgram } from '../remote/child-process'
-import { ProcessHost, TakenId } from '../remote/process-host'
+import type { ProcessHost } from '../remote/process-host'
 import type { RemoteHost, NodeSpec } from '../remote/remote-host'
-import { Attachment, settingsOf } from './attachment'
+import type { Attachment } from './attachment'
 import type { PoolConfig } from './config'
 import type { ManifestWriter } from './manifest-writer'
 import type { PoolHost, Threads } from './threads'
@@ -51,6 +52,8 @@ export class Processes {
   credentials: RingCredentials | undefined
   readonly #deps: ProcessesDeps
   #attachment: Attachment | null = null
+  /** The processes that the lab started. */
+  readonly #own = new WeakSet<RemoteHost>()
   /** Processes that are still starting. */
   readonly #starting = new Set<ProcessHost>()
   /** The folders of processes that are still starting, and the last request for one. */
@@ -99,11 +102,12 @@ export class Processes {
 
   /** Starts a process with a node that joins the ring. */
   async add({ id, port }: HostRequest<'add'>): Promise<NodeView> {
+    const { ProcessHost, TakenId } = await import('../remote/process-host')
     const { byId } = this
     const { config, directory, stream, manifest, isClosed } = this.#deps
     const starting = this.#starting
     if (isClosed()) throw new LabFailure('cancelled', 'host is closed')
-    const count = [...byId.values()].filter((one) => one instanceof ProcessHost).length + starting.size
+    const count = [...byId.values()].filter((one) => this.#own.has(one)).length + starting.size
     if (count >= MAX_PROCESSES)
       throw new LabFailure('conflict', `too many processes: ${count + 1} (limit ${MAX_PROCESSES})`)
     const { program, startedAt: zeroMs, atMs } = config.options
@@ -119,6 +123,7 @@ export class Processes {
         stream().onProcessBatch(host, batch)
       }
     })
+    this.#own.add(host)
     starting.add(host)
     try {
       if (stream().spread === null) await stream().beginSpread()
@@ -146,7 +151,7 @@ export class Processes {
   /** Starts a host's process, with a folder if it belongs to the lab and the lab saves its nodes. */
   async #start(host: RemoteHost, id: Id | null, port: number): Promise<NodeView> {
     const { config, threads, directory } = this.#deps
-    if (!config.isPersistent || !(host instanceof ProcessHost)) return host.start(this.#specOf(id, port))
+    if (!config.isPersistent || !this.#own.has(host)) return host.start(this.#specOf(id, port))
     const { host: first } = await threads.open(0)
     // One at a time, so that each sees the id and port of the one before.
     const prepared = this.#preparing.then(async () => {
@@ -180,6 +185,12 @@ export class Processes {
 
   /** Attaches to the ring of the node at `address`. */
   async attach({ address, token, tls }: HostRequest<'attach'>): Promise<HostResponse<'attach'>> {
+    const [{ Attachment, settingsOf }, { Credentials }, { RingTls }] = await Promise.all([
+      import('./attachment'),
+      import('../../rpc/security/credentials'),
+      import('../../rpc/security/ring-tls')
+    ])
+    if (this.#deps.isClosed()) throw new LabFailure('cancelled', 'host is closed')
     if (this.#attachment !== null) throw new LabFailure('conflict', `lab is already attached to a ring: ${address}`)
     const { config, directory, stream, reset } = this.#deps
     const { settings: own } = config

@@ -4,7 +4,6 @@ import { parentPort, workerData } from 'node:worker_threads'
 import { failureOf } from '../failure'
 import { Host } from '../host'
 import { ChunkedPort } from '../../util/chunked-port'
-import { warmUp } from '../warm-up'
 import type { HostRequest } from '../protocol'
 import { STORED } from '../keys/store-budget'
 import type { FromHost, HostThreadData, ToHost } from './messages'
@@ -21,18 +20,20 @@ function main(): void {
   // A ring starts faster than V8 can find the hot functions, so compile all of them on their first call. This halves
   // the time until a ring of 16 or 64 nodes is correct.
   setFlagsFromString('--always-sparkplug')
+  // Only the code and message of an error leave this thread. Each link and each failed call creates several errors, and
+  // their stack traces would take a twentieth of the time in which a ring grows.
+  Error.stackTraceLimit = 0
   const port = parentPort
   if (port === null) throw new Error('host thread has no parent: it is started by the lab')
   const options = workerData as HostThreadData
   // Batches bypass the chunked port, so they never wait behind a long reply.
   const host = new Host(SYSTEM, options, (batch) => port.postMessage({ t: 'batch', batch } satisfies FromHost))
-  const warmedUp = warmUp(options)
   const answering = new Set<Promise<void>>()
 
   const onMessage = (message: ToHost): void => {
     if (message.t === 'taken') return host.taken()
     if (message.t === 'close') {
-      void warmedUp
+      void Promise.resolve()
         .then(() => host.close())
         .then(() => withTimeout(REAL_TIMER, Promise.all(answering), ANSWERS_BOUND_MS))
         .then(socketsGone)
@@ -44,7 +45,7 @@ function main(): void {
     }
     const { id } = message
     if (message.op === 'feed') STORED.share((message.request as HostRequest<'feed'>).threads)
-    const answer = warmedUp
+    const answer = Promise.resolve()
       .then(() => host.call(message.op, message.request))
       .then(
         (value) => lab.send({ t: 'answer', id, value }),

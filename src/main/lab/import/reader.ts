@@ -6,7 +6,7 @@ import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
 import { LabFailure } from '../../host/failure'
 import { ChunkedPort } from '../../util/chunked-port'
 import type { FromReader, Job } from './jobs'
-import { type PartListener, read, type ReadKind, type Reads } from './read'
+import type { PartListener, ReadKind, Reads } from './read'
 import { readFailure } from './read-failure'
 import { type ReaderThread, startThread } from './reader-thread'
 
@@ -27,6 +27,8 @@ export interface TextReader {
 export const inlineReader: TextReader = {
   read: async (kind, request, watch) => {
     try {
+      // Imported here, so that a lab with a reader thread does not load the parsers.
+      const { read } = await import('./read')
       return await read(kind, request, watch?.onPart)
     } catch (cause) {
       throw readFailure(cause)
