@@ -78,10 +78,14 @@ export class Batcher {
     this.#due(BATCH_INTERVAL_MS)
   }
 
+  /** Whether nothing but routine maintenance has happened for a while. */
+  get isCalm(): boolean {
+    return this.#options.atMs() - this.#activeAtMs > CALM_AFTER_MS
+  }
+
   /** Signals a routine change, which can wait for the next batch. */
   canWait(): void {
-    const isCalm = this.#options.atMs() - this.#activeAtMs > CALM_AFTER_MS
-    this.#due(isCalm ? CALM_INTERVAL_MS : ROUTINE_INTERVAL_MS)
+    this.#due(this.isCalm ? CALM_INTERVAL_MS : ROUTINE_INTERVAL_MS)
   }
 
   /** Sends pending data now, so that a reply arrives after its effects. */

@@ -15,6 +15,8 @@ type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
 /** How many recent RPCs are retained per node. */
 const RECENT_RPCS = 64
+/** The period over which a calm ring's RPC rates are averaged. */
+const CALM_RATE_SECONDS = 10
 
 interface Beliefs {
   predecessor: Id
@@ -45,6 +47,8 @@ export class NodeEntry {
   #views: RangeView[] | null = null
   #beliefsAreOld = false
   #rpcs = 0
+  /** The RPCs and seconds since the rate was last updated. */
+  #pending = { rpcs: 0, seconds: 0 }
   readonly #recent = new RingBuffer<RpcEvent>(RECENT_RPCS)
 
   constructor(ref: NodeRef, port: number, atMs: number, random: Random) {
@@ -105,11 +109,19 @@ export class NodeEntry {
     this.#recent.push(event)
   }
 
-  /** Ends the current second. Returns whether the RPC rate changed. */
-  closeSecond(): boolean {
-    const before = this.rpcPerSecond
-    this.rpcPerSecond = this.#rpcs
+  /**
+   * Ends the current second. Returns whether the RPC rate changed. In a calm ring the rate is an average: maintenance
+   * runs less than once a second, so every node's count, and with it its whole view, would change every second.
+   */
+  closeSecond(isCalm: boolean): boolean {
+    const earlier = isCalm ? this.#pending : { rpcs: 0, seconds: 0 }
+    const [rpcs, seconds] = [earlier.rpcs + this.#rpcs, earlier.seconds + 1]
     this.#rpcs = 0
+    const waits = isCalm && seconds < CALM_RATE_SECONDS
+    this.#pending = waits ? { rpcs, seconds } : { rpcs: 0, seconds: 0 }
+    if (waits) return false
+    const before = this.rpcPerSecond
+    this.rpcPerSecond = Math.round(rpcs / seconds)
     return before !== this.rpcPerSecond
   }
 

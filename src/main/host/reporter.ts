@@ -48,6 +48,8 @@ export class Reporter {
   #removed: Id[] = []
   #starting: HostBatch['starting'] = null
   #cancelTicker: (() => void) | null = null
+  /** Whether a call has ended in the current second. */
+  #hasCalled = false
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps
@@ -178,6 +180,7 @@ export class Reporter {
     const clockAtMs = this.#deps.clockAtMs()
     const atMs = this.#deps.atMs()
     this.batcher.countRpc()
+    this.#hasCalled = true
     // The node reports its own monotonic time.
     event.startedMs += clockAtMs
     nodeTable.find(event.from)?.sawRpc(event)
@@ -214,8 +217,11 @@ export class Reporter {
     // Lag normally waits for the next batch; high lag is reported at once.
     if (meter.closeSecond().maxMs > LATE_MS) this.batcher.changed()
     index.sweep()
+    // A ring without any call, such as a paused one, shows its rate of zero at once.
+    const isCalm = this.batcher.isCalm && this.#hasCalled
+    this.#hasCalled = false
     for (const entry of nodeTable.entries) {
-      if (!entry.closeSecond()) continue
+      if (!entry.closeSecond(isCalm)) continue
       this.#dirty.add(entry)
       this.batcher.canWait()
     }

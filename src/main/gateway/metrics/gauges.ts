@@ -37,7 +37,7 @@ export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
     ),
     gauge(
       'torus_node_rpcs_per_second',
-      'Calls that the node made and served in the last second.',
+      'Calls that the node made and served in the last second; in an idle ring, the mean of ten seconds.',
       NODE,
       perNode(({ rpcPerSecond }) => rpcPerSecond)
     ),
