@@ -35,11 +35,11 @@ export interface AdmissionOptions {
 
 /** Admission control for one server. */
 export class Admission {
+  readonly halfMessageMs: number
+  readonly readMs: number
   /** While set, calls to any service are accepted but never answered. New links are held until the server resumes. */
   #silent = false
   #held: (() => void)[] = []
-  readonly #halfMessageMs: number
-  readonly #readMs: number
   readonly #credentials: Credentials
   readonly #onRefused: (refused: Refused) => void
   readonly #named: (peer: string) => Named | null | undefined
@@ -47,8 +47,8 @@ export class Admission {
 
   constructor(options: AdmissionOptions = {}) {
     const { halfMessageMs, readMs, credentials, onRefused, named, hasObservers } = options
-    this.#halfMessageMs = halfMessageMs ?? HALF_MESSAGE_TIMEOUT_MS
-    this.#readMs = readMs ?? READ_TIMEOUT_MS
+    this.halfMessageMs = halfMessageMs ?? HALF_MESSAGE_TIMEOUT_MS
+    this.readMs = readMs ?? READ_TIMEOUT_MS
     this.#credentials = credentials ?? Credentials.none
     this.#onRefused = onRefused ?? (() => undefined)
     this.#named = named ?? (() => undefined)
@@ -56,24 +56,35 @@ export class Admission {
   }
 
   readonly interceptor: ServerInterceptor = ({ path, requestStream }, call) => {
-    endWhenUnread(call, this.#readMs)
+    endWhenUnread(call, this.readMs)
     // A call to a hung server is never answered, even after it resumes. Observers are exempt, so they can resume it.
     if (this.#silent && path !== LINK_PATH && !path.startsWith(OBSERVER_PATHS))
       return new ServerInterceptingCall(call, { start: () => undefined })
     // Links have their own hello timeout, and a verified peer may stay silent.
-    const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.#halfMessageMs)
+    const waitAgain = path === LINK_PATH ? null : endWhenHalf(call, this.halfMessageMs)
     const isHeld = this.#silent && path === LINK_PATH
     const watchesMessages = requestStream && waitAgain !== null
     // Intercepting costs an eighth of a unary call, so skip it when possible.
     if (!isHeld && !watchesMessages && !this.#credentials.isRequired) return call as ServerInterceptingCall
     const onReceiveMessage = (message: unknown, pass: (message: unknown) => void): void => {
-      waitAgain?.(IDLE_FACTOR * this.#halfMessageMs)
+      waitAgain?.(IDLE_FACTOR * this.halfMessageMs)
       pass(message)
     }
     const listener = { ...this.#guard(path, call), ...(watchesMessages ? { onReceiveMessage } : {}) }
     return new ServerInterceptingCall(call, {
       start: (next) => (isHeld ? void this.#held.push(() => next(listener)) : next(listener))
     })
+  }
+
+  /** Whether `admits` reads the metadata. */
+  get needsCredentials(): boolean {
+    return this.#credentials.isRequired
+  }
+
+  /** Whether a unary call may bypass the interceptor. This reports nothing: a refusal is left to the interceptor. */
+  admits(path: string, metadata: Metadata, peer: string): boolean {
+    if (this.#silent) return false
+    return !this.needsCredentials || this.#credentials.refusal(path, metadata, this.#named(peer)) === null
   }
 
   get hung(): boolean {

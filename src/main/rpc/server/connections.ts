@@ -155,9 +155,11 @@ export class Connections {
     this.#sockets.add(socket)
     const name = `${socket.remoteAddress}:${socket.remotePort}`
     this.#open.set(name, new Connection(socket, readMs, certificate))
-    const preface = setTimeout(() => {
+    const checkPreface = (): void => {
       if (socket.bytesRead < PREFACE_BYTES) socket.destroy()
-    }, halfMessageMs).unref()
+    }
+    // Check after the next poll: if this process was stalled, the preface may be waiting in the socket.
+    const preface = setTimeout(() => setImmediate(checkPreface), halfMessageMs).unref()
     socket.on('close', () => {
       clearTimeout(preface)
       this.#sockets.delete(socket)

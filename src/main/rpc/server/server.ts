@@ -1,12 +1,6 @@
 /** The gRPC server of a real node: unary methods for any caller, links for peers, reflection and health for tools. */
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity, status } from '@grpc/grpc-js'
-import type {
-  handleUnaryCall,
-  sendUnaryData,
-  ServerDuplexStream,
-  ServerUnaryCall,
-  UntypedServiceImplementation
-} from '@grpc/grpc-js'
+import type { ServerDuplexStream, UntypedServiceImplementation } from '@grpc/grpc-js'
 import { HealthImplementation } from 'grpc-health-check'
 import type { Socket } from 'node:net'
 import type { IdSpace } from '../../../shared/ids'
@@ -19,6 +13,7 @@ import { Admission, type Refused } from './admission'
 import { decode, encode } from '../wire/codec'
 import { Connections } from './connections'
 import type { ConnectionGuard, ServerTimeouts } from './connections'
+import { serveDirectly, type UnaryCall, type UnaryHandler } from './direct-calls'
 import type { Credentials } from '../security/credentials'
 import { MEMBERS_ONLY, METHODS } from '../wire/messages'
 import { observerDefinition, observerImplementation, type Watched } from './observer-service'
@@ -53,6 +48,9 @@ export interface RingServerOptions extends ListenOptions {
 
 /** Methods whose replies carry values. Only a few such replies may be in flight to a peer that does not read. */
 const LARGE_ANSWERS: ReadonlySet<Method> = new Set<Method>(['get', 'read', 'fetch'])
+
+/** The methods that clients call in bulk, which bypass grpc-js (direct-calls.ts). */
+const DIRECT_METHODS = [METHODS.put, METHODS.get, METHODS.delete] as MethodSpec[]
 
 // Every failure reaches a caller as an error; grpc-js would also print some of them.
 setLogVerbosity(logVerbosity.NONE)
@@ -125,6 +123,7 @@ export class RingServer implements NodeServer {
     this.port = connections.port
     this.address = addressOf({ host, port: this.port })
     const injector = server.createConnectionInjector(ServerCredentials.createInsecure())
+    serveDirectly(server, this.#admission, new Map(DIRECT_METHODS.map((spec) => [spec.path, this.#unaryMethod(spec)])))
     this.#inject = (socket) => injector.injectConnection(socket)
     connections.handTo(this.#inject)
     this.#health = new HealthImplementation(
@@ -213,15 +212,11 @@ export class RingServer implements NodeServer {
     return methods
   }
 
-  #unaryMethod(spec: MethodSpec): handleUnaryCall<Buffer, Buffer> {
+  #unaryMethod(spec: MethodSpec): UnaryHandler {
     return (call, callback) => void this.#unary(spec, call, callback)
   }
 
-  async #unary(
-    spec: MethodSpec,
-    call: ServerUnaryCall<Buffer, Buffer>,
-    callback: sendUnaryData<Buffer>
-  ): Promise<void> {
+  async #unary(spec: MethodSpec, call: UnaryCall, callback: Parameters<UnaryHandler>[1]): Promise<void> {
     try {
       // A unary call does not identify its caller.
       if (MEMBERS_ONLY.has(spec.name))
@@ -236,7 +231,7 @@ export class RingServer implements NodeServer {
   }
 
   /** Waits until the caller has read enough of its earlier replies. */
-  async #capacity(call: ServerUnaryCall<Buffer, Buffer>): Promise<void> {
+  async #capacity(call: UnaryCall): Promise<void> {
     const end = await this.#connections.of(call.getPeer())?.capacity()
     if (end === undefined) return
     // 'cancelled' also fires once the reply has been fully sent, or the call has ended in any other way.
@@ -268,7 +263,7 @@ function whyNotBound({ code, message }: NodeJS.ErrnoException, host: string, por
   return `port cannot be bound: ${port} (${message})`
 }
 
-function timeLeftMs(call: ServerUnaryCall<Buffer, Buffer>): number {
+function timeLeftMs(call: UnaryCall): number {
   const deadline = call.getDeadline()
   return deadline === Infinity ? Infinity : Math.max(1, Number(deadline) - Date.now())
 }

@@ -8,6 +8,9 @@ type Call = Parameters<ServerInterceptor>[1]
 /** The timeout of the ping that shows whether only one stream is stalled or the whole connection. */
 const PING_MS = 5000
 
+/** The status of a call whose request did not arrive in full. */
+export const INCOMPLETE_REQUEST = { code: status.DEADLINE_EXCEEDED, details: 'request was not completed in time' }
+
 /** The HTTP/2 stream of a call, a private field in grpc-js. */
 function streamOf(call: Call): ServerHttp2Stream {
   return (call as unknown as { readonly stream: ServerHttp2Stream }).stream
@@ -17,8 +20,7 @@ function streamOf(call: Call): ServerHttp2Stream {
 export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
   const stream = streamOf(call)
   const end = (): void => {
-    if (!stream.readableEnded)
-      call.sendStatus({ code: status.DEADLINE_EXCEEDED, details: 'request was not completed in time' })
+    if (!stream.readableEnded) call.sendStatus(INCOMPLETE_REQUEST)
   }
   let timer = setTimeout(end, ms).unref()
   stream.on('close', () => clearTimeout(timer))
@@ -34,7 +36,7 @@ export function endWhenHalf(call: Call, ms: number): (ms: number) => void {
  */
 export function endWhenUnread(call: Call, readMs: number): void {
   const stream = streamOf(call)
-  const unread = new Backpressure(readMs, () => breakOff(stream, Math.min(readMs, PING_MS)))
+  const unread = watchUnread(stream, readMs)
   const send = call.sendMessage.bind(call)
   call.sendMessage = (message, done) => {
     unread.sent()
@@ -44,6 +46,11 @@ export function endWhenUnread(call: Call, readMs: number): void {
     })
   }
   stream.on('close', () => unread.end())
+}
+
+/** Returns a tracker that aborts the stream if a message stays unread for `readMs`. */
+export function watchUnread(stream: ServerHttp2Stream, readMs: number): Backpressure {
+  return new Backpressure(readMs, () => breakOff(stream, Math.min(readMs, PING_MS)))
 }
 
 /** Aborts the stream. Data buffered in a stalled connection is freed only by destroying the connection too. */

@@ -5,7 +5,8 @@ import type { Incoming } from '../../chord/tracing'
 import { readTrace, writeTrace } from './frame-trace'
 import { idWidth, WireReader, WireWriter } from './protobuf'
 
-const TRACE_KEY = 'torus-trace-bin'
+/** The metadata key of the trace context. */
+export const TRACE_KEY = 'torus-trace-bin'
 // A trace contains no ids, so any width works.
 const writer = new WireWriter(idWidth(SPACE_160))
 const reader = new WireReader(idWidth(SPACE_160))
