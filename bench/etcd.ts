@@ -18,7 +18,8 @@ const TMPFS = '/dev/shm'
 /** Evenly spaced, so that every run divides the keys in the same way. */
 const NODE_IDS = ['0', '5', 'a'].map((digit) => digit.repeat(40))
 const TURN_MS = 1500
-const WARM_UP_MS = 3000
+/** V8 needs tens of thousands of requests to optimize the request path of a new process. */
+const WARM_UP_MS = { put: 10_000, get: 4000 }
 /** The time for the views of a new ring to reach three members. */
 const SETTLE_MS = 2000
 /** The unit of CPU time in /proc. */
@@ -63,7 +64,7 @@ export async function etcdFigures(report: Report, medium: Medium, turns: number)
     await startEtcd(etcd, folder)
     await sleep(SETTLE_MS)
     for (const cluster of [ring, etcd])
-      for (const op of ['put', 'get'] as const) await turnOf(cluster, { op, inFlight: 64 }, WARM_UP_MS, true)
+      for (const op of ['put', 'get'] as const) await turnOf(cluster, { op, inFlight: 64 }, WARM_UP_MS[op], true)
     for (const load of LOADS) {
       const pairs: [Turn, Turn][] = []
       for (let turn = 0; turn < turns; turn++)
