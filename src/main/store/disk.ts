@@ -2,7 +2,7 @@
  * A LevelDB data folder, opened by one process at a time and tagged with its kind and version. Problems that the user
  * has to fix (in use, full, wrong version, damaged, not a data folder) are reported before anything is changed.
  */
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { crcOf } from './crc32c'
@@ -20,6 +20,12 @@ const SUM = 'sum'
 const SUM_FILE = 'SUM'
 /** The file has a fixed size, so that it can be rewritten on a full disk. */
 const SUM_CHARS = 80
+
+/**
+ * classic-level copies the options into every operation and then sets these fields on the copy. Declaring them here
+ * keeps V8 from changing the shape of each copy, which takes two thirds of the CPU time of a batch.
+ */
+const BATCH_OPTIONS = { sync: true, type: '', key: '', value: undefined, keyEncoding: 'utf8', valueEncoding: 'view' }
 
 export type DiskWrite = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'; key: string }
 
@@ -102,9 +108,10 @@ class LevelDisk implements Disk {
       this.#hasFailed = false
     }
     const next = sum === undefined ? null : { number: this.#last.number + 1, text: sum }
-    const noted: DiskWrite[] = next === null ? [] : [{ type: 'put', key: SUM, value: Buffer.from(textOf(next)) }]
+    const text = next === null ? '' : textOf(next)
+    const noted: DiskWrite[] = next === null ? [] : [{ type: 'put', key: SUM, value: Buffer.from(text) }]
     try {
-      await this.#level.batch([...batch, ...noted], { sync: true })
+      await this.#level.batch([...batch, ...noted], BATCH_OPTIONS)
     } catch (cause) {
       this.#hasFailed = true
       // The write may have reached the disk. Reusing its number would hide the loss of the next write.
@@ -113,7 +120,7 @@ class LevelDisk implements Disk {
     }
     if (next === null) return
     this.#last = next
-    writeSumFile(this.#folder, next)
+    writeSumFile(this.#folder, text)
   }
 
   async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
@@ -207,10 +214,15 @@ function parsed(text: string): Sum {
 }
 
 /** Best effort: a missing or stale file only means that fewer losses are detected. */
-function writeSumFile(folder: string, sum: Sum): void {
-  const [file, text] = [join(folder, SUM_FILE), textOf(sum).padEnd(SUM_CHARS)]
+function writeSumFile(folder: string, text: string): void {
   try {
-    writeFileSync(file, text, { flag: existsSync(file) ? 'r+' : 'w' })
+    // The file is overwritten in place, not truncated.
+    const file = openSync(join(folder, SUM_FILE), constants.O_WRONLY | constants.O_CREAT)
+    try {
+      writeSync(file, text.padEnd(SUM_CHARS))
+    } finally {
+      closeSync(file)
+    }
   } catch {
     // The next write tries again.
   }

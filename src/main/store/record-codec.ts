@@ -40,11 +40,13 @@ export function encodeRecord(record: StoredRecord): Uint8Array {
     record.existed ? 1 : 0,
     record.partedMs
   ]
-  const head = Buffer.from(JSON.stringify(fields))
-  const bytes = Buffer.alloc(CHECKSUM_BYTES + LENGTH_BYTES + head.length + value.length)
-  bytes.writeUInt16BE(head.length, CHECKSUM_BYTES)
-  head.copy(bytes, CHECKSUM_BYTES + LENGTH_BYTES)
-  bytes.set(value, CHECKSUM_BYTES + LENGTH_BYTES + head.length)
+  const head = JSON.stringify(fields)
+  const headBytes = Buffer.byteLength(head)
+  // Every byte is written below, so the buffer can come from the pool.
+  const bytes = Buffer.allocUnsafe(CHECKSUM_BYTES + LENGTH_BYTES + headBytes + value.length)
+  bytes.writeUInt16BE(headBytes, CHECKSUM_BYTES)
+  bytes.write(head, CHECKSUM_BYTES + LENGTH_BYTES)
+  bytes.set(value, CHECKSUM_BYTES + LENGTH_BYTES + headBytes)
   bytes.set(checksumOf(diskKeyOf(record), bytes.subarray(CHECKSUM_BYTES)))
   return bytes
 }
@@ -86,5 +88,7 @@ export function decodeJson<T>(diskKey: string, stored: Uint8Array): T | null {
 }
 
 function checksumOf(diskKey: string, rest: Uint8Array): Buffer {
-  return createHash('sha256').update(diskKey).update('\0').update(rest).digest().subarray(0, CHECKSUM_BYTES)
+  // A digest in hex needs no buffer of its own, which would cost more than hashing a small record.
+  const hex = createHash('sha256').update(`${diskKey}\0`).update(rest).digest('hex')
+  return Buffer.from(hex.slice(0, 2 * CHECKSUM_BYTES), 'hex')
 }
