@@ -142,12 +142,14 @@ export async function find(
     if (left <= 0) throw new ChordError('timeout', `lookup unfinished after ${timeoutMs} ms: ${keyLabel(target)}`)
     return left
   }
+  // A late reply can raise the RPC timeout to the whole deadline. A silent node must leave time to route around it.
+  const hopMs = Math.max(deps.peers.leastTimeoutMs, timeoutMs / 2)
   search.begin(start)
   try {
     for (;;) {
       const candidate = search.nextCandidate()
       if (candidate === null) throw new ChordError('unavailable', `no node left to ask for: ${keyLabel(target)}`)
-      const found = await search.query(candidate, leftMs())
+      const found = await search.query(candidate, Math.min(leftMs(), hopMs))
       if (found !== null && (!confirm || (await search.reaches(found, leftMs())))) return found
     }
   } catch (cause) {
