@@ -20,9 +20,14 @@ export interface Running {
 }
 
 /** Starts a program of the project with its own process group. */
-export function startProgram(command: string, args: string[], env: Record<string, string | undefined> = {}): Running {
+export function startProgram(
+  command: string,
+  args: string[],
+  env: Record<string, string | undefined> = {},
+  cwd = ROOT
+): Running {
   const child = spawn(command, args, {
-    cwd: ROOT,
+    cwd,
     env: { ...process.env, XDG_CONFIG_HOME: CONFIG_HOME, ...env },
     // The IPC channel lets the program notice when the tests exit without stopping it.
     stdio: command === process.execPath ? ['ignore', 'pipe', 'pipe', 'ipc'] : ['ignore', 'pipe', 'pipe'],

@@ -99,7 +99,7 @@ export type NodeEvent =
       error?: string
     }
 
-export type PointerCause = 'bootstrap' | 'join' | 'stabilize' | 'notify' | 'dead' | 'leave' | 'restore'
+export type PointerCause = 'bootstrap' | 'join' | 'stabilize' | 'notify' | 'dead' | 'leave' | 'restore' | 'program'
 /** `copy`: the owner replicated the record to this node. */
 export type RecordCause = 'put' | 'delete' | 'hand-off' | 'forward' | 'copy' | 'restore'
 

@@ -10,6 +10,8 @@ export const MAX_OPERATION_CHARS = 64
 /** The size of an id on the wire. */
 export const MAX_ID_BYTES = 20
 export const MAX_NODES = 1024
+/** The nodes of a student's program, each of which is a process. */
+export const MAX_PROGRAM_NODES = 64
 /** The nodes of a lab in a browser tab, which all share one thread. */
 export const MAX_TAB_NODES = 256
 /** Bounds of a machine's weight, which multiplies its number of virtual nodes. */

@@ -38,9 +38,16 @@ export interface RingPlan {
 /** Whether a node was up, and so must be started. */
 export const isUp = (node: SnapshotNode): boolean => !DEAD_STATES.includes(node.state)
 
+/** Throws LabFailure for a ring of a student's program: the lab's own nodes would continue it by another protocol. */
+export function refuseProgram({ program }: LabSettings): void {
+  if (program === true)
+    throw new LabFailure('conflict', "cannot continue a ring of a program's nodes: their memory is not recorded")
+}
+
 /** Plans a snapshot's ring. Throws LabFailure if it cannot be started. */
 export function planOf(snapshot: Snapshot, nowMs: number): RingPlan {
   const { settings, clock, latency, nodes, keys } = snapshot
+  refuseProgram(settings)
   if (keys.length > 0 && !nodes.some(isUp))
     throw new LabFailure('invalid', `snapshot has no live node to hold its keys: ${keys.length}`)
   const tooLong = keys.findIndex(({ expiresAt }) => expiresAt !== null && expiresAt - nowMs > MAX_TTL_MS)

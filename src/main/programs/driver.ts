@@ -1,6 +1,7 @@
 /** Plays a scenario on a ring of programs. Their nodes join one by one, and only the lab's protocol defines "ideal". */
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import type { Id } from '../../shared/ids'
+import { MAX_PROGRAM_NODES } from '../../shared/limits'
 import type { VirtualNode } from '../../shared/machines'
 import type { RingFacts } from '../faults/conditions'
 import { labClient } from '../lab/lab-client'
@@ -9,7 +10,6 @@ import { LabDriver } from '../scenario/lab-driver'
 import type { ClientRequest, Evidence, Finding } from './explain/evidence'
 import { misplacedWrite, wrongRead } from './explain/keys'
 import { wrongFingers } from './explain/lookups'
-import { MAX_PROGRAM_NODES } from './host'
 import { PROGRAM_SETTINGS } from './protocol'
 
 const HEAL_ROUNDS = 60

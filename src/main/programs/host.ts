@@ -2,6 +2,7 @@
 import type { RpcRow } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import { exactLabel, firstFree, type Id, nodeLabel } from '../../shared/ids'
+import { MAX_PROGRAM_NODES } from '../../shared/limits'
 import type { LabSettings, NodeState, NodeView } from '../../shared/model'
 import { RpcLog } from '../../shared/recording/rpc-columns'
 import { Batcher } from '../host/batcher'
@@ -22,7 +23,6 @@ import { NO_STATE, type ProgramFault } from './protocol'
 import { type Call, isUp, type ProgramNode, ProgramRing, type RingDeps, type Step } from './ring'
 import { callEvent, callTiming, nodeView, pointerEvents, requestResult } from './views'
 
-export const MAX_PROGRAM_NODES = 64
 const RECENT_CALLS = 2048
 const JOIN_POLL_MS = 20
 

@@ -2,6 +2,9 @@
 /** Levels: scenarios that a program must pass. The built-in ones are bundled from resources/levels. */
 import type { LevelResult } from '../../shared/api/levels'
 import type { Scenario } from '../../shared/formats/scenario'
+import type { Snapshot } from '../../shared/formats/snapshot'
+import { withSum } from '../recorder/checksum'
+import { splitRecord } from '../recorder/recording-lines'
 import { readScenario } from '../scenario/read'
 import type { Program } from './node-process'
 import { ProgramRun, type RunOptions, type RunOutcome } from './run'
@@ -66,7 +69,15 @@ export async function playLevel(program: Program, level: Level, options: LevelOp
       'The same seed gave two different runs. The program depends on the real clock, on unseeded random numbers or on the order of a hash table, so a failure may not repeat.'
     )
   const outcome = failure === null ? 'passed' : 'failed'
-  return { result: { ...skipped(level, seed), outcome, steps, tookMs, failure, notes }, fault, recording }
+  const result: LevelResult = { ...skipped(level, seed), outcome, steps, tookMs, failure, notes }
+  return { result, fault, recording: recording === null ? null : await withResult(recording, result) }
+}
+
+/** Adds the result to the recording's document, so that the window can open the file at its first wrong step. */
+async function withResult(recording: string, level: LevelResult): Promise<string> {
+  const { document } = splitRecord(recording)
+  const { sum: _, ...snapshot } = JSON.parse(document) as Snapshot
+  return JSON.stringify(await withSum({ ...snapshot, level })) + recording.slice(document.length)
 }
 
 export const passesAll = (results: readonly LevelResult[]): boolean =>

@@ -48,7 +48,7 @@ export const isSameList = (a: readonly unknown[], b: readonly unknown[]): boolea
 export function pointerEvents({ node, before, after, trace, call }: Step): (LabEvent & EventStamps)[] {
   if (after === null) return []
   const events: LabEvent[] = []
-  const cause = trace.kind === 'join' ? 'join' : 'stabilize'
+  const cause = 'program'
   const [was, is] = [before.predecessor ?? node, after.predecessor ?? node]
   if (was !== is) events.push({ type: 'predecessor-changed', node, before: was, after: is, cause })
   if (!isSameList(before.successors, after.successors))

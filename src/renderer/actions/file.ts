@@ -78,7 +78,8 @@ export async function openSystemFile(file: OpenedFile): Promise<void> {
   return openSnapshotText(file.name, file.text)
 }
 
-async function openSnapshotText(fileName: string, text: string): Promise<void> {
+/** Opens a snapshot's text read-only. If it is invalid, a toast names the file and the error. */
+export async function openSnapshotText(fileName: string, text: string): Promise<void> {
   const answer = await sendRequest('snapshot.read', { text })
   if (!answer.ok) return toast('bad', `${fileName}: ${answer.error.message}`)
   showRead(fileName, text, answer.value)

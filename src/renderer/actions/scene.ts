@@ -1,11 +1,10 @@
 /** Sets the stage for a step of a lesson or a guided scenario. */
 import type { ServiceName } from '../../shared/services'
-import { subjectsIn } from '../../shared/walkthrough/subjects'
 import type { Subject } from '../../shared/walkthrough/types'
 import { windowStore } from '../state/lab'
 import { clearCaptions } from '../state/narrative'
 import { stage } from '../state/stage-handle'
-import { closeWalkthrough, replay, subjectOfEvent } from '../walkthrough/player'
+import { closeWalkthrough, replayLatest } from '../walkthrough/player'
 import { select } from './window'
 
 /** Removes what earlier steps left on screen: selection, route, view, walkthrough, caption and zoom. */
@@ -24,9 +23,7 @@ export function openView(service: ServiceName): void {
 
 /** Plays the walkthrough of the latest event of a kind, together with the events that came with it. */
 export function openWalkthrough(kind: Subject['kind']): Promise<void> {
-  const last = subjectsIn(windowStore.get().live.events).findLast((subject) => subject.kind === kind)
   // The walkthrough needs the room that the inspector takes.
   select(null)
-  const whole = last === undefined ? null : subjectOfEvent(last.seq)
-  return replay(whole?.kind === 'many' ? whole : (last ?? null))
+  return replayLatest(kind)
 }

@@ -5,11 +5,17 @@ import { COMMANDS } from './commands'
 
 export const ALL_COMMANDS: readonly Command[] = [
   ...COMMANDS,
-  ...PANELS.map((panel): Command => ({
-    id: `panel.${panel.id}`,
-    title: `Show ${panel.label.toLowerCase()}`,
-    group: 'View',
-    keys: [panel.shortcut],
-    run: () => openPanel(panel)
-  }))
+  ...PANELS.flatMap((panel): Command[] =>
+    panel.shortcut === undefined
+      ? []
+      : [
+          {
+            id: `panel.${panel.id}`,
+            title: `Show ${panel.label.toLowerCase()}`,
+            group: 'View',
+            keys: [panel.shortcut],
+            run: () => openPanel(panel)
+          }
+        ]
+  )
 ]

@@ -8,6 +8,7 @@ import { hasEnded } from '../state/members'
 import { toast } from '../actions/window'
 import type { WindowState } from '../state/window-state'
 import { canDo, type ManyAct } from '../text/bulk'
+import { isOffered, NOT_OFFERED } from '../programs/offered'
 
 export type Group =
   | 'Nodes'
@@ -117,7 +118,7 @@ export const noSnapshot = (state: WindowState): string | null =>
 /** Runs a command, or shows why it is blocked. */
 export function runCommand(found: Command): void {
   const state = windowStore.get()
-  const reason = found.blocked?.(state) ?? null
+  const reason = isOffered(found.id, state) ? (found.blocked?.(state) ?? null) : NOT_OFFERED
   if (reason === null) found.run(state)
   else toast('info', reason)
 }

@@ -1,13 +1,14 @@
 /** The list of the window's commands, each defined once. `all-commands` adds those that open panels. */
 import { exportPicture } from '../ring/export-picture'
 import { chooseFile, exportRingPicture, exportSnapshot, openSnapshotFile, restoreSnapshot } from '../actions/file'
-import { openSheet, prefer, resetPreferences } from '../actions/window'
+import { openSheet, prefer, resetPreferences, showAtLeft } from '../actions/window'
 import { type Command, noNodes, noSnapshot } from './command'
 import { CHOICE_COMMANDS } from './multi-select-commands'
 import { CLOCK_COMMANDS, REQUEST_COMMANDS } from './lab-commands'
 import { NODE_COMMANDS } from './node-commands'
 import { TIME_COMMANDS } from './time-commands'
 import { VIEW_COMMANDS } from './view-commands'
+import { BUILD_PANEL } from '../programs/levels'
 
 const FILE_COMMANDS: readonly Command[] = [
   {
@@ -66,6 +67,13 @@ const HELP_COMMANDS: readonly Command[] = [
     title: 'Turn single-key shortcuts on or off',
     group: 'Help',
     run: (state) => prefer({ singleKeys: !state.preferences.singleKeys })
+  },
+  {
+    id: 'help.build',
+    title: 'Build Chord',
+    keywords: 'levels program student starter',
+    group: 'Help',
+    run: () => showAtLeft(BUILD_PANEL)
   }
 ]
 

@@ -13,6 +13,7 @@ import { showPreview } from '../state/preview'
 import { playScenario, shippedScenarios } from '../actions/scenario'
 import { showAtLeft, showInDrawer } from '../actions/window'
 import { type Experiment, experimentsFor } from './experiments'
+import { useOffers } from '../programs/offered'
 import './experiments.css'
 
 /** A list of one-click experiments that show how the ring reacts to faults and load. */
@@ -21,6 +22,7 @@ export function ExperimentsPanel() {
   const selected = useWindow((state) => (state.selection?.kind === 'node' ? state.selection.id : null))
   const groups = useMemo(() => experimentsFor(nodes, selected), [nodes, selected])
   const readOnly = useReadOnlyReason()
+  const hasScenarios = useOffers()('panel.scenarios')
   useEffect(() => () => showPreview(null), [])
   return (
     <>
@@ -44,15 +46,17 @@ export function ExperimentsPanel() {
           </section>
         ))}
         {groups.length === 0 ? null : <LoadRow off={readOnly !== null} />}
-        <Scenarios />
+        {hasScenarios ? <Scenarios /> : null}
       </div>
       <footer className="panel-foot">
         <button type="button" className="button" onClick={() => showInDrawer('faults')}>
           Faults per link
         </button>
-        <button type="button" className="button" onClick={() => showInDrawer('scenarios')}>
-          All scenarios
-        </button>
+        {hasScenarios ? (
+          <button type="button" className="button" onClick={() => showInDrawer('scenarios')}>
+            All scenarios
+          </button>
+        ) : null}
       </footer>
     </>
   )

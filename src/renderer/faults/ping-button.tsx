@@ -4,6 +4,7 @@ import { sendRequest } from '../state/session'
 import { useReadOnlyReason } from '../state/lab'
 import { failureMessage } from '../actions/lab'
 import { millis } from '../text/format'
+import { useIsProgram } from '../programs/offered'
 
 /** Display text for a failed ping. */
 const ERROR_WORDS: Record<string, string> = { timeout: 'no answer', unavailable: 'refused' }
@@ -13,6 +14,7 @@ export function PingButton({ from, to }: { from: Id; to: Id }) {
   const readOnly = useReadOnlyReason()
   const [result, setResult] = useState<{ text: string; isBad: boolean } | null>(null)
   const [isWaiting, setWaiting] = useState(false)
+  if (useIsProgram()) return null
   const ping = async () => {
     setWaiting(true)
     const answer = await sendRequest('fault.ping', { from, to })

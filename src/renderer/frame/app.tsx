@@ -18,6 +18,8 @@ import { TopBar } from './top-bar'
 import { useRootStyle, useViewport } from './viewport'
 import { startWalkthroughs } from '../walkthrough/auto-start'
 import { currentRun } from '../lessons/lesson-store'
+import { watchFailedRuns } from '../programs/failed-run'
+import { startBuildChord } from '../programs/levels'
 
 /** The whole window: top bar, banner, the ring with its side panels, drawer and bottom bar. */
 export function App() {
@@ -35,6 +37,9 @@ export function App() {
   const loaded = useWindow((state) => state.live.loaded)
   useEffect(() => (loaded ? followAddress() : undefined), [loaded])
   useEffect(() => (loaded ? recallBookmarks() : undefined), [loaded])
+  useEffect(watchFailedRuns, [])
+  const runsProgram = useWindow((state) => state.live.settings.program === true)
+  useEffect(() => (loaded ? startBuildChord(runsProgram) : undefined), [loaded, runsProgram])
   const drop = useFileDrop()
   const fork = useWindow((state) => state.fork)
   return (

@@ -19,6 +19,9 @@ import { waitingWords } from '../text/parked-ring'
 import { HostEnded } from './host-ended'
 import { usePresent } from './use-now'
 import { stepThrough } from '../walkthrough/step-through'
+import { usePlayer } from '../walkthrough/player'
+import { showFirstWrongStep } from '../programs/failed-run'
+import { useOffers } from '../programs/offered'
 
 /** The line under the top bar. It appears when the window is not showing the user's live ring, or cannot reach it. */
 export function Banner() {
@@ -27,6 +30,7 @@ export function Banner() {
   const rewound = useWindow((state) => state.rewound)
   const isStepping = useLab((lab) => lab.clock.stepping === true)
   const ended = useLab((lab) => hostEnd(lab.nodes), sameEnd)
+  const offers = useOffers()
   if (snapshot !== null && rewound !== null) return <Rewinding {...rewound} file={snapshot.fileName} />
   if (snapshot !== null)
     return (
@@ -34,11 +38,14 @@ export function Banner() {
         <History size={16} strokeWidth={1.75} aria-hidden="true" />
         <p className="cut">
           <b>{`Viewing ${snapshot.fileName}`}</b>
-          {` · exported ${exportTime(snapshot.snapshot.exportedAt)} at ${clockTime(snapshot.lab.atMs)}${snapshot.isChanged ? ', changed since' : ''}, read-only`}
+          {` · ${snapshot.snapshot.level === undefined ? `exported ${exportTime(snapshot.snapshot.exportedAt)}` : 'the run ends'} at ${clockTime(snapshot.lab.atMs)}${snapshot.isChanged ? ', changed since' : ''}, read-only`}
         </p>
-        <button type="button" className="button" onClick={restoreSnapshot}>
-          Restore as live ring
-        </button>
+        <FirstWrongStep />
+        {offers('file.restore') ? (
+          <button type="button" className="button" onClick={restoreSnapshot}>
+            Restore as live ring
+          </button>
+        ) : null}
         <button type="button" className="button" aria-keyshortcuts="L" onClick={returnToLive}>
           Return to live <Kbd>L</Kbd>
         </button>
@@ -59,6 +66,18 @@ export function Banner() {
         {connection.final ? 'Reload' : 'Reconnect'}
       </button>
     </div>
+  )
+}
+
+/** Returns to the failure, in the recording of a failed level. */
+function FirstWrongStep() {
+  const isFailedRun = useWindow((state) => state.snapshot?.snapshot.level?.failure != null)
+  const isShown = usePlayer()?.level !== undefined
+  if (!isFailedRun || isShown) return null
+  return (
+    <button type="button" className="button" onClick={() => void showFirstWrongStep()}>
+      First wrong step
+    </button>
   )
 }
 
@@ -84,6 +103,7 @@ function Stepping() {
 /** Shown while viewing a past moment of the live lab or of the open file. */
 function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null }) {
   const now = usePresent()
+  const offers = useOffers()
   const mode = rate === null ? 'read-only' : `playing at ${rate === 1 ? '1×' : `1/${1 / rate}×`}`
   const dropped = useLab(
     (lab) => lab.seconds.findLast((second) => second.atMs <= atMs && atMs < second.atMs + 1000)?.dropped
@@ -104,12 +124,17 @@ function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null
         {file === null ? ` · ${ago(now - atMs)}` : ` · it ends at ${clockTime(now)}`}
         {` — ${mode}${missing}. L returns to live`}
       </p>
-      <button type="button" className="button" aria-keyshortcuts="F" onClick={openFork}>
-        What if… <Kbd>F</Kbd>
-      </button>
-      <button type="button" className="button" onClick={startFromHere}>
-        Start from here…
-      </button>
+      <FirstWrongStep />
+      {offers('time.fork') ? (
+        <>
+          <button type="button" className="button" aria-keyshortcuts="F" onClick={openFork}>
+            What if… <Kbd>F</Kbd>
+          </button>
+          <button type="button" className="button" onClick={startFromHere}>
+            Start from here…
+          </button>
+        </>
+      ) : null}
       {file === null ? null : (
         <button type="button" className="button" onClick={returnToPresent}>
           Go to end

@@ -11,6 +11,7 @@ import { panelAt } from './panels'
 import type { Viewport } from './viewport'
 import { usePlayer } from '../walkthrough/player'
 import { WalkthroughPanel } from '../walkthrough/walkthrough-panel'
+import { FailurePanel } from '../programs/failure-panel'
 
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
@@ -53,7 +54,11 @@ export function Body({ viewport }: { viewport: Viewport }) {
       {!hasRight ? null : player !== null ? (
         <aside className="side inspector" aria-label="Walkthrough">
           <ErrorBoundary name="The walkthrough">
-            <WalkthroughPanel player={player} />
+            {player.level === undefined ? (
+              <WalkthroughPanel player={player} />
+            ) : (
+              <FailurePanel player={player} result={player.level} />
+            )}
           </ErrorBoundary>
         </aside>
       ) : (

@@ -5,23 +5,24 @@ import { IS_IN_TAB } from '../connection/runtime'
 import { MenuButton, MenuChoice, MenuItem, MenuLine, MenuTitle } from '../controls/menu'
 import { PauseIcon, PlayIcon, StepIcon } from '../glyphs/icons'
 import { setRate, stepRound, togglePause } from '../actions/lab'
-import { useLab, useReadOnlyReason, useWindow } from '../state/lab'
+import { shallowEqual, useLab, useReadOnlyReason, useWindow } from '../state/lab'
 import { openSheet, prefer, showAtLeft } from '../actions/window'
 import type { WindowState } from '../state/window-state'
 import { SessionStrip } from '../timeline/session-strip'
 import { clockTime } from '../text/format'
 import { InMemoryNote } from './in-memory'
-import { GROUPS, openPanel, type Panel, PANELS, panelAt } from './panels'
+import { groupsOf, offeredPanels, openPanel, type Panel, panelAt } from './panels'
 import { useNow } from './use-now'
 import { stepThrough } from '../walkthrough/step-through'
 import { usePlayer } from '../walkthrough/player'
 
 /** The fixed bottom bar: panel buttons, protocol speed, and a strip that covers the whole session. */
 export function BottomBar() {
+  const groups = useWindow(groupsOf, shallowEqual)
   return (
     <footer className="bottom">
       <nav className="bar-panels" aria-label="Panels">
-        {GROUPS.map((group) => (
+        {groups.map((group) => (
           <GroupButton key={group} group={group} />
         ))}
       </nav>
@@ -48,7 +49,7 @@ function openOf(group: string, state: WindowState): Panel | null {
 function GroupButton({ group }: { group: string }) {
   const open = useWindow((state) => openOf(group, state))
   const last = useWindow((state) => state.preferences.drawerPanel)
-  const panels = PANELS.filter((panel) => panel.group === group)
+  const panels = useWindow(offeredPanels, shallowEqual).filter((panel) => panel.group === group)
   const [first] = panels
   if (first === undefined) return null
   const next = (first.place === 'drawer' ? panels.find(({ id }) => id === last) : undefined) ?? first
@@ -63,7 +64,9 @@ function GroupButton({ group }: { group: string }) {
       aria-expanded={open !== null}
       aria-keyshortcuts={first.shortcut}
       title={panels
-        .map(({ label, shortcut }) => `${label} (${shortcut.replace('shift+', 'Shift ').toUpperCase()})`)
+        .map(({ label, shortcut }) =>
+          shortcut === undefined ? label : `${label} (${shortcut.replace('shift+', 'Shift ').toUpperCase()})`
+        )
         .join(', ')}
       onClick={onClick}
     >

@@ -1,16 +1,17 @@
 import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
-import { useWindow } from '../state/lab'
+import { shallowEqual, useWindow } from '../state/lab'
 import { prefer, showInDrawer } from '../actions/window'
 import { ErrorBoundary } from './error-boundary'
-import { PANELS, panelAt } from './panels'
+import { offeredPanels, panelAt } from './panels'
 import { Splitter } from './splitter'
 
 /** The drawer above the bottom bar, closed by default. It holds the timeline and the tables. */
 export function Drawer() {
   const panel = useWindow((state) => panelAt('drawer', state))
+  const panels = useWindow(offeredPanels, shallowEqual)
   if (panel === null) return null
-  const siblings = PANELS.filter(({ place, group }) => place === 'drawer' && group === panel.group)
+  const siblings = panels.filter(({ place, group }) => place === 'drawer' && group === panel.group)
   const isAlone = siblings.length === 1
   return (
     <section className="drawer" aria-label="Drawer" data-panel={panel.id} data-tabs={isAlone ? undefined : true}>

@@ -7,6 +7,7 @@ import {
   FlaskConical,
   Gauge,
   GraduationCap,
+  Hammer,
   KeyRound,
   List,
   Unplug,
@@ -26,13 +27,16 @@ import type { WindowState } from '../state/window-state'
 import { TimelineDrawer } from '../timeline/timeline'
 import { TracesTab } from '../traces/traces-tab'
 import { ExperimentsPanel } from '../experiments/experiments-panel'
+import { BuildPanel } from '../programs/build-panel'
+import { BUILD_PANEL } from '../programs/levels'
+import { isOffered } from '../programs/offered'
 
 export interface Panel {
   id: string
   label: string
   Icon: typeof List
   /** In the format of `comboOf`. */
-  shortcut: string
+  shortcut?: string
   /** Left of the ring, or in the drawer above the bottom bar. */
   place: 'left' | 'drawer'
   /** The bottom-bar button that it belongs to. The button opens the group's first panel. */
@@ -41,6 +45,7 @@ export interface Panel {
 }
 
 export const PANELS: readonly Panel[] = [
+  { id: BUILD_PANEL, label: 'Build Chord', Icon: Hammer, place: 'left', group: 'Build Chord', Component: BuildPanel },
   {
     id: 'lessons',
     label: 'Lessons',
@@ -81,14 +86,20 @@ function inDrawer(
   return { id, label, Icon, shortcut, place: 'drawer', group, Component }
 }
 
-/** The buttons of the bottom bar, in order. */
-export const GROUPS: readonly string[] = [...new Set(PANELS.map(({ group }) => group))]
+/** The panels that suit the ring. */
+export const offeredPanels = (state: WindowState): Panel[] => PANELS.filter(({ id }) => isOffered(`panel.${id}`, state))
+
+/** The buttons of the bottom bar, in order. Without a program, only a command opens Build Chord. */
+export function groupsOf(state: WindowState): string[] {
+  const panels = offeredPanels(state).filter(({ id }) => id !== BUILD_PANEL || state.live.settings.program === true)
+  return [...new Set(panels.map(({ group }) => group))]
+}
 
 /** The panel that is open at a location, or null. */
-export function panelAt(place: Panel['place'], { preferences }: Pick<WindowState, 'preferences'>): Panel | null {
-  const { leftPanel, pinnedPanel, drawerPanel, drawerOpen } = preferences
+export function panelAt(place: Panel['place'], state: WindowState): Panel | null {
+  const { leftPanel, pinnedPanel, drawerPanel, drawerOpen } = state.preferences
   const id = place === 'left' ? leftPanel || pinnedPanel : drawerOpen ? drawerPanel : ''
-  return PANELS.find((panel) => panel.id === id) ?? null
+  return PANELS.find((panel) => panel.id === id && isOffered(`panel.${id}`, state)) ?? null
 }
 
 /** Opens a panel at its location. */

@@ -7,6 +7,7 @@ import {
   FileJson,
   FileUp,
   History,
+  Hammer,
   Image,
   Keyboard,
   ListRestart,
@@ -29,6 +30,7 @@ import { togglePresenting, usePresenting } from '../state/presentation'
 import { openSheet } from '../actions/window'
 import { Health } from './health'
 import type { Viewport } from './viewport'
+import { useOffers } from '../programs/offered'
 
 /** The top bar: the ring's health, the request form, and a menu of less common commands. */
 export function TopBar({ viewport }: { viewport: Viewport }) {
@@ -86,6 +88,7 @@ const ICON = { size: 14, strokeWidth: 1.75 } as const
 const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<typeof ICON>] | null)[] = [
   ['lab.new', 'New ring…', CirclePlus],
   ['key.lookupId', 'Look up an id…', Crosshair],
+  ['help.build', 'Build Chord', Hammer],
   null,
   ['view.present', 'Presentation mode', Presentation],
   ['view.theme', 'Switch theme', ThemeIcon],
@@ -104,6 +107,7 @@ const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<
 function More() {
   const isEmpty = useWindow((state) => state.live.nodes.length === 0 && state.snapshot === null)
   const hasSnapshot = useWindow((state) => state.snapshot !== null)
+  const offers = useOffers()
   return (
     <MenuButton
       label="More"
@@ -111,7 +115,7 @@ function More() {
       items={ITEMS.map((item, i) => {
         if (item === null) return <MenuLine key={i} />
         const [id, words, Icon] = item
-        if (id === 'file.restore' && !hasSnapshot) return null
+        if (!offers(id) || (id === 'file.restore' && !hasSnapshot)) return null
         const entry = command(id)
         const key = entry.keys?.[0]
         return (

@@ -183,7 +183,8 @@ const POINTER_REASONS: Readonly<Record<PointerCause, string>> = {
   notify: 'a neighbour notified it',
   dead: 'a neighbour does not answer',
   leave: 'a neighbour leaves',
-  restore: 'a snapshot is restored'
+  restore: 'a snapshot is restored',
+  program: 'its program handled a message'
 }
 
 /** The cause stated in the event itself, or null if it can only be inferred from the log. */

@@ -1,6 +1,8 @@
 import { RotateCw } from 'lucide-react'
-import { useMemo, useState } from 'react'
-import type { LookupView } from '../../shared/model'
+import { type ComponentProps, useMemo, useState } from 'react'
+import { keyLabel, ownerOf } from '../../shared/ids'
+import type { LabState, LookupView } from '../../shared/model'
+import { programAnswer } from '../../shared/program-caption'
 import { plural } from '../../shared/util/words'
 import { Term, WithTerms } from '../controls/term'
 import { repeatWithKademlia } from '../kademlia/compare'
@@ -26,6 +28,8 @@ import { ValueView } from './value-view'
 import { HopVerdict, useHopTruths, WhyHops } from '../explain/hop-reasons'
 import { Waterfall } from './waterfall'
 import { ScrollRegion } from './scroll-region'
+import { useIsProgram } from '../programs/offered'
+import { liveIds } from '../explain/hop-truth'
 
 const Diamond = ({ ok }: { ok: boolean }) => (
   <svg width={14} height={14} viewBox="-7 -7 14 14" aria-hidden="true" className={ok ? 'tone-accent' : 'tone-bad'}>
@@ -41,6 +45,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
   )
   const { truths, moment } = useHopTruths(lookup)
   const contacted = useContacted(lookup)
+  if (useIsProgram()) return <ProgramLookup lookup={whole} value={value} moment={moment} />
   return (
     <>
       <InspectorHead
@@ -89,6 +94,44 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
   )
 }
 
+/** The lab does not know why a student's program chose a hop, so this shows the calls and the true owner. */
+function ProgramLookup(props: {
+  lookup: LookupView
+  value: ComponentProps<typeof ValueView>['value'] | null
+  moment: LabState | null
+}) {
+  const { lookup, value, moment } = props
+  const owner = moment === null ? undefined : ownerOf(liveIds(moment.nodes), lookup.target)
+  return (
+    <>
+      <InspectorHead
+        glyph={<Diamond ok={lookup.ok} />}
+        title={lookupTitle(lookup)}
+        summary={programAnswer(lookup)}
+        tone={lookup.ok ? 'soft' : 'tone-bad'}
+      />
+      <div className="inspector-body head-line">
+        <ScrollRegion label="Lookup">
+          <RepeatBar lookup={lookup} />
+          <section className="section" aria-label="Route">
+            <h3 className="row-head">
+              <span className="strong">Route</span>
+              <span className="end soft">{howOften(lookup, lookup)}</span>
+            </h3>
+            {lookup.path.length === 0 ? null : <Waterfall lookup={lookup} />}
+            {owner == null ? null : (
+              <p className={lookup.op === 'lookup' && lookup.owner !== owner ? 'why tone-bad' : 'why soft'}>
+                The true owner of {keyLabel(lookup.target)} is <NodeLink id={owner} />.
+              </p>
+            )}
+          </section>
+          {value === null ? null : <ValueView value={value} />}
+        </ScrollRegion>
+      </div>
+    </>
+  )
+}
+
 /** "3 nodes asked", or the total number of messages that a failed request sent. */
 const howOften = (whole: LookupView, route: LookupView): string =>
   whole.path.length === route.path.length
@@ -117,6 +160,7 @@ function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
 function RepeatBar({ lookup }: { lookup: LookupView }) {
   const readOnly = useReadOnlyReason()
   const [problem, setProblem] = useState<string | null>(null)
+  const isProgram = useIsProgram()
   const repeat = async () => setProblem(await repeatLookup(lookup))
   return (
     <div className="node-actions many" role="group" aria-label="Actions on this lookup">
@@ -141,7 +185,7 @@ function RepeatBar({ lookup }: { lookup: LookupView }) {
           Calls
         </button>
       )}
-      {lookup.key === null ? null : (
+      {lookup.key === null || isProgram ? null : (
         <button
           type="button"
           className="button"

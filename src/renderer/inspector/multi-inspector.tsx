@@ -16,6 +16,7 @@ import { behindById, statusOf, stateWord } from '../text/node-status'
 import { Fact } from './fact'
 import { MachineSection } from './machine-section'
 import { ServiceHead } from './service-head'
+import { useOffers } from '../programs/offered'
 
 const ACTS: readonly { act: ManyAct; key: string; icon: ReactNode }[] = [
   { act: 'crash', key: 'X', icon: <NodeGlyph status="crashed" size={12} /> },
@@ -53,7 +54,10 @@ export function MultiInspector({ nodes, icons }: { nodes: readonly NodeView[]; i
 
 function Acts({ nodes, icons, isMachine }: { nodes: readonly NodeView[]; icons: boolean; isMachine: boolean }) {
   const readOnly = useReadOnlyReason()
-  const shown = ACTS.filter(({ act }) => act !== 'resume' || nodes.some((node) => canDo('resume', node)))
+  const offers = useOffers()
+  const shown = ACTS.filter(
+    ({ act }) => offers(`node.${act}`) && (act !== 'resume' || nodes.some((node) => canDo('resume', node)))
+  )
   return (
     <div className="node-actions many" role="group" aria-label="Actions on the chosen nodes">
       {shown.map(({ act, key, icon }) => {
@@ -94,7 +98,7 @@ function Together({ nodes }: { nodes: readonly NodeView[] }) {
   return (
     <dl className="facts">
       <Fact name="Copies of keys">{`${count(nodes.reduce((sum, { keys }) => sum + keys, 0))}, of ${plural(total, 'key')} in the ring`}</Fact>
-      <Fact name="Serve">{`${percent(served)} of the ring`}</Fact>
+      {settings.program === true ? null : <Fact name="Serve">{`${percent(served)} of the ring`}</Fact>}
       <Fact name="In a row">{`at most ${count(row)}; successor lists hold ${count(settings.successors)}`}</Fact>
     </dl>
   )

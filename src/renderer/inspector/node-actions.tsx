@@ -6,6 +6,7 @@ import { NodeGlyph } from '../glyphs/node-glyph'
 import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../actions/lab'
 import { useReadOnlyReason } from '../state/lab'
 import { stateWord } from '../text/node-status'
+import { isProgramNode } from '../programs/program-node'
 
 interface Action {
   verb: string
@@ -58,6 +59,7 @@ const RESTART: Action = {
   act: restartNode
 }
 const RESTART_SAVED: Action = { ...RESTART, why: 'comes back on its port, with the keys saved on disk' }
+const RESTART_PROGRAM: Action = { ...RESTART, why: 'starts again with the saved code, empty' }
 const FORGET: Action = {
   verb: 'Forget',
   key: '',
@@ -69,6 +71,8 @@ const FORGET: Action = {
 
 /** The actions to offer for a node in its state. Those that do not apply at the moment are shown disabled. */
 export function actionsOf(node: NodeView): Action[] {
+  if (isProgramNode(node))
+    return meets(node, 'gone') ? [RESTART_PROGRAM, FORGET] : [CRASH, node.state === 'hung' ? RESUME : HANG]
   if (meets(node, 'gone')) return [node.kept ? RESTART_SAVED : RESTART, FORGET]
   return node.state === 'hung' ? [CRASH, RESUME, GONE] : [CRASH, HANG, LEAVE]
 }

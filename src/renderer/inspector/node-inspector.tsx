@@ -16,6 +16,7 @@ import { NodeTab } from './node-tab'
 import { NodeHistory } from '../explain/node-history'
 import { ForeignNodeInspector } from './foreign-node-inspector'
 import { RpcsTab } from './rpcs-tab'
+import { isProgramNode } from '../programs/program-node'
 
 /** Inspects a node: its state, actions, pointers, keys and calls. */
 export function NodeInspector({ id, short, icons }: { id: Id; short: boolean; icons: boolean }) {
@@ -38,7 +39,11 @@ export function NodeInspector({ id, short, icons }: { id: Id; short: boolean; ic
       <div className="inspector-body" role="tabpanel" aria-labelledby={`inspector-tab-${tab}`}>
         <NodeActions node={node} icons={icons} />
         {tab === 'node' ? <NodeTab node={node} short={short} /> : null}
-        {tab === 'keys' ? <KeysTab node={node} /> : null}
+        {tab !== 'keys' ? null : isProgramNode(node) ? (
+          <p className="section hint">A program reports how many keys a node stores, but not which.</p>
+        ) : (
+          <KeysTab node={node} />
+        )}
         {tab === 'rpcs' ? <RpcsTab node={node} /> : null}
         {tab === 'history' ? <NodeHistory node={node} /> : null}
       </div>

@@ -32,14 +32,18 @@ import { Spark } from './spark'
 import { lastOf, useNodeDetail } from './use-detail'
 import { ScrollRegion } from './scroll-region'
 import { WrongSince } from '../explain/stale-since'
+import { isProgramNode } from '../programs/program-node'
+import { ProgramOutput } from '../programs/program-output'
 
 /** A node's properties, and its pointers next to the correct ones. */
 export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
   const result = useNodeDetail(node.id)
   const detail = lastOf(result)
+  const isProgram = isProgramNode(node)
   const live = LIVE_STATES.includes(node.state) || node.state === 'hung'
   return (
     <ScrollRegion label="Node">
+      {isProgram ? <ProgramOutput node={node} /> : null}
       <Facts node={node} detail={detail} />
       {result.state === 'failed' ? (
         <p className="section inline-error">{`No answer about ${nodeLabel(node.id)}: ${result.message}. Last known values follow.`}</p>
@@ -59,7 +63,11 @@ export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
           )}
         </>
       ) : (
-        <p className="section hint">It has no pointers: its memory is gone.</p>
+        <p className="section hint">
+          {isProgram && node.state === 'starting'
+            ? 'Its pointers appear here when it reports a successor.'
+            : 'It has no pointers: its memory is gone.'}
+        </p>
       )}
       <MoreFacts node={node} detail={detail} />
     </ScrollRegion>
@@ -86,7 +94,8 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
     detail?.owns.share ?? (node.servedFrom === null ? null : arcShare(idSpace(bits), node.servedFrom, node.id))
   const from = detail?.owns.from ?? node.servedFrom
   // A hung node's range is either unserved or served by another node.
-  const owns = up && node.state !== 'hung' && from !== null && share !== null
+  const hasJoined = node.state !== 'starting' || !isProgramNode(node)
+  const owns = up && hasJoined && node.state !== 'hung' && from !== null && share !== null
   // With replication, other nodes serve its keys.
   const isOnlyCopy = node.keys > 0 && node.views === undefined
   return (
@@ -104,9 +113,11 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
         )}
       </Fact>
       {node.machine === undefined ? null : <MachineFact name={node.machine} />}
-      <Fact name="Address" copy={node.address}>
-        <span className="mono">{node.address}</span>
-      </Fact>
+      {isProgramNode(node) ? null : (
+        <Fact name="Address" copy={node.address}>
+          <span className="mono">{node.address}</span>
+        </Fact>
+      )}
     </dl>
   )
 }

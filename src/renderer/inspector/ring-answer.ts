@@ -2,6 +2,7 @@
 import { inArc, nodeLabel, type Id } from '../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../shared/model'
 import { plural } from '../../shared/util/words'
+import { isProgramNode } from '../programs/program-node'
 
 /** "3 successor lists still name it; b07c serves its range." */
 export function ringAnswer(nodes: readonly NodeView[], id: Id): string {
@@ -13,6 +14,8 @@ export function ringAnswer(nodes: readonly NodeView[], id: Id): string {
     lists === 0
       ? 'No successor list names it any more'
       : `${plural(lists, 'successor list')} still ${lists === 1 ? 'names' : 'name'} it`
+  // A program does not report which range it serves.
+  if (live.some(isProgramNode)) return `${named}.`
   const isHung = nodes.some((node) => node.id === id && node.state === 'hung')
   const unserved = isHung ? 'its range waits for it' : 'no node serves its range yet'
   return `${named}; ${server === undefined ? unserved : `${nodeLabel(server.id)} serves its range`}.`

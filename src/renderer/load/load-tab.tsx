@@ -9,6 +9,7 @@ import { useLab, useReadOnlyReason } from '../state/lab'
 import { startLoad, stopLoad } from '../actions/load'
 import { type LoadTexts, loadProblems, loadRequest, DEFAULT_LOAD } from './load-figures'
 import { LoadResults } from './load-seen'
+import { useIsProgram } from '../programs/offered'
 import './load.css'
 
 /** The load generator: the request mix, rate and origin nodes, next to the results. */
@@ -37,7 +38,9 @@ const DISTRIBUTIONS = [
 let saved: { texts: LoadTexts; node: Id | null } = { texts: DEFAULT_LOAD, node: null }
 
 function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadView['state'] | undefined }) {
-  const [{ texts, node }, setTyped] = useState(saved)
+  const [{ texts: entered, node }, setTyped] = useState(saved)
+  // A program's nodes cannot delete.
+  const texts = useIsProgram() ? { ...entered, delete: '0' } : entered
   const save = (typed: typeof saved) => setTyped((saved = typed))
   const from = usePickedEnd(node, (next) => save({ texts, node: next }))
   const live = useLab((lab) => lab.health.live)
@@ -77,6 +80,7 @@ function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadVie
 function Fields({ texts, onChange }: { texts: LoadTexts; onChange: (changed: Partial<LoadTexts>) => void }) {
   const problems = loadProblems(texts)
   const hasGroup = useGroup() !== null
+  const isProgram = useIsProgram()
   const field = (name: Exclude<keyof LoadTexts, 'asks' | 'distribution'>, label: string, placeholder?: string) => (
     <input
       className="input"
@@ -102,11 +106,11 @@ function Fields({ texts, onChange }: { texts: LoadTexts; onChange: (changed: Par
           />
         </>
       ) : null}
-      <span className="soft">Mix</span>
+      <span className="soft load-row">Mix</span>
       <span className="load-mix">
         <label>get{field('get', 'Share of gets')}</label>
         <label>put{field('put', 'Share of puts')}</label>
-        <label>delete{field('delete', 'Share of deletes')}</label>
+        {isProgram ? null : <label>delete{field('delete', 'Share of deletes')}</label>}
       </span>
       <span className="soft">Keys</span>
       {field('keys', 'Number of keys')}

@@ -11,8 +11,11 @@ import { openContextMenu, prefer, selectNode, setNodeFilter, toast } from '../ac
 import { behindById } from '../text/node-status'
 import { matches } from './filter'
 import { MACHINE_COLUMN, NODE_COLUMNS, type NodeRow } from './node-columns'
+import { useIsProgram } from '../programs/offered'
 
 const WITHOUT_MACHINES = NODE_COLUMNS.filter((column) => column !== MACHINE_COLUMN)
+/** A student's program has no ports or copies, and does not report its range. */
+const OF_PROGRAM = WITHOUT_MACHINES.filter(({ id }) => !['port', 'copies', 'share'].includes(id))
 const PINNED = NODE_COLUMNS.filter(({ isPinned }) => isPinned)
 
 /** The node table: with all columns in the drawer, or with fewer when pinned beside the ring. */
@@ -20,6 +23,7 @@ export function NodesTab({ isPinned = false }: { isPinned?: boolean }) {
   const [sorting, setSorting] = useState<Sorting>({ column: 'node', descending: false })
   const { rows, total } = useRows(sorting)
   const hasMachines = useLab((lab) => lab.nodes.some(({ machine }) => machine !== undefined))
+  const isProgram = useIsProgram()
   const selected = useWindow((state) => (state.selection?.kind === 'node' ? state.selection.id : null))
   const chosen = useWindow((state) => state.chosen)
   const filter = useWindow((state) => state.nodeFilter)
@@ -28,7 +32,7 @@ export function NodesTab({ isPinned = false }: { isPinned?: boolean }) {
       <Tools rows={rows} total={total} isPinned={isPinned} />
       <DataTable
         label="Nodes"
-        columns={isPinned ? PINNED : hasMachines ? NODE_COLUMNS : WITHOUT_MACHINES}
+        columns={isPinned ? PINNED : isProgram ? OF_PROGRAM : hasMachines ? NODE_COLUMNS : WITHOUT_MACHINES}
         count={rows.length}
         rowAt={(index) => rows[index] ?? null}
         keyOf={(row) => row.node.id}

@@ -1,5 +1,6 @@
 import { useState, type FormEvent } from 'react'
 import { exactLabel, idLabel, idSpace, parseLabel } from '../../shared/ids'
+import { MAX_PROGRAM_NODES } from '../../shared/limits'
 import { count } from '../../shared/util/words'
 import { IS_IN_TAB, NODE_LIMIT } from '../connection/runtime'
 import { Dialog } from '../controls/dialog'
@@ -8,6 +9,7 @@ import { useLab, useWindow } from '../state/lab'
 import { openSheet } from '../actions/window'
 import { idHint, idPlaceholder, idProblem, machinesProblem, portProblem } from './checks'
 import { DialogFoot } from './dialog-foot'
+import { useIsProgram } from '../programs/offered'
 
 const close = () => openSheet(null)
 
@@ -22,7 +24,8 @@ export function AddMany() {
 }
 
 function ManyForm() {
-  const most = useLab((lab) => Math.min(NODE_LIMIT, 2 ** lab.settings.bits))
+  const isProgram = useIsProgram()
+  const most = useLab((lab) => Math.min(isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT, 2 ** lab.settings.bits))
   const capacity = most - useLab((lab) => lab.nodes.length)
   const [text, setText] = useState(String(Math.max(1, Math.min(8, capacity))))
   const [vnodes, setVnodes] = useState('1')
@@ -56,14 +59,14 @@ function ManyForm() {
   return (
     <form onSubmit={submit} noValidate>
       {row('add-many-count', isMachines ? 'Number of machines' : 'Number of nodes', text, setText)}
-      {row('add-many-places', 'Virtual nodes each', vnodes, setVnodes)}
+      {isProgram ? null : row('add-many-places', 'Virtual nodes each', vnodes, setVnodes)}
       {isMachines ? row('add-many-weight', 'Weight', weight, setWeight) : null}
       <p id="add-many-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
         {wrong
           ? problem
           : isMachines
             ? 'A machine’s virtual nodes start and stop together. Weight 2 doubles their number.'
-            : `They start at once${IS_IN_TAB ? '' : ', each on a free port'}. At most ${count(most)} in the lab.`}
+            : `They start at once${IS_IN_TAB || isProgram ? '' : ', each on a free port'}. At most ${count(most)} in the lab.`}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
     </form>
@@ -85,6 +88,7 @@ function AtForm() {
   const bits = useLab((lab) => lab.settings.bits)
   const [id, setId] = useState(exactLabel(begun, idLabel))
   const [port, setPort] = useState('')
+  const isProgram = useIsProgram()
   const [tried, setTried] = useState(false)
   const problem = idProblem(id, bits) ?? portProblem(port)
   const wrong = tried && problem !== null
@@ -112,7 +116,7 @@ function AtForm() {
           onChange={(event) => setId(event.target.value)}
         />
       </div>
-      {IS_IN_TAB ? null : (
+      {IS_IN_TAB || isProgram ? null : (
         <div className="dialog-row">
           <label htmlFor="add-at-port">Port</label>
           <input

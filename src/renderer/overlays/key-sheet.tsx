@@ -6,6 +6,7 @@ import { comboLabel } from '../commands/keys'
 import { Dialog } from '../controls/dialog'
 import { usePreference, useWindow } from '../state/lab'
 import { openSheet, prefer } from '../actions/window'
+import { useOffers } from '../programs/offered'
 
 const GROUPS: readonly Group[] = ['Nodes', 'Requests', 'Clock', 'View', 'Time', 'Files', 'Help']
 
@@ -13,6 +14,8 @@ const GROUPS: readonly Group[] = ['Nodes', 'Requests', 'Clock', 'View', 'Time', 
 export function KeySheet() {
   const open = useWindow((state) => state.sheet === 'keys-help')
   const single = usePreference('singleKeys')
+  const offers = useOffers()
+  const commands = ALL_COMMANDS.filter(({ id }) => offers(id))
   return (
     <Dialog open={open} onClose={() => openSheet(null)} title="Keyboard shortcuts" size="wide">
       <label className="check dialog-check">
@@ -34,14 +37,16 @@ export function KeySheet() {
           <section key={group} aria-label={group}>
             <h3 className="dialog-sub">{group}</h3>
             <dl>
-              {ALL_COMMANDS.filter((entry) => entry.group === group && entry.keys !== undefined).map((entry) => (
-                <div key={entry.id}>
-                  <dt>{entry.title.replace(/…$/, '')}</dt>
-                  <dd>
-                    <kbd className="kbd">{comboLabel(entry.keys?.[0] ?? '')}</kbd>
-                  </dd>
-                </div>
-              ))}
+              {commands
+                .filter((entry) => entry.group === group && entry.keys !== undefined)
+                .map((entry) => (
+                  <div key={entry.id}>
+                    <dt>{entry.title.replace(/…$/, '')}</dt>
+                    <dd>
+                      <kbd className="kbd">{comboLabel(entry.keys?.[0] ?? '')}</kbd>
+                    </dd>
+                  </div>
+                ))}
               {group === 'View' ? (
                 <div>
                   <dt>Close, or step back</dt>

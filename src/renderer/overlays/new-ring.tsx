@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
 import { defaultCount, MAX_DECIMAL_BITS } from '../../shared/ids'
-import { MAX_BITS, MAX_BULK_KEYS, MIN_BITS } from '../../shared/limits'
+import { MAX_BITS, MAX_BULK_KEYS, MAX_PROGRAM_NODES, MIN_BITS } from '../../shared/limits'
 import { count, plural } from '../../shared/util/words'
 import { startNewRing, startPaperRing } from '../actions/new-ring'
 import { usualRing } from '../actions/settings'
@@ -12,6 +12,7 @@ import { useWindow, windowStore } from '../state/lab'
 import { deletedWords } from '../text/parked-ring'
 import { DialogFoot } from './dialog-foot'
 import { numberProblem } from './number-row'
+import { useIsProgram } from '../programs/offered'
 
 const close = () => openSheet(null)
 
@@ -42,11 +43,14 @@ function NewRingForm() {
   const [typed, setTyped] = useState<{ nodes?: string; keys?: string }>({})
   const [fingersOnly, setFingersOnly] = useState(false)
   const [tried, setTried] = useState(false)
+  const isProgram = useIsProgram()
   const usual = usualRing(windowStore.get(), bits)
   const { nodes = String(usual.nodes), keys = String(defaultCount(usual.sampleKeys, bits)) } = typed
   const problem =
-    numberProblem(nodes, 'Nodes', { least: 1, most: Math.min(NODE_LIMIT, 2 ** bits) }) ??
-    numberProblem(keys, 'Sample keys', { least: 0, most: MAX_BULK_KEYS })
+    numberProblem(nodes, 'Nodes', {
+      least: 1,
+      most: Math.min(isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT, 2 ** bits)
+    }) ?? numberProblem(keys, 'Sample keys', { least: 0, most: MAX_BULK_KEYS })
   const wrong = tried && problem !== null
   const submit = (event: FormEvent) => {
     event.preventDefault()
@@ -84,14 +88,16 @@ function NewRingForm() {
       </div>
       {row('nodes', 'Nodes', nodes)}
       {row('keys', 'Sample keys', keys)}
-      <label className="check dialog-check">
-        <input type="checkbox" checked={fingersOnly} onChange={(event) => setFingersOnly(event.target.checked)} />
-        Route by fingers only, as in the paper
-      </label>
+      {isProgram ? null : (
+        <label className="check dialog-check">
+          <input type="checkbox" checked={fingersOnly} onChange={(event) => setFingersOnly(event.target.checked)} />
+          Route by fingers only, as in the paper
+        </label>
+      )}
       <p id="new-ring-note" className="dialog-text tone-bad" role="alert" hidden={!wrong}>
         {wrong ? problem : ''}
       </p>
-      <PaperRing />
+      {isProgram ? null : <PaperRing />}
       <DialogFoot verb="Start" onCancel={close} />
     </form>
   )

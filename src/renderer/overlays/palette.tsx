@@ -19,6 +19,7 @@ import { linkWords, openLink, parseLink } from '../state/links'
 import { openSheet, selectKey, selectNode } from '../actions/window'
 import { behindById, statusOf } from '../text/node-status'
 import { rank } from './rank'
+import { isOffered } from '../programs/offered'
 
 const close = () => openSheet(null)
 
@@ -111,7 +112,9 @@ function useFoundCommands(text: string): readonly Command[] {
   const selected = useWindow(({ selection }) => (selection?.kind === 'node' ? selection.id : null))
   const builtIn = useBuiltIn()
   return useMemo(() => {
-    const all = [...ALL_COMMANDS, ...experimentCommands(nodes, selected), ...builtIn]
+    const all = [...ALL_COMMANDS, ...experimentCommands(nodes, selected), ...builtIn].filter(({ id }) =>
+      isOffered(id, windowStore.get())
+    )
     return [...findCommands(all, text), ...(text.trim() === '' ? [] : findCommands(TERM_COMMANDS, text))]
   }, [text, nodes, selected, builtIn])
 }

@@ -5,6 +5,7 @@ import {
   MAX_THREADS,
   NODES_ALONE,
   MAX_PERIOD_MS,
+  MAX_PROGRAM_NODES,
   MAX_REPLICAS,
   MAX_RPC_TIMEOUT_MS,
   MIN_PERIOD_MS,
@@ -99,6 +100,7 @@ function FingersOnly() {
 function AtStart() {
   const settings = useWindow((state) => state.settings)
   const period = useLab((lab) => lab.settings.stabilizeIntervalMs)
+  const isProgram = useWindow(({ live }) => live.settings.program === true)
   if (settings === null) return <p className="dialog-text hint">Lab settings appear once the lab answers.</p>
   const { kept, defaults } = settings
   const other = period === kept.stabilizeIntervalMs ? '' : ` This ring was restored with ${period} ms.`
@@ -109,7 +111,7 @@ function AtStart() {
         <NumberRow
           label="Maintenance period"
           unit="ms"
-          note={`Longest wait between rounds; applies at once. Default: ${defaults.stabilizeIntervalMs}.${other}`}
+          note={`${isProgram ? 'The time between ticks' : 'Longest wait between rounds'}; applies at once. Default: ${defaults.stabilizeIntervalMs}.${other}`}
           value={kept.stabilizeIntervalMs}
           bounds={{ least: MIN_PERIOD_MS, most: MAX_PERIOD_MS }}
           onSave={(stabilizeIntervalMs) => changeSettings({ stabilizeIntervalMs })}
@@ -117,21 +119,21 @@ function AtStart() {
         <NumberRow
           label="RPC timeout"
           unit="ms"
-          note={`A peer silent for twice this long is presumed dead, or later if all answers are slow. If this is too short for a busy machine, live nodes are dropped too. Default: ${defaults.rpcTimeoutMs}.`}
+          note={`${isProgram ? 'A request without a reply gets error 0 after this long.' : 'A peer silent for twice this long is presumed dead, or later if all answers are slow. If this is too short for a busy machine, live nodes are dropped too.'} Default: ${defaults.rpcTimeoutMs}.`}
           value={kept.rpcTimeoutMs}
           bounds={{ least: MIN_RPC_TIMEOUT_MS, most: MAX_RPC_TIMEOUT_MS }}
           onSave={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
         />
-        <FingersOnly />
+        {isProgram ? null : <FingersOnly />}
       </section>
-      <Copies kept={kept} usual={defaults.replicas} />
+      {isProgram ? null : <Copies kept={kept} usual={defaults.replicas} />}
       <section aria-label="Next start">
         <h3 className="dialog-sub">Next start</h3>
         <NumberRow
           label="Nodes"
           note={`0 starts with an empty lab. Default: ${defaults.nodes}.`}
           value={kept.nodes}
-          bounds={{ least: 0, most: NODE_LIMIT }}
+          bounds={{ least: 0, most: isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT }}
           onSave={(nodes) => changeSettings({ nodes })}
         />
         <NumberRow
@@ -141,7 +143,7 @@ function AtStart() {
           bounds={{ least: 0, most: MAX_BULK_KEYS }}
           onSave={(sampleKeys) => changeSettings({ sampleKeys })}
         />
-        {IS_IN_TAB ? null : <ThreadsAndDisk kept={kept} />}
+        {IS_IN_TAB || isProgram ? null : <ThreadsAndDisk kept={kept} />}
       </section>
     </>
   )

@@ -8,6 +8,7 @@ import { shallowEqual, useLab, useWindow } from '../state/lab'
 import { editRequest, requestProblem, runRequest } from '../actions/request'
 import type { RequestOp } from '../state/window-state'
 import { ValueField } from './value-field'
+import { useIsProgram } from '../programs/offered'
 
 const DEFAULTS: Consistencies = { writes: 'quorum', reads: 'quorum' }
 const VERBS: Record<RequestOp, string> = { put: 'Put', get: 'Get', delete: 'Delete' }
@@ -15,11 +16,12 @@ const VERBS: Record<RequestOp, string> = { put: 'Put', get: 'Get', delete: 'Dele
 /** The options of a request, and its submit button. */
 export function RequestDetails() {
   const form = useWindow((state) => state.request)
+  const isProgram = useIsProgram()
   const problem = form.key === '' ? null : requestProblem(form)
   return (
     <div className="request-details" role="group" aria-label="Request options">
       {form.op === 'put' ? <ValueField /> : null}
-      {form.op === 'put' ? <TtlField /> : null}
+      {form.op === 'put' && !isProgram ? <TtlField /> : null}
       <Copies />
       <FromField />
       {problem === null ? null : (
@@ -32,7 +34,7 @@ export function RequestDetails() {
           {VERBS[form.op]}
           <Kbd>Ctrl ↵</Kbd>
         </button>
-        {form.op === 'delete' ? null : (
+        {form.op === 'delete' || isProgram ? null : (
           <button
             type="button"
             className="button bare end"
@@ -124,6 +126,6 @@ function FromField() {
 
 const NodeName = ({ id, port }: { id: string; port: string }) => (
   <span className="mono">
-    {nodeLabel(id)} <span className="hint">· {port}</span>
+    {nodeLabel(id)} {port === '0' ? null : <span className="hint">· {port}</span>}
   </span>
 )

@@ -6,17 +6,19 @@ import { editRequest } from '../actions/request'
 import { toast } from '../actions/window'
 import type { RequestForm } from '../state/window-state'
 import { bytes } from '../text/format'
+import { useIsProgram } from '../programs/offered'
 
 const PLACEHOLDERS = { text: 'any bytes', base64: 'base64', file: '' } as const
 
 /** The value of a put: text, base64, or a file. */
 export function ValueField() {
   const form = useWindow((state) => state.request)
+  const isProgram = useIsProgram()
   return (
     <div className="form-row">
       <span className="label-menu">
         <label htmlFor="request-value">Value</label>
-        <FormMenu form={form} />
+        {isProgram ? null : <FormMenu form={form} />}
       </span>
       {form.encoding === 'file' ? (
         <FileValue form={form} />
@@ -24,7 +26,7 @@ export function ValueField() {
         <input
           id="request-value"
           className="input mono"
-          placeholder={PLACEHOLDERS[form.encoding]}
+          placeholder={isProgram ? 'text' : PLACEHOLDERS[form.encoding]}
           autoComplete="off"
           spellCheck={false}
           value={form.value}

@@ -6,6 +6,7 @@ import { IS_IN_TAB } from '../connection/runtime'
 import { MenuButton, MenuItem } from '../controls/menu'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { addNode } from '../actions/lab'
+import { useIsProgram } from '../programs/offered'
 
 /** The Add node button and its menu. It is hidden while the window shows the past. */
 export const AddNode = memo(function AddNode() {
@@ -13,6 +14,7 @@ export const AddNode = memo(function AddNode() {
   const isPast = useWindow((state) => state.rewound !== null || state.snapshot !== null)
   const off = reason !== null
   const run = (id: string) => () => runCommand(command(id))
+  const isProgram = useIsProgram()
   if (isPast) return null
   return (
     <div className="joined add-node">
@@ -42,7 +44,7 @@ export const AddNode = memo(function AddNode() {
             </MenuItem>
             <MenuItem onRun={run('node.addAt')}>At a chosen id…</MenuItem>
             <MenuItem onRun={run('node.place')}>Place on the ring…</MenuItem>
-            {IS_IN_TAB ? null : (
+            {IS_IN_TAB || isProgram ? null : (
               <>
                 <MenuItem onRun={run('node.addProcess')}>One, in its own process</MenuItem>
                 <MenuItem onRun={run('ring.attach')}>Attach to a running ring…</MenuItem>

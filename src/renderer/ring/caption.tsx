@@ -4,13 +4,15 @@ import { WithTerms } from '../controls/term'
 import { useWaitedMs } from '../frame/use-now'
 import { MomentLink } from '../inspector/moment-link'
 import { useHasOpenQuestion } from '../lessons/lesson-store'
-import { useWindow } from '../state/lab'
+import { useLab, useWindow } from '../state/lab'
 import { useLatestNarrative } from '../state/narrative'
 import type { WindowState } from '../state/window-state'
 import { seconds } from '../text/format'
 import { ReplayButton } from '../walkthrough/replay-button'
 import { CAPTION_PX, type RingFrame } from './geometry/frame'
 import { stageScale } from './geometry/stage-scale'
+import { useIsProgram } from '../programs/offered'
+import { hasCaption, programCaption } from '../../shared/program-caption'
 
 /** Space for the legend's last row beside the caption, px. */
 const LEGEND_PX = 100
@@ -25,11 +27,14 @@ const MOST_CELLS = 40
 /** The caption under the ring: what just happened, why, and its consequence. The time links to that moment. */
 export function Caption({ frame }: { frame: RingFrame }) {
   const latest = useLatestNarrative()
+  const caption = useCaption(latest)
   const refused = useWindow((state) => refusalOf(state, latest?.narrative ?? null))
   const waiting = useWaiting()
+  // A program's fault fills the line, next to the legend's longest row.
+  const legendPx = useIsProgram() ? LEGEND_PX + 32 : LEGEND_PX
   const hasQuestion = useHasOpenQuestion()
-  if (hasQuestion || (latest === null && refused === null && waiting === null)) return null
-  const free = 2 * Math.min(frame.middle - frame.from - LEGEND_PX / stageScale(), frame.to - frame.middle - EDGE_PX)
+  if (hasQuestion || (caption === null && refused === null && waiting === null)) return null
+  const free = 2 * Math.min(frame.middle - frame.from - legendPx / stageScale(), frame.to - frame.middle - EDGE_PX)
   return (
     <div
       className="caption"
@@ -46,15 +51,23 @@ export function Caption({ frame }: { frame: RingFrame }) {
           {refused.isInDoubt === true ? <b>Outcome unknown · </b> : null}
           {refused.message}
         </p>
-      ) : latest === null ? null : (
+      ) : caption === null ? null : (
         <>
-          <Words caption={latest.caption} space={(free - REPLAY_PX) * (frame.tiny ? TWO_LINES : 1)} />
-          <ReplayButton seq={latest.caption.seq} />
+          <Words caption={caption} space={(free - REPLAY_PX) * (frame.tiny ? TWO_LINES : 1)} />
+          <ReplayButton seq={caption.seq} />
         </>
       )}
       {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
     </div>
   )
+}
+
+/** A ring of a student's program gets captions that do not describe the lab's own protocol. */
+function useCaption(latest: ReturnType<typeof useLatestNarrative>): Sentences | null {
+  const event = useLab(({ settings, events }) => (settings.program === true ? events.findLast(hasCaption) : undefined))
+  if (!useIsProgram()) return latest?.caption ?? null
+  const isPartition = latest?.narrative.kind === 'split' && latest.caption.seq > (event?.seq ?? 0)
+  return isPartition ? { ...latest.caption, follows: '' } : event === undefined ? null : programCaption(event)
 }
 
 /** Faster requests get no waiting message, ms. */

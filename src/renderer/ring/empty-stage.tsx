@@ -5,11 +5,13 @@ import { Kbd } from '../controls/kbd'
 import { useReadOnlyReason, useWindow } from '../state/lab'
 import { shallowEqual } from '../state/store'
 import { startUsualRing, usualRing } from '../actions/settings'
+import { useIsProgram } from '../programs/offered'
 
 /** The welcome text inside the ring before the first node starts. */
 export function EmptyStage() {
   const reason = useReadOnlyReason()
   const usual = useWindow(usualRing, shallowEqual)
+  const isProgram = useIsProgram()
   const [starting, setStarting] = useState(false)
   const start = (): void => {
     setStarting(true)
@@ -31,9 +33,11 @@ export function EmptyStage() {
       <p>
         A Chord ring spreads keys over many servers, with none in charge.
         <br />
-        {IS_IN_TAB
-          ? 'Here, the nodes run in this tab, on a network in memory.'
-          : 'Here, every node is a real server with its own port.'}
+        {isProgram
+          ? 'Here, every node is a process of your program.'
+          : IS_IN_TAB
+            ? 'Here, the nodes run in this tab, on a network in memory.'
+            : 'Here, every node is a real server with its own port.'}
         <br />
         Add keys, crash nodes, and watch the ring repair itself.
       </p>

@@ -12,6 +12,7 @@ import type { WindowState } from '../state/window-state'
 import { afterEvents, ALL_DONE, isDone, THINGS } from './callouts'
 import { useIsCentreTaken } from './centre'
 import type { PlacedRing } from './figure/ring-model'
+import { useIsProgram } from '../programs/offered'
 import './first-steps.css'
 
 /** In a smaller ring the list would cover the nodes, px. */
@@ -21,7 +22,8 @@ const LEAST_RADIUS_PX = 170
 export function FirstSteps({ ring }: { ring: PlacedRing }) {
   const { frame, model } = ring
   const done = usePreference('callout')
-  const blocked = useReadOnlyReason() !== null
+  const isProgram = useIsProgram()
+  const blocked = useReadOnlyReason() !== null || isProgram
   const isTaken = useIsCentreTaken(ring)
   // Keys are still shown in flight after the ring is ideal again.
   const isBusy = useWindow(hasMoreToShow) || isTaken || model.moves.length > 0

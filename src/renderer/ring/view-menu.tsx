@@ -7,6 +7,7 @@ import { MenuButton, MenuChoice, MenuItem, MenuLine, MenuTitle } from '../contro
 import { usePreference } from '../state/lab'
 import type { Layers } from '../state/preferences'
 import { setLayer, setSpacing, prefer } from '../actions/window'
+import { useOffers } from '../programs/offered'
 
 const LAYERS: readonly [keyof Layers, string][] = [
   ['fingers', 'Fingers'],
@@ -19,6 +20,8 @@ const LAYERS: readonly [keyof Layers, string][] = [
   ['copies', 'Copies of a node']
 ]
 
+const SERVICES_TITLE = 'Beside the ring'
+
 const COMMANDS: readonly (readonly [id: string, words: string, shortcut?: string] | string)[] = [
   'Choose several nodes',
   ['choose.lasso', 'Draw around them', 'O'],
@@ -27,7 +30,7 @@ const COMMANDS: readonly (readonly [id: string, words: string, shortcut?: string
   ['choose.third', 'Every third node'],
   ['choose.others', 'Invert the choice'],
   ['choose.none', 'None', 'Esc'],
-  'Beside the ring',
+  SERVICES_TITLE,
   ...SERVICES.map((service) => [`view.service.${service}`, SERVICE_WORDS[service].title] as const),
   'Zoom',
   ['view.zoomIn', 'Zoom in', '+'],
@@ -49,6 +52,10 @@ function Items() {
   const spacing = usePreference('spacing')
   const layers = usePreference('layers')
   const explain = usePreference('explain')
+  const offers = useOffers()
+  const commands = COMMANDS.filter((entry) =>
+    typeof entry === 'string' ? entry !== SERVICES_TITLE || offers('view.service.raft') : offers(entry[0])
+  )
   return (
     <>
       <MenuTitle>Node positions</MenuTitle>
@@ -60,15 +67,17 @@ function Items() {
       </MenuChoice>
       <MenuLine />
       <MenuTitle>Show</MenuTitle>
-      {LAYERS.map(([layer, words]) => (
+      {LAYERS.filter(([layer]) => offers(`view.layer.${layer}`)).map(([layer, words]) => (
         <Toggle key={layer} label={words} isOn={layers[layer]} onChange={(isOn) => setLayer(layer, isOn)} />
       ))}
-      <Toggle
-        label="Explain joins, crashes and requests"
-        isOn={explain}
-        onChange={(isOn) => prefer({ explain: isOn })}
-      />
-      {COMMANDS.map((entry) =>
+      {offers('walkthrough.explain') ? (
+        <Toggle
+          label="Explain joins, crashes and requests"
+          isOn={explain}
+          onChange={(isOn) => prefer({ explain: isOn })}
+        />
+      ) : null}
+      {commands.map((entry) =>
         typeof entry === 'string' ? (
           <div key={entry} role="presentation">
             <MenuLine />

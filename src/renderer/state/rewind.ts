@@ -25,6 +25,7 @@ interface Seek {
 
 let pending: Seek | null = null
 let isReading = false
+let seeks: Promise<void> = Promise.resolve()
 /** Incremented on each return to the present, so that replies to earlier requests are ignored. */
 let returns = 0
 /** The playback rate if the user pressed play while a moment was loading; playback then starts there. */
@@ -45,8 +46,11 @@ function go(there: Seek): void {
   if (there.atMs >= presentMs() - 1) return returnToPresent()
   stop()
   pending = there
-  if (!isReading) void runSeeks()
+  if (!isReading) seeks = runSeeks()
 }
+
+/** Resolves when the window shows the moment that was last asked for. */
+export const whenShown = (): Promise<void> => seeks
 
 /** Sends one request at a time. A drag outruns the replies, and only its latest position matters. */
 async function runSeeks(): Promise<void> {

@@ -53,7 +53,8 @@ const POINTER_CAUSES: Readonly<Record<PointerCause, string>> = {
   notify: 'when it was notified',
   dead: 'because a peer was unreachable',
   leave: 'because a peer left',
-  restore: 'from a snapshot'
+  restore: 'from a snapshot',
+  program: 'on a message'
 }
 
 type Words = { [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { type: T }>>) => EventWords }

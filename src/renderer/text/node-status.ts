@@ -7,6 +7,7 @@ import { type BehindView, isRingBehind, type NodeView, type TransferView } from 
 import { plural } from '../../shared/util/words'
 import type { RingMember, RingMemberState } from '../state/members'
 import { seconds } from './format'
+import { isProgramNode } from '../programs/program-node'
 
 export type NodeStatus =
   | 'running'
@@ -70,7 +71,7 @@ export function stateSummary(
   const moving = transfers.find((t) => t.state === 'moving' && (t.to === node.id || t.from === node.id))
   switch (node.state) {
     case 'starting':
-      return 'Starting, binding its port'
+      return isProgramNode(node) ? 'Not joined: it reports no successor' : 'Starting, binding its port'
     case 'joining':
       return moving === undefined ? 'Joining' : `Joining, receiving keys from ${nodeLabel(moving.from)}`
     case 'leaving':
@@ -82,7 +83,7 @@ export function stateSummary(
     case 'left':
       return `Left ${since} ago and handed over its keys`
     case 'failed':
-      return `Failed: ${node.reason ?? 'no reason given'}`
+      return isProgramNode(node) ? 'Its program failed to start' : `Failed: ${node.reason ?? 'no reason given'}`
     case 'running':
       return behind === undefined ? 'Running' : `Running, ${behindWords(behind)}`
   }

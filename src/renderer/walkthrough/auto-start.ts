@@ -129,7 +129,8 @@ const showsRaft = ({ pinned }: WindowState): boolean => pinned?.kind === 'servic
 
 /** A user who has slowed or paused the ring, or who holds messages, wants to watch the ring itself. */
 function isWanted(state: WindowState): boolean {
-  const { clock, held, health, scenario } = state.live
+  const { clock, held, health, scenario, settings } = state.live
+  if (settings.program === true) return false
   const isAtFullSpeed = !clock.paused && clock.rate === 1 && held.length === 0
   const isOtherView = state.pinned?.kind === 'service' && !showsRaft(state)
   const isFree = !isPast(state) && state.fork === null && !isOtherView && scenario?.state !== 'running'

@@ -28,7 +28,9 @@ const ARROWS: Readonly<Record<Arrow['state'], { tone: Token; width: number; dash
   old: { tone: 'fg-3', width: 1, dash: '2 5' },
   stale: { tone: 'warn', width: 1.5, dash: '5 4' },
   message: { tone: 'accent', width: 2 },
-  failed: { tone: 'bad', width: 2, dash: '5 4' }
+  failed: { tone: 'bad', width: 2, dash: '5 4' },
+  wrong: { tone: 'bad', width: 2.5 },
+  right: { tone: 'ok', width: 1.5, dash: '5 4' }
 }
 
 const CHIPS: Readonly<Record<Chip['state'], { line: Token; tone: Token; fill?: Token; dash?: string }>> = {

@@ -1,4 +1,6 @@
 /** The walkthrough player: which walkthrough is open, at which step, and whether it advances by itself. */
+import type { LevelResult } from '../../shared/api/levels'
+import type { Recorded } from '../../shared/events'
 import { messageOf } from '../../shared/util/errors'
 import { type CallLab, WalkthroughReader } from '../../shared/walkthrough/reader'
 import { subjectAt, subjectsIn } from '../../shared/walkthrough/subjects'
@@ -21,6 +23,8 @@ export interface Player {
   readonly isUnfolded: boolean
   /** Set while stepping through the live ring: produces the step after the last one. */
   readonly advance?: () => void
+  /** Set if the steps lead to the failure of this level. */
+  readonly level?: LevelResult
 }
 
 /** How often to read the recording again while the ring is still working. */
@@ -94,14 +98,20 @@ export async function replay(subject: Subject | null): Promise<void> {
   await playSubject(subject).catch((cause: unknown) => toast('warn', `Cannot replay: ${messageOf(cause)}`))
 }
 
-/** The subject that explains an event of the displayed session; null if there is none. */
-export const subjectOfEvent = (seq: number): Subject | null => subjectAt(sessionLab(windowStore.get()).events, seq)
+/** Walkthroughs describe the lab's own protocol, so a ring of a student's program has none. */
+function explainedEvents(): readonly Recorded[] {
+  const { events, settings } = sessionLab(windowStore.get())
+  return settings.program === true ? [] : events
+}
 
-/** Replays the newest subject of one of these kinds; by default, of any kind. */
-export function replayLatest(kinds?: readonly Subject['kind'][]): Promise<void> {
-  const subjects = subjectsIn(sessionLab(windowStore.get()).events)
-  const last = subjects.filter(({ kind }) => kinds?.includes(kind) ?? true).at(-1)
-  return replay(last === undefined ? null : kinds === undefined ? (subjectOfEvent(last.seq) ?? last) : last)
+/** The subject that explains an event of the displayed session; null if there is none. */
+export const subjectOfEvent = (seq: number): Subject | null => subjectAt(explainedEvents(), seq)
+
+/** Replays the newest subject, of any kind or of one, together with the events that came with it. */
+export function replayLatest(kind?: Subject['kind']): Promise<void> {
+  const last = subjectsIn(explainedEvents()).findLast((subject) => kind === undefined || subject.kind === kind)
+  const whole = last === undefined ? null : subjectOfEvent(last.seq)
+  return replay(whole !== null && (kind === undefined || whole.kind === 'many') ? whole : (last ?? null))
 }
 
 export function closeWalkthrough(): void {

@@ -12,6 +12,7 @@ import { usePreference, useWindow } from '../state/lab'
 import { goTo, indexOf, type Player, replay, setPlaying, stepOf } from './player'
 import { MenuButton, MenuItem } from '../controls/menu'
 import { exportWalkthrough } from './export'
+import { useIsProgram } from '../programs/offered'
 
 const MAX_CALLS = 6
 
@@ -19,6 +20,7 @@ export function WalkthroughPanel({ player }: { player: Player }) {
   const { walkthrough, subject } = player
   const step = stepOf(player)
   const explains = usePreference('explain')
+  const isProgram = useIsProgram()
   return (
     <div className="walkthrough-panel scroll">
       <header>
@@ -41,10 +43,12 @@ export function WalkthroughPanel({ player }: { player: Player }) {
       {step.calls.length === 0 ? null : <Messages calls={step.calls} />}
       {walkthrough.parts.length === 0 ? null : <Parts parts={walkthrough.parts} />}
       <footer onFocus={() => setPlaying(false)}>
-        <label className="check">
-          <input type="checkbox" checked={explains} onChange={({ target }) => prefer({ explain: target.checked })} />
-          Explain joins, crashes and requests
-        </label>
+        {isProgram ? null : (
+          <label className="check">
+            <input type="checkbox" checked={explains} onChange={({ target }) => prefer({ explain: target.checked })} />
+            Explain joins, crashes and requests
+          </label>
+        )}
         <MenuButton
           label="Export the walkthrough"
           placement="bottom-start"
@@ -70,7 +74,7 @@ function Result({ lookup }: { lookup: LookupView }) {
   return value === null ? <section className="result">Result: {lookup.result}</section> : <ValueView value={value} />
 }
 
-function StepList({ player }: { player: Player }) {
+export function StepList({ player }: { player: Player }) {
   const current = indexOf(player)
   return (
     <ol className="step-list" aria-label="Steps">

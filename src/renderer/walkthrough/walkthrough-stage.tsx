@@ -30,6 +30,7 @@ import {
 } from './player'
 import { stepFigure } from './step-figure'
 import { useKeyIds } from '../ring/visible-keys/use-key-ids'
+import { WithCode } from '../programs/with-code'
 import './walkthrough.css'
 
 /** The height of the caption and the controls. On a narrow stage the caption may take three lines. */
@@ -82,7 +83,7 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
         data-narrow={width < 720 || undefined}
         onKeyDown={(event) => onKey(event, player)}
       >
-        <StepCaption step={step} />
+        <StepCaption step={step} isProgramText={player.level !== undefined} />
         <Controls player={player} />
       </div>
     </div>
@@ -112,7 +113,15 @@ function Targets({ ring }: { ring: PlacedRing }) {
   ))
 }
 
-function StepCaption({ step: { what, why } }: { step: Step }) {
+function StepCaption({ step: { what, why }, isProgramText }: { step: Step; isProgramText: boolean }) {
+  if (isProgramText)
+    return (
+      <p className="step-caption" data-testid="step-caption" role="status">
+        <b className="clamped">
+          <WithCode text={what} />
+        </b>
+      </p>
+    )
   return (
     <p className="step-caption" data-testid="step-caption" role="status">
       <b>
@@ -143,7 +152,7 @@ function Controls({ player }: { player: Player }) {
       >
         Back
       </button>
-      {isStepping ? null : (
+      {isStepping || player.level !== undefined ? null : (
         <button type="button" className="button play" aria-keyshortcuts="Space" onClick={() => togglePlaying(player)}>
           {player.isPlaying ? 'Pause' : 'Play'}
         </button>
@@ -186,7 +195,7 @@ function togglePlaying(player: Player): void {
 function onKey(event: KeyboardEvent, player: Player): void {
   const isOnButton = event.target instanceof HTMLButtonElement
   if (event.key === 'ArrowLeft' || event.key === 'ArrowRight') stepBy(event.key === 'ArrowLeft' ? -1 : 1)
-  else if (event.key === ' ' && !isOnButton && player.advance === undefined) togglePlaying(player)
+  else if (event.key === ' ' && !isOnButton && (player.advance ?? player.level) === undefined) togglePlaying(player)
   else return
   event.preventDefault()
 }

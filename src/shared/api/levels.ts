@@ -55,7 +55,7 @@ const levelFailure = z.strictObject({
 })
 export type LevelFailure = z.output<typeof levelFailure>
 
-const levelResult = z.strictObject({
+export const levelResult = z.strictObject({
   level,
   name: z.string(),
   seed: count,

@@ -20,6 +20,7 @@ import {
   MIN_CLOCK_RATE,
   MIN_PERIOD_MS
 } from '../limits'
+import { levelResult } from '../api/levels'
 import { MACHINE_NAME } from '../machines'
 import { keyError, valueError } from '../values'
 
@@ -98,6 +99,8 @@ export const snapshotSchema = z.object({
   nodes: z.array(nodeSchema).max(MAX_NODES),
   keys: z.array(recordSchema).max(MAX_SNAPSHOT_KEYS),
   events: z.array(eventSchema).max(MAX_SNAPSHOT_EVENTS),
+  /** Present in the recording of a failed level. A verdict that this version cannot read does not spoil the rest. */
+  level: levelResult.optional().catch(undefined),
   /** SHA-256 of the document without this field, as compact JSON; absent in older files. */
   sum: z.string().optional()
 })

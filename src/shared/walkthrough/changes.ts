@@ -9,6 +9,7 @@ import { plural } from '../util/words'
 import { columnOf, keyName, pointerScene, successorList } from './close-ups'
 import { copyListStep } from './membership'
 import { fallBackStep, notifyStep, stabilizeStep } from './pointer-steps'
+import { programStep } from './program'
 import { code } from './pseudocode'
 import { replayed } from './replay'
 import { answerStep } from './request'
@@ -49,7 +50,8 @@ export function changeSteps(state: LabState, batches: readonly Batch[], delivere
       isComplete: true
     }
     const script = new Script(span, null, first.atMs)
-    addStep(script, events)
+    if (state.settings.program === true) programStep(script, events)
+    else addStep(script, events)
     return script.steps.map((step) => ({ ...step, id: `change-${first.seq}` }))
   })
 }

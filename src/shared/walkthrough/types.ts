@@ -50,7 +50,7 @@ export interface Arrow {
   readonly to: number
   readonly label: string
   readonly side: 'above' | 'below' | 'between'
-  readonly state: 'steady' | 'new' | 'old' | 'stale' | 'message' | 'failed'
+  readonly state: 'steady' | 'new' | 'old' | 'stale' | 'message' | 'failed' | 'wrong' | 'right'
 }
 
 /** A row of node ids under a close-up, such as a successor list. */

@@ -13,7 +13,7 @@ import type { ForkKey } from '../fork/fork'
 import type { LabContext } from '../lab-context'
 import { findNode } from '../node-lookup'
 import { momentAt, recordsAt, sourceOf } from '../history/moments'
-import { planOfLiving } from '../ring-plan'
+import { refuseProgram, planOfLiving } from '../ring-plan'
 import { replaceRing } from '../parked-ring'
 
 export function forkCommands(lab: LabContext): Commands<'fork'> {
@@ -22,6 +22,7 @@ export function forkCommands(lab: LabContext): Commands<'fork'> {
     'fork.restore': async ({ atMs, of }) => {
       const source = sourceOf(lab, of)
       const { state } = momentAt(source, atMs)
+      refuseProgram(state.settings)
       const records = await recordsAt(source, atMs)
       // TTLs resume from that moment: a key that had ten seconds left then has ten seconds left now.
       const plan = planOfLiving(state, records, state.startedAt + atMs)
@@ -38,6 +39,7 @@ async function runFork(
   lab.model.flush()
   const source = sourceOf(lab, of)
   const { state } = momentAt(source, atMs)
+  refuseProgram(state.settings)
   const known = new Map(state.nodes.map((node) => [node.id, node]))
   const unknown = acts.find((act) => act.do !== 'join' && !known.has(act.node))
   if (unknown !== undefined) throw new LabFailure('not-found', `unknown node: ${exactLabel(unknown.node)}`)

@@ -1,0 +1,100 @@
+/** Build Chord: a student's program in the window, and the first wrong step of a level that it fails. */
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT, startProgram, stopProgram } from '../harness/process'
+import { expectClean } from '../window/axe'
+import { LabWindow } from '../window/lab-window'
+import { NO_RING } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const CLI = join(ROOT, 'out/main/cli.cjs')
+const PROGRAM = `--program="${process.execPath}" node.mjs`
+const REFERENCE = readFileSync(join(ROOT, 'e2e/programs/reference/iterative.mjs'), 'utf8')
+const ACCEPTS_ANYONE = REFERENCE.replace(
+  'if (node.predecessor === null || between(src, node.predecessor, node.id)) node.predecessor = src',
+  'node.predecessor = src'
+)
+
+function newFolder(): string {
+  const folder = test.info().outputPath('program')
+  mkdirSync(folder, { recursive: true })
+  return folder
+}
+
+test.use({ seed: NO_RING })
+
+test('a level fails, the window shows the wrong step, and saving the fix passes it', async ({ page }) => {
+  const folder = newFolder()
+  writeFileSync(join(folder, 'node.mjs'), `console.error('<b>first draft</b>')\n${ACCEPTS_ANYONE}`)
+  const lab = startProgram(process.execPath, [CLI, 'serve', '--no-open', '--port=0', '--nodes=1', PROGRAM], {}, folder)
+  try {
+    const [link] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+\/\?token=\S+/)
+    await page.goto(link)
+    const win = new LabWindow(page)
+    const levels = page.getByRole('list', { name: 'Levels' }).getByRole('listitem')
+    const failure = page.getByRole('complementary', { name: 'Walkthrough' })
+    await expect(levels.nth(1)).toHaveAttribute('data-outcome', 'failed')
+    await expect(levels.first()).toHaveAttribute('data-outcome', 'passed')
+    await win.button('Hint').click()
+    await expect(page.getByRole('region', { name: 'Level 2' }).getByRole('status')).toContainText('predecessor')
+    await expectClean(win, 'a failed level')
+
+    await win.button('Show me').click()
+    await expect(page.getByTestId('step-caption')).toContainText('replaced its predecessor')
+    await expect(page.getByTestId('close-up')).toContainText('wrong predecessor')
+    await expect(failure).toContainText('"type": "notify"')
+    await expect(failure.getByRole('row', { name: /^predecessor/ })).toContainText('correct:')
+    await expect(failure.getByRole('group', { name: 'stderr' })).toHaveText('<b>first draft</b>')
+    await expectClean(win, 'the first wrong step')
+    await page.keyboard.press('ArrowLeft')
+    await expect(page.getByTestId('close-up')).toContainText('Before it')
+
+    writeFileSync(join(folder, 'node.mjs'), `console.error('second draft')\n${REFERENCE}`)
+    await expect(levels.nth(1)).toHaveAttribute('data-outcome', 'passed')
+    await expect(page.getByTestId('live-pill')).toHaveText('LIVE')
+    await page.locator('#stage').press('ArrowDown')
+    await expect(win.inspector).toContainText('first draft')
+    await expect(win.inspector.getByRole('group', { name: 'Actions on this node' })).toHaveText('CrashHang')
+    await win.button('Restart the ring').click()
+    await expect(win.inspector).toBeHidden()
+    await expect(win.nodeList.getByRole('option').nth(1)).toBeAttached()
+    await page.locator('#stage').press('ArrowDown')
+    await expect(win.inspector).toContainText('second draft')
+  } finally {
+    await stopProgram(lab)
+  }
+})
+
+test('a lab without a program says how to start, and opens a failed run at its wrong step', async ({
+  win,
+  page,
+  lab
+}) => {
+  await expect(win.barButton('Build Chord')).toHaveCount(0)
+  await win.chooseFromMenu('More', 'Build Chord')
+  await expect(page.getByRole('region', { name: 'How to start' })).toContainText('torus-lab starter python')
+  await expectClean(win, 'how to start')
+
+  const folder = newFolder()
+  copyFileSync(join(ROOT, 'resources/starters/node.mjs'), join(folder, 'node.mjs'))
+  const levels = startProgram(process.execPath, [CLI, 'levels', PROGRAM, '--level=1', '--recordings=.'], {}, folder)
+  expect(await levels.ended, levels.output()).toBe(1)
+  const file = join(folder, 'level-1.torus.json')
+  const chooser = page.waitForEvent('filechooser')
+  await page.keyboard.press('Control+o')
+  await (await chooser).setFiles(file)
+  await expect(page.getByTestId('step-caption')).toContainText('no successor')
+  await win.button(/^Close$/).click()
+  await expect(win.banner).not.toContainText(/What if|Start from here|Restore|changed since/)
+  await win.button('First wrong step').click()
+  await expect(page.getByTestId('close-up')).toContainText('The first wrong step')
+
+  // The lab's own nodes must not continue a program's ring.
+  const text = readFileSync(file, 'utf8')
+  const { record } = await lab.call('snapshot.read', { text })
+  const moment = { of: record?.of ?? '', atMs: 1000 }
+  const refusal = { ok: false, error: { code: 'conflict', message: expect.stringContaining("a program's nodes") } }
+  expect(await lab.reply('fork.run', { ...moment, forMs: 1000, seed: 1 })).toMatchObject(refusal)
+  expect(await lab.reply('fork.restore', { ...moment, confirm: true })).toMatchObject(refusal)
+  expect(await lab.reply('snapshot.restore', { text, confirm: true })).toMatchObject(refusal)
+})
