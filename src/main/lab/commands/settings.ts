@@ -6,11 +6,12 @@ import type { LabContext } from '../lab-context'
 
 export function settingsCommands(lab: LabContext): Commands<'settings'> {
   const applier = new SettingsApplier(lab)
-  const follow = async (next: SavedSettings): Promise<SettingsView> => {
+  const follow = async (next: SavedSettings, setsPeriod: boolean): Promise<SettingsView> => {
     const before = lab.settingsFile.view().kept.replicas
     lab.settingsFile.keep(next)
-    // Some rings have their own replication factor, which a change to another setting must not reset.
+    // Some rings have their own replication factor and period, which a change to another setting must not reset.
     if (next.replicas !== before) applier.copies = next.replicas
+    if (setsPeriod) applier.periodMs = next.stabilizeIntervalMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
   }
@@ -18,9 +19,12 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     'settings.get': () => lab.settingsFile.view(),
     'settings.set': (change) => {
       const present = Object.entries(change).filter(([, value]) => value !== undefined)
-      return follow({ ...lab.settingsFile.view().kept, ...Object.fromEntries(present) })
+      return follow(
+        { ...lab.settingsFile.view().kept, ...Object.fromEntries(present) },
+        change.stabilizeIntervalMs !== undefined
+      )
     },
-    'settings.reset': () => follow(DEFAULT_SAVED_SETTINGS)
+    'settings.reset': () => follow(DEFAULT_SAVED_SETTINGS, true)
   }
 }
 
@@ -36,6 +40,8 @@ class SettingsApplier {
   #queue: Promise<void> = Promise.resolve()
   /** The replication factor that the user chose, until it is sent to the ring. */
   copies: number | null = null
+  /** The same for the maintenance period. */
+  periodMs: number | null = null
 
   constructor(lab: LabContext) {
     this.#lab = lab
@@ -49,7 +55,9 @@ class SettingsApplier {
 
   async #apply(): Promise<void> {
     const { model, settingsFile } = this.#lab
-    const { stabilizeIntervalMs, rpcTimeoutMs } = settingsFile.view().kept
+    const { rpcTimeoutMs } = settingsFile.view().kept
+    const stabilizeIntervalMs = this.periodMs ?? model.settings.stabilizeIntervalMs
+    this.periodMs = null
     const before = model.settings.replicas ?? 1
     const replicas = this.copies ?? before
     this.copies = null

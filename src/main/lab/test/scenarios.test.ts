@@ -37,6 +37,8 @@ test('a simulated run follows the maintenance period and the RPC timeout of its 
   const rounds = [{ after: 10_000 }, { stabilize: Array(10).fill('n0') }]
   const roundsMs = async (stabilizeIntervalMs: number) => (await tookMs({ stabilizeIntervalMs }, rounds)) - 10_000
   expect(await roundsMs(4000)).toBeGreaterThan(3 * (await roundsMs(500)))
+  const withTimeoutMs = (await tookMs({ stabilizeIntervalMs: 500, rpcTimeoutMs: 400 }, rounds)) - 10_000
+  expect(await roundsMs(4000)).toBeGreaterThan(3 * withTimeoutMs)
   const hang = [{ hang: 'n1', expect: { ring: 'ideal', live: 4, withinMs: 60_000 } }]
   expect(await tookMs({ rpcTimeoutMs: 5000 }, hang)).toBeGreaterThan(await tookMs({ rpcTimeoutMs: 200 }, hang))
 })
