@@ -1,5 +1,5 @@
 /** Tests clock synchronization against its error bounds (Cristian 1989; Lundelius and Lynch 1984). */
-import { DRIFT, GRAIN_MS, type TimeProbe, type OffsetSample } from '../../chord/services/time/samples'
+import { DRIFT, type TimeProbe, type OffsetSample } from '../../chord/services/time/samples'
 import { TIME_STEPS, type TimeSteps } from '../../chord/services/time/time-service'
 import { SimRandom } from '../../sim/random'
 import type { Check } from './figures'
@@ -107,14 +107,11 @@ export function clockChecks({ runs, broken, worstShare: share, agreed }: ClockRe
 /** The clock section of the page. */
 export function clockSection({ runs, broken, worstShare: share, agreed }: ClockResults): string {
   const rows = agreed.map(({ nodes, apart, promised }) => `| ${nodes} | ${promised.toFixed(3)} | ${apart.toFixed(3)} |`)
-  return `## Clocks (Cristian 1989; Lundelius and Lynch 1984)
+  return `## Clocks
 
-A node that [follows another one's clock](clocks.md) states an error bound: half the round trip of its fastest probe, ${GRAIN_MS} ms for clocks
-that tick in whole ms, and ${DRIFT * 1000} ms for each second since. In ${runs} runs, with delays of ${MIN_DELAY_MS} to ${MAX_DELAY_MS} ms and drifting clocks, the error exceeded the bound in ${broken},
-and reached at most ${(share * 100).toFixed(0)} % of it.
+A node that [follows another clock](clocks.md) reports an error bound (Cristian 1989). In ${runs} runs with drifting clocks and delays of ${MIN_DELAY_MS} to ${MAX_DELAY_MS} ms, the error exceeded the bound ${broken} times, and reached at most ${(share * 100).toFixed(0)} % of it.
 
-After n clocks agree, any two differ by at most u (1 − 1 ∕ n), where u is the uncertainty of the message delay. ${runs} runs each; in
-half of them the delays are the worst case.
+After n clocks agree, any two differ by at most u (1 − 1 ∕ n), where u is the uncertainty of the delay (Lundelius and Lynch 1984). Each row has ${runs} runs, half with worst-case delays.
 
 | n | bound, u | ours at most, u |
 |---|---|---|

@@ -22,21 +22,17 @@ export function kademliaSection(results: Results): string {
     row('a doubling adds', fixed(0.5), ...slopes.map(({ ours }) => fixed(ours))),
     row('1/μ', '', ...slopes.map(({ law }) => fixed(law)))
   ]
-  return `## Hops of Kademlia beside those of Chord
+  return `## Kademlia
 
-Mean hops to the node nearest to a key by XOR, each hop going to the current node's nearest contact, where every bucket holds k random nodes,
-or all candidates if there are fewer. *Chord* is ½·log2 N − 0.13, as above.
+The table gives the mean hops to the node nearest to a key, with up to k random contacts per bucket. *Chord* is the formula above.
 
 ${table.join('\n')}
 
 ![Hops of Kademlia](paper/kademlia.svg)
 
-A hop goes to the nearest of k random nodes that share at least one more bit with the key than the current node. It gains
-μ = Σ (1 − (1 − 2⁻ʲ)ᵏ) bits on average, j from 0, so a doubling of N adds 1/μ hops: as many as in Chord for k = 1. This is a derivation of our own; Cai and Devroye (*A Probabilistic
-Analysis of Kademlia Networks*, 2013) prove that hops grow as c·log N with a constant c. Bound: ${100 * results.budget.bounds.doubling} % of 1/μ.
+By our own derivation, a hop gains μ = Σ (1 − (1 − 2⁻ʲ)ᵏ) bits on average, summed from j = 0, so doubling N adds 1/μ hops. The bound is ${100 * results.budget.bounds.doubling} %.
 
-The nodes of the lab (k = 4, three queries in parallel) made ${searches.searches} searches among ${searches.nodes} nodes, of which an eighth crashed and was replaced
-${searches.churns} times. As soon as all buckets were full again, ${searches.wrong} searches missed any of the four nearest nodes, as found by sorting all ids by XOR distance.`
+The lab's nodes (k = 4) also ran ${searches.searches} searches in a ring of ${searches.nodes}, while an eighth of the nodes were replaced ${searches.churns} times. With buckets refilled, ${searches.wrong} searches missed one of the four nearest nodes.`
 }
 
 export function kademliaPlot({ kademlia: { rows }, budget }: Results): Plot {

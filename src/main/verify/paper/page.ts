@@ -22,14 +22,11 @@ export function pageOf(results: Results): PageFile[] {
 }
 
 function introduction({ seed, budget }: Results): string {
-  return `# The paper's figures, reproduced
+  return `# The Chord papers, reproduced
 
-Written by \`npm run paper\` (seed ${seed}, ${budget.name} budget); the same seed writes the same page. The command prints the same figures
-and exits with 1 when one is out of bounds.
+This page compares the lab with Stoica et al., *Chord* (SIGCOMM 2001; Transactions on Networking 2003, "ToN"). The papers' figures are quoted from memory, and were checked against an independent simulation.
 
-The paper is Stoica et al., *Chord*, in its two forms: SIGCOMM 2001 and IEEE/ACM Transactions on Networking 11(1), 2003 (ToN).
-Its figures are quoted from memory and were checked against an independent simulation, not copied from a print.
-The nodes here are the ones of the lab, on a simulated network and clock; ids are the first 160 bits of SHA-256.`
+\`npm run paper\` generates the page (seed ${seed}, ${budget.name} budget) on a simulated network, and exits with 1 if a result is out of bounds.`
 }
 
 function tableTwo({ tableTwo: rows, budget }: Results): string {
@@ -49,11 +46,9 @@ function tableTwo({ tableTwo: rows, budget }: Results): string {
     ]
     return `| ${columns.join(' | ')} |`
   })
-  return `## Lookups while nodes are dead (ToN, Table II)
+  return `## Lookups after failures (ToN, Table II)
 
-${nodes} nodes with lists of ${successors} successors; a fraction p fails at once and no node stabilizes. Each row: ${rows[0]?.lookups} lookups from random
-live nodes to random keys, on ${rings} rings (the paper had one), made twice: without and with a memory of dead peers. A lookup fails when it
-ends with an error or does not return the first live node at or after the key.
+In a ring of ${nodes} nodes with ${successors} successors each, a fraction p fails at once, and no node stabilizes. Each row has ${rows[0]?.lookups} random lookups on ${rings} rings, run with and without remembering dead peers for a second. A lookup fails unless it returns the live owner.
 
 | p | path, paper | path, ours | off by | timeouts, paper | timeouts, ours | with memory | failed |
 |---|---|---|---|---|---|---|---|
@@ -63,15 +58,8 @@ ${table.join('\n')}
 
 ![Timeouts](paper/timeouts.svg)
 
-- **Path** is the number of forward hops to the key's predecessor; ± is the standard deviation between single rings.
-  The paper's figure comes from one ring, so it must lie within ${percent(path)} of ours after allowing for one such deviation.
-- **Timeouts** are contacts with dead nodes: on the route to the predecessor / on the route to the owner. The difference is the dead
-  successors that the predecessor names first. The paper does not say which it counts. Since whether a node is dead does not depend on
-  the choice to contact it, timeouts = live contacts × p ∕ (1 − p) on average, whatever the algorithm; by this rule the paper's rows for 0.3 to
-  0.5 are timeouts to the predecessor, and its row for 0.1 is above both. The paper's figure must lie within ${percent(timeouts)} of the nearer of the two.
-- **Without memory**: a node that met a dead peer is reset to its state at the time of the failures before its next lookup. **With memory**
-  nothing is reset: a peer counts as dead for one second, dead fingers are dropped, and lookups follow one another on links of 30 µs round
-  trip. Both columns must be lower than without.`
+- **Path** counts hops to the key's predecessor; ± is the standard deviation between rings. The paper used one ring, so the bound is ${percent(path)} plus one deviation.
+- **Timeouts** counts contacts with dead nodes on the way to the predecessor / to the owner. The paper does not say which it counts, so the bound is ${percent(timeouts)} of the nearer one. Memory must lower both.`
 }
 
 function hops({ hops: rows, agreement, budget }: Results): string {
@@ -91,10 +79,9 @@ function hops({ hops: rows, agreement, budget }: Results): string {
   const compared = [...new Set(agreement.map((one) => one.nodes))].join(', ')
   const lookups = agreement.reduce((sum, one) => sum + one.lookups, 0)
   const different = agreement.reduce((sum, one) => sum + one.different, 0)
-  return `## Hops against the size of the ring (ToN §V-C, figure 10)
+  return `## Hops by ring size (ToN, figure 10)
 
-Half of log2 N, less a little for what happens near the key: ½·log2 N − 0.13, a rule fitted to an independent simulation. Ideal tables, ${rows[0]?.paper.lookups} lookups or a few more per size. The
-figure assumes one successor (r = ${HOPS_LISTS.paper}); with the lab's lists of ${HOPS_LISTS.lab} the last steps are shorter. Bound: ${percent(budget.bounds.hops)} of the formula.
+The formula ½·log2 N − 0.13 was fitted to an independent simulation with one successor (r = ${HOPS_LISTS.paper}). The lab's ${HOPS_LISTS.lab} successors shorten the last hops. Each size has at least ${rows[0]?.paper.lookups} lookups, and the bound is ${percent(budget.bounds.hops)}.
 
 | N | formula | to the predecessor, r = ${HOPS_LISTS.paper} | off by | to the owner, r = ${HOPS_LISTS.paper} | to the predecessor, r = ${HOPS_LISTS.lab} | to the owner, r = ${HOPS_LISTS.lab} |
 |---|---|---|---|---|---|---|
@@ -102,8 +89,7 @@ ${table.join('\n')}
 
 ![Hops](paper/hops.svg)
 
-These walks use the tables alone: folded and searched by the functions of the protocol core, without the nodes around them. In rings of
-${compared} nodes real nodes made the same lookups, ${lookups} in all, with both list lengths: ${different} took a different route or returned a different owner.`
+These lookups use ideal routing tables, without running nodes. Full nodes repeated ${lookups} of them in rings of ${compared} nodes; ${different} differed in route or owner.`
 }
 
 function load({ load: rows, budget }: Results): string {
@@ -126,8 +112,7 @@ function load({ load: rows, budget }: Results): string {
   })
   return `## Keys per node (SIGCOMM §6.2, figures 8 and 9)
 
-${nodes} nodes, ${keys} keys, v identifiers per node; 1st and 99th percentile of keys per node in multiples of the mean. In closed form the share of
-the circle that a node gets follows Gamma(v, 1/v).
+${nodes} nodes with v ids each share ${keys} keys. The table gives the 1st and 99th percentiles of a node's load, as multiples of the mean. In theory, a node's share of the circle follows Gamma(v, 1/v).
 
 | v | 1st, paper | Gamma | keys | circle | 99th, paper | Gamma | keys | off by | circle |
 |---|---|---|---|---|---|---|---|---|---|
@@ -135,9 +120,7 @@ ${table.join('\n')}
 
 ![Load](paper/load.svg)
 
-*Keys* counts keys, as the paper does; *circle* is the share of the circle, which is what Gamma describes. With ${keys / nodes} keys per node, sampling adds
-some scatter (their variance is the share's plus ${fixed(nodes / keys)}), most visible where the shares scatter least, at large v. Bounds: the
-99th percentile of keys within ${percent(budget.bounds.load)} of Gamma's; the 1st, which is almost zero for one identifier, within ${percent(budget.bounds.load)} of the mean load.`
+*Keys* counts keys, as the paper does, and so adds sampling noise to *circle*, the share of the circle. The bound is ${percent(budget.bounds.load)} of Gamma for the 99th percentile, and ${percent(budget.bounds.load)} of the mean for the 1st.`
 }
 
 function machines({ machines: rows, budget }: Results): string {
@@ -150,27 +133,20 @@ function machines({ machines: rows, budget }: Results): string {
   })
   return `## Keys per machine, on real nodes (SIGCOMM §6.2)
 
-${count} [machines](../run/machines.md) with v virtual nodes each, all of them full nodes. A machine's share is the range that its nodes report serving, in multiples of
-the mean. In one ring it has the variance (M − 1) ∕ (Mv + 1), and over many rings it follows Gamma(v, 1/v).
+M = ${count} [machines](../run/machines.md) run v virtual nodes each. A machine's share, as a multiple of the mean, should have variance (M − 1) ∕ (Mv + 1), within ${percent(variance)}, and follow Gamma(v, 1/v).
 
 | v | rings | variance, formula | ours | distance to Gamma | critical value | fewest keys | most keys |
 |---|---|---|---|---|---|---|---|
 ${table.join('\n')}
 
-The distance is the Kolmogorov–Smirnov statistic; chance exceeds the critical value in 1 of 100 runs. The last two columns come from the first ring: the owners that
-its nodes find for ${keys} keys. Bound of the variance: ${percent(variance)} of the formula.`
+The distance is the Kolmogorov–Smirnov statistic, with its critical value at the 1 % level. The last two columns are for ${keys} keys on the first ring.`
 }
 
+/** The tables show every figure, so the verdict names only those that are out of bounds. */
 function verdict(checks: readonly Check[]): string {
-  const rows = checks.map((check) => `| ${check.name} | ${check.text} | ${check.ok ? 'within' : '**out of bounds**'} |`)
-  const bad = checks.filter((check) => !check.ok).length
-  return `## Verdict
-
-${checks.length - bad} of ${checks.length} figures within bounds.
-
-| figure | ours | |
-|---|---|---|
-${rows.join('\n')}`
+  const bad = checks.filter((check) => !check.ok).map(({ name, text }) => `- **Out of bounds:** ${name}: ${text}`)
+  const summary = `${checks.length - bad.length} of ${checks.length} figures are within bounds.`
+  return ['## Verdict', summary, ...bad].join('\n\n')
 }
 
 function plotsOf({ tableTwo: rows, hops: sizes, load: loads }: Results): Record<string, Plot> {

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ids'
 import { type Budget, FULL, QUICK } from './figures'
@@ -47,6 +48,8 @@ describe("the paper's figures, the quick form", () => {
     const worse = { ...first!, forgetful: { ...first!.forgetful, path: 9.5, failed: 1 } }
     const bad = checksOf({ ...results, tableTwo: [worse, ...rest] }).filter((check) => !check.ok)
     expect(bad.map((check) => check.name)).toEqual(['p = 0, failed lookups', 'p = 0, path'])
+    const [page] = pageOf({ ...results, tableTwo: [worse, ...rest] })
+    expect(page?.text).toContain('**Out of bounds:** p = 0, path')
     const differs = { ...results, agreement: [{ nodes: 8, lookups: 10, different: 1 }] }
     expect(checksOf(differs).filter((check) => !check.ok)).toHaveLength(1)
   })
@@ -75,6 +78,13 @@ describe('the page', () => {
       expect(text).not.toMatch(/NaN|undefined/)
     }
     expect(page?.text).not.toMatch(/NaN|undefined/)
+  })
+
+  test('has the same prose as the committed page', async () => {
+    const [page] = pageOf(await run(TINY, 7))
+    const prose = (text = ''): string =>
+      text.replace(/^(\||- \*\*Out of bounds).*$/gm, '').replace(/(quick|full) budget|[\d\s.,]/g, '')
+    expect(prose(readFileSync('docs/learn/paper.md', 'utf8'))).toBe(prose(page?.text))
   })
 
   test("the full budget is the paper's: 60,000 lookups, N to 2^14, a million keys; and 10,000 searches by XOR", () => {
