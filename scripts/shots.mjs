@@ -1,4 +1,4 @@
-// npm run shots: captures the screenshots and film for README.md and docs/learn/tour.md from a real lab
+// npm run shots: captures the pictures and the film in docs/images from a real lab
 // (e2e/shots/*.spec.ts).
 // With `-- --pictures`, captures the baselines of each pictures.spec.ts. Other arguments go to Playwright.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
