@@ -36,6 +36,8 @@ async function shrink(folder) {
   for (const name of readdirSync(folder).filter((file) => file.endsWith('.png'))) {
     const file = `${folder}/${name}`
     const before = readFileSync(file)
+    // Reducing a picture twice would change it on every run.
+    if ((await sharp(before).metadata()).isPalette) continue
     const after = await sharp(before).png({ compressionLevel: 9, effort: 10, adaptiveFiltering: true }).toBuffer()
     if (after.length >= before.length) continue
     writeFileSync(file, after)
