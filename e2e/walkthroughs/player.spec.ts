@@ -94,6 +94,20 @@ test.describe('with reduced motion', () => {
     await expect(page.getByRole('complementary', { name: 'Walkthrough' })).toContainText('Meanwhile, a6b4 crashed.')
   })
 
+  test('a skipped walkthrough does not return as part of the next one', async ({ win, page }) => {
+    // With the window's clock stopped, the two actions count as simultaneous on any machine.
+    await page.evaluate(() => {
+      const nowMs = performance.now()
+      performance.now = () => nowMs
+    })
+    await win.button('Add node').click()
+    await expect(playerOf(page, /joins$/)).toBeVisible()
+    await win.button('Skip to live').click()
+    await win.select(idOf('5e91'))
+    await page.keyboard.press('x')
+    await expect(playerOf(page)).toHaveAccessibleName('Walkthrough: 5e91 crashes')
+  })
+
   test('a program starts none; its caption and its timeline mark replay it; the choice is saved', async ({
     win,
     lab,

@@ -51,6 +51,7 @@ interface Expected {
   untilMs: number
   /** The subject that was started for them, so that it is not started twice. */
   started: string
+  wasShown: boolean
 }
 
 let expected: Expected | null = null
@@ -99,6 +100,8 @@ function turnsAway(before: WindowState, now: WindowState): boolean {
 function expectSubjects(kinds: readonly Kind[], reply: Promise<unknown>): void {
   const nowMs = performance.now()
   const isMembership = (some: Iterable<Kind>): boolean => [...some].some((kind) => NODE_KINDS.includes(kind))
+  // The user has finished with an action whose walkthrough they closed.
+  if (expected?.wasShown === true && playerStore.get() === null) expected = null
   const earlier =
     expected !== null && nowMs - expected.sentAtMs < TOGETHER_MS && isMembership(expected.kinds) && isMembership(kinds)
       ? expected
@@ -109,7 +112,8 @@ function expectSubjects(kinds: readonly Kind[], reply: Promise<unknown>): void {
     sentAtMs: nowMs,
     unanswered: 1,
     untilMs: Infinity,
-    started: ''
+    started: '',
+    wasShown: false
   }
   expected = mine
   // The open walkthrough stays until the next one replaces it, so that the live ring does not flash up in between.
@@ -143,9 +147,10 @@ function startIfDue(): void {
   const subject = subjectOf(expected, state)
   const name = subject === undefined ? '' : `${subject.seq} ${subject.kind === 'many' ? subject.parts.length : 1}`
   if (subject === undefined || name === expected.started) return
-  expected.started = name
+  const mine = expected
+  mine.started = name
   // The action has succeeded and has a caption, so a walkthrough that cannot be read is no error.
-  playSubject(subject).catch(closeWalkthrough)
+  playSubject(subject).then(() => (mine.wasShown = true), closeWalkthrough)
 }
 
 function subjectOf({ afterSeq, kinds }: Expected, state: WindowState): Subject | undefined {
