@@ -36,6 +36,8 @@ export async function launchPackaged(
   const args = [
     ...ROOT_FLAGS,
     '--force-device-scale-factor=1',
+    // Tests share a display, and Chromium hardly draws a window that another one covers.
+    '--disable-backgrounding-occluded-windows',
     '--remote-debugging-port=0',
     `--user-data-dir=${userDataDir}`,
     `--nodes=${nodes}`,
@@ -50,6 +52,8 @@ export async function launchPackaged(
   const [context] = browser.contexts()
   const page = context?.pages()[0] ?? (await context?.waitForEvent('page'))
   if (page === undefined) throw new Error(`the program shows no page:\n${program.output()}`)
+  // Playwright reports a stuck action of a connected page only if the action itself times out.
+  page.setDefaultTimeout(90_000)
   return { ...program, page, userDataDir, downloads, closeWindow: () => page.close() }
 }
 

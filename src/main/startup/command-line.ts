@@ -46,15 +46,15 @@ sim and verify: 1 safety violation, 3 liveness violation, 4 crash.
 
 /** Chromium and Electron switches that users or desktop environments pass to an app. */
 const CHROMIUM_SWITCHES = new Set(
-  `allow-file-access-from-files auto-detect class disable-dev-shm-usage disable-features disable-gpu
-  disable-gpu-compositing disable-gpu-sandbox disable-hang-monitor disable-seccomp-filter-sandbox
-  disable-setuid-sandbox disable-software-rasterizer enable-features enable-logging enable-wayland-ime
-  enable-unsafe-swiftshader force-color-profile force-device-scale-factor force-prefers-reduced-motion
-  force-renderer-accessibility gtk-version headless high-dpi-support host-resolver-rules ignore-gpu-blocklist
-  in-process-gpu inspect inspect-brk js-flags lang log-file log-level log-net-log name no-first-run no-proxy-server
-  no-sandbox no-zygote original-process-start-time ozone-platform ozone-platform-hint password-store
-  proxy-bypass-list proxy-server remote-debugging-pipe remote-debugging-port trace-startup use-angle use-gl v
-  vmodule wayland-text-input-version`.split(/\s+/)
+  `allow-file-access-from-files auto-detect class disable-backgrounding-occluded-windows disable-dev-shm-usage
+  disable-features disable-gpu disable-gpu-compositing disable-gpu-sandbox disable-hang-monitor
+  disable-seccomp-filter-sandbox disable-setuid-sandbox disable-software-rasterizer enable-features enable-logging
+  enable-wayland-ime enable-unsafe-swiftshader force-color-profile force-device-scale-factor
+  force-prefers-reduced-motion force-renderer-accessibility gtk-version headless high-dpi-support
+  host-resolver-rules ignore-gpu-blocklist in-process-gpu inspect inspect-brk js-flags lang log-file log-level
+  log-net-log name no-first-run no-proxy-server no-sandbox no-zygote original-process-start-time ozone-platform
+  ozone-platform-hint password-store proxy-bypass-list proxy-server remote-debugging-pipe remote-debugging-port
+  trace-startup use-angle use-gl v vmodule wayland-text-input-version`.split(/\s+/)
 )
 
 const isForChromium = (arg: string): boolean =>
