@@ -3,7 +3,7 @@ import type { NodeState, NodeView } from '../../shared/model'
 import { ringAnswer } from './ring-answer'
 
 const node = (id: string, successors: string[], servedFrom: string | null, state: NodeState = 'running'): NodeView =>
-  ({ id, successors, servedFrom, state }) as NodeView
+  ({ id, address: '127.0.0.1:8440', successors, servedFrom, state }) as NodeView
 
 const hung = node('6682', ['81e1'], '5457', 'hung')
 
