@@ -20,6 +20,7 @@ test('load is typed, started and stopped by keyboard, from the chosen nodes, and
   const form = page.getByRole('form', { name: 'Load' })
   const start = form.getByRole('button', { name: 'Start' })
   const keys = form.getByRole('textbox', { name: 'Number of keys' })
+  await expect(form, 'a ring without a Raft group has one target').not.toContainText('Target')
   await keys.fill('0')
   await expect(form).toContainText('Number of keys is not a whole number from 1 to 10,000: 0')
   await expect(start).toBeDisabled()

@@ -48,6 +48,7 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
   const { file, link } = start
   if (!app.requestSingleInstanceLock(packed({ file, link }))) {
     process.stdout.write('Torus Lab is already running: bringing its window to the front.\n')
+    if (start.program !== undefined) process.stdout.write('It ignores --program: quit it, and start again.\n')
     app.exit(0)
     return
   }

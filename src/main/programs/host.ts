@@ -59,6 +59,7 @@ export class ProgramHost implements HostConnection {
   #rates = { current: new Map<Id, number>(), last: new Map<Id, number>() }
   #listener: (batch: HostBatch) => void = () => undefined
   #requests = 0
+  #reportedRequests = 0
   #generated = 0
   #keys = 0
   #resets = 0
@@ -379,6 +380,8 @@ export class ProgramHost implements HostConnection {
     const nodes = [...this.#dirty].map((node) => this.#view(node))
     this.#dirty.clear()
     const keysBefore = this.#keys
+    const requests = this.#requests - this.#reportedRequests
+    this.#reportedRequests = this.#requests
     this.#keys = [...this.ring.nodes.values()].filter(isUp).reduce((sum, node) => sum + (node.reported.keys ?? 0), 0)
     return {
       nodes,
@@ -388,6 +391,7 @@ export class ProgramHost implements HostConnection {
       starting: null,
       calls: this.#calls.take(),
       ...(this.#keys === keysBefore ? {} : { keys: this.#keys }),
+      ...(requests === 0 ? {} : { load: { bytes: 0, requests } }),
       ...this.#faults.takeChanges()
     }
   }

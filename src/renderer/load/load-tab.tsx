@@ -79,7 +79,7 @@ function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadVie
 
 function Fields({ texts, onChange }: { texts: LoadTexts; onChange: (changed: Partial<LoadTexts>) => void }) {
   const problems = loadProblems(texts)
-  const hasGroup = useGroup() !== null
+  const hasGroup = useGroup().group !== null
   const isProgram = useIsProgram()
   const field = (name: Exclude<keyof LoadTexts, 'asks' | 'distribution'>, label: string, placeholder?: string) => (
     <input

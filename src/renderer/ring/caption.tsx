@@ -20,6 +20,7 @@ const EDGE_PX = 12
 const LETTER_PX = 6.3
 const TIME_PX = 60
 const REPLAY_PX = 84
+const MIN_TEXT_PX = 80
 /** Two lines hold less than twice as much as one, because they break at words. */
 const TWO_LINES = 1.8
 const MOST_CELLS = 40
@@ -35,6 +36,8 @@ export function Caption({ frame }: { frame: RingFrame }) {
   const hasQuestion = useHasOpenQuestion()
   if (hasQuestion || (caption === null && refused === null && waiting === null)) return null
   const free = 2 * Math.min(frame.middle - frame.from - legendPx / stageScale(), frame.to - frame.middle - EDGE_PX)
+  // Between two panels of a narrow window, the text needs the whole width.
+  const hasReplay = free >= REPLAY_PX + TIME_PX + MIN_TEXT_PX
   return (
     <div
       className="caption"
@@ -53,8 +56,8 @@ export function Caption({ frame }: { frame: RingFrame }) {
         </p>
       ) : caption === null ? null : (
         <>
-          <Words caption={caption} space={(free - REPLAY_PX) * (frame.tiny ? TWO_LINES : 1)} />
-          <ReplayButton seq={caption.seq} />
+          <Words caption={caption} space={(free - (hasReplay ? REPLAY_PX : 0)) * (frame.tiny ? TWO_LINES : 1)} />
+          {hasReplay ? <ReplayButton seq={caption.seq} /> : null}
         </>
       )}
       {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
