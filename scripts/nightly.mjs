@@ -6,6 +6,7 @@ import { inRoot, run, runScript, print } from './lib/project.mjs'
 // A fresh seed each night; a test that fails with it prints it.
 process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
 process.env.TORUS_LAB_CHURNS ??= '50'
+process.env.TORUS_LAB_PROGRAM_SEEDS ??= '100'
 
 const app = inRoot('out/main/cli.cjs')
 /** A simulator search with a time limit. It fails if fewer than a tenth of its seeds were run. */
@@ -23,6 +24,7 @@ const SEARCHES = [
   [inRoot('scripts/fuzz.mjs'), '--messages', '1000000'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', '--project=pure', '--project=searches', '--project=rings'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],
+  [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/programs'],
   [inRoot('scripts/mutants.mjs')],
   [app, 'torture'],
   [app, 'machines'],

@@ -1,20 +1,43 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+/** Each wrong program fails, with a sentence that points at its mistake. tutorial.test.ts plays four more of them. */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
+import { IS_NIGHTLY, lacks, play, scratch } from '../testing'
+import { EXPECTED } from './expected'
 import { MISTAKES, writeMistake } from './mistakes'
 
-const folder = mkdtempSync(join(tmpdir(), 'torus-mistakes-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const SAMPLE = [
+  'full-circle-is-empty',
+  'first-node-has-no-successor',
+  'write-acknowledged-early',
+  'store-indexed-by-id',
+  'reply-sent-twice',
+  'notify-accepts-anyone',
+  'owns-every-lower-id',
+  'finger-overshoots',
+  'hand-over-to-successor'
+]
 
-test('every mistake applies to its reference solution and gives a different program', () => {
-  const sources = MISTAKES.map((mistake) => readFileSync(writeMistake(mistake, folder), 'utf8'))
+test('every mistake applies to its reference solution, gives a different program, and has an expectation', () => {
+  const sources = MISTAKES.map((mistake) => readFileSync(writeMistake(mistake, scratch), 'utf8'))
   expect(new Set(sources).size).toBe(MISTAKES.length)
-  expect(new Set(MISTAKES.map(({ name }) => name)).size).toBe(MISTAKES.length)
+  expect(MISTAKES.map(({ name }) => name)).toEqual(Object.keys(EXPECTED))
+  expect(Object.keys(EXPECTED)).toEqual(expect.arrayContaining(SAMPLE))
 })
 
 test('an edit that matches no place or several is refused', () => {
-  const write = (old: string) => () => writeMistake({ ...MISTAKES[0]!, edits: [[old, '']] }, folder)
+  const write = (old: string) => () => writeMistake({ ...MISTAKES[0]!, edits: [[old, '']] }, scratch)
   expect(write('no such text')).toThrow('matches 0 times')
   expect(write('@handler')).toThrow(/matches \d\d? times/)
+})
+
+const played = MISTAKES.filter(({ name }) => IS_NIGHTLY || SAMPLE.includes(name))
+
+test.skipIf(lacks('python3')).each(played)('$name is explained', async (mistake) => {
+  const [level, says] = EXPECTED[mistake.name]!
+  const folder = join(scratch, mistake.name)
+  writeMistake(mistake, folder)
+  for (let earlier = 1; IS_NIGHTLY && earlier < level; earlier++)
+    expect((await play(folder, earlier)).failure?.text, `level ${earlier}`).toBeUndefined()
+  expect((await play(folder, level)).failure?.text).toMatch(says)
 })

@@ -278,7 +278,7 @@ const messages = [
 export const MISTAKES: Mistake[] = [...intervals, ...ring, ...lookups, ...keys, ...fingers, ...crashes, ...messages]
 
 /** Writes the program as node.py into the folder and returns the file's path. Each edit must match exactly once. */
-export function writeMistake({ name, base, edits }: Mistake, folder: string): string {
+export function writeMistake({ name, base, edits }: Omit<Mistake, 'mistake'>, folder: string): string {
   let source = readFileSync(join(import.meta.dirname, '..', 'reference', `${base}.py`), 'utf8')
   for (const [old, replacement] of edits) {
     const parts = source.split(old)

@@ -128,7 +128,7 @@ export class NodeProcess {
     }).finally(() => clearTimeout(timer))
   }
 
-  checkProcesses(all = listProcesses()): void {
+  checkProcesses(all: ProcessInfo[]): void {
     const limit = MAX_PROCESSES * (this.#hasStarted ? 1 : START_FACTOR)
     if (this.#tree(all).length > limit) this.#fail(new ProgramFault('fork', `forked more than ${limit} processes`))
   }
@@ -184,7 +184,7 @@ export class NodeProcess {
     if (dest === LAB && body.in_reply_to === STATE_ID) {
       const isFirst = !this.#hasStarted
       this.#hasStarted = true
-      if (isFirst) this.checkProcesses()
+      if (isFirst) this.checkProcesses(listProcesses(this.#child.pid))
       this.#pending = null
       return pending.resolve(message)
     }
@@ -221,10 +221,11 @@ export class NodeProcess {
     // A program that buffers its output writes it when its input ends.
     this.#isOverdue = true
     this.#child.stdin.end()
-    await new Promise((resolve) => {
-      this.#child.on('close', resolve)
-      setTimeout(resolve, DRAIN_MS).unref()
-    })
+    const closed = new Promise((resolve) => this.#child.on('close', resolve))
+    for (let waitedMs = 0; waitedMs < stepMs; waitedMs += DRAIN_MS) {
+      await Promise.race([closed, new Promise((resolve) => setTimeout(resolve, DRAIN_MS).unref())])
+      if (!this.#tree().some(({ isRunning }) => isRunning)) break
+    }
     this.#fail(
       this.#buffer.includes('state_ok')
         ? new ProgramFault('flush', 'did not flush stdout: its reply appeared only when the lab closed its input')

@@ -14,10 +14,11 @@ export interface ProcessInfo {
 /** The unit of CPU times in /proc. */
 const TICK_MS = 10
 
-export function listProcesses(): ProcessInfo[] {
+/** Reading every process is slow, so `fromPid` can skip the older ones. */
+export function listProcesses(fromPid = 0): ProcessInfo[] {
   if (process.platform !== 'linux') return []
   return readdirSync('/proc').flatMap((entry) => {
-    if (!/^\d+$/.test(entry)) return []
+    if (!(Number(entry) >= fromPid)) return []
     try {
       const stat = readFileSync(`/proc/${entry}/stat`, 'latin1')
       const end = stat.lastIndexOf(')')

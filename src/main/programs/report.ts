@@ -68,7 +68,7 @@ export function scoreOf(results: readonly LevelResult[]): { score: number; max: 
   return { score: sum(earned), max: sum(maximum) }
 }
 
-const SKIPPED = 'Not played, because the program did not start.'
+const SKIPPED = 'Not played, because the program did not start or did not finish an earlier level.'
 const outputOf = (result: LevelResult): string => (result.outcome === 'skipped' ? SKIPPED : detailsOf(result))
 
 export function gradesCsv(all: readonly Graded[]): string {
@@ -103,7 +103,7 @@ export function studentPage({ name, results, recordings }: Graded): string {
   const sections = results.flatMap((result) => {
     const file = recordings.get(result.level)
     const link = `<p>Open the <a href="${escaped(encodeURIComponent(file ?? ''))}">recording</a> with <code>torus-lab ${escaped(file ?? '')}</code>.</p>`
-    const details = detailsOf(result)
+    const details = outputOf(result)
     return details === ''
       ? []
       : [`<h2>${escaped(titleOf(result))}</h2><pre>${escaped(details)}</pre>${file === undefined ? '' : link}`]

@@ -9,7 +9,7 @@ import { Engine } from '../scenario/engine'
 import { ProgramDriver } from './driver'
 import { cycleIn } from './explain/calls'
 import { type ClientRequest, Evidence, type Finding } from './explain/evidence'
-import { failedRequest, missingKeys, wrongRead } from './explain/keys'
+import { failedRequest, misdirectedKey, missingKeys, wrongRead } from './explain/keys'
 import { isWrongLookup, tooManyHops, wrongFinger, wrongLookup } from './explain/lookups'
 import { wrongPointer } from './explain/pointers'
 import { wrongStep } from './explain/steps'
@@ -22,7 +22,8 @@ import type { Call, Step } from './ring'
 /** The budget of a run. A textbook node needs a twentieth of it. */
 const MAX_STEPS = 300_000
 const MAX_OUTPUT_CHARS = 200 * 2 ** 20
-const MAX_REAL_MS = 120_000
+/** Real time, as a multiple of the limit for one step. */
+const REAL_TIME_FACTOR = 24
 /** Virtual time after which a run counts as stuck, as when a scenario leaves a request's message held. */
 const MAX_VIRTUAL_MS = 3_600_000
 const SHOWN = { bodyChars: 600, sent: 20, earlier: 4, stderrChars: 1500 }
@@ -32,7 +33,6 @@ export interface RunOutcome {
   /** Set if the failure is a fault of the process. */
   fault: ProgramFault | null
   steps: number
-  virtualMs: number
   /** Equal for runs in which the nodes took the same steps. */
   digest: number
   /** The recording of a failed run, if it was requested. */
@@ -50,6 +50,7 @@ export class ProgramRun implements RunObserver {
   readonly #driver: ProgramDriver
   readonly #engine: Engine
   readonly #startedMs = performance.now()
+  readonly #maxRealMs: number
   #evidence!: Evidence
   #finding: Finding | null = null
   #fault: ProgramFault | null = null
@@ -61,6 +62,7 @@ export class ProgramRun implements RunObserver {
     const { consistency: _, ...given } = scenario.settings
     const settings = { ...PROGRAM_SETTINGS, ...given, replicas: 1 } as Required<typeof given>
     this.#scenario = { ...scenario, settings }
+    this.#maxRealMs = (program.stepMs ?? Infinity) * REAL_TIME_FACTOR
     const lab: VirtualLab = new VirtualLab({
       seed: scenario.seed,
       settings: { ...settings, program: true },
@@ -93,16 +95,16 @@ export class ProgramRun implements RunObserver {
       const { outcome, failures } = await lab.time.run(this.#engine.run()).finally(stuck)
       signal?.throwIfAborted()
       if (outcome === 'failed' && this.#finding === null) this.#fail(await this.#diagnose(failures[0] ?? ''))
-      if (outcome === 'passed' && this.#checksPlacement()) this.#fail(missingKeys(this.#evidence))
+      if (outcome === 'passed' && this.#checksPlacement())
+        this.#fail(missingKeys(this.#evidence) ?? misdirectedKey(this.#evidence))
       this.#isOver = true
       const { steps } = this.#evidence
-      const virtualMs = lab.model.atMs()
       const digest = textHash(
         steps.map(({ node, received, sent }) => `${node}${received.body.type}${sent.length}`).join()
       )
       const recording = record && this.#finding !== null ? await this.#export() : null
       const failure = this.#finding === null ? null : this.#viewOf(this.#finding)
-      return { failure, fault: this.#fault, steps: steps.length, virtualMs, digest, recording }
+      return { failure, fault: this.#fault, steps: steps.length, digest, recording }
     } finally {
       signal?.removeEventListener('abort', cancel)
       await this.#driver.close()
@@ -119,7 +121,8 @@ export class ProgramRun implements RunObserver {
     const chars = [...evidence.ring.nodes.values()].reduce((sum, { process }) => sum + process.chars, 0)
     if (length >= MAX_STEPS) this.#overBudget(`${MAX_STEPS} steps`)
     else if (chars > MAX_OUTPUT_CHARS) this.#overBudget('200 MiB of messages')
-    else if (performance.now() - this.#startedMs > MAX_REAL_MS) this.#overBudget('2 minutes of real time')
+    else if (performance.now() - this.#startedMs > this.#maxRealMs)
+      this.#overBudget(`${this.#maxRealMs / 1000} s of real time`)
   }
 
   onFault(step: Step, fault: ProgramFault): void {
@@ -127,6 +130,8 @@ export class ProgramRun implements RunObserver {
     this.#evidence.steps.push(step)
     this.#fault = fault
     const found = { rule: fault.rule, hint: fault.hint, step, nodes: [step.node], text: faultText(step, fault) }
+    if (step.before.successors.length === 0 && step.call === null && this.#evidence.node(step.node).contact === null)
+      found.text += ' It is the first node and has no contact, but has not created the ring.'
     const cycle = fault.rule === 'flood' ? cycleIn(this.#evidence, step.trace) : null
     const { dest, body } = step.trace.root
     const origin = step.trace.kind === 'join' ? `The join of ${dest}` : `A ${body.type} at ${dest}`

@@ -28,7 +28,7 @@ const OPTIONS = {
   json: flag('print the results as JSON'),
   watch: flag('play again whenever a source file is saved'),
   recordings: valued('DIR', 'save the recording of each failed level in DIR'),
-  all: flag('play the remaining levels even after one that hangs')
+  all: flag('stop after the second level that hangs, not the first')
 }
 const WATCH_MS = 300
 
@@ -92,6 +92,7 @@ async function playAll(
   const results: LevelResult[] = []
   const progress = new ProgressLine()
   let isStuck = false
+  let hangs = 0
   for (const level of levels) {
     let result = skipped(level, seed)
     if (!isStuck) {
@@ -107,7 +108,9 @@ async function playAll(
       result = played.result
       const { rule, step } = result.failure ?? {}
       const cannotStart = played.fault !== null && step?.number === 1
-      isStuck = cannotStart || (options.all !== true && (rule === 'stuck' || rule === 'budget'))
+      if (rule === 'stuck') hangs++
+      // Further levels would only wait for the same limit again.
+      isStuck = cannotStart || rule === 'budget' || hangs === (options.all === true ? 2 : 1)
       if (recordings !== undefined && played.recording !== null)
         writeNamed(join(recordings, recordingName(level.level)), played.recording, { makesFolder: true })
     }

@@ -12,20 +12,25 @@ export interface Cause {
   readonly hint?: string
 }
 
+/** A program may retry a call, but less often than this. */
+const REPEATS = 8
+
 /** Describes a trace whose calls repeat without end, or returns null. */
 export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
-  const nameOf = ({ message }: Call): string => `${message.dest} ${message.body.type} ${fieldsText(message.body)}`
-  const last = calls.at(-1)
-  if (last === undefined || calls.length < 3 * evidence.ring.nodes.size + 10) return null
-  const similar = calls.filter(({ message }) => message.body.type === last.message.body.type).slice(-40)
-  const visited = similar.map(({ message }) => message.dest)
-  const start = visited.lastIndexOf(last.message.dest, -2)
-  if (start === -1 || visited.length < 10) return null
-  const cycle = visited.slice(start)
-  const route = cycle.length === 2 ? `to ${last.message.dest} again and again` : `in a circle: ${cycle.join(' → ')}`
-  const first = calls.find((call, i) => calls.slice(0, i).some((one) => nameOf(one) === nameOf(call))) ?? last
+  if (calls.length < evidence.ring.nodes.size + REPEATS) return null
+  // Numbers are ignored, because a program may count its hops.
+  const names = calls.map(({ message: { dest, body } }) =>
+    JSON.stringify([dest, ...Object.values(body).filter((value) => typeof value === 'string')])
+  )
+  const start = names.findIndex((name) => names.filter((one) => one === name).length >= REPEATS)
+  const first = calls[start]
+  if (first?.arrivedMs === undefined) return null
+  const { dest, body } = first.message
+  const lap = calls.slice(start, names.indexOf(names[start] as string, start + 1) + 1)
+  const cycle = lap.filter(({ message }) => message.body.type === body.type).map(({ message }) => message.dest)
+  const route = cycle.length === 2 ? `to ${dest} again and again` : `in a circle: ${cycle.join(' → ')}`
   return {
-    text: `${code(last.message.body.type)} ${fieldsText(last.message.body)} is sent ${route}.`,
+    text: `${code(body.type)} ${fieldsText(body)} is sent ${route}.`,
     step: senderOf(first),
     hint: 'A search must stop at the node whose interval (node, successor] holds the id, and otherwise move closer to the id without reaching it. That interval may wrap past zero, or be the whole ring.'
   }

@@ -43,6 +43,20 @@ export function failedRequest(evidence: Evidence, request: ClientRequest): Findi
   }
 }
 
+/** Whether a message with the key was still in flight when the write was acknowledged. */
+const isInFlight = (write: ClientRequest): boolean =>
+  write.call.trace.calls.some(
+    ({ message, arrivedMs = Infinity }) => arrivedMs > endOf(write) && mentions(message.body, write.key)
+  )
+
+const earlyReply = (write: ClientRequest): Finding => ({
+  rule: 'early-reply',
+  hint: ROUTE_HINT,
+  nodes: [...new Set([write.call.message.dest, write.owner])],
+  step: stepsOf(write).at(-1),
+  text: `${write.call.message.dest} acknowledged the write of ${quoted(write.key)} before its owner, ${write.owner}, had received it.`
+})
+
 /** A write that was acknowledged although its owner had not seen it. */
 export function misplacedWrite(evidence: Evidence, write: ClientRequest): Finding | null {
   const { call, owner } = write
@@ -51,22 +65,14 @@ export function misplacedWrite(evidence: Evidence, write: ClientRequest): Findin
   const isAtOwner = stepsOf(write).some((step) => step.node === owner && (stored === undefined || keysAdded(step) > 0))
   if (isAtOwner) return null
   const origin = call.message.dest
-  const isOnItsRoute = call.trace.calls.some(
-    ({ message, arrivedMs }) => message.dest === owner && arrivedMs === undefined
-  )
-  const found = { rule: 'misplaced-key', hint: ROUTE_HINT, nodes: [...new Set([stored?.node ?? origin, owner])] }
-  if (isOnItsRoute || (stored === undefined && call.trace.calls.some(({ endedMs }) => endedMs === undefined)))
-    return {
-      ...found,
-      rule: 'early-reply',
-      step: stepsOf(write).at(-1),
-      text: `${origin} acknowledged the write of ${nameOf(write)} before its owner, ${owner}, had received it.`
-    }
+  if (stored === undefined && isInFlight(write)) return earlyReply(write)
   const where = stored === undefined ? `went no further than ${served?.node ?? origin}` : `was stored at ${stored.node}`
   const live = evidence.liveIds()
   const note = inArc(live.at(-1) as Id, write.id, live[0] as Id) ? ', whose interval wraps past zero' : ''
   return {
-    ...found,
+    rule: 'misplaced-key',
+    hint: ROUTE_HINT,
+    nodes: [...new Set([stored?.node ?? origin, owner])],
     step: stored ?? served,
     text: `${nameOf(write)}, written through ${origin}, ${where}, but belongs to ${owner}${note}.`
   }
@@ -153,6 +159,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
       text: `It was stored at ${holder}, which ${evidence.fate(holder)}.`,
       hint: 'Only a replica survives a crash.'
     }
+  if (isInFlight(write) && !stepsOf(write).some((step) => keysAdded(step) > 0)) return earlyReply(write)
   const between = evidence.steps.filter(
     ({ atMs, trace }) => atMs >= endOf(write) && atMs <= endOf(read) && trace.kind !== 'request'
   )
@@ -206,6 +213,23 @@ export function missingKeys(evidence: Evidence): Finding | null {
     if (reported.keys === null || reported.keys >= owned) continue
     const text = `${id} owns ${plural(owned, 'key')}, but reports that it stores ${reported.keys}. The keys can be read, but were not handed over.`
     return { rule: 'key-not-moved', text, hint: MOVE_HINT, step: lastStep ?? undefined, nodes: [id] }
+  }
+  return null
+}
+
+/** A key that a node handed to a third node although its own predecessor owns it. Such a key can still arrive in time. */
+export function misdirectedKey(evidence: Evidence): Finding | null {
+  const writes = evidence.requests.filter(({ type }) => type === 'write')
+  for (const step of evidence.steps) {
+    const { node, received, trace, atMs } = step
+    if (trace.kind === 'request' || keysAdded(step) <= 0) continue
+    const owner = trace.steps.find((one) => one.node === received.src && keysAdded(one) < 0)?.before.predecessor
+    if (owner == null || trace.steps.some((one) => one.node === owner && keysAdded(one) > 0)) continue
+    const started = evidence.liveIds().filter((id) => evidence.node(id).startedAtMs <= atMs)
+    const write = writes.find(({ key, id }) => evidence.ownerOf(id, started) === owner && mentions(received.body, key))
+    if (write === undefined) continue
+    const text = `${nameOf(write)} belongs to ${owner}, the predecessor of ${received.src}, but ${moved(step)}.`
+    return { rule: 'key-misdirected', text, hint: MOVE_HINT, step, nodes: [received.src, owner, node] }
   }
   return null
 }

@@ -29,6 +29,14 @@ function patternOf(evidence: Evidence, wrong: readonly ClientRequest[], all: num
   return ''
 }
 
+/** Says which node chose a wrong answer, and which of its intervals does not hold the id. */
+function sourceOf({ node, before }: Step, origin: Id, id: Id, answer: Id): string {
+  const told = node === origin ? '' : `, as told by ${node}`
+  const from = answer === node ? before.predecessor : answer === before.successors[0] ? node : null
+  if (from === null || inArc(from, id, answer)) return told
+  return `${told}. ${node} named ${answer === node ? 'itself' : 'its successor'}, although ${id} is not in (${from}, ${answer}]`
+}
+
 /** `lookups` are the latest attempt. `isRightAlone`: the first wrong one succeeded when it was repeated alone. */
 export function wrongLookup(
   evidence: Evidence,
@@ -63,12 +71,7 @@ export function wrongLookup(
     !isReply(received) && sent.some((one) => isReply(one) && mentions(one.body, answer))
   const step = lastOf(steps, decides) ?? steps.at(-1)
   const dead = evidence.ring.nodes.has(answer) && !evidence.isLive(answer) ? `, which ${evidence.fate(answer)}` : ''
-  const source =
-    call.trace.calls.length === 0
-      ? ', without asking another node'
-      : step === undefined || step.node === origin
-        ? ''
-        : `, as told by ${step.node}`
+  const source = step === undefined ? '' : sourceOf(step, origin, id, answer)
   const cause = causeIn(evidence, call.trace)
   return {
     ...found,

@@ -161,7 +161,7 @@ function ignoredPredecessor(evidence: Evidence): Finding | null {
   const cause = recurringFailure(evidence, closer, id)
   if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
   if (types.length === 0)
-    return { ...found, step: lastTick(evidence, closer), text: `${opening} ${closer} no longer sends it anything.` }
+    return { ...found, step: lastTick(evidence, closer), text: `${opening} On a tick, ${closer} sends it nothing.` }
   // A notification is the message that has set a predecessor elsewhere, or else one that needs no answer.
   const setters = evidence.steps.filter(({ before, after }) => before.predecessor !== after?.predecessor)
   const isNotice = ({ received: { body } }: Step): boolean =>
@@ -211,11 +211,12 @@ function wrongList(evidence: Evidence): Finding | null {
   const entry = actual[at]
   const steps = evidence.stepsOf(id)
   const change = lastOf(steps, ({ before, after }) => !isSameList(before.successors, after?.successors ?? []))
+  const source = change === undefined ? '' : `, ${trigger(change)}: ${fieldsText(change.received.body)}`
   const detail =
     entry === undefined
-      ? `\`init\` asked for ${plural(evidence.ring.settings.successors, 'entry', 'entries')}, and the lab stops reading at a repeated id.`
+      ? `\`init\` asked for ${plural(evidence.ring.settings.successors, 'entry', 'entries')}, and it lists only ${plural(actual.length, 'distinct node')}.`
       : evidence.isLive(entry)
-        ? `It last changed the list ${evidence.ago(change?.atMs ?? 0)}.`
+        ? `It made that list ${evidence.ago(change?.atMs ?? 0)}${source}.`
         : `${entry} ${evidence.fate(entry)}.`
   return {
     rule: entry === undefined ? 'short-list' : 'wrong-list',
