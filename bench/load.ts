@@ -167,7 +167,8 @@ export async function flood(
 /** Runs this program with other arguments and resolves with its single message. */
 export function inChild<T>(args: string[]): Promise<T> {
   return new Promise((resolve, reject) => {
-    const child = fork(__filename, args, { execArgv: ['--expose-gc'] })
+    // The entry script: this module may be bundled into a chunk of its own.
+    const child = fork(process.argv[1] as string, args, { execArgv: ['--expose-gc'] })
     let message: T | undefined
     child.on('message', (value) => {
       message = value as T

@@ -26,6 +26,8 @@ const SEARCHES = [
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/programs'],
   [inRoot('scripts/mutants.mjs')],
+  // These parts start child processes, which a change of the bundling can break.
+  [inRoot('scripts/bench.mjs'), '--quick', '--only', 'unary,idle'],
   [app, 'torture'],
   [app, 'machines'],
   [inRoot('scripts/test.mjs'), '--only', 'browser']
