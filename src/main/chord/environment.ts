@@ -45,8 +45,6 @@ export interface NodeEnvironment {
   readonly durableState?: DurableState | undefined
   /** Called when the status of a service changes. */
   servicesChanged?(): void
-  /** Whether so many nodes are joining that a finger check would soon be outdated. Default: never. */
-  readonly defersFingers?: (() => boolean) | undefined
   /** Middleware: lets the host wrap the node's RPC handlers. */
   gate?(answers: RpcHandlers, tracing: Tracing): RpcHandlers
   /** Called before querying a peer's records of an arc, so that data held outside the store is sent first. */

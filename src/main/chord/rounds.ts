@@ -72,8 +72,7 @@ export class Rounds {
         emit({ type: 'stabilized', node: self.id, successor: ring.head, changed, tookMs })
         void fingerInvalidation.spread()
         if (changed || pace === 'hurried') this.#fingers.unsettle()
-        else if (environment.defersFingers?.() !== true)
-          tracing.start('fingers', () => this.#fingers.check(pace, tookMs > BUSY_MS))
+        else tracing.start('fingers', () => this.#fingers.check(pace, tookMs > BUSY_MS))
       })
       // A new successor must be queried for its predecessor. Changes farther down the list arrive as hints.
       return ring.head !== head && !peers.isDown(ring.head)

@@ -65,8 +65,6 @@ export class NodeFactory {
   #folder: DataFolder | null = null
   #inMemory: boolean
   httpPorts: HttpPorts = { all: 0, own: [] }
-  /** The number of large starts whose nodes are joining. */
-  largeStarts = 0
   #enrollment: Enrollment | null = null
 
   constructor(deps: NodeFactoryDeps) {
@@ -160,11 +158,6 @@ export class NodeFactory {
     })
   }
 
-  /** Whether the ring runs as fast as the CPU allows: without faults, a pause or slow motion. */
-  get runsAtFullSpeed(): boolean {
-    return this.faults.quiet && this.clock.rate === 1 && !this.clock.paused
-  }
-
   /** Assembles a node from its server and its store. */
   assemble(server: NodeServer, self: NodeRef, perNode: PerNodeDeps): RunningNode {
     const { settings, clock, faults } = this
@@ -175,8 +168,7 @@ export class NodeFactory {
     const numbers = this.#numbers
     const { index, emit, moved, servicesChanged, torusToken, isOurs: isObserved } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
-    const defersFingers = (): boolean => this.largeStarts > 0 && this.runsAtFullSpeed
-    const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf, defersFingers }
+    const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf }
     const shared = { space, hash, settings, clock, platform, numbers, faults, index, ...outside }
     const machine = machineDigits(deps.startedAt, perNode.machine)
     return new RunningNode({ ...shared, ...perNode, machine }, server, self)

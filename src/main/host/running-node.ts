@@ -5,7 +5,7 @@ import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
 import { type Id, type IdSpace, exactLabel } from '../../shared/ids'
 import type { LabSettings, NodeRef, ForeignNodeRef } from '../../shared/model'
 import { ChordError } from '../chord/errors'
-import type { NodeEnvironment, NodeOptions } from '../chord/environment'
+import type { NodeOptions } from '../chord/environment'
 import { ChordNode } from '../chord/node'
 import type { DurableState, Clock, Handler, Transport } from '../chord/ports'
 import type { CallTrace, Numbers } from '../chord/tracing'
@@ -60,7 +60,6 @@ export interface NodeDeps {
   durableState?: DurableState | undefined
   /** The view of a node's services has changed. */
   servicesChanged?: (node: Id) => void
-  defersFingers?: NodeEnvironment['defersFingers']
   /** Whether the index tracks the keys of the node at this address. By default it tracks all but foreign nodes. */
   isObserved?: (address: string) => boolean
 }
@@ -139,7 +138,6 @@ export class RunningNode {
       hash,
       durableState: store.durableState ?? deps.durableState,
       servicesChanged: () => deps.servicesChanged?.(self.id),
-      defersFingers: deps.defersFingers,
       emit,
       onCall: emit,
       gate: (handlers, tracing) =>

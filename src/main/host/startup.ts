@@ -20,13 +20,6 @@ import { placeRecorded, type RecordedRing } from './recorded-ring'
 
 /** The limit on concurrent joins. More nodes would wait for each other's replies until they suspected each other. */
 const WAVE = 64
-/**
- * The limit per thread when the CPU is the bottleneck. More joins would only take longer each, and a node that waits
- * half a second for its range starts to search for it, which adds to the load.
- */
-const FULL_SPEED_WAVE = 12
-/** While more nodes than this join, finger checks wait: each would open links that the next waves make obsolete. */
-const LARGE_START = 32
 /** How many servers are bound concurrently. */
 const BINDS_AT_ONCE = 32
 /** How many founders per thread check their successors at once. Each opens connections, so more would only queue. */
@@ -144,22 +137,17 @@ export class Startup {
   }
 
   async #join(queues: CommandQueues, starting: readonly StartingNode[], onUp: () => void): Promise<Id[]> {
-    const { nodeTable, factory, isOver } = this.#deps
+    const { nodeTable, isOver } = this.#deps
     const up: Id[] = []
     const bringUp = (one: StartingNode): Promise<void> => this.#bringUp(one, up, onUp)
     const order = spread(starting)
     const first = nodeTable.contacts(null).length === 0 ? order.shift() : undefined
     if (first !== undefined) await bringUp(first)
-    const isLarge = starting.length > LARGE_START
-    if (isLarge) factory.largeStarts++
-    try {
-      // A wave at most doubles the ring: every joining node has its own gap, and its neighbours' lists change once.
-      while (order.length > 0 && !isOver(queues)) {
-        const most = Math.min(Math.ceil(WAVE / this.threads), factory.runsAtFullSpeed ? FULL_SPEED_WAVE : WAVE)
-        await Promise.all(order.splice(0, Math.min(nodeTable.liveIds().length + 1, most)).map(bringUp))
-      }
-    } finally {
-      if (isLarge) factory.largeStarts--
+    // Each wave doubles the ring: every joining node has its own gap, and its neighbours' lists change once per wave.
+    // This takes half as many messages as a steady trickle.
+    while (order.length > 0 && !isOver(queues)) {
+      const wave = Math.min(nodeTable.liveIds().length + 1, Math.ceil(WAVE / this.threads))
+      await Promise.all(order.splice(0, wave).map(bringUp))
     }
     return up
   }

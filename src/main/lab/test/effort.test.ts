@@ -1,19 +1,7 @@
-/** Work that the lab avoids while its ring grows and while it is idle, counted on virtual time. */
+/** Work that the lab avoids while its ring is idle, counted on virtual time. */
 import { expect, onTestFinished, test } from 'vitest'
 import { CALM_AFTER_MS } from '../../../shared/limits'
 import { ok, virtualLab } from './testing'
-
-test('fingers are checked after a large addition instead of during it', async () => {
-  const lab = virtualLab({ replicas: 1 })
-  onTestFinished(() => lab.close())
-  await ok(lab, 'lab.start', { count: 16 })
-  let copiedTables = 0
-  lab.listenCalls(({ methods, method }) => (copiedTables += method.filter((i) => methods[i] === 'fingers').length))
-  await ok(lab, 'node.addMany', { count: 40 })
-  expect(copiedTables).toBe(0)
-  const isRight = (): boolean => lab.model.health.level === 'ideal' && lab.model.health.behind.length === 0
-  expect(await lab.time.until(() => isRight() && copiedTables === 40, 30_000)).toBe(true)
-})
 
 test('an idle ring reports its nodes seldom, and their rates follow a pause', async () => {
   const lab = virtualLab({ replicas: 3 })
