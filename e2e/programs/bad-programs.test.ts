@@ -11,46 +11,58 @@ const onTick = (...lines: string[]): string =>
   NODE.replace('def tick(src, body):\n', `def tick(src, body):\n${lines.map((line) => `    ${line}\n`).join('')}`)
 const sleeper = 'if os.fork() == 0: time.sleep(150); os._exit(0)'
 
-const PROGRAMS: Record<string, { source: string; says: RegExp; command?: string; stepMs?: number }> = {
-  'has no such command': { source: '', command: 'no-such-program', says: /could not be started with .*not found/ },
-  'has no such file': { source: '', command: 'python3 nod.py', says: /could not be started with .*can't open file/ },
-  'does not compile': { source: 'def tick(:\n', says: /exited with code 1 before its first message: SyntaxError/ },
-  'exits at once': { source: '', says: /exited with code 0 before its first message\.$/ },
-  'prints to stdout': { source: onTick('print("tick!")'), says: /a line to stdout that is not JSON: "tick!"/ },
-  'never flushes': { source: NODE.replaceAll('flush=True', 'flush=False'), stepMs: 2000, says: /did not flush stdout/ },
-  'omits the newline': { source: NODE.replaceAll('flush=True', 'end="", flush=True'), stepMs: 2000, says: /newline/ },
-  throws: { source: onTick('1 / 0'), says: /^On a tick, node \w+ exited with code 1: ZeroDivisionError/ },
+const PROGRAMS: Record<string, { source: string; message: RegExp; command?: string; stepMs?: number }> = {
+  'has no such command': { source: '', command: 'no-such-program', message: /could not be started with .*not found/ },
+  'has no such file': { source: '', command: 'python3 nod.py', message: /could not be started with .*can't open file/ },
+  'does not compile': { source: 'def tick(:\n', message: /exited with code 1 before its first message: SyntaxError/ },
+  'exits at once': { source: '', message: /exited with code 0 before its first message\.$/ },
+  'prints to stdout': { source: onTick('print("tick!")'), message: /a line to stdout that is not JSON: "tick!"/ },
+  'never flushes': {
+    source: NODE.replaceAll('flush=True', 'flush=False'),
+    stepMs: 2000,
+    message: /did not flush stdout/
+  },
+  'omits the newline': {
+    source: NODE.replaceAll('flush=True', 'end="", flush=True'),
+    stepMs: 2000,
+    message: /newline/
+  },
+  throws: { source: onTick('1 / 0'), message: /^On a tick, node \w+ exited with code 1: ZeroDivisionError/ },
   loops: {
     source: onTick('end = time.time() + 150', 'while time.time() < end: pass'),
     stepMs: 2000,
-    says: /^On a tick, node \w+ was still computing after 2 s, as in an endless loop/
+    message: /^On a tick, node \w+ was still computing after 2 s, as in an endless loop/
   },
-  blocks: { source: onTick('time.sleep(150)'), stepMs: 1000, says: /did not answer `state` within 1 s: it is blocked/ },
-  floods: { source: onTick('for i in range(5000): send(node.id, "ping")'), says: /sent more than 1,000 messages/ },
-  'writes a huge line': { source: onTick('send(node.id, "ping", data="x" * 2**21)'), says: /more than 1 MiB/ },
-  'eats memory': { source: onTick('hoard = [bytes(2**26) for i in range(16)]'), says: /ran out of memory/ },
+  blocks: {
+    source: onTick('time.sleep(150)'),
+    stepMs: 1000,
+    message: /did not answer `state` within 1 s: it is blocked/
+  },
+  floods: { source: onTick('for i in range(5000): send(node.id, "ping")'), message: /sent more than 1,000 messages/ },
+  'writes a huge line': { source: onTick('send(node.id, "ping", data="x" * 2**21)'), message: /more than 1 MiB/ },
+  'eats memory': { source: onTick('hoard = [bytes(2**26) for i in range(16)]'), message: /ran out of memory/ },
   forks: {
     source: onTick('for i in range(40):', `    ${sleeper}`, 'time.sleep(150)'),
-    says: /^On a tick, node \w+ forked more than 32 processes/
+    message: /^On a tick, node \w+ forked more than 32 processes/
   },
-  'exits and leaves a child': { source: onTick(sleeper, 'sys.exit(3)'), says: /exited with code 3/ },
-  'reports a number as an id': { source: onTick('node.predecessor = 7'), says: /reported 7 as its predecessor/ },
+  'exits and leaves a child': { source: onTick(sleeper, 'sys.exit(3)'), message: /exited with code 3/ },
+  'reports a number as an id': { source: onTick('node.predecessor = 7'), message: /reported 7 as its predecessor/ },
   'reports one successor without a list': {
     source: NODE.replace('successors=node.successors,', 'successors=node.id,'),
-    says: /as its successors, which must be a list/
+    message: /as its successors, which must be a list/
   }
 }
 
 // Only Linux limits memory and lists processes.
-describe.skipIf(lacks('python3') || process.platform !== 'linux').concurrent('a program that', () => {
-  for (const [name, { source, says, command = 'python3 node.py', stepMs = null }] of Object.entries(PROGRAMS))
-    test(name, async ({ expect }) => {
+describe.skipIf(lacks('python3') || process.platform !== 'linux').concurrent('bad programs', () => {
+  for (const [name, { source, message, command = 'python3 node.py', stepMs = null }] of Object.entries(PROGRAMS))
+    test(`a program that ${name}`, async ({ expect }) => {
       const folder = folderWith(name, 'node.py', source)
       const { failure } = await play(folder, 1, {
         command: `unset PYTHONUNBUFFERED; echo $$ >> pids; ${command}`,
         stepMs
       })
-      expect(failure?.text).toMatch(says)
+      expect(failure?.text).toMatch(message)
       const pids = readFileSync(join(folder, 'pids'), 'utf8').trim().split('\n').map(Number)
       await expect.poll(() => listProcesses().filter(({ group }) => pids.includes(group))).toEqual([])
     })

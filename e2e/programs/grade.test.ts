@@ -68,7 +68,7 @@ describe.skipIf(lacks('python3'))('grading', () => {
     [`grade class/* ${PROGRAM} --gradescope results.json`, '--gradescope takes one submission: 3'],
     [`levels ${PROGRAM} --levels leave.jsonc`, "not available for a program's nodes: steps.0.leave"],
     ['levels --program no-such-program', 'could not be started with "no-such-program"']
-  ])('refuses %s', async (command, says) => {
-    expect(await shell(`torus-lab ${command}`).ended).toEqual({ code: 2, output: expect.stringContaining(says) })
+  ])('refuses %s', async (command, message) => {
+    expect(await shell(`torus-lab ${command}`).ended).toEqual({ code: 2, output: expect.stringContaining(message) })
   })
 })

@@ -26,7 +26,7 @@ describe.each(LANGUAGES)('$language', ({ language, extension, command, isSkipped
 
   for (const file of [`iterative.${extension}`, `recursive.${extension}`]) {
     if (!IS_NIGHTLY && !QUICK.includes(file)) continue
-    describe.skipIf(isSkipped)(file, () => {
+    describe.skipIf(isSkipped)(`the reference ${file}`, () => {
       beforeAll(() => compile(folderWith(file, `node.${extension}`, reference(file))))
 
       test.each(SEEDS)('passes levels 1 to 5 with seed %i', async (seed) => {

@@ -34,10 +34,10 @@ test('an edit that matches no place or several is refused', () => {
 const played = MISTAKES.filter(({ name }) => IS_NIGHTLY || SAMPLE.includes(name))
 
 test.skipIf(lacks('python3')).each(played)('$name is explained', async (mistake) => {
-  const [level, says] = EXPECTED[mistake.name]!
+  const [level, message] = EXPECTED[mistake.name]!
   const folder = join(scratch, mistake.name)
   writeMistake(mistake, folder)
   for (let earlier = 1; IS_NIGHTLY && earlier < level; earlier++)
     expect((await play(folder, earlier)).failure?.text, `level ${earlier}`).toBeUndefined()
-  expect((await play(folder, level)).failure?.text).toMatch(says)
+  expect((await play(folder, level)).failure?.text).toMatch(message)
 })

@@ -31,10 +31,10 @@ function patternOf(evidence: Evidence, wrong: readonly ClientRequest[], all: num
 
 /** Says which node chose a wrong answer, and which of its intervals does not hold the id. */
 function sourceOf({ node, before }: Step, origin: Id, id: Id, answer: Id): string {
-  const told = node === origin ? '' : `, as told by ${node}`
+  const informant = node === origin ? '' : `, as told by ${node}`
   const from = answer === node ? before.predecessor : answer === before.successors[0] ? node : null
-  if (from === null || inArc(from, id, answer)) return told
-  return `${told}. ${node} named ${answer === node ? 'itself' : 'its successor'}, although ${id} is not in (${from}, ${answer}]`
+  if (from === null || inArc(from, id, answer)) return informant
+  return `${informant}. ${node} named ${answer === node ? 'itself' : 'its successor'}, although ${id} is not in (${from}, ${answer}]`
 }
 
 /** `lookups` are the latest attempt. `isRightAlone`: the first wrong one succeeded when it was repeated alone. */
