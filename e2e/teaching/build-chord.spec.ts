@@ -9,6 +9,8 @@ import { expect, test } from '../window/test'
 
 const CLI = join(ROOT, 'out/main/cli.cjs')
 const PROGRAM = `--program="${process.execPath}" node.mjs`
+/** Node's own warnings would appear in the program's stderr. */
+const QUIET = { NODE_NO_WARNINGS: '1' }
 const REFERENCE = readFileSync(join(ROOT, 'e2e/programs/reference/iterative.mjs'), 'utf8')
 const ACCEPTS_ANYONE = REFERENCE.replace(
   'if (node.predecessor === null || between(src, node.predecessor, node.id)) node.predecessor = src',
@@ -26,7 +28,12 @@ test.use({ seed: NO_RING })
 test('a level fails, the window shows the wrong step, and saving the fix passes it', async ({ page }) => {
   const folder = newFolder()
   writeFileSync(join(folder, 'node.mjs'), `console.error('<b>first draft</b>')\n${ACCEPTS_ANYONE}`)
-  const lab = startProgram(process.execPath, [CLI, 'serve', '--no-open', '--port=0', '--nodes=1', PROGRAM], {}, folder)
+  const lab = startProgram(
+    process.execPath,
+    [CLI, 'serve', '--no-open', '--port=0', '--nodes=1', PROGRAM],
+    QUIET,
+    folder
+  )
   try {
     const [link] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+\/\?token=\S+/)
     await page.goto(link)

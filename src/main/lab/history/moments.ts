@@ -70,7 +70,7 @@ export function momentAt({ recording, nowMs }: Pick<RecordingSource, 'recording'
   const { fromMs, toMs } = recording.info
   if (atMs < Math.floor(fromMs) || atMs > Math.ceil(nowMs)) {
     const reach = `${Math.floor(fromMs)} to ${Math.ceil(toMs)} ms`
-    throw new LabFailure('not-found', `moment not in the recording: ${Math.round(atMs)} ms (it covers ${reach})`)
+    throw new LabFailure('not-found', `moment not in the recording: ${atMs} ms (it covers ${reach})`)
   }
   return recording.at(atMs)
 }

@@ -70,13 +70,15 @@ test('a run whose process was killed opens at the next start up to its last batc
   expect(record.flaws).toEqual([])
   // The ring went on after that moment.
   expect(state.seq).toBeGreaterThanOrEqual(after.seq)
-  const last = await ok(lab, 'record.moment', { atMs: after.atMs, events: 0, of: record.of })
+  // `after` was read a moment after its batch, which may be the last one saved.
+  const atMs = Math.min(after.atMs, record.toMs)
+  const last = await ok(lab, 'record.moment', { atMs, events: 0, of: record.of })
   expect(comparable(last.state)).toEqual(comparable(after))
   expect(snapshot.nodes).toHaveLength(3)
   expect(snapshot.keys.find(({ key }) => key === 'last')?.value).toBe('x')
   // They are known from before the setting was turned on.
   expect((await ok(lab, 'key.list', { of: record.of, atMs: before.atMs })).total).toBe(before.keys)
-  const list = { of: record.of, atMs: after.atMs }
+  const list = { of: record.of, atMs }
   expect((await ok(lab, 'key.list', list)).rows).toEqual(keys)
   expect((await ok(lab, 'key.history', { key: 'last', ...list })).changes[0]?.did).toBe('took')
   const then = await ok(lab, 'record.moment', { atMs: before.atMs, events: 0, of: record.of })
