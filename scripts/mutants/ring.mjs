@@ -53,7 +53,7 @@ export const RING = [
       '../verify/test/partition',
       'the silent nodes, which are its list again, and are asked one after the other'
     ],
-    ['lost peers are never probed again', 'due.slice(0, BATCH)', '[]', '../verify/test/partition']
+    ['lost peers are never probed again', 'due.slice(0, BATCH)', '[]', 'ring/ring-merge']
   ]),
   ...rowsOf('peers.ts', [
     ['silence is proof of death', "found ?? 'timeout'", "'refused'", 'peers'],
