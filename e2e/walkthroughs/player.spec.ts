@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { Page } from '@playwright/test'
 import { unzipSync } from 'fflate'
 import sharp from 'sharp'
+import { TOGETHER_MS } from '../../src/shared/walkthrough/subjects'
 import { expectClean } from '../window/axe'
 import { RING_8, idOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -113,6 +114,10 @@ test.describe('with reduced motion', () => {
     lab,
     page
   }) => {
+    // Otherwise the mark of the ring's setup would lead to the leave too.
+    const labMs = async () => (await lab.call('lab.state', {})).atMs
+    const setUpMs = await labMs()
+    await expect.poll(labMs).toBeGreaterThan(setUpMs + TOGETHER_MS)
     await lab.call('node.leave', { node: idOf('8f22') })
     await expect(win.outcome).toContainText('8f22')
     await expect(playerOf(page)).toBeHidden()
@@ -121,7 +126,12 @@ test.describe('with reduced motion', () => {
     await page.getByLabel('Explain joins, crashes and requests').uncheck()
     await win.button('Skip to live').click()
     await win.showTab('Timeline')
-    await page.locator('.user-mark').last().click({ force: true })
+    // A click just before a mark goes to the mark.
+    await page
+      .locator('.user-mark')
+      .last()
+      .click({ force: true, position: { x: 1, y: 4 } })
+    await expect(page.getByTestId('live-pill')).toHaveText('PAST')
     await page.getByTestId('timeline').getByRole('button', { name: 'Replay' }).click()
     await expect(playerOf(page, 'Walkthrough: 8f22 leaves')).toBeVisible()
     expect(await page.evaluate(() => localStorage.getItem('torus-lab.preferences'))).toContain('"explain":false')

@@ -19,6 +19,8 @@ import './timeline.css'
 /** Margins before the first and after the last moment. */
 const START_PX = 12
 const LIVE_PX = 57
+/** A press that moves less than this is a click. */
+const DRAG_PX = 3
 const NO_TICKS: readonly number[] = []
 /** The lanes move five times a second. */
 const LANES_MS = 200
@@ -99,14 +101,19 @@ function lanesEnd({ atMs, lanesToMs }: Rewound, windowMs: number): number {
 
 /** Clicking or dragging on the lanes shows that moment. A click near a user action snaps to it. */
 function useScrub(timeAt: (x: number) => number, marks: readonly number[], nearMs: number) {
+  const downX = useRef(0)
   const onPointer = (event: PointerEvent<HTMLDivElement>): void => {
     const isDown = event.type === 'pointerdown'
     if (isDown && event.button !== 0) return
     if (isDown) event.currentTarget.setPointerCapture(event.pointerId)
     else if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
+    if (isDown) downX.current = event.clientX
     const atMs = timeAt(event.clientX - event.currentTarget.getBoundingClientRect().left)
-    const mark = marks.find((one) => Math.abs(one - atMs) < nearMs)
-    goTo(isDown && mark !== undefined ? mark : atMs, event.type === 'pointermove')
+    const distance = (mark: number): number => Math.abs(mark - atMs)
+    const [nearest] = marks.filter((mark) => distance(mark) < nearMs).sort((a, b) => distance(a) - distance(b))
+    // The release of a click must snap too, or it would leave the mark again.
+    const isClick = Math.abs(event.clientX - downX.current) < DRAG_PX
+    goTo(isClick ? (nearest ?? atMs) : atMs, event.type === 'pointermove')
   }
   return { onPointerDown: onPointer, onPointerMove: onPointer, onPointerUp: onPointer }
 }
