@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
+import { plainExports } from './scripts/lib/plain-exports'
 
 const cores = availableParallelism()
 
@@ -8,7 +9,7 @@ const cores = availableParallelism()
  * Most test files share a process, which saves loading the same modules again. A file that mocks a module, patches a global or
  * runs a command in its own process is named `*.isolated.test.ts` and gets a process to itself.
  */
-const ISOLATED = ['src/**/*.isolated.test.ts']
+const ISOLATED = ['{src,e2e}/**/*.isolated.test.ts']
 const PURE_MODULES = '{api,chord,desktop,faults,recorder,scenario,startup,store,util}'
 /** Tests that compute and hardly wait. */
 const PURE = ['src/{renderer,shared}/**/*.test.{ts,tsx}', `src/main/${PURE_MODULES}/**/*.test.ts`, 'bench/**/*.test.ts']
@@ -18,7 +19,11 @@ const SEARCHES = [
   'src/main/verify/{paper,simulation,test}/**/*.test.ts'
 ]
 /** Tests of rings on real sockets. */
-const RINGS = ['src/main/{cli,gateway,host,interop,lab,rpc}/**/*.test.ts', 'src/main/verify/torture/*.test.ts']
+const RINGS = [
+  'src/main/{cli,gateway,host,interop,lab,rpc}/**/*.test.ts',
+  'src/main/verify/torture/*.test.ts',
+  'e2e/{api,fuzz,released}/*.test.ts'
+]
 /** The part of `npm test` that needs separate processes: one real ring, and the isolated tests of pure modules. */
 const QUICK_ISOLATED = ['src/main/lab/lab.test.ts', `src/main/${PURE_MODULES}/**/*.isolated.test.ts`]
 
@@ -50,8 +55,23 @@ const together = { ...sharing, maxWorkers: cores, sequence: { groupOrder: 0 } }
 // Tests of real rings wait for half of their time: with more files than processors none of these stands idle.
 const apart = { maxWorkers: 2 * cores, sequence: { groupOrder: 1 } }
 
+/**
+ * Tests keep every processor busy, so V8's background work is not free. These flags trade memory and peak speed for less
+ * compiling and collecting.
+ */
+const V8_FLAGS = [
+  '--max-inlined-bytecode-size=100',
+  '--max-inlined-bytecode-size-cumulative=200',
+  '--min-semi-space-size=64',
+  '--max-semi-space-size=64',
+  '--single-threaded-gc',
+  '--no-flush-bytecode'
+]
+
 export default defineConfig({
+  plugins: [plainExports],
   test: {
+    execArgv: V8_FLAGS,
     environment: 'node',
     setupFiles: ['scripts/lib/patient-tests.ts'],
     globalSetup: ['scripts/lib/own-folder.mjs'],
@@ -73,7 +93,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'programs',
-          include: [...ISOLATED, '{src/preload,scripts,e2e}/**/*.test.ts'],
+          include: [...ISOLATED, '{src/preload,scripts,e2e/install,e2e/programs}/**/*.test.ts'],
           exclude: ['**/node_modules/**', ...QUICK_ISOLATED],
           ...apart
         }

@@ -56,7 +56,7 @@ beforeAll(async () => {
     WAYLAND_DISPLAY: join(folder, 'no-display'),
     ELECTRON_MIRROR: `http://127.0.0.1:${(mirror.address() as AddressInfo).port}/`
   }
-  shell(COMMANDS.clone.replace('URL', `'file://${ROOT}'`), folder)
+  shell(COMMANDS.clone.replace('URL', `'${ROOT}'`), folder)
   shell(COMMANDS.pack, clone)
 }, MOST_MS)
 afterAll(() => {
