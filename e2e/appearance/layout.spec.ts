@@ -89,6 +89,8 @@ test('canvases follow the pixel ratio of the screen that the window moves to', a
       .poll(async () => (await ratios()).map((ratio) => ratio.toFixed(1)))
       .toEqual(Array.from({ length: 3 }, () => deviceScaleFactor.toFixed(1)))
   }
+  // The override would outlast this test in the shared page.
+  await page.close()
 })
 
 test('the selected node shows its fingers and its predecessor', async ({ win }) => {

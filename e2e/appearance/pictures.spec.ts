@@ -16,7 +16,8 @@ import { NO_RING, RING_16, RING_8, type RingSeed, idOf, ownerOf, ringOf, sampleK
 import { type StillOptions, fixFigures, STEADY_TEXT } from '../window/still'
 import { expect, test } from '../window/test'
 
-test.describe.configure({ timeout: 300_000 })
+// These options need a worker of their own, so the tests share one instead of starting several.
+test.describe.configure({ mode: 'default', timeout: 300_000 })
 test.use({
   seed: NO_RING,
   contextOptions: { reducedMotion: 'reduce' },

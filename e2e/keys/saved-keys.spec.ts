@@ -5,6 +5,8 @@ import type { LabWindow } from '../window/lab-window'
 import { keysOf, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
+// This option needs a worker of their own, so the tests share one instead of starting several.
+test.describe.configure({ mode: 'default' })
 test.use({ keeps: true })
 
 const [A = ''] = RING_8.ids

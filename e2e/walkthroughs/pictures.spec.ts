@@ -9,6 +9,8 @@ import { NO_RING } from '../window/ring'
 import { STEADY_TEXT } from '../window/still'
 import { expect, test } from '../window/test'
 
+// These options need a worker of their own, so the tests share one instead of starting several.
+test.describe.configure({ mode: 'default' })
 test.use({
   seed: NO_RING,
   contextOptions: { reducedMotion: 'reduce' },

@@ -104,6 +104,7 @@ export const test = base.extend<Fixtures, Workers>({
         if (frame.t === 'call') sent.set(frame.id, frame)
       })
       socket.on('framereceived', ({ payload }) => {
+        if (String(payload).startsWith('{"t":"update"')) return
         const frame = JSON.parse(String(payload)) as SocketToWindow
         const call = frame.t === 'reply' ? sent.get(frame.id) : undefined
         if (frame.t === 'reply' && call !== undefined)
