@@ -42,23 +42,30 @@ async function checkSignatures() {
   return true
 }
 
+/** Runs a step and reports it. Returns whether it passed. */
+async function check({ name, tool, script, args, hint }) {
+  const startedMs = performance.now()
+  const { code, output } = await run(process.execPath, [inRoot(script ?? `node_modules/${tool}`), ...args], {
+    quiet: true
+  })
+  const took = `${((performance.now() - startedMs) / 1000).toFixed(1)} s`
+  print(`${code === 0 ? 'ok    ' : 'FAILED'} ${name} (${took})`)
+  if (code === 0) return true
+  print(output)
+  if (hint !== undefined) print(hint)
+  return false
+}
+
 async function main() {
   await ensureInstalled()
   const withTests = !process.argv.includes('--no-tests')
+  const waiting = STEPS.filter(({ isTest }) => withTests || !isTest)
   const failed = []
-  for (const { name, tool, script, args, hint, isTest } of STEPS) {
-    if (isTest && !withTests) continue
-    const startedMs = performance.now()
-    const { code, output } = await run(process.execPath, [inRoot(script ?? `node_modules/${tool}`), ...args], {
-      quiet: true
-    })
-    const took = `${((performance.now() - startedMs) / 1000).toFixed(1)} s`
-    print(`${code === 0 ? 'ok    ' : 'FAILED'} ${name} (${took})`)
-    if (code === 0) continue
-    failed.push(name)
-    print(output)
-    if (hint !== undefined) print(hint)
+  // Most steps use one processor, so two run at a time.
+  const work = async () => {
+    for (let step; (step = waiting.shift());) if (!(await check(step))) failed.push(step.name)
   }
+  await Promise.all([work(), work()])
   if (!(await checkSignatures())) failed.push('signatures of the packages')
   if (failed.length > 0) complain(`check failed: ${failed.join(', ')}`)
   return failed.length === 0 ? 0 : 1

@@ -1,6 +1,6 @@
 // npm test: the tests most likely to catch a mistake, in a few minutes: quick unit tests, one real ring, the window's
 // basics.
-// `--rest` runs everything else; .ci/run runs both.
+// `--rest` runs everything else, and `--all` both, as CI does.
 // `--only unit|simulator|e2e|browser|web|firefox|electron|packaged` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
@@ -25,6 +25,7 @@ const GROUPS = {
 const PARTS = {
   first: { suites: ['unit', 'browser', 'electron'], projects: ['pure', 'ring'], tag: ['--grep=@first'] },
   rest: { suites: ALL, projects: ['searches', 'rings', 'programs'], tag: ['--grep-invert=@first|@night'] },
+  all: { suites: ALL, projects: [], tag: ['--grep-invert=@night'] },
   whole: { suites: ALL, projects: [], tag: [] }
 }
 /** In CI, a missing tool fails a suite instead of skipping it. */
@@ -150,9 +151,11 @@ const SUITES = {
 }
 
 function readArgs() {
-  const options = { only: { type: 'string' }, rest: { type: 'boolean' } }
+  const options = { only: { type: 'string' }, rest: { type: 'boolean' }, all: { type: 'boolean' } }
   const { values, positionals } = parseOnce({ options, allowPositionals: true })
-  if (values.only === undefined) return { part: values.rest ? PARTS.rest : PARTS.first, more: positionals }
+  const given = Object.keys(options).filter((name) => name in values)
+  if (given.length > 1) throw new Error(`these options exclude each other: --${given.join(', --')}`)
+  if (values.only === undefined) return { part: PARTS[given[0] ?? 'first'], more: positionals }
   const suites = GROUPS[values.only]
   if (suites === undefined) throw new Error(`unknown suite: ${values.only} (one of ${Object.keys(GROUPS).join(', ')})`)
   return { part: { ...PARTS.whole, suites }, more: positionals }
@@ -175,7 +178,7 @@ async function main() {
   }
   if (part === PARTS.first)
     print('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
-  if (part === PARTS.first) print('`npm test -- --rest` runs them.')
+  if (part === PARTS.first) print('`npm test -- --rest` runs them, and `npm test -- --all` runs everything.')
   print('')
   for (const test of sum.failed) print(`failed: ${test}`)
   print(`${sum.passed} passed, ${sum.failed.length} failed, ${sum.skipped} skipped`)
