@@ -166,7 +166,7 @@ test.describe('lookups', () => {
   })
 })
 
-test('maintenance is paused, stepped round by round, and resumed', async ({ win, lab }) => {
+test('maintenance is paused, stepped round by round, and resumed', async ({ win, lab, calls }) => {
   await win.page
     .getByRole('group', { name: 'Protocol clock' })
     .getByRole('button', { name: 'Pause maintenance' })
@@ -177,10 +177,13 @@ test('maintenance is paused, stepped round by round, and resumed', async ({ win,
   await lab.call('node.crash', { node: dead })
   await expect(win.row(dead)).toHaveAccessibleName(/crashed/)
   expect((await lab.call('key.get', { key: keysOf(RING_8, RING_8.ids[6] ?? '')[0] ?? '' })).ok).toBe(true)
+  const rounds = () => calls.filter(({ command }) => command === 'clock.step').length
   await expect(async () => {
+    const before = rounds()
     await win.chooseFromMenu(/^Speed/, /^Step one round/)
-    await expect.poll(async () => (await lab.call('lab.state', {})).health.behind.length, { timeout: 3000 }).toBe(0)
-  }).toPass()
+    await expect.poll(rounds).toBe(before + 1)
+    expect((await lab.call('lab.state', {})).health.behind).toEqual([])
+  }).toPass({ intervals: [0] })
   expect((await lab.call('lab.state', {})).clock.paused).toBe(true)
   await win.button('Resume maintenance').click()
   await expect(win.button('Pause maintenance')).toBeVisible()

@@ -35,18 +35,20 @@ test('keys in view are drawn individually, or as bars when there are too many', 
 })
 
 test('a key under the pointer is named, and a click selects it', async ({ win }) => {
-  const id = RING_8.ids[4] ?? ''
-  await zoomAt(win, await win.centreOf(id))
+  const key = 'user:0013'
+  const circle = await win.circle(RING_8.ids[0] ?? '', RING_8.ids[4] ?? '')
+  const turn = turnOf(hashId(key))
+  // The wheel zooms around the pointer, so the key's position on the ring stays where it is.
+  await zoomAt(win, pointOn(circle, turn))
   const name = win.ring.locator('.ring-key-name text')
-  const { x, y } = await win.centreOf(id)
-  // Search for a key in the band outside the ring, near the node.
+  // Keys lie in a band outside the ring.
   await expect(async () => {
-    for (let dx = -220; dx <= 220 && !(await name.isVisible()); dx += 5)
-      for (let dy = 10; dy <= 60 && !(await name.isVisible()); dy += 6) await win.page.mouse.move(x + dx, y + dy)
-    await expect(name).toBeVisible({ timeout: 1000 })
+    for (let out = 10; out <= 60 && !(await name.isVisible()); out += 6) {
+      const { x, y } = pointOn({ ...circle, radius: circle.radius + out }, turn)
+      await win.page.mouse.move(x, y)
+    }
+    await expect(name).toHaveText(key, { timeout: 1000 })
   }).toPass()
-  const key = (await name.textContent())?.split(' · ')[0] ?? ''
-  expect(Object.keys(RING_8.keys)).toContain(key)
   await win.page.mouse.down()
   await win.page.mouse.up()
   await expect(win.inspector.getByRole('heading', { name: key })).toBeVisible()
