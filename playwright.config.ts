@@ -35,15 +35,12 @@ const ON_WEB = ['history/fork', 'keys/keys', 'nodes/faults', 'services/raft', 't
 const SERVED = /@served/
 const ONLY_ON_WEB = new RegExp(`^(?!.*@(served|first)).*(${ON_WEB.join('|').replaceAll('/', '.')})`)
 
-/** One window test keeps more than one processor busy. More workers only prolong each test, and its ring and frames with it. */
-const BROWSER_WORKERS = availableParallelism()
-
 export default defineConfig<HarnessOptions, Target>({
   testDir: 'e2e',
   testMatch: '**/*.spec.ts',
   outputDir: 'test-results/artifacts',
-  // Tests of the desktop app wait for a third of their time.
-  workers: availableParallelism() + 1,
+  // One test keeps more than one processor busy. More workers only prolong each test, and its ring and frames with it.
+  workers: availableParallelism(),
   fullyParallel: true,
   // One set of pictures for every machine: the window brings its fonts, and draws without a GPU.
   snapshotPathTemplate: 'e2e/pictures/{arg}{ext}',
@@ -63,7 +60,6 @@ export default defineConfig<HarnessOptions, Target>({
       name: 'browser',
       testIgnore: ['**/electron/**', '**/packaged/**', '**/shots/**', '**/e2e/web/**'],
       grepInvert: ONLY_ON_WEB,
-      workers: BROWSER_WORKERS,
       // A reused page keeps its compiled scripts. Playwright resets its storage, routes and emulation between tests.
       use: { ...chromium, reuseContext: true }
     },
@@ -72,7 +68,6 @@ export default defineConfig<HarnessOptions, Target>({
       testMatch: ['**/e2e/web/*.spec.ts', ...ON_WEB],
       testIgnore: '**/firefox.spec.ts',
       grepInvert: SERVED,
-      workers: BROWSER_WORKERS,
       use: { ...chromium, target: 'web' }
     },
     { name: 'firefox', testMatch: '**/e2e/web/firefox.spec.ts' },
