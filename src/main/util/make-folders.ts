@@ -1,4 +1,4 @@
-import { mkdirSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 /**
@@ -8,7 +8,8 @@ import { dirname } from 'node:path'
 export function makeFolders(folder: string, mode?: number): void {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true) return
   const above = dirname(folder)
-  if (above !== folder) makeFolders(above, mode)
+  // If the parent is a file, `mkdirSync` reports that. Newer versions of `statSync` treat it as a missing entry.
+  if (above !== folder && !existsSync(above)) makeFolders(above, mode)
   try {
     mkdirSync(folder, { mode })
   } catch (cause) {
