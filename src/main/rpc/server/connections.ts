@@ -185,6 +185,12 @@ export class Connections {
     if (this.#server.listening) this.#server.close()
   }
 
+  /** Resolves when the connections that gRPC serves now have closed. */
+  async closed(): Promise<void> {
+    const served = [...this.#open.values()].filter(({ socket }) => !this.#waiting.includes(socket))
+    await Promise.all(served.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve))))
+  }
+
   /** Destroys every connection. */
   destroy(): void {
     this.shut()
