@@ -1,6 +1,6 @@
 /** Stream clients that stop reading. */
 import { get } from 'node:http'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Recorded } from '../../../shared/events'
 import { FakeLab } from '../../api/test/fake-lab'
@@ -71,6 +71,9 @@ test.each([
   const port = await rest.listen(0)
   await open(port)
   expect(rest.api.readers).toBe(1)
-  for (let mib = 0; mib < 32; mib++) lab.emitJoins()
-  await expect.poll(() => rest.api.readers).toBe(0)
+  // The system's socket buffers may hold all that one burst lets through.
+  await vi.waitFor(() => {
+    for (let mib = 0; mib < 8; mib++) lab.emitJoins()
+    expect(rest.api.readers).toBe(0)
+  })
 })
