@@ -40,7 +40,7 @@ const PROGRAMS: Record<string, { source: string; message: RegExp; command?: stri
   },
   floods: { source: onTick('for i in range(5000): send(node.id, "ping")'), message: /sent more than 1,000 messages/ },
   'writes a huge line': { source: onTick('send(node.id, "ping", data="x" * 2**21)'), message: /more than 1 MiB/ },
-  'eats memory': { source: onTick('hoard = [bytes(2**26) for i in range(16)]'), message: /ran out of memory/ },
+  'eats memory': { source: onTick('hoard = [bytes(2**26) for i in range(32)]'), message: /ran out of memory/ },
   forks: {
     source: onTick('for i in range(40):', `    ${sleeper}`, 'time.sleep(150)'),
     message: /^On a tick, node \w+ forked more than 32 processes/

@@ -21,7 +21,8 @@ const MAX_PROCESSES = 32
 const MAX_LINE_CHARS = 2 ** 20
 const MAX_STEP_CHARS = 16 * MAX_LINE_CHARS
 const MAX_STEP_MESSAGES = 1000
-const MAX_MEMORY_MB = 512
+/** Node 24 maps 512 MB for compiled code as it starts, and the limit counts that too. */
+const MAX_MEMORY_MB = 1024
 const STDERR_CHARS = 4096
 const PROCESS_CHECK_MS = 500
 /** How long to wait for the last output of a process that ends. */
