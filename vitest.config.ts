@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { plainExports } from './scripts/lib/plain-exports'
+import { plainExports } from './scripts/lib/plain-exports.ts'
 
 const cores = availableParallelism()
 
