@@ -96,6 +96,9 @@ test('a host that exits is reported, its nodes are crashed and their keys lost, 
   const { nodes } = await ok(lab, 'lab.start', { count: 3, sampleKeys: 10 })
   await settled(lab, 3)
   await keysSettled(lab, 10)
+  // Node.js may crash if a thread is terminated while requests arrive (nodejs/node#38418), so stop the maintenance.
+  await ok(lab, 'clock.set', { paused: true })
+  await ok(lab, 'clock.step', {})
   const { lookup: before } = await ok(lab, 'key.lookup', { key: 'a' })
   const knownMs = Math.floor(lab.model.atMs())
   await hosts[0]!.kill()
@@ -114,6 +117,7 @@ test('a host that exits is reported, its nodes are crashed and their keys lost, 
 
   // The next command starts a new host, which knows the dead nodes.
   await ok(lab, 'node.restart', { node: nodes[0]! })
+  await ok(lab, 'clock.set', { paused: false })
   await settled(lab, 1)
   expect(hosts).toHaveLength(2)
   // Links name lookups by number, so numbers are unique within a run.
