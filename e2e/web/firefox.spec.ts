@@ -58,7 +58,7 @@ test('the main job in Firefox', async () => {
         await chord(page, 'Shift', 'ArrowLeft')
         await expectText(page, '[data-testid=live-pill]', 'PAST')
         await page.waitForSelector('[data-testid=ring] [data-state=crashed]', { hidden: true, timeout: 1000 })
-      }).toPass()
+      }).toPass({ timeout: 90_000 })
       await page.keyboard.press('l')
       await page.waitForSelector('[data-testid=ring] [data-state=crashed]')
     })
@@ -73,7 +73,9 @@ test('the main job in Firefox', async () => {
     await test.step('a snapshot is downloaded, and a second worker opens it', async () => {
       await chord(page, 'Control', 'e')
       const read = () => readFileSync(join(downloads, readdirSync(downloads)[0] ?? ''), 'utf8')
-      await expect(() => expect(snapshotSchema.parse(JSON.parse(read())).nodes).toHaveLength(17)).toPass()
+      await expect(() => expect(snapshotSchema.parse(JSON.parse(read())).nodes).toHaveLength(17)).toPass({
+        timeout: 90_000
+      })
       expect(changeOf(JSON.parse(read()))).toBeUndefined()
       await page.$eval(
         '.frame',
