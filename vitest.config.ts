@@ -18,11 +18,12 @@ const SEARCHES = [
   'src/main/{invariants,model-check,sim}/**/*.test.ts',
   'src/main/verify/{paper,simulation,test}/**/*.test.ts'
 ]
+const API_TESTS = 'e2e/{api,fuzz,released}/!(*.isolated).test.ts'
 /** Tests of rings on real sockets. */
 const RINGS = [
   'src/main/{cli,gateway,host,interop,lab,rpc}/**/*.test.ts',
   'src/main/verify/torture/*.test.ts',
-  'e2e/{api,fuzz,released}/*.test.ts'
+  API_TESTS
 ]
 /** The part of `npm test` that needs separate processes: one real ring, and the isolated tests of pure modules. */
 const QUICK_ISOLATED = ['src/main/lab/lab.test.ts', `src/main/${PURE_MODULES}/**/*.isolated.test.ts`]
@@ -93,8 +94,8 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'programs',
-          include: [...ISOLATED, '{src/preload,scripts,e2e/install,e2e/programs}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', ...QUICK_ISOLATED],
+          include: [...ISOLATED, '{src/preload,scripts,e2e}/**/*.test.ts'],
+          exclude: ['**/node_modules/**', ...QUICK_ISOLATED, API_TESTS],
           ...apart
         }
       }
