@@ -178,7 +178,7 @@ async function main() {
   }
   if (part === PARTS.first)
     print('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
-  if (part === PARTS.first) print('`npm test -- --rest` runs them, and `npm test -- --all` runs everything.')
+  if (part === PARTS.first) print('`npm test -- --rest` runs them, and `npm test -- --all` runs both parts.')
   print('')
   for (const test of sum.failed) print(`failed: ${test}`)
   print(`${sum.passed} passed, ${sum.failed.length} failed, ${sum.skipped} skipped`)
