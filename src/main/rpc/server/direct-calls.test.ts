@@ -150,6 +150,22 @@ describe.each([
     expect(calls).toHaveLength(1)
   })
 
+  test('ignores a call that was cancelled while the server was hung', async () => {
+    const { node, open, calls } = await connected(path)
+    node.server.hung = true
+    const stream = open().end(request)
+    await once(stream, 'finish')
+    stream.close(constants.NGHTTP2_CANCEL)
+    await once(stream, 'close')
+    // The reset is written before the headers of the next call.
+    await once(open().end(request), 'finish')
+    await nextTick()
+    // The server now reads the call and its cancellation together.
+    node.server.hung = false
+    expect(await codeOf(open().end(request))).toBe(status.OK)
+    expect(calls).toHaveLength(2)
+  })
+
   test('requires a token if the ring has a secret', async () => {
     const secret = 'the secret of this test'
     const refused: string[] = []

@@ -66,6 +66,8 @@ export function serveDirectly(server: Server, admission: Admission, handlers: Re
   for (const http2 of internals.http2Servers.keys()) {
     const [fallback] = http2.listeners('stream') as [StreamListener]
     http2.off('stream', fallback).on('stream', (stream, headers) => {
+      // Node emits a stream one tick after reading its headers, so a reset in the same read has already ended it.
+      if (stream.closed || stream.destroyed) return void stream.on('error', ignore)
       const path = headers[':path'] ?? ''
       const handler = handlers.get(path)
       if (handler === undefined || !isPlain(headers)) return fallback(stream, headers)
