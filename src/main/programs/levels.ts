@@ -9,7 +9,7 @@ import { readScenario } from '../scenario/read'
 import type { Program } from './node-process'
 import { ProgramRun, type RunOptions, type RunOutcome } from './run'
 
-const TEXTS = import.meta.glob<string>('../../../resources/levels/*.jsonc', {
+const TEXTS = import.meta.glob<string>('../../../resources/levels/**/*.jsonc', {
   query: '?raw',
   import: 'default',
   eager: true
@@ -19,6 +19,8 @@ export interface Level {
   /** From 1. */
   readonly level: number
   readonly scenario: Scenario
+  /** The level is not played, and earns no points, once a required level has failed. */
+  readonly needsRequired?: boolean
 }
 
 export interface PlayedLevel extends Pick<RunOutcome, 'fault' | 'recording'> {
@@ -28,12 +30,32 @@ export interface PlayedLevel extends Pick<RunOutcome, 'fault' | 'recording'> {
 export const numbered = (scenarios: readonly Scenario[]): Level[] =>
   scenarios.map((scenario, i) => ({ level: i + 1, scenario }))
 
+/** The bundled files, which are named `NUMBER-NAME.jsonc`. */
+const FILES = Object.entries(TEXTS)
+  .map(([path, text]) => {
+    const [, folder, number, name = ''] = /(optional\/)?(\d+)-([\w-]+)\.jsonc$/.exec(path) ?? []
+    return { level: Number(number), name, isOptional: folder !== undefined, text }
+  })
+  .sort((a, b) => a.level - b.level)
+
+/** The levels that are played only on request. */
+export const OPTIONAL_NAMES = FILES.filter(({ isOptional }) => isOptional).map(({ name }) => name)
+
+/** The levels that are played by default. */
 export function shippedLevels(): Level[] {
-  return numbered(
-    Object.keys(TEXTS)
-      .sort()
-      .map((path) => readScenario(TEXTS[path] as string))
-  )
+  return FILES.filter(({ isOptional }) => !isOptional).map(({ level, text }) => {
+    const scenario = readScenario(text)
+    return { level, scenario, needsRequired: scenario.bonus === true }
+  })
+}
+
+/** Appends the named optional levels. Each keeps its own number, unless `levels` has taken that. */
+export function withOptional(levels: readonly Level[], names: readonly string[]): Level[] {
+  const all = [...levels]
+  for (const { level, name, isOptional, text } of FILES)
+    if (isOptional && names.includes(name))
+      all.push({ level: Math.max(level, (all.at(-1)?.level ?? 0) + 1), scenario: readScenario(text) })
+  return all
 }
 
 /** The result of a level that was not played. */
@@ -45,13 +67,29 @@ export function skipped({ level, scenario }: Level, seed = scenario.seed): Level
 export interface LevelOptions extends RunOptions {
   /** Default: the level's own. */
   seed?: number | undefined
+  /** Plays this many consecutive seeds, and stops at the first that fails. Default: 1. */
+  seeds?: number | undefined
   /** Plays the level again, to check that the seed repeats the run. */
   repeat?: boolean
 }
 
+/** The result is that of the first seed that fails, or else of the first seed. Its time covers all seeds. */
 export async function playLevel(program: Program, level: Level, options: LevelOptions = {}): Promise<PlayedLevel> {
+  const { seed = level.scenario.seed, seeds = 1 } = options
+  let played = await playSeed(program, level, seed, options)
+  let { tookMs, review } = played.result
+  for (let i = 1; i < seeds && played.result.failure === null; i++) {
+    const next = await playSeed(program, level, (seed + i) % 2 ** 31, { ...options, repeat: false })
+    tookMs += next.result.tookMs
+    review ??= next.result.review
+    if (next.result.failure !== null) played = next
+  }
+  return { ...played, result: { ...played.result, tookMs, ...(review === undefined ? {} : { review }) } }
+}
+
+async function playSeed(program: Program, level: Level, seed: number, options: LevelOptions): Promise<PlayedLevel> {
   const startedMs = performance.now()
-  const { seed = level.scenario.seed, signal } = options
+  const { signal } = options
   const play = (how: RunOptions): Promise<RunOutcome> => new ProgramRun(program, { ...level.scenario, seed }).play(how)
   let run = await play(options)
   // A busy machine must not cost points.
@@ -79,6 +117,10 @@ async function withResult(recording: string, level: LevelResult): Promise<string
   const { sum: _, ...snapshot } = JSON.parse(document) as Snapshot
   return JSON.stringify(await withSum({ ...snapshot, level })) + recording.slice(document.length)
 }
+
+/** The evidence for marking a submission "needs review"; empty if there is none. */
+export const reviewOf = (results: readonly LevelResult[]): string[] =>
+  results.flatMap(({ level, review = [] }) => review.map((text) => `Level ${level}: ${text}`))
 
 export const passesAll = (results: readonly LevelResult[]): boolean =>
   results.every(({ outcome, bonus }) => outcome === 'passed' || (bonus && results.some((one) => !one.bonus)))

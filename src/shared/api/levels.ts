@@ -59,7 +59,7 @@ export const levelResult = z.strictObject({
   level,
   name: z.string(),
   seed: count,
-  /** `skipped`: not played, because the program could not run an earlier level. */
+  /** `skipped`: not played, because of the result of an earlier level. `notes` may give the reason. */
   outcome: z.enum(['passed', 'failed', 'skipped']),
   points: z.number(),
   bonus: z.boolean(),
@@ -68,7 +68,9 @@ export const levelResult = z.strictObject({
   tookMs: ms,
   failure: levelFailure.nullable(),
   /** Other findings, such as that the same seed gave two different runs. */
-  notes: z.array(z.string())
+  notes: z.array(z.string()),
+  /** Evidence that the program's answers do not come from Chord's messages. It does not affect the outcome. */
+  review: z.array(z.string()).optional()
 })
 export type LevelResult = z.output<typeof levelResult>
 

@@ -16,7 +16,7 @@ import { inParallel } from '../../util/parallel'
 import { writeNamed } from '../../util/write-whole'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, ProgressLine } from '../terminal'
-import { LEVEL_OPTIONS, levelsOf, recordingName, seedOf } from './levels'
+import { LEVEL_OPTIONS, levelArguments, levelsOf, recordingName, seedOf } from './levels'
 
 const OPTIONS = {
   ...LEVEL_OPTIONS,
@@ -43,11 +43,9 @@ async function run(values: Values<typeof OPTIONS>, ...given: string[]): Promise<
   if (out === undefined && gradescope === undefined) throw new OptionError('missing required option: --out')
   if (gradescope !== undefined && folders.length > 1)
     throw new OptionError(`--gradescope takes one submission: ${folders.length}`)
-  const levels = await levelsOf(values.levels)
+  const levels = await levelsOf(values.levels, values.optional)
   if (levels === null) return EXIT.badInput
-  const args = ['levels', `--program=${checkedProgram(values.program)}`, '--json', '--all']
-  if (seed !== undefined) args.push(`--seed=${seed}`)
-  if (values.levels !== undefined) args.push('--levels', ...values.levels.map((file) => resolve(file)))
+  const args = ['levels', `--program=${checkedProgram(values.program)}`, '--json', '--all', ...levelArguments(values)]
   // Find out now, and not after all the work, if the folder cannot be written.
   if (out !== undefined && !existsSync(join(out, 'grades.csv')))
     writeNamed(join(out, 'grades.csv'), '', { makesFolder: true })

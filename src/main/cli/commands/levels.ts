@@ -1,9 +1,19 @@
 /** `levels`: plays the levels on a student's program, and explains its first failure. */
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import type { LevelResult } from '../../../shared/api/levels'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { seconds } from '../../../shared/util/words'
-import { type Level, numbered, passesAll, playLevel, shippedLevels, skipped } from '../../programs/levels'
+import {
+  type Level,
+  numbered,
+  OPTIONAL_NAMES,
+  passesAll,
+  playLevel,
+  reviewOf,
+  shippedLevels,
+  skipped,
+  withOptional
+} from '../../programs/levels'
 import { type Program, STEP_LIMIT_MS } from '../../programs/node-process'
 import { detailsOf, titleOf } from '../../programs/report'
 import { lastSaved } from '../../programs/sources'
@@ -19,18 +29,21 @@ import { readScenarios } from './scenario-files'
 export const LEVEL_OPTIONS = {
   program: { ...PROGRAM_OPTION, required: true },
   levels: valued('FILE', 'scenario files to play instead of the built-in levels', { variadic: true }),
-  seed: valued('S', "the seed of the ids and the timing (default: each level's own)")
+  optional: valued('NAMES', `also play these optional levels, separated by commas: ${OPTIONAL_NAMES.join(', ')}`),
+  seed: valued('S', "the seed of the ids and the timing (default: each level's own)"),
+  seeds: valued('N', 'play each level with N consecutive seeds, all of which must pass (default: 1)')
 } as const
 
 const OPTIONS = {
   ...LEVEL_OPTIONS,
-  level: valued('N', 'play only this level'),
+  level: valued('N', 'play only this level: a number, or the name of an optional level'),
   json: flag('print the results as JSON'),
   watch: flag('play again whenever a source file is saved'),
   recordings: valued('DIR', 'save the recording of each failed level in DIR'),
   all: flag('stop after the second level that hangs, not the first')
 }
 const WATCH_MS = 300
+const NO_BONUS = 'Not played, because bonus points need all required levels.'
 
 export const levelsCommand = defineCommand({
   options: OPTIONS,
@@ -43,22 +56,51 @@ Exit codes: 0 all levels pass, bonus levels aside; 1 one fails; 2 bad input.`,
 export const seedOf = (text: string | undefined): number | undefined =>
   wholeNumber('seed', text, { least: 0, most: 2 ** 31 - 1, fallback: undefined })
 
+const seedsOf = (text: string | undefined): number => wholeNumber('seeds', text, { least: 1, most: 1000, fallback: 1 })
+
+/** The arguments that make a `levels` process in another folder play the same levels. Throws OptionError. */
+export function levelArguments({ levels, optional, seed, seeds }: Values<typeof LEVEL_OPTIONS>): string[] {
+  return [
+    ...(seed === undefined ? [] : [`--seed=${seedOf(seed)}`]),
+    ...(seeds === undefined ? [] : [`--seeds=${seedsOf(seeds)}`]),
+    ...(optional === undefined ? [] : [`--optional=${optional}`]),
+    ...(levels === undefined ? [] : ['--levels', ...levels.map((file) => resolve(file))])
+  ]
+}
+
 export const recordingName = (level: number): string => `level-${level}.torus.json`
 
-/** The built-in levels, or those in `files`; null if a file is invalid, which has then been reported. */
-export async function levelsOf(files: readonly string[] | undefined): Promise<Level[] | null> {
-  if (files === undefined) return shippedLevels()
+/**
+ * The built-in levels or those in `files`, and then the levels that `--optional` names. Returns null if a file is
+ * invalid, which has then been reported. Throws OptionError.
+ */
+export async function levelsOf(files: readonly string[] | undefined, optional?: string): Promise<Level[] | null> {
+  const names = optional?.split(',').map((name) => name.trim()) ?? []
+  const unknown = names.find((name) => !OPTIONAL_NAMES.includes(name))
+  if (unknown !== undefined) throw new OptionError(`--optional must be among ${OPTIONAL_NAMES.join(', ')}: ${unknown}`)
+  if (files === undefined) return withOptional(shippedLevels(), names)
   const read = await readScenarios(files, true)
-  return read === null ? null : numbered(read.map(({ scenario }): Scenario => scenario))
+  return read === null ? null : withOptional(numbered(read.map(({ scenario }): Scenario => scenario)), names)
+}
+
+/** The levels that `--level` selects. It may name an optional level without `--optional`. Throws OptionError. */
+function selected(all: Level[], text: string | undefined): Level[] {
+  if (text === undefined) return all
+  if (OPTIONAL_NAMES.includes(text)) return withOptional([], [text])
+  const found = all.filter(({ level }) => /^\d+$/.test(text) && level === Number(text))
+  if (found.length > 0) return found
+  throw new OptionError(
+    `--level must be one of ${[...all.map(({ level }) => level), ...OPTIONAL_NAMES].join(', ')}: ${text}`
+  )
 }
 
 async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const program: Program = { command: checkedProgram(values.program), folder: process.cwd(), stepMs: STEP_LIMIT_MS }
   const seed = seedOf(values.seed)
-  const all = await levelsOf(values.levels)
+  const seeds = seedsOf(values.seeds)
+  const all = await levelsOf(values.levels, values.optional)
   if (all === null) return EXIT.badInput
-  const only = wholeNumber('level', values.level, { least: 1, most: all.length, fallback: undefined })
-  const levels = all.filter(({ level }) => only === undefined || level === only)
+  const levels = selected(all, values.level)
   if (values.watch === true && lastSaved(program) === null)
     throw new OptionError(`--watch finds no source file in ${program.folder}`)
   const stop = new AbortController()
@@ -67,7 +109,7 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   try {
     for (;;) {
       const before = lastSaved(program)?.at
-      const code = report(await playAll(program, levels, { ...values, seed }, signal), values.json === true)
+      const code = report(await playAll(program, levels, { ...values, seed, seeds }, signal), values.json === true)
       if (values.watch !== true) return code
       remark('\nWaiting for a change. Ctrl+C stops.')
       while (!signal.aborted && lastSaved(program)?.at === before) await sleep(REAL_TIME, WATCH_MS)
@@ -80,7 +122,10 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   }
 }
 
-type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all'> & { seed: number | undefined }
+type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all'> & {
+  seed: number | undefined
+  seeds: number
+}
 
 async function playAll(
   program: Program,
@@ -88,19 +133,21 @@ async function playAll(
   options: PlayOptions,
   signal: AbortSignal
 ): Promise<LevelResult[]> {
-  const { seed, recordings } = options
+  const { seed, seeds, recordings } = options
   const results: LevelResult[] = []
   const progress = new ProgressLine()
   let isStuck = false
   let hangs = 0
   for (const level of levels) {
     let result = skipped(level, seed)
-    if (!isStuck) {
+    if (level.needsRequired === true && !passesAll(results)) result.notes.push(NO_BONUS)
+    else if (!isStuck) {
       progress.show(`${titleOf(result)} …`)
       // The second level is the cheapest one with several nodes.
       const repeat = level.level === 2 || levels.length === 1
       const played = await playLevel(program, level, {
         seed,
+        seeds,
         signal,
         repeat,
         record: recordings !== undefined
@@ -138,7 +185,10 @@ function report(results: readonly LevelResult[], json: boolean): number {
       printLine(
         `\n${coloured(`Level ${first.level} failed (seed ${first.seed}).`, 'bold')} ${visible(detailsOf({ ...first, notes: [] }))}`
       )
-    for (const note of new Set(results.flatMap(({ notes }) => notes))) printLine(`\n${note}`)
+    const played = results.filter(({ outcome }) => outcome !== 'skipped')
+    for (const note of new Set(played.flatMap(({ notes }) => notes))) printLine(`\n${note}`)
+    const review = reviewOf(results)
+    if (review.length > 0) printLine(`\n${coloured('Needs review.', 'bold')}\n${visible(review.join('\n'))}`)
   }
   return passed ? EXIT.done : first?.failure?.rule === 'missing' ? EXIT.badInput : EXIT.failed
 }
