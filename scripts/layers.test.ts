@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { MODULES } from './lint/layers.mjs'
+import { FEATURE_IMPORTS, MODULES, WINDOW_LAYERS } from './lint/layers.mjs'
 
 // Lints violating texts in a tree of their own with the project's rules: a rule that stops biting fails here.
 const root = resolve(import.meta.dirname, '..')
@@ -97,7 +97,13 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/preload/x.ts', "import '../main/desktop/ipc'", 'preload may import shared'],
   ['src/preload/x.ts', "import 'node:fs'", 'over IPC'],
   ['src/renderer/x.ts', "import '../main/chord/steps'", 'renderer may import shared'],
-  ['src/renderer/ring/x.ts', "export * from '../../main/chord/steps'", 'renderer may import shared'],
+  ['src/renderer/features/ring/x.ts', "export * from '../../../main/chord/steps'", 'renderer may import shared'],
+  ['src/renderer/ui/x.ts', "import '../state/lab'", 'ui may not import state'],
+  ['src/renderer/actions/x.ts', "import '../features/ring/y.css'", 'actions may not import features'],
+  ['src/renderer/features/ring/x.ts', "import '../../app/services'", 'features may not import app'],
+  ['src/renderer/features/ring/x.ts', "import '../../main'", 'features may not import app'],
+  ['src/renderer/features/raft/x.ts', "import '../load/y'", 'raft may not import load'],
+  ['src/renderer/misc/x.ts', "import '../ui/store'", 'unknown layer of the window: misc'],
   ['src/renderer/x.ts', "import 'electron'", 'LabConnection'],
   ['src/renderer/x.ts', "import { z } from 'zod'\nz.string()", 'main validates'],
   ['src/renderer/x.ts', "import 'd3'", 'd3 submodule'],
@@ -146,7 +152,10 @@ it('lets the allowed arrows pass', () => {
       'export interface A { flaws: string[] }\nexport const lookUpOneWay = ({ flaws }: A) => flaws.length\n',
     'src/main/index.ts': "import './desktop/desktop'\nimport './lab/lab'\n",
     'src/preload/x.ts': "import 'electron'\nimport '../shared/api/connection'\n",
-    'src/renderer/ring/x.ts': "import '../connection'\nimport '../../shared/model'\nimport 'd3-scale'\n"
+    'src/renderer/features/ring/x.ts':
+      "import './y'\nimport '../../state/lab'\nimport '../../../shared/model'\nimport 'd3-scale'\n",
+    'src/renderer/features/load/x.ts': "import '../raft/y'\n",
+    'src/renderer/main.tsx': "import './app/mount'\n"
   }
   expect(lint(allowed)).toEqual(new Map())
 })
@@ -160,4 +169,12 @@ it('keeps the arrows that ARCHITECTURE.md draws', () => {
   const more = Object.entries(MODULES).filter(([, { imports }]) => imports.length > 1)
   expect(drawn).toEqual(more.map(([module, { imports }]) => [module, imports.join(', ')]))
   for (const module of Object.keys(MODULES)) expect(text).toMatch(new RegExp(`^(  |src/)${module}/ +\\w`, 'm'))
+})
+
+it('keeps the layers of the window that ARCHITECTURE.md lists', () => {
+  const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
+  const listed = [...text.matchAll(/^\| `(\w+)\/` \|/gm)].map(([, layer]) => layer)
+  expect(listed).toEqual(WINDOW_LAYERS)
+  for (const [feature, others] of Object.entries(FEATURE_IMPORTS))
+    for (const other of others) expect(text).toContain(`\`${feature}\` → \`${other}\``)
 })

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { WebSocket as Socket } from 'ws'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { type Gateway, openGateway } from '../../src/main/gateway/server'
-import { socketConnection } from '../../src/renderer/connection/websocket'
+import { socketConnection } from '../../src/renderer/app/connection/websocket'
 import { SECRET_HEADER, socketProtocols, secretIn } from '../../src/shared/api/connection'
 import { describeConnection, lastSeq, record } from './contract'
 

@@ -48,6 +48,34 @@ function inMain(imports) {
   return { imports: `shared ${imports}`.trim().split(' '), bans: [ELECTRON, NEW_NODE] }
 }
 
+/** The layers of src/renderer, lowest first. A layer may import only those before it. */
+export const WINDOW_LAYERS = ['ui', 'state', 'picture', 'actions', 'widgets', 'features', 'app']
+
+/** The features that build on other features. All others are independent, and `app` combines them. */
+export const FEATURE_IMPORTS = {
+  load: ['statistics', 'raft'],
+  programs: ['walkthrough'],
+  scenarios: ['lessons']
+}
+
+/** The layer and feature of a path in src/renderer. The entry point beside the layers belongs to `app`. */
+function windowPartOf(path) {
+  const [, , layer, feature] = path.split(sep)
+  return feature === undefined ? { layer: 'app' } : { layer, feature: layer === 'features' ? feature : undefined }
+}
+
+/** What is wrong with an import between two files of src/renderer; null when nothing is. */
+function windowObjection(path, target) {
+  const [own, other] = [windowPartOf(path), windowPartOf(target)]
+  const rank = WINDOW_LAYERS.indexOf(own.layer)
+  if (rank < 0) return `unknown layer of the window: ${own.layer} (one of ${WINDOW_LAYERS.join(', ')})`
+  if (WINDOW_LAYERS.indexOf(other.layer) > rank)
+    return `imports point down only: ${own.layer} may not import ${other.layer}. Take what is needed as a prop.`
+  if (own.feature === undefined || other.feature === undefined || own.feature === other.feature) return null
+  if (FEATURE_IMPORTS[own.feature]?.includes(other.feature)) return null
+  return `features are independent: ${own.feature} may not import ${other.feature}. Move shared code to a lower layer.`
+}
+
 /** The module of a path below the root; null for the composition root and for files outside src/. */
 function moduleOf(path) {
   const [top, next, below] = path.split(sep)
@@ -66,6 +94,7 @@ function objection(path, source) {
   const target = relative('.', resolve(dirname(path), source))
   if (!target.startsWith(`src${sep}`)) return null
   if (target.split(sep).includes('test')) return 'product code does not import test support.'
+  if (own === 'renderer' && moduleOf(target) === own) return windowObjection(path, target)
   const allowed = [own, ...rules.imports]
   if (allowed.includes(moduleOf(target))) return null
   const below = rules.imports.length === 0 ? 'nothing else of ours' : rules.imports.join(', ')

@@ -1,10 +1,10 @@
-import { listenToMenu } from './commands/native-menu'
-import { openConnection } from './connection'
-import { throttledConnection } from './connection/throttled'
-import { mount } from './mount'
+import { listenToMenu } from './app/palette/native-menu'
+import { openConnection } from './app/connection'
+import { throttledConnection } from './app/connection/throttled'
+import { mount } from './app/mount'
 import { connect } from './state/session'
 import { openSystemFile } from './actions/file'
-import { openSystemLink } from './state/links'
+import { openSystemLink } from './app/open-link'
 
 const connection = openConnection()
 connect(throttledConnection(connection))

@@ -2,14 +2,14 @@
 import type { ScenarioIssue, ScenarioOutline, ShippedScenario } from '../../shared/formats/scenario'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
-import { fileName } from '../text/format'
-import { parkedRingText } from '../text/parked-ring'
+import { fileName } from '../state/text/format'
+import { parkedRingText } from '../state/text/parked-ring'
 import { sendRequest } from '../state/session'
 import { chooseFile, download } from './file'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { failureMessage, requestOrToast } from './lab'
-import { returnToParkedRing } from '../state/parked-ring'
-import { createStore, useStore } from '../state/store'
+import { returnToParkedRing } from './parked-ring'
+import { createStore, useStore } from '../ui/store'
 import { confirmFirst, prefer, toast } from './window'
 
 interface EditorState {

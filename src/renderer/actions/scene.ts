@@ -4,7 +4,7 @@ import type { Subject } from '../../shared/walkthrough/types'
 import { windowStore } from '../state/lab'
 import { clearCaptions } from '../state/narrative'
 import { stage } from '../state/stage-handle'
-import { closeWalkthrough, replayLatest } from '../walkthrough/player'
+import { closeWalkthrough, replayLatest } from './player'
 import { select } from './window'
 
 /** Removes what earlier steps left on screen: selection, route, view, walkthrough, caption and zoom. */

@@ -3,10 +3,10 @@ import type { LookupView } from '../../shared/model'
 import type { LabView } from './lab-view'
 import type { Preferences } from './preferences'
 import { readPreferences } from './preferences'
-import { createStore, useStore, type IsEqual } from './store'
+import { createStore, useStore, type IsEqual } from '../ui/store'
 import { initialWindow, type Selection, type WindowState } from './window-state'
 
-export { shallowEqual } from './store'
+export { shallowEqual } from '../ui/store'
 
 export const windowStore = createStore<WindowState>(initialWindow(readPreferences()))
 

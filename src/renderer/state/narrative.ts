@@ -3,10 +3,10 @@ import { useEffect, useMemo } from 'react'
 import { type Caption, captionOf } from '../../shared/caption'
 import type { Recorded } from '../../shared/events'
 import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from '../../shared/narrative'
-import { useIsRaftView } from '../raft/use-raft-view'
+import { useIsRaftView } from './use-raft-view'
 import { pacer } from './user-activity'
 import { shownLab, useWindow, windowStore } from './lab'
-import { createStore, useStore } from './store'
+import { createStore, useStore } from '../ui/store'
 
 interface NarrativeState {
   /** Identifies the ring and the moment. */

@@ -5,6 +5,9 @@ export type Motion = 'system' | 'full' | 'reduced'
 /** Which nodes get labels: as many as fit, only notable or selected ones, or none. */
 export type Labels = 'fit' | 'few' | 'none'
 
+/** The id of the Build Chord panel. */
+export const BUILD_PANEL = 'build'
+
 /** What the ring shows besides the nodes. */
 export interface Layers {
   fingers: boolean

@@ -1,5 +1,5 @@
 /** Presentation mode, which magnifies the stage for an audience. It is not saved: a talk ends with its window. */
-import { createStore, useStore } from './store'
+import { createStore, useStore } from '../ui/store'
 
 const presenting = createStore(false)
 

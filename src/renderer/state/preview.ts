@@ -1,6 +1,6 @@
 /** The nodes that a hovered action would affect, for highlighting on the ring. */
 import type { Id } from '../../shared/ids'
-import { createStore, useStore } from './store'
+import { createStore, useStore } from '../ui/store'
 
 export interface Preview {
   nodes: readonly Id[]

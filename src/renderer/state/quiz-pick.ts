@@ -1,6 +1,6 @@
 /** A lesson question that the user answers by clicking a position or a node. The ring marks both answers. */
 import type { Id } from '../../shared/ids'
-import { createStore, useStore } from './store'
+import { createStore, useStore } from '../ui/store'
 
 export interface Answering {
   /** What a click on the ring picks; null for normal behaviour. */

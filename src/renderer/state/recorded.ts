@@ -1,7 +1,7 @@
 /** Fetches events and lookups that the window no longer holds from the lab's or the open file's recording. */
 import type { Recorded } from '../../shared/events'
 import type { LookupView } from '../../shared/model'
-import { clockTime } from '../text/format'
+import { clockTime } from './text/format'
 import { sendRequest } from './session'
 import { isOneMoment, presentMs, recordShown, windowStore } from './lab'
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { Recorded } from '../../shared/events'
-import { pictureLookup } from '../ring/test/pictured'
+import { pictureLookup } from '../picture/test/pictured'
 import { afterActions, afterViewChange } from './scene'
 import { initialWindow, type WindowState } from './window-state'
 

@@ -5,7 +5,7 @@ import type { Id } from '../../shared/ids'
 import { useLab, windowStore } from './lab'
 import type { LabView } from './lab-view'
 import { keyPage } from './sources'
-import { createStore, useStore } from './store'
+import { createStore, useStore } from '../ui/store'
 import { successorOf } from './truth'
 
 const example = createStore<{ of: string; row: KeyRow | null }>({ of: '', row: null })

@@ -1,5 +1,5 @@
 /** The window's state: the lab, the selection and the display settings. */
-import type { Consistencies } from '../controls/consistency'
+import type { Consistency } from '../../shared/consistency'
 import type { ConnectionStatus } from '../../shared/api/contract'
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
@@ -12,6 +12,12 @@ import { type Choice, NO_CHOICE } from './multi-select'
 import { EMPTY_LAB, type LabView } from './lab-view'
 import { DEFAULT_PREFERENCES, type Preferences } from './preferences'
 import type { Toast } from './toasts'
+
+/** How many replicas a write and a read must reach. */
+export interface Consistencies {
+  writes: Consistency
+  reads: Consistency
+}
 
 /** What the inspector shows. */
 export type Selection =

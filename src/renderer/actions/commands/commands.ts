@@ -1,0 +1,97 @@
+/** The list of the window's commands, each defined once. `all-commands` adds those that open panels. */
+import { exportPicture } from '../../picture/export-picture'
+import { chooseFile, exportRingPicture, exportSnapshot, openSnapshotFile, restoreSnapshot } from '../file'
+import { openSheet, prefer, resetPreferences, showAtLeft } from '../window'
+import { type Command, noNodes, noSnapshot } from './command'
+import { CHOICE_COMMANDS } from './multi-select-commands'
+import { CLOCK_COMMANDS, REQUEST_COMMANDS } from './lab-commands'
+import { NODE_COMMANDS } from './node-commands'
+import { TIME_COMMANDS } from './time-commands'
+import { VIEW_COMMANDS } from './view-commands'
+import { BUILD_PANEL } from '../../state/preferences'
+
+const FILE_COMMANDS: readonly Command[] = [
+  {
+    id: 'file.export',
+    title: 'Export JSON snapshot',
+    group: 'Files',
+    keys: ['ctrl+e'],
+    run: () => void exportSnapshot()
+  },
+  {
+    id: 'file.svg',
+    title: 'Export picture as SVG',
+    group: 'Files',
+    run: () => void exportRingPicture('svg', exportPicture)
+  },
+  {
+    id: 'file.png',
+    title: 'Export picture as PNG',
+    group: 'Files',
+    run: () => void exportRingPicture('png', exportPicture)
+  },
+  {
+    id: 'file.open',
+    title: 'Open snapshot…',
+    group: 'Files',
+    keys: ['ctrl+o'],
+    run: () => chooseFile('.json,application/json', (file) => void openSnapshotFile(file))
+  },
+  {
+    id: 'file.records',
+    title: 'Recordings: export a span, earlier runs, compare…',
+    group: 'Files',
+    run: () => openSheet('records')
+  },
+  {
+    id: 'file.restore',
+    title: 'Restore snapshot as live ring…',
+    group: 'Files',
+    run: restoreSnapshot,
+    blocked: noSnapshot
+  }
+]
+
+const HELP_COMMANDS: readonly Command[] = [
+  { id: 'help.keys', title: 'Keyboard shortcuts', group: 'Help', keys: ['?'], run: () => openSheet('keys-help') },
+  {
+    id: 'help.callouts',
+    title: 'Show the first steps again',
+    group: 'Help',
+    run: () => prefer({ callout: 0 }),
+    blocked: noNodes
+  },
+  { id: 'help.reset', title: 'Reset theme, layers and panel sizes', group: 'Help', run: resetPreferences },
+  {
+    id: 'help.single',
+    title: 'Turn single-key shortcuts on or off',
+    group: 'Help',
+    run: (state) => prefer({ singleKeys: !state.preferences.singleKeys })
+  },
+  {
+    id: 'help.build',
+    title: 'Build Chord',
+    keywords: 'levels program student starter',
+    group: 'Help',
+    run: () => showAtLeft(BUILD_PANEL)
+  }
+]
+
+/** All commands except those of the panels, in the order of the shortcut list. */
+export const COMMANDS: readonly Command[] = [
+  ...NODE_COMMANDS,
+  ...CHOICE_COMMANDS,
+  ...REQUEST_COMMANDS,
+  ...CLOCK_COMMANDS,
+  ...VIEW_COMMANDS,
+  ...TIME_COMMANDS,
+  ...FILE_COMMANDS,
+  ...HELP_COMMANDS
+]
+
+/** Returns the command with this id. Throws on an unknown id, which is a bug. */
+export function command(id: string): Command {
+  const found = COMMANDS.find((entry) => entry.id === id)
+  if (found === undefined) throw new Error(`unknown command: ${id}`)
+  return found
+}

@@ -1,0 +1,46 @@
+/** Commands that select several nodes. */
+import { armLasso } from '../lasso'
+import { everyNth } from '../../state/multi-select'
+import { choose, chooseAll, chooseOthers, clearChoice, ringIds } from '../multi-select'
+import { shownLab } from '../../state/lab'
+import { openSheet } from '../window'
+import type { WindowState } from '../../state/window-state'
+import type { Command } from './command'
+
+const tooFew = (state: WindowState): string | null =>
+  shownLab(state).nodes.length < 2 ? 'There are fewer than two nodes.' : null
+
+export const CHOICE_COMMANDS: readonly Command[] = [
+  {
+    id: 'choose.lasso',
+    title: 'Choose nodes: draw around them',
+    group: 'Nodes',
+    keys: ['o'],
+    run: () => armLasso(true),
+    blocked: tooFew
+  },
+  {
+    id: 'choose.dialog',
+    title: 'Choose nodes by number or arc…',
+    group: 'Nodes',
+    keys: ['shift+o'],
+    run: () => openSheet('choose'),
+    blocked: tooFew
+  },
+  { id: 'choose.all', title: 'Choose all nodes', group: 'Nodes', keys: ['ctrl+a'], run: chooseAll, blocked: tooFew },
+  {
+    id: 'choose.third',
+    title: 'Choose every third node',
+    group: 'Nodes',
+    run: (state) => choose(everyNth(ringIds(state), 3, state.selection?.kind === 'node' ? state.selection.id : null)),
+    blocked: tooFew
+  },
+  { id: 'choose.others', title: 'Choose the other nodes instead', group: 'Nodes', run: chooseOthers, blocked: tooFew },
+  {
+    id: 'choose.none',
+    title: 'Deselect the chosen nodes',
+    group: 'Nodes',
+    run: clearChoice,
+    blocked: (state) => (state.chosen.size === 0 ? 'No nodes are chosen.' : null)
+  }
+]

@@ -1,0 +1,138 @@
+/** Commands that move through the recording, or act on the displayed moment. */
+import { closeFork, openFork, startFromHere } from '../fork'
+import { isOneMoment, isPast } from '../../state/lab'
+import { returnToLive } from '../file'
+import { copyMomentLink } from '../links'
+import { bookmark, PLAY_RATES, returnToPresent, scrubBy, stepEvent, togglePlay } from '../rewind'
+import type { WindowState } from '../../state/window-state'
+import { stepTrace } from '../step-trace'
+import type { Command } from './command'
+import { replayLatest } from '../player'
+import { prefer } from '../window'
+
+const noRecording = (state: WindowState): string | null => {
+  if (isOneMoment(state)) return 'This snapshot file shows one moment.'
+  return state.live.loaded ? null : 'Connecting to the lab.'
+}
+const noPast = (state: WindowState): string | null =>
+  noRecording(state) ?? (state.rewound === null ? 'The window shows the present.' : null)
+
+const STEP_MS = 100
+const STRIDE_MS = 1000
+
+export const TIME_COMMANDS: readonly Command[] = [
+  {
+    id: 'walkthrough.replay',
+    title: 'Replay the last change or request',
+    group: 'Time',
+    keywords: 'walkthrough explain watch join crash migration stabilize',
+    run: () => void replayLatest(),
+    blocked: noRecording
+  },
+  {
+    id: 'walkthrough.explain',
+    title: 'Explain joins, crashes and requests: on or off',
+    group: 'Time',
+    keywords: 'walkthrough replay',
+    run: ({ preferences }) => prefer({ explain: !preferences.explain })
+  },
+  { id: 'event.previous', title: 'Previous event', group: 'Time', keys: ['['], run: () => void stepEvent(-1) },
+  { id: 'event.next', title: 'Next event', group: 'Time', keys: [']'], run: () => void stepEvent(1) },
+  {
+    id: 'trace.previous',
+    title: 'Previous trace',
+    group: 'Time',
+    keys: ['{'],
+    run: () => void stepTrace(-1),
+    blocked: noRecording
+  },
+  {
+    id: 'trace.next',
+    title: 'Next trace',
+    group: 'Time',
+    keys: ['}'],
+    run: () => void stepTrace(1),
+    blocked: noPast
+  },
+  {
+    id: 'time.back',
+    title: 'Back 0.1 s',
+    group: 'Time',
+    keys: ['arrowleft'],
+    run: () => scrubBy(-STEP_MS),
+    blocked: noRecording
+  },
+  {
+    id: 'time.forward',
+    title: 'Forward 0.1 s',
+    group: 'Time',
+    keys: ['arrowright'],
+    run: () => scrubBy(STEP_MS),
+    blocked: noPast
+  },
+  {
+    id: 'time.farBack',
+    title: 'Back 1 s',
+    group: 'Time',
+    keys: ['shift+arrowleft'],
+    run: () => scrubBy(-STRIDE_MS),
+    blocked: noRecording
+  },
+  {
+    id: 'time.farForward',
+    title: 'Forward 1 s',
+    group: 'Time',
+    keys: ['shift+arrowright'],
+    run: () => scrubBy(STRIDE_MS),
+    blocked: noPast
+  },
+  ...PLAY_RATES.map((rate): Command => ({
+    id: `time.play.${rate}`,
+    title: `Play forward at ${rate === 1 ? '1×' : `1/${1 / rate}×`}`,
+    group: 'Time',
+    run: () => togglePlay(rate),
+    blocked: noPast
+  })),
+  {
+    id: 'time.bookmark',
+    title: 'Bookmark this moment',
+    group: 'Time',
+    keys: ['b'],
+    run: bookmark,
+    blocked: noRecording
+  },
+  {
+    id: 'time.link',
+    title: 'Copy link to this moment',
+    group: 'Time',
+    run: () => void copyMomentLink(),
+    blocked: noRecording
+  },
+  {
+    id: 'time.fork',
+    title: 'What if… from this moment',
+    group: 'Time',
+    keys: ['f'],
+    run: (state) => (state.fork === null ? openFork() : closeFork()),
+    blocked: noRecording
+  },
+  {
+    id: 'time.restore',
+    title: 'Start from here…',
+    group: 'Time',
+    run: startFromHere,
+    blocked: (state) => (isPast(state) ? noRecording(state) : noPast(state))
+  },
+  {
+    id: 'time.live',
+    title: 'Return to live',
+    group: 'Time',
+    keys: ['l'],
+    run: () => {
+      closeFork()
+      returnToLive()
+      returnToPresent()
+    },
+    blocked: (state) => (isPast(state) ? null : 'The window shows the present.')
+  }
+]

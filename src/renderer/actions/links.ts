@@ -1,0 +1,135 @@
+/** Deep links to anything selectable: writes them, copies them to the clipboard, and parses them. */
+import { nodeLabel } from '../../shared/ids'
+import { LINK_SCHEME } from '../../shared/limits'
+import { keyText } from '../../shared/key-text'
+import { IS_IN_TAB } from '../ui/runtime'
+import { copyText } from '../ui/clipboard'
+import { clockTime } from '../state/text/format'
+import { labNowMs, shownLab, windowStore } from '../state/lab'
+import type { LabView } from '../state/lab-view'
+import { parseStartPath, startPath, type StartTarget } from './start-links'
+import { toast } from './window'
+import type { Selection } from '../state/window-state'
+
+/** A link's target. Lookups, events and moments belong to one run of the lab, identified by `run`. */
+export type ShownTarget =
+  | { kind: 'node'; id: string }
+  | { kind: 'key'; key: string }
+  | { kind: 'lookup'; lookup: string; run: string }
+  | { kind: 'event'; seq: number; run: string }
+  | { kind: 'moment'; atMs: number; run: string }
+
+export type LinkTarget = ShownTarget | StartTarget
+
+/** Whether the link starts something instead of showing it. */
+export const starts = (target: LinkTarget): target is StartTarget => target.kind === 'lesson' || target.kind === 'ring'
+
+const SCHEME = `${LINK_SCHEME}//`
+
+/** A lab's run id in links. */
+export const runOf = (lab: Pick<LabView, 'startedAt'>): string => Math.round(lab.startedAt).toString(36)
+
+/** The path of a link: `node/8f22…`, `key/user%3A0013`, `lookup/12@m3x…`, `event/88@m3x…`. */
+export function linkPath(selection: Selection, lab: Pick<LabView, 'startedAt'>): string {
+  switch (selection.kind) {
+    case 'node':
+      return `node/${selection.id}`
+    case 'key':
+      return keyPath(selection.key)
+    case 'lookup':
+      return `lookup/${selection.lookup.lookup}@${runOf(lab)}`
+    case 'event':
+      return `event/${selection.event.seq}@${runOf(lab)}`
+  }
+}
+
+/** Windows opens links of up to 2,046 characters; this leaves room for the scheme or origin. */
+const MAX_PATH_CHARS = 2000
+
+/** Percent-encoding can triple a key's length, so a long key is written in base64url, which always fits. */
+function keyPath(key: string): string {
+  const readable = `key/${encodeURIComponent(key)}`
+  if (readable.length <= MAX_PATH_CHARS) return readable
+  const base64 = btoa(String.fromCharCode(...new TextEncoder().encode(key)))
+  return `key64/${base64.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')}`
+}
+
+/** Throws if the text is not UTF-8 in base64url. */
+function fromBase64Url(text: string): string {
+  const bytes = Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0))
+  return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes)
+}
+
+/** The link to copy: a URL in a browser, or one with the lab's scheme in the desktop app. */
+export const linkTo = (selection: Selection, lab: Pick<LabView, 'startedAt'>, origin: string): string =>
+  linkAt(linkPath(selection, lab), origin)
+
+/** The link to copy for a lab time: `moment/220100@m3x…`. */
+export const linkToMoment = (atMs: number, lab: Pick<LabView, 'startedAt'>, origin: string): string =>
+  linkAt(`moment/${Math.floor(atMs)}@${runOf(lab)}`, origin)
+
+function linkAt(path: string, origin: string): string {
+  // The HTML file may have any path, also under file://.
+  if (IS_IN_TAB) return new URL(`#/${path}`, location.href).href
+  return origin.startsWith('http') ? `${origin}/#/${path}` : `${SCHEME}${path}`
+}
+
+/** Copies a link that starts a lesson or the paper's ring. */
+export const copyStartLink = (target: StartTarget): Promise<void> => copy(linkAt(startPath(target), location.origin))
+
+/** Whether the text is a link that brings its own ring. */
+export function startsOwnRing(text: string): boolean {
+  const target = parseLink(text)
+  return target !== null && starts(target)
+}
+
+/** Copies a link to what the inspector shows. */
+export async function copyLink(): Promise<void> {
+  const state = windowStore.get()
+  const shown = state.pinned ?? state.selection
+  if (shown !== null && shown.kind !== 'service') await copy(linkTo(shown, shownLab(state), location.origin))
+}
+
+/** Copies a link to the moment that the window shows. */
+export async function copyMomentLink(): Promise<void> {
+  const state = windowStore.get()
+  await copy(linkToMoment(labNowMs(state), shownLab(state), location.origin))
+}
+
+async function copy(link: string): Promise<void> {
+  if (await copyText(link)) toast('ok', `Link copied: ${link}`)
+  else toast('bad', `The link could not be copied: ${link}`)
+}
+
+/** Parses a link; null if the text is not a lab link. */
+export function parseLink(text: string): LinkTarget | null {
+  const trimmed = text.trim()
+  const mark = trimmed.indexOf('#/')
+  const path = trimmed.startsWith(SCHEME) ? trimmed.slice(SCHEME.length) : mark === -1 ? null : trimmed.slice(mark + 2)
+  const started = parseStartPath(path ?? '')
+  if (started !== null) return started
+  const [, kind = '', name = '', run = ''] =
+    /^(node|key|key64|lookup|event|moment)\/([^@]+)(?:@(\w+))?$/.exec(path ?? '') ?? []
+  if (kind === 'node') return /^[0-9a-f]{4,40}$/.test(name) ? { kind, id: name } : null
+  if (kind === 'key' || kind === 'key64') {
+    try {
+      return { kind: 'key', key: kind === 'key' ? decodeURIComponent(name) : fromBase64Url(name) }
+    } catch {
+      return null
+    }
+  }
+  if (!/^\d+$/.test(name)) return null
+  if (kind === 'lookup') return { kind, lookup: name, run }
+  if (kind === 'moment') return { kind, atMs: Number(name), run }
+  return kind === 'event' ? { kind, seq: Number(name), run } : null
+}
+
+/** Describes a link's target: "node 8f22", "key user:0013". */
+export function linkWords(target: LinkTarget): string {
+  if (target.kind === 'lesson') return `lesson ${target.id}`
+  if (target.kind === 'ring') return 'the paper’s ring'
+  if (target.kind === 'node') return `node ${nodeLabel(target.id)}`
+  if (target.kind === 'key') return `key ${keyText(target.key)}`
+  if (target.kind === 'moment') return `moment ${clockTime(target.atMs)}`
+  return target.kind === 'lookup' ? `lookup ${target.lookup}` : `event ${target.seq}`
+}

@@ -1,0 +1,87 @@
+import { useEffect, useState, type DragEvent } from 'react'
+import { listenToKeys } from '../palette/shortcuts'
+import { ForkView } from '../../features/fork/fork-view'
+import { Overlays } from '../overlays/overlays'
+import { watchAttention } from '../../state/user-activity'
+import { openSnapshotFile } from '../../actions/file'
+import { useWindow } from '../../state/lab'
+import { followAddress } from '../open-link'
+import { recallBookmarks } from '../../actions/rewind'
+import { watchScenes } from '../../state/scene'
+import { readSettings } from '../../actions/settings'
+import { Banner } from './banner'
+import { BottomBar } from './bottom-bar'
+import { Drawer } from './drawer'
+import { Body } from './body'
+import { LiveRegion, Toasts } from './toasts'
+import { TopBar } from './top-bar'
+import { useRootStyle, useViewport } from './viewport'
+import { startWalkthroughs } from '../../features/walkthrough/auto-start'
+import { currentRun } from '../../features/lessons/lesson-store'
+import { watchFailedRuns } from '../../features/programs/failed-run'
+import { startBuildChord } from '../../features/programs/levels'
+
+/** The whole window: top bar, banner, the ring with its side panels, drawer and bottom bar. */
+export function App() {
+  const viewport = useViewport()
+  useRootStyle()
+  // Register this first, so that typing through an input method also counts as activity.
+  useEffect(watchAttention, [])
+  useEffect(listenToKeys, [])
+  useEffect(() => startWalkthroughs(() => currentRun() !== null), [])
+  useEffect(watchScenes, [])
+  const open = useWindow((state) => state.connection.state === 'open')
+  useEffect(() => {
+    if (open) void readSettings()
+  }, [open])
+  const loaded = useWindow((state) => state.live.loaded)
+  useEffect(() => (loaded ? followAddress() : undefined), [loaded])
+  useEffect(() => (loaded ? recallBookmarks() : undefined), [loaded])
+  useEffect(watchFailedRuns, [])
+  const runsProgram = useWindow((state) => state.live.settings.program === true)
+  useEffect(() => (loaded ? startBuildChord(runsProgram) : undefined), [loaded, runsProgram])
+  const drop = useFileDrop()
+  const fork = useWindow((state) => state.fork)
+  return (
+    <div className="frame" {...drop.handlers}>
+      <a className="skip" href="#stage">
+        Skip to the ring
+      </a>
+      <TopBar viewport={viewport} />
+      <div className="banners">
+        <Banner />
+      </div>
+      {fork === null ? <Body viewport={viewport} /> : <ForkView key={fork.atMs} atMs={fork.atMs} />}
+      {fork === null ? <Drawer /> : null}
+      <BottomBar />
+      {drop.over ? <div className="drop">Drop a snapshot to open it read-only</div> : null}
+      <Toasts />
+      <Overlays />
+      <LiveRegion />
+    </div>
+  )
+}
+
+/** A snapshot can be dropped anywhere on the window. */
+function useFileDrop() {
+  const [over, setOver] = useState(false)
+  const hasFile = (event: DragEvent) => [...event.dataTransfer.types].includes('Files')
+  const handlers = {
+    onDragOver: (event: DragEvent) => {
+      if (!hasFile(event)) return
+      event.preventDefault()
+      setOver(true)
+    },
+    onDragLeave: (event: DragEvent) => {
+      if (!(event.relatedTarget instanceof Node)) setOver(false)
+    },
+    onDrop: (event: DragEvent) => {
+      if (!hasFile(event)) return
+      event.preventDefault()
+      setOver(false)
+      const file = event.dataTransfer.files[0]
+      if (file !== undefined) void openSnapshotFile(file)
+    }
+  }
+  return { over, handlers }
+}

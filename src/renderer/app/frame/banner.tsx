@@ -1,0 +1,218 @@
+import { FlaskConical, Gauge, History, PlugZap, X, StepForward } from 'lucide-react'
+import { useState } from 'react'
+import { count, plural } from '../../../shared/util/words'
+import { Kbd } from '../../ui/kbd'
+import { openFork, startFromHere } from '../../actions/fork'
+import { useLessonRun } from '../../features/lessons/lesson-store'
+import { reconnect } from '../../state/session'
+import { restoreSnapshot, returnToLive } from '../../actions/file'
+import { type HostEnd, hostEnd } from '../../actions/host-end'
+import { setRate, togglePause } from '../../actions/lab'
+import { useLab, useWindow } from '../../state/lab'
+import { BRING_BACK, noReturn, returnToParkedRing } from '../../actions/parked-ring'
+import { returnToPresent } from '../../actions/rewind'
+import { overloadMs } from '../../state/overload'
+import { showInDrawer } from '../../actions/window'
+import type { Rewound } from '../../state/window-state'
+import { ago, clockTime } from '../../state/text/format'
+import { waitingWords } from '../../state/text/parked-ring'
+import { HostEnded } from './host-ended'
+import { usePresent } from '../../state/use-now'
+import { stepThrough } from '../../actions/step-through'
+import { usePlayer } from '../../actions/player'
+import { showFirstWrongStep } from '../../features/programs/failed-run'
+import { useOffers } from '../../state/offered'
+
+/** The line under the top bar. It appears when the window is not showing the user's live ring, or cannot reach it. */
+export function Banner() {
+  const snapshot = useWindow((state) => state.snapshot)
+  const connection = useWindow((state) => state.connection)
+  const rewound = useWindow((state) => state.rewound)
+  const isStepping = useLab((lab) => lab.clock.stepping === true)
+  const ended = useLab((lab) => hostEnd(lab.nodes), sameEnd)
+  const offers = useOffers()
+  if (snapshot !== null && rewound !== null) return <Rewinding {...rewound} file={snapshot.fileName} />
+  if (snapshot !== null)
+    return (
+      <div className="banner past" role="status">
+        <History size={16} strokeWidth={1.75} aria-hidden="true" />
+        <p className="cut">
+          <b>{`Viewing ${snapshot.fileName}`}</b>
+          {` · ${snapshot.snapshot.level === undefined ? `exported ${exportTime(snapshot.snapshot.exportedAt)}` : 'the run ends'} at ${clockTime(snapshot.lab.atMs)}${snapshot.isChanged ? ', changed since' : ''}, read-only`}
+        </p>
+        <FirstWrongStep />
+        {offers('file.restore') ? (
+          <button type="button" className="button" onClick={restoreSnapshot}>
+            Restore as live ring
+          </button>
+        ) : null}
+        <button type="button" className="button" aria-keyshortcuts="L" onClick={returnToLive}>
+          Return to live <Kbd>L</Kbd>
+        </button>
+      </div>
+    )
+  if (rewound !== null) return <Rewinding {...rewound} file={null} />
+  if (isStepping && connection.state !== 'closed') return <Stepping />
+  if (connection.state !== 'closed') return ended === null ? <Overloaded /> : <HostEnded {...ended} />
+  return (
+    <div className="banner lost" role="alert">
+      <PlugZap size={16} strokeWidth={1.75} aria-hidden="true" />
+      <p className="cut">
+        <b>Disconnected</b>
+        {`: ${connection.reason}. The window shows the last known state.`}
+      </p>
+      {connection.final ? null : <span className="hint">Trying again</span>}
+      <button type="button" className="button" onClick={connection.final ? () => location.reload() : reconnect}>
+        {connection.final ? 'Reload' : 'Reconnect'}
+      </button>
+    </div>
+  )
+}
+
+/** Returns to the failure, in the recording of a failed level. */
+function FirstWrongStep() {
+  const isFailedRun = useWindow((state) => state.snapshot?.snapshot.level?.failure != null)
+  const isShown = usePlayer()?.level !== undefined
+  if (!isFailedRun || isShown) return null
+  return (
+    <button type="button" className="button" onClick={() => void showFirstWrongStep()}>
+      First wrong step
+    </button>
+  )
+}
+
+function Stepping() {
+  const held = useLab((lab) => lab.held.length)
+  return (
+    <div className="banner past" role="status">
+      <StepForward size={16} strokeWidth={1.75} aria-hidden="true" />
+      <p className="cut">
+        <b>Stepping</b>
+        {` · the nodes' clocks stand still · ${held === 0 ? 'add a node, crash one or send a request' : `${plural(held, 'message')} held`}`}
+      </p>
+      <button type="button" className="button" aria-keyshortcuts="." onClick={() => void stepThrough()}>
+        Next change <Kbd>.</Kbd>
+      </button>
+      <button type="button" className="button" onClick={() => void togglePause()}>
+        Run again
+      </button>
+    </div>
+  )
+}
+
+/** Shown while viewing a past moment of the live lab or of the open file. */
+function Rewinding({ atMs, detail, rate, file }: Rewound & { file: string | null }) {
+  const now = usePresent()
+  const offers = useOffers()
+  const mode = rate === null ? 'read-only' : `playing at ${rate === 1 ? '1×' : `1/${1 / rate}×`}`
+  const dropped = useLab(
+    (lab) => lab.seconds.findLast((second) => second.atMs <= atMs && atMs < second.atMs + 1000)?.dropped
+  )
+  const missing =
+    detail === 'coarse'
+      ? ' · only one moment of this period is saved'
+      : detail === 'quiet'
+        ? ' · individual calls are no longer available'
+        : dropped === undefined || dropped === 0
+          ? ''
+          : ` · ${plural(dropped, 'event')} in this second not recorded`
+  return (
+    <div className="banner past" role="status">
+      <History size={16} strokeWidth={1.75} aria-hidden="true" />
+      <p className="cut">
+        <b>{`Viewing ${clockTime(atMs)}${file === null ? '' : ` of ${file}`}`}</b>
+        {file === null ? ` · ${ago(now - atMs)}` : ` · it ends at ${clockTime(now)}`}
+        {` — ${mode}${missing}. L returns to live`}
+      </p>
+      <FirstWrongStep />
+      {offers('time.fork') ? (
+        <>
+          <button type="button" className="button" aria-keyshortcuts="F" onClick={openFork}>
+            What if… <Kbd>F</Kbd>
+          </button>
+          <button type="button" className="button" onClick={startFromHere}>
+            Start from here…
+          </button>
+        </>
+      ) : null}
+      {file === null ? null : (
+        <button type="button" className="button" onClick={returnToPresent}>
+          Go to end
+        </button>
+      )}
+      <button
+        type="button"
+        className="button"
+        aria-keyshortcuts="L"
+        onClick={file === null ? returnToPresent : returnToLive}
+      >
+        Return to live <Kbd>L</Kbd>
+      </button>
+    </div>
+  )
+}
+
+const sameEnd = (a: HostEnd | null, b: HostEnd | null) =>
+  a?.reason === b?.reason && a?.nodes === b?.nodes && a?.isPartial === b?.isPartial
+
+/** Shown while the host is overloaded, with a button that reduces its work. Once closed, it waits for the next overload. */
+function Overloaded() {
+  const lateMs = useLab((lab) => overloadMs(lab.lags, lab.atMs))
+  const clock = useLab((lab) => lab.clock)
+  const [isClosed, setClosed] = useState(false)
+  if (lateMs === null && isClosed) setClosed(false)
+  if (lateMs === null || isClosed) return <TemporaryRing />
+  const [verb, run] = clock.paused
+    ? (['Show statistics', () => showInDrawer('statistics')] as const)
+    : clock.rate === 1
+      ? (['Run at ¼×', () => void setRate(1 / 4)] as const)
+      : (['Pause maintenance', () => void togglePause()] as const)
+  return (
+    <div className="banner busy" role="status">
+      <Gauge size={16} strokeWidth={1.75} aria-hidden="true" />
+      <p className="cut">
+        <b>Host is overloaded</b>
+        {`: its event loop runs ${count(lateMs)} ms late, which inflates all measured times.`}
+      </p>
+      <button type="button" className="button" onClick={run}>
+        {verb}
+      </button>
+      <button
+        type="button"
+        className="button bare icon"
+        aria-label="Close the overload notice"
+        onClick={() => setClosed(true)}
+      >
+        <X size={16} strokeWidth={1.75} />
+      </button>
+    </div>
+  )
+}
+
+/** Shown while the user's ring is parked and a temporary ring runs instead. */
+function TemporaryRing() {
+  const parked = useLab((lab) => lab.aside)
+  const isReturning = useWindow((state) => state.isReturning)
+  const canReturn = useWindow((state) => noReturn(state) === null)
+  const isLesson = useLessonRun() !== null
+  if (parked === undefined || isReturning || isLesson) return null
+  return (
+    <div className="banner aside" role="status">
+      <FlaskConical size={16} strokeWidth={1.75} aria-hidden="true" />
+      <p className="cut">
+        <b>This is a temporary ring</b>
+        {waitingWords(parked)}
+      </p>
+      {canReturn ? (
+        <button type="button" className="button" onClick={() => void returnToParkedRing()}>
+          {BRING_BACK}
+        </button>
+      ) : null}
+    </div>
+  )
+}
+
+function exportTime(iso: string): string {
+  const when = new Date(iso)
+  return Number.isNaN(when.getTime()) ? iso : when.toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' })
+}

@@ -1,0 +1,78 @@
+import { Inspector } from '../../features/inspector/inspector'
+import { LessonPanel } from '../../features/lessons/lesson-panel'
+import { useLessonRun } from '../../features/lessons/lesson-store'
+import { Stage } from './stage'
+import { useGuidedRun } from '../../features/scenarios/guide'
+import { GuidePanel } from '../../features/scenarios/guide-panel'
+import { chosenNodes } from '../../actions/multi-select'
+import { useWindow } from '../../state/lab'
+import { ErrorBoundary } from './error-boundary'
+import { panelAt } from '../panels'
+import { ServicePanel } from '../services'
+import type { Viewport } from './viewport'
+import { usePlayer } from '../../actions/player'
+import { WalkthroughPanel } from '../../features/walkthrough/walkthrough-panel'
+import { FailurePanel } from '../../features/programs/failure-panel'
+
+/**
+ * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
+ * for both, the inspector replaces the panel, unless that is a lesson or a guided scenario.
+ */
+export function Body({ viewport }: { viewport: Viewport }) {
+  const lesson = useLessonRun()
+  const guided = useGuidedRun()
+  const panel = useWindow((state) => panelAt('left', state))
+  const isSelected = useWindow(
+    (state) => state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
+  )
+  const { isWide, side } = viewport
+  const player = usePlayer()
+  // A narrow window needs all its width for the close-up.
+  const hasRight = player === null ? isSelected : viewport.width !== 'narrow' || player.isUnfolded
+  const hasLeft = lesson !== null || guided !== null || (panel !== null && (isWide || !hasRight))
+  const covered = { left: hasLeft ? side : 0, right: hasRight ? side : 0 }
+  return (
+    <div className="body">
+      {hasLeft ? (
+        <aside
+          className="side left"
+          aria-label={lesson !== null ? 'Lesson' : guided !== null ? 'Guided scenario' : panel?.label}
+        >
+          {lesson !== null ? (
+            <LessonPanel run={lesson} />
+          ) : guided !== null ? (
+            <GuidePanel run={guided} />
+          ) : panel === null ? null : (
+            <ErrorBoundary key={panel.id} name={panel.label}>
+              <panel.Component isPinned />
+            </ErrorBoundary>
+          )}
+        </aside>
+      ) : null}
+      <main className="stage" id="stage" aria-label="Ring" tabIndex={-1}>
+        <Stage covered={covered} isCentred={isWide} />
+      </main>
+      {!hasRight ? null : player !== null ? (
+        <aside className="side inspector" aria-label="Walkthrough">
+          <ErrorBoundary name="The walkthrough">
+            {player.level === undefined ? (
+              <WalkthroughPanel player={player} />
+            ) : (
+              <FailurePanel player={player} result={player.level} />
+            )}
+          </ErrorBoundary>
+        </aside>
+      ) : (
+        <aside className="side inspector" aria-label="Inspector">
+          <ErrorBoundary name="The selection">
+            <Inspector
+              short={viewport.height === 'short'}
+              icons={viewport.width === 'full'}
+              ServicePanel={ServicePanel}
+            />
+          </ErrorBoundary>
+        </aside>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,25 @@
+import { Undo2 } from 'lucide-react'
+import { command } from '../../actions/commands/commands'
+import { runCommand } from '../../actions/commands/command'
+import { useLab, useWindow } from '../../state/lab'
+
+/** Clears all faults. Shown only while there are any. */
+export function ClearFaultsButton() {
+  const isOn = useLab((lab) => lab.faults.length > 0)
+  const isPartitioned = useLab((lab) => lab.health.sides !== undefined)
+  const clear = command('faults.clear')
+  const off = useWindow((state) => clear.blocked?.(state) ?? null)
+  if (!isOn || off !== null) return null
+  return (
+    <button
+      type="button"
+      className="button small acknowledge"
+      aria-keyshortcuts="Shift+M"
+      title="Undo all faults (Shift M)"
+      onClick={() => runCommand(clear)}
+    >
+      <Undo2 size={14} strokeWidth={2} aria-hidden="true" />
+      <span className="acknowledge-word">{isPartitioned ? 'Heal' : 'Undo'}</span>
+    </button>
+  )
+}

@@ -1,0 +1,83 @@
+import * as Ariakit from '@ariakit/react'
+import { useEffect, useState } from 'react'
+import { HealthGlyph } from '../../widgets/glyphs/health-glyph'
+import { isPast, useLab, useWindow } from '../../state/lab'
+import { seconds } from '../../state/text/format'
+import { splitSummary } from '../../state/text/summary'
+import { InvariantsAnchor } from './invariants'
+import { AcknowledgeButton } from './losses'
+import { ClearFaultsButton } from './clear-faults'
+
+/** The ring's health summary. A click opens the list of predicates. */
+export function Health({ short }: { short: boolean }) {
+  const health = useLab((lab) => lab.health)
+  const connection = useWindow((state) => state.connection.state)
+  const past = useWindow(isPast)
+  const isPaused = useLab((lab) => lab.clock.paused && lab.health.live > 0)
+  if (!past && connection === 'connecting')
+    return (
+      <p className="health" data-testid="health">
+        <HealthGlyph level="none" />
+        <span className="soft">Connecting to the lab</span>
+      </p>
+    )
+  if (!past && connection === 'silent') return <Silent />
+  if (!past && connection === 'closed')
+    return (
+      <p className="health" data-testid="health" data-level="none">
+        <HealthGlyph level="none" />
+        <span className="cut soft">{`Last known: ${short ? health.short : health.sentence}`}</span>
+      </p>
+    )
+  const { lead, rest } = summaryParts(short ? health.short : health.sentence, isPaused)
+  const title =
+    health.broken.length === 0 ? health.sentence : `${health.sentence} Broken now: ${health.broken.join(', ')}`
+  return (
+    <div className="health">
+      <InvariantsAnchor>
+        <Ariakit.PopoverDisclosure
+          className="health-button"
+          data-testid="health"
+          data-level={health.level}
+          title={title}
+          aria-keyshortcuts="I"
+        >
+          <HealthGlyph level={health.sides === undefined ? health.level : 'split'} />
+          <span className="cut">
+            {health.level === 'none' ? (
+              <span className="soft">{lead + rest}</span>
+            ) : (
+              <span className="lead">{lead}</span>
+            )}
+            {health.level === 'none' ? null : rest}
+          </span>
+        </Ariakit.PopoverDisclosure>
+      </InvariantsAnchor>
+      <AcknowledgeButton />
+      <ClearFaultsButton />
+    </div>
+  )
+}
+
+/** "Paused" comes first, because nothing heals while maintenance is paused. */
+const summaryParts = (summary: string, isPaused: boolean) =>
+  isPaused ? { lead: 'Paused', rest: ` · ${summary}` } : splitSummary(summary)
+
+/** The connection is open but the lab's process is not responding, so everything displayed is stale. */
+function Silent() {
+  const since = useWindow(({ connection }) => (connection.state === 'silent' ? connection.since : 0))
+  const [now, setNow] = useState(Date.now)
+  useEffect(() => {
+    const timer = setInterval(() => setNow(Date.now()), 1000)
+    return () => clearInterval(timer)
+  }, [])
+  return (
+    <p className="health" data-testid="health" data-level="none" role="alert">
+      <HealthGlyph level="lost" />
+      <span className="cut">
+        <b>The lab is not responding</b>
+        {` · for ${seconds(Math.max(0, now - since))}; showing the last known state`}
+      </span>
+    </p>
+  )
+}

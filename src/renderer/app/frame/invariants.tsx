@@ -1,0 +1,121 @@
+import * as Ariakit from '@ariakit/react'
+import { X } from 'lucide-react'
+import { memo, type ReactNode } from 'react'
+import type { Recorded } from '../../../shared/events'
+import type { PredicateView } from '../../../shared/model'
+import { count } from '../../../shared/util/words'
+import { Term } from '../../ui/term'
+import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
+import { NodeLink } from '../../widgets/node-link'
+import { useLab, useWindow } from '../../state/lab'
+import { openSheet, selectEvent } from '../../actions/window'
+import { eventWords } from '../../state/text/events'
+import { clockTime } from '../../state/text/format'
+import { LEVEL_TONES, REGIME_WORDS, requirement, verdict } from '../../state/text/predicates'
+import { Losses } from './losses'
+
+/** How many nodes a row lists; the rest are shown as a count. */
+const NAMED_NODES = 8
+
+/** Makes its children the anchor of the invariants popover. */
+export function InvariantsAnchor({ children }: { children: ReactNode }) {
+  const open = useWindow((state) => state.sheet === 'invariants')
+  return (
+    <Ariakit.PopoverProvider
+      open={open}
+      setOpen={(next) => openSheet(next ? 'invariants' : null)}
+      placement="bottom-start"
+    >
+      {children}
+      <Ariakit.Popover className="invariants" gutter={8} overflowPadding={12} fixed unmountOnHide>
+        <Invariants />
+      </Ariakit.Popover>
+    </Ariakit.PopoverProvider>
+  )
+}
+
+function Invariants() {
+  const predicates = useLab((lab) => lab.health.predicates)
+  const regime = useLab((lab) => lab.health.regime)
+  const isEmpty = regime === 'empty' || predicates.length === 0
+  return (
+    <>
+      <div className="invariants-head">
+        <Ariakit.PopoverHeading className="dialog-title" render={<h2 />}>
+          Invariants
+        </Ariakit.PopoverHeading>
+        <Ariakit.PopoverDismiss className="button bare icon small" aria-label="Close">
+          <X size={16} strokeWidth={1.75} />
+        </Ariakit.PopoverDismiss>
+      </div>
+      <p className="invariants-note soft">
+        {isEmpty ? 'No node is live: there is no ring to check.' : `${verdict(predicates)}. ${REGIME_WORDS[regime]}.`}
+      </p>
+      {isEmpty ? null : (
+        <ul className="invariants-list" aria-label="Predicates">
+          {predicates.map((predicate) => (
+            <Row key={predicate.name} predicate={predicate} />
+          ))}
+        </ul>
+      )}
+      <Losses />
+      <p className="invariants-note invariants-foot hint">
+        Checked by the lab’s observer, which sees all nodes; no single node knows this.
+      </p>
+    </>
+  )
+}
+
+const Row = memo(function Row({ predicate }: { predicate: PredicateView }) {
+  const { name, title, level, sinceMs, seq, nodes } = predicate
+  const cause = useLab((lab) => (seq === null ? undefined : lab.events.findLast((one) => one.seq === seq)))
+  return (
+    <li data-predicate={name} data-level={level}>
+      <LevelGlyph level={level} />
+      <span className="cut">
+        <span className="invariant-name mono">
+          <Term name={name} />
+        </span>{' '}
+        {title}
+      </span>
+      <span className={`tone-${LEVEL_TONES[level]}`}>{level}</span>
+      <span className="hint">
+        since <CauseLink event={cause}>{clockTime(sinceMs)}</CauseLink>
+      </span>
+      <span className="invariant-meaning soft">{requirement(name)}</span>
+      {level === 'holds' || cause === undefined ? null : (
+        <span className="invariant-cause">{`Why: ${eventWords(cause).text}`}</span>
+      )}
+      {nodes.length === 0 ? null : <Nodes nodes={nodes} />}
+    </li>
+  )
+})
+
+function Nodes({ nodes }: { nodes: readonly string[] }) {
+  const more = nodes.length - NAMED_NODES
+  return (
+    <span className="invariant-nodes">
+      {nodes.slice(0, NAMED_NODES).map((id) => (
+        <NodeLink key={id} id={id} />
+      ))}
+      {more > 0 ? <span className="hint">{`and ${count(more)} more`}</span> : null}
+    </span>
+  )
+}
+
+/** Links to the event that last changed a predicate's level, while the log still has it. */
+function CauseLink({ event, children }: { event: Recorded | undefined; children: string }) {
+  if (event === undefined) return <span className="mono">{children}</span>
+  const { text } = eventWords(event)
+  return (
+    <button
+      type="button"
+      className="link mono"
+      title={text}
+      aria-label={`${children}: ${text}`}
+      onClick={() => selectEvent(event)}
+    >
+      {children}
+    </button>
+  )
+}

@@ -1,0 +1,137 @@
+import { MAX_BITS } from '../../../shared/limits'
+import { MAX_DECIMAL_BITS } from '../../../shared/ids'
+import {
+  CirclePlus,
+  Crosshair,
+  Ellipsis,
+  FileJson,
+  FileUp,
+  History,
+  Hammer,
+  Image,
+  Keyboard,
+  ListRestart,
+  Presentation,
+  Search,
+  Settings as SettingsIcon,
+  Spline
+} from 'lucide-react'
+import type { ComponentType } from 'react'
+import { comboLabel } from '../../actions/commands/keys'
+import { runCommand } from '../../actions/commands/command'
+import { command } from '../../actions/commands/commands'
+import { Kbd } from '../../ui/kbd'
+import { MenuButton, MenuItem, MenuLine } from '../../ui/menu'
+import { ThemeIcon } from '../../widgets/glyphs/icons'
+import { Mark } from '../../widgets/glyphs/mark'
+import { RequestBar } from '../../features/request/request-bar'
+import { useLab, useWindow } from '../../state/lab'
+import { togglePresenting, usePresenting } from '../../state/presentation'
+import { openSheet } from '../../actions/window'
+import { Health } from './health'
+import type { Viewport } from './viewport'
+import { useOffers } from '../../state/offered'
+
+/** The top bar: the ring's health, the request form, and a menu of less common commands. */
+export function TopBar({ viewport }: { viewport: Viewport }) {
+  return (
+    <header className="top">
+      <div className="top-left">
+        <Mark />
+        <h1 className={viewport.width === 'full' ? '' : 'unseen'}>Torus Lab</h1>
+        <Health short={viewport.width === 'narrow'} />
+      </div>
+      <RequestBar isShort={viewport.width === 'narrow'} />
+      <div className="top-right">
+        {viewport.width === 'full' ? <IdRange /> : null}
+        <StopPresenting />
+        <button
+          type="button"
+          className="button bare"
+          aria-keyshortcuts="Control+K"
+          aria-haspopup="dialog"
+          title="Search or run a command (Ctrl K)"
+          onClick={() => openSheet('palette')}
+        >
+          <Search size={14} strokeWidth={2} aria-hidden="true" />
+          <span className="unseen">Search or run a command</span>
+          <Kbd>Ctrl K</Kbd>
+        </button>
+        <More />
+      </div>
+    </header>
+  )
+}
+
+/** A small ring says how its ids are written. */
+function IdRange() {
+  const bits = useLab((lab) => lab.settings.bits)
+  if (bits === MAX_BITS) return null
+  return (
+    <span className="id-range hint cut" data-testid="id-range">
+      {`${bits}-bit ids${bits <= MAX_DECIMAL_BITS ? `, 0 to ${2 ** bits - 1}` : ''}`}
+    </span>
+  )
+}
+
+function StopPresenting() {
+  if (!usePresenting()) return null
+  return (
+    <button type="button" className="button" aria-keyshortcuts="Shift+P" onClick={togglePresenting}>
+      Stop presenting
+    </button>
+  )
+}
+
+const ICON = { size: 14, strokeWidth: 1.75 } as const
+
+const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<typeof ICON>] | null)[] = [
+  ['lab.new', 'New ring…', CirclePlus],
+  ['key.lookupId', 'Look up an id…', Crosshair],
+  ['help.build', 'Build Chord', Hammer],
+  null,
+  ['view.present', 'Presentation mode', Presentation],
+  ['view.theme', 'Switch theme', ThemeIcon],
+  ['view.settings', 'Settings…', SettingsIcon],
+  ['help.keys', 'Keyboard shortcuts', Keyboard],
+  null,
+  ['file.export', 'Export JSON snapshot', FileJson],
+  ['file.svg', 'Export picture as SVG', Spline],
+  ['file.png', 'Export picture as PNG', Image],
+  null,
+  ['file.open', 'Open snapshot…', FileUp],
+  ['file.records', 'Recordings…', History],
+  ['file.restore', 'Restore as live ring…', ListRestart]
+]
+
+function More() {
+  const isEmpty = useWindow((state) => state.live.nodes.length === 0 && state.snapshot === null)
+  const hasSnapshot = useWindow((state) => state.snapshot !== null)
+  const offers = useOffers()
+  return (
+    <MenuButton
+      label="More"
+      className="bare icon"
+      items={ITEMS.map((item, i) => {
+        if (item === null) return <MenuLine key={i} />
+        const [id, words, Icon] = item
+        if (!offers(id) || (id === 'file.restore' && !hasSnapshot)) return null
+        const entry = command(id)
+        const key = entry.keys?.[0]
+        return (
+          <MenuItem
+            key={id}
+            icon={<Icon {...ICON} />}
+            shortcut={key === undefined ? undefined : comboLabel(key)}
+            disabled={isEmpty && ['file.export', 'file.svg', 'file.png'].includes(id)}
+            onRun={() => runCommand(entry)}
+          >
+            {words}
+          </MenuItem>
+        )
+      })}
+    >
+      <Ellipsis size={16} strokeWidth={1.75} />
+    </MenuButton>
+  )
+}

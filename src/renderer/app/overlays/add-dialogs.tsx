@@ -1,0 +1,139 @@
+import { useState, type FormEvent } from 'react'
+import { exactLabel, idLabel, idSpace, parseLabel } from '../../../shared/ids'
+import { MAX_PROGRAM_NODES } from '../../../shared/limits'
+import { count } from '../../../shared/util/words'
+import { IS_IN_TAB, NODE_LIMIT } from '../../ui/runtime'
+import { Dialog } from '../../ui/dialog'
+import { addNode, addNodes } from '../../actions/lab'
+import { useLab, useWindow } from '../../state/lab'
+import { openSheet } from '../../actions/window'
+import { idHint, idPlaceholder, idProblem, machinesProblem, portProblem } from '../../ui/checks'
+import { DialogFoot } from './dialog-foot'
+import { useIsProgram } from '../../state/offered'
+
+const close = () => openSheet(null)
+
+/** The dialog that adds several nodes or machines. */
+export function AddMany() {
+  const open = useWindow((state) => state.sheet === 'add-many')
+  return (
+    <Dialog open={open} onClose={close} title="Add many nodes">
+      <ManyForm />
+    </Dialog>
+  )
+}
+
+function ManyForm() {
+  const isProgram = useIsProgram()
+  const most = useLab((lab) => Math.min(isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT, 2 ** lab.settings.bits))
+  const capacity = most - useLab((lab) => lab.nodes.length)
+  const [text, setText] = useState(String(Math.max(1, Math.min(8, capacity))))
+  const [vnodes, setVnodes] = useState('1')
+  const [weight, setWeight] = useState('1')
+  const [tried, setTried] = useState(false)
+  const problem = machinesProblem({ text, vnodes, weight }, capacity)
+  const wrong = tried && problem !== null
+  const isMachines = vnodes.trim() !== '1'
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    setTried(true)
+    if (problem !== null) return
+    close()
+    void addNodes(Number(text), Number(vnodes), isMachines ? Number(weight) : 1)
+  }
+  const row = (id: string, label: string, value: string, onChange: (value: string) => void) => (
+    <div className="dialog-row">
+      <label htmlFor={id}>{label}</label>
+      <input
+        id={id}
+        className="input"
+        inputMode="decimal"
+        autoComplete="off"
+        value={value}
+        aria-invalid={wrong}
+        aria-describedby="add-many-note"
+        onChange={(event) => onChange(event.target.value)}
+      />
+    </div>
+  )
+  return (
+    <form onSubmit={submit} noValidate>
+      {row('add-many-count', isMachines ? 'Number of machines' : 'Number of nodes', text, setText)}
+      {isProgram ? null : row('add-many-places', 'Virtual nodes each', vnodes, setVnodes)}
+      {isMachines ? row('add-many-weight', 'Weight', weight, setWeight) : null}
+      <p id="add-many-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
+        {wrong
+          ? problem
+          : isMachines
+            ? 'A machine’s virtual nodes start and stop together. Weight 2 doubles their number.'
+            : `They start at once${IS_IN_TAB || isProgram ? '' : ', each on a free port'}. At most ${count(most)} in the lab.`}
+      </p>
+      <DialogFoot verb="Add" onCancel={close} />
+    </form>
+  )
+}
+
+/** The dialog that adds a node at a given id. */
+export function AddAt() {
+  const open = useWindow((state) => state.sheet === 'add-at')
+  return (
+    <Dialog open={open} onClose={close} title="Add a node at a chosen id">
+      <AtForm />
+    </Dialog>
+  )
+}
+
+function AtForm() {
+  const begun = useWindow((state) => state.addAtId)
+  const bits = useLab((lab) => lab.settings.bits)
+  const [id, setId] = useState(exactLabel(begun, idLabel))
+  const [port, setPort] = useState('')
+  const isProgram = useIsProgram()
+  const [tried, setTried] = useState(false)
+  const problem = idProblem(id, bits) ?? portProblem(port)
+  const wrong = tried && problem !== null
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    setTried(true)
+    if (problem !== null) return
+    close()
+    const position = { id: parseLabel(idSpace(bits), id) }
+    void addNode(port.trim() === '' ? position : { ...position, port: Number(port) })
+  }
+  return (
+    <form onSubmit={submit} noValidate>
+      <div className="dialog-row">
+        <label htmlFor="add-at-id">Id</label>
+        <input
+          id="add-at-id"
+          className="input mono"
+          autoComplete="off"
+          spellCheck={false}
+          placeholder={idPlaceholder(bits)}
+          value={id}
+          aria-invalid={wrong}
+          aria-describedby="add-at-note"
+          onChange={(event) => setId(event.target.value)}
+        />
+      </div>
+      {IS_IN_TAB || isProgram ? null : (
+        <div className="dialog-row">
+          <label htmlFor="add-at-port">Port</label>
+          <input
+            id="add-at-port"
+            className="input mono"
+            inputMode="numeric"
+            autoComplete="off"
+            placeholder="any free port"
+            value={port}
+            onChange={(event) => setPort(event.target.value)}
+          />
+        </div>
+      )}
+      <p id="add-at-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
+        {wrong ? problem : idHint(bits)}
+      </p>
+      <DialogFoot verb="Add" onCancel={close} />
+    </form>
+  )
+}

@@ -1,0 +1,112 @@
+import { X } from 'lucide-react'
+import { useState, type FormEvent } from 'react'
+import { nodeLabel } from '../../../shared/ids'
+import { type FaultEnd, type FaultView, namesOf } from '../../../shared/api/fault'
+import { LIVE_STATES } from '../../../shared/model'
+import { Dialog } from '../../ui/dialog'
+import { Select } from '../../ui/select'
+import { clearFaults, setLatency } from '../../actions/lab'
+import { shallowEqual, useLab, useWindow } from '../../state/lab'
+import { openSheet } from '../../actions/window'
+import { millis } from '../../state/text/format'
+
+const MOST_MS = 60_000
+const end = (names: FaultEnd) => (names === null ? 'any node' : namesOf(names).map(nodeLabel).join(', '))
+
+/** The dialog that delays messages: on all links, from or to one node, or on one link. */
+export function Latency() {
+  const open = useWindow((state) => state.sheet === 'latency')
+  const rules = useLab((lab) => lab.faults.filter(({ what }) => what.kind === 'delay'), shallowEqual)
+  return (
+    <Dialog open={open} onClose={() => openSheet(null)} title="Delay messages" size="wide">
+      <p className="dialog-text soft">
+        Real calls take less than a millisecond. A delay holds each message back, as a slow network would. Nodes adapt
+        their timeouts, but only up to a limit.
+      </p>
+      <NewRule />
+      <h3 className="dialog-sub">Active</h3>
+      {rules.length === 0 ? (
+        <p className="dialog-note hint">No message is delayed.</p>
+      ) : (
+        <ul className="rules">
+          {rules.map((rule) => (
+            <Rule key={rule.fault} rule={rule} />
+          ))}
+        </ul>
+      )}
+    </Dialog>
+  )
+}
+
+function Rule({ rule: { fault, what } }: { rule: FaultView }) {
+  if (what.kind !== 'delay') return null
+  const link = `${end(what.from)} → ${end(what.to)}`
+  return (
+    <li>
+      <span className="mono">{link}</span>
+      <span className="num">{millis(what.ms)}</span>
+      <button
+        type="button"
+        className="button bare icon small"
+        aria-label={`Undo the delay ${link}`}
+        onClick={() => void clearFaults([fault])}
+      >
+        <X size={14} strokeWidth={1.75} />
+      </button>
+    </li>
+  )
+}
+
+function NewRule() {
+  const nodes = useLab(
+    (lab) => lab.nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => node.id),
+    shallowEqual
+  )
+  const [from, setFrom] = useState('')
+  const [to, setTo] = useState('')
+  const [text, setText] = useState('100')
+  const ms = Number(text)
+  const problem =
+    text.trim() === '' || !Number.isFinite(ms) || ms < 0 || ms > MOST_MS
+      ? `Delay is not from 0 to ${MOST_MS} ms: ${text}`
+      : null
+  const options = [
+    { value: '', label: 'any node' },
+    ...nodes.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))
+  ]
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    if (problem === null && ms > 0) void setLatency(from === '' ? null : from, to === '' ? null : to, ms)
+  }
+  return (
+    <form className="new-rule" onSubmit={submit} noValidate>
+      <div>
+        <span className="label" aria-hidden="true">
+          From
+        </span>
+        <Select label="Delay from" value={from} options={options} onChange={setFrom} />
+      </div>
+      <div>
+        <span className="label" aria-hidden="true">
+          To
+        </span>
+        <Select label="Delay to" value={to} options={options} onChange={setTo} />
+      </div>
+      <div>
+        <label htmlFor="latency-ms">Delay, ms</label>
+        <input
+          id="latency-ms"
+          className="input"
+          inputMode="decimal"
+          autoComplete="off"
+          value={text}
+          aria-invalid={problem !== null}
+          onChange={(event) => setText(event.target.value)}
+        />
+      </div>
+      <button type="submit" className="button primary" disabled={problem !== null} title={problem ?? undefined}>
+        Set
+      </button>
+    </form>
+  )
+}

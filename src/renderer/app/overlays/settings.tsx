@@ -1,0 +1,255 @@
+import { useState } from 'react'
+import type { Request } from '../../../shared/api/contract'
+import {
+  MAX_BULK_KEYS,
+  MAX_THREADS,
+  NODES_ALONE,
+  MAX_PERIOD_MS,
+  MAX_PROGRAM_NODES,
+  MAX_REPLICAS,
+  MAX_RPC_TIMEOUT_MS,
+  MIN_PERIOD_MS,
+  MIN_RPC_TIMEOUT_MS
+} from '../../../shared/limits'
+import type { SavedSettings } from '../../../shared/api/settings'
+import { IS_IN_TAB, NODE_LIMIT } from '../../ui/runtime'
+import { ConsistencyField, ConsistencyPromise } from '../../widgets/consistency'
+import { toggleFingersOnly } from '../../actions/new-ring'
+import { Dialog } from '../../ui/dialog'
+import { Segmented, type Choice } from '../../ui/segmented'
+import { useLab, usePreference, useWindow } from '../../state/lab'
+import type { Labels, Motion, Spacing, Theme } from '../../state/preferences'
+import { changeSettings, resetAllSettings } from '../../actions/settings'
+import { openSheet, prefer } from '../../actions/window'
+import { NumberRow } from '../../ui/number-row'
+
+const close = () => openSheet(null)
+
+const THEMES: readonly Choice<Theme>[] = [
+  { value: 'system', label: 'System' },
+  { value: 'dark', label: 'Dark' },
+  { value: 'light', label: 'Light' }
+]
+const MOTIONS: readonly Choice<Motion>[] = [
+  { value: 'system', label: 'System' },
+  { value: 'full', label: 'Full' },
+  { value: 'reduced', label: 'Reduced' }
+]
+const SPACINGS: readonly Choice<Spacing>[] = [
+  { value: 'true', label: 'True angle' },
+  { value: 'even', label: 'Even' }
+]
+const LABELS: readonly Choice<Labels>[] = [
+  { value: 'fit', label: 'All that fit' },
+  { value: 'few', label: 'Exceptions' },
+  { value: 'none', label: 'None' }
+]
+
+/** The settings dialog. Each change is applied and saved at once. */
+export function Settings() {
+  const open = useWindow((state) => state.sheet === 'settings')
+  return (
+    <Dialog open={open} onClose={close} title="Settings" size="settings">
+      <Appearance />
+      <AtStart />
+      <Foot />
+    </Dialog>
+  )
+}
+
+function Appearance() {
+  const theme = usePreference('theme')
+  const motion = usePreference('motion')
+  const spacing = usePreference('spacing')
+  const labels = usePreference('labels')
+  const single = usePreference('singleKeys')
+  return (
+    <section aria-label="This window">
+      <h3 className="dialog-sub">This window</h3>
+      <Row label="Theme">
+        <Segmented label="Theme" choices={THEMES} value={theme} onChange={(next) => prefer({ theme: next })} />
+      </Row>
+      <Row label="Motion">
+        <Segmented label="Motion" choices={MOTIONS} value={motion} onChange={(next) => prefer({ motion: next })} />
+      </Row>
+      <Row label="Spacing of nodes">
+        <Segmented label="Spacing" choices={SPACINGS} value={spacing} onChange={(next) => prefer({ spacing: next })} />
+      </Row>
+      <Row label="Labels on the ring">
+        <Segmented label="Labels" choices={LABELS} value={labels} onChange={(next) => prefer({ labels: next })} />
+      </Row>
+      <label className="check settings-check">
+        <input type="checkbox" checked={single} onChange={(event) => prefer({ singleKeys: event.target.checked })} />
+        Single-key shortcuts outside text fields
+      </label>
+    </section>
+  )
+}
+
+/** A setting of the live ring, which is saved with the ring and not in the settings file. */
+function FingersOnly() {
+  const isOn = useWindow(({ live }) => live.settings.fingersOnly === true)
+  return (
+    <label className="check settings-check">
+      <input type="checkbox" checked={isOn} onChange={() => void toggleFingersOnly()} />
+      Route this ring by fingers only, as in the paper
+    </label>
+  )
+}
+
+function AtStart() {
+  const settings = useWindow((state) => state.settings)
+  const period = useLab((lab) => lab.settings.stabilizeIntervalMs)
+  const isProgram = useWindow(({ live }) => live.settings.program === true)
+  if (settings === null) return <p className="dialog-text hint">Lab settings appear once the lab answers.</p>
+  const { kept, defaults } = settings
+  const other = period === kept.stabilizeIntervalMs ? '' : ` This ring was restored with ${period} ms.`
+  return (
+    <>
+      <section aria-label="Protocol">
+        <h3 className="dialog-sub">Protocol</h3>
+        <NumberRow
+          label="Maintenance period"
+          unit="ms"
+          note={`${isProgram ? 'The time between ticks' : 'Longest wait between rounds'}; applies at once. Default: ${defaults.stabilizeIntervalMs}.${other}`}
+          value={kept.stabilizeIntervalMs}
+          bounds={{ least: MIN_PERIOD_MS, most: MAX_PERIOD_MS }}
+          onSave={(stabilizeIntervalMs) => changeSettings({ stabilizeIntervalMs })}
+        />
+        <NumberRow
+          label="RPC timeout"
+          unit="ms"
+          note={`${isProgram ? 'A request without a reply gets error 0 after this long.' : 'A peer silent for twice this long is presumed dead, or later if all answers are slow. If this is too short for a busy machine, live nodes are dropped too.'} Default: ${defaults.rpcTimeoutMs}.`}
+          value={kept.rpcTimeoutMs}
+          bounds={{ least: MIN_RPC_TIMEOUT_MS, most: MAX_RPC_TIMEOUT_MS }}
+          onSave={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
+        />
+        {isProgram ? null : <FingersOnly />}
+      </section>
+      {isProgram ? null : <Copies kept={kept} usual={defaults.replicas} />}
+      <section aria-label="Next start">
+        <h3 className="dialog-sub">Next start</h3>
+        <NumberRow
+          label="Nodes"
+          note={`0 starts with an empty lab. Default: ${defaults.nodes}.`}
+          value={kept.nodes}
+          bounds={{ least: 0, most: isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT }}
+          onSave={(nodes) => changeSettings({ nodes })}
+        />
+        <NumberRow
+          label="Sample keys"
+          note={`Default: ${defaults.sampleKeys}.${IS_IN_TAB ? '' : ' The command line overrides this.'}`}
+          value={kept.sampleKeys}
+          bounds={{ least: 0, most: MAX_BULK_KEYS }}
+          onSave={(sampleKeys) => changeSettings({ sampleKeys })}
+        />
+        {IS_IN_TAB || isProgram ? null : <ThreadsAndDisk kept={kept} />}
+      </section>
+    </>
+  )
+}
+
+function ThreadsAndDisk({ kept }: { kept: SavedSettings }) {
+  return (
+    <>
+      <NumberRow
+        label="Threads"
+        note={`Applies to new nodes. 0 is automatic; up to ${NODES_ALONE} nodes need only one.`}
+        value={kept.threads}
+        bounds={{ least: 0, most: MAX_THREADS }}
+        onSave={(threads) => changeSettings({ threads })}
+      />
+      <Toggle label="Save nodes and keys to disk" keeps={kept.keepData} change={(keepData) => ({ keepData })} />
+      <Toggle
+        label="Save the recording of each run to disk"
+        keeps={kept.keepRecord}
+        change={(keepRecord) => ({ keepRecord })}
+      />
+    </>
+  )
+}
+
+/** The replication factor, and how many replicas a request waits for. */
+function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
+  const now = useLab((lab) => lab.settings.replicas ?? 1)
+  const live = useLab((lab) => lab.health.live)
+  const later =
+    now === kept.replicas
+      ? ''
+      : ` This ring keeps ${now} while it has a node that cannot replicate; the next ring keeps ${kept.replicas}.`
+  const foreign = IS_IN_TAB ? '' : ' Torus and custom nodes can join only with 1.'
+  const few = live > 0 && live < now ? ` ${live} for now: there are no more nodes.` : ''
+  return (
+    <section aria-label="Copies">
+      <h3 className="dialog-sub">Copies</h3>
+      <NumberRow
+        label="Copies of each key"
+        note={`Held by the owner and its successors; applies at once.${foreign} Default: ${usual}.${later}${few}`}
+        value={kept.replicas}
+        bounds={{ least: 1, most: MAX_REPLICAS }}
+        onSave={(replicas) => changeSettings({ replicas })}
+      />
+      {kept.replicas === 1 ? null : (
+        <Row label="Requests">
+          <ConsistencyField
+            value={kept}
+            copies={kept.replicas}
+            onChange={({ writes, reads }) => void changeSettings({ writes, reads })}
+          />
+          <ConsistencyPromise value={kept} copies={kept.replicas} />
+        </Row>
+      )}
+    </section>
+  )
+}
+
+function Toggle(props: { label: string; keeps: boolean; change: (keeps: boolean) => Request<'settings.set'> }) {
+  const { label, keeps, change } = props
+  const [problem, setProblem] = useState<string | null>(null)
+  const keep = (next: boolean) => void changeSettings(change(next)).then(setProblem)
+  return (
+    <>
+      <label className="check settings-check">
+        <input type="checkbox" checked={keeps} onChange={(event) => keep(event.target.checked)} />
+        {label}
+      </label>
+      {problem !== null && (
+        <p className="dialog-text" role="alert">
+          {problem}
+        </p>
+      )}
+    </>
+  )
+}
+
+function Row({ label, children }: { label: string; children: React.ReactNode }) {
+  return (
+    <div className="settings-row">
+      <span>{label}</span>
+      {children}
+    </div>
+  )
+}
+
+function Foot() {
+  const settings = useWindow((state) => state.settings)
+  const [problem, setProblem] = useState<string | null>(null)
+  const error = problem ?? settings?.problem ?? null
+  const where =
+    settings === null || settings.file === null
+      ? 'Kept until the lab exits.'
+      : `Lab settings are saved in ${settings.file}`
+  return (
+    <footer className="dialog-foot settings-foot">
+      <p className={error === null ? 'hint' : 'tone-bad'} role={error === null ? undefined : 'alert'}>
+        {error ?? where}
+      </p>
+      <button type="button" className="button" onClick={() => void resetAllSettings().then(setProblem)}>
+        Reset all
+      </button>
+      <button type="button" className="button primary" onClick={close}>
+        Done
+      </button>
+    </footer>
+  )
+}

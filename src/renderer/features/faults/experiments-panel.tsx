@@ -1,0 +1,183 @@
+import { StepForward, Undo2 } from 'lucide-react'
+import { useEffect, useMemo, useState } from 'react'
+import type { FaultView } from '../../../shared/api/fault'
+import type { ShippedScenario } from '../../../shared/formats/scenario'
+import { plural, count } from '../../../shared/util/words'
+import { PanelHead } from '../../ui/panel-head'
+import { HeldMessageList } from './fault-lists'
+import { setFaults } from '../../actions/fault'
+import { shallowEqual, useLab, useReadOnlyReason, useWindow } from '../../state/lab'
+import { clearFaults } from '../../actions/lab'
+import { startLoad, stopLoad } from '../../actions/load'
+import { showPreview } from '../../state/preview'
+import { playScenario, shippedScenarios } from '../../actions/scenario'
+import { showAtLeft, showInDrawer } from '../../actions/window'
+import { type Experiment, experimentsFor } from './experiments'
+import { useOffers } from '../../state/offered'
+import './experiments.css'
+
+/** A list of one-click experiments that show how the ring reacts to faults and load. */
+export function ExperimentsPanel() {
+  const nodes = useLab((lab) => lab.nodes)
+  const selected = useWindow((state) => (state.selection?.kind === 'node' ? state.selection.id : null))
+  const groups = useMemo(() => experimentsFor(nodes, selected), [nodes, selected])
+  const readOnly = useReadOnlyReason()
+  const hasScenarios = useOffers()('panel.scenarios')
+  useEffect(() => () => showPreview(null), [])
+  return (
+    <>
+      <PanelHead title="Experiments" what="the experiments" onClose={() => showAtLeft('')} />
+      <p className="panel-about">
+        {readOnly ??
+          (groups.length === 0
+            ? 'Experiments need at least two nodes.'
+            : 'Point at one to see what it affects. One click starts it, another undoes it.')}
+      </p>
+      <Held />
+      <div className="experiments scroll" tabIndex={0} role="group" aria-label="Experiments">
+        {groups.map(({ name, experiments }) => (
+          <section key={name} aria-label={name}>
+            <h3>{name}</h3>
+            <ul>
+              {experiments.map((experiment) => (
+                <FaultRow key={experiment.summary} experiment={experiment} off={readOnly !== null} />
+              ))}
+            </ul>
+          </section>
+        ))}
+        {groups.length === 0 ? null : <LoadRow off={readOnly !== null} />}
+        {hasScenarios ? <Scenarios /> : null}
+      </div>
+      <footer className="panel-foot">
+        <button type="button" className="button" onClick={() => showInDrawer('faults')}>
+          Faults per link
+        </button>
+        {hasScenarios ? (
+          <button type="button" className="button" onClick={() => showInDrawer('scenarios')}>
+            All scenarios
+          </button>
+        ) : null}
+      </footer>
+    </>
+  )
+}
+
+/** The held messages, if there are any. */
+function Held() {
+  const hasSome = useLab((lab) => lab.held.length > 0)
+  return hasSome ? <HeldMessageList /> : null
+}
+
+function FaultRow({ experiment, off }: { experiment: Experiment; off: boolean }) {
+  const { summary, detail, faults, preview } = experiment
+  const on = useLab((lab) => lab.faults.filter(({ title }) => title === summary), shallowEqual)
+  return (
+    <Row
+      summary={summary}
+      detail={on.length === 0 ? detail : (touchedWords(on) ?? detail)}
+      isOn={on.length > 0}
+      off={off}
+      onPoint={(isOver) => showPreview(isOver && on.length === 0 ? preview : null)}
+      onStart={() => void setFaults(faults, { title: summary })}
+      onUndo={() => void clearFaults(on.map(({ fault }) => fault))}
+      onEdit={() => showInDrawer('faults')}
+    />
+  )
+}
+
+/** How many messages the faults have affected so far, if the lab counts them. */
+function touchedWords(on: readonly FaultView[]): string | null {
+  const touched = on.flatMap((fault) => fault.touched ?? [])
+  if (touched.length === 0) return null
+  const sum = (name: 'messages' | 'of') => touched.reduce((total, one) => total + one[name], 0)
+  return `${count(sum('messages'))} of ${plural(sum('of'), 'message')} so far`
+}
+
+const LOAD = { mix: { get: 9, put: 1, delete: 0 }, distribution: 'uniform', ratePerSecond: 200, forMs: 60_000 } as const
+
+function LoadRow({ off }: { off: boolean }) {
+  const isOn = useLab((lab) => lab.workload?.state === 'running')
+  return (
+    <section aria-label="Load">
+      <h3>Load</h3>
+      <ul>
+        <Row
+          summary="Send 200 requests per second"
+          detail="nine gets per put, uniform over keys"
+          isOn={isOn}
+          off={off}
+          onPoint={() => undefined}
+          onStart={() => void startLoad(LOAD)}
+          onUndo={() => void stopLoad()}
+          onEdit={() => showInDrawer('load')}
+        />
+      </ul>
+    </section>
+  )
+}
+
+function Row(props: {
+  summary: string
+  detail: string
+  isOn: boolean
+  off: boolean
+  onPoint: (isOver: boolean) => void
+  onStart: () => void
+  onUndo: () => void
+  onEdit: () => void
+}) {
+  const { summary, detail, isOn, off, onPoint, onStart, onUndo, onEdit } = props
+  return (
+    <li
+      className="experiment"
+      data-on={isOn || undefined}
+      onPointerEnter={() => onPoint(true)}
+      onPointerLeave={() => onPoint(false)}
+      onFocus={() => onPoint(true)}
+      onBlur={() => onPoint(false)}
+    >
+      <button type="button" className="experiment-start" disabled={off || isOn} onClick={onStart}>
+        <span>{summary}</span>
+        <span className="cut">{detail}</span>
+      </button>
+      {isOn ? (
+        <button type="button" className="button small" aria-label={`Undo: ${summary}`} disabled={off} onClick={onUndo}>
+          <Undo2 size={13} strokeWidth={2} aria-hidden="true" />
+          Undo
+        </button>
+      ) : (
+        <button type="button" className="button bare small" aria-label={`Edit: ${summary}`} onClick={onEdit}>
+          Edit
+        </button>
+      )}
+    </li>
+  )
+}
+
+const SHOWN_SCENARIOS = 3
+
+/** The first few built-in scenarios. A click plays one. */
+function Scenarios() {
+  const [scenarios, setScenarios] = useState<readonly ShippedScenario[]>([])
+  useEffect(() => {
+    void shippedScenarios().then((found) => setScenarios(found ?? []))
+  }, [])
+  if (scenarios.length === 0) return null
+  return (
+    <section aria-label="Scenarios">
+      <h3>
+        Scenarios <span className="hint">{count(scenarios.length)}</span>
+      </h3>
+      <ul>
+        {scenarios.slice(0, SHOWN_SCENARIOS).map((scenario) => (
+          <li key={scenario.file}>
+            <button type="button" className="story" title={scenario.about} onClick={() => void playScenario(scenario)}>
+              <StepForward size={14} strokeWidth={1.75} aria-hidden="true" />
+              <span className="cut">{scenario.name}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </section>
+  )
+}

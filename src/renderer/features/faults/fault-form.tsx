@@ -1,0 +1,128 @@
+import { useState, type FormEvent } from 'react'
+import type { FaultEnd, FaultKind } from '../../../shared/api/fault'
+import { Select } from '../../ui/select'
+import { setFaults } from '../../actions/fault'
+import { useReadOnlyReason } from '../../state/lab'
+import { FAULT_KINDS } from '../../state/text/faults'
+import { EndSelect, usePickedEnd } from '../../widgets/end-select'
+import { figureProblem, figuresOf, firstTyped, type Typed, typedFault, variantsOf } from './fault-fields'
+import type { Spot } from './fault-matrix'
+import { Field } from './field'
+import { ANY_MESSAGE, HoldFields, holdFault, holdProblem } from './hold-fields'
+import { MOMENTS } from './moments'
+
+const NOW = 'now'
+const STARTS = [
+  { value: NOW, label: 'at once' },
+  ...Object.entries(MOMENTS).map(([value, { label }]) => ({ value, label: `when ${label}` }))
+]
+
+/** The form that adds a link fault or a node fault. */
+export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) => void }) {
+  const [kind, setKind] = useState<FaultKind>('cut')
+  const [typed, setTyped] = useState<Typed>({})
+  const [start, setStart] = useState(NOW)
+  const [forText, setForText] = useState('')
+  const [held, setHeld] = useState(ANY_MESSAGE)
+  const readOnly = useReadOnlyReason()
+  const from = usePickedEnd(spot.from, (node) => onSpot({ ...spot, from: node }))
+  const to = usePickedEnd(spot.to, (node) => onSpot({ ...spot, to: node }))
+  const of = FAULT_KINDS.find((one) => one.kind === kind)?.of ?? 'link'
+  const figureProblems = figuresOf(kind).flatMap((figure) => figureProblem(figure, typed) ?? [])
+  const problem =
+    readOnly ??
+    (kind === 'hold' ? holdProblem(held) : null) ??
+    figureProblems[0] ??
+    timeProblem(forText) ??
+    endProblem(of, from.end)
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    if (problem !== null) return
+    const ends = { from: from.end, to: to.end }
+    const fault = kind === 'hold' ? holdFault(from.end, to.end, held) : typedFault(kind, of, ends, typed)
+    const when = MOMENTS[start]?.when
+    void setFaults([fault], {
+      ...(forText.trim() === '' ? {} : { forMs: Number(forText) * 1000 }),
+      ...(when === undefined ? {} : { when })
+    })
+  }
+  return (
+    <form className="fault-form" onSubmit={submit} noValidate aria-label="New fault">
+      <span className="soft">Fault</span>
+      <Select
+        label="Kind of fault"
+        value={kind}
+        options={FAULT_KINDS.map((one) => ({ value: one.kind, label: one.word }))}
+        onChange={(next) => {
+          setKind(next as FaultKind)
+          setTyped(firstTyped(next as FaultKind))
+        }}
+      />
+      <span className="soft">{of === 'link' ? 'From' : 'Node'}</span>
+      <EndSelect label={of === 'link' ? 'From' : 'Node'} picked={from} />
+      {of === 'link' ? (
+        <>
+          <span className="soft">To</span>
+          <EndSelect label="To" picked={to} />
+        </>
+      ) : null}
+      {kind === 'hold' ? <HoldFields which={held} onChange={setHeld} /> : null}
+      <KindFields kind={kind} typed={typed} onChange={(changed) => setTyped({ ...typed, ...changed })} />
+      <span className="soft">Begins</span>
+      <Select label="Begins" value={start} options={STARTS} onChange={setStart} />
+      <Field
+        id="fault-time"
+        label="For, s"
+        placeholder="until undone"
+        value={forText}
+        isWrong={timeProblem(forText) !== null}
+        onChange={setForText}
+      />
+      <div className="fault-set">
+        {problem === null || problem === readOnly ? null : <p className="tone-bad fault-problem">{problem}</p>}
+        <button type="submit" className="button primary" disabled={problem !== null} title={problem ?? undefined}>
+          Set
+        </button>
+      </div>
+    </form>
+  )
+}
+
+/** The numeric fields and variants of one kind of fault. */
+function KindFields(props: { kind: FaultKind; typed: Typed; onChange: (changed: Typed) => void }) {
+  const { kind, typed, onChange } = props
+  const variants = variantsOf(kind)
+  return (
+    <>
+      {figuresOf(kind).map((figure) => (
+        <Field
+          key={figure.name}
+          id={`fault-${figure.name}`}
+          label={figure.label}
+          value={typed[figure.name] ?? ''}
+          isWrong={figureProblem(figure, typed) !== null}
+          onChange={(text) => onChange({ [figure.name]: text })}
+        />
+      ))}
+      {variants === undefined ? null : (
+        <>
+          <span className="soft">{variants.label}</span>
+          <Select
+            label={variants.label}
+            value={typed[variants.name] ?? variants.options[0]?.value ?? ''}
+            options={variants.options}
+            onChange={(value) => onChange({ [variants.name]: value })}
+          />
+        </>
+      )}
+    </>
+  )
+}
+
+function timeProblem(text: string): string | null {
+  const value = Number(text)
+  return text.trim() === '' || (Number.isFinite(value) && value > 0) ? null : `Time is not above 0 s: ${text}`
+}
+
+const endProblem = (of: 'link' | 'node', end: FaultEnd): string | null =>
+  of === 'node' && end === null ? 'Choose a node for this fault.' : null

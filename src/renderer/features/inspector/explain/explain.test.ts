@@ -1,0 +1,177 @@
+import { expect, it } from 'vitest'
+import type { LabEvent, Recorded } from '../../../../shared/events'
+import type { KeyChange } from '../../../../shared/recording/types'
+import type { LabState, LookupView, NodeState, NodeView } from '../../../../shared/model'
+import { causesOf } from '../../../state/text/causes'
+import { detailFrom, trueFingers } from '../../../state/truth'
+import { bestPath, hopTruths, hopVerdict, liveIds } from './hop-truth'
+import { historyOf, placementReason } from './key-history'
+import { effectTree, lastOf, otherEnd } from './repairs'
+import { wrongBeliefs } from './stale-beliefs'
+import { nodeView } from '../../../test/node-view'
+
+const log = (...events: [number, LabEvent][]): Recorded[] =>
+  events.map(([atMs, event], i) => ({ ...event, seq: i + 1, atMs }))
+
+const node = (id: string, state: NodeState = 'running', changes: Partial<NodeView> = {}): NodeView =>
+  nodeView(id, { state, ...changes })
+
+const change = (atMs: number, one: string, did: KeyChange['did'], version: string): KeyChange => ({
+  atMs,
+  node: one,
+  did,
+  version,
+  deleted: false,
+  size: 1
+})
+
+const crash = (id: string, atMs: number): [number, LabEvent] => [
+  atMs,
+  { type: 'node-state', node: id, address: '', before: 'running', after: 'crashed' }
+]
+
+it('describes the history of a key: written, handed off, dropped, lost with a node', () => {
+  const transfer: LabEvent = {
+    type: 'transfer',
+    transfer: 't1',
+    phase: 'committed',
+    cause: 'join',
+    from: '40aa',
+    to: '30aa',
+    start: '2000',
+    end: '30aa',
+    total: 3,
+    moved: 3,
+    tookMs: 8
+  }
+  const events = log([100, transfer], crash('30aa', 900))
+  const changes = [
+    change(10, '40aa', 'took', '5.0.40aa'),
+    change(95, '30aa', 'took', '5.0.40aa'),
+    change(105, '40aa', 'dropped', '5.0.40aa'),
+    change(901, '30aa', 'dropped', '5.0.40aa')
+  ]
+  const steps = historyOf({ changes }, '2aaa', events)
+  expect(steps.map(({ nodes, text, tone, event }) => [nodes.join(), text, tone, event?.seq])).toEqual([
+    ['40aa', 'written here', 'ok', undefined],
+    ['30aa', 'copied here from 40aa (join)', 'move', 1],
+    ['40aa', 'dropped after the hand-off; 30aa holds it', 'plain', 1],
+    ['30aa', 'lost with this node, which crashed; no copy is left', 'bad', 2]
+  ])
+  const row = { key: 'k', id: '2aaa', owner: '30aa', holders: ['30aa'], size: 1, expiresAt: null }
+  expect(placementReason(row, steps)).toBe('30aa is the first live node at or after its id: copied from 40aa (join).')
+  expect(placementReason({ ...row, holders: [] }, steps)).toBe('30aa should hold it but does not yet.')
+  expect(placementReason(null, steps)).toBe('No node holds it.')
+})
+
+it('merges parallel copies of one write, and lists a newer version separately', () => {
+  const changes = [
+    change(10, '40aa', 'took', '5.0.40aa'),
+    change(11, '50aa', 'took', '5.0.40aa'),
+    change(12, '60aa', 'took', '5.0.40aa'),
+    change(500, '40aa', 'replaced', '9.0.40aa')
+  ]
+  const steps = historyOf({ changes }, '2aaa', [])
+  expect(steps.map(({ nodes, text }) => [nodes.length, text])).toEqual([
+    [1, 'written here'],
+    [1, 'copied here from 40aa'],
+    [1, 'copied here'],
+    [1, 'overwritten here']
+  ])
+})
+
+// Stoica et al., §4.2, figure 4: N8 looks up K54 via N42 and N51; N56 owns it.
+const PAPER = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56].map((id) => id.toString(16).padStart(2, '0'))
+const settings = { bits: 6, successors: 1, stabilizeIntervalMs: 2000 }
+
+it('takes the route of the paper when all pointers are correct', () => {
+  const path = bestPath(PAPER, '08', '36', settings)
+  expect(path.map((id) => Number.parseInt(id, 16))).toEqual([42, 51, 56])
+  expect(bestPath(PAPER, '38', '36', settings)).toEqual([])
+})
+
+it('compares the pointer that each hop used with the correct one', () => {
+  const nodes = PAPER.map((id) => {
+    const fingers = trueFingers(PAPER, id, 6)
+    // N8 has not learned of N42 yet, and still points to N51, which crashed.
+    return node(id, id === '33' ? 'crashed' : 'running', {
+      fingers: id === '08' ? fingers.map((span) => (span.from === 5 ? { ...span, node: '30' } : span)) : fingers,
+      successors: detailFrom([], node(id), 1, 6).truth.successors
+    })
+  })
+  const lookup = {
+    target: '36',
+    origin: '08',
+    path: [
+      { from: '08', to: '30', via: 'finger', exponent: 5, tookMs: 1, ok: true },
+      { from: '30', to: '33', via: 'finger', exponent: 1, tookMs: 1, ok: false }
+    ]
+  } as unknown as LookupView
+  const truths = hopTruths(lookup, { nodes, settings } as unknown as LabState)
+  expect(truths.map(({ believed, truth, verdict, best }) => [believed, truth, verdict, best])).toEqual([
+    ['30', '2a', 'wrong', '2a'],
+    ['33', '38', 'dead', '38']
+  ])
+  expect(truths.map(hopVerdict)).toEqual(['the correct node was N42', 'N51 was gone; correct pointers lead to N56'])
+  expect(liveIds(nodes)).not.toContain('33')
+})
+
+it('says since when a pointer is wrong, and why', () => {
+  const events = log(
+    [10, { type: 'successors-changed', node: '10', before: ['20'], after: ['20', '30'], cause: 'stabilize' }],
+    crash('20', 50),
+    [70, { type: 'node-state', node: '38', address: '', before: 'starting', after: 'joining' }]
+  )
+  const view = node('10', 'running', { predecessor: '38', successors: ['20', '30'] })
+  const nodes = [view, node('20', 'crashed'), node('30'), node('38')]
+  const { truth } = detailFrom(nodes, view, 2, 6)
+  const wrong = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6 } })
+  expect(wrong.map(({ label, text, sinceMs, event }) => [label, text, sinceMs, event?.seq])).toEqual([
+    ['successor 1', 'points to N32, which crashed', 50, 2],
+    ['successor list', 'lacks N56', 70, 3]
+  ])
+  expect(wrongBeliefs({ ...view, successors: ['30', '38'] }, truth, { nodes, events, settings: { bits: 6 } })).toEqual(
+    []
+  )
+})
+
+it('builds the tree of the effects of a crash, and merges similar events', () => {
+  const dead = (by: string, atMs: number): [number, LabEvent] => [
+    atMs,
+    { type: 'peer-dead', node: by, peer: '20', evidence: 'refused' }
+  ]
+  const events = log(crash('20', 50), dead('10', 60), dead('30', 61), dead('38', 62), [
+    70,
+    { type: 'successors-changed', node: '10', before: ['20', '30'], after: ['30', '38'], cause: 'dead' }
+  ])
+  const tree = effectTree(1, events, causesOf(events))
+  expect(tree.map(({ event, count, branches }) => [event.seq, count, branches.map((one) => one.event.seq)])).toEqual([
+    [2, 1, [5]],
+    [3, 2, []]
+  ])
+  expect(lastOf(tree, 50)).toBe(70)
+  expect(lastOf([], 50)).toBe(50)
+})
+
+it('pairs the violation of a predicate with its recovery', () => {
+  const broke = (level: 'healing' | 'broken'): LabEvent => ({
+    type: 'invariant-broken',
+    name: 'L0',
+    level,
+    nodes: [],
+    since: 1,
+    cause: null
+  })
+  const held: LabEvent = { type: 'invariant-restored', name: 'L0', nodes: [], since: 1, cause: null }
+  const events = log(
+    [1, broke('healing')],
+    [2, held],
+    [3, broke('healing')],
+    [4, broke('broken')],
+    [5, held],
+    [6, broke('healing')]
+  )
+  const other = (i: number): number | undefined =>
+    otherEnd(events[i] as Extract<Recorded, { type: 'invariant-broken' }>, events)?.seq
+  expect([0, 1, 2, 3, 4, 5].map(other)).toEqual([2, 1, 5, 5, 3, undefined])
+})

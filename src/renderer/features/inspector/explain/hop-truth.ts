@@ -1,0 +1,112 @@
+/** Compares each hop of a lookup with the ideal ring of that moment: the pointer used and the correct one. Pure. */
+import { between, nodeLabel, type Id } from '../../../../shared/ids'
+import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../../../shared/model'
+import { successorOf, trueFingers } from '../../../state/truth'
+
+export interface HopTruth {
+  hop: Hop
+  /** The pointer that the sender held. Null if the recorded state does not show it. */
+  believed: Id | null
+  /** The correct value of that pointer. */
+  truth: Id
+  /** `wrong`: the pointer should name another node; `dead`: the target was not live; `silent`: it timed out. */
+  verdict: 'right' | 'wrong' | 'dead' | 'silent'
+  /** The next node if all pointers were correct. */
+  best: Id
+}
+
+/** Live ids in ring order. */
+export const liveIds = (nodes: readonly NodeView[]): Id[] =>
+  nodes
+    .filter((node) => LIVE_STATES.includes(node.state))
+    .map((node) => node.id)
+    .sort()
+
+/** Checks each hop against the state of the lab when the lookup began. */
+export function hopTruths(lookup: LookupView, { nodes, settings }: Pick<LabState, 'nodes' | 'settings'>): HopTruth[] {
+  const live = liveIds(nodes)
+  const byId = new Map(nodes.map((node) => [node.id, node]))
+  return lookup.path.map((hop) => {
+    const believed = believedBy(byId.get(hop.from), hop)
+    const truth = truthOf(hop, lookup, live, settings)
+    const isLive = live.includes(hop.to)
+    const verdict = !isLive ? 'dead' : !hop.ok ? 'silent' : truth === hop.to ? 'right' : 'wrong'
+    return { hop, believed, truth, verdict, best: bestFrom(live, hop.from, lookup.target, settings) }
+  })
+}
+
+function believedBy(view: NodeView | undefined, { via, exponent, to }: Hop): Id | null {
+  if (view === undefined) return null
+  switch (via) {
+    case 'finger':
+      return view.fingers.find((span) => span.from <= (exponent ?? 0) && (exponent ?? 0) <= span.to)?.node ?? null
+    case 'predecessor':
+      return view.predecessor
+    case 'owner':
+      return view.successors[0] ?? null
+    case 'successor':
+      return view.successors.includes(to) ? to : null
+  }
+}
+
+type Settings = Pick<LabState['settings'], 'bits' | 'successors' | 'fingersOnly'>
+
+function truthOf(
+  { via, exponent, from, to }: Hop,
+  { target }: LookupView,
+  live: readonly Id[],
+  settings: Settings
+): Id {
+  if (via === 'finger')
+    return (
+      trueFingers(live, from, settings.bits).find(({ from: low, to: high }) => {
+        const at = exponent ?? 0
+        return low <= at && at <= high
+      })?.node ?? to
+    )
+  const after = successorsOf(live, from, settings.successors)
+  if (via === 'owner') return successorOf(live, target)
+  if (via === 'predecessor')
+    return after.length === 0 ? from : (live[(live.indexOf(from) + live.length - 1) % live.length] ?? from)
+  return after.includes(to) ? to : (after[0] ?? from)
+}
+
+function successorsOf(live: readonly Id[], id: Id, length: number): Id[] {
+  const others = live.filter((one) => one !== id)
+  const at = others.findIndex((one) => one > id)
+  return Array.from(
+    { length: Math.min(length, others.length) },
+    (_, i) => others[(Math.max(0, at) + i) % others.length] as Id
+  )
+}
+
+/** The next hop with correct pointers: the closest preceding node, or else the owner. */
+export function bestFrom(live: readonly Id[], from: Id, target: Id, settings: Settings): Id {
+  const known = [
+    ...successorsOf(live, from, settings.fingersOnly === true ? 1 : settings.successors),
+    ...trueFingers(live, from, settings.bits).map(({ node }) => node)
+  ]
+  let best = from
+  for (const id of known) if (between(best, id, target)) best = id
+  return best === from ? successorOf(live, target) : best
+}
+
+/** The route of a lookup when all pointers are correct, without the origin. */
+export function bestPath(live: readonly Id[], origin: Id, target: Id, settings: Settings): Id[] {
+  const path: Id[] = []
+  const owner = successorOf(live, target)
+  let at = origin
+  while (at !== owner && path.length <= live.length) {
+    at = bestFrom(live, at, target, settings)
+    path.push(at)
+  }
+  return path
+}
+
+/** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */
+export function hopVerdict({ hop, truth, verdict, best }: HopTruth): string {
+  if (verdict === 'dead') return `${nodeLabel(hop.to)} was gone; correct pointers lead to ${nodeLabel(best)}`
+  if (verdict === 'silent') return `${nodeLabel(hop.to)} did not answer in time`
+  if (verdict === 'wrong') return `the correct node was ${nodeLabel(truth)}`
+  return best === hop.to || hop.via === 'owner' ? '' : `correct pointers lead to ${nodeLabel(best)}`
+}

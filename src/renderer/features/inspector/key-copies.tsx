@@ -1,0 +1,74 @@
+import type { KeyHistoryView } from '../../../shared/api/responses'
+import { type Id, arcLabel } from '../../../shared/ids'
+import type { RangeView } from '../../../shared/model'
+import { Term, WithTerms } from '../../ui/term'
+import { useLab } from '../../state/lab'
+import { viewOf } from '../../state/key-view'
+import { clockTime } from '../../state/text/format'
+import { NodeLink } from '../../widgets/node-link'
+
+type Copy = NonNullable<KeyHistoryView['copies']>[number]
+
+/** The replicas of a key, the version that each holds, and their view. Renders nothing without replication. */
+export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
+  const nodes = useLab((lab) => lab.nodes)
+  const startedAt = useLab((lab) => lab.startedAt)
+  const view = viewOf(nodes, id)
+  if (view === null) return null
+  const missing = view.members.filter((member) => !copies.some((copy) => copy.node === member.id))
+  return (
+    <section className="section" aria-label="Copies">
+      <h3 className="row-head">
+        <span className="strong">
+          <Term name="copy">Copies</Term>
+        </span>
+        <span className="hint">
+          <span className="mono">
+            <Term name="(a, b]">{arcLabel(view.start, view.end)}</Term>
+          </span>
+          {' · '}
+          <Term name="view">{`epoch ${view.epoch}`}</Term>
+        </span>
+      </h3>
+      <ul className="copies">
+        {copies.map((copy) => (
+          <li key={copy.node} data-stale={copy.stale || undefined}>
+            <NodeLink id={copy.node} />
+            <span className="soft">{roleOf(copy.node, view)}</span>
+            <span className={copy.stale ? 'tone-warn' : 'soft'}>{wordsOf(copy, startedAt)}</span>
+          </li>
+        ))}
+        {missing.map(({ id: member }) => (
+          <li key={member}>
+            <NodeLink id={member} />
+            <span className="soft">{roleOf(member, view)}</span>
+            <span className="tone-warn">no copy yet</span>
+          </li>
+        ))}
+      </ul>
+      {view.state === 'serving' ? null : (
+        <p className="why tone-warn">
+          <WithTerms
+            text={
+              view.state === 'changing'
+                ? 'The next view is being decided; requests wait for it.'
+                : 'Too few copies answer: quorum reads and writes fail here.'
+            }
+          />
+        </p>
+      )}
+    </section>
+  )
+}
+
+function roleOf(node: Id, { members }: RangeView): string {
+  if (members[0]?.id === node) return 'owner'
+  return members.some((member) => member.id === node) ? 'copy' : 'left over'
+}
+
+/** When the replica's value was written. A version starts with the wall-clock time. */
+function wordsOf({ version, deleted, stale }: Copy, startedAt: number): string {
+  const atMs = Number(version.slice(0, version.indexOf('.'))) - startedAt
+  const made = atMs < 0 ? 'written in an earlier run' : `${deleted ? 'deleted' : 'written'} ${clockTime(atMs)}`
+  return stale ? `stale: ${made}` : made
+}

@@ -1,0 +1,242 @@
+import { RotateCw } from 'lucide-react'
+import { type ComponentProps, useMemo, useState } from 'react'
+import { keyLabel, ownerOf } from '../../../shared/ids'
+import type { LabState, LookupView } from '../../../shared/model'
+import { programAnswer } from '../../../shared/program-caption'
+import { plural } from '../../../shared/util/words'
+import { Term, WithTerms } from '../../ui/term'
+import { repeatWithKademlia } from '../../actions/kademlia'
+import { useReadOnlyReason, useWindow } from '../../state/lab'
+import { repeatLookup } from '../../actions/request'
+import { selectKey, showTrace } from '../../actions/window'
+import { groupId } from '../../state/text/format'
+import {
+  contacts,
+  farthestPath,
+  hopReason,
+  localReason,
+  lookupTitle,
+  ownerReason,
+  resultSummary
+} from '../../state/text/lookups'
+import { Fact } from './fact'
+import { InspectorHead } from './inspector-head'
+import { LookupCopies, Stopped, useContacted } from './lookup-copies'
+import { MomentLink } from '../../widgets/moment-link'
+import { NodeLink } from '../../widgets/node-link'
+import { ValueView } from '../../widgets/value-view'
+import { HopVerdict, useHopTruths, WhyHops } from './explain/hop-reasons'
+import { Waterfall } from './waterfall'
+import { ScrollRegion } from '../../ui/scroll-region'
+import { useIsProgram } from '../../state/offered'
+import { liveIds } from './explain/hop-truth'
+
+const Diamond = ({ ok }: { ok: boolean }) => (
+  <svg width={14} height={14} viewBox="-7 -7 14 14" aria-hidden="true" className={ok ? 'tone-accent' : 'tone-bad'}>
+    <path d="M0 -6L6 0L0 6L-6 0Z" fill="currentColor" />
+  </svg>
+)
+
+/** Inspects a request and its actual route: each hop, its reason and its timing. */
+export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
+  const lookup = useMemo(() => farthestPath(whole), [whole])
+  const value = useWindow((state) =>
+    state.outcome.state === 'done' && state.outcome.lookup.lookup === lookup.lookup ? state.outcome.value : null
+  )
+  const { truths, moment } = useHopTruths(lookup)
+  const contacted = useContacted(lookup)
+  if (useIsProgram()) return <ProgramLookup lookup={whole} value={value} moment={moment} />
+  return (
+    <>
+      <InspectorHead
+        glyph={<Diamond ok={lookup.ok} />}
+        title={lookupTitle(lookup)}
+        summary={lookup.stopped?.why ?? resultSummary(lookup)}
+        tone={lookup.ok ? 'soft' : 'tone-bad'}
+      />
+      <div className="inspector-body head-line">
+        <ScrollRegion label="Lookup">
+          <RepeatBar lookup={lookup} />
+          <section className="section" aria-label="Route">
+            <h3 className="row-head">
+              <span className="strong">{lookup.stopped === undefined ? 'Route' : 'How far it got'}</span>
+              <span className="end soft">{howOften(whole, lookup)}</span>
+            </h3>
+            {lookup.path.length === 0 ? (
+              <p className="padded soft">{localReason(lookup)}</p>
+            ) : (
+              <Waterfall
+                lookup={lookup}
+                reasons={(i) => (
+                  <>
+                    <Reason lookup={lookup} index={i} />
+                    {/* A node could not know the state on the other side of a partition. */}
+                    {lookup.stopped === undefined ? <HopVerdict truth={truths[i]} /> : null}
+                  </>
+                )}
+              />
+            )}
+            {lookup.stopped === undefined ? (
+              <p className="why soft">
+                <WithTerms text={ownerReason(lookup)} />
+              </p>
+            ) : null}
+            <KademliaButton lookup={lookup} />
+          </section>
+          <LookupCopies lookup={lookup} contacted={contacted} />
+          <Stopped lookup={lookup} />
+          {value === null ? null : <ValueView value={value} />}
+          {lookup.stopped === undefined ? <WhyHops lookup={lookup} moment={moment} /> : null}
+          <LookupFacts lookup={lookup} />
+        </ScrollRegion>
+      </div>
+    </>
+  )
+}
+
+/** The lab does not know why a student's program chose a hop, so this shows the calls and the true owner. */
+function ProgramLookup(props: {
+  lookup: LookupView
+  value: ComponentProps<typeof ValueView>['value'] | null
+  moment: LabState | null
+}) {
+  const { lookup, value, moment } = props
+  const owner = moment === null ? undefined : ownerOf(liveIds(moment.nodes), lookup.target)
+  return (
+    <>
+      <InspectorHead
+        glyph={<Diamond ok={lookup.ok} />}
+        title={lookupTitle(lookup)}
+        summary={programAnswer(lookup)}
+        tone={lookup.ok ? 'soft' : 'tone-bad'}
+      />
+      <div className="inspector-body head-line">
+        <ScrollRegion label="Lookup">
+          <RepeatBar lookup={lookup} />
+          <section className="section" aria-label="Route">
+            <h3 className="row-head">
+              <span className="strong">Route</span>
+              <span className="end soft">{howOften(lookup, lookup)}</span>
+            </h3>
+            {lookup.path.length === 0 ? null : <Waterfall lookup={lookup} />}
+            {owner == null ? null : (
+              <p className={lookup.op === 'lookup' && lookup.owner !== owner ? 'why tone-bad' : 'why soft'}>
+                The true owner of {keyLabel(lookup.target)} is <NodeLink id={owner} />.
+              </p>
+            )}
+          </section>
+          {value === null ? null : <ValueView value={value} />}
+        </ScrollRegion>
+      </div>
+    </>
+  )
+}
+
+/** "3 nodes asked", or the total number of messages that a failed request sent. */
+const howOften = (whole: LookupView, route: LookupView): string =>
+  whole.path.length === route.path.length
+    ? `${plural(contacts(route), 'node')} asked`
+    : `the best of ${plural(whole.path.length, 'message')}`
+
+function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
+  const hop = lookup.path[index]
+  if (hop === undefined) return null
+  const { text, exponent, rest } = hopReason(hop, lookup)
+  return (
+    <>
+      <WithTerms text={text} />
+      {exponent === null ? null : (
+        <span className="mono">
+          <Term name="2ⁱ">
+            2<sup>{exponent}</sup>
+          </Term>
+        </span>
+      )}
+      {rest}
+    </>
+  )
+}
+
+function RepeatBar({ lookup }: { lookup: LookupView }) {
+  const readOnly = useReadOnlyReason()
+  const [problem, setProblem] = useState<string | null>(null)
+  const isProgram = useIsProgram()
+  const repeat = async () => setProblem(await repeatLookup(lookup))
+  return (
+    <div className="node-actions many" role="group" aria-label="Actions on this lookup">
+      <button
+        type="button"
+        className="button"
+        disabled={readOnly !== null}
+        title={readOnly ?? 'Repeat the lookup from the same node'}
+        onClick={() => void repeat()}
+      >
+        <RotateCw size={14} strokeWidth={1.75} />
+        Repeat
+      </button>
+      {lookup.trace === undefined ? null : (
+        <button
+          type="button"
+          className="button"
+          aria-label="Show its calls"
+          title="Every call that it made"
+          onClick={() => showTrace(lookup.trace ?? 0)}
+        >
+          Calls
+        </button>
+      )}
+      {lookup.key === null || isProgram ? null : (
+        <button
+          type="button"
+          className="button"
+          aria-label="Show the key"
+          title="Inspect the key"
+          onClick={() => selectKey(lookup.key ?? '', lookup.target)}
+        >
+          Key
+        </button>
+      )}
+      {problem === null ? null : <span className="tone-bad cut">{problem}</span>}
+    </div>
+  )
+}
+
+function KademliaButton({ lookup }: { lookup: LookupView }) {
+  const readOnly = useReadOnlyReason()
+  return (
+    <p className="why">
+      <button
+        type="button"
+        className="button"
+        disabled={readOnly !== null}
+        title={readOnly ?? 'Repeats the lookup by XOR distance, and shows both routes'}
+        onClick={() => void repeatWithKademlia(lookup)}
+      >
+        Compare with Kademlia
+      </button>
+    </p>
+  )
+}
+
+function LookupFacts({ lookup }: { lookup: LookupView }) {
+  return (
+    <dl className="facts section">
+      <Fact name="Target" copy={lookup.target} className="id">
+        {groupId(lookup.target)}
+      </Fact>
+      <Fact name="Origin">
+        <NodeLink id={lookup.origin} />
+      </Fact>
+      <Fact name="Owner">{lookup.owner === null ? 'not found' : <NodeLink id={lookup.owner} />}</Fact>
+      <Fact name="Hops">
+        {contacts(lookup)}
+        <span className="hint">
+          {` · ${lookup.hops} to the key's predecessor${lookup.timeouts === 0 ? '' : ` · ${plural(lookup.timeouts, 'timeout')}`}`}
+        </span>
+      </Fact>
+      <Fact name="At">
+        <MomentLink atMs={lookup.atMs} />
+      </Fact>
+    </dl>
+  )
+}

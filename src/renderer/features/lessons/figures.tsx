@@ -1,0 +1,214 @@
+/** The figures next to a lesson's text, drawn from the current state of the ring. */
+import { useEffect, useMemo, useState } from 'react'
+import type { KeyRow } from '../../../shared/api/responses'
+import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
+import type { Figure as FigureName } from '../../../shared/formats/lesson'
+import { remainder } from '../../../shared/formats/lesson-run'
+import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { plural, count } from '../../../shared/util/words'
+import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
+import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
+import { shallowEqual, useLab, useShownLookup } from '../../state/lab'
+import { keyPage } from '../../state/sources'
+import { behindById, statusOf } from '../../state/text/node-status'
+import { requirement } from '../../state/text/predicates'
+import type { LessonRun } from './lesson-store'
+
+/** The figure of a frame. */
+export function Figure({ figure, run }: { figure: FigureName; run: LessonRun }) {
+  switch (figure) {
+    case 'modulo':
+      return <Modulo run={run} />
+    case 'halving':
+      return <Halving />
+    case 'lists':
+      return <Lists />
+    case 'copies':
+      return <Copies />
+    case 'invariants':
+      return <Invariants />
+    case 'sides':
+      return <Sides />
+  }
+}
+
+/** All keys, read again when their number or the nodes change. */
+function useRows(): readonly KeyRow[] {
+  const [rows, setRows] = useState<readonly KeyRow[]>([])
+  const mark = useLab((lab) => `${lab.keys} ${lab.nodes.map(({ id, state }) => `${id.slice(0, 8)}${state}`).join()}`)
+  useEffect(() => {
+    let isOver = false
+    void keyPage({ limit: 1000, sort: 'id' }).then((answer) => {
+      if (!isOver && answer.ok) setRows(answer.value.rows)
+    })
+    return () => void (isOver = true)
+  }, [mark])
+  return rows
+}
+
+const live = (nodes: readonly NodeView[]): NodeView[] => nodes.filter(({ state }) => LIVE_STATES.includes(state))
+
+/**
+ * Shows the keys twice, in id order: those that mod N hashing would move, and those that moved on the ring. The lesson
+ * asks for the count, so it stays hidden until the question is answered.
+ */
+function Modulo({ run }: { run: LessonRun }) {
+  const rows = useRows()
+  const servers = useLab((lab) => live(lab.nodes).length)
+  const { measured, phase } = run
+  const isRevealed = phase === 'told'
+  const hasChanged = isRevealed && measured !== null && measured.liveBefore !== measured.numbers['live']
+  const [from, to] = hasChanged ? [measured.liveBefore, servers] : [servers, servers + 1]
+  const moves = (row: KeyRow): boolean => isRevealed && remainder(row.id, from) !== remainder(row.id, to)
+  const moved = new Set(hasChanged ? measured.movedKeys : [])
+  return (
+    <figure className="lesson-figure" aria-label="Keys that move">
+      <figcaption>
+        <span>{`mod ${from} → mod ${to}`}</span>
+        <span className="num">
+          {isRevealed
+            ? `${rows.filter(moves).length} of ${plural(rows.length, 'key')} would move`
+            : plural(rows.length, 'key')}
+        </span>
+      </figcaption>
+      <Cells rows={rows} isLit={moves} />
+      <figcaption>
+        <span>on the ring</span>
+        <span className="num">{hasChanged ? `${moved.size} of ${rows.length} moved` : 'one arc moves'}</span>
+      </figcaption>
+      <Cells rows={rows} isLit={({ key }) => moved.has(key)} />
+    </figure>
+  )
+}
+
+const Cells = ({ rows, isLit }: { rows: readonly KeyRow[]; isLit: (row: KeyRow) => boolean }) => (
+  <div className="lesson-cells" aria-hidden="true">
+    {rows.map((row) => (
+      <i key={row.key} data-lit={isLit(row) || undefined} title={row.key} />
+    ))}
+  </div>
+)
+
+/** The remaining distance to the key after each hop of the displayed lookup. */
+function Halving() {
+  const lookup = useShownLookup()
+  const bits = useLab((lab) => lab.settings.bits)
+  const steps = useMemo(() => {
+    if (lookup === null) return []
+    const space = idSpace(bits)
+    const route = [lookup.origin, ...lookup.path.filter(({ ok }) => ok).map(({ to }) => to)]
+    return route.slice(0, lookup.hops + 1).map((id) => ({ id, share: arcShare(space, id, lookup.target) }))
+  }, [lookup, bits])
+  if (steps.length === 0) return <p className="hint">The bars appear after the lookup.</p>
+  return (
+    <figure className="lesson-figure" aria-label="Distance left after each hop">
+      <ol className="lesson-bars">
+        {steps.map(({ id, share }, i) => (
+          <li key={`${i} ${id}`}>
+            <span className="mono">{nodeLabel(id)}</span>
+            <span className="track">
+              <span style={{ width: `${Math.max(0.5, share * 100)}%` }} />
+            </span>
+            <span className="num">{`${(share * 100).toFixed(1)} %`}</span>
+          </li>
+        ))}
+      </ol>
+    </figure>
+  )
+}
+
+const SHOWN_ENTRIES = 4
+
+/** Each node's successor list, with dead entries struck through. */
+function Lists() {
+  const nodes = useLab((lab) => lab.nodes)
+  const behindList = useLab((lab) => lab.health.behind)
+  const behind = behindById(behindList)
+  return (
+    <figure className="lesson-figure" aria-label="Successor lists">
+      <ul className="lesson-lists">
+        {live(nodes).map((node) => (
+          <li key={node.id}>
+            <NodeGlyph status={statusOf(node, behind)} size={10} />
+            <span className="mono">{nodeLabel(node.id)}</span>
+            <span className="mono soft">
+              {node.successors.slice(0, SHOWN_ENTRIES).map((id) =>
+                behind.get(node.id)?.stale.includes(id) === true ? (
+                  <s key={id} className="tone-warn">
+                    {nodeLabel(id)}{' '}
+                  </s>
+                ) : (
+                  `${nodeLabel(id)} `
+                )
+              )}
+              {node.successors.length > SHOWN_ENTRIES ? '…' : ''}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </figure>
+  )
+}
+
+/** How many keys each node holds. */
+function Copies() {
+  const nodes = useLab((lab) => lab.nodes)
+  const most = nodes.reduce((max, node) => Math.max(max, node.keys), 1)
+  return (
+    <figure className="lesson-figure" aria-label="Keys held by each node">
+      <ul className="lesson-bars">
+        {nodes.map((node) => (
+          <li key={node.id}>
+            <span className="mono">{nodeLabel(node.id)}</span>
+            <span className="track">
+              <span
+                data-out={!LIVE_STATES.includes(node.state) || undefined}
+                style={{ width: `${(node.keys / most) * 100}%` }}
+              />
+            </span>
+            <span className="num">{LIVE_STATES.includes(node.state) ? count(node.keys) : node.state}</span>
+          </li>
+        ))}
+      </ul>
+    </figure>
+  )
+}
+
+/** The ten predicates with their levels. */
+function Invariants() {
+  const predicates = useLab((lab) => lab.health.predicates)
+  return (
+    <figure className="lesson-figure" aria-label="Predicates">
+      <ul className="lesson-lists">
+        {predicates.map(({ name, level }) => (
+          <li key={name} data-level={level}>
+            <LevelGlyph level={level} />
+            <span className="strong">{name}</span>
+            <span className="soft">{requirement(name)}</span>
+          </li>
+        ))}
+      </ul>
+    </figure>
+  )
+}
+
+/** Each node's successor, in two columns by half of the ring. If the ring has split, each side forms its own cycle. */
+function Sides() {
+  const nodes = useLab((lab) => live(lab.nodes), shallowEqual)
+  const cuts = useLab((lab) => lab.faults.filter(({ what }) => what.kind === 'cut').length)
+  return (
+    <figure className="lesson-figure" aria-label="Successors">
+      <figcaption>
+        <span>each node and its successor</span>
+        <span className={cuts > 0 ? 'tone-bad' : 'hint'}>{cuts > 0 ? 'partitioned' : 'no partition'}</span>
+      </figcaption>
+      <ul className="lesson-lists two">
+        {nodes.map((node) => (
+          <li key={node.id}>
+            <span className="mono">{`${nodeLabel(node.id)} → ${nodeLabel(node.successors[0] ?? node.id)}`}</span>
+          </li>
+        ))}
+      </ul>
+    </figure>
+  )
+}

@@ -1,0 +1,109 @@
+import { Check } from 'lucide-react'
+import { type ReactNode, useEffect } from 'react'
+import { IS_IN_TAB } from '../../ui/runtime'
+import { Kbd } from '../../ui/kbd'
+import { startFirstLesson } from './lesson-files'
+import { useLessonRun } from './lesson-store'
+import { shownLab, usePreference, useReadOnlyReason, useWindow, windowStore } from '../../state/lab'
+import { subscribeTraffic } from '../../state/traffic'
+import { useExampleKey } from '../../state/use-example-key'
+import { prefer } from '../../actions/window'
+import type { WindowState } from '../../state/window-state'
+import { afterEvents, ALL_DONE, isDone, THINGS } from './callouts'
+import { useIsCentreTaken } from '../../widgets/centre'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import { useIsProgram } from '../../state/offered'
+import './first-steps.css'
+
+/** In a smaller ring the list would cover the nodes, px. */
+const LEAST_RADIUS_PX = 170
+
+/** A checklist for new users inside the ring, until it is done or hidden, or the ring has something else to show. */
+export function FirstSteps({ ring }: { ring: PlacedRing }) {
+  const { frame, model } = ring
+  const done = usePreference('callout')
+  const isProgram = useIsProgram()
+  const blocked = useReadOnlyReason() !== null || isProgram
+  const isTaken = useIsCentreTaken(ring)
+  // Keys are still shown in flight after the ring is ideal again.
+  const isBusy = useWindow(hasMoreToShow) || isTaken || model.moves.length > 0
+  // A lesson gives its own instructions.
+  const inLesson = useLessonRun() !== null
+  useWatch(done)
+  const fits = frame.radius >= LEAST_RADIUS_PX && frame.zoom === 1
+  if (done === ALL_DONE || blocked || isBusy || inLesson || !fits) return null
+  return (
+    <section
+      className="first-steps"
+      aria-label="Three things to try"
+      data-small={frame.small || undefined}
+      style={{ left: frame.middle }}
+    >
+      <p className="first-steps-about">
+        {`This is a Chord ring: each dot is a ${IS_IN_TAB ? 'node' : 'real server'}, and it stores the keys on the arc before it.`}
+      </p>
+      <h2>Three things to try</h2>
+      <ul>
+        {THINGS.map((thing) => (
+          <li key={thing} data-done={isDone(done, thing) || undefined}>
+            <span className="lesson-number">
+              {isDone(done, thing) ? <Check size={12} strokeWidth={2} aria-label="done" /> : null}
+            </span>
+            <span>{WORDS[thing]}</span>
+          </li>
+        ))}
+      </ul>
+      <p>
+        <button type="button" className="link tone-accent" onClick={() => void startFirstLesson()}>
+          Start the first lesson
+        </button>
+        <button type="button" className="link hint" onClick={() => prefer({ callout: ALL_DONE })}>
+          Hide
+        </button>
+      </p>
+    </section>
+  )
+}
+
+function hasMoreToShow(state: WindowState): boolean {
+  const { health, faults, tasks, workload } = shownLab(state)
+  const isChosen = state.selection !== null || state.chosen.size > 0
+  const hasLoad = workload?.state === 'running' || tasks.some((task) => task.state === 'running')
+  return isChosen || hasLoad || health.level !== 'ideal' || faults.length > 0
+}
+
+const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
+  add: (
+    <>
+      Add a node with <Kbd>N</Kbd> and watch
+    </>
+  ),
+  get: <GetStep />,
+  crash: (
+    <>
+      Click a node, then crash it with <Kbd>X</Kbd>
+    </>
+  )
+}
+
+function GetStep() {
+  const key = useExampleKey()
+  if (key === null) return 'Put a key above, then get it'
+  return (
+    <>
+      Type <b className="mono">{key}</b> above and get it
+    </>
+  )
+}
+
+/** Ticks off items as the user completes them. */
+function useWatch(done: number): void {
+  useEffect(() => {
+    if (done === ALL_DONE) return
+    return subscribeTraffic(({ events }) => {
+      const before = windowStore.get().preferences.callout
+      const after = afterEvents(before, events)
+      if (after !== before) prefer({ callout: after })
+    })
+  }, [done])
+}

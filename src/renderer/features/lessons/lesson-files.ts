@@ -1,0 +1,58 @@
+/** Opens lesson files and exports the learners' results. */
+import { decodeText } from '../../../shared/util/text'
+import { messageOf } from '../../../shared/util/errors'
+import { plural } from '../../../shared/util/words'
+import { sendRequest } from '../../state/session'
+import { chooseFile, download } from '../../actions/file'
+import { openSheet, showAtLeft, toast } from '../../actions/window'
+import { createStore, useStore } from '../../ui/store'
+import { fileName } from '../../state/text/format'
+import { currentProgress, startLesson } from './lesson-store'
+import { resultsCsv } from './progress'
+
+const MAX_LESSON_BYTES = 1024 * 1024
+
+interface Refused {
+  name: string
+  errors: readonly string[]
+}
+
+const refused = createStore<Refused | null>(null)
+
+/** The lesson file that was opened last, if it has errors. */
+export const useRefusedFile = (): Refused | null => useStore(refused, (state) => state)
+
+/** Opens the file picker and starts the lesson. Errors in the file are reported with line and column. */
+export function openLessonFile(): void {
+  chooseFile('.json,.jsonc,application/json', (file) => void open(file))
+}
+
+async function open(file: File): Promise<void> {
+  refused.update(() => null)
+  try {
+    if (file.size > MAX_LESSON_BYTES)
+      throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_LESSON_BYTES})`)
+    const answer = await sendRequest('lesson.read', { text: decodeText(new Uint8Array(await file.arrayBuffer())) })
+    if (!answer.ok) throw new Error(answer.error.message)
+    openSheet(null)
+    startLesson(answer.value.lesson)
+  } catch (cause) {
+    refused.update(() => ({ name: file.name, errors: messageOf(cause).split('\n') }))
+    showAtLeft('lessons')
+  }
+}
+
+/** Downloads the answers of all learners in this window as CSV. */
+export function saveResults(): void {
+  const progress = currentProgress()
+  const name = fileName(new Date(), 'lessons.csv')
+  download(name, new Blob([resultsCsv(progress)], { type: 'text/csv' }))
+  toast('ok', `Exported ${name} · ${plural(progress.rows.length, 'answer')}`)
+}
+
+/** Starts the first built-in lesson. */
+export async function startFirstLesson(): Promise<void> {
+  const answer = await sendRequest('lesson.list', {})
+  const [first] = answer.ok ? answer.value.lessons : []
+  if (first !== undefined) startLesson(first)
+}

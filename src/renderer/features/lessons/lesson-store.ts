@@ -1,0 +1,316 @@
+/** The state and the steps of the running lesson. A lesson drives the lab through the same API as any other client. */
+import { nodeLabel, idLabel } from '../../../shared/ids'
+import type { Lesson, LessonAct, LessonFrame, Question } from '../../../shared/formats/lesson'
+import {
+  call,
+  type Course,
+  type LessonIo,
+  type Measured,
+  newCourse,
+  runActs,
+  startLessonRing
+} from '../../../shared/formats/lesson-run'
+import { type Guess, judge, type Verdict } from '../../../shared/formats/lesson-answers'
+import { messageOf } from '../../../shared/util/errors'
+import { startPicking, endAnswer, markAnswer } from '../../state/quiz-pick'
+import { sendRequest } from '../../state/session'
+import { readOnlyReason, windowStore } from '../../state/lab'
+import { failureMessage } from '../../actions/lab'
+import { clearScene, openView, openWalkthrough } from '../../actions/scene'
+import { createStore, useStore } from '../../ui/store'
+import { returnToParkedRing } from '../../actions/parked-ring'
+import { confirmFirst, selectKey, selectNode, selectLookup, toast } from '../../actions/window'
+import { parkedRingText } from '../../state/text/parked-ring'
+import { saveProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
+
+export interface LessonRun {
+  lesson: Lesson
+  /** Index of the frame. The last frame is followed by the quiz, then the end. */
+  at: number
+  /** `preparing`: the ring is starting or the frame's setup is running; `told`: the frame's result is revealed. */
+  phase: 'preparing' | 'reading' | 'doing' | 'told'
+  guess: Guess | null
+  verdict: Verdict | null
+  measured: Measured | null
+  problem: string | null
+  /** The options chosen in the final quiz. */
+  check: readonly (number | null)[]
+  isChecked: boolean
+  /** The score so far, including the quiz. */
+  score: { right: number; of: number }
+  course: Course
+}
+
+interface Lessons {
+  run: LessonRun | null
+  progress: Progress
+}
+
+const store = createStore<Lessons>({ run: null, progress: readProgress(storage()) })
+
+export const useLessonRun = (): LessonRun | null => useStore(store, (state) => state.run)
+/** Whether a question is unanswered. Until it is answered, nothing may reveal where the lesson's keys are stored. */
+export const useHasOpenQuestion = (): boolean =>
+  useStore(store, ({ run }) => {
+    const isOpen = run?.phase === 'preparing' || run?.phase === 'reading'
+    return isOpen && run.lesson.frames[run.at]?.ask !== undefined
+  })
+export const currentRun = (): LessonRun | null => store.get().run
+export const useProgress = (): Progress => useStore(store, (state) => state.progress)
+
+function storage(): Pick<Storage, 'getItem' | 'setItem'> {
+  return globalThis.localStorage ?? { getItem: () => null, setItem: () => undefined }
+}
+
+const patch = (change: Partial<LessonRun>): void =>
+  store.update((state) => (state.run === null ? state : { ...state, run: { ...state.run, ...change } }))
+
+function save(change: (progress: Progress) => Progress): void {
+  store.update((state) => ({ ...state, progress: change(state.progress) }))
+  saveProgress(store.get().progress, storage())
+}
+
+export const setLearner = (learner: string): void => save((progress) => ({ ...progress, learner }))
+export const currentProgress = (): Progress => store.get().progress
+
+/** Incremented whenever a lesson starts or ends, so that pending work of an earlier lesson is discarded. */
+let currentRunId = 0
+/** Resolves when no lesson is working on the ring. */
+let working: Promise<void> = Promise.resolve()
+
+/** The lab API for one lesson. It refuses calls once the lesson is over, so that they cannot hit the next ring. */
+const ioOf = (runId: number): LessonIo => ({
+  call: async (command, request) =>
+    runId === currentRunId
+      ? sendRequest(command, request)
+      : { ok: false, error: { code: 'cancelled', message: 'lesson is over' } },
+  sleep: (ms) => new Promise((resolve) => setTimeout(resolve, ms)),
+  openView: (view) => {
+    if (runId === currentRunId) openView(view === 'clocks' ? 'time' : view)
+  }
+})
+
+// End the lesson when any window ends its ring. Otherwise its next step would run on the user's or a scenario's.
+let previous = windowStore.get().live
+windowStore.subscribe(() => {
+  const { aside, scenario } = previous
+  const { live } = windowStore.get()
+  previous = live
+  const isReturned = aside !== undefined && live.aside === undefined
+  const isReplaced = live.scenario?.state === 'running' && live.scenario.startedAtMs !== scenario?.startedAtMs
+  if ((isReturned || isReplaced) && currentRun() !== null) endLesson()
+})
+
+/** Starts a lesson. Its ring replaces the live one until the lesson is closed. */
+export function startLesson(lesson: Lesson): void {
+  const state = windowStore.get()
+  const blocked = readOnlyReason(state)
+  if (blocked !== null) return toast('warn', blocked)
+  if (state.live.nodes.length === 0) return void begin(lesson)
+  confirmFirst({
+    title: `Begin “${lesson.title}”?`,
+    text: `The lesson runs on a temporary ring. ${parkedRingText(state.live, 'you close the lesson')}`,
+    verb: 'Begin',
+    run: () => void begin(lesson)
+  })
+}
+
+async function begin(lesson: Lesson): Promise<void> {
+  const runId = ++currentRunId
+  clearScene()
+  endAnswer()
+  const fresh: LessonRun = {
+    lesson,
+    at: 0,
+    phase: 'preparing',
+    guess: null,
+    verdict: null,
+    measured: null,
+    problem: null,
+    check: lesson.check.map(() => null),
+    isChecked: false,
+    score: { right: 0, of: 0 },
+    course: newCourse()
+  }
+  store.update((state) => ({ ...state, run: fresh }))
+  await attempt(runId, async () => {
+    await startLessonRing(ioOf(runId), lesson)
+    if (runId === currentRunId) await enter(runId, 0)
+  })
+}
+
+/** Queues work for the lesson behind any earlier work. Errors are shown in the lesson's panel. */
+function attempt(runId: number, work: () => Promise<void>): Promise<void> {
+  working = working.then(() => (runId === currentRunId ? tryTo(runId, work) : undefined))
+  return working
+}
+
+async function tryTo(runId: number, work: () => Promise<void>): Promise<void> {
+  try {
+    await work()
+  } catch (cause) {
+    if (runId !== currentRunId) return
+    const message = messageOf(cause)
+    patch({ problem: failureMessage({ message }), phase: store.get().run?.phase === 'doing' ? 'reading' : 'told' })
+  }
+}
+
+async function enter(runId: number, at: number): Promise<void> {
+  const run = store.get().run
+  if (run === null) return
+  endAnswer()
+  clearScene()
+  const frame = run.lesson.frames[at]
+  patch({ at, phase: 'preparing', guess: null, verdict: null, measured: null, problem: null })
+  if (frame === undefined) {
+    if (run.lesson.check.length === 0) finish()
+    return patch({ phase: 'reading' })
+  }
+  const measured = frame.before.length === 0 ? null : await runActs(ioOf(runId), frame.before, run.course)
+  if (runId !== currentRunId) return
+  if (measured !== null) show(measured)
+  await walkThrough(runId, frame.before)
+  if (runId !== currentRunId) return
+  patch({ phase: 'reading' })
+  const kind = frame.ask?.kind
+  if (kind === 'place' || kind === 'node') startPicking(kind, (id) => answer({ kind, id }))
+}
+
+/** Stores a guess for the frame's question. It can be changed until it is submitted. */
+export function answer(guess: Guess): void {
+  const run = store.get().run
+  if (run === null || run.phase !== 'reading') return
+  if (guess.kind === 'node') run.course.picked = guess.id
+  if (guess.kind === 'place' || guess.kind === 'node') markAnswer(guess.id, null)
+  patch({ guess })
+}
+
+/** Runs the frame's acts, measures the result, and grades the guess. */
+export async function proceed(): Promise<void> {
+  const run = store.get().run
+  const frame = run?.lesson.frames[run.at]
+  if (run === null || frame === undefined || run.phase !== 'reading') return
+  if (frame.ask !== undefined && run.guess === null) return
+  const runId = currentRunId
+  patch({ phase: 'doing', problem: null })
+  await attempt(runId, async () => {
+    const measured = await runActs(ioOf(runId), frame.act, run.course)
+    if (runId !== currentRunId) return
+    show(measured)
+    const verdict =
+      frame.ask === undefined || run.guess === null ? null : await judge(ioOf(runId), frame.ask, run.guess, measured)
+    await walkThrough(runId, frame.act)
+    if (runId !== currentRunId) return
+    if (verdict !== null && run.guess !== null) recordVerdict(run, frame, run.guess, verdict)
+    patch({ phase: 'told', measured, verdict })
+  })
+}
+
+function recordVerdict(run: LessonRun, frame: LessonFrame, guess: Guess, verdict: Verdict): void {
+  if (guess.kind === 'place' || guess.kind === 'node') markAnswer(guess.id, verdict.at ?? guess.id)
+  const answered = frame.ask === undefined ? '' : guessWords(frame.ask, guess)
+  noteAnswer(run.lesson.id, frame.title, answered, verdict.truth, verdict.isRight)
+}
+
+function noteAnswer(lesson: string, question: string, given: string, truth: string, right: boolean): void {
+  const at = new Date().toISOString()
+  const score = store.get().run?.score ?? { right: 0, of: 0 }
+  patch({ score: { right: score.right + (right ? 1 : 0), of: score.of + 1 } })
+  save((progress) => withAnswer(progress, { lesson, question, answer: given, truth, right, at }))
+}
+
+/** Selects the subject of the acts, in the inspector and on the ring. */
+function show({ show: what, lookup }: Measured): void {
+  if (lookup !== null) selectLookup(lookup)
+  else if (what === null) return
+  else if ('node' in what) selectNode(what.node)
+  else selectKey(what.key, what.id)
+}
+
+/** How often, and how many times at most, to look whether the window has caught up with the lab. */
+const CATCH_UP = { everyMs: 20, times: 250 }
+
+/** Opens the walkthrough that the acts ask for, if any. */
+async function walkThrough(runId: number, acts: readonly LessonAct[]): Promise<void> {
+  const act = acts.findLast((one) => one.do === 'walkthrough')
+  if (act === undefined) return
+  const io = ioOf(runId)
+  // Replies can overtake the stream, which has the events that the walkthrough begins with.
+  const { seq } = await call(io, 'lab.state', {})
+  for (let i = 0; i < CATCH_UP.times && windowStore.get().live.seq < seq; i++) await io.sleep(CATCH_UP.everyMs)
+  if (runId === currentRunId) await openWalkthrough(act.of)
+}
+
+/** Formats a guess for display. */
+export function guessWords(question: Question, guess: Guess): string {
+  switch (guess.kind) {
+    case 'place':
+    case 'node':
+      return guess.kind === 'node' ? nodeLabel(guess.id) : idLabel(guess.id)
+    case 'number':
+      return String(guess.value)
+    case 'keys':
+      return guess.keys.length === 0 ? 'none of them' : guess.keys.join(', ')
+    case 'choice':
+      return question.kind === 'choice' ? (question.options[guess.option] ?? '') : ''
+  }
+}
+
+/** Advances to the next frame, or to the final quiz. */
+export async function nextFrame(): Promise<void> {
+  const run = store.get().run
+  if (run === null || run.phase === 'doing' || run.phase === 'preparing') return
+  const runId = currentRunId
+  await attempt(runId, () => enter(runId, run.at + 1))
+}
+
+export function chooseInCheck(question: number, option: number): void {
+  const run = store.get().run
+  if (run === null || run.isChecked) return
+  patch({ check: run.check.map((one, i) => (i === question ? option : one)) })
+}
+
+/** Grades the quiz and completes the lesson. */
+export function finishCheck(): void {
+  const run = store.get().run
+  if (run === null || run.isChecked || run.check.includes(null)) return
+  for (const [i, { ask: question, options, answer: right }] of run.lesson.check.entries()) {
+    const chosen = run.check[i] ?? -1
+    noteAnswer(run.lesson.id, question, options[chosen] ?? '', options[right] ?? '', chosen === right)
+  }
+  finish()
+}
+
+function finish(): void {
+  const run = store.get().run
+  if (run === null) return
+  save((progress) => withDone(progress, run.lesson.id))
+  patch({ isChecked: true })
+}
+
+/** Restarts the running lesson. */
+export function startOver(): void {
+  const run = store.get().run
+  if (run !== null) void begin(run.lesson)
+}
+
+function endLesson(): void {
+  currentRunId++
+  endAnswer()
+  store.update((state) => ({ ...state, run: null }))
+  clearScene()
+}
+
+/** Closes the lesson and restores the user's ring. */
+export async function closeLesson(): Promise<void> {
+  if (currentRun() === null) return
+  endLesson()
+  if (readOnlyReason(windowStore.get()) === null) await returnToParkedRing(working)
+}
+
+/** Whether the lesson is setting up a frame or running its acts. */
+export const isBusy = ({ phase }: LessonRun): boolean => phase === 'preparing' || phase === 'doing'
+
+/** Whether a frame has acts or a question. */
+export const hasAct = (frame: { act: readonly LessonAct[]; ask?: unknown }): boolean =>
+  frame.act.length > 0 || frame.ask !== undefined

@@ -1,0 +1,198 @@
+import { Check, X } from 'lucide-react'
+import { useState } from 'react'
+import { idLabel, nodeLabel, idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../../shared/ids'
+import type { Question } from '../../../shared/formats/lesson'
+import { idProblem } from '../../ui/checks'
+import type { Guess, Verdict } from '../../../shared/formats/lesson-answers'
+import { Select } from '../../ui/select'
+import { shallowEqual, useLab } from '../../state/lab'
+import { answer, guessWords } from './lesson-store'
+
+interface Props {
+  question: Question
+  guess: Guess | null
+  verdict: Verdict | null
+  /** Whether it can still be answered. */
+  open: boolean
+}
+
+/** A question, answered by a click on the ring or by keyboard, followed by the verdict. */
+export function QuestionForm({ question, guess, verdict, open }: Props) {
+  return (
+    <div className="lesson-ask" role="group" aria-label="Question">
+      <p className="strong">{question.ask}</p>
+      <Answer question={question} guess={guess} open={open} isRevealed={verdict !== null} />
+      {verdict === null || guess === null ? null : (
+        <VerdictLine verdict={verdict} given={guessWords(question, guess)} />
+      )}
+    </div>
+  )
+}
+
+/** Says whether the answer was right. Both answers are quoted, because an option can be a whole sentence. */
+export function VerdictLine({ verdict, given }: { verdict: Verdict; given: string }) {
+  const Icon = verdict.isRight ? Check : X
+  return (
+    <p
+      className={`lesson-verdict ${verdict.isRight ? 'tone-ok' : 'tone-bad'}`}
+      data-right={verdict.isRight}
+      role="status"
+    >
+      <Icon size={16} strokeWidth={2} aria-hidden="true" />
+      <span>
+        {verdict.isRight ? `Right: ${verdict.truth}` : `You said “${given}”; the answer is “${verdict.truth}”`}
+      </span>
+    </p>
+  )
+}
+
+function Answer({ question, guess, open, isRevealed }: Omit<Props, 'verdict'> & { isRevealed: boolean }) {
+  switch (question.kind) {
+    case 'place':
+      return <PositionAnswer guess={guess} open={open} />
+    case 'node':
+      return <NodeAnswer guess={guess} open={open} />
+    case 'number':
+      return <NumberAnswer unit={question.unit} open={open} />
+    case 'keys':
+      return <KeysAnswer among={question.among} guess={guess} open={open} />
+    case 'choice':
+      return (
+        <Options
+          name={question.ask}
+          options={question.options}
+          chosen={guess?.kind === 'choice' ? guess.option : null}
+          right={isRevealed ? question.answer : null}
+          open={open}
+          onChoose={(option) => answer({ kind: 'choice', option })}
+        />
+      )
+  }
+}
+
+/** Multiple choice. The correct option is marked once it is revealed. */
+export function Options(props: {
+  name: string
+  options: readonly string[]
+  chosen: number | null
+  right: number | null
+  open: boolean
+  onChoose: (option: number) => void
+}) {
+  const { name, options, chosen, right, open, onChoose } = props
+  return (
+    <div role="radiogroup" aria-label={name} className="lesson-options">
+      {options.map((option, i) => (
+        <label key={option} data-right={right === i || undefined}>
+          <input type="radio" name={name} checked={chosen === i} disabled={!open} onChange={() => onChoose(i)} />
+          <span>{option}</span>
+          {right === null ? null : right === i ? (
+            <span className="end tone-ok">right</span>
+          ) : chosen === i ? (
+            <span className="end tone-bad">your answer</span>
+          ) : null}
+        </label>
+      ))}
+    </div>
+  )
+}
+
+function PositionAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
+  const [text, setText] = useState('')
+  const bits = useLab((lab) => lab.settings.bits)
+  const isSmall = bits <= MAX_DECIMAL_BITS
+  const wrong = text !== '' && idProblem(text, bits) !== null
+  const change = (next: string) => {
+    setText(next)
+    if (idProblem(next, bits) === null) answer({ kind: 'place', id: parseLabel(idSpace(bits), next) })
+  }
+  return (
+    <div className="lesson-row">
+      <span className="hint">{guess?.kind === 'place' ? `Marked at ${idLabel(guess.id)}` : 'Click the ring'}</span>
+      <input
+        className="input mono"
+        aria-label={isSmall ? 'Position, as a number' : 'Position, in hex digits'}
+        placeholder={isSmall ? 'or type a number' : 'or type hex digits'}
+        autoComplete="off"
+        spellCheck={false}
+        value={text}
+        disabled={!open}
+        aria-invalid={wrong}
+        onChange={(event) => change(event.target.value)}
+      />
+    </div>
+  )
+}
+
+function NodeAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
+  const ids = useLab((lab) => lab.nodes.map(({ id }) => id), shallowEqual)
+  return (
+    <div className="lesson-row">
+      <span className="hint">Click a node</span>
+      <Select
+        label="Node"
+        value={guess?.kind === 'node' ? guess.id : ''}
+        placeholder="or choose it"
+        disabled={!open}
+        options={ids.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))}
+        onChange={(id) => answer({ kind: 'node', id })}
+      />
+    </div>
+  )
+}
+
+function NumberAnswer({ unit, open }: { unit: string; open: boolean }) {
+  const [text, setText] = useState('')
+  const value = Number(text)
+  const wrong = text.trim() !== '' && !(Number.isFinite(value) && value >= 0)
+  const change = (next: string) => {
+    setText(next)
+    const read = Number(next)
+    if (next.trim() !== '' && Number.isFinite(read) && read >= 0) answer({ kind: 'number', value: read })
+  }
+  return (
+    <div className="lesson-row">
+      <input
+        className="input"
+        inputMode="decimal"
+        aria-label={unit === '' ? 'Number' : `Number of ${unit}`}
+        autoComplete="off"
+        value={text}
+        disabled={!open}
+        aria-invalid={wrong}
+        onChange={(event) => change(event.target.value)}
+      />
+      <span className="hint">{wrong ? `Not a number of 0 or more: ${text}` : unit}</span>
+    </div>
+  )
+}
+
+function KeysAnswer({ among, guess, open }: { among: readonly string[]; guess: Guess | null; open: boolean }) {
+  const chosen = guess?.kind === 'keys' ? guess.keys : []
+  const toggle = (key: string, isOn: boolean) =>
+    answer({ kind: 'keys', keys: among.filter((one) => (one === key ? isOn : chosen.includes(one))) })
+  return (
+    <div className="lesson-options">
+      {among.map((key) => (
+        <label key={key}>
+          <input
+            type="checkbox"
+            checked={chosen.includes(key)}
+            disabled={!open}
+            onChange={(event) => toggle(key, event.target.checked)}
+          />
+          <span className="mono">{key}</span>
+        </label>
+      ))}
+      <label>
+        <input
+          type="checkbox"
+          checked={guess?.kind === 'keys' && chosen.length === 0}
+          disabled={!open}
+          onChange={() => answer({ kind: 'keys', keys: [] })}
+        />
+        <span>none of them</span>
+      </label>
+    </div>
+  )
+}

@@ -1,0 +1,201 @@
+/** The Build Chord panel: the levels and their verdicts, or how to start if the lab runs no program. */
+import { Check, Ellipsis, X } from 'lucide-react'
+import { useEffect, useRef, useState } from 'react'
+import type { Responses } from '../../../shared/api/contract'
+import type { LevelResult } from '../../../shared/api/levels'
+import { plural, seconds } from '../../../shared/util/words'
+import { showAtLeft } from '../../actions/window'
+import { IS_IN_TAB } from '../../ui/runtime'
+import { CopyButton } from '../../ui/copy-button'
+import { PanelHead } from '../../ui/panel-head'
+import { useWindow } from '../../state/lab'
+import { useStore } from '../../ui/store'
+import { openFailedRun } from './failed-run'
+import { HintRow } from './hint'
+import { chooseLevel, type Levels, levelsStore, restartRing, runLevel, runLevels } from './levels'
+import { WithCode } from '../../ui/with-code'
+import { usePlayer } from '../../actions/player'
+import './programs.css'
+
+type List = Responses['level.list']
+type Level = List['levels'][number]
+
+export function BuildPanel() {
+  const runsProgram = useWindow((state) => state.live.settings.program === true)
+  const levels = useStore(levelsStore, (all) => all)
+  return (
+    <>
+      <PanelHead title="Build Chord" what="Build Chord" onClose={() => showAtLeft('')} />
+      {!runsProgram ? <HowToStart /> : levels.list === null ? null : <Program list={levels.list} levels={levels} />}
+    </>
+  )
+}
+
+function HowToStart() {
+  return (
+    <div className="build-panel scroll">
+      <section aria-label="How to start">
+        <p>
+          Write a Chord node of about 100 lines, in any language. The lab runs a ring of it, checks it level by level,
+          and shows the first step that went wrong.
+        </p>
+        {IS_IN_TAB ? <p>A browser tab cannot run programs, so install Torus Lab first.</p> : null}
+        <h3>1. Get a starter</h3>
+        <CommandLine text="torus-lab starter python my-chord" />
+        <p className="soft">
+          <WithCode text="There are also starters for `javascript` and `go`." />
+        </p>
+        <h3>2. Quit Torus Lab, and run this in that folder</h3>
+        <CommandLine text={'torus-lab --program "python3 node.py"'} />
+        <p className="soft">This panel then lists the levels, and plays them each time you save.</p>
+      </section>
+    </div>
+  )
+}
+
+const CommandLine = ({ text }: { text: string }) => (
+  <div className="program-command">
+    <pre className="program-text">{text}</pre>
+    <CopyButton text={text} what={text} />
+  </div>
+)
+
+function Program({ list, levels }: { list: List; levels: Levels }) {
+  const { results, running, chosen, error } = levels
+  const failed = list.levels.find(({ level }) => results.get(level)?.outcome === 'failed')
+  const shown = list.levels.find(({ level }) => level === (chosen ?? failed?.level ?? running))
+  const required = list.levels.filter(({ bonus }) => !bonus)
+  const passed = required.filter(({ level }) => results.get(level)?.outcome === 'passed').length
+  const { saved } = list
+  return (
+    <>
+      <div className="build-panel scroll">
+        <div className="build-about">
+          <code className="cut" title={list.program ?? ''}>
+            {list.program}
+          </code>
+          {saved === null ? null : (
+            <p className="hint cut">{`${saved.file} saved at ${new Date(saved.at).toLocaleTimeString('en-GB')}`}</p>
+          )}
+          <p className={passed === required.length ? 'tone-ok' : 'hint'} role="status">
+            {`${passed} of ${plural(required.length, 'level')} passed${running === null ? '' : ` · playing level ${running}…`}`}
+          </p>
+        </div>
+        <ol className="step-list" aria-label="Levels">
+          {list.levels.map((level) => (
+            <LevelRow key={level.level} level={level} levels={levels} isShown={level === shown} />
+          ))}
+        </ol>
+        {error === null ? null : (
+          <p className="build-about tone-bad" role="alert">
+            {error}
+          </p>
+        )}
+        {shown === undefined ? null : <Verdict level={shown} result={results.get(shown.level)} running={running} />}
+      </div>
+      <Foot savedAt={saved?.at ?? 0} />
+    </>
+  )
+}
+
+function LevelRow({
+  level: { level, name, bonus },
+  levels,
+  isShown
+}: {
+  level: Level
+  levels: Levels
+  isShown: boolean
+}) {
+  const outcome = levels.running === level ? 'playing' : levels.results.get(level)?.outcome
+  const Icon = outcome === 'playing' ? Ellipsis : outcome === 'passed' ? Check : outcome === 'failed' ? X : null
+  return (
+    <li data-outcome={outcome}>
+      <button type="button" aria-current={isShown || undefined} onClick={() => chooseLevel(level)}>
+        <span className="number">{level}</span>
+        <span className="cut">{bonus ? `Bonus: ${name}` : name}</span>
+        <span className="outcome">
+          {Icon === null ? null : <Icon size={14} strokeWidth={2.25} aria-hidden="true" />}
+          <span className="unseen">{outcome ?? 'not played'}</span>
+        </span>
+      </button>
+    </li>
+  )
+}
+
+function Verdict(props: { level: Level; result: LevelResult | undefined; running: number | null }) {
+  const { level, about } = props.level
+  const result = props.running === level ? undefined : props.result
+  const failure = result?.failure ?? null
+  // The player's panel then has the text and the hint.
+  const isShown = usePlayer()?.level?.failure?.text === failure?.text
+  const box = useRef<HTMLElement>(null)
+  // In a short window, Show me would be below the fold.
+  useEffect(() => {
+    if (failure !== null) box.current?.scrollIntoView({ block: 'nearest' })
+  }, [failure])
+  return (
+    <section ref={box} aria-label={`Level ${level}`}>
+      <h3 className={result === undefined ? undefined : failure === null ? 'tone-ok' : 'tone-bad'}>
+        {result === undefined ? `Level ${level}` : `Level ${level} ${result.outcome}`}
+        {result === undefined ? null : (
+          <span className="hint">{` · seed ${result.seed} · ${seconds(result.tookMs)}`}</span>
+        )}
+      </h3>
+      {failure === null || isShown ? null : (
+        <>
+          <p>
+            <WithCode text={failure.text} />
+          </p>
+          <HintRow hint={failure.hint}>
+            <button type="button" className="button primary" onClick={() => void openFailedRun(level)}>
+              Show me
+            </button>
+          </HintRow>
+        </>
+      )}
+      <p className="soft">
+        <WithCode text={about} />
+      </p>
+      {result !== undefined ? null : (
+        <div className="program-buttons">
+          <button
+            type="button"
+            className="button"
+            disabled={props.running !== null}
+            onClick={() => void runLevel(level)}
+          >
+            Run this level
+          </button>
+        </div>
+      )}
+    </section>
+  )
+}
+
+function Foot({ savedAt }: { savedAt: number }) {
+  const isStale = useWindow(({ live }) => live.nodes.some(({ startedAtMs }) => live.startedAt + startedAtMs < savedAt))
+  const [isRestarting, setRestarting] = useState(false)
+  const restart = (): void => {
+    if (isRestarting) return
+    setRestarting(true)
+    void restartRing().finally(() => setRestarting(false))
+  }
+  return (
+    <footer className="panel-foot build-foot">
+      {isStale ? <p className="tone-warn">The live ring still runs the code from before you saved.</p> : null}
+      <button type="button" className="button" onClick={() => void runLevels()}>
+        Run again
+      </button>
+      <button
+        type="button"
+        className="button"
+        title="Replaces the live ring and its keys with new nodes that run the saved code"
+        aria-disabled={isRestarting}
+        onClick={restart}
+      >
+        {isRestarting ? 'Restarting…' : 'Restart the ring'}
+      </button>
+    </footer>
+  )
+}

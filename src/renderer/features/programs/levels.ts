@@ -1,0 +1,118 @@
+/** The levels of Build Chord: their results, and the runs that follow each save of the program. */
+import type { Responses } from '../../../shared/api/contract'
+import type { LevelResult } from '../../../shared/api/levels'
+import { returnToLive } from '../../actions/file'
+import { failureMessage } from '../../actions/lab'
+import { startNewRing } from '../../actions/new-ring'
+import { usualRing } from '../../actions/settings'
+import { showAtLeft } from '../../actions/window'
+import { windowStore } from '../../state/lab'
+import { BUILD_PANEL } from '../../state/preferences'
+import { returnToPresent } from '../../actions/rewind'
+import { sendRequest } from '../../state/session'
+import { createStore } from '../../ui/store'
+import { playerStore } from '../../actions/player'
+import { openFailedRun } from './failed-run'
+
+const POLL_MS = 1000
+
+export interface Levels {
+  /** Null until the lab has replied. */
+  list: Responses['level.list'] | null
+  /** The results of the code that was saved last, by level. */
+  results: ReadonlyMap<number, LevelResult>
+  /** The level that is being played. */
+  running: number | null
+  /** The level that the user chose to see. */
+  chosen: number | null
+  /** Why the last run has no result. */
+  error: string | null
+}
+
+export const levelsStore = createStore<Levels>({
+  list: null,
+  results: new Map(),
+  running: null,
+  chosen: null,
+  error: null
+})
+
+const patch = (change: Partial<Levels>): void => levelsStore.update((before) => ({ ...before, ...change }))
+
+/** Identifies the newest series of runs, so that an earlier one stops. */
+let generation = 0
+
+/** In a lab with a program, opens the panel and plays the levels after each save, until the returned function is called. */
+export function startBuildChord(runsProgram: boolean): (() => void) | undefined {
+  if (!runsProgram) {
+    // The preference may be left from a lab that ran a program.
+    if (windowStore.get().preferences.leftPanel === BUILD_PANEL) showAtLeft('')
+    return undefined
+  }
+  showAtLeft(BUILD_PANEL)
+  let timer: ReturnType<typeof setTimeout> | undefined
+  let isOn = true
+  const poll = async (): Promise<void> => {
+    const answer = await sendRequest('level.list', {})
+    if (!isOn) return
+    const { list } = levelsStore.get()
+    if (answer.ok && (list === null || list.saved?.at !== answer.value.saved?.at)) {
+      patch({ list: answer.value })
+      void runLevels()
+    }
+    timer = setTimeout(() => void poll(), POLL_MS)
+  }
+  void poll()
+  return () => {
+    isOn = false
+    clearTimeout(timer)
+  }
+}
+
+/** Plays the levels in order, up to the first required one that fails. */
+export async function runLevels(): Promise<void> {
+  const mine = ++generation
+  patch({ results: new Map(), chosen: null })
+  for (const { level, bonus } of levelsStore.get().list?.levels ?? []) {
+    const result = await play(level, mine)
+    if (result === null || (result.outcome !== 'passed' && !bonus)) break
+  }
+  if (mine === generation) patch({ running: null })
+}
+
+/** Plays one level, whatever the results of the earlier ones. */
+export async function runLevel(level: number): Promise<void> {
+  const mine = ++generation
+  await play(level, mine)
+  if (mine === generation) patch({ running: null })
+}
+
+/** Resolves to null if the lab refused, or if newer runs have begun. */
+async function play(level: number, mine: number): Promise<LevelResult | null> {
+  if (mine !== generation) return null
+  patch({ running: level, error: null })
+  const answer = await sendRequest('level.run', { level })
+  if (mine !== generation) return null
+  if (!answer.ok) {
+    patch({ error: failureMessage(answer.error) })
+    return null
+  }
+  const result = answer.value
+  patch({ results: new Map(levelsStore.get().results).set(level, result) })
+  // A failure on the stage must not outlive the code that caused it.
+  const shown = playerStore.get()?.level?.level
+  if (shown === level && result.failure === null) returnToLive()
+  else if (shown !== undefined && shown >= level && result.failure !== null) await openFailedRun(level)
+  return result
+}
+
+export const chooseLevel = (chosen: number): void => patch({ chosen })
+
+/** Replaces the live ring with new processes, which load the saved code. */
+export async function restartRing(): Promise<void> {
+  returnToLive()
+  returnToPresent()
+  const state = windowStore.get()
+  const { nodes: count, sampleKeys } = usualRing(state)
+  await startNewRing({ bits: state.live.settings.bits, fingersOnly: false, start: { count, sampleKeys } })
+}

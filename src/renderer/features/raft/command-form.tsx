@@ -1,0 +1,54 @@
+import { type FormEvent, useRef, useState } from 'react'
+import type { Id } from '../../../shared/ids'
+import type { RaftAnswer } from '../../../shared/services/raft'
+import { requestOrToast } from '../../actions/lab'
+import { toast } from '../../actions/window'
+import { useFormFocus } from '../../ui/focus'
+
+/** The form that writes or reads a setting of the Raft group. */
+export function CommandForm({ at, onDone }: { at: Id; onDone: () => void }) {
+  const [name, setName] = useState('config/colour')
+  const [value, setValue] = useState('red')
+  const form = useRef<HTMLFormElement>(null)
+  useFormFocus(form)
+  const send = async (event: FormEvent): Promise<void> => {
+    event.preventDefault()
+    const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'set', name, value } } })
+    if (reply === null) return
+    toast('ok', `${name} is committed as entry ${String(reply.answer.index)}`)
+    onDone()
+  }
+  const read = async (): Promise<void> => {
+    const reply = await requestOrToast('node.order', { node: at, order: { raft: { do: 'get', name } } })
+    if (reply === null) return
+    const { found } = reply.answer as unknown as RaftAnswer
+    toast('ok', found.map((one) => `${one.name} = ${one.value}`).join(', ') || `The Raft group has no ${name}`)
+  }
+  return (
+    <form ref={form} className="group-command" aria-label="Command" onSubmit={(event) => void send(event)}>
+      <input
+        className="input"
+        aria-label="Name"
+        value={name}
+        spellCheck={false}
+        onChange={(event) => setName(event.target.value)}
+      />
+      <span className="soft">=</span>
+      <input
+        className="input"
+        aria-label="Value"
+        value={value}
+        spellCheck={false}
+        onChange={(event) => setValue(event.target.value)}
+      />
+      <div className="buttons">
+        <button type="submit" className="button">
+          Write
+        </button>
+        <button type="button" className="button" onClick={() => void read()}>
+          Read
+        </button>
+      </div>
+    </form>
+  )
+}

@@ -1,0 +1,85 @@
+import { expect, test } from 'vitest'
+import type { NodeState, NodeView } from '../../../shared/model'
+import type { RaftView } from '../../../shared/services/raft'
+import { leaderOf } from '../../../shared/services/raft-members'
+import { behindWords, entryWords, type GroupFigure, groupFigure, groupSummary, memberWords } from './group-figure'
+
+const IDS = ['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']
+
+function node(id: string, terms: readonly number[] | null, more: Partial<RaftView> = {}): NodeView {
+  const raft: RaftView = {
+    group: 'g',
+    role: 'follower',
+    term: 4,
+    leader: 'aaaa',
+    vote: null,
+    votes: [],
+    members: IDS.map((one) => ({ id: one, isLearner: false })),
+    commit: Math.min(2, terms?.length ?? 0),
+    last: terms?.length ?? 0,
+    entries: (terms ?? []).map((term, i) => ({ index: i + 1, term, text: `entry of ${term}` })),
+    ...more
+  }
+  const state: NodeState = terms === null ? 'crashed' : 'running'
+  return { id, state, ...(terms === null ? {} : { services: { raft } }) } as NodeView
+}
+
+const group = groupFigure([
+  node('aaaa', [1, 1, 2, 4], { role: 'leader', votes: ['aaaa', 'bbbb', 'cccc'] }),
+  node('bbbb', [1, 1, 2]),
+  node('cccc', [1, 1, 3]),
+  node('dddd', [1]),
+  node('eeee', null)
+]) as GroupFigure
+
+test('the leader comes first, and each member has a role and a lag', () => {
+  expect(groupSummary(group)).toBe('aaaa leads term 4; 1 member down')
+  expect(group.members.map((one) => `${memberWords(one, group)}: ${behindWords(one, group)}`)).toEqual([
+    'leader: up to date',
+    'voted for aaaa: up to date',
+    'voted for aaaa: up to date',
+    'follower: 1 entry behind',
+    'crashed: '
+  ])
+})
+
+test('the log of a crashed member stays visible, but its term and role do not count', () => {
+  const crashed = {
+    ...node('eeee', [1, 1, 2, 3], { role: 'leader', term: 9, commit: 3 }),
+    state: 'crashed'
+  } as NodeView
+  const figure = groupFigure([node('aaaa', [1, 1, 2, 4], { role: 'leader' }), node('bbbb', [1, 1]), crashed])
+  expect(figure?.term).toBe(4)
+  expect(figure?.members.find(({ id }) => id === 'eeee')).toMatchObject({ raft: null, log: { last: 4 } })
+  expect(entryWords(figure as GroupFigure, 4)).toContain('eeee has a conflicting entry, which will be overwritten')
+})
+
+test('a leader that was cut off is behind, however long its log is', () => {
+  const cutOff = node('bbbb', [1, 1, 2, 2, 2], { role: 'leader', term: 2 })
+  const figure = groupFigure([node('aaaa', [1, 1, 3, 3], { role: 'leader', commit: 4 }), cutOff]) as GroupFigure
+  expect(
+    behindWords(
+      figure.members.find(({ id }) => id === 'bbbb')!,
+      figure
+    )
+  ).toBe('2 entries behind')
+})
+
+test('a leftover member of an old group does not hide the next one', () => {
+  const left = node('eeee', [1, 1, 9], { group: 'over', term: 9 })
+  const nodes = [node('aaaa', [1, 1], { role: 'leader', term: 1 }), node('bbbb', [1, 1], { term: 1 }), left]
+  expect(groupFigure(nodes)?.first?.id).toBe('aaaa')
+  expect(leaderOf(nodes)).toBe('aaaa')
+})
+
+test('an entry says why it stays, or what it waits for', () => {
+  expect(entryWords(group, 2)).toBe('entry of 1. 3 of 5 have it: it is committed and permanent.')
+  expect(entryWords(group, 3)).toBe(
+    'entry of 2. 2 of 5 have it. It is from term 2: only a later entry from term 4 can commit it. cccc has a conflicting entry, which will be overwritten.'
+  )
+  expect(entryWords(group, 4)).toBe('entry of 4. 1 of 5 has it; it commits when 3 do.')
+})
+
+test('a ring without a group has none', () => {
+  expect(groupFigure([node('aaaa', null)])).toBeNull()
+})

@@ -1,0 +1,77 @@
+import { LIVE_STATES } from '../../../shared/model'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import { alongChord, arrowChord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
+import { px } from '../../picture/geometry/polar'
+import { useLab } from '../../state/lab'
+import { FlightLayer } from './flight-layer'
+import { votesSummary } from './group-figure'
+import { useGroup } from './use-group'
+
+const HEAD_PX = 8
+/** Roughly the election timeout, ms of protocol time. */
+const WAIT_MS = 1100
+
+/** Draws the Raft members, the leader, the votes, and the election timers of followers that cannot reach the leader. */
+export function GroupLayer({ ring }: { ring: PlacedRing }) {
+  const { group } = useGroup()
+  const { paused, rate } = useLab((lab) => lab.clock)
+  const sides = useLab((lab) => lab.health.sides)
+  if (group === null) return null
+  const { first, members, votes, term } = group
+  const { centre } = ring.frame
+  const placed = members.flatMap((member) => {
+    const place = ring.byId.get(member.id)
+    return place === undefined ? [] : [{ member, place }]
+  })
+  const aim = placed.find(({ member }) => member === first)?.place
+  return (
+    <g className="group-layer" data-testid="ring-group" pointerEvents="none" data-paused={paused || undefined}>
+      {placed.map(({ member, place }) => {
+        if (aim === undefined || place === aim || member.isLearner || member.raft === null) return null
+        const isVote = votes.includes(member.id)
+        const [from, to] = isVote ? [place, aim] : [aim, place]
+        const chord = trimmedChord(chordBetween(centre, from.point, to.point), from.r + 5, to.r + 8)
+        const { line, head } = arrowChord(chord, HEAD_PX)
+        const middle = alongChord(chord, 0.5)
+        return (
+          <g key={member.id} className={isVote ? 'vote' : 'asked'}>
+            <path className="line" d={line} />
+            <path className="head" d={head} />
+            <text x={px(middle.x)} y={px(middle.y)}>
+              {isVote ? 'vote' : 'asked'}
+            </text>
+          </g>
+        )
+      })}
+      {placed.map(({ member, place }) => {
+        const { raft, id } = member
+        const leader = members.find((one) => one.id === raft?.leader)
+        const isCutOff = sides?.some(({ nodes }) => nodes.includes(id) && !nodes.includes(raft?.leader ?? id)) === true
+        const isWaiting =
+          raft?.role === 'follower' && leader !== undefined && (isCutOff || !LIVE_STATES.includes(leader.state))
+        return (
+          <g key={id} transform={`translate(${px(place.point.x)},${px(place.point.y)})`}>
+            {raft === null ? null : <circle className="member" r={place.r + 2} data-role={raft.role} />}
+            {raft?.role === 'leader' ? <circle className="leads" r={place.r + 7} /> : null}
+            {isWaiting ? (
+              <circle
+                key={term}
+                className="waits"
+                r={place.r + 7}
+                pathLength={1}
+                style={{ animationDuration: `${WAIT_MS / rate}ms` }}
+              />
+            ) : null}
+          </g>
+        )
+      })}
+      <text className="middle" x={px(centre.x)} y={px(centre.y)}>
+        Term {term}
+      </text>
+      <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
+        {votesSummary(group)}
+      </text>
+      <FlightLayer ring={ring} members={members.map(({ id }) => id)} />
+    </g>
+  )
+}

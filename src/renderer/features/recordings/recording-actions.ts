@@ -1,0 +1,71 @@
+/** Actions that export and compare recordings. */
+import type { Responses } from '../../../shared/api/contract'
+import type { ExportFormat } from '../../../shared/recording/types'
+import { sendRequest, type Answer } from '../../state/session'
+import { download } from '../../actions/file'
+import { failureMessage } from '../../actions/lab'
+import { labNowMs, recordShown, windowStore } from '../../state/lab'
+import { goTo } from '../../actions/rewind'
+import { openSheet, toast } from '../../actions/window'
+import { bytes, fileName } from '../../state/text/format'
+import { filmOf } from './film'
+
+/** The length of a span that ends at the displayed moment, ms. Null means the whole recording. */
+export type SpanMs = number | null
+
+/** An export format: one of the lab's text formats, or a video that the window renders. */
+export type SpanFormat = ExportFormat | 'film'
+
+/** The bounds of a span, ms of lab time. */
+export function spanNow(lengthMs: SpanMs): { fromMs?: number; toMs?: number } {
+  if (lengthMs === null) return {}
+  const toMs = Math.ceil(labNowMs())
+  return { fromMs: Math.max(0, toMs - lengthMs), toMs }
+}
+
+/** Downloads a span of the displayed recording. Returns an error message, or null. */
+export async function exportSpan(format: SpanFormat, lengthMs: SpanMs): Promise<string | null> {
+  const span = spanNow(lengthMs)
+  if (format === 'film') {
+    const film = await filmOf(span)
+    return typeof film === 'string' ? film : saveAs('webm', film)
+  }
+  const answer = await sendRequest('record.export', { format, ...span, ...recordShown() })
+  if (!answer.ok) return failureMessage(answer.error)
+  const { name, mime, text } = answer.value
+  const ending = format === 'snapshot' ? 'torus.json' : name.slice(name.indexOf('.') + 1)
+  return saveAs(ending, new Blob([text], { type: mime }))
+}
+
+function saveAs(ending: string, content: Blob): null {
+  const name = fileName(new Date(), ending)
+  download(name, content)
+  toast('ok', `Exported ${name} · ${bytes(content.size)}`)
+  return null
+}
+
+/** The option value that stands for the live recording in a comparison. */
+export const LIVE = 'live'
+
+/** Compares two recordings, each identified by its `of` or by LIVE. */
+export function compareRecordings(a: string, b: string): Promise<Answer<'record.compare'>> {
+  // At most one is the live recording. The API expresses that by omitting `a`.
+  const [first, second] = b === LIVE ? [b, a] : [a, b]
+  return sendRequest('record.compare', { ...(first === LIVE ? {} : { a: first }), b: second })
+}
+
+/** Shows the open recording at `sinceMs` after its start. */
+export async function showSince(sinceMs: number): Promise<void> {
+  const info = await sendRequest('record.info', recordShown())
+  if (!info.ok) return toast('bad', failureMessage(info.error))
+  openSheet(null)
+  goTo(info.value.fromMs + sinceMs)
+}
+
+/** The options for both sides of a comparison. */
+export const recordingNames = (): { value: string; label: string }[] => [
+  { value: LIVE, label: 'The live lab' },
+  ...windowStore.get().records.map(({ of, fileName: name }) => ({ value: of, label: name }))
+]
+
+export type Reach = Responses['record.info']

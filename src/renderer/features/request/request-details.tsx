@@ -1,0 +1,132 @@
+import { useEffect } from 'react'
+import { nodeLabel } from '../../../shared/ids'
+import { LIVE_STATES } from '../../../shared/model'
+import type { Consistencies } from '../../state/window-state'
+import { ConsistencyField, ConsistencyPromise } from '../../widgets/consistency'
+import { Kbd } from '../../ui/kbd'
+import { Select } from '../../ui/select'
+import { shallowEqual, useLab, useWindow } from '../../state/lab'
+import { editRequest, requestProblem, runRequest } from '../../actions/request'
+import type { RequestOp } from '../../state/window-state'
+import { ValueField } from './value-field'
+import { useIsProgram } from '../../state/offered'
+
+const DEFAULTS: Consistencies = { writes: 'quorum', reads: 'quorum' }
+const VERBS: Record<RequestOp, string> = { put: 'Put', get: 'Get', delete: 'Delete' }
+
+/** The options of a request, and its submit button. */
+export function RequestDetails() {
+  const form = useWindow((state) => state.request)
+  const isProgram = useIsProgram()
+  const problem = form.key === '' ? null : requestProblem(form)
+  return (
+    <div className="request-details" role="group" aria-label="Request options">
+      {form.op === 'put' ? <ValueField /> : null}
+      {form.op === 'put' && !isProgram ? <TtlField /> : null}
+      <Copies />
+      <FromField />
+      {problem === null ? null : (
+        <p className="tone-bad" role="alert">
+          {problem}
+        </p>
+      )}
+      <div className="request-foot">
+        <button type="submit" className="button primary" aria-keyshortcuts="Control+Enter">
+          {VERBS[form.op]}
+          <Kbd>Ctrl ↵</Kbd>
+        </button>
+        {form.op === 'delete' || isProgram ? null : (
+          <button
+            type="button"
+            className="button bare end"
+            onClick={() => {
+              editRequest({ op: 'delete' })
+              void runRequest()
+            }}
+          >
+            Delete the key
+          </button>
+        )}
+      </div>
+    </div>
+  )
+}
+
+function TtlField() {
+  const ttl = useWindow((state) => state.request.ttl)
+  return (
+    <div className="form-row">
+      <label htmlFor="request-ttl">Expires</label>
+      <span className="field">
+        <input
+          id="request-ttl"
+          inputMode="decimal"
+          autoComplete="off"
+          placeholder="never"
+          aria-label="TTL in seconds"
+          value={ttl}
+          style={ttl === '' ? undefined : { flex: '0 1 auto', width: `${ttl.length + 0.4}ch` }}
+          onChange={(event) => editRequest({ ttl: event.target.value })}
+        />
+        {ttl === '' ? null : <span>s</span>}
+      </span>
+    </div>
+  )
+}
+
+/** How many replicas the request waits for, and the resulting guarantee. Hidden without replication. */
+function Copies() {
+  const copies = useLab((lab) => lab.settings.replicas ?? 1)
+  const saved = useWindow((state) => state.settings?.kept ?? DEFAULTS)
+  const value = useWindow((state) => state.request.consistency) ?? saved
+  if (copies === 1) return null
+  return (
+    <>
+      <div className="form-row tall-row">
+        <span className="label" aria-hidden="true">
+          Wait for
+        </span>
+        <ConsistencyField value={value} copies={copies} onChange={(consistency) => editRequest({ consistency })} />
+      </div>
+      <ConsistencyPromise value={value} copies={copies} />
+    </>
+  )
+}
+
+function FromField() {
+  const from = useWindow((state) => state.request.from)
+  const nodes = useLab(
+    (lab) => lab.nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => `${node.id} ${node.port}`),
+    shallowEqual
+  )
+  const gone = from !== null && !nodes.some((node) => node.startsWith(from))
+  useEffect(() => {
+    if (gone) editRequest({ from: null })
+  }, [gone])
+  const options = [
+    { value: '', label: 'any node' },
+    ...nodes.map((node) => {
+      const [id = '', port = ''] = node.split(' ')
+      return { value: id, label: <NodeName id={id} port={port} /> }
+    })
+  ]
+  return (
+    <div className="form-row">
+      <span className="label" aria-hidden="true">
+        Ask
+      </span>
+      <Select
+        label="Ask"
+        value={from ?? ''}
+        options={options}
+        onChange={(value) => editRequest({ from: value === '' ? null : value })}
+      />
+    </div>
+  )
+}
+
+const NodeName = ({ id, port }: { id: string; port: string }) => (
+  <span className="mono">
+    {nodeLabel(id)} {port === '0' ? null : <span className="hint">· {port}</span>}
+  </span>
+)

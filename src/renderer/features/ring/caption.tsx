@@ -1,0 +1,123 @@
+import type { Caption as Sentences } from '../../../shared/caption'
+import type { Narrative } from '../../../shared/narrative'
+import { WithTerms } from '../../ui/term'
+import { useWaitedMs } from '../../state/use-now'
+import { MomentLink } from '../../widgets/moment-link'
+import { useLab, useWindow } from '../../state/lab'
+import { useLatestNarrative } from '../../state/narrative'
+import type { WindowState } from '../../state/window-state'
+import { seconds } from '../../state/text/format'
+import { ReplayButton } from '../../widgets/replay-button'
+import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
+import { stageScale } from '../../picture/geometry/stage-scale'
+import { useIsProgram } from '../../state/offered'
+import { hasCaption, programCaption } from '../../../shared/program-caption'
+
+/** Space for the legend's last row beside the caption, px. */
+const LEGEND_PX = 100
+const EDGE_PX = 12
+const LETTER_PX = 6.3
+const TIME_PX = 60
+const REPLAY_PX = 84
+const MIN_TEXT_PX = 80
+/** Two lines hold less than twice as much as one, because they break at words. */
+const TWO_LINES = 1.8
+const MOST_CELLS = 40
+
+/** The caption under the ring: what just happened, why, and its consequence. The time links to that moment. */
+export function Caption({ frame }: { frame: RingFrame }) {
+  const latest = useLatestNarrative()
+  const caption = useCaption(latest)
+  const refused = useWindow((state) => refusalOf(state, latest?.narrative ?? null))
+  const waiting = useWaiting()
+  // A program's fault fills the line, next to the legend's longest row.
+  const legendPx = useIsProgram() ? LEGEND_PX + 32 : LEGEND_PX
+  if (caption === null && refused === null && waiting === null) return null
+  const free = 2 * Math.min(frame.middle - frame.from - legendPx / stageScale(), frame.to - frame.middle - EDGE_PX)
+  // Between two panels of a narrow window, the text needs the whole width.
+  const hasReplay = free >= REPLAY_PX + TIME_PX + MIN_TEXT_PX
+  return (
+    <div
+      className="caption"
+      data-testid="caption"
+      data-wraps={frame.tiny || undefined}
+      style={{ left: frame.middle, maxWidth: free, minHeight: CAPTION_PX - 24 }}
+    >
+      {waiting !== null ? (
+        <p>
+          <b>{waiting}</b> Press Esc to stop waiting.
+        </p>
+      ) : refused !== null ? (
+        <p role="alert">
+          {refused.isInDoubt === true ? <b>Outcome unknown · </b> : null}
+          {refused.message}
+        </p>
+      ) : caption === null ? null : (
+        <>
+          <Words caption={caption} space={(free - (hasReplay ? REPLAY_PX : 0)) * (frame.tiny ? TWO_LINES : 1)} />
+          {hasReplay ? <ReplayButton seq={caption.seq} /> : null}
+        </>
+      )}
+      {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
+    </div>
+  )
+}
+
+/** A ring of a student's program gets captions that do not describe the lab's own protocol. */
+function useCaption(latest: ReturnType<typeof useLatestNarrative>): Sentences | null {
+  const event = useLab(({ settings, events }) => (settings.program === true ? events.findLast(hasCaption) : undefined))
+  if (!useIsProgram()) return latest?.caption ?? null
+  const isPartition = latest?.narrative.kind === 'split' && latest.caption.seq > (event?.seq ?? 0)
+  return isPartition ? { ...latest.caption, follows: '' } : event === undefined ? null : programCaption(event)
+}
+
+/** Faster requests get no waiting message, ms. */
+const SOON_MS = 500
+
+/** The message for a slow pending request, with its elapsed time. */
+function useWaiting(): string | null {
+  const waitedMs = useWaitedMs(useWindow(({ outcome }) => (outcome.state === 'running' ? outcome.startedAtMs : null)))
+  const key = useWindow(({ request }) => `${request.op} ${request.key}`)
+  return waitedMs < SOON_MS ? null : `No answer to ${key} after ${seconds(waitedMs)}.`
+}
+
+/** The failure of a request that left no event: it was never sent, or its outcome is unknown. */
+function refusalOf({ outcome, request }: WindowState, narrative: Narrative | null) {
+  if (outcome.state !== 'failed') return null
+  if (narrative === null || outcome.isInDoubt === true) return outcome
+  const isNarrated = narrative.kind === 'request' && !narrative.lookup.ok && narrative.lookup.key === request.key
+  return isNarrated || narrative.seq > outcome.afterSeq ? null : outcome
+}
+
+/** Drops sentences from the end if they do not all fit. */
+function Words({ caption, space }: { caption: Sentences; space: number }) {
+  const { atMs, seq, what, why, follows } = caption
+  const letters = (space - TIME_PX) / LETTER_PX
+  const hasWhy = what.length + why.length < letters
+  const hasMore = hasWhy && what.length + why.length + follows.length < letters
+  const rest = `${hasWhy && why !== '' ? ` ${why}` : ''}${hasMore && follows !== '' ? ` ${follows}` : ''}`
+  return (
+    <p title={hasMore ? undefined : [what, why, follows].filter(Boolean).join(' ')}>
+      <MomentLink atMs={atMs} seq={seq} className="mono" />
+      <b>{what}</b>
+      {hasMore ? <WithTerms text={rest} /> : rest}
+    </p>
+  )
+}
+
+/** A progress bar with one cell per key, while a joining node takes over its range. */
+function Cells({ narrative }: { narrative: Narrative }) {
+  const [newcomer, ...others] = narrative.kind === 'join' ? narrative.newcomers : []
+  const owned =
+    newcomer?.state === 'joining' && others.length === 0 ? newcomer.ranges.find(({ isOwned }) => isOwned) : undefined
+  if (owned === undefined || owned.total === 0) return null
+  const cells = Math.min(MOST_CELLS, owned.total)
+  const done = Math.floor((owned.moved / owned.total) * cells)
+  return (
+    <div className="caption-cells" aria-hidden="true">
+      {Array.from({ length: cells }, (_, index) => (
+        <i key={index} data-done={index < done || undefined} />
+      ))}
+    </div>
+  )
+}

@@ -1,0 +1,57 @@
+import { useEffect, useRef, useState } from 'react'
+import { plural } from '../../../shared/util/words'
+import { IS_IN_TAB } from '../../ui/runtime'
+import { Kbd } from '../../ui/kbd'
+import { useReadOnlyReason, useWindow } from '../../state/lab'
+import { shallowEqual } from '../../ui/store'
+import { startUsualRing, usualRing } from '../../actions/settings'
+import { useIsProgram } from '../../state/offered'
+
+/** The welcome text inside the ring before the first node starts. */
+export function EmptyStage() {
+  const reason = useReadOnlyReason()
+  const usual = useWindow(usualRing, shallowEqual)
+  const isProgram = useIsProgram()
+  const [starting, setStarting] = useState(false)
+  const start = (): void => {
+    setStarting(true)
+    void startUsualRing().finally(() => setStarting(false))
+  }
+  const button = useRef<HTMLButtonElement>(null)
+  // Enter starts the ring when no element has the focus, so the button need not take it.
+  useEffect(() => {
+    const onKeyDown = (event: KeyboardEvent): void => {
+      if (event.key === 'Enter' && event.target === document.body && !event.ctrlKey && !event.metaKey)
+        button.current?.click()
+    }
+    addEventListener('keydown', onKeyDown)
+    return () => removeEventListener('keydown', onKeyDown)
+  }, [])
+  return (
+    <div className="empty-stage">
+      <h2>No nodes yet</h2>
+      <p>
+        A Chord ring spreads keys over many servers, with none in charge.
+        <br />
+        {isProgram
+          ? 'Here, every node is a process of your program.'
+          : IS_IN_TAB
+            ? 'Here, the nodes run in this tab, on a network in memory.'
+            : 'Here, every node is a real server with its own port.'}
+        <br />
+        Add keys, crash nodes, and watch the ring repair itself.
+      </p>
+      <button
+        ref={button}
+        type="button"
+        className="button primary large"
+        onClick={start}
+        disabled={reason !== null || starting}
+      >
+        {`${starting ? 'Starting' : 'Start'} ${plural(usual.nodes, 'node')}`}
+        <Kbd>Enter</Kbd>
+      </button>
+      {reason === null ? null : <p className="hint">{reason}</p>}
+    </div>
+  )
+}

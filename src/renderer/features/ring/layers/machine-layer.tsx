@@ -1,0 +1,27 @@
+import { useMemo } from 'react'
+import { plural } from '../../../../shared/util/words'
+import { useLab } from '../../../state/lab'
+import { machinesOf, machineTitle, virtualNodesShown } from '../../../state/machines'
+import { machineFigure } from '../../../picture/figure/machine'
+import type { PlacedRing } from '../../../picture/figure/ring-model'
+import { Shapes } from '../../../picture/shapes'
+
+/** Highlights all virtual nodes of the selected machine. */
+export function MachineLayer({ ring }: { ring: PlacedRing }) {
+  const { selected, chosen, lookup, moves } = ring.model
+  const nodes = useLab((lab) => lab.nodes)
+  const isQuiet = lookup === null && moves.length === 0
+  const shapes = useMemo(() => {
+    const vnodes = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
+    const machine = machinesOf(nodes).find(({ name }) => name === vnodes[0]?.machine)
+    if (machine === undefined) return []
+    const ids = vnodes.map(({ id }) => id)
+    return machineFigure(ring, ids, machineTitle(machine.name), plural(machine.keys, 'key'))
+  }, [ring, nodes, selected, chosen, isQuiet])
+  if (shapes.length === 0) return null
+  return (
+    <g pointerEvents="none" data-testid="ring-machine">
+      <Shapes shapes={shapes} />
+    </g>
+  )
+}

@@ -1,0 +1,131 @@
+import * as Ariakit from '@ariakit/react'
+import { Info } from 'lucide-react'
+import { type ReactNode, useMemo } from 'react'
+import { nodeLabel } from '../../../shared/ids'
+import type { ServiceName } from '../../../shared/services'
+import { Tip } from '../../ui/term'
+import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
+import { useLab, useWindow } from '../../state/lab'
+import { virtualNodesShown } from '../../state/machines'
+import { usePreview } from '../../state/preview'
+import { useAnswering } from '../../state/quiz-pick'
+import { unwritableArcs } from '../../state/writers'
+import type { NodeStatus } from '../../state/text/node-status'
+import { faultMarks, keyMarkNames, marksWhere, ringMarks } from './drawn-marks'
+import { litArc } from '../../picture/figure/focus'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import { Shapes } from '../../picture/shapes'
+import { LEGEND_MARKS, type MarkName } from './legend-marks'
+import { useRecentMotions } from './motion/recent-motions'
+
+/** The name and meaning of each glyph, in legend order. */
+const STATUSES: readonly (readonly [NodeStatus, word: string, meaning: string])[] = [
+  ['crashed', 'Crashed', 'It stopped without warning'],
+  ['hung', 'Hung', 'It accepts requests but never answers'],
+  ['joining', 'Joining', 'It is taking over the keys in its range'],
+  ['leaving', 'Leaving', 'It hands over its keys, then stops'],
+  ['left', 'Left', 'It handed over its keys and stopped'],
+  ['behind', 'Behind', 'Its neighbour pointers are out of date'],
+  ['settling', 'Fingers settling', 'Its fingers are out of date, so lookups take longer'],
+  ['flawed', 'Faulty foreign node', 'Another program’s node that violates the protocol'],
+  ['stranger', 'Foreign node', 'Another program’s node'],
+  ['running', 'Node', 'A running server that knows its neighbours']
+]
+
+const SERVICE_MARKS: Readonly<Record<ServiceName, readonly MarkName[]>> = {
+  raft: ['leader', 'vote', 'timer'],
+  kademlia: ['query'],
+  time: ['offset', 'bound']
+}
+
+const NO_NODES: ReadonlySet<string> = new Set()
+const ROW_PX = 20
+const WIDTH_PX = 150
+
+/** The marks that are drawn now, besides the nodes' glyphs. The keys come last, in the short row beside the caption. */
+function useMarks(ring: PlacedRing): readonly MarkName[] {
+  const { selected, chosen = NO_NODES, lookup, moves, layers } = ring.model
+  const faults = useLab((lab) => lab.faults)
+  const held = useLab((lab) => lab.held)
+  const service = useWindow(({ pinned }) => (pinned?.kind === 'service' ? pinned.service : null))
+  const isQuiet = lookup === null && moves.length === 0
+  const figures = useMemo(() => [...ringMarks(ring), ...faultMarks(ring, faults, held)], [ring, faults, held])
+  const { guess, truth } = useAnswering()
+  const overlays = marksWhere({
+    machine: useLab((lab) => virtualNodesShown(lab.nodes, selected, chosen).length > 0) && isQuiet,
+    copies: layers.copies && selected !== null && isQuiet,
+    unwritable: useLab((lab) => unwritableArcs(lab.nodes).length > 0),
+    guess: guess !== null,
+    truth: truth !== null,
+    preview: (usePreview()?.nodes.length ?? 0) > 0
+  })
+  const motions = useRecentMotions()
+  return [
+    ...figures,
+    ...overlays,
+    ...(service === null ? [] : SERVICE_MARKS[service]),
+    ...motions,
+    ...keyMarkNames(ring)
+  ]
+}
+
+function Row({ sample, name, meaning }: { sample: ReactNode; name: string; meaning: string }) {
+  return (
+    <Tip text={meaning} render={<Ariakit.CompositeItem render={<li />} />}>
+      <span className="legend-mark">{sample}</span>
+      {name}
+    </Tip>
+  )
+}
+
+/** Explains the marks that are currently drawn. It collapses into a button when space is short. */
+export function Legend({ ring }: { ring: PlacedRing }) {
+  const marks = useMarks(ring)
+  const glyphs = new Set(ring.nodes.map(({ glyph }) => glyph))
+  const isSplit = (ring.model.sides ?? []).length > 0
+  // In a partition every node is behind, and is drawn in the colour of its side instead.
+  const statuses = STATUSES.filter(([status]) => glyphs.has(status) && !(isSplit && status === 'behind'))
+  const nameOf = (mark: MarkName): string =>
+    mark === 'owned' ? `Owned by ${nodeLabel(litArc(ring)?.end.node.id ?? '')}` : LEGEND_MARKS[mark].name
+  // One tab stop; the arrow keys reach the other rows.
+  const list = (
+    <Ariakit.CompositeProvider orientation="vertical">
+      <Ariakit.Composite render={<ul />} className="legend-list" aria-label="Legend">
+        {statuses.map(([status, name, meaning]) => (
+          <Row key={status} sample={<NodeGlyph status={status} size={11} />} name={name} meaning={`${meaning}.`} />
+        ))}
+        {marks.map((mark) => (
+          <Row
+            key={mark}
+            sample={
+              <svg width="22" height="14" aria-hidden="true">
+                <Shapes shapes={LEGEND_MARKS[mark].sample} />
+              </svg>
+            }
+            name={nameOf(mark)}
+            meaning={LEGEND_MARKS[mark].meaning}
+          />
+        ))}
+      </Ariakit.Composite>
+    </Ariakit.CompositeProvider>
+  )
+  if (fits(ring, statuses.length + marks.length)) return <div className="legend">{list}</div>
+  return (
+    <Ariakit.PopoverProvider placement="top-start">
+      <Ariakit.PopoverDisclosure className="button over legend">
+        <Info size={14} strokeWidth={2} aria-hidden="true" />
+        Legend
+      </Ariakit.PopoverDisclosure>
+      <Ariakit.Popover className="menu legend-popover" gutter={4} portal unmountOnHide aria-label="Legend">
+        {list}
+      </Ariakit.Popover>
+    </Ariakit.PopoverProvider>
+  )
+}
+
+/** Whether the top right corner of a legend with this many rows clears the ring's labels. */
+function fits({ frame }: PlacedRing, rows: number): boolean {
+  const corner = { x: frame.from + 12 + WIDTH_PX, y: frame.height - 12 - rows * ROW_PX }
+  const away = Math.hypot(corner.x - frame.centre.x, corner.y - frame.centre.y)
+  return !frame.tiny && corner.y > frame.height / 2 && (away > frame.labelLine || frame.zoom > 1)
+}

@@ -1,0 +1,37 @@
+/** Hit testing: finds whether a point on the stage is on a node, on the ring, or on neither. */
+import { idSpace, toId, type Id } from '../../../shared/ids'
+import type { PlacedNode, PlacedRing } from '../../picture/figure/ring-model'
+import { distanceBetween, type Point, turnAt } from '../../picture/geometry/polar'
+import { trueTurn } from '../../picture/geometry/spacing'
+
+const REACH = 12
+
+/** The nearest node within reach of the point. */
+export function nodeAt(ring: PlacedRing, point: Point): PlacedNode | null {
+  let best: PlacedNode | null = null
+  let nearest = REACH
+  for (const placed of ring.nodes) {
+    const away = distanceBetween(placed.point, point)
+    if (away <= nearest && (away < nearest || best === null)) {
+      best = placed
+      nearest = away
+    }
+  }
+  return best
+}
+
+/** Whether the point lies on the ring or its key band. */
+export function onRing(ring: PlacedRing, point: Point): boolean {
+  const { centre, radius, sectorOuter } = ring.frame
+  const away = distanceBetween(centre, point)
+  return away >= radius - 16 && away <= sectorOuter
+}
+
+/** The id at the point's angle, under the current spacing. */
+export function idAt(ring: PlacedRing, point: Point): Id {
+  const { bits, spacing } = ring.model
+  const space = idSpace(bits)
+  const turn = trueTurn(spacing, turnAt(ring.frame.centre, point))
+  const fine = BigInt(Math.floor(turn * 2 ** 48))
+  return toId(space, bits >= 48 ? fine << BigInt(bits - 48) : fine >> BigInt(48 - bits))
+}

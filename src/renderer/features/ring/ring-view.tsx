@@ -1,0 +1,210 @@
+/** The ring view: stacked layers that read the store and update in place. */
+import { type ComponentType, useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import type { Id } from '../../../shared/ids'
+import { count } from '../../../shared/util/words'
+import { EmptyStage } from './empty-stage'
+import { registerPicture } from '../../picture/export-picture'
+import { type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'
+import { ringFrame } from '../../picture/geometry/frame'
+import { toWindow } from '../../picture/geometry/stage-scale'
+import { Ghost } from './layers/ghost'
+import { EmptyRing, KeysCanvas, RingLayers } from './layers/ring-layers'
+import { AddNode } from './add-node'
+import { Caption } from './caption'
+import { JoinNote } from './join-note'
+import { Legend } from './legend'
+import { AnswerMarks } from './layers/answer-marks'
+import { CopiesLayer } from './layers/copies-layer'
+import { FaultLayer } from './layers/fault-layer'
+import { LassoLine } from './layers/lasso-line'
+import { MachineLayer } from './layers/machine-layer'
+import { PreviewLayer } from './layers/preview-layer'
+import { PlacingNote } from './placing-note'
+import { Pointed } from './pointed'
+import { RingList } from './ring-list'
+import { usePointer } from './use-pointer'
+import { type Size, useReducedMotion } from '../../state/use-media'
+import { useNarratives } from '../../state/narrative'
+import { ViewMenu } from './view-menu'
+import { useMotion } from './use-motion'
+import { useMoves } from './use-moves'
+import { usePalette } from '../../widgets/use-palette'
+import { type RingData, useRingData } from './use-ring-data'
+import { KeyName, SightNote } from './visible-keys/key-name'
+import { useKeyIds } from '../../state/use-key-ids'
+import { useSight } from './visible-keys/use-sight'
+import { useSpacing } from './use-spacing'
+import { useStageHandle } from './use-stage-handle'
+import { useZoom, type ZoomControl } from './use-zoom'
+
+interface FreeSpace {
+  size: Size
+  /** The width that panels cover on each side, px. */
+  left: number
+  right: number
+  isCentred: boolean
+}
+
+/** What other features draw for the placed ring. */
+type RingAddition = ComponentType<{ ring: PlacedRing }>
+
+interface RingViewProps extends FreeSpace {
+  hasCaption: boolean
+  /** Drawn inside the ring's SVG. */
+  Layer: RingAddition
+  /** Shown above the ring, among its controls. */
+  Overlay: RingAddition
+}
+
+/** The ring with its controls, for a stage of a known size. */
+export function RingView({ hasCaption, Layer, Overlay, ...space }: RingViewProps) {
+  const { size } = space
+  useNarratives()
+  const data = useRingData()
+  const still = useReducedMotion()
+  const moves = useMoves(still)
+  const palette = usePalette()
+  const svg = useRef<SVGSVGElement>(null)
+  const motion = useRef<HTMLCanvasElement>(null)
+  const zoom = useZoom(svg, size, still)
+  const [focused, setFocused] = useState<Id | null>(null)
+  const ring = usePlacedRing({ data, space, zoom, still, arcs: moves.arcs, focused })
+  const meter = useMotion(motion, { ring, palette, still }, moves.board)
+  const pointer = usePointer(svg, ring)
+  useStageHandle(zoom, ring)
+  useEffect(() => registerPicture(() => ({ model: ring.model, palette })), [ring.model, palette])
+  const pointOf = useCallback(
+    (id: Id) => {
+      const point = ring.byId.get(id)?.point ?? { x: 0, y: 0 }
+      return toWindow(svg.current, { x: point.x, y: point.y + 12 })
+    },
+    [ring]
+  )
+  const empty = ring.nodes.length === 0
+  return (
+    <>
+      <KeysCanvas ring={ring} palette={palette} />
+      <canvas ref={motion} className="ring-canvas" aria-hidden="true" />
+      <svg
+        ref={svg}
+        className="ring-svg"
+        data-testid="ring"
+        data-over={pointer.over}
+        width={size.width}
+        height={size.height}
+        aria-hidden="true"
+        {...pointer.handlers}
+      >
+        {empty ? <EmptyRing ring={ring} /> : <RingLayers ring={ring} focused={focused} />}
+        <KeyName ring={ring} hovered={pointer.key} />
+        <Ghost ring={ring} at={pointer.ghost} />
+        <CopiesLayer ring={ring} />
+        <MachineLayer ring={ring} />
+        <FaultLayer ring={ring} />
+        <AnswerMarks ring={ring} />
+        <PreviewLayer ring={ring} />
+        <Layer ring={ring} />
+        <LassoLine />
+      </svg>
+      {empty ? null : <RingList ring={ring} active={focused} onActive={setFocused} pointOf={pointOf} />}
+      {empty && data.loaded ? <EmptyStage /> : null}
+      {empty ? null : <Around ring={ring} meter={meter} Overlay={Overlay} />}
+      {empty || !hasCaption ? null : <Caption frame={ring.frame} />}
+      <PlacingNote />
+    </>
+  )
+}
+
+/** The overlays in the corners of the stage and inside the ring. */
+function Around({
+  ring,
+  meter,
+  Overlay
+}: {
+  ring: PlacedRing
+  meter: ReturnType<typeof useMotion>
+  Overlay: RingAddition
+}) {
+  return (
+    <>
+      <div className="stage-left">
+        <AddNode />
+        {meter === null ? null : (
+          <span className="traffic-note" data-testid="traffic-note">
+            {count(meter.drawn)} of {count(meter.seen)} drawn
+          </span>
+        )}
+        <SightNote sight={ring.model.sight ?? null} />
+      </div>
+      <div className="stage-right">
+        <ViewMenu />
+      </div>
+      <Legend ring={ring} />
+      <Overlay ring={ring} />
+      <JoinNote ring={ring} />
+      <Pointed ring={ring} />
+    </>
+  )
+}
+
+function usePlacedRing(input: {
+  data: RingData
+  space: FreeSpace
+  zoom: ZoomControl
+  still: boolean
+  arcs: RingModel['moves']
+  focused: Id | null
+}): PlacedRing {
+  const { data, space, zoom, still, arcs, focused } = input
+  const { size, left, right, isCentred } = space
+  const { nodes, behind, selected, chosen, holders, lookup, heir, sides, layers, labels, density, bits, atMs } = data
+  const spacing = useSpacing(nodes, data.spacing, still)
+  const hovered = data.hovered ?? focused
+  const frame = useMemo(
+    () => ringFrame(size.width, size.height, nodes.length, { zoom: zoom.state, covered: { left, right }, isCentred }),
+    [size.width, size.height, nodes.length, zoom.state, left, right, isCentred]
+  )
+  const sight = useSight(frame, spacing)
+  const keyIds = useKeyIds()
+  const model = useMemo(
+    (): RingModel => ({
+      nodes,
+      behind,
+      selected,
+      chosen,
+      holders,
+      hovered,
+      lookup,
+      moves: arcs,
+      heir,
+      sides,
+      layers,
+      labels,
+      spacing,
+      density,
+      sight,
+      atMs,
+      bits
+    }),
+    [
+      nodes,
+      behind,
+      selected,
+      chosen,
+      holders,
+      hovered,
+      lookup,
+      arcs,
+      heir,
+      sides,
+      layers,
+      labels,
+      spacing,
+      density,
+      sight,
+      atMs,
+      bits
+    ]
+  )
+  return useMemo(() => placeRing({ ...model, keyIds }, frame), [model, keyIds, frame])
+}

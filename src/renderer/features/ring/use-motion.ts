@@ -1,0 +1,49 @@
+import { type RefObject, useEffect, useRef, useState } from 'react'
+import { useIsRaftView } from '../../state/use-raft-view'
+import { subscribeTraffic } from '../../state/traffic'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import type { Palette } from '../../picture/figure/standalone'
+import { usePixelRatio } from '../../state/use-media'
+import { MotionDriver } from './motion/motion-driver'
+import type { MoveBoard } from './motion/move-board'
+import { expireMotions } from './motion/recent-motions'
+import type { Meter } from './motion/traffic-meter'
+
+/** Runs the motion canvas. Returns the traffic counts while some traffic is not drawn, otherwise null. */
+export function useMotion(
+  canvas: RefObject<HTMLCanvasElement | null>,
+  scene: { ring: PlacedRing; palette: Palette; still: boolean },
+  board: MoveBoard
+): Meter | null {
+  const driver = useRef<MotionDriver>(null)
+  driver.current ??= new MotionDriver(board)
+  const { current } = driver
+  const { ring, palette } = scene
+  const still = useIsRaftView() || scene.still
+  const [meter, setMeter] = useState<Meter | null>(null)
+  const ratio = usePixelRatio()
+
+  useEffect(() => {
+    if (canvas.current !== null) current.show({ canvas: canvas.current, ring, palette, still })
+  }, [canvas, current, ring, palette, still, ratio])
+  useEffect(() => {
+    const unsubscribe = subscribeTraffic((batch) => current.take(batch))
+    const timer = setInterval(() => {
+      expireMotions(performance.now())
+      const next = current.read()
+      setMeter((before) =>
+        next.drawn === 0 || next.seen <= next.drawn
+          ? null
+          : before?.seen === next.seen && before.drawn === next.drawn
+            ? before
+            : next
+      )
+    }, 500)
+    return () => {
+      unsubscribe()
+      clearInterval(timer)
+      current.stop()
+    }
+  }, [current])
+  return meter
+}

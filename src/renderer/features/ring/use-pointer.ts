@@ -1,0 +1,128 @@
+/** Pointer handling for the ring: hover, selection, lasso, menus and placing. One listener serves the whole picture. */
+import { type MouseEvent, type PointerEvent, type RefObject, useMemo, useRef, useState } from 'react'
+import { readOnlyReason, windowStore } from '../../state/lab'
+import { addNode } from '../../actions/lab'
+import { pickOnRing, wantedOnRing } from '../../state/quiz-pick'
+import { choose, clickNode } from '../../actions/multi-select'
+import { hover, openContextMenu, select, selectKey, toast } from '../../actions/window'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import type { Point } from '../../picture/geometry/polar'
+import { fromWindow } from '../../picture/geometry/stage-scale'
+import { beginLasso, endLasso, extendLasso, isLassoArmed, nodesInside, useLassoArmed } from '../../actions/lasso'
+import { setPlacing, usePlacing } from '../../state/place-mode'
+import { idAt, nodeAt, onRing } from './ring-pointer'
+import { keyMarkAt, keyMarks, type KeyMark } from '../../picture/sight'
+
+export interface PointerHandlers {
+  onPointerDown: (event: PointerEvent) => void
+  onPointerMove: (event: PointerEvent) => void
+  onPointerUp: (event: PointerEvent) => void
+  onPointerCancel: () => void
+  onPointerLeave: () => void
+  onClick: (event: MouseEvent) => void
+  onDoubleClick: (event: MouseEvent) => void
+  onContextMenu: (event: MouseEvent) => void
+}
+
+/** The pointer handlers, what the pointer is over (for the cursor), and the ghost's position. */
+export function usePointer(
+  svg: RefObject<SVGSVGElement | null>,
+  ring: PlacedRing
+): {
+  handlers: PointerHandlers
+  over: 'node' | 'ring' | 'stage' | 'placing' | 'lasso'
+  ghost: Point | null
+  key: KeyMark | null
+} {
+  const placing = usePlacing()
+  const [over, setOver] = useState<'node' | 'ring' | 'stage'>('stage')
+  const [ghost, setGhost] = useState<Point | null>(null)
+  const [key, setKey] = useState<KeyMark | null>(null)
+  const lassoArmed = useLassoArmed()
+  // The click that ends a lasso must not select what is under it.
+  const drawn = useRef(false)
+  const latest = useRef(ring)
+  latest.current = ring
+  const handlers = useMemo(() => {
+    const pointOf = (event: MouseEvent): Point => fromWindow(svg.current, { x: event.clientX, y: event.clientY })
+    return {
+      ...lassoHandlers({ pointOf, latest, drawn, placing }),
+      onPointerMove: (event: PointerEvent) => {
+        const point = pointOf(event)
+        if (extendLasso(point)) return
+        const node = nodeAt(latest.current, point)
+        hover(node?.node.id ?? null)
+        const mark = node === null ? keyAt(latest.current, point) : null
+        setKey((before) => (before?.key === mark?.key && before?.state === mark?.state ? before : mark))
+        setOver(node !== null || mark !== null ? 'node' : onRing(latest.current, point) ? 'ring' : 'stage')
+        setGhost(placing ? point : null)
+      },
+      onPointerLeave: () => {
+        hover(null)
+        setKey(null)
+        setGhost(null)
+      },
+      onClick: (event: MouseEvent) => {
+        if (drawn.current) return void (drawn.current = false)
+        const point = pointOf(event)
+        if (wantedOnRing() === 'place') return pickOnRing(idAt(latest.current, point))
+        if (placing) return place(latest.current, point)
+        const node = nodeAt(latest.current, point)
+        const mark = node === null ? keyAt(latest.current, point) : null
+        if (node !== null) clickNode(node.node.id, event, 'ring')
+        else if (mark !== null) selectKey(mark.key, mark.id)
+        else if (windowStore.get().selection !== null || windowStore.get().chosen.size > 0) select(null)
+      },
+      onDoubleClick: (event: MouseEvent) => {
+        const point = pointOf(event)
+        if (!placing && nodeAt(latest.current, point) === null && onRing(latest.current, point))
+          place(latest.current, point)
+      },
+      onContextMenu: (event: MouseEvent) => {
+        event.preventDefault()
+        const point = pointOf(event)
+        const at = { x: event.clientX, y: event.clientY }
+        const node = nodeAt(latest.current, point)
+        const mark = node === null ? keyAt(latest.current, point) : null
+        if (node !== null) openContextMenu({ kind: 'node', id: node.node.id }, at)
+        else if (mark !== null) openContextMenu({ kind: 'key', key: mark.key }, at)
+        else if (onRing(latest.current, point)) openContextMenu({ kind: 'arc', id: idAt(latest.current, point) }, at)
+      }
+    }
+  }, [svg, placing])
+  return { handlers, over: placing ? 'placing' : lassoArmed ? 'lasso' : over, ghost: placing ? ghost : null, key }
+}
+
+/** Dragging with Shift or an armed lasso draws a line. Releasing selects the nodes inside. */
+function lassoHandlers(on: {
+  pointOf: (event: MouseEvent) => Point
+  latest: RefObject<PlacedRing>
+  drawn: RefObject<boolean>
+  placing: boolean
+}): Pick<PointerHandlers, 'onPointerDown' | 'onPointerUp' | 'onPointerCancel'> {
+  return {
+    onPointerDown: (event) => {
+      on.drawn.current = false
+      if (on.placing || event.button !== 0 || !(event.shiftKey || isLassoArmed())) return
+      event.currentTarget.setPointerCapture(event.pointerId)
+      beginLasso(on.pointOf(event))
+    },
+    onPointerUp: () => {
+      const line = endLasso()
+      if (line === null) return
+      on.drawn.current = true
+      choose(nodesInside(on.latest.current, line))
+    },
+    onPointerCancel: () => void endLasso()
+  }
+}
+
+const keyAt = (ring: PlacedRing, point: Point): KeyMark | null =>
+  ring.model.sight?.keys == null ? null : keyMarkAt(keyMarks(ring), point)
+
+function place(ring: PlacedRing, point: Point): void {
+  setPlacing(false)
+  const reason = readOnlyReason(windowStore.get())
+  if (reason !== null) return toast('warn', reason)
+  void addNode({ id: idAt(ring, point) })
+}

@@ -1,0 +1,176 @@
+/** The timeline: recent events in lanes. */
+import { Flag } from 'lucide-react'
+import { type PointerEvent, useMemo, useRef } from 'react'
+import type { Recorded } from '../../../shared/events'
+import { useNow } from '../../state/use-now'
+import { useSize } from '../../state/use-media'
+import { useSession, useWindow } from '../../state/lab'
+import { goTo } from '../../actions/rewind'
+import type { Rewound } from '../../state/window-state'
+import { clockTime } from '../../state/text/format'
+import { Gutter } from './gutter'
+import { Axis, HealthLane, KeyLane, MemberLane, RateLane, UserLane } from './lane-views'
+import { type Scale, tickTimes } from './lanes'
+import { useSpan } from './span'
+import { useChronicle } from './use-chronicle'
+import { ReplayButton } from '../../widgets/replay-button'
+import './timeline.css'
+
+/** Margins before the first and after the last moment. */
+const START_PX = 12
+const LIVE_PX = 57
+/** A press that moves less than this is a click. */
+const DRAG_PX = 3
+const NO_TICKS: readonly number[] = []
+/** The lanes move five times a second. */
+const LANES_MS = 200
+
+/** The timeline as the content of the drawer. */
+export function TimelineDrawer() {
+  const chronicle = useChronicle()
+  const idle = useSession((lab) => lab.nodes.length === 0)
+  const windowMs = useSpan()
+  const lanes = useRef<HTMLDivElement>(null)
+  const size = useSize(lanes)
+  return (
+    <div className="timeline" data-testid="timeline">
+      <Gutter />
+      <div ref={lanes} className="timeline-lanes">
+        {size === null || size.width < 120 ? null : (
+          <Lanes width={size.width} windowMs={windowMs} chronicle={chronicle} idle={idle} />
+        )}
+      </div>
+    </div>
+  )
+}
+
+function Lanes(props: { width: number; windowMs: number; chronicle: ReturnType<typeof useChronicle>; idle: boolean }) {
+  const { width, windowMs, chronicle, idle } = props
+  const now = useNow(idle ? 1000 : LANES_MS)
+  const rewound = useWindow((state) => state.rewound)
+  const empty = idle && chronicle.lastSeq === 0
+  const nowMs = empty ? 0 : rewound === null ? now : lanesEnd(rewound, windowMs)
+  const pxPerMs = Math.max(1, width - START_PX - LIVE_PX) / windowMs
+  const fromMs = Math.max(0, nowMs - windowMs)
+  // The lanes are laid out once a second and only shifted in between.
+  const second = Math.floor(nowMs / 1000)
+  const scale = useMemo(
+    (): Scale => ({
+      fromMs: Math.max(0, (second - 1) * 1000 - windowMs),
+      toMs: Math.max(windowMs, (second + 2) * 1000),
+      pxPerMs,
+      liveMs: second * 1000
+    }),
+    [second, windowMs, pxPerMs]
+  )
+  const times = useMemo(() => tickTimes(scale), [scale])
+  const ticks = empty ? NO_TICKS : times
+  const shift = START_PX - fromMs * pxPerMs
+  const liveX = shift + nowMs * pxPerMs
+  const lane = { scale, ticks, shift }
+  const touch = useScrub(
+    (x) => (x - shift) / pxPerMs,
+    chronicle.user.map((mark) => mark.atMs),
+    6 / pxPerMs
+  )
+  return (
+    <>
+      <div className="lanes-time" {...touch} data-testid="lanes">
+        <Axis scale={scale} ticks={times} shift={shift} liveX={idle ? null : liveX} />
+        <UserLane {...lane} marks={chronicle.user} faults={chronicle.faults} nowMs={nowMs} empty={empty} />
+        <MemberLane {...lane} marks={chronicle.members} liveX={liveX} />
+        <KeyLane {...lane} buckets={chronicle.keys} liveX={liveX} />
+        <HealthLane {...lane} spans={chronicle.health} losses={chronicle.losses} nowMs={nowMs} />
+        <RateLane {...lane} />
+      </div>
+      <Bookmarks shift={shift} pxPerMs={pxPerMs} toMs={nowMs} />
+      {idle ? null : rewound === null ? (
+        <LiveEdge width={width} windowMs={windowMs} />
+      ) : (
+        <PastEdge x={shift + rewound.atMs * pxPerMs} liveX={liveX} atMs={rewound.atMs} />
+      )}
+    </>
+  )
+}
+
+/** The right end of the lanes during a rewind: where it was when the rewind began, moved to keep the moment visible. */
+function lanesEnd({ atMs, lanesToMs }: Rewound, windowMs: number): number {
+  if (atMs > lanesToMs) return atMs
+  return atMs >= lanesToMs - windowMs ? lanesToMs : atMs + windowMs / 2
+}
+
+/** Clicking or dragging on the lanes shows that moment. A click near a user action snaps to it. */
+function useScrub(timeAt: (x: number) => number, marks: readonly number[], nearMs: number) {
+  const downX = useRef(0)
+  const onPointer = (event: PointerEvent<HTMLDivElement>): void => {
+    const isDown = event.type === 'pointerdown'
+    if (isDown && event.button !== 0) return
+    if (isDown) event.currentTarget.setPointerCapture(event.pointerId)
+    else if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
+    if (isDown) downX.current = event.clientX
+    const atMs = timeAt(event.clientX - event.currentTarget.getBoundingClientRect().left)
+    const distance = (mark: number): number => Math.abs(mark - atMs)
+    const [nearest] = marks.filter((mark) => distance(mark) < nearMs).sort((a, b) => distance(a) - distance(b))
+    // The release of a click must snap too, or it would leave the mark again.
+    const isClick = Math.abs(event.clientX - downX.current) < DRAG_PX
+    goTo(isClick ? (nearest ?? atMs) : atMs, event.type === 'pointermove')
+  }
+  return { onPointerDown: onPointer, onPointerMove: onPointer, onPointerUp: onPointer }
+}
+
+/** The number of the last action or change of state up to a moment: the mark that the user has gone to. */
+const markAt = (events: readonly Recorded[], atMs: number): number | undefined =>
+  events.findLast((event) => event.atMs <= atMs + 1 && ['user', 'node-state', 'lookup', 'fault'].includes(event.type))
+    ?.seq
+
+/** Marks the displayed moment and shades the time after it. */
+function PastEdge({ x, liveX, atMs }: { x: number; liveX: number; atMs: number }) {
+  const mark = useSession(({ events }) => markAt(events, atMs))
+  return (
+    <>
+      <div className="lanes-future" style={{ left: x, width: Math.max(0, liveX - x) }} />
+      <div className="live-edge future" style={{ left: liveX }} />
+      <div className="live-edge" style={{ left: x }}>
+        <output className="live-flag mono" aria-label="Moment shown">
+          {clockTime(atMs)}
+        </output>
+        {mark === undefined ? null : <ReplayButton seq={mark} />}
+      </div>
+    </>
+  )
+}
+
+/** Bookmark flags above the lanes. A click shows the bookmarked moment. */
+function Bookmarks({ shift, pxPerMs, toMs }: { shift: number; pxPerMs: number; toMs: number }) {
+  const bookmarks = useWindow((state) => state.bookmarks)
+  return bookmarks.map(({ atMs, name }) => {
+    const x = atMs * pxPerMs + shift
+    if (x < 0 || atMs > toMs) return null
+    return (
+      <button
+        key={atMs}
+        type="button"
+        className="bookmark"
+        style={{ left: x }}
+        title={`${name}, ${clockTime(atMs)}`}
+        onClick={() => goTo(atMs)}
+      >
+        <Flag size={14} strokeWidth={1.75} aria-hidden="true" />
+        <span>{name}</span>
+      </button>
+    )
+  })
+}
+
+/** Marks the present. It updates more often than the lanes, which are more expensive to draw. */
+function LiveEdge({ width, windowMs }: { width: number; windowMs: number }) {
+  const nowMs = useNow(100)
+  const span = Math.max(1, width - START_PX - LIVE_PX)
+  return (
+    <div className="live-edge" style={{ left: START_PX + Math.min(1, nowMs / windowMs) * span }}>
+      <output className="live-flag mono" aria-label="Now">
+        {clockTime(nowMs)}
+      </output>
+    </div>
+  )
+}

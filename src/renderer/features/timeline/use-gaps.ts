@@ -1,0 +1,26 @@
+import { useEffect, useMemo, useState } from 'react'
+import type { RecordingSpan } from '../../../shared/recording/types'
+import { sendRequest } from '../../state/session'
+import { recordShown, useSession, useWindow } from '../../state/lab'
+import { gapsOf, type RecordGap } from './gaps'
+
+/** How often to fetch the recording's spans, ms of lab time. A recording loses detail only slowly. */
+const EVERY_MS = 30_000
+
+/** The gaps in the displayed recording. */
+export function useGaps(): readonly RecordGap[] {
+  const [spans, setSpans] = useState<readonly RecordingSpan[]>([])
+  const seconds = useSession((lab) => lab.seconds)
+  const of = useWindow((state) => recordShown(state).of)
+  const isLoaded = useSession((lab) => lab.loaded)
+  const period = useSession((lab) => Math.floor(lab.atMs / EVERY_MS))
+  useEffect(() => {
+    if (!isLoaded) return
+    let current = true
+    void sendRequest('record.info', of === undefined ? {} : { of }).then(
+      (answer) => current && answer.ok && setSpans(answer.value.stretches)
+    )
+    return () => void (current = false)
+  }, [of, period, isLoaded])
+  return useMemo(() => gapsOf(spans, seconds), [spans, seconds])
+}

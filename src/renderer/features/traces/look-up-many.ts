@@ -1,0 +1,42 @@
+/** Looks up many random ids from all running nodes in turn, to sample the hop distribution. */
+import { type Id, idSpace, toId } from '../../../shared/ids'
+import { sendRequest } from '../../state/session'
+import { failureMessage } from '../../actions/lab'
+import { windowStore } from '../../state/lab'
+import { toast } from '../../actions/window'
+
+export const LOOKUPS = 1000
+/** Concurrent lookups. */
+const AT_ONCE = 16
+
+/** Runs the lookups and periodically reports the completed count to `onDone`. Stops when the lab refuses one. */
+export async function lookUpMany(onDone: (done: number) => void): Promise<void> {
+  const { live } = windowStore.get()
+  const running = live.nodes.filter((node) => node.state === 'running').map((node) => node.id)
+  let begun = 0
+  let done = 0
+  let refused: string | null = null
+  const worker = async (): Promise<void> => {
+    while (begun < LOOKUPS && refused === null) {
+      const from = running[begun++ % running.length]
+      const answer = await sendRequest('key.lookup', {
+        id: randomId(live.settings.bits),
+        ...(from === undefined ? {} : { from })
+      })
+      // An unanswered lookup is a valid result, but a refusal would only repeat.
+      if (!answer.ok && (answer.error.code === 'conflict' || answer.error.code === 'not-found'))
+        refused = failureMessage(answer.error)
+      if (++done % 50 === 0) onDone(done)
+    }
+  }
+  await Promise.all(Array.from({ length: AT_ONCE }, worker))
+  if (refused !== null) toast('bad', `Lookups stopped: ${refused}`)
+}
+
+function randomId(bits: number): Id {
+  const bytes = crypto.getRandomValues(new Uint8Array(Math.ceil(bits / 8)))
+  return toId(
+    idSpace(bits),
+    bytes.reduce((value, byte) => (value << 8n) + BigInt(byte), 0n)
+  )
+}

@@ -1,0 +1,268 @@
+/** The Traces tab: one trace as a waterfall or a space-time diagram, or the hop distribution of many lookups. */
+import { Minus, Plus } from 'lucide-react'
+import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
+import { nodeLabel } from '../../../shared/ids'
+import type { LookupView } from '../../../shared/model'
+import type { TracedRpc } from '../../../shared/recording/rpc-columns'
+import { TRACE_KINDS } from '../../../shared/recording/trace'
+import { plural } from '../../../shared/util/words'
+import { Segmented } from '../../ui/segmented'
+import { Select } from '../../ui/select'
+import { Shapes } from '../../picture/shapes'
+import { useSize } from '../../state/use-media'
+import { shownLab, useLab, useWindow } from '../../state/lab'
+import { showTrace } from '../../actions/window'
+import type { WindowState } from '../../state/window-state'
+import { clockTime, millis } from '../../state/text/format'
+import { CallDetail } from './call-detail'
+import { HopsPanel } from './hops-panel'
+import { readTrace } from './read-trace'
+import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
+import { callsOf, type TraceFilter, type TraceRow, tracesOf, underRequest } from '../../state/trace-list'
+import { ROW_PX, waterfallFigure, waterfallRows } from './waterfall-figure'
+import './traces.css'
+
+type Form = 'waterfall' | 'space-time' | 'hops'
+const FORMS = [
+  { value: 'waterfall', label: 'Waterfall' },
+  { value: 'space-time', label: 'Space–time' },
+  { value: 'hops', label: 'Hops' }
+] as const
+
+const KINDS = [{ value: '', label: 'All kinds' }, ...TRACE_KINDS.map((kind) => ({ value: kind, label: kind }))]
+const MOST_ZOOM = 16
+
+export function TracesTab() {
+  const [form, setForm] = useState<Form>('waterfall')
+  const [filter, setFilter] = useState<TraceFilter>({ kind: 'request', method: '', node: '' })
+  const [zoom, setZoom] = useState(1)
+  const traffic = useLab((lab) => lab.traffic)
+  const rows = useMemo(() => tracesOf(traffic, filter), [traffic, filter])
+  const chosen = useWindow((state) => state.trace)
+  // The recording still has the calls of an older request after the window has dropped their events.
+  const last = useLab((lab) => lab.lookups.findLast(({ trace }) => trace !== undefined)?.trace ?? null)
+  const shown = chosen ?? rows[0]?.trace ?? last
+  return (
+    <div className="tab">
+      <div className="tool-row">
+        <Segmented label="Show as" choices={FORMS} value={form} onChange={setForm} />
+        {form === 'hops' ? null : (
+          <>
+            <div className="tool-select">
+              <Select
+                label="Kind of trace"
+                value={filter.kind}
+                options={KINDS}
+                className="quiet"
+                onChange={(kind) => setFilter({ ...filter, kind })}
+              />
+            </div>
+            <TextFilter
+              label="Filter by method"
+              value={filter.method}
+              onChange={(method) => setFilter({ ...filter, method })}
+            />
+            <TextFilter
+              label="Filter by node"
+              value={filter.node}
+              onChange={(node) => setFilter({ ...filter, node })}
+            />
+            <ZoomButtons zoom={zoom} onZoom={setZoom} />
+          </>
+        )}
+      </div>
+      {form === 'hops' ? (
+        <HopsPanel />
+      ) : (
+        <div className="traces">
+          <TraceList rows={rows} shown={shown} onChoose={showTrace} />
+          {shown === null ? (
+            <p className="hint padded">No trace yet: put, get or look something up.</p>
+          ) : (
+            <Trace key={shown} trace={shown} form={form} zoom={zoom} />
+          )}
+        </div>
+      )}
+    </div>
+  )
+}
+
+function TextFilter({ label, value, onChange }: { label: string; value: string; onChange: (text: string) => void }) {
+  return (
+    <label className="field quiet trace-filter">
+      <input
+        type="search"
+        aria-label={label}
+        placeholder={label.replace('Filter by ', '')}
+        value={value}
+        onChange={(event) => onChange(event.target.value.trim())}
+      />
+    </label>
+  )
+}
+
+function ZoomButtons({ zoom, onZoom }: { zoom: number; onZoom: (zoom: number) => void }) {
+  return (
+    <span className="end trace-zoom">
+      <button
+        type="button"
+        className="button bare icon small"
+        aria-label="Zoom in on time"
+        disabled={zoom >= MOST_ZOOM}
+        onClick={() => onZoom(zoom * 2)}
+      >
+        <Plus size={14} strokeWidth={2} />
+      </button>
+      <span className="hint num">{`${zoom}×`}</span>
+      <button
+        type="button"
+        className="button bare icon small"
+        aria-label="Zoom out of time"
+        disabled={zoom <= 1}
+        onClick={() => onZoom(zoom / 2)}
+      >
+        <Minus size={14} strokeWidth={2} />
+      </button>
+    </span>
+  )
+}
+
+/** The traces in the window's events, newest first. */
+function TraceList(props: { rows: readonly TraceRow[]; shown: number | null; onChoose: (trace: number) => void }) {
+  const { rows, shown, onChoose } = props
+  return (
+    <ul className="trace-list scroll" aria-label="Traces">
+      {rows.map((row) => (
+        <li key={row.trace}>
+          <button
+            type="button"
+            aria-pressed={row.trace === shown}
+            title={traceWords(row)}
+            onClick={() => onChoose(row.trace)}
+          >
+            <span className="hint mono">{clockTime(row.startedMs)}</span>
+            <span className="cut">{`${row.kind === 'request' ? row.method : row.kind} ${nodeLabel(row.from)}`}</span>
+            <span className={row.failed > 0 ? 'num tone-bad' : 'num'}>{row.calls}</span>
+            <span className="num hint">{millis(row.tookMs)}</span>
+          </button>
+        </li>
+      ))}
+    </ul>
+  )
+}
+
+const traceWords = ({ kind, method, from, startedMs, calls, failed, tookMs, nodes }: TraceRow): string =>
+  `${kind} ${method} from ${nodeLabel(from)} at ${clockTime(startedMs)}: ${plural(calls, 'call')} to ${plural(nodes, 'node')} in ${millis(tookMs)}${failed === 0 ? '' : `, ${failed} failed`}`
+
+function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'space-time'; zoom: number }) {
+  const traffic = useLab((lab) => lab.traffic)
+  const received = useMemo(() => callsOf(traffic, trace), [traffic, trace])
+  const [read, setRead] = useState<{ trace: number; calls: readonly TracedRpc[] }>({ trace, calls: [] })
+  const [selected, setSelected] = useState<number | null>(null)
+  const request = useWindow((state) => requestOf(state, trace))
+  const nearMs = received[0]?.startedMs ?? request?.atMs ?? null
+  useEffect(() => {
+    let current = true
+    const load = async (): Promise<void> => {
+      const found = await readTrace(trace, nearMs)
+      if (current && found.length > 0) setRead({ trace, calls: found })
+    }
+    // Debounce: the newest trace changes many times a second, so fetch only one that stays on screen.
+    const timer = setTimeout(() => void load(), REST_MS)
+    return () => {
+      current = false
+      clearTimeout(timer)
+    }
+  }, [trace, nearMs, received.length])
+  const calls = read.trace === trace && read.calls.length >= received.length ? read.calls : received
+  const rows = useMemo(() => underRequest(calls, request), [calls, request])
+  const call = rows.find(({ rpc }) => rpc === selected) ?? null
+  return (
+    <div className="trace">
+      {form === 'waterfall' ? (
+        <Waterfall calls={rows} selected={selected} zoom={zoom} onSelect={setSelected} />
+      ) : (
+        <SpaceTime calls={calls} selected={selected} zoom={zoom} onSelect={setSelected} />
+      )}
+      <CallDetail call={call} traffic={traffic} />
+    </div>
+  )
+}
+
+/** The request of a trace: a recent one that the window still has, or an older one that is selected. */
+function requestOf(state: WindowState, trace: number): LookupView | undefined {
+  const { selection } = state
+  const selected = selection?.kind === 'lookup' ? [selection.lookup] : []
+  return [...shownLab(state).lookups, ...selected].find((one) => one.trace === trace)
+}
+
+const REST_MS = 200
+
+interface FigureProps {
+  calls: readonly TracedRpc[]
+  selected: number | null
+  zoom: number
+  onSelect: (rpc: number) => void
+}
+
+function Waterfall({ calls, selected, zoom, onSelect }: FigureProps) {
+  const box = useRef<HTMLDivElement>(null)
+  const size = useSize(box)
+  const rows = useMemo(() => waterfallRows(calls), [calls])
+  const width = Math.max(420, (size?.width ?? 0) - 8) * zoom
+  const shapes = useMemo(() => waterfallFigure(rows, width, selected), [rows, width, selected])
+  return (
+    <div ref={box} className="trace-figure scroll" tabIndex={0} role="region" aria-label="Waterfall">
+      <div className="trace-sheet" style={{ width, height: rows.length * ROW_PX }}>
+        <svg width={width} height={rows.length * ROW_PX} aria-hidden="true">
+          <Shapes shapes={shapes} />
+        </svg>
+        {rows.map(({ call }, i) => (
+          <button
+            key={`${call.rpc} ${i}`}
+            type="button"
+            className="trace-row"
+            style={{ top: i * ROW_PX, height: ROW_PX }}
+            aria-pressed={call.rpc === selected}
+            aria-label={callWords(call)}
+            onClick={() => onSelect(call.rpc)}
+          />
+        ))}
+      </div>
+    </div>
+  )
+}
+
+const callWords = ({ method, from, to, tookMs, ok }: TracedRpc): string =>
+  `${method} ${nodeLabel(from)} to ${nodeLabel(to)}: ${ok ? millis(tookMs) : 'no answer'}`
+
+const LEAST_HEIGHT = 220
+
+function SpaceTime({ calls, selected, zoom, onSelect }: FigureProps) {
+  const box = useRef<HTMLDivElement>(null)
+  const size = useSize(box)
+  const width = Math.max(420, (size?.width ?? 0) - 8)
+  const height = Math.max(LEAST_HEIGHT, (size?.height ?? 0) - 4) * zoom
+  const plan = useMemo(() => spaceTimeOf(calls, width, height), [calls, width, height])
+  const shapes = useMemo(() => spaceTimeFigure(plan, width, height, selected), [plan, width, height, selected])
+  const onPointer = (event: PointerEvent<SVGSVGElement>) => {
+    const at = event.currentTarget.getBoundingClientRect()
+    const rpc = callAt(plan, event.clientX - at.left, event.clientY - at.top)
+    if (rpc !== null) onSelect(rpc)
+  }
+  return (
+    <div ref={box} className="trace-figure scroll" tabIndex={0} role="region" aria-label="Space and time">
+      {calls.length === 0 ? null : (
+        <svg
+          width={width}
+          height={height}
+          role="img"
+          aria-label={`${plural(calls.length, 'call')} between ${plural(plan.nodes.length, 'node')}; the waterfall lists them`}
+          onPointerDown={onPointer}
+        >
+          <Shapes shapes={shapes} />
+        </svg>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,169 @@
+/** Draws one step of a walkthrough: the ring as it was at that step, with the step's close-up or text in the middle. */
+import type { Id } from '../../../shared/ids'
+import type { Scene, Step, Walkthrough } from '../../../shared/walkthrough/types'
+import { ringFigure } from '../../picture/figure/ring-figure'
+import { clearance, type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'
+import { ringNodes } from '../../picture/figure/ring-node'
+import { circle, filled, type Shape, stroked, text } from '../../picture/figure/shape'
+import { arcArrow, circlePath, sectorPath } from '../../picture/geometry/arcs'
+import { arrowChord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
+import type { RingFrame } from '../../picture/geometry/frame'
+import { clockwise, pointAt, px } from '../../picture/geometry/polar'
+import { TRUE_SPACING } from '../../picture/geometry/spacing'
+import { isOnRing } from '../../state/members'
+import { DEFAULT_PREFERENCES } from '../../state/preferences'
+import { closeUpFigure, type Entering, type Figure } from './close-up-figure'
+import { fits, type Space } from './close-up-layout'
+
+/** In a smaller ring, nothing is legible. The close-up then takes the whole stage, beside a thumbnail of the ring. */
+const MIN_RADIUS_PX = 140
+const THUMBNAIL_PX = 24
+const LAYERS = { ...DEFAULT_PREFERENCES.layers, fingers: false, successors: false, predecessors: false, arcs: false }
+
+/** The figure of a step, and the ring in it; null if only a thumbnail is drawn. `height` is the space above the caption. */
+export function stepFigure(
+  walkthrough: Walkthrough,
+  step: Step,
+  frame: RingFrame,
+  height: number,
+  keyIds: readonly Id[]
+): Figure & { ring: PlacedRing | null } {
+  const { scene } = step
+  const model = { ...modelOf(walkthrough, step), keyIds }
+  const ring = placeRing(model, frame)
+  const { centre, radius } = frame
+  const inside: Space = { centre, halfWidth: radius * 0.8, halfHeight: radius * 0.6, reach: radius - 16 }
+  const hasMiddle = scene.closeUp !== undefined || scene.text !== undefined
+  if (hasMiddle && (radius < MIN_RADIUS_PX || (scene.closeUp !== undefined && !fits(scene.closeUp, inside)))) {
+    const halfWidth = Math.min(300, (frame.to - frame.from) / 2 - 12)
+    const space = {
+      centre: { x: frame.middle, y: height / 2 + 8 },
+      halfWidth,
+      halfHeight: height / 2 - 12,
+      reach: halfWidth - 48
+    }
+    const middle = middleFigure(scene, space)
+    return { ring: null, still: [...thumbnail(ring, scene), ...middle.still], entering: middle.entering }
+  }
+  const middle = middleFigure(scene, inside)
+  const around = [
+    ...shadedArc(ring, scene),
+    ...fingerFigure(ring, scene),
+    ...ringFigure(model, frame, { ticks: true, sides: hasMiddle }),
+    ...marks(ring, scene)
+  ]
+  return { ring, still: [...around, ...middle.still], entering: [...waveFigure(ring, scene), ...middle.entering] }
+}
+
+function modelOf({ bits, density }: Walkthrough, { nodes, atMs, scene }: Step): RingModel {
+  return {
+    nodes: ringNodes(
+      nodes.filter((node) => isOnRing(node, atMs)),
+      bits,
+      []
+    ),
+    behind: new Map(),
+    selected: null,
+    hovered: null,
+    lookup: scene.route ?? null,
+    moves: [],
+    sides: scene.sides ?? [],
+    layers: LAYERS,
+    spacing: TRUE_SPACING,
+    density,
+    atMs,
+    bits
+  }
+}
+
+function middleFigure({ closeUp, text: lines }: Scene, space: Space): Figure {
+  if (closeUp !== undefined) return closeUpFigure(closeUp, space)
+  if (lines === undefined) return { still: [], entering: [] }
+  const longest = Math.max(...lines.map(({ length }) => length))
+  const size = Math.max(11, Math.min(15, Math.floor((2 * space.halfWidth) / (longest * 0.56))))
+  const pitch = size * 1.7
+  const { x, y } = space.centre
+  const top = y - (lines.length * pitch) / 2
+  const width = longest * size * 0.56 + 16
+  // The backdrop hides the line between the sides of a partition.
+  const attrs = { x: px(x - width / 2), y: px(top - 6), width: px(width), height: px(lines.length * pitch + 12), rx: 8 }
+  const isNumbered = /^\d\. /.test(lines[1] ?? '')
+  const rows = lines.map((line, i) => {
+    const style =
+      i === 0
+        ? ({ tone: 'fg', size: size + 2, weight: 600 } as const)
+        : { size, anchor: isNumbered ? ('start' as const) : ('middle' as const) }
+    return text(
+      { x: i > 0 && isNumbered ? x - (longest * size * 0.5) / 2 : x, y: top + (i + 0.7) * pitch },
+      line,
+      style
+    )
+  })
+  return { still: [{ tag: 'rect', fill: 'bg', attrs }, ...rows], entering: [] }
+}
+
+function arcOf(ring: PlacedRing, { arc }: Scene): { from: number; length: number } | null {
+  const [from, to] = (arc ?? []).map((id) => ring.byId.get(id)?.turn)
+  if (from === undefined || to === undefined) return null
+  return { from, length: clockwise(from, to) || 0.9999 }
+}
+
+/** Shades the part of the ring that the close-up magnifies, and a little more, so that a sliver is visible too. */
+function shadedArc(ring: PlacedRing, scene: Scene): Shape[] {
+  const arc = arcOf(ring, scene)
+  if (arc === null) return []
+  const { centre, radius } = ring.frame
+  const margin = Math.min(0.006, (0.9999 - arc.length) / 2)
+  const shaded = { from: arc.from - margin, to: arc.from + arc.length + margin }
+  return [filled(sectorPath(centre, radius - 11, radius + 11, shaded), 'accent', 0.2)]
+}
+
+function marks(ring: PlacedRing, { marked, route, sides }: Scene): Shape[] {
+  if (route !== undefined || sides !== undefined) return []
+  return [...new Set(marked)].flatMap((id) => {
+    const placed = ring.byId.get(id)
+    return placed?.glyph === 'running' ? [circle(placed.point, placed.r + 1, { fill: 'fg' })] : []
+  })
+}
+
+/** The fingers that a node did not choose. The chosen one is the hop itself. */
+function fingerFigure(ring: PlacedRing, { fingers, route }: Scene): Shape[] {
+  const from = ring.byId.get(fingers?.node ?? '')
+  if (from === undefined) return []
+  const targets = new Set<Id>(from.node.fingers.map(({ node }) => node))
+  return [...targets].flatMap((id) => {
+    const to = ring.byId.get(id)
+    if (to === undefined || to === from || id === route?.path.at(-1)?.to) return []
+    const chord = trimmedChord(
+      chordBetween(ring.frame.centre, from.point, to.point),
+      clearance(ring, from),
+      clearance(ring, to) + 2
+    )
+    const { line, head } = arrowChord(chord, 7)
+    return [stroked(line, 'line-3', 1), filled(head, 'line-3')]
+  })
+}
+
+function waveFigure(ring: PlacedRing, { wave = [] }: Scene): Entering[] {
+  return wave.flatMap(([sender, receiver], index) => {
+    const [from, to] = [ring.byId.get(sender), ring.byId.get(receiver)]
+    if (from === undefined || to === undefined) return []
+    const options = { atStart: 4, atEnd: 4, head: 8, sweep: -clockwise(to.turn, from.turn) }
+    const arrow = arcArrow(ring.frame.centre, ring.frame.radius - 16, from.turn, to.turn, options)
+    const order = (index * 8) / Math.max(8, wave.length)
+    return arrow === null ? [] : [{ shapes: [stroked(arrow.line, 'ok', 2), filled(arrow.head, 'ok')], dx: 0, order }]
+  })
+}
+
+function thumbnail(ring: PlacedRing, scene: Scene): Shape[] {
+  const centre = { x: ring.frame.to - THUMBNAIL_PX - 16, y: THUMBNAIL_PX + 16 }
+  const arc = arcOf(ring, scene)
+  const shade =
+    arc === null
+      ? []
+      : [stroked(circlePath(centre, THUMBNAIL_PX, arc.from, arc.length), 'accent', 7, { 'stroke-opacity': 0.4 })]
+  const dots = ring.nodes.map(({ node, turn }) =>
+    circle(pointAt(centre, THUMBNAIL_PX, turn), 2, { fill: scene.marked.includes(node.id) ? 'fg' : 'line-3' })
+  )
+  return [circle(centre, THUMBNAIL_PX, { stroke: 'line-3' }), ...shade, ...dots]
+}

@@ -1,0 +1,201 @@
+/** The side panel of a walkthrough: its steps, and the current step's pseudocode and messages. */
+import { Check } from 'lucide-react'
+import { fingerStart, idLabel, idSpace, isDecimal, nodeLabel } from '../../../shared/ids'
+import type { LookupView } from '../../../shared/model'
+import { count, plural, shortTime } from '../../../shared/util/words'
+import type { Call, Code, NodeSubject, Step } from '../../../shared/walkthrough/types'
+import { titleOf } from '../../../shared/walkthrough/walkthrough'
+import { prefer, showTrace } from '../../actions/window'
+import { WithTerms } from '../../ui/term'
+import { ValueView } from '../../widgets/value-view'
+import { usePreference, useWindow } from '../../state/lab'
+import { goTo, indexOf, type Player, replay, setPlaying, stepOf } from '../../actions/player'
+import { MenuButton, MenuItem } from '../../ui/menu'
+import { exportWalkthrough } from './export'
+import { useIsProgram } from '../../state/offered'
+
+const MAX_CALLS = 6
+
+export function WalkthroughPanel({ player }: { player: Player }) {
+  const { walkthrough, subject } = player
+  const step = stepOf(player)
+  const explains = usePreference('explain')
+  const isProgram = useIsProgram()
+  return (
+    <div className="walkthrough-panel scroll">
+      <header>
+        <h2>{walkthrough.title}</h2>
+        <p className="hint">
+          {player.advance === undefined
+            ? `Replay of ${plural(walkthrough.calls, 'recorded call')} in ${shortTime(walkthrough.tookMs)}`
+            : 'The live ring, one change at a time'}
+        </p>
+        {walkthrough.notes.map((note) => (
+          <p key={note} className="note">
+            {note}
+          </p>
+        ))}
+      </header>
+      {subject?.kind === 'request' ? <Result lookup={subject.lookup} /> : null}
+      <StepList player={player} />
+      <FingerTable step={step} bits={walkthrough.bits} />
+      {step.code === null ? null : <Pseudocode code={step.code} />}
+      {step.calls.length === 0 ? null : <Messages calls={step.calls} />}
+      {walkthrough.parts.length === 0 ? null : <Parts parts={walkthrough.parts} />}
+      <footer onFocus={() => setPlaying(false)}>
+        {isProgram ? null : (
+          <label className="check">
+            <input type="checkbox" checked={explains} onChange={({ target }) => prefer({ explain: target.checked })} />
+            Explain joins, crashes and requests
+          </label>
+        )}
+        <MenuButton
+          label="Export the walkthrough"
+          placement="bottom-start"
+          items={
+            <>
+              <MenuItem onRun={() => void exportWalkthrough('zip')}>A picture per step (PNG)</MenuItem>
+              <MenuItem onRun={() => void exportWalkthrough('gif')}>An animation (GIF)</MenuItem>
+            </>
+          }
+        >
+          Export…
+        </MenuButton>
+      </footer>
+    </div>
+  )
+}
+
+/** The user need not wait for the last step to see the answer. */
+function Result({ lookup }: { lookup: LookupView }) {
+  const value = useWindow(({ outcome }) =>
+    outcome.state === 'done' && outcome.lookup.lookup === lookup.lookup ? outcome.value : null
+  )
+  return value === null ? <section className="result">Result: {lookup.result}</section> : <ValueView value={value} />
+}
+
+export function StepList({ player }: { player: Player }) {
+  const current = indexOf(player)
+  return (
+    <ol className="step-list" aria-label="Steps">
+      {player.walkthrough.steps.map(({ id, title, tally }, index) => (
+        <li key={id}>
+          <button type="button" aria-current={index === current ? 'step' : undefined} onClick={() => goTo(index)}>
+            <span className="number" aria-hidden="true">
+              {index < current ? <Check size={13} /> : index + 1}
+            </span>
+            <span className="cut">{title}</span>
+            <span className="tally">{tally}</span>
+          </button>
+        </li>
+      ))}
+    </ol>
+  )
+}
+
+/** A small ring gets one row per finger, as in the Chord paper. A large one gets one row per distinct target. */
+function FingerTable({ step: { scene, nodes }, bits }: { step: Step; bits: number }) {
+  const node = nodes.find(({ id }) => id === scene.fingers?.node)
+  if (node === undefined) return null
+  const chosen = scene.fingers?.chosen ?? -1
+  const rows = node.fingers.flatMap((span) =>
+    isDecimal(node.id)
+      ? Array.from({ length: span.to - span.from + 1 }, (_, i) => ({ ...span, from: span.from + i, to: span.from + i }))
+      : [span]
+  )
+  return (
+    <section>
+      <table className="finger-table">
+        <caption>Finger table of {nodeLabel(node.id)}</caption>
+        <thead>
+          <tr>
+            <th scope="col">start</th>
+            <th scope="col">points to</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ from, to, node: target }) => (
+            <tr key={to} aria-current={from <= chosen && chosen <= to ? 'true' : undefined}>
+              <td>
+                {idLabel(node.id)} +{' '}
+                {isDecimal(node.id) ? (
+                  2 ** to
+                ) : (
+                  <>
+                    2<sup>{to}</sup>
+                  </>
+                )}{' '}
+                = {idLabel(fingerStart(idSpace(bits), node.id, to))}
+              </td>
+              <td>{nodeLabel(target)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </section>
+  )
+}
+
+function Pseudocode({ code: { actor, lines, marked, note } }: { code: Code }) {
+  const title = actor === null ? 'What each node runs' : `What ${nodeLabel(actor)} runs`
+  return (
+    <section aria-label={title}>
+      <h3>{title}</h3>
+      <pre className="pseudocode">
+        {lines.map((line, index) =>
+          marked.includes(index) ? <mark key={line}>{line}</mark> : <span key={line}>{line}</span>
+        )}
+      </pre>
+      {note === undefined ? null : (
+        <p>
+          <WithTerms text={note} />
+        </p>
+      )}
+    </section>
+  )
+}
+
+function Messages({ calls }: { calls: readonly Call[] }) {
+  const open = (trace: number): void => {
+    setPlaying(false)
+    showTrace(trace)
+  }
+  return (
+    <section aria-label="Recorded messages">
+      <h3>{calls.length === 1 ? 'Message' : 'Messages'}</h3>
+      <ul className="message-list">
+        {calls.slice(0, MAX_CALLS).map(({ seq, from, to, method, tookMs, ok, error, trace }) => (
+          <li key={seq}>
+            <button
+              type="button"
+              title="Show its trace"
+              disabled={trace === undefined}
+              onClick={() => open(trace ?? 0)}
+            >
+              <span className="cut">
+                {nodeLabel(from)} → {nodeLabel(to)} {method}
+              </span>
+              <span className="tally">{seq === 0 ? 'delivered' : ok ? shortTime(tookMs) : (error ?? 'failed')} ›</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+      {calls.length > MAX_CALLS ? <p className="hint">and {count(calls.length - MAX_CALLS)} more</p> : null}
+    </section>
+  )
+}
+
+function Parts({ parts }: { parts: readonly NodeSubject[] }) {
+  return (
+    <section aria-label="Each node">
+      <h3>Each node</h3>
+      <div className="parts">
+        {parts.map((part) => (
+          <button key={part.seq} type="button" className="button small" onClick={() => void replay(part)}>
+            {titleOf(part)}
+          </button>
+        ))}
+      </div>
+    </section>
+  )
+}

@@ -1,0 +1,229 @@
+/** The stage during a walkthrough: the step's picture, its caption and the player's controls. */
+import {
+  type CSSProperties,
+  type KeyboardEvent,
+  type RefObject,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef
+} from 'react'
+import { count, shortTime } from '../../../shared/util/words'
+import type { Step } from '../../../shared/walkthrough/types'
+import { openContextMenu, selectNode } from '../../actions/window'
+import { WithTerms } from '../../ui/term'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import { CAPTION_PX, type Covered, ringFrame } from '../../picture/geometry/frame'
+import { Shapes } from '../../picture/shapes'
+import type { Size } from '../../state/use-media'
+import { isPast, useWindow } from '../../state/lab'
+import {
+  closeWalkthrough,
+  durationOf,
+  goTo,
+  indexOf,
+  type Player,
+  setPlaying,
+  setUnfolded,
+  stepBy,
+  stepOf
+} from '../../actions/player'
+import { stepFigure } from './step-figure'
+import { useKeyIds } from '../../state/use-key-ids'
+import { WithCode } from '../../ui/with-code'
+import './walkthrough.css'
+
+/** The height of the caption and the controls. On a narrow stage the caption may take three lines. */
+const FOOT_PX = 108
+
+interface Props {
+  player: Player
+  size: Size
+  covered: Covered
+  isCentred: boolean
+}
+
+export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
+  const { walkthrough } = player
+  const step = stepOf(player)
+  const { left, right } = covered
+  const keyIds = useKeyIds()
+  const figure = useMemo(() => {
+    const height = size.height - FOOT_PX
+    const frame = ringFrame(size.width, height + CAPTION_PX, step.nodes.length, { covered: { left, right }, isCentred })
+    return { frame, ...stepFigure(walkthrough, step, frame, height, keyIds) }
+  }, [walkthrough, step, size.width, size.height, left, right, isCentred, keyIds])
+  const { frame } = figure
+  const group = useRef<HTMLDivElement>(null)
+  useAdvance(player)
+  useFocusFallback(group)
+  const width = 2 * Math.min(frame.middle - frame.from, frame.to - frame.middle) - 16
+  return (
+    <div className="walkthrough-stage" data-step={step.id}>
+      <svg className="ring-svg" data-testid="close-up" width={size.width} height={size.height} aria-hidden="true">
+        <Shapes shapes={figure.still} />
+        {figure.entering.map(({ shapes, dx, order }, index) => (
+          <g
+            key={`${walkthrough.fromMs} ${step.id} ${index}`}
+            className="entering"
+            style={{ '--dx': `${-dx}px`, '--order': order } as CSSProperties}
+          >
+            <Shapes shapes={shapes} />
+          </g>
+        ))}
+        {figure.ring === null ? null : <Targets ring={figure.ring} />}
+      </svg>
+      <div
+        ref={group}
+        className="player"
+        role="group"
+        aria-label={`Walkthrough: ${walkthrough.title}`}
+        tabIndex={-1}
+        style={{ left: frame.middle, width }}
+        data-narrow={width < 720 || undefined}
+        onKeyDown={(event) => onKey(event, player)}
+      >
+        <StepCaption step={step} isProgramText={player.level !== undefined} />
+        <Controls player={player} />
+      </div>
+    </div>
+  )
+}
+
+/** A click on a node returns to the live ring, as if the walkthrough had not been there. */
+function Targets({ ring }: { ring: PlacedRing }) {
+  return ring.nodes.map(({ node: { id }, point }) => (
+    <circle
+      key={id}
+      className="target"
+      data-target={id}
+      cx={point.x}
+      cy={point.y}
+      r={10}
+      onClick={() => {
+        closeWalkthrough()
+        selectNode(id)
+      }}
+      onContextMenu={(event) => {
+        event.preventDefault()
+        closeWalkthrough()
+        openContextMenu({ kind: 'node', id }, { x: event.clientX, y: event.clientY })
+      }}
+    />
+  ))
+}
+
+function StepCaption({ step: { what, why }, isProgramText }: { step: Step; isProgramText: boolean }) {
+  if (isProgramText)
+    return (
+      <p className="step-caption" data-testid="step-caption" role="status">
+        <b className="clamped">
+          <WithCode text={what} />
+        </b>
+      </p>
+    )
+  return (
+    <p className="step-caption" data-testid="step-caption" role="status">
+      <b>
+        <WithTerms text={what} />
+      </b>{' '}
+      <span>
+        <WithTerms text={why} after={what} />
+      </span>
+    </p>
+  )
+}
+
+function Controls({ player }: { player: Player }) {
+  const { steps, isComplete, fromMs, tookMs } = player.walkthrough
+  const index = indexOf(player)
+  const isStepping = player.advance !== undefined
+  const isLast = index === steps.length - 1 && !isStepping
+  const isLive = useWindow((state) => !isPast(state))
+  const time = `at ${shortTime(Math.max(0, stepOf(player).atMs - fromMs))} of ${shortTime(tookMs)}`
+  return (
+    <div className="player-controls" data-export="skip">
+      <button
+        type="button"
+        className="button"
+        aria-disabled={index === 0}
+        aria-keyshortcuts="ArrowLeft"
+        onClick={() => stepBy(-1)}
+      >
+        Back
+      </button>
+      {isStepping || player.level !== undefined ? null : (
+        <button type="button" className="button play" aria-keyshortcuts="Space" onClick={() => togglePlaying(player)}>
+          {player.isPlaying ? 'Pause' : 'Play'}
+        </button>
+      )}
+      <button
+        type="button"
+        className="button primary"
+        aria-disabled={isLast}
+        aria-keyshortcuts="ArrowRight"
+        onClick={() => stepBy(1)}
+      >
+        Next
+      </button>
+      <span className="position" data-testid="step-position">
+        {isLast && !isComplete ? 'Waiting for the ring…' : `Step ${count(index + 1)} of ${count(steps.length)}`}
+        {isStepping ? null : <span className="time"> · {time}</span>}
+      </span>
+      <button
+        type="button"
+        className="button details"
+        aria-expanded={player.isUnfolded}
+        onClick={() => setUnfolded(!player.isUnfolded)}
+      >
+        Details
+      </button>
+      <button type="button" className="button" aria-keyshortcuts="Escape" title="Esc" onClick={closeWalkthrough}>
+        {isLive && !isStepping ? 'Skip to live' : 'Close'}
+      </button>
+    </div>
+  )
+}
+
+/** Play at the end begins again. */
+function togglePlaying(player: Player): void {
+  const { steps, isComplete } = player.walkthrough
+  if (!player.isPlaying && isComplete && indexOf(player) === steps.length - 1) goTo(0, true)
+  else setPlaying(!player.isPlaying)
+}
+
+function onKey(event: KeyboardEvent, player: Player): void {
+  const isOnButton = event.target instanceof HTMLButtonElement
+  if (event.key === 'ArrowLeft' || event.key === 'ArrowRight') stepBy(event.key === 'ArrowLeft' ? -1 : 1)
+  else if (event.key === ' ' && !isOnButton && (player.advance ?? player.level) === undefined) togglePlaying(player)
+  else return
+  event.preventDefault()
+}
+
+/** Moves to the next step when the current one has been shown long enough, and returns to the ring after the last. */
+function useAdvance(player: Player): void {
+  const { isPlaying, walkthrough, sinceMs } = player
+  const index = indexOf(player)
+  const hasNext = index < walkthrough.steps.length - 1
+  const isDue = isPlaying && (hasNext || walkthrough.isComplete)
+  const durationMs = durationOf(stepOf(player))
+  useEffect(() => {
+    if (!isDue) return
+    const leftMs = sinceMs + durationMs - performance.now()
+    const timer = setTimeout(() => (hasNext ? goTo(index + 1, true) : closeWalkthrough()), leftMs)
+    return () => clearTimeout(timer)
+  }, [isDue, hasNext, index, sinceMs, durationMs])
+}
+
+/** The player takes the focus only if it replaced the element that had it, and hands it to the stage when it closes. */
+function useFocusFallback(group: RefObject<HTMLDivElement | null>): void {
+  useLayoutEffect(() => {
+    const isLost = (): boolean =>
+      document.activeElement === document.body || document.activeElement?.getClientRects().length === 0
+    if (isLost()) group.current?.focus({ preventScroll: true })
+    return () =>
+      queueMicrotask(
+        () => void (isLost() && document.querySelector<HTMLElement>('#stage')?.focus({ preventScroll: true }))
+      )
+  }, [group])
+}

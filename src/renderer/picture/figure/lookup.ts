@@ -1,0 +1,143 @@
+/** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
+import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
+import type { Hop, LookupView } from '../../../shared/model'
+import { keyText } from '../../../shared/key-text'
+import { millis } from '../../state/text/format'
+import { diamondPath, trimmedArc } from '../geometry/arcs'
+import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
+import { placeOnChords } from '../geometry/pills'
+import { distanceBetween, type Point, pointAt, px } from '../geometry/polar'
+import { shownTurn } from '../geometry/spacing'
+import { clearance, type PlacedRing } from './ring-model'
+import { circle, filled, type Shape, stroked, text } from './shape'
+
+/** A hop ready to draw. An unanswered hop ends partway, with a cross instead of an arrowhead. */
+export interface HopFigure {
+  number: number
+  ok: boolean
+  line: string
+  head: string
+  pill: Shape[]
+}
+
+const HEAD = 12
+const PILL_HEIGHT = 22
+
+/** The hops of the displayed lookup, in order, except those from or to a node that is no longer on the ring. */
+export function hopFigures(ring: PlacedRing): HopFigure[] {
+  const { lookup } = ring.model
+  if (lookup === null) return []
+  const drawn = lookup.path.flatMap((hop, index) => {
+    const chord = hopChord(ring, hop)
+    return chord === null ? [] : [{ hop, chord, number: index + 1 }]
+  })
+  const small = drawn.length > 12
+  const points = placeOnChords(
+    drawn.map((entry) => entry.chord),
+    (index) => ({ width: small ? 20 : pillWidth(drawn[index]?.hop), height: PILL_HEIGHT })
+  )
+  return drawn.map(({ hop, chord, number }, index) => {
+    const arrow = hop.ok ? arrowChord(chord, HEAD) : lostOn(chord)
+    const spot = hop.ok ? points[index] : alongChord(chord, LOST_AT / 2)
+    return { number, ok: hop.ok, ...arrow, pill: spot ? pillFigure(spot, number, hop, small) : [] }
+  })
+}
+
+/** The fraction of its chord that an unanswered hop covers. */
+const LOST_AT = 0.6
+const CROSS = 5
+
+function lostOn(chord: Chord): { line: string; head: string } {
+  const { x, y } = alongChord(chord, LOST_AT)
+  const steps = Array.from({ length: 13 }, (_, i) => alongChord(chord, (i / 12) * LOST_AT))
+  const line = `M${steps.map((point) => `${px(point.x)},${px(point.y)}`).join('L')}`
+  return {
+    line,
+    head: `M${px(x - CROSS)},${px(y - CROSS)}l${2 * CROSS},${2 * CROSS}m${-2 * CROSS},0l${2 * CROSS},${-2 * CROSS}`
+  }
+}
+
+function hopChord(ring: PlacedRing, hop: Hop): Chord | null {
+  const from = ring.byId.get(hop.from)
+  const to = ring.byId.get(hop.to)
+  if (from === undefined || to === undefined || from === to) return null
+  const chord = bowed(chordBetween(ring.frame.centre, from.point, to.point), ring.frame.centre, ring.frame.radius)
+  return trimmedChord(chord, clearance(ring, from) + 1, clearance(ring, to) + 2)
+}
+
+/** Bends a hop through the centre slightly to its left, so that it does not coincide with a finger's chord. */
+function bowed(chord: Chord, centre: Point, radius: number): Chord {
+  const { from, control, to } = chord
+  const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 }
+  const near = 1 - distanceBetween(middle, centre) / (radius * 0.3)
+  if (near <= 0) return chord
+  const reach = distanceBetween(from, to) || 1
+  const bow = (near * radius * 0.16) / reach
+  return { from, control: { x: control.x + (to.y - from.y) * bow, y: control.y - (to.x - from.x) * bow }, to }
+}
+
+/** The text on a hop's pill. */
+export const hopText = (hop: Hop): string => (hop.ok ? millis(hop.tookMs) : 'no answer')
+
+const pillWidth = (hop: Hop | undefined): number => Math.max(80, 30 + (hop === undefined ? 0 : hopText(hop).length) * 7)
+
+function pillFigure(middle: Point, number: number, hop: Hop, small: boolean): Shape[] {
+  const tone = hop.ok ? 'accent' : 'bad'
+  const digit = text({ x: 0, y: 4 }, String(number), { tone: hop.ok ? 'on-accent' : 'bg', size: 11, weight: 600 })
+  const at = (shape: Shape, x: number): Shape => ({
+    tag: 'g',
+    attrs: { transform: `translate(${x} 0)` },
+    children: [shape]
+  })
+  const width = pillWidth(hop)
+  const disc = small ? 0 : 12 - width / 2
+  const children: Shape[] = small
+    ? []
+    : [
+        {
+          tag: 'rect',
+          fill: 'panel',
+          stroke: tone,
+          attrs: { x: -width / 2, y: -PILL_HEIGHT / 2, width, height: PILL_HEIGHT, rx: 11, 'stroke-width': 1 }
+        },
+        text({ x: 24 - width / 2, y: 4.5 }, hopText(hop), { tone: 'fg', anchor: 'start' })
+      ]
+  children.push(at(circle({ x: 0, y: 0 }, 8, { fill: tone }), disc), at(digit, disc))
+  return [{ tag: 'g', attrs: { transform: `translate(${Math.round(middle.x)} ${Math.round(middle.y)})` }, children }]
+}
+
+/** The display position of the lookup's key. */
+export function keyTurn(ring: PlacedRing, lookup: LookupView): number {
+  return shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), lookup.target))
+}
+
+/** The key as a diamond on the ring, and the arc from it to its owner. */
+export function keyFigure(ring: PlacedRing): Shape[] {
+  const { lookup } = ring.model
+  if (lookup === null) return []
+  const { centre, radius } = ring.frame
+  const turn = keyTurn(ring, lookup)
+  const owner = lookup.owner === null ? undefined : ring.byId.get(lookup.owner)
+  const arc =
+    owner === undefined ? '' : trimmedArc(centre, radius, { from: turn, to: owner.turn }, 6, clearance(ring, owner))
+  return [
+    ...(arc === '' ? [] : [stroked(arc, 'accent', 3)]),
+    filled(diamondPath(pointAt(centre, radius, turn), 14), 'bg'),
+    filled(diamondPath(pointAt(centre, radius, turn), 10), 'accent')
+  ]
+}
+
+/** The key's label: its name, with the start of its id below. */
+export function keyWords(lookup: LookupView): { name: string; note: string | null } {
+  const id = keyLabel(lookup.target)
+  if (lookup.key === null) return { name: isDecimal(lookup.target) ? id : `id ${id}`, note: null }
+  const name = keyText(lookup.key)
+  return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: isDecimal(lookup.target) ? id : `key ${id}` }
+}
+
+/** The nodes on the path, which get the accent colour. */
+export function pathNodes(lookup: LookupView | null): ReadonlySet<string> {
+  if (lookup === null) return new Set()
+  const answered = lookup.path.filter((hop) => hop.ok).flatMap((hop) => [hop.from, hop.to])
+  return new Set([lookup.origin, ...answered, ...(lookup.owner === null ? [] : [lookup.owner])])
+}

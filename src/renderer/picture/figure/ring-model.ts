@@ -1,0 +1,120 @@
+/** The model of the ring picture and the positions of its nodes: the input of every figure. */
+import { type Id, LIVE_STATES_SET, type RingNode } from './ring-node'
+import type { BehindView, LookupView, SideView } from '../../../shared/model'
+import { discSteps } from '../geometry/discs'
+import type { RingFrame } from '../geometry/frame'
+import { type Point, pointAt } from '../geometry/polar'
+import { shownTurn, type Spacing } from '../geometry/spacing'
+import type { Labels, Layers } from '../../state/preferences'
+import type { Sight } from '../sight-key'
+import { statusOf } from '../../state/text/node-status'
+import type { Glyph } from './glyphs'
+
+/** An arc whose keys are being transferred, or have just arrived. */
+export interface MovingArc {
+  transfer: string
+  cause: 'join' | 'leave' | 'repair'
+  from: Id
+  to: Id
+  /** The true positions of the arc (start, end], in turns. */
+  start: number
+  end: number
+  /** The number of keys or replicas transferred. */
+  keys: number
+  /** The keys have arrived. The arc stays highlighted briefly. */
+  ended: boolean
+  /** Whether the arc changes owner. Otherwise only replicas move, and the arc is not shaded. */
+  isHandedOver: boolean
+  /** Whether this is the transfer whose two nodes are labelled with their roles. */
+  isNarrated: boolean
+}
+
+/** Node `id` took over the range of node `of`. */
+export interface Heir {
+  id: Id
+  of: Id
+}
+
+export interface RingModel {
+  /** In ring order. */
+  nodes: readonly RingNode[]
+  behind: ReadonlyMap<Id, BehindView>
+  selected: Id | null
+  /** The nodes of a multiple selection. Default: none. */
+  chosen?: ReadonlySet<Id>
+  /** The nodes that hold replicas of the selected key. Default: none. */
+  holders?: ReadonlySet<Id>
+  hovered: Id | null
+  lookup: LookupView | null
+  moves: readonly MovingArc[]
+  /** The node that took over from one that just went down or left. Default: null. */
+  heir?: Heir | null
+  /** The sides of a partition. Default: none. */
+  sides?: readonly SideView[]
+  layers: Layers
+  /** Which nodes get labels. Default: as many as fit. */
+  labels?: Labels
+  spacing: Spacing
+  density: readonly number[]
+  /** Lab time, for the age of a failure. */
+  atMs: number
+  /** The individual keys in view when zoomed in. */
+  sight?: Sight | null
+  /** The width of the id space, for the tick labels. */
+  bits: number
+  /** The ids of the keys that get a label. */
+  keyIds?: readonly Id[]
+}
+
+/** A node with its position in the picture. */
+export interface PlacedNode {
+  node: RingNode
+  /** The display position, after spacing. */
+  turn: number
+  point: Point
+  /** Distance from the centre. */
+  distance: number
+  r: number
+  glyph: Glyph
+  live: boolean
+}
+
+export interface PlacedRing {
+  frame: RingFrame
+  model: RingModel
+  nodes: readonly PlacedNode[]
+  byId: ReadonlyMap<Id, PlacedNode>
+}
+
+/** Places every node of the model in the frame. */
+export function placeRing(model: RingModel, frame: RingFrame): PlacedRing {
+  const turns = model.nodes.map((node) => shownTurn(model.spacing, node.turn))
+  const steps = discSteps(turns, frame)
+  const nodes = model.nodes.map((node, index): PlacedNode => {
+    const turn = turns[index] ?? 0
+    const distance = frame.radius + (steps[index] ?? 0)
+    const glyph = statusOf(node, model.behind)
+    return {
+      node,
+      turn,
+      point: pointAt(frame.centre, distance, turn),
+      distance,
+      r: glyph === 'running' ? frame.disc : Math.max(frame.disc, 4),
+      glyph,
+      live: LIVE_STATES_SET.has(node.state)
+    }
+  })
+  return { frame, model, nodes, byId: new Map(nodes.map((placed) => [placed.node.id, placed])) }
+}
+
+/** Whether an arc is changing owner, which hides the ring's other highlights. */
+export const isHandingOver = ({ moves }: RingModel): boolean => moves.some((move) => move.isHandedOver)
+
+/** Whether a node has the selection ring, alone or in a multiple selection. */
+export const isMarked = ({ selected, chosen }: RingModel, id: Id): boolean =>
+  selected === id || chosen?.has(id) === true
+
+/** The space that a disc needs along a line: its radius, its halo and any selection ring. */
+export function clearance(ring: PlacedRing, placed: PlacedNode): number {
+  return isMarked(ring.model, placed.node.id) ? placed.r + 6 : placed.r + (placed.r < 4 ? 1 : 2)
+}

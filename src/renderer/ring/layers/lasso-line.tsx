@@ -1,7 +1,0 @@
-import { lassoPath, useLassoLine } from '../lasso'
-
-/** The line that is being drawn around nodes. */
-export function LassoLine() {
-  const line = useLassoLine()
-  return line === null ? null : <path className="ring-lasso" d={`${lassoPath(line)}Z`} data-testid="lasso" />
-}

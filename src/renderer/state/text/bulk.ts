@@ -1,0 +1,103 @@
+/** Describes the effects of an action on several nodes before the user confirms it. Pure. */
+import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { plural, count } from '../../../shared/util/words'
+import { longestRow } from '../multi-select'
+import { hasEnded } from '../members'
+
+/** An action on several nodes at once. */
+export type ManyAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart' | 'cut'
+
+export const MANY_VERBS: Record<ManyAct, string> = {
+  crash: 'Crash',
+  hang: 'Hang',
+  resume: 'Resume',
+  leave: 'Leave',
+  restart: 'Restart',
+  cut: 'Cut off'
+}
+
+const isLive = (node: NodeView): boolean => LIVE_STATES.includes(node.state)
+
+/** Whether an action applies to a node in its current state. */
+export function canDo(act: ManyAct, node: NodeView): boolean {
+  switch (act) {
+    case 'cut':
+      return isLive(node)
+    case 'crash':
+      return isLive(node) || node.state === 'hung' || node.state === 'starting'
+    case 'hang':
+    case 'leave':
+      return node.state === 'running'
+    case 'resume':
+      return node.state === 'hung'
+    case 'restart':
+      return hasEnded(node)
+  }
+}
+
+export interface Prospect {
+  act: ManyAct
+  /** All nodes, in ring order. */
+  nodes: readonly NodeView[]
+  /** The nodes that the action targets. */
+  chosen: readonly NodeView[]
+  /** The number of keys that only the chosen nodes hold; null while unknown. */
+  onlyCopies: number | null
+  /** Length of a successor list. */
+  listLength: number
+}
+
+/** The effects, one sentence each, most severe first. */
+export function consequences({ act, nodes, chosen, onlyCopies, listLength }: Prospect): string[] {
+  const live = nodes.filter(isLive).map((node) => node.id)
+  const going = new Set(chosen.map((node) => node.id))
+  const left = live.filter((id) => !going.has(id)).length
+  const keys = onlyCopies === null ? 'Keys that only they hold' : plural(onlyCopies, 'key')
+  const isOne = onlyCopies === 1
+  switch (act) {
+    case 'crash':
+      return [
+        onlyCopies === 0
+          ? 'No keys are lost: other nodes hold copies.'
+          : `${keys} ${isOne ? 'has no copy' : 'have no copies'} elsewhere and ${isOne ? 'is' : 'are'} lost.`,
+        ...rowWords(longestRow(live, going), listLength, left),
+        left === 0
+          ? 'No nodes are left: the ring is gone.'
+          : `${plural(left, 'live node')} ${left === 1 ? 'is' : 'are'} left.`
+      ]
+    case 'hang':
+      return [
+        `They accept requests but never answer. Other nodes route around them after a timeout.`,
+        onlyCopies === 0
+          ? 'All keys stay reachable.'
+          : `${keys} ${isOne ? 'is' : 'are'} unreachable until they resume.`,
+        ...rowWords(longestRow(live, going), listLength, left)
+      ]
+    case 'leave':
+      return left === 0
+        ? ['No node remains to take the keys: they are lost with the last one.']
+        : [`They hand over their keys and leave, one at a time. A node that cannot do so stays.`]
+    case 'cut':
+      return left === 0
+        ? ['There is no other side: all live nodes are chosen.']
+        : [
+            `No messages pass between them and the ${plural(left, 'other live node')}. No node crashes, but each side stops hearing from the other.`
+          ]
+    case 'resume':
+      return ['They answer again with their old pointers and keys, and rejoin the ring.']
+    case 'restart':
+      return [
+        `They restart on their ports, ${chosen.some(({ kept }) => kept) ? 'with their saved keys' : 'empty'}, and take their ranges back from the current owners.`
+      ]
+  }
+}
+
+function rowWords(row: number, listLength: number, left: number): string[] {
+  if (row < 2 || left === 0) return []
+  const tolerated = Math.max(0, listLength - 1)
+  return row > tolerated
+    ? [
+        `${count(row)} are adjacent, but a successor list of ${count(listLength)} tolerates ${count(tolerated)}: the ring may break there.`
+      ]
+    : [`${count(row)} are adjacent; a successor list of ${count(listLength)} tolerates ${count(tolerated)}.`]
+}

@@ -1,0 +1,100 @@
+/** Descriptions of lookups and key requests. */
+import { arcLabel, keyLabel, nodeLabel, isDecimal } from '../../../shared/ids'
+import type { Hop, LookupView } from '../../../shared/model'
+import { keyText } from '../../../shared/key-text'
+import { plural } from '../../../shared/util/words'
+import { millis } from './format'
+
+/** The number of nodes that answered, including the owner. The window shows this as the hop count. */
+export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length
+
+/**
+ * A failed request retries from its origin until its deadline. The window shows only the attempt that got farthest
+ * before a hop went unanswered, and the last one in a tie.
+ */
+export function farthestPath(lookup: LookupView): LookupView {
+  if (lookup.ok || lookup.path.length < 2) return lookup
+  const attempts: Hop[][] = []
+  for (const hop of lookup.path)
+    if (hop.from === lookup.origin || attempts.length === 0) attempts.push([hop])
+    else attempts.at(-1)?.push(hop)
+  const stopped = attempts.filter((attempt) => attempt.at(-1)?.ok === false)
+  const candidates = stopped.length === 0 ? attempts : stopped
+  const most = Math.max(...candidates.map((attempt) => attempt.length))
+  return { ...lookup, path: candidates.findLast((attempt) => attempt.length === most) ?? [] }
+}
+
+/** The result in three parts, so that the node id can be styled: "found at", "f360", "3 hops · 0.21 ms". */
+export function resultParts(lookup: LookupView): { ok: boolean; head: string; node: string | null; tail: string } {
+  const { copies } = lookup
+  const held = copies === undefined ? '' : `${copies.held} of ${plural(copies.of, 'copy', 'copies')} · `
+  const cost = `${held}${plural(contacts(lookup), 'hop')} · ${millis(lookup.tookMs)}`
+  const timeouts = lookup.timeouts > 0 ? ` · ${plural(lookup.timeouts, 'timeout')}` : ''
+  if (lookup.result === 'not found')
+    return {
+      ok: false,
+      head: `not found: no copy of ${nameOf(lookup)}`,
+      node: null,
+      tail: `${cost}${timeouts}`
+    }
+  if (!lookup.ok || lookup.owner === null)
+    return { ok: false, head: lookup.result, node: null, tail: `${cost}${timeouts}` }
+  const verb = lookup.op === 'lookup' ? 'owned by' : `${lookup.result} at`
+  return { ok: true, head: verb, node: nodeLabel(lookup.owner), tail: `${cost}${timeouts}` }
+}
+
+/** The result in one line: "found at f360 · 3 hops · 0.21 ms". */
+export function resultLine(lookup: LookupView): string {
+  const { head, node, tail } = resultParts(lookup)
+  return `${node === null ? head : `${head} ${node}`} · ${tail}`
+}
+
+/** "Found at f360 in 0.21 ms". */
+export function resultSummary(lookup: LookupView): string {
+  const { head, node } = resultParts(lookup)
+  const what = node === null ? head : `${head} ${node}`
+  return `${what.charAt(0).toUpperCase()}${what.slice(1)} in ${millis(lookup.tookMs)}`
+}
+
+/** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
+export function hopReason(
+  hop: Hop,
+  { ok, owner }: LookupView
+): { text: string; exponent: number | null; rest: string } {
+  const from = nodeLabel(hop.from)
+  const rest = ', the closest before the key'
+  switch (hop.via) {
+    case 'finger':
+      return { text: 'finger ', exponent: hop.exponent ?? null, rest }
+    case 'successor':
+      return { text: `on the successor list of ${from}`, exponent: null, rest }
+    case 'predecessor':
+      return { text: `predecessor of ${from}`, exponent: null, rest: '' }
+    case 'owner':
+      return {
+        text: ok && hop.to === owner ? 'it owns the key' : `${from} takes it for the owner`,
+        exponent: null,
+        rest: ''
+      }
+  }
+}
+
+/** Why a request contacted no other node. */
+export function localReason({ origin, owner }: LookupView): string {
+  const name = nodeLabel(origin)
+  if (owner === null) return `${name} received the request and reached no other node.`
+  return `${name} received the request and ${owner === origin ? 'owns the key' : 'knew the owner'}.`
+}
+
+/** Explains ownership: "Key d90a lies in (c6b2, f360], so f360 owns it." */
+export function ownerReason(lookup: LookupView): string {
+  if (lookup.owner === null) return `No owner of ${keyLabel(lookup.target)} was found.`
+  const owner = nodeLabel(lookup.owner)
+  if (lookup.predecessor === null) return `${owner} owns ${keyLabel(lookup.target)}.`
+  return `${isDecimal(lookup.target) ? '' : 'Key '}${keyLabel(lookup.target)} lies in ${arcLabel(lookup.predecessor, lookup.owner)}, so ${owner} owns it.`
+}
+
+/** "get user:0013", or the id that was looked up. */
+export const lookupTitle = (lookup: LookupView): string => `${lookup.op} ${nameOf(lookup)}`
+
+const nameOf = ({ key, target }: LookupView): string => (key === null ? keyLabel(target) : keyText(key))

@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest'
+import type { NodeState } from '../../../shared/model'
+import { backWords, deletedWords, parkedRingText, waitingWords } from './parked-ring'
+import { nodeView } from '../../test/node-view'
+
+const node = (id: string, saved?: number, state: NodeState = 'running') =>
+  nodeView(id, { state, ...(saved === undefined ? {} : { kept: saved }) })
+
+test('an in-memory ring deletes nothing from disk', () => {
+  expect(deletedWords({ nodes: [node('a'), node('b', 0)], keys: 60 })).toBe('')
+})
+
+test('keys on disk count once however many replicas exist, and those of down nodes count separately', () => {
+  const live = [node('a', 60), node('b', 60)]
+  expect(deletedWords({ nodes: live, keys: 60 })).toBe(' Saved keys are deleted from disk: 60 keys.')
+  expect(deletedWords({ nodes: [...live, node('c', 7, 'crashed')], keys: 60 })).toBe(
+    ' Saved keys are deleted from disk: 60 keys, and 7 keys on 1 node that is down.'
+  )
+  expect(deletedWords({ nodes: [node('c', 7, 'crashed'), node('d', 1, 'failed')], keys: 0 })).toBe(
+    ' Saved keys are deleted from disk: 8 keys on 2 nodes that are down.'
+  )
+})
+
+test('a parked ring is deleted too', () => {
+  expect(deletedWords({ nodes: [node('a')], keys: 3, aside: { nodes: 8, keys: 60 } })).toBe(
+    ' The ring you set aside is deleted too, with its saved data: 8 nodes and 60 keys.'
+  )
+  expect(deletedWords({ nodes: [], keys: 0, aside: { nodes: 1, keys: 2, down: 5 } })).toContain(
+    ': 1 node and 2 keys, and 5 keys on nodes that are down.'
+  )
+  expect(deletedWords({ nodes: [node('a')], keys: 3, aside: { nodes: 0, keys: 0 } })).toBe(
+    ' The ring you set aside is deleted too, with its saved data.'
+  )
+})
+
+test('starting a temporary ring explains what happens to each ring', () => {
+  const ring = { nodes: [node('a'), node('b', undefined, 'crashed'), node('c', undefined, 'left')], keys: 60 }
+  expect(parkedRingText(ring, 'you bring it back')).toBe(
+    'Your ring (1 node and 60 keys) is set aside unchanged until you bring it back.'
+  )
+  expect(parkedRingText({ ...ring, aside: { nodes: 8, keys: 9 } }, 'you close the lesson')).toBe(
+    'It replaces the current temporary ring. Your ring stays set aside until you close the lesson.'
+  )
+  expect(waitingWords({ nodes: 8, keys: 1 })).toBe(', in memory only; yours (8 nodes and 1 key) is set aside.')
+  expect(waitingWords({ nodes: 0, keys: 0 })).toBe(', in memory only; yours has no live nodes.')
+})
+
+test('a restored ring reports its live and down nodes separately', () => {
+  expect(backWords({ nodes: ['a', 'b'], down: 0 })).toBe('Your ring is back: 2 nodes')
+  expect(backWords({ nodes: ['a'], down: 2 })).toBe('Your ring is back: 1 node, 2 down')
+  expect(backWords({ nodes: [], down: 0 })).toBe('The lab is empty again')
+})

@@ -1,0 +1,38 @@
+/** Descriptions of the ring predicates. */
+import { GLOSSARY } from '../../../shared/glossary'
+import type { HealthView, PredicateName, PredicateView } from '../../../shared/model'
+
+/** What is wrong while each predicate does not hold. The glossary says what each one requires. */
+export const VIOLATIONS: Readonly<Record<PredicateName, string>> = {
+  I1: 'Some successor lists name no live node',
+  I2: 'Successor lists skip too many nodes',
+  D1: 'Some successor lists repeat a node or are too short',
+  D2: 'Some successor lists are out of order',
+  D3: 'The successors form no ring',
+  D4: 'The successors form several rings',
+  D5: 'The ring is not ordered by id',
+  D6: 'Some nodes do not lead to the ring',
+  D7: 'A node that no list skips is outside the ring',
+  L0: 'Some successor lists or predecessors are out of date',
+  M1: 'Some copies of a key share a machine'
+}
+
+/** What a predicate requires, as a clause. */
+export const requirement = (name: PredicateName): string => GLOSSARY[name].meaning.slice(0, -1)
+
+export const LEVEL_TONES = { holds: 'ok', healing: 'warn', broken: 'bad' } as const
+
+/** A summary: "9 of 10 predicates hold, 1 healing". */
+export function verdict(predicates: readonly PredicateView[]): string {
+  const count = (level: PredicateView['level']) => predicates.filter((one) => one.level === level).length
+  const rest = (['healing', 'broken'] as const).filter((level) => count(level) > 0)
+  const parts = rest.map((level) => `, ${count(level)} ${level}`)
+  return `${count('holds')} of ${predicates.length} predicates hold${parts.join('')}`
+}
+
+/** What is guaranteed in each regime. */
+export const REGIME_WORDS: Readonly<Record<HealthView['regime'], string>> = {
+  empty: 'No live node',
+  bootstrap: 'Bootstrap: not yet ideal with r + 1 nodes, so none is guaranteed',
+  full: 'Full regime: all are guaranteed'
+}

@@ -1,0 +1,222 @@
+import { describe, expect, it } from 'vitest'
+import type { Recorded } from '../../../shared/events'
+import type { LookupView, NodeView } from '../../../shared/model'
+import { plural } from '../../../shared/util/words'
+import { eventMatches, eventWords } from './events'
+import { bytes, clockTime, expiry, fileName, groupId, longerId, millis, percent, seconds } from './format'
+import { farthestPath, hopReason, localReason, ownerReason, resultLine } from './lookups'
+import { unnamedLosses } from './losses'
+import { behindWords, statusOf, stateSummary, stateWord } from './node-status'
+import { splitSummary } from './summary'
+import { bytesOf, hexOf, jsonOf, textOf } from './value'
+
+const id = (short: string) => short.padEnd(40, '0')
+
+const LOOKUP: LookupView = {
+  lookup: 'l1',
+  op: 'get',
+  key: 'user:0013',
+  target: id('d90a'),
+  origin: id('12da'),
+  owner: id('f360'),
+  predecessor: id('c6b2'),
+  path: [
+    { from: id('12da'), to: id('9521'), via: 'finger', exponent: 159, tookMs: 0.08, ok: true },
+    { from: id('9521'), to: id('c6b2'), via: 'finger', exponent: 158, tookMs: 0.07, ok: true },
+    { from: id('c6b2'), to: id('f360'), via: 'owner', tookMs: 0.06, ok: true }
+  ],
+  hops: 2,
+  timeouts: 0,
+  tookMs: 0.21,
+  atMs: 0,
+  ok: true,
+  result: 'found'
+}
+
+const NODE: NodeView = {
+  id: id('8fb0'),
+  address: '127.0.0.1:50060',
+  port: 50_060,
+  state: 'running',
+  sinceMs: 1_000,
+  startedAtMs: 1_000,
+  predecessor: id('82fb'),
+  successors: [],
+  fingers: [],
+  servedFrom: id('82fb'),
+  keys: 6,
+  rpcPerSecond: 31
+}
+
+describe('numbers', () => {
+  it('are written with their units after a space', () => {
+    expect([clockTime(0), clockTime(79_234), clockTime(3_599_999), clockTime(6_000_000)]).toEqual([
+      '00:00.0',
+      '01:19.2',
+      '59:59.9',
+      '1:40:00.0'
+    ])
+    expect([seconds(840), millis(0.214), millis(123.4), millis(12_000)]).toEqual([
+      '0.8 s',
+      '0.21 ms',
+      '123 ms',
+      '12.0 s'
+    ])
+    expect([percent(0.0504), plural(1, 'key'), plural(1_200, 'key')]).toEqual(['5.0 %', '1 key', '1,200 keys'])
+    expect([bytes(24), bytes(1_434), bytes(1024 * 1024)]).toEqual(['24 B', '1.4 KiB', '1.0 MiB'])
+  })
+
+  it('name ids and files', () => {
+    expect(groupId('8fb0f040c47d')).toBe('8fb0 f040 c47d')
+    expect(longerId(id('8fb0f040'))).toBe('8fb0f040…')
+    expect(fileName(new Date(2026, 0, 31, 14, 25, 1), 'torus.json')).toBe('torus-lab-2026-01-31-142501.torus.json')
+  })
+
+  it('say when a key expires', () => {
+    expect([expiry(null, 0), expiry(12_400, 0), expiry(5, 10), expiry(600_000, 0), expiry(86_400_000, 0)]).toEqual([
+      'never expires',
+      'expires in 12.4 s',
+      'expired',
+      'expires in 10 min',
+      'expires in 24 h'
+    ])
+  })
+})
+
+describe('a request', () => {
+  it('ends in one line that counts every contact', () => {
+    expect(resultLine(LOOKUP)).toBe('found at f360 · 3 hops · 0.21 ms')
+    expect(resultLine({ ...LOOKUP, op: 'put', result: 'stored' })).toBe('stored at f360 · 3 hops · 0.21 ms')
+    expect(resultLine({ ...LOOKUP, op: 'put', result: 'stored', copies: { held: 2, of: 3 } })).toBe(
+      'stored at f360 · 2 of 3 copies · 3 hops · 0.21 ms'
+    )
+    expect(resultLine({ ...LOOKUP, op: 'lookup' })).toBe('owned by f360 · 3 hops · 0.21 ms')
+    expect(resultLine({ ...LOOKUP, ok: false, result: 'not found' })).toBe(
+      'not found: no copy of user:0013 · 3 hops · 0.21 ms'
+    )
+    expect(resultLine({ ...LOOKUP, ok: false, owner: null, result: 'timeout', timeouts: 2 })).toBe(
+      'timeout · 3 hops · 0.21 ms · 2 timeouts'
+    )
+  })
+
+  it('that failed shows the attempt that got farthest', () => {
+    const hop = (from: string, to: string, ok: boolean) => ({ from, to, via: 'finger', tookMs: 1, ok }) as const
+    const path = [hop('a', 'b', false), hop('a', 'c', true), hop('c', 'd', false), hop('a', 'e', false)]
+    const failed = { ...LOOKUP, ok: false, origin: 'a', path }
+    expect(farthestPath(failed).path).toEqual(path.slice(1, 3))
+    expect(farthestPath({ ...failed, ok: true }).path).toEqual(path)
+  })
+
+  it('explains each hop and the owner', () => {
+    const [first, , last] = LOOKUP.path
+    if (first === undefined || last === undefined) throw new Error('no path')
+    expect(hopReason(first, LOOKUP)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
+    expect(hopReason(last, LOOKUP).text).toBe('it owns the key')
+    // During a partition, the last node on this side is not the owner.
+    expect(hopReason(last, { ...LOOKUP, ok: false, owner: null }).text).toBe('c6b2 takes it for the owner')
+    expect(localReason(LOOKUP)).toBe('12da received the request and knew the owner.')
+    expect(ownerReason(LOOKUP)).toBe('Key d90a lies in (c6b2, f360], so f360 owns it.')
+  })
+})
+
+describe('a node', () => {
+  const behind = { node: NODE.id, stale: [id('b07c')], missing: [id('055f')], predecessorWrong: true, fingersWrong: 3 }
+
+  it('is shown as behind only while it runs', () => {
+    const known = new Map([[NODE.id, behind]])
+    expect(statusOf(NODE, known)).toBe('behind')
+    const fingersOnly = { ...behind, stale: [], missing: [], predecessorWrong: false }
+    expect(statusOf(NODE, new Map([[NODE.id, fingersOnly]]))).toBe('settling')
+    expect(stateWord(NODE, fingersOnly)).toBe('settling')
+    expect(statusOf({ ...NODE, state: 'hung' }, known)).toBe('hung')
+    expect(statusOf({ ...NODE, state: 'starting' }, null)).toBe('joining')
+    expect(statusOf({ ...NODE, state: 'failed' }, null)).toBe('crashed')
+  })
+
+  it('has a summary that puts the most severe problem first', () => {
+    expect(stateSummary(NODE, undefined, [], 0)).toBe('Running')
+    expect(stateSummary(NODE, behind, [], 0)).toBe('Running, successor list 2 entries behind')
+    expect(stateSummary({ ...NODE, state: 'crashed' }, undefined, [], 1_800)).toBe(
+      'Crashed 0.8 s ago and lost its memory'
+    )
+    expect(stateSummary({ ...NODE, state: 'failed', reason: 'port in use: 50051' }, undefined, [], 0)).toBe(
+      'Failed: port in use: 50051'
+    )
+    expect(behindWords({ ...behind, stale: [], missing: [] })).toBe('predecessor behind')
+    expect(behindWords({ ...behind, stale: [], missing: [], predecessorWrong: false })).toBe('3 fingers settling')
+  })
+})
+
+describe('an event', () => {
+  it('is a line with its nodes', () => {
+    const words = eventWords({
+      seq: 1,
+      atMs: 0,
+      type: 'successors-changed',
+      node: id('8fb0'),
+      before: [id('b07c'), id('c6b2')],
+      after: [id('c6b2'), id('f360')],
+      cause: 'dead'
+    })
+    expect(words).toMatchObject({
+      kind: 'successors',
+      text: '8fb0 added f360 to its successor list and dropped b07c because a peer was unreachable',
+      nodes: [id('8fb0')]
+    })
+  })
+
+  it('uses the terms of the window for recorded actions', () => {
+    const wordsOf = (event: object) => eventWords({ seq: 1, atMs: 0, ...event } as Recorded)
+    const hung = wordsOf({ type: 'node-state', node: id('8fb0'), address: '', before: 'running', after: 'hung' })
+    expect(hung).toMatchObject({ kind: 'hung', text: '8fb0 was running, now hung', tone: 'bad' })
+    const acts = ['hang 8fb0', 'resume 8fb0', 'resume 3 nodes', 'latency 100 ms', 'take latency back', 'get hang']
+    expect(acts.map((text) => wordsOf({ type: 'user', action: '', text, nodes: [] }).text)).toEqual([
+      'hang 8fb0',
+      'resume 8fb0',
+      'resume 3 nodes',
+      'delay 100 ms',
+      'remove the delay',
+      'get hang'
+    ])
+  })
+
+  it('of an unknown type keeps its name', () => {
+    expect(eventWords({ seq: 1, atMs: 0, type: 'from-the-future' } as never)).toMatchObject({ kind: 'from-the-future' })
+  })
+
+  it('is found by its words and by its nodes', () => {
+    const event = { seq: 1, atMs: 0, type: 'keys-lost', node: id('b07c'), keys: 23, sample: ['a'] } as const
+    const recorded = { ...event, sample: [...event.sample] }
+    expect(eventMatches(recorded, '23 KEYS')).toBe(true)
+    expect(eventMatches(recorded, 'b07c00')).toBe(true)
+    expect(eventMatches(recorded, 'f360')).toBe(false)
+  })
+})
+
+describe('a summary', () => {
+  it('is split into a lead and the rest', () => {
+    expect(splitSummary('Healing 0.8 s: 3 lists name b07c')).toEqual({
+      lead: 'Healing 0.8 s',
+      rest: ': 3 lists name b07c'
+    })
+    expect(splitSummary('16 nodes · ring ideal')).toEqual({ lead: '16 nodes', rest: ' · ring ideal' })
+    expect(splitSummary('No nodes running')).toEqual({ lead: 'No nodes running', rest: '' })
+  })
+})
+
+describe('a value', () => {
+  it('is shown as text, JSON or hex, where valid', () => {
+    const json = { encoding: 'utf8', data: '{"plan":"pro"}' } as const
+    expect(jsonOf(textOf(json))).toBe('{\n  "plan": "pro"\n}')
+    expect(jsonOf('pro')).toBeNull()
+    const binary = { encoding: 'base64', data: '/wBB' } as const
+    expect(textOf(binary)).toBeNull()
+    expect(hexOf(bytesOf(binary))).toBe('0000  ff 00 41                 ··A')
+  })
+})
+
+it('unlisted lost keys are counted, and a past moment notes that none is listed', () => {
+  expect(unnamedLosses(0, false)).toBeNull()
+  expect(unnamedLosses(2, false)).toBe('and 2 more keys')
+  expect(unnamedLosses(0, true)).toMatch(/^Only the present has a list of names/)
+})
