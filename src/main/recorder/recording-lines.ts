@@ -2,13 +2,13 @@
  * Encodes the blocks of a recording as one checksummed line each. A truncated file is intact up to its last line, and a
  * flipped bit costs only one block. In a version 2 snapshot these lines follow the document.
  */
-import type { Tape } from '../../shared/recording/types'
+import type { Timeline } from '../../shared/recording/types'
 import { BLOCK_START, KEYS_START } from '../../shared/recording/text'
 import { quoted } from '../../shared/util/text'
 import { createSha256 } from '../util/bytes'
 import { Block, type Bounds, type Detail } from './block'
 import { type PackedKeys, packedKeysOf } from './key-lines'
-import { tapeOf } from './timeline'
+import { timelineOf } from './timeline'
 
 /** The maximum size of compressed blocks that a reader loads. The rest is skipped and reported. */
 const MAX_READ_BYTES = 128 * 1024 * 1024
@@ -27,12 +27,12 @@ export interface BlockParts {
   calls: Uint8Array | null
   /** The number of calls and the timeline. They are slow to compute, so that is done where the block is read. */
   rpcs: number
-  tape: Tape
+  timeline: Timeline
 }
 
 /** The transferable form without counts, for a consumer that only searches the block. */
 export function packedParts({ bounds, detail, parts }: Block): BlockParts {
-  return { bounds, detail, ...parts, rpcs: 0, tape: { seconds: [], lags: [], events: [] } }
+  return { bounds, detail, ...parts, rpcs: 0, timeline: { seconds: [], lags: [], events: [] } }
 }
 
 /** The intact blocks, oldest first, and a message for each damaged one. */
@@ -186,7 +186,7 @@ function partsOf(text: string): BlockParts {
   const calls = line.calls === null ? null : Buffer.from(line.calls, 'base64')
   try {
     const { rpcs, checkpoint, batches } = Block.ofPacked(bounds, detail, body, calls).open()
-    return { bounds, detail, body, calls, rpcs: rpcs?.atMs.length ?? 0, tape: tapeOf(checkpoint.load, batches) }
+    return { bounds, detail, body, calls, rpcs: rpcs?.atMs.length ?? 0, timeline: timelineOf(checkpoint.load, batches) }
   } catch (cause) {
     throw new Error(`block cannot be opened: ${(cause as Error).message}`)
   }

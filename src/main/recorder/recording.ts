@@ -8,7 +8,7 @@ import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/lab-state'
 import type { LabState } from '../../shared/model'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
-import type { Moment, RecordingInfo, RecordingSpan, Tape } from '../../shared/recording/types'
+import type { Moment, RecordingInfo, RecordingSpan, Timeline } from '../../shared/recording/types'
 import type { Batch } from '../../shared/api/stream'
 import type { Searched } from './traces'
 import type { RecordingSink } from './run-writer'
@@ -73,7 +73,7 @@ export class Recording {
     recording.#blocks = blocks
     recording.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
     recording.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
-    for (const { tape } of parts) recording.#timeline.join(tape)
+    for (const { timeline } of parts) recording.#timeline.join(timeline)
     recording.#state = recording.at(Infinity).state
     return recording
   }
@@ -166,8 +166,8 @@ export class Recording {
   }
 
   /** The timeline, with the last `events` events. */
-  tape(events: number): Tape {
-    return this.#timeline.tape(events)
+  timeline(events: number): Timeline {
+    return this.#timeline.read(events)
   }
 
   get info(): RecordingInfo {

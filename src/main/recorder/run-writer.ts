@@ -14,7 +14,7 @@ import { createSha256 } from '../util/bytes'
 import { BlockWriter } from './block'
 import { columnsFromBytes, columnsToBytes } from './compression'
 import { type BlockParts, LineReader, type ReadRecording } from './recording-lines'
-import { tapeOf } from './timeline'
+import { timelineOf } from './timeline'
 
 /** Receives a copy of a recording as it is made. */
 export interface RecordingSink {
@@ -281,10 +281,10 @@ async function openBlock(text: string): Promise<{ parts: BlockParts; error: stri
       )
   }
   const rpcs = writer.calls()?.atMs.length ?? 0
-  const tape = tapeOf(head.state.load, writer.open().batches)
+  const timeline = timelineOf(head.state.load, writer.open().batches)
   const block = writer.close()
   await block.packed
-  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, tape }, error }
+  return { parts: { bounds: block.bounds, detail: block.detail, ...block.parts, rpcs, timeline }, error }
 }
 
 /** Parses a line; null if it is malformed or its checksum does not match. */

@@ -1,7 +1,7 @@
 /** Per-second statistics of a run, so that charts can show all of it without opening any block. */
 import { TRAFFIC_TYPES } from '../../shared/events'
 import type { LoadView } from '../../shared/model'
-import type { SecondSample, Tape } from '../../shared/recording/types'
+import type { SecondSample, Timeline } from '../../shared/recording/types'
 import type { Batch } from '../../shared/api/stream'
 
 /** One hour. */
@@ -12,8 +12,8 @@ const MOST_EVENTS = 5000
 export class TimelineWriter {
   #load: LoadView
   #seconds: SecondSample[] = []
-  #lags: Tape['lags'] = []
-  #events: Tape['events'] = []
+  #lags: Timeline['lags'] = []
+  #events: Timeline['events'] = []
 
   /** `load` holds the counters before the first batch. */
   constructor(load: LoadView) {
@@ -37,7 +37,7 @@ export class TimelineWriter {
   }
 
   /** Appends another timeline. */
-  join({ seconds, lags, events }: Tape): void {
+  join({ seconds, lags, events }: Timeline): void {
     this.#events = [...this.#events, ...events].slice(-MOST_EVENTS)
 
     for (const one of seconds) {
@@ -48,7 +48,7 @@ export class TimelineWriter {
   }
 
   /** The timeline, with the last `most` events. */
-  tape(most = MOST_EVENTS): Tape {
+  read(most = MOST_EVENTS): Timeline {
     const events = most === 0 ? [] : this.#events.slice(-most)
     return { seconds: [...this.#seconds], lags: [...this.#lags], events }
   }
@@ -65,8 +65,8 @@ export class TimelineWriter {
 }
 
 /** The timeline of `batches`, starting from the counters in `load`. */
-export function tapeOf(load: LoadView, batches: readonly Batch[]): Tape {
+export function timelineOf(load: LoadView, batches: readonly Batch[]): Timeline {
   const writer = new TimelineWriter(load)
   for (const batch of batches) writer.add(batch)
-  return writer.tape()
+  return writer.read()
 }

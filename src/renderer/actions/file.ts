@@ -13,7 +13,7 @@ import { deletedWords } from '../state/text/parked-ring'
 import { sendRequest } from '../state/session'
 import { windowStore } from '../state/lab'
 import { failureMessage } from './lab'
-import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTape } from '../state/lab-view'
+import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTimeline } from '../state/lab-view'
 import { recallBookmarks, returnToPresent } from './rewind'
 import { confirmFirst, toast } from './window'
 
@@ -122,7 +122,7 @@ async function readTimeline(of: string): Promise<void> {
   windowStore.update((state) => {
     const { snapshot } = state
     if (snapshot?.record?.of !== of) return state
-    return { ...state, snapshot: { ...snapshot, lab: withTape(snapshot.lab, answer.value) } }
+    return { ...state, snapshot: { ...snapshot, lab: withTimeline(snapshot.lab, answer.value) } }
   })
 }
 

@@ -4,7 +4,7 @@ import type { NodeView } from '../../shared/model'
 import type { Batch } from '../../shared/api/stream'
 import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
-import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTape } from './lab-view'
+import { applyUpdate, backfilled, EMPTY_LAB, MAX_EVENTS, MAX_TRAFFIC, type LabView, withTimeline } from './lab-view'
 
 const connection = new FixtureConnection(await picturedRing(4, 20))
 const start = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...connection.state(), seq: 10, atMs: 1_000 } }, 5).view
@@ -102,7 +102,7 @@ describe('a batch', () => {
       batch([], { keys: 99, droppedPulses: 3, clock: { rate: 0.25, paused: true } }),
       6
     )
-    expect(view).toMatchObject({ keys: 99, droppedPulses: 3, clock: { rate: 0.25, paused: true }, seq: 10 })
+    expect(view).toMatchObject({ keys: 99, droppedTraffic: 3, clock: { rate: 0.25, paused: true }, seq: 10 })
   })
 
   it('replaces, adds and removes nodes, and leaves the others as they were', () => {
@@ -169,7 +169,7 @@ describe('backfilled history', () => {
 it('merges samples from before the subscription, and keeps its own seconds', () => {
   const second = (atMs: number, rpcs: number) => ({ atMs, rpcs, requests: 0, bytes: 0, dropped: 0 })
   const view = { ...EMPTY_LAB, seconds: [second(2000, 7)], rateOpen: { atMs: 1500, rpcs: 0 } }
-  const filled = withTape(view, { seconds: [second(0, 4), second(1000, 8), second(2000, 9)], lags: [], events: [] })
+  const filled = withTimeline(view, { seconds: [second(0, 4), second(1000, 8), second(2000, 9)], lags: [], events: [] })
   expect(filled.seconds.map(({ rpcs }) => rpcs)).toEqual([4, 8, 7])
   expect(filled.rates.map(({ atMs, rpcs }) => [atMs, rpcs])).toEqual(
     [0, 250, 500, 750, 1000, 1250].map((atMs) => [atMs, atMs < 1000 ? 1 : 2])

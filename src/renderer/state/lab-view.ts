@@ -2,7 +2,7 @@
 import { TRAFFIC_TYPES, type Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import { foldBatch, inRingOrder } from '../../shared/lab-state'
-import type { SecondSample, Tape } from '../../shared/recording/types'
+import type { SecondSample, Timeline } from '../../shared/recording/types'
 import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../shared/model'
 import type { Update, Batch } from '../../shared/api/stream'
 
@@ -54,7 +54,7 @@ export interface LabView extends LabState {
   /** `rpcPerSecond` of each node, one sample a second, oldest first. */
   nodeRates: ReadonlyMap<Id, readonly number[]>
   /** Traffic events that were counted but not sent, since the window opened. */
-  droppedPulses: number
+  droppedTraffic: number
   gaps: readonly Gap[]
 }
 
@@ -102,7 +102,7 @@ export const EMPTY_LAB: LabView = {
   secondOpen: { atMs: 0, rpcs: 0, requests: 0, bytes: 0, dropped: 0 },
   lags: [],
   nodeRates: new Map(),
-  droppedPulses: 0,
+  droppedTraffic: 0,
   gaps: []
 }
 
@@ -157,7 +157,7 @@ function applyBatch(view: LabView, batch: Batch, nowMs: number): Applied {
     lookups: bounded(view.lookups, log.flatMap(lookupOf), MAX_LOOKUPS),
     ...countRates(view, batch),
     ...countSeconds(view, batch),
-    droppedPulses: view.droppedPulses + batch.droppedPulses,
+    droppedTraffic: view.droppedTraffic + batch.droppedPulses,
     health: stableHealth(view.health, state.health)
   }
   return { view: next, fresh, gap: false }
@@ -181,7 +181,7 @@ export function backfilled(view: LabView, recorded: readonly Recorded[]): LabVie
 }
 
 /** Merges in samples that predate the subscription, and keeps the seconds that the view counted itself. Pure. */
-export function withTape(before: LabView, { seconds, lags, events }: Tape): LabView {
+export function withTimeline(before: LabView, { seconds, lags, events }: Timeline): LabView {
   const view = backfilled(before, events)
   const countedMs = view.seconds[0]?.atMs ?? view.secondOpen.atMs
   const ratedMs = view.rates[0]?.atMs ?? view.rateOpen.atMs

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { ATTENDED_MS, Pacer, STIRRED_MS } from './pacer'
+import { ATTENDED_MS, Pacer, AWAKE_AFTER_EVENT_MS } from './pacer'
 
 /** Lab time is 300 ms ahead of the window's. */
 const LAB_AHEAD_MS = 300
@@ -28,11 +28,11 @@ test('ticks ten times a second while the user is active, then every two seconds 
 test('wakes at once, and rests again when nothing follows', () => {
   vi.advanceTimersByTime(ATTENDED_MS + 2500)
   ticks = []
-  pacer.stir(STIRRED_MS)
+  pacer.keepAwake(AWAKE_AFTER_EVENT_MS)
   expect(ticks).toHaveLength(1)
   expect(pacer.isResting).toBe(false)
-  pacer.stir(1)
-  vi.advanceTimersByTime(STIRRED_MS - 1)
+  pacer.keepAwake(1)
+  vi.advanceTimersByTime(AWAKE_AFTER_EVENT_MS - 1)
   expect(pacer.isResting).toBe(false)
   expect(ticks.length).toBeGreaterThan(30)
   vi.advanceTimersByTime(1)

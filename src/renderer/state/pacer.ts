@@ -7,7 +7,7 @@
 /** How long the user counts as active after the last input, ms. */
 export const ATTENDED_MS = 15_000
 /** How long the window stays awake after any event other than maintenance, ms. */
-export const STIRRED_MS = 4_000
+export const AWAKE_AFTER_EVENT_MS = 4_000
 const TICK_MS = 100
 const BEAT_MS = 2_000
 const EARLY_MS = 1
@@ -44,7 +44,7 @@ export class Pacer {
   }
 
   /** Keeps the window awake for `forMs` from now, and wakes it at once. */
-  stir(forMs: number): void {
+  keepAwake(forMs: number): void {
     this.#awakeUntilMs = Math.max(this.#awakeUntilMs, this.#clock.nowMs() + forMs)
     if (this.#wasResting) this.#tick()
   }

@@ -5,7 +5,7 @@ import { chooseAll } from '../actions/multi-select'
 import { connect } from './session'
 import { shownLab, windowStore } from './lab'
 import { addNode, crashNode } from '../actions/lab'
-import { ATTENDED_MS, STIRRED_MS } from './pacer'
+import { ATTENDED_MS, AWAKE_AFTER_EVENT_MS } from './pacer'
 import { subscribeTraffic, type Traffic } from './traffic'
 import { editRequest, requestProblem, runRequest } from '../actions/request'
 import { select, selectNeighbour, selectNode } from '../actions/window'
@@ -56,7 +56,7 @@ describe('a connected window', () => {
     try {
       disconnect()
       disconnect = connect(connection)
-      vi.advanceTimersByTime(touchedMs + ATTENDED_MS + STIRRED_MS)
+      vi.advanceTimersByTime(touchedMs + ATTENDED_MS + AWAKE_AFTER_EVENT_MS)
       const received: Traffic[] = []
       const stop = subscribeTraffic((traffic) => received.push(traffic))
       const before = live()

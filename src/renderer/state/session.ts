@@ -5,9 +5,9 @@ import { messageOf } from '../../shared/util/errors'
 import type { Update } from '../../shared/api/stream'
 import { pacer } from './user-activity'
 import { readBack } from './backfill'
-import { type Applied, applyUpdate, backfilled, type LabView, withTape } from './lab-view'
+import { type Applied, applyUpdate, backfilled, type LabView, withTimeline } from './lab-view'
 import { isPast, windowStore } from './lab'
-import { STIRRED_MS } from './pacer'
+import { AWAKE_AFTER_EVENT_MS } from './pacer'
 import { publishTraffic } from './traffic'
 import { isQuiet } from './quiet'
 
@@ -31,7 +31,7 @@ export function connect(next: LabConnection): () => void {
       if (!pacer.isResting) release(false)
       return
     }
-    pacer.stir(STIRRED_MS)
+    pacer.keepAwake(AWAKE_AFTER_EVENT_MS)
     release(false)
     apply([{ update, nowMs: performance.now() }], false)
   }
@@ -75,7 +75,7 @@ export function connect(next: LabConnection): () => void {
     // Deferred, so that the state is rendered first.
     setTimeout(() => {
       void readBack(next, { afterSeq, beforeSeq }, onPage, isCurrent)
-      if (afterSeq === 0) void readTape(isCurrent)
+      if (afterSeq === 0) void readTimeline(isCurrent)
     })
   }
   const unsubscribe = pacer.subscribe(() => release(pacer.isResting))
@@ -88,9 +88,10 @@ export function connect(next: LabConnection): () => void {
 }
 
 /** Fetches the lab's history from before the window subscribed. */
-async function readTape(isCurrent: () => boolean): Promise<void> {
+async function readTimeline(isCurrent: () => boolean): Promise<void> {
   const answer = await sendRequest('record.tape', {})
-  if (answer.ok && isCurrent()) windowStore.update((state) => ({ ...state, live: withTape(state.live, answer.value) }))
+  if (answer.ok && isCurrent())
+    windowStore.update((state) => ({ ...state, live: withTimeline(state.live, answer.value) }))
 }
 
 /** The lab's reply to a command. */

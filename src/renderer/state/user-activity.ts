@@ -8,7 +8,7 @@ const SIGNS = ['pointermove', 'pointerdown', 'wheel', 'keydown', 'focus', 'drago
 
 /** Keeps the window awake while the user is active, until the returned function is called. */
 export function watchAttention(): () => void {
-  const attend = (): void => pacer.stir(ATTENDED_MS)
+  const attend = (): void => pacer.keepAwake(ATTENDED_MS)
   for (const sign of SIGNS) addEventListener(sign, attend, { capture: true, passive: true })
   return () => {
     for (const sign of SIGNS) removeEventListener(sign, attend, { capture: true })

@@ -45,7 +45,7 @@ import {
   openedRecording,
   recordingInfo,
   savedRuns,
-  tape,
+  timeline,
   traceView
 } from './schemas/recording'
 import { settingsFields, settingsView } from './settings'
@@ -316,7 +316,7 @@ export const responses = {
   }),
   'snapshot.restore': manyNodes,
   'record.info': recordingInfo,
-  'record.tape': tape,
+  'record.tape': timeline,
   'record.kept': savedRuns,
   'record.open': z.strictObject({ snapshot, state: labState, record: openedRecording }),
   'record.moment': moment.extend({ events }),

@@ -24,7 +24,7 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
 
   return {
     'record.info': ({ of }) => recordingOf(of).info,
-    'record.tape': ({ of, events }) => recordingOf(of).tape(events),
+    'record.tape': ({ of, events }) => recordingOf(of).timeline(events),
     'record.kept': () => lab.recordings.saved.view(),
     'record.open': async ({ run }) => {
       const read = await lab.recordings.saved.read(run, lab.reader)

@@ -47,7 +47,7 @@ export function useCards(): { cards: Figures[]; sample: string } {
   const seconds = useLab((lab) => lab.seconds)
   const lags = useLab((lab) => lab.lags)
   const total = useLab((lab) => lab.load.bytes)
-  const dropped = useLab((lab) => lab.droppedPulses)
+  const dropped = useLab((lab) => lab.droppedTraffic)
   const gaps = useLab((lab) => lab.gaps.length)
   const copies = useLab((lab) => lab.copies)
   const lost = useLab((lab) => lab.health.lostKeys)

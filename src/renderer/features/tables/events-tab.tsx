@@ -63,7 +63,7 @@ const KINDS = [
 
 function EventTools(props: { filter: Filter; onFilter: (change: Partial<Filter>) => void; rows: readonly Recorded[] }) {
   const { filter, onFilter, rows } = props
-  const dropped = useLab((lab) => lab.droppedPulses)
+  const dropped = useLab((lab) => lab.droppedTraffic)
   return (
     <div className="tool-row">
       <label className="field quiet tool-search">

@@ -14,7 +14,7 @@ import {
   type LossMark,
   type MemberMark,
   type UserMark
-} from './chronicle'
+} from './timeline-model'
 import {
   faultSpans,
   healthSpans,

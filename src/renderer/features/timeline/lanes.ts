@@ -1,11 +1,11 @@
-/** Lays out the chronicle on the lanes, in pixels from the start of the session, without overlapping labels. */
+/** Lays out the model on the lanes, in pixels from the start of the session, without overlapping labels. */
 import { nodeLabel } from '../../../shared/ids'
 import type { NodeState } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import type { RateSample } from '../../state/lab-view'
 import type { NodeStatus } from '../../state/text/node-status'
 import { seconds } from '../../state/text/format'
-import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './chronicle'
+import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './timeline-model'
 
 /** A range of session time and its scale in pixels. */
 export interface Scale {

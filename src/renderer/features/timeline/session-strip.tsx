@@ -5,9 +5,9 @@ import { useNow, usePresent } from '../../state/use-now'
 import { useSize } from '../../state/use-media'
 import { useSession, useWindow } from '../../state/lab'
 import { goTo } from '../../actions/rewind'
-import type { Chronicle } from './chronicle'
+import type { TimelineModel } from './timeline-model'
 import { setSpan, USUAL_SPAN_MS, useSpan } from './span'
-import { useChronicle } from './use-chronicle'
+import { useTimelineModel } from './use-timeline-model'
 
 const HEIGHT = 20
 /** Margin for the line that marks the displayed moment, px. */
@@ -29,7 +29,7 @@ export function SessionStrip() {
 }
 
 function Strip({ width }: { width: number }) {
-  const chronicle = useChronicle()
+  const model = useTimelineModel()
   const spanMs = useSpan()
   const hasLanes = useWindow(({ preferences }) => preferences.drawerOpen && preferences.drawerPanel === 'timeline')
   const rewound = useWindow((state) => state.rewound?.atMs ?? null)
@@ -72,7 +72,7 @@ function Strip({ width }: { width: number }) {
       data-testid="session-strip"
     >
       <svg aria-hidden="true" width={width} height={HEIGHT}>
-        <Past chronicle={chronicle} x={x} second={Math.floor(nowMs / 1000)} />
+        <Past model={model} x={x} second={Math.floor(nowMs / 1000)} />
         <path className="session-mark" d={bookmarks.map(({ atMs }) => `M${x(atMs).toFixed(1)},0v8`).join('')} />
         {hasLanes ? (
           <rect
@@ -108,27 +108,27 @@ function usePointer(
 }
 
 interface PastProps {
-  chronicle: Chronicle
+  model: TimelineModel
   x: ScaleLinear<number, number>
   second: number
 }
 
 /** The session's history. It is redrawn only once a second, because smaller changes are invisible at this scale. */
 const Past = memo(
-  function Past({ chronicle, x, second }: PastProps) {
-    const marks = new Set(chronicle.user.map((mark) => Math.round(x(mark.atMs) * 2) / 2))
+  function Past({ model, x, second }: PastProps) {
+    const marks = new Set(model.user.map((mark) => Math.round(x(mark.atMs) * 2) / 2))
     const nowMs = (second + 1) * 1000
-    const healing = chronicle.health.filter(({ level }) => level === 'healing' || level === 'starting')
+    const healing = model.health.filter(({ level }) => level === 'healing' || level === 'starting')
     return (
       <>
         <path className="session-user" d={[...marks].map((at) => `M${at},3v5`).join('')} />
         <path className="session-warn" d={spansPath(healing, nowMs, x)} />
-        <path className="session-bad" d={spansPath(chronicle.faults, nowMs, x)} />
+        <path className="session-bad" d={spansPath(model.faults, nowMs, x)} />
       </>
     )
   },
   (before, next) =>
-    before.second === next.second && before.x === next.x && before.chronicle.firstSeq === next.chronicle.firstSeq
+    before.second === next.second && before.x === next.x && before.model.firstSeq === next.model.firstSeq
 )
 
 /** Periods drawn along the bottom of the strip. */

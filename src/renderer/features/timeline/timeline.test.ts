@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import type { LabEvent, Recorded } from '../../../shared/events'
-import { downSteps, EMPTY_CHRONICLE, extended, MAX_MARKS, writesOnly } from './chronicle'
+import { downSteps, EMPTY_MODEL, extended, MAX_MARKS, writesOnly } from './timeline-model'
 import {
   faultSpans,
   healthSpans,
@@ -42,27 +42,27 @@ const transfer = (atMs: number, moved: number, phase: 'started' | 'progress' | '
 
 const scale: Scale = { fromMs: 0, toMs: 60_000, pxPerMs: 0.02, liveMs: 60_000 }
 
-describe('chronicle', () => {
+describe('the timeline model', () => {
   test('takes each event once, whatever is sent again', () => {
     const events = [user(1, 'put a'), user(2, 'put b')]
-    const once = extended(EMPTY_CHRONICLE, events)
+    const once = extended(EMPTY_MODEL, events)
     expect(extended(once, events)).toBe(once)
     expect(once.user.map((mark) => mark.text)).toEqual(['put a', 'put b'])
   })
 
   test('healing is timed from the end of a partition, as in the caption', () => {
     const cut = at(1000, { type: 'health-changed', level: 'healing', sentence: '', broken: [], sides: [['a'], ['b']] })
-    const { health: spans } = extended(EMPTY_CHRONICLE, [cut, health(34_800, 'healing'), health(36_700, 'ideal')])
+    const { health: spans } = extended(EMPTY_MODEL, [cut, health(34_800, 'healing'), health(36_700, 'ideal')])
     expect(healthSpans(spans, scale, 60_000).map(({ label }) => label)).toEqual([null, 'healed in 1.9 s', null])
   })
 
   test('the keys of a hung node are not called lost', () => {
     const hung = at(30_000, { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 11, sample: [] })
-    expect(lossMarks(extended(EMPTY_CHRONICLE, [hung]).losses, [], scale)[0]?.label).toBe('11 keys out of reach')
+    expect(lossMarks(extended(EMPTY_MODEL, [hung]).losses, [], scale)[0]?.label).toBe('11 keys out of reach')
   })
 
   test('health spans are contiguous, and the last one is open', () => {
-    const { health: spans } = extended(EMPTY_CHRONICLE, [
+    const { health: spans } = extended(EMPTY_MODEL, [
       health(0, 'ideal'),
       health(5, 'healing'),
       health(6, 'healing'),
@@ -78,7 +78,7 @@ describe('chronicle', () => {
   test('a loss is a single moment and leaves the ring ideal', () => {
     const lost = (atMs: number, keys: number): Recorded =>
       at(atMs, { type: 'keys-lost', node: 'b07c', cause: 'crashed', keys, sample: [] })
-    const { health: spans, losses } = extended(EMPTY_CHRONICLE, [
+    const { health: spans, losses } = extended(EMPTY_MODEL, [
       health(0, 'ideal'),
       health(9_000, 'healing'),
       lost(9_010, 800),
@@ -107,7 +107,7 @@ describe('chronicle', () => {
       transfer(700, 25, 'progress'),
       transfer(900, 30, 'confirmed')
     ]
-    const first = extended(EMPTY_CHRONICLE, events.slice(0, 2))
+    const first = extended(EMPTY_MODEL, events.slice(0, 2))
     const { keys, moving } = extended(first, events.slice(2))
     expect(keys).toEqual([
       { atMs: 0, written: 0, moved: 10 },
@@ -128,7 +128,7 @@ describe('chronicle', () => {
       cause: 'put'
     }
     const old = [user(100, 'put k'), transfer(150, 4, 'started')]
-    const received = extended(EMPTY_CHRONICLE, [at(2_000, write), at(2_100, write)])
+    const received = extended(EMPTY_MODEL, [at(2_000, write), at(2_100, write)])
     expect(extended(writesOnly(received), old).keys).toEqual([
       { atMs: 0, written: 0, moved: 4 },
       { atMs: 2_000, written: 2, moved: 0 }
@@ -137,13 +137,13 @@ describe('chronicle', () => {
 
   test('stays bounded', () => {
     const many = Array.from({ length: MAX_MARKS + 500 }, (_, index) => user(index, `put ${index}`))
-    const { user: marks } = extended(EMPTY_CHRONICLE, many)
+    const { user: marks } = extended(EMPTY_MODEL, many)
     expect(marks).toHaveLength(MAX_MARKS)
     expect(marks.at(-1)?.text).toBe(`put ${MAX_MARKS + 499}`)
   })
 
   test('the number of down nodes is computed backwards from now', () => {
-    const { members } = extended(EMPTY_CHRONICLE, [
+    const { members } = extended(EMPTY_MODEL, [
       state(10, 'a', 'running', 'hung'),
       state(20, 'a', 'hung', 'running'),
       state(30, 'b', 'running', 'crashed')
@@ -159,7 +159,7 @@ describe('chronicle', () => {
 
 describe('lanes', () => {
   test('the same thing done many times at once is one mark with a count', () => {
-    const { user: marks } = extended(EMPTY_CHRONICLE, [
+    const { user: marks } = extended(EMPTY_MODEL, [
       user(1000, 'get a'),
       user(1100, 'get b'),
       user(1200, 'get c'),
@@ -169,7 +169,7 @@ describe('lanes', () => {
   })
 
   test('a label moves left near the live edge, and is hidden if it does not fit', () => {
-    const { user: marks } = extended(EMPTY_CHRONICLE, [user(58_000, 'crash b07c'), user(59_500, 'put x')])
+    const { user: marks } = extended(EMPTY_MODEL, [user(58_000, 'crash b07c'), user(59_500, 'put x')])
     expect(userMarks(marks, scale).map((mark) => mark.side)).toEqual(['left', 'none'])
   })
 
@@ -178,7 +178,7 @@ describe('lanes', () => {
       state(1000 + index, node, null, 'joining'),
       state(1050 + index, node, 'joining', 'running')
     ])
-    const { members } = extended(EMPTY_CHRONICLE, [...events, state(40_000, 'dddd', 'running', 'crashed')])
+    const { members } = extended(EMPTY_MODEL, [...events, state(40_000, 'dddd', 'running', 'crashed')])
     expect(memberMarks(members, scale).map(({ label, status }) => [label, status])).toEqual([
       ['3 nodes', 'running'],
       ['dddd', 'crashed']
@@ -186,7 +186,7 @@ describe('lanes', () => {
   })
 
   test('a healed span shows its duration, and an open one counts up', () => {
-    const { health: spans } = extended(EMPTY_CHRONICLE, [
+    const { health: spans } = extended(EMPTY_MODEL, [
       health(0, 'ideal'),
       health(10_000, 'healing'),
       health(18_300, 'ideal'),
@@ -204,7 +204,7 @@ describe('lanes', () => {
   })
 
   test('the later of two labels between two blocks is kept', () => {
-    const { health: spans } = extended(EMPTY_CHRONICLE, [
+    const { health: spans } = extended(EMPTY_MODEL, [
       health(0, 'ideal'),
       health(40_000, 'healing'),
       health(40_300, 'ideal'),
@@ -226,7 +226,7 @@ describe('lanes', () => {
         text: `cut ${name}`,
         nodes: []
       })
-    const { faults } = extended(EMPTY_CHRONICLE, [
+    const { faults } = extended(EMPTY_MODEL, [
       fault(1_000, 'f1', 'set'),
       fault(10_000, 'f1', 'began'),
       fault(15_000, 'f2', 'began'),

@@ -12,7 +12,7 @@ import { Gutter } from './gutter'
 import { Axis, HealthLane, KeyLane, MemberLane, RateLane, UserLane } from './lane-views'
 import { type Scale, tickTimes } from './lanes'
 import { useSpan } from './span'
-import { useChronicle } from './use-chronicle'
+import { useTimelineModel } from './use-timeline-model'
 import { ReplayButton } from '../../widgets/replay-button'
 import './timeline.css'
 
@@ -27,7 +27,7 @@ const LANES_MS = 200
 
 /** The timeline as the content of the drawer. */
 export function TimelineDrawer() {
-  const chronicle = useChronicle()
+  const model = useTimelineModel()
   const idle = useSession((lab) => lab.nodes.length === 0)
   const windowMs = useSpan()
   const lanes = useRef<HTMLDivElement>(null)
@@ -37,18 +37,18 @@ export function TimelineDrawer() {
       <Gutter />
       <div ref={lanes} className="timeline-lanes">
         {size === null || size.width < 120 ? null : (
-          <Lanes width={size.width} windowMs={windowMs} chronicle={chronicle} idle={idle} />
+          <Lanes width={size.width} windowMs={windowMs} model={model} idle={idle} />
         )}
       </div>
     </div>
   )
 }
 
-function Lanes(props: { width: number; windowMs: number; chronicle: ReturnType<typeof useChronicle>; idle: boolean }) {
-  const { width, windowMs, chronicle, idle } = props
+function Lanes(props: { width: number; windowMs: number; model: ReturnType<typeof useTimelineModel>; idle: boolean }) {
+  const { width, windowMs, model, idle } = props
   const now = useNow(idle ? 1000 : LANES_MS)
   const rewound = useWindow((state) => state.rewound)
-  const empty = idle && chronicle.lastSeq === 0
+  const empty = idle && model.lastSeq === 0
   const nowMs = empty ? 0 : rewound === null ? now : lanesEnd(rewound, windowMs)
   const pxPerMs = Math.max(1, width - START_PX - LIVE_PX) / windowMs
   const fromMs = Math.max(0, nowMs - windowMs)
@@ -70,17 +70,17 @@ function Lanes(props: { width: number; windowMs: number; chronicle: ReturnType<t
   const lane = { scale, ticks, shift }
   const touch = useScrub(
     (x) => (x - shift) / pxPerMs,
-    chronicle.user.map((mark) => mark.atMs),
+    model.user.map((mark) => mark.atMs),
     6 / pxPerMs
   )
   return (
     <>
       <div className="lanes-time" {...touch} data-testid="lanes">
         <Axis scale={scale} ticks={times} shift={shift} liveX={idle ? null : liveX} />
-        <UserLane {...lane} marks={chronicle.user} faults={chronicle.faults} nowMs={nowMs} empty={empty} />
-        <MemberLane {...lane} marks={chronicle.members} liveX={liveX} />
-        <KeyLane {...lane} buckets={chronicle.keys} liveX={liveX} />
-        <HealthLane {...lane} spans={chronicle.health} losses={chronicle.losses} nowMs={nowMs} />
+        <UserLane {...lane} marks={model.user} faults={model.faults} nowMs={nowMs} empty={empty} />
+        <MemberLane {...lane} marks={model.members} liveX={liveX} />
+        <KeyLane {...lane} buckets={model.keys} liveX={liveX} />
+        <HealthLane {...lane} spans={model.health} losses={model.losses} nowMs={nowMs} />
         <RateLane {...lane} />
       </div>
       <Bookmarks shift={shift} pxPerMs={pxPerMs} toMs={nowMs} />

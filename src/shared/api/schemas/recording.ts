@@ -41,8 +41,8 @@ const secondSample = z.strictObject({ atMs: ms, rpcs: count, requests: count, by
 export type SecondSample = z.output<typeof secondSample>
 
 /** A run second by second, oldest first and without idle seconds, and its latest events other than traffic. */
-export const tape = z.strictObject({ seconds: z.array(secondSample), lags: z.array(lagView), events })
-export type Tape = z.output<typeof tape>
+export const timeline = z.strictObject({ seconds: z.array(secondSample), lags: z.array(lagView), events })
+export type Timeline = z.output<typeof timeline>
 
 /** A past state. If `detail` is `coarse`, it is the nearest retained state to the requested one. */
 export const moment = z.strictObject({ state: labState, detail })

@@ -101,11 +101,15 @@ export class MotionDriver {
   #admit(motion: Motion, startMs: number, scene: MotionScene): void {
     // During a partition, a pointer change adds nothing to the colours of the sides.
     if (motion.kind === 'pointer' && (scene.ring.model.sides ?? []).length > 0) return
-    const isTraffic = motion.kind === 'pulse' || motion.kind === 'tick' || motion.kind === 'spark'
+    const isTraffic = motion.kind === 'message' || motion.kind === 'tick' || motion.kind === 'spark'
     noteMotion(motion, startMs)
     if (!isTraffic) return this.field.add(motion, startMs)
     const [from, to] =
-      motion.kind === 'pulse' ? [motion.from, motion.to] : motion.kind === 'tick' ? [motion.node, motion.to] : ['', '']
+      motion.kind === 'message'
+        ? [motion.from, motion.to]
+        : motion.kind === 'tick'
+          ? [motion.node, motion.to]
+          : ['', '']
     if (this.meter.admit(from, to, startMs)) this.field.add(motion, startMs)
   }
 

@@ -25,22 +25,22 @@ const NEIGHBOUR_INSET = 11
 export interface Trail {
   from: Id
   to: Id
-  kind: 'pulse' | 'tick'
+  kind: 'message' | 'tick'
 }
 
 /** What a resting window shows instead of motions: one line per pair of nodes, however many messages they exchanged. */
 export function tracesOf(motions: readonly Motion[]): readonly Trail[] {
   const traces = new Map<string, Trail>()
   for (const motion of motions) {
-    if (motion.kind !== 'pulse' && motion.kind !== 'tick') continue
+    if (motion.kind !== 'message' && motion.kind !== 'tick') continue
     const { kind, to } = motion
-    const from = kind === 'pulse' ? motion.from : motion.node
+    const from = kind === 'message' ? motion.from : motion.node
     traces.set(`${kind} ${from} ${to}`, { from, to, kind })
   }
   return [...traces.values()]
 }
 
-const isRoutine = ({ kind, tone }: Motion): boolean => (kind === 'pulse' || kind === 'tick') && tone === 'fg-2'
+const isRoutine = ({ kind, tone }: Motion): boolean => (kind === 'message' || kind === 'tick') && tone === 'fg-2'
 
 /** Holds the running motions and draws them at a given time. */
 export class MotionField {
@@ -87,7 +87,7 @@ export class MotionField {
     const messages = new Map<Token, Traffic>()
     for (const { motion, startMs } of this.#running) {
       const share = Math.max(0, (nowMs - startMs) / motion.durationMs)
-      if (motion.kind === 'pulse') collectMessage(ring, motion, share, messages)
+      if (motion.kind === 'message') collectMessage(ring, motion, share, messages)
       else drawMark(context, ring, motion, share, palette)
     }
     context.globalAlpha = 1
@@ -144,7 +144,7 @@ function drawTraces(
 }
 
 const TRAIL_STYLES = [
-  ['pulse', 1, 0.35],
+  ['message', 1, 0.35],
   ['tick', 1.5, 0.7]
 ] as const
 
@@ -174,7 +174,7 @@ interface Traffic {
 
 function collectMessage(
   ring: PlacedRing,
-  motion: Motion & { kind: 'pulse' },
+  motion: Motion & { kind: 'message' },
   share: number,
   messages: Map<Token, Traffic>
 ): void {
@@ -220,7 +220,7 @@ function crossAt(context: CanvasRenderingContext2D, { x, y }: Point, half: numbe
 function drawMark(
   context: CanvasRenderingContext2D,
   ring: PlacedRing,
-  motion: Exclude<Motion, { kind: 'pulse' }>,
+  motion: Exclude<Motion, { kind: 'message' }>,
   share: number,
   palette: Palette
 ): void {

@@ -141,7 +141,7 @@ describe('narration', () => {
   test('a failed rpc is a lost message', () => {
     expect(
       motionsOf(event({ type: 'rpc', from: 'a', to: 'b', method: 'ping', startedMs: 0, tookMs: 1, ok: false }))
-    ).toEqual([{ kind: 'pulse', from: 'a', to: 'b', lost: true, durationMs: 180, tone: 'bad' }])
+    ).toEqual([{ kind: 'message', from: 'a', to: 'b', lost: true, durationMs: 180, tone: 'bad' }])
   })
 
   test('a delayed message flies for as long as its delay', () => {

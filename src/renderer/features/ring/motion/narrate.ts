@@ -12,7 +12,7 @@ interface Timed {
 
 export type Motion =
   /** A message in flight; a `lost` one ends in a cross short of its target. */
-  | ({ kind: 'pulse'; from: Id; to: Id; lost: boolean } & Timed)
+  | ({ kind: 'message'; from: Id; to: Id; lost: boolean } & Timed)
   /** A round of stabilization: a short tick from the node towards its successor. */
   | ({ kind: 'tick'; node: Id; to: Id } & Timed)
   /** The node changed: a ring expands around it. */
@@ -86,7 +86,7 @@ export function motionsOf(event: Recorded): Motion[] {
 function message(call: Extract<Recorded, { type: 'rpc' | 'rpc-started' }>, ok: boolean, durationMs: number): Motion {
   const { from, to } = call
   const tone: Token = ok ? (isOfRequest(call) ? 'accent' : 'fg-2') : 'bad'
-  return { kind: 'pulse', from, to, lost: !ok, durationMs, tone }
+  return { kind: 'message', from, to, lost: !ok, durationMs, tone }
 }
 
 function turned(node: Id, to: Id, along: 'ring' | 'chord'): Motion[] {

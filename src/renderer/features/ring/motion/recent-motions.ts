@@ -11,7 +11,7 @@ const recent = createStore<readonly MotionMark[]>([])
 const lastDrawnMs = new Map<MotionMark, number>()
 
 function markOf({ kind, tone }: Pick<Motion, 'kind' | 'tone'>): MotionMark {
-  if (kind === 'pulse') return tone === 'bad' ? 'lost' : tone === 'accent' ? 'request' : 'maintenance'
+  if (kind === 'message') return tone === 'bad' ? 'lost' : tone === 'accent' ? 'request' : 'maintenance'
   return kind === 'tick' ? 'round' : kind === 'spark' ? 'write' : 'change'
 }
 

@@ -1,6 +1,6 @@
 /**
  * The timeline's data: marks, spans and counts folded from events, bounded in size however long the session lasts.
- * Pure: new events give a new chronicle, and no new events give the same object.
+ * Pure: new events give a new model, and no new events give the same object.
  */
 import type { Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
@@ -53,7 +53,7 @@ export interface KeyBucket {
   moved: number
 }
 
-export interface Chronicle {
+export interface TimelineModel {
   /** The last event folded in. */
   lastSeq: number
   firstSeq: number
@@ -71,7 +71,7 @@ export const MAX_MARKS = 2_000
 export const MAX_KEY_BUCKETS = 2_400
 export const KEY_BUCKET_MS = 500
 
-export const EMPTY_CHRONICLE: Chronicle = {
+export const EMPTY_MODEL: TimelineModel = {
   lastSeq: 0,
   firstSeq: Number.POSITIVE_INFINITY,
   user: [],
@@ -84,27 +84,27 @@ export const EMPTY_CHRONICLE: Chronicle = {
 }
 
 /** Folds in `events`, which must be in order. Events already folded in are skipped. */
-export function extended(chronicle: Chronicle, events: readonly Recorded[]): Chronicle {
-  const fresh = events.filter((event) => event.seq > chronicle.lastSeq)
+export function extended(model: TimelineModel, events: readonly Recorded[]): TimelineModel {
+  const fresh = events.filter((event) => event.seq > model.lastSeq)
   const last = fresh.at(-1)
-  if (last === undefined) return chronicle
+  if (last === undefined) return model
   const draft: Draft = {
     user: [],
     members: [],
-    health: [...chronicle.health],
+    health: [...model.health],
     losses: [],
-    faults: [...chronicle.faults],
-    keys: [...chronicle.keys],
-    moving: new Map(chronicle.moving)
+    faults: [...model.faults],
+    keys: [...model.keys],
+    moving: new Map(model.moving)
   }
   for (const event of fresh) note(draft, event)
   return {
     lastSeq: last.seq,
-    firstSeq: Math.min(chronicle.firstSeq, fresh[0]?.seq ?? last.seq),
-    user: [...chronicle.user, ...draft.user].slice(-MAX_MARKS),
-    members: [...chronicle.members, ...draft.members].slice(-MAX_MARKS),
+    firstSeq: Math.min(model.firstSeq, fresh[0]?.seq ?? last.seq),
+    user: [...model.user, ...draft.user].slice(-MAX_MARKS),
+    members: [...model.members, ...draft.members].slice(-MAX_MARKS),
     health: draft.health.slice(-MAX_MARKS),
-    losses: [...chronicle.losses, ...draft.losses].slice(-MAX_MARKS),
+    losses: [...model.losses, ...draft.losses].slice(-MAX_MARKS),
     faults: draft.faults.slice(-MAX_MARKS),
     keys: draft.keys.slice(-MAX_KEY_BUCKETS),
     moving: draft.moving
@@ -180,10 +180,10 @@ function bucketAt(draft: Draft, atMs: number): KeyBucket {
   return bucket
 }
 
-/** Clears a chronicle except for its write counts, which came from live traffic and cannot be read back. */
-export function writesOnly(chronicle: Chronicle): Chronicle {
-  const keys = chronicle.keys.filter((bucket) => bucket.written > 0).map((bucket) => ({ ...bucket, moved: 0 }))
-  return { ...EMPTY_CHRONICLE, keys }
+/** Clears a model except for its write counts, which came from live traffic and cannot be read back. */
+export function writesOnly(model: TimelineModel): TimelineModel {
+  const keys = model.keys.filter((bucket) => bucket.written > 0).map((bucket) => ({ ...bucket, moved: 0 }))
+  return { ...EMPTY_MODEL, keys }
 }
 
 const DOWN: ReadonlySet<NodeState | null> = new Set<NodeState | null>(['crashed', 'hung', 'failed'])

@@ -4,32 +4,32 @@ import { sessionLab, windowStore } from '../../state/lab'
 import { subscribeTraffic } from '../../state/traffic'
 import { createStore, useStore } from '../../ui/store'
 import type { Recorded } from '../../../shared/events'
-import { type Chronicle, EMPTY_CHRONICLE, extended, writesOnly } from './chronicle'
+import { type TimelineModel, EMPTY_MODEL, extended, writesOnly } from './timeline-model'
 
-interface ChronicleState {
+interface ModelState {
   source: string
-  chronicle: Chronicle
+  model: TimelineModel
 }
 
-const NOTHING: ChronicleState = { source: '', chronicle: EMPTY_CHRONICLE }
-const store = createStore<ChronicleState>(NOTHING)
+const NOTHING: ModelState = { source: '', model: EMPTY_MODEL }
+const store = createStore<ModelState>(NOTHING)
 
-/** The number of subscribed components. The chronicle is updated only while there is one. */
+/** The number of subscribed components. The model is updated only while there is one. */
 let readers = 0
 let stop: (() => void) | null = null
 
 /**
- * The displayed lab's chronicle, shared by all components. It is rebuilt when the lab changes or older events arrive.
+ * The displayed lab's model, shared by all components. It is rebuilt when the lab changes or older events arrive.
  * It updates on the pacer's ticks, because events can arrive far more often.
  */
-export function useChronicle(): Chronicle {
+export function useTimelineModel(): TimelineModel {
   useEffect(() => {
     if (readers++ === 0) stop = listen()
     return () => {
       if (--readers === 0) stop?.()
     }
   }, [])
-  return useStore(store, (state) => state.chronicle)
+  return useStore(store, (state) => state.model)
 }
 
 function listen(): () => void {
@@ -50,16 +50,16 @@ function listen(): () => void {
   }
 }
 
-function grown(before: ChronicleState, received: readonly Recorded[]): ChronicleState {
+function grown(before: ModelState, received: readonly Recorded[]): ModelState {
   const state = windowStore.get()
   const { events, startedAt } = sessionLab(state)
   const source = `${state.snapshot === null ? 'live' : 'file'} ${startedAt}`
   const other = before.source !== source
-  const again = other || (events[0]?.seq ?? Infinity) < before.chronicle.firstSeq
-  const base = other ? EMPTY_CHRONICLE : again ? writesOnly(before.chronicle) : before.chronicle
+  const again = other || (events[0]?.seq ?? Infinity) < before.model.firstSeq
+  const base = other ? EMPTY_MODEL : again ? writesOnly(before.model) : before.model
   const fresh = [...received, ...events.slice(firstAfter(events, base.lastSeq))].sort((a, b) => a.seq - b.seq)
-  const chronicle = extended(base, fresh)
-  return chronicle === before.chronicle && !again ? before : { source, chronicle }
+  const model = extended(base, fresh)
+  return model === before.model && !again ? before : { source, model }
 }
 
 /** Index of the first event after `seq`; events are in order. */
