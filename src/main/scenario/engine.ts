@@ -12,7 +12,7 @@ import type { FaultRequest } from '../faults/schedule'
 import { SeededRandom } from '../faults/seeded-random'
 import { checkFound, unmetExpectations } from './expect'
 import type { Film } from './film'
-import { listOf, capacityError, resolve, resolveAll, type NamedRing } from './names'
+import { listOf, lowered, capacityError, resolve, resolveAll, type NamedRing } from './names'
 import {
   DEFAULT_BITS,
   DEFAULT_SUCCESSORS,
@@ -212,7 +212,7 @@ export class Engine {
       await Promise.all(ids.map((id) => driver.add(id)))
     }
     for (const act of ACTS) {
-      const names = listOf(step[act])
+      const names = listOf(step[act]).map(lowered)
       const machines = names.filter((name) => machineNumber(name) !== null)
       const ids = new Set(names.filter((name) => !machines.includes(name)).map((name) => resolve(name, ring)))
       await Promise.all([

@@ -22,22 +22,25 @@ export interface NamedRing {
 const NUMBERED = /^([na])(\d{1,4})$/
 const AFTER = /^(.*)\+(\d{1,3})$/
 
+/** Ids and machine names may be in either case. Keys may not, and neither may `n3`: `N3` labels the node at id 3. */
+export const lowered = (name: string): string => (/^(?:[0-9a-f]+|m\d+)$/i.test(name) ? name.toLowerCase() : name)
+
 /** Validates a node name before the run; returns the error, or null. */
 export function nameError(name: string, known: { started: number; added: number }): string | null {
   const after = AFTER.exec(name)
   if (after !== null) return nameError(after[1] as string, known)
   if (name.startsWith('owner:')) return name === 'owner:' ? `key missing: ${name}` : null
-  const numbered = NUMBERED.exec(name)
+  const numbered = NUMBERED.exec(lowered(name))
   if (numbered !== null) {
     const [count, what] = numbered[1] === 'n' ? [known.started, 'nodes'] : [known.added, 'added nodes']
     return Number(numbered[2]) < count ? null : `unknown node: ${name} (there are ${count} ${what})`
   }
-  return /^[0-9a-f]{1,40}$/.test(name) ? null : `unknown node: ${name}`
+  return /^[0-9a-f]{1,40}$/i.test(name) ? null : `unknown node: ${name}`
 }
 
 /** Like `nameError`, but also accepts machine names. */
 export function namesError(name: string, known: { started: number; added: number; machines: number }): string | null {
-  const number = machineNumber(name)
+  const number = machineNumber(lowered(name))
   if (number === null) return nameError(name, known)
   return number <= known.machines ? null : `unknown machine: ${name} (there are ${known.machines})`
 }
@@ -66,21 +69,21 @@ export function resolve(name: string, ring: NamedRing): Id {
     if (owner === undefined) throw new Error(`no live node: ${name}`)
     return owner
   }
-  const numbered = NUMBERED.exec(name)
+  const numbered = NUMBERED.exec(lowered(name))
   if (numbered !== null) {
     const found = (numbered[1] === 'n' ? ring.started : ring.added)[Number(numbered[2])]
     if (found === undefined) throw new Error(`unknown node: ${name}`)
     return found
   }
-  const matches = ring.all().filter((id) => id.startsWith(name))
+  const matches = ring.all().filter((id) => id.startsWith(lowered(name)))
   if (matches.length !== 1) throw new Error(`${matches.length === 0 ? 'unknown' : 'ambiguous'} node: ${name}`)
   return matches[0] as Id
 }
 
 /** The nodes that a name currently refers to: those of a machine, or a single node. */
 export function resolveAll(name: string, ring: NamedRing): readonly Id[] {
-  if (machineNumber(name) === null) return [resolve(name, ring)]
-  const nodes = ring.virtualNodesOf?.(name) ?? []
+  if (machineNumber(lowered(name)) === null) return [resolve(name, ring)]
+  const nodes = ring.virtualNodesOf?.(lowered(name)) ?? []
   if (nodes.length === 0) throw new Error(`unknown machine: ${name}`)
   return nodes
 }

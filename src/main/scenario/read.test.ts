@@ -89,6 +89,8 @@ test('names are those of the ring as it is when they are used', () => {
   }
   const names = ['n1', 'a0', 'owner:k', 'owner:k+1', 'n0+3', 'f0']
   expect(names.map((name) => resolve(name, ring))).toEqual(['40', '80', 'c0', '10', 'c0', 'f0'])
+  expect(['C0', 'F', 'C0+1', 'A0'].map((name) => resolve(name, ring))).toEqual(['c0', 'f0', '10', '80'])
+  expect(errorsOf(scenario({ nodes: ['4F', 'C0'], steps: [{ crash: '4F' }] }))).toEqual([])
   expect(() => resolve('e', ring)).toThrow('unknown node: e')
   expect(nameError('owner:', { started: 1, added: 0 })).toBe('key missing: owner:')
 })

@@ -6,6 +6,7 @@ import { createScanner, findNodeAtLocation, type Node, type ParseError, parseTre
 import type { z } from 'zod'
 import { MAX_JSON_DEPTH } from '../../shared/limits'
 import { lineAt, quoted, shortened, TextError, wholeText } from '../../shared/util/text'
+import { parseInAnyCase, valueAt } from './any-case'
 import { jsonError } from './json'
 
 /** A position in a text, counted from 1. */
@@ -77,10 +78,13 @@ export function readCommented(given: string): CommentedJson {
   return { value: valueOf(tree), positionOf: (path) => at(nearest(tree, path).offset) }
 }
 
-/** Reads JSON with comments and validates it. Throws ValidationError with all issues, in text order. */
+/**
+ * Reads JSON with comments and validates it. Enum values and hex ids may be in either case. Throws ValidationError with
+ * all issues, in text order.
+ */
 export function readBySchema<T>(schema: z.ZodType<T>, text: string): T {
   const { value, positionOf } = readCommented(text)
-  const parsed = schema.safeParse(value)
+  const parsed = parseInAnyCase(schema, value)
   if (parsed.success) return parsed.data
   const issues = parsed.error.issues
     .flatMap((issue) => issuesOf(issue, value))
@@ -101,11 +105,7 @@ interface PathIssue {
 function issuesOf(issue: z.core.$ZodIssue, value: unknown): PathIssue[] {
   if (issue.code === 'unrecognized_keys')
     return issue.keys.map((name) => ({ path: [...issue.path, name], message: `unknown field: ${quoted(name)}` }))
-  const found = issue.path.reduce<unknown>(
-    (inner, step) =>
-      typeof inner === 'object' && inner !== null ? (inner as Record<PropertyKey, unknown>)[step] : undefined,
-    value
-  )
+  const found = valueAt(value, issue.path)
   if (found === undefined && issue.code === 'invalid_type')
     return [{ path: [...issue.path], message: `missing: ${issue.expected} expected` }]
   const what = issue.code === 'invalid_union' ? expectedBy(issue) : issue.message

@@ -48,7 +48,7 @@ function csvEntries(text: string): KeyEntries {
     return {
       key,
       value,
-      encoding: encoding?.trim().toLowerCase() || undefined,
+      encoding: encoding?.trim() || undefined,
       ttlSeconds: ttl === '' ? undefined : /^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(ttl) ? Number(ttl) : ttl
     }
   }
@@ -91,11 +91,12 @@ function collect(count: number, row: (i: number) => Row, lineOf: (i: number) => 
   return entries
 }
 
-function entryOf({ key, value, encoding = 'utf8', ttlSeconds }: Row): BulkEntry {
+function entryOf({ key, value, encoding: given = 'utf8', ttlSeconds }: Row): BulkEntry {
+  const encoding = typeof given === 'string' ? given.toLowerCase() : given
   if (typeof key !== 'string') fail(key === undefined ? 'no key' : `key is not a string: ${show(key)}`)
   checkKey(key)
   if (typeof value !== 'string') fail(value === undefined ? 'no value' : `value is not a string: ${show(value)}`)
-  if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${show(encoding)}`)
+  if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${show(given)}`)
   bytesOf({ encoding, data: value })
   return { key, encoding, data: value, ttlMs: ttlMs(ttlSeconds) }
 }
