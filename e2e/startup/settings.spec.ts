@@ -143,7 +143,7 @@ test('a lab starts as its settings say, the command line overrides them, and a b
     expect(await stopProgram(overridden)).toBe(0)
     writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":"two"}')
     const bad = serve('--nodes=0')
-    await bad.prints(/Settings file set aside as .*settings\.bad\.json: line 1, column \d+: nodes: .*The lab is empty/)
+    await bad.prints(/1 invalid setting ignored in .*settings\.json: "nodes" \(line 1; .*The lab is empty/)
     expect(await stopProgram(bad)).toBe(0)
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -9,22 +9,20 @@ import { z } from 'zod'
 import { MAX_SETTINGS_BYTES } from '../../shared/limits'
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../shared/api/settings'
 import { messageOf } from '../../shared/util/errors'
-import { quoted, wholeText } from '../../shared/util/text'
-import { plural } from '../../shared/util/words'
-import { readBySchema, readCommented } from '../util/commented-json'
+import { wholeText } from '../../shared/util/text'
+import { readBySchema } from '../util/commented-json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
 import { LabFailure } from '../host/failure'
+import { readSettings } from './read-settings'
 import { type SettingsFile, SettingsStore } from './settings-store'
 
 const FILE = 'settings.json'
 const FORMAT = 'torus-lab-settings'
 const VERSION = 1
-const MAX_LISTED = 5
 
-/** Every field is optional, so that a file written by hand needs only the settings that it changes. */
-const fileFields = { format: z.literal(FORMAT), version: z.literal(VERSION), ...settingsFields }
-const fileSchema = z.object(fileFields).partial()
+/** Both are optional, so that a file written by hand needs only the settings that it changes. */
+const headerSchema = z.object({ format: z.literal(FORMAT), version: z.literal(VERSION) }).partial()
 
 interface Content {
   /** Null if there is no usable file. */
@@ -33,7 +31,7 @@ interface Content {
   readonly problem: string | null
 }
 
-/** Opens a folder's settings. The view reports unknown names, and an unreadable file, which is quarantined. */
+/** Opens a folder's settings. The view reports ignored settings, and an unreadable file, which is quarantined. */
 export function openSettings(folder: string): SettingsFile {
   const file = join(folder, FILE)
   const { settings, problem } = read(file)
@@ -43,30 +41,14 @@ export function openSettings(folder: string): SettingsFile {
 function read(file: string): Content {
   try {
     const text = wholeText(readTextFileSync(file, MAX_SETTINGS_BYTES))
-    const { format: _format, version: _version, ...found } = readBySchema(fileSchema, text)
-    const present = Object.entries(found).filter(([, value]) => value !== undefined)
-    const settings = { ...DEFAULT_SAVED_SETTINGS, ...Object.fromEntries(present) }
-    return { text, settings, problem: unknownNames(file, text) }
+    // In another format or version, the same names may mean something else.
+    readBySchema(headerSchema, text)
+    return { text, ...readSettings(text, { ...headerSchema.shape, ...settingsFields }, file) }
   } catch (cause) {
     const isMissing = ['ENOENT', 'ENOTDIR'].includes((cause as NodeJS.ErrnoException).code ?? '')
     const problem = isMissing ? null : quarantine(file, messageOf(cause))
     return { text: null, settings: DEFAULT_SAVED_SETTINGS, problem }
   }
-}
-
-/** An unknown name may be a typo or a setting of a later version, so it is reported but stays in the file. */
-function unknownNames(file: string, text: string): string | null {
-  const { value, positionOf } = readCommented(text)
-  const known = Object.keys(fileFields)
-  const unknown = Object.keys(value as object).filter((name) => !known.includes(name))
-  if (unknown.length === 0) return null
-  const described = unknown.slice(0, MAX_LISTED).map((name) => {
-    const meant = known.find((one) => one.toLowerCase() === name.toLowerCase().replaceAll(/[-_ ]/g, ''))
-    const hint = meant === undefined ? '' : `; did you mean "${meant}"?`
-    return `${quoted(name)} (line ${positionOf([name]).line}${hint})`
-  })
-  if (unknown.length > MAX_LISTED) described.push(`and ${unknown.length - MAX_LISTED} more`)
-  return `${plural(unknown.length, 'unknown setting')} ignored in ${file}: ${described.join(', ')}`
 }
 
 /** Renames a bad file instead of deleting it. Returns a message with its new path. */
@@ -93,7 +75,8 @@ function write(file: string, next: SavedSettings, before: SavedSettings): string
   } catch (cause) {
     throw new LabFailure('unavailable', `settings not saved: ${messageOf(cause)}`, { cause })
   }
-  return problem
+  // The edit may have replaced an invalid value.
+  return text === null ? problem : read(file).problem
 }
 
 function withValue(text: string, [name, value]: [string, unknown]): string {

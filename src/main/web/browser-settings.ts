@@ -1,14 +1,13 @@
 /** The lab's settings in a browser, where the page saves them in localStorage. */
-import { z } from 'zod'
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../shared/api/settings'
 import { MAX_TAB_NODES } from '../../shared/limits'
 import { messageOf } from '../../shared/util/errors'
 import { LabFailure } from '../host/failure'
+import { readSettings } from '../lab/read-settings'
 import { type SettingsFile, SettingsStore } from '../lab/settings-store'
-import { readBySchema } from '../util/commented-json'
 
-/** Missing fields take their defaults, so that a later version can add fields. */
-const savedSchema = z.object({ ...settingsFields, nodes: settingsFields.nodes.max(MAX_TAB_NODES) }).partial()
+const FIELDS = { ...settingsFields, nodes: settingsFields.nodes.max(MAX_TAB_NODES) }
+const PLACE = 'this browser'
 
 /** Opens the settings in `text`: null if there are none yet, undefined if the browser forbids storage. */
 export function browserSettings(text: string | null | undefined, save: (text: string) => void): SettingsFile {
@@ -17,10 +16,10 @@ export function browserSettings(text: string | null | undefined, save: (text: st
       throw new LabFailure('invalid', `too many nodes for a browser tab: ${settings.nodes} (limit ${MAX_TAB_NODES})`)
     save(JSON.stringify(settings))
   }
-  const target = text === undefined ? null : { file: 'this browser', write }
+  const target = text === undefined ? null : { file: PLACE, write }
   try {
-    const saved = { ...DEFAULT_SAVED_SETTINGS, ...readBySchema(savedSchema, text ?? '{}') }
-    return new SettingsStore(saved as SavedSettings, target, null)
+    const { settings, problem } = readSettings(text ?? '{}', FIELDS, PLACE)
+    return new SettingsStore(settings, target, problem)
   } catch (cause) {
     const problem = `saved settings are invalid, so the defaults apply: ${messageOf(cause)}`
     return new SettingsStore(DEFAULT_SAVED_SETTINGS, target, problem)

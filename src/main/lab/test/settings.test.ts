@@ -73,6 +73,22 @@ describe('a settings file', () => {
     })
   })
 
+  it('accepts enum values in either case', () => {
+    written({ writes: 'ALL', reads: 'One' })
+    expect(openSettings(folder).view()).toMatchObject({ kept: { writes: 'all', reads: 'one' }, problem: null })
+  })
+
+  it('with an invalid value applies the rest, and reports that value until it is replaced', () => {
+    written('{\n"nodes": 9999,\n"replicas": 2\n}')
+    const store = openSettings(folder)
+    expect(store.view().kept).toEqual({ ...DEFAULT_SAVED_SETTINGS, replicas: 2 })
+    expect(store.view().problem).toMatch(/^1 invalid setting ignored in .*: "nodes" \(line 2; .*1024: 9999\)$/)
+    expect(readdirSync(folder)).toEqual(['settings.json'])
+    store.keep({ ...store.view().kept, nodes: 4 })
+    expect(store.view().problem).toBeNull()
+    expect(openSettings(folder).view().kept).toMatchObject({ nodes: 4, replicas: 2 })
+  })
+
   it('retains comments, unknown names and later edits when a setting is saved', () => {
     written('{ "nodes": 3 }')
     const store = openSettings(folder)
@@ -88,7 +104,7 @@ describe('a settings file', () => {
 
   it.each([
     ['{', 'JSON'],
-    [{ format: 'torus-lab-settings', version: 1, nodes: 9999 }, 'nodes'],
+    ['[]', 'object'],
     [{ format: 'torus-lab-settings', version: 2 }, 'version'],
     [{ format: 'other', nodes: 3 }, 'format']
   ])('that is invalid is quarantined and named: %j', (content, word) => {
