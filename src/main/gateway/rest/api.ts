@@ -11,7 +11,7 @@ import type { LabApi } from '../../api/lab-api'
 import { targetOf } from '../guard'
 import { refuseSocket } from '../listen'
 import { Access, type AccessOptions, PREFLIGHT_HEADERS } from './access'
-import { readJson, send, sendJson } from './body'
+import { readJson, send, sendJson, sendRefusal } from './body'
 import { GRPC, refuse, RestError } from './errors'
 import { labRoutes } from './lab-routes'
 import { openApi } from './openapi'
@@ -100,7 +100,7 @@ export class Api {
       if (response.headersSent || response.destroyed) return void response.destroy()
       const error = errorOf(cause)
       const all = { ...headers, ...error.headers, 'content-type': JSON_TYPE }
-      send(request, response, error.status, all, JSON.stringify(error.body))
+      sendRefusal(request, response, error.status, all, JSON.stringify(error.body))
     }
   }
 

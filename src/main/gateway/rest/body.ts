@@ -29,13 +29,14 @@ function readBytes(request: IncomingMessage, limitBytes: number): Promise<Buffer
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let bytes = 0
-    request.on('data', (chunk: Buffer) => {
+    const onData = (chunk: Buffer): void => {
       bytes += chunk.length
-      if (bytes > limitBytes) {
-        request.pause()
-        reject(tooLarge(`more than ${limitBytes}`))
-      } else chunks.push(chunk)
-    })
+      if (bytes <= limitBytes) return void chunks.push(chunk)
+      request.off('data', onData)
+      chunks.length = 0
+      reject(tooLarge(`more than ${limitBytes}`))
+    }
+    request.on('data', onData)
     request.on('end', () => resolve(chunks))
     request.on('error', reject)
     // Every request emits `close`. Create the error only if needed, because its stack trace is expensive.
@@ -66,6 +67,27 @@ export function send(
 ): void {
   response.writeHead(status, { ...headers, 'content-length': String(Buffer.byteLength(body)) })
   response.end(request.method === 'HEAD' ? undefined : body)
+}
+
+/** How long a refused request may pause in its body before the connection is closed. */
+const LINGER_MS = 2000
+
+/**
+ * Sends an error response at once, but ends it only after discarding the rest of the request's body. Closing the
+ * connection during an upload would reset it, and the client would get EPIPE instead of the response.
+ */
+export function sendRefusal(
+  request: IncomingMessage,
+  response: ServerResponse,
+  status: number,
+  headers: Record<string, string>,
+  body: string
+): void {
+  if (request.complete || request.method === 'HEAD') return send(request, response, status, headers, body)
+  response.writeHead(status, { ...headers, 'content-length': String(Buffer.byteLength(body)) })
+  response.write(body)
+  response.setTimeout(LINGER_MS)
+  request.once('end', () => response.end()).resume()
 }
 
 /** Longer responses are streamed. */

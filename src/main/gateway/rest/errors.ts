@@ -63,7 +63,7 @@ export class RestError extends Error {
 const badRequest = (message: string): RestError => new RestError(400, GRPC.invalidArgument, message)
 const notFound = (message: string): RestError => new RestError(404, GRPC.notFound, message)
 const tooLarge = (message: string): RestError =>
-  // The rest of the body is not read, so the connection must close.
+  // The client may abandon the rest of the body, so the connection cannot be reused.
   new RestError(429, GRPC.resourceExhausted, message, { headers: { connection: 'close' } })
 const tooMany = (message: string): RestError => new RestError(429, GRPC.resourceExhausted, message)
 const wrongMethod = (method: string, path: string): RestError =>
