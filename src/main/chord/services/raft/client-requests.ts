@@ -11,7 +11,8 @@ import { baseAt, fulfilledAt, lastIndex, type RaftMember, membersOf, termAt } fr
 import { change, expire, mayChange, propose, question } from './log-steps'
 import type { ForwardedRequest, RaftMethods, ClientRequest, ClientReply } from './messages'
 import { found, type RegistryEntry } from './state-machine'
-import { confirmedRound, fateOf, isSettled, type Raft } from './state'
+import { confirmedRound, fateOf, isSettled, mayStand, type Raft } from './state'
+import { viewOf } from './status'
 
 /** How often to check for a new leader while the current one does not answer. */
 const LEADER_POLL_MS = 100
@@ -59,10 +60,16 @@ export class ClientRequests {
         // A membership change takes several entries, and only the last one was refused.
         isHalfDone ||= !(cause instanceof Unsent) && (command.kind === 'add' || command.kind === 'remove')
       }
+      // No new leader will contact a removed node, so waiting is of no use.
+      if (isRemoved(this.#member()))
+        throw isHalfDone
+          ? new ChordError('timeout', 'this node is no longer a member of the group: it may still take effect')
+          : new ChordError('invalid', 'this node is not a member of the group: send the request to a member')
       await this.#driver.until((now) => (now.role === 'leader' && raft.role !== 'leader' ? true : null), LEADER_POLL_MS)
     }
     const outcome = isHalfDone ? 'it may still take effect' : 'nothing was done'
-    throw new ChordError('timeout', `the group has had no leader for ${timeoutMs} ms: ${outcome}`)
+    // The others may well have a leader that this member cannot reach.
+    throw new ChordError('timeout', `this member has reached no leader for ${timeoutMs} ms: ${outcome}`)
   }
 
   /** Executes a request as the leader. Throws ChordError `refused` if it did nothing because another may lead. */
@@ -279,6 +286,11 @@ export class ClientRequests {
     const changed = change(raft, to(membersOf(raft.log)), step.operation)
     return this.#commits(changed, lastIndex(changed.log), ms)
   }
+}
+
+/** Whether the node's removal is final, as far as it knows. */
+function isRemoved(raft: Raft): boolean {
+  return viewOf(raft) === null && (raft.isOut || !mayStand(raft))
 }
 
 /** The members that remain. Throws if they are all learners, which could never elect a leader. */

@@ -55,7 +55,7 @@ test('a set without a majority fails in time, and says that it may still take ef
   )
   await world.clock.run(2_000)
   expect(await order(world, 0, { do: 'set', name: 'config/x', value: '2' }, 900)).toBe(
-    'the group has had no leader for 900 ms: nothing was done'
+    'this member has reached no leader for 900 ms: nothing was done'
   )
 })
 
@@ -82,6 +82,18 @@ test('members are added and removed, including the leader, and a removed member 
   expect(await world.clock.run(3_000, () => world.leader() !== undefined)).toBe(true)
   expect([0, 1, 2, 3, 4].map((at) => view(world, at)?.members.length)).toEqual([undefined, undefined, 3, 3, 3])
   expect(await order(world, 2, { do: 'remove', nodes: [refs[0]!] })).toBe('0000 is not a member of this group')
+})
+
+test.each([0, 2])('removed member %i refuses requests for that reason, while another node leads', async (at) => {
+  const world = await formed(4)
+  await order(world, 1, { do: 'remove', nodes: [world.nodes[at]!.ref] })
+  await world.clock.run(3_000)
+  await order(world, 3, { do: 'time-out' })
+  await world.clock.run(1_000)
+  expect(view(world, 3)?.role).toBe('leader')
+  expect(await order(world, at, { do: 'set', name: 'config/x', value: '1' })).toBe(
+    'this node is not a member of the group: send the request to a member'
+  )
 })
 
 test('a member that was removed while it was down learns of that when it returns', async () => {
