@@ -60,19 +60,22 @@ describe('commands', () => {
     ['an announced', 429, 'body too large', `Authorization: Bearer ${TOKEN}`, false],
     ['a chunked', 429, 'body too large', `Authorization: Bearer ${TOKEN}`, true],
     ['an unauthorized', 401, 'token', 'Connection: close', false]
-  ])('refuse %s large body with %i, to a client that reads after its upload', async (_, status, text, header, isChunked) => {
-    const body = 'x'.repeat(24 * 1024 * 1024)
-    const length = isChunked ? 'Transfer-Encoding: chunked' : `Content-Length: ${body.length}`
-    const head = ['POST /api/lab/clock.set HTTP/1.1', `Host: 127.0.0.1:${api.port}`, header, length]
-    const payload = isChunked ? `${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n` : body
-    const socket = connect(api.port, '127.0.0.1').pause()
-    await new Promise<void>((resolve, reject) => {
-      socket.on('error', reject)
-      socket.write([...head, '', payload].join('\r\n'), (error) => (error ? reject(error) : resolve()))
-    })
-    const answer = (await socket.toArray()).join('')
-    expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} [^]*${text}`))
-  })
+  ])(
+    'refuse %s large body with %i, to a client that reads after its upload',
+    async (_, status, text, header, isChunked) => {
+      const body = 'x'.repeat(24 * 1024 * 1024)
+      const length = isChunked ? 'Transfer-Encoding: chunked' : `Content-Length: ${body.length}`
+      const head = ['POST /api/lab/clock.set HTTP/1.1', `Host: 127.0.0.1:${api.port}`, header, length]
+      const payload = isChunked ? `${body.length.toString(16)}\r\n${body}\r\n0\r\n\r\n` : body
+      const socket = connect(api.port, '127.0.0.1').pause()
+      await new Promise<void>((resolve, reject) => {
+        socket.on('error', reject)
+        socket.write([...head, '', payload].join('\r\n'), (error) => (error ? reject(error) : resolve()))
+      })
+      const answer = (await socket.toArray()).join('')
+      expect(answer).toMatch(new RegExp(`^HTTP/1.1 ${status} [^]*${text}`))
+    }
+  )
 
   it('need exactly one Host header, since parsers disagree about two', async () => {
     const answer = await new Promise<string>((resolve, reject) => {

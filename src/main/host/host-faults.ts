@@ -3,6 +3,7 @@ import type { Decision } from '../../shared/api/held-messages'
 import type { ClockView } from '../../shared/model'
 import type { FaultableMessage } from '../faults/message'
 import type { FaultTable } from '../faults/table'
+import { Lifetime } from './lifetime'
 import type { NodeFactory } from './node-factory'
 import type { FaultsRequest, HostBatch, WatchHit, WatchRequest } from './protocol'
 
@@ -12,6 +13,8 @@ export class HostFaults {
   readonly #changed: () => void
   #watched = new Set<string>()
   #hits: WatchHit[] = []
+  /** Ends when the user begins to step through the ring. */
+  #untilStepping = new Lifetime()
 
   /** `clockAtMs` is the lab time at zero on the nodes' clock. `changed` signals work for `takeChanges`. */
   constructor(factory: Pick<NodeFactory, 'faults' | 'clock'>, clockAtMs: () => number, changed: () => void) {
@@ -43,6 +46,13 @@ export class HostFaults {
     clock.setStopped(stepping === true && paused)
     this.#table.heldMessages.zeroMs = this.#clockAtMs()
     this.#table.holdAll(stepping === true)
+    if (stepping === true) this.#untilStepping.end('stepping through the ring has begun')
+    else if (this.#untilStepping.isOver) this.#untilStepping = new Lifetime()
+  }
+
+  /** Settles like `work`, but rejects with LabFailure `cancelled` once stepping begins, which would hold it up. */
+  unlessStepping<T>(work: Promise<T>): Promise<T> {
+    return this.#untilStepping.unlessOver(work)
   }
 
   /** Applies a decision to held messages, and returns how many it found. */

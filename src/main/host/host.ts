@@ -242,7 +242,7 @@ export class Host {
         factory.httpPorts = ports
         return {}
       },
-      step: async () => ({ nodes: await this.#step() }),
+      step: async () => ({ nodes: await this.#faults.unlessStepping(this.#step()) }),
       ...this.#faultTable(),
       settings: ({ settings }) => ({ isKept: factory.setPeriods(settings, this.#upNodes()) }),
       reset: async ({ settings, inMemory = false }) => {

@@ -370,8 +370,17 @@ export class Lifecycle {
     return lost
   }
 
-  /** Joins a bound node to the ring and waits until it serves. On failure, its entry holds the reason. */
-  async #bringUp(entry: NodeEntry, enter = this.#joins): Promise<void> {
+  /**
+   * Joins a bound node to the ring and waits until it serves. On failure, its entry holds the reason. If a paused ring
+   * cannot take the node, this resolves when the first attempt times out, and the node keeps trying.
+   */
+  #bringUp(entry: NodeEntry, enter?: (node: ChordNode) => Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#enterRing(entry, enter ?? ((node) => this.#join(node, resolve))).then(resolve, reject)
+    })
+  }
+
+  async #enterRing(entry: NodeEntry, enter: (node: ChordNode) => Promise<void>): Promise<void> {
     const { reporter } = this.#deps
     const queues = this.#queues
     const { running } = entry
@@ -391,7 +400,7 @@ export class Lifecycle {
   }
 
   /** Joins through any available contact. The first node creates the ring. */
-  readonly #joins = async (node: ChordNode): Promise<void> => {
+  async #join(node: ChordNode, onBlockedByPause: () => void): Promise<void> {
     const contacts = this.#deps.nodeTable.contacts(node.self.id)
     if (contacts.length === 0) return node.bootstrap(this.#deps.factory.data !== null)
     for (;;) {
@@ -399,6 +408,7 @@ export class Lifecycle {
         return await node.join(contacts)
       } catch (cause) {
         if (ChordError.from(cause).code !== 'timeout' || !this.#deps.factory.clock.paused) throw cause
+        onBlockedByPause()
       }
     }
   }

@@ -5,6 +5,10 @@ export class Lifetime {
   readonly #waiting = new Set<(error: LabFailure) => void>()
   #ending: LabFailure | null = null
 
+  get isOver(): boolean {
+    return this.#ending !== null
+  }
+
   /** Fails all current and future waiters with this reason. The first reason wins. */
   end(reason: string): void {
     if (this.#ending !== null) return

@@ -60,6 +60,7 @@ export class LabContext {
   /** Cancels the tasks of `later`. */
   readonly #pending = new Set<() => void>()
   #tasks = 0
+  #pendingClock: ClockView | null = null
 
   constructor(options: LabOptions) {
     this.timers = options.timers
@@ -111,8 +112,16 @@ export class LabContext {
 
   /** Sets the protocol clock, first in the host and then in the model. */
   async setClock(clock: ClockView): Promise<void> {
-    await this.host.call('clock', clock)
+    this.#pendingClock = clock
+    await this.host.call('clock', clock).finally(() => {
+      if (this.#pendingClock === clock) this.#pendingClock = null
+    })
     this.model.setClock(clock)
+  }
+
+  /** The clock that was requested last. The model shows it only once the host has confirmed it. */
+  get clock(): ClockView {
+    return this.#pendingClock ?? this.model.clock
   }
 
   /** Switches to a new ring without faults. `parked` is the user's ring if the new one is temporary. */

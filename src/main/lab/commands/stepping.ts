@@ -32,7 +32,7 @@ export function steppingCommands(lab: LabContext): Pick<CommandTable, 'held.step
       })
     },
     'held.next': async () => {
-      if (model.clock.stepping !== true)
+      if (lab.clock.stepping !== true)
         throw new LabFailure('conflict', 'not stepping through the ring: send held.stepThrough first')
       if (isInStep) throw new LabFailure('conflict', 'a step is already running')
       isInStep = true
@@ -54,7 +54,7 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
     await host.call('sync', {})
     model.flush()
   }
-  const isOn = (): boolean => !changed && model.clock.stepping === true
+  const isOn = (): boolean => !changed && lab.clock.stepping === true
   const waiting = (): HeldView[] => model.held.filter(({ caughtBy }) => caughtBy === STEPPING)
   const startedMs = timers.now()
   const isOver = (): boolean =>
@@ -74,7 +74,7 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
       while (isOn() && awaitsReply())
     }
   } finally {
-    await host.call('clock', model.clock)
+    await host.call('clock', lab.clock)
     model.flush()
     unsubscribe()
   }
