@@ -10,7 +10,7 @@ import { LabFailure } from '../host/failure'
 import { HostFaults } from '../host/host-faults'
 import { KeyIndex } from '../host/keys/key-index'
 import { keyAnswers } from '../host/keys/queries'
-import { checkKey, textOf } from '../host/keys/values'
+import { bytesOf, checkKey, textOf } from '../host/keys/values'
 import { BulkTasks } from '../host/load/bulk'
 import { LinkStats } from '../host/metrics/link-stats'
 import type { HostBatch, HostConnection, HostOp, HostRequest, HostResponse, RequestResult } from '../host/protocol'
@@ -168,7 +168,7 @@ export class ProgramHost implements HostConnection {
       rpcs: ({ node }) => ({ rows: this.#rpcRows(node) }),
       step: async () => {
         const nodes = [...ring.nodes.values()].filter((node) => isUp(node) && node.state !== 'hung')
-        await Promise.all(nodes.map((node) => ring.tick(node)))
+        await this.#faults.unlessStepping(Promise.all(nodes.map((node) => ring.tick(node))))
         return { nodes: nodes.length }
       }
     }
@@ -289,10 +289,13 @@ export class ProgramHost implements HostConnection {
   async #request(request: HostRequest<'request'>): Promise<RequestResult> {
     const { op, key, value, ttlMs, trace } = request
     if (op === 'delete') throw unavailable('delete')
-    if (ttlMs > 0 || value?.encoding === 'base64') throw unavailable(ttlMs > 0 ? 'a TTL' : 'a binary value')
+    if (ttlMs > 0) throw unavailable('a TTL')
+    // The command line and the REST API send text as base64 too.
+    const text = value === null ? null : textOf(bytesOf(value))
+    if (text?.encoding === 'base64') throw unavailable('a value that is not UTF-8 text')
     if (key !== null) checkKey(key)
     const id = key === null ? request.id : hashId(this.ring.space, key)
-    const write = { type: 'write', key, id, value: value?.data ?? '' }
+    const write = { type: 'write', key, id, value: text?.data ?? '' }
     const body = op === 'lookup' ? { type: op, id } : op === 'get' ? { type: 'read', key, id } : write
     const origin = request.from ?? this.#origin()
     const name = String(++this.#requests)
