@@ -4,7 +4,7 @@ import type { Sessions } from './sessions'
 
 /** Why a request is refused. */
 export interface HttpRefusal {
-  status: 400 | 401 | 403 | 404 | 405 | 408 | 431 | 503
+  status: 400 | 401 | 403 | 404 | 405 | 408 | 429 | 431 | 503
   message: string
 }
 

@@ -11,10 +11,10 @@ import {
 } from '../../shared/limits'
 
 /** A server that disconnects clients that stall while sending or reading, and rejects malformed HTTP. */
-export function boundedServer(listener?: RequestListener): Server {
+export function boundedServer(listener?: RequestListener, maxHeaderSize = MAX_HEADER_BYTES): Server {
   const limits = {
     // Browsers send all cookies of this host, whichever port set them, so allow as many as they store.
-    maxHeaderSize: MAX_HEADER_BYTES,
+    maxHeaderSize,
     headersTimeout: HALF_MESSAGE_TIMEOUT_MS,
     requestTimeout: REQUEST_TIMEOUT_MS,
     connectionsCheckingInterval: HALF_MESSAGE_TIMEOUT_MS / 2

@@ -68,7 +68,8 @@ function badToken(reason: 'unknown' | 'used'): HttpRefusal {
   return { status: 401, message: `${what}; get a new link from the terminal` }
 }
 
-function sendRefusal(
+/** Answers with the refusal: as a page for a browser, and otherwise as JSON. */
+export function sendRefusal(
   request: IncomingMessage,
   response: ServerResponse,
   { status, message }: HttpRefusal,
@@ -84,7 +85,7 @@ function refusalPage(status: number, message: string): string {
   const title = `${status} ${STATUS_CODES[status] ?? ''}`
   return `<!doctype html>
 <html lang="en">
-<head><meta charset="utf-8"><meta name="color-scheme" content="dark light"><title>Torus Lab: ${title}</title></head>
+<head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><meta name="color-scheme" content="dark light"><title>Torus Lab: ${title}</title></head>
 <body><h1>${title}</h1><p>${escapeHtml(message)}</p></body>
 </html>
 `

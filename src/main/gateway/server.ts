@@ -81,7 +81,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     newLink: () => `http://127.0.0.1:${port}/?token=${sessions.issueToken()}`,
     close: async () => {
       await rest?.close()
-      await closeAll(server, sockets)
+      await closeAll(server, sockets, GOING_AWAY, 'the lab has stopped')
     }
   }
 }
@@ -91,10 +91,11 @@ function checkCapacity(sockets: WebSocketServer): HttpRefusal | null {
   return { status: 503, message: `too many windows: ${sockets.clients.size + 1}` }
 }
 
-async function closeAll(server: Server, sockets: WebSocketServer): Promise<void> {
+/** Closes every WebSocket with this code and reason, and then the server. */
+export async function closeAll(server: Server, sockets: WebSocketServer, code: number, reason: string): Promise<void> {
   const clients = [...sockets.clients]
   const gone = Promise.all(clients.map((client) => new Promise((resolve) => client.once('close', resolve))))
-  for (const client of clients) client.close(GOING_AWAY, 'the lab has stopped')
+  for (const client of clients) client.close(code, reason)
   const force = setTimeout(() => clients.forEach((client) => client.terminate()), CLOSE_GRACE_MS)
   const closed = new Promise<void>((resolve) => server.close(() => resolve()))
   server.closeIdleConnections()

@@ -53,7 +53,8 @@ function randomText(): string {
   return randomBytes(TOKEN_BYTES).toString('base64url')
 }
 
-function isSame(expected: string | undefined, shown: string): boolean {
+/** Compares secrets in constant time. */
+export function isSame(expected: string | undefined, shown: string): boolean {
   if (expected === undefined) return false
   const [a, b] = [Buffer.from(expected), Buffer.from(shown)]
   return a.length === b.length && timingSafeEqual(a, b)
