@@ -47,7 +47,7 @@ function validRequests(lab: Lab, events: Recorded[]): Partial<Record<CommandName
     'record.tape': { events: 5000 },
     'record.moment': { atMs: lab.model.atMs(), events: 5000 },
     'record.batches': { afterMs: 0, toMs: lab.model.atMs() },
-    'record.trace': { trace: lookup?.trace, effects: true },
+    'record.trace': { seq: events.filter(({ type }) => type === 'node-state').at(-1)?.seq, effects: true },
     'record.lookup': { lookup: lookup?.lookup },
     'record.history': { node }
   }
@@ -64,9 +64,10 @@ async function readEverything(viewer: TestViewer, lab: Lab, presenter: Listener)
     const page = await viewer.value<{ batches: { atMs: number }[]; more: boolean }>('record.batches', { afterMs, toMs })
     ;[afterMs, more] = [page.batches.at(-1)?.atMs ?? toMs, page.more]
   }
-  for (const subject of subjectsIn(events)) await viewer.call(WALKTHROUGH_COMMAND, { subject })
   const { seq } = lab.model.state()
   await vi.waitFor(() => expect(viewer.updates.some((one) => 'lastSeq' in one && one.lastSeq >= seq)).toBe(true), WAIT)
+  const recorded = await viewer.value<{ events: Recorded[] }>('record.tape', { events: 5000 })
+  for (const subject of subjectsIn(recorded.events)) await viewer.call(WALKTHROUGH_COMMAND, { subject })
 }
 
 const UNLIMITED = { perSecond: 1e6, burst: 1e6 }
