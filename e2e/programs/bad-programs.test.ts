@@ -19,7 +19,7 @@ const PROGRAMS: Record<string, { source: string; message: RegExp; command?: stri
   'prints to stdout': { source: onTick('print("tick!")'), message: /a line to stdout that is not JSON: "tick!"/ },
   'never flushes': {
     source: NODE.replaceAll('flush=True', 'flush=False'),
-    stepMs: 2000,
+    stepMs: 500,
     message: /did not flush stdout/
   },
   'omits the newline': {
@@ -40,7 +40,12 @@ const PROGRAMS: Record<string, { source: string; message: RegExp; command?: stri
   },
   floods: { source: onTick('for i in range(5000): send(node.id, "ping")'), message: /sent more than 1,000 messages/ },
   'writes a huge line': { source: onTick('send(node.id, "ping", data="x" * 2**21)'), message: /more than 1 MiB/ },
-  'eats memory': { source: onTick('hoard = [bytes(2**26) for i in range(32)]'), message: /ran out of memory/ },
+  'eats memory': { source: onTick('hoard = b"x" * (1100 << 20)', 'time.sleep(150)'), message: /ran out of memory/ },
+  'is a script with CRLF': {
+    source: '#!/usr/bin/env python3\r\nprint()\r\n',
+    command: 'exec ./node.py',
+    message: /node\.py has Windows line endings \(CRLF\)/
+  },
   forks: {
     source: onTick('for i in range(40):', `    ${sleeper}`, 'time.sleep(150)'),
     message: /^On a tick, node \w+ forked more than 32 processes/
@@ -63,7 +68,26 @@ describe.skipIf(lacks('python3') || process.platform !== 'linux').concurrent('ba
         stepMs
       })
       expect(failure?.text).toMatch(message)
+      expect(JSON.stringify(failure)).not.toContain(folder)
       const pids = readFileSync(join(folder, 'pids'), 'utf8').trim().split('\n').map(Number)
       await expect.poll(() => listProcesses().filter(({ group }) => pids.includes(group))).toEqual([])
     })
+})
+
+describe.skipIf(lacks('python3') || process.platform !== 'linux').concurrent('right programs on any machine', () => {
+  test('a launcher may wait for longer than a step', async ({ expect }) => {
+    const folder = folderWith('launcher', 'node.py', NODE)
+    expect((await play(folder, 1, { command: 'sleep 3; python3 node.py', stepMs: 1000 })).failure).toBeNull()
+  })
+
+  test('reserved address space is not memory', async ({ expect }) => {
+    const source = onTick('import mmap', 'mmap.mmap(-1, 2**31, flags=mmap.MAP_PRIVATE)')
+    expect((await play(folderWith('reserves', 'node.py', source), 1)).failure).toBeNull()
+  })
+
+  test('Python reads UTF-8, whatever the locale', async ({ expect }) => {
+    const source = onTick('assert sys.flags.utf8_mode and sys.stdin.encoding == "utf-8"')
+    const command = 'LC_ALL=C.UTF-8 python3 node.py'
+    expect((await play(folderWith('utf-8', 'node.py', source), 1, { command })).failure).toBeNull()
+  })
 })

@@ -32,6 +32,8 @@ export class FaultController {
   #seedNow = FIRST_SEED
   /** How many messages each fault has affected since it was set. */
   readonly #touched = new Map<string, { messages: number; of: number }>()
+  /** Why the host refused the latest crash or hang of a node, or its reversal. */
+  readonly refusals = new Map<string, unknown>()
   #publishedAtMs = 0
   #sentSuspended = ''
   /** Resolves when the host has the latest update. */
@@ -134,6 +136,7 @@ export class FaultController {
   /** Drops all faults and breakpoints, because their ring is gone. */
   reset(): void {
     this.#breakpoints.clear()
+    this.refusals.clear()
     this.#schedule.reset()
     this.#model.setBreaks([])
   }
@@ -255,9 +258,11 @@ export class FaultController {
       return state !== undefined && act.from(state)
     }
     const nodes = namesOf(fault.nodes).filter(suits)
+    for (const node of nodes) this.refusals.delete(node)
     await Promise.all(
       nodes.map((node) =>
         this.#host.call(act.op, { node }).catch((cause: unknown) => {
+          this.refusals.set(node, cause)
           const text = `${act.op} ${nodeLabel(node)}: ${failureOf(cause).message}`
           model.emit({ type: 'error', text, nodes: [node] })
         })

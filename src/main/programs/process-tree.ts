@@ -7,32 +7,58 @@ export interface ProcessInfo {
   readonly parent: number
   readonly group: number
   readonly name: string
-  readonly isRunning: boolean
+  /** Includes its children that have ended. */
   readonly cpuMs: number
 }
 
 /** The unit of CPU times in /proc. */
 const TICK_MS = 10
 
+/** A file of /proc; empty if its process has just ended. */
+function readProc(path: string): string {
+  try {
+    return readFileSync(`/proc/${path}`, 'latin1')
+  } catch {
+    return ''
+  }
+}
+
+/** The fields of a `stat` file, from the state on. The name before them may hold any character. */
+const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+
 /** Reading every process is slow, so `fromPid` can skip the older ones. */
 export function listProcesses(fromPid = 0): ProcessInfo[] {
   if (process.platform !== 'linux') return []
   return readdirSync('/proc').flatMap((entry) => {
-    if (!(Number(entry) >= fromPid)) return []
-    try {
-      const stat = readFileSync(`/proc/${entry}/stat`, 'latin1')
-      const end = stat.lastIndexOf(')')
-      const fields = stat.slice(end + 2).split(' ')
-      const name = stat.slice(stat.indexOf('(') + 1, end)
-      const cpuMs = (Number(fields[11]) + Number(fields[12])) * TICK_MS
-      const [parent, group] = [Number(fields[1]), Number(fields[2])]
-      return fields[0] === 'Z' ? [] : [{ pid: Number(entry), parent, group, name, isRunning: fields[0] === 'R', cpuMs }]
-    } catch {
-      // The process has just ended.
-      return []
-    }
+    const stat = Number(entry) >= fromPid ? readProc(`${entry}/stat`) : ''
+    const fields = fieldsOf(stat)
+    if (stat === '' || fields[0] === 'Z') return []
+    const name = stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')'))
+    const cpuMs = fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) * TICK_MS, 0)
+    return [{ pid: Number(entry), parent: Number(fields[1]), group: Number(fields[2]), name, cpuMs }]
   })
 }
+
+/** Whether any thread of the process runs, or waits for the processor or a disk. */
+export function isRunnable({ pid }: ProcessInfo): boolean {
+  try {
+    const stateOf = (thread: string): string => fieldsOf(readProc(`${pid}/task/${thread}/stat`))[0] ?? ''
+    return readdirSync(`/proc/${pid}/task`).some((thread) => ['R', 'D'].includes(stateOf(thread)))
+  } catch {
+    // The process has just ended.
+    return false
+  }
+}
+
+/** The most memory that the process has had in RAM. Address space that it has only reserved does not count. */
+export function peakMemoryMb({ pid }: ProcessInfo): number {
+  const status = readProc(`${pid}/status`)
+  // gVisor reports only the current size.
+  return Number((/^VmHWM:\s*(\d+)/m.exec(status) ?? /^VmRSS:\s*(\d+)/m.exec(status))?.[1] ?? 0) / 1024
+}
+
+/** The process's real user id; NaN if it has ended. */
+export const uidOf = ({ pid }: ProcessInfo): number => Number(/^Uid:\s*(\d+)/m.exec(readProc(`${pid}/status`))?.[1])
 
 /** The process group of `leader`, and the descendants that have left it. */
 export function treeOf(leader: number, all = listProcesses()): ProcessInfo[] {

@@ -15,15 +15,15 @@ import { wrongPointer } from './explain/pointers'
 import { wrongStep } from './explain/steps'
 import { faultText } from './explain/words'
 import { ProgramHost, type RunObserver } from './host'
-import type { Program } from './node-process'
+import { type Program, usedMsOf } from './node-process'
 import { type Message, PROGRAM_SETTINGS, type ProgramFault } from './protocol'
 import type { Call, Step } from './ring'
 
 /** The budget of a run. A textbook node needs a twentieth of it. */
 const MAX_STEPS = 300_000
 const MAX_OUTPUT_CHARS = 200 * 2 ** 20
-/** Real time, as a multiple of the limit for one step. */
-const REAL_TIME_FACTOR = 24
+/** The time of all nodes together (see `TimeMeter`), as a multiple of the limit for one step. */
+const TIME_FACTOR = 24
 /** Virtual time after which a run counts as stuck, as when a scenario leaves a request's message held. */
 const MAX_VIRTUAL_MS = 3_600_000
 const SHOWN = { bodyChars: 600, sent: 20, earlier: 4, stderrChars: 1500 }
@@ -50,7 +50,7 @@ export class ProgramRun implements RunObserver {
   readonly #driver: ProgramDriver
   readonly #engine: Engine
   readonly #startedMs = performance.now()
-  readonly #maxRealMs: number
+  readonly #maxMs: number
   #evidence!: Evidence
   #finding: Finding | null = null
   #fault: ProgramFault | null = null
@@ -62,7 +62,7 @@ export class ProgramRun implements RunObserver {
     const { consistency: _, ...given } = scenario.settings
     const settings = { ...PROGRAM_SETTINGS, ...given, replicas: 1 } as Required<typeof given>
     this.#scenario = { ...scenario, settings }
-    this.#maxRealMs = (program.stepMs ?? Infinity) * REAL_TIME_FACTOR
+    this.#maxMs = (program.stepMs ?? Infinity) * TIME_FACTOR
     const lab: VirtualLab = new VirtualLab({
       seed: scenario.seed,
       settings: { ...settings, program: true },
@@ -121,8 +121,8 @@ export class ProgramRun implements RunObserver {
     const chars = [...evidence.ring.nodes.values()].reduce((sum, { process }) => sum + process.chars, 0)
     if (length >= MAX_STEPS) this.#overBudget(`${MAX_STEPS} steps`)
     else if (chars > MAX_OUTPUT_CHARS) this.#overBudget('200 MiB of messages')
-    else if (performance.now() - this.#startedMs > this.#maxRealMs)
-      this.#overBudget(`${this.#maxRealMs / 1000} s of real time`)
+    else if (performance.now() - this.#startedMs > this.#maxMs && usedMsOf(evidence.ring.nodes.values()) > this.#maxMs)
+      this.#overBudget(`${this.#maxMs / 1000} s of computing and sleeping`)
   }
 
   onFault(step: Step, fault: ProgramFault): void {

@@ -40,7 +40,10 @@ const OPTIONS = {
   json: flag('print the results as JSON'),
   watch: flag('play again whenever a source file is saved'),
   recordings: valued('DIR', 'save the recording of each failed level in DIR'),
-  all: flag('stop after the second level that hangs, not the first')
+  all: flag('stop after the second level that hangs, not the first'),
+  // `grade` passes these two.
+  stream: { ...flag('with --json, first print the result of each level as it ends'), hidden: true },
+  uid: valued('N', 'run the program as this user and group', { hidden: true })
 }
 const WATCH_MS = 300
 const NO_BONUS = 'Not played, because bonus points need all required levels.'
@@ -95,7 +98,9 @@ function selected(all: Level[], text: string | undefined): Level[] {
 }
 
 async function run(values: Values<typeof OPTIONS>): Promise<number> {
-  const program: Program = { command: checkedProgram(values.program), folder: process.cwd(), stepMs: STEP_LIMIT_MS }
+  const uid = wholeNumber('uid', values.uid, { least: 1, most: 2 ** 31 - 1, fallback: undefined })
+  const command = checkedProgram(values.program)
+  const program: Program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS, uid }
   const seed = seedOf(values.seed)
   const seeds = seedsOf(values.seeds)
   const all = await levelsOf(values.levels, values.optional)
@@ -122,7 +127,7 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   }
 }
 
-type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all'> & {
+type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all' | 'stream'> & {
   seed: number | undefined
   seeds: number
 }
@@ -163,6 +168,7 @@ async function playAll(
     }
     results.push(result)
     if (options.json !== true) printLine(lineOf(result))
+    else if (options.stream === true) printJson(result)
   }
   return results
 }

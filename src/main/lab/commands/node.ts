@@ -67,7 +67,7 @@ export function nodeCommands(
       return act('hang', node, async () => {
         await lab.faults.set({ faults: [{ kind: 'hang', nodes: node.id }], title: 'hang' })
         const hung = find(node.id)
-        if (hung.state !== 'hung') throw notIn(hung, text)
+        if (hung.state !== 'hung') throw lab.faults.refusals.get(node.id) ?? notIn(hung, text)
         return { node: hung }
       })
     },

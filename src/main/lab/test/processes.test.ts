@@ -51,6 +51,15 @@ const isAlive = (pid: number): boolean => {
   }
 }
 
+test('a process cannot be paused on Windows, and the refusal gives that reason', async () => {
+  lab = processLab()
+  await ok(lab, 'lab.start', { count: 1, sampleKeys: 0 })
+  const { node } = await ok(lab, 'node.add', { process: true })
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
+  const refused = await refusal(lab, 'node.hang', { node: node.id }).finally(() => platform.mockRestore())
+  expect(JSON.stringify(refused)).toContain('process cannot be paused on Windows')
+})
+
 test('a process joins the ring, takes its keys, is paused, is killed, comes back, and leaves', async () => {
   lab = processLab()
   const listener = new Listener(lab)

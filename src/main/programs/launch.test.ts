@@ -1,0 +1,41 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { afterAll, expect, test } from 'vitest'
+import { hiddenCause, isWindowsCommand } from './exit-cause'
+import { environmentOf, tidyOutput } from './launch'
+
+const folder = mkdtempSync(join(tmpdir(), 'torus launch-'))
+afterAll(() => rmSync(folder, { recursive: true }))
+
+test('`node node.js` does not find the script as its own interpreter', () => {
+  const own = { PATHEXT: '.EXE;.JS;.PY' }
+  expect(environmentOf('node node.js', own)['PATHEXT']).toBe('.EXE;.PY')
+  expect(environmentOf('py node.py', own)['PATHEXT']).toBe(own.PATHEXT)
+})
+
+test('a mistyped command is recognized without the message of cmd.exe', () => {
+  writeFileSync(join(folder, 'python.EXE'), '')
+  const exists = (command: string) => isWindowsCommand({ command, folder: tmpdir() }, { PATH: folder })
+  expect(['python node.py', `"${join(folder, 'python')}" x`, 'cd src && x'].map(exists)).toEqual([true, true, true])
+  expect(exists('pyhton node.py')).toBe(false)
+})
+
+test.skipIf(process.platform === 'win32').each([
+  ['sh run.sh', 'python3 node.py\r\n', 'run.sh has Windows line endings'],
+  ['sh run.sh', '\ufeffpython3 node.py\n', 'byte order mark'],
+  ['./run.sh', '#!/bin/sh\n', 'not executable'],
+  ['python3 node.py', Buffer.from('\ufeffprint()', 'utf16le'), 'UTF-16'],
+  ['python3 node.py', '{\\rtf1 print()}', 'rich text'],
+  ['python3 node.py', '#!/usr/bin/python3\r\nprint()\r\n', 'none']
+])('the hidden cause for %s with %j is: %s', (command, content, cause) => {
+  for (const file of ['run.sh', 'node.py']) writeFileSync(join(folder, file), content)
+  expect(hiddenCause({ command, folder }) ?? 'none').toContain(cause)
+})
+
+test('output names files relative to the folder of the program', () => {
+  const file = join(folder, 'node.mjs')
+  const text = `Picked up JAVA_TOOL_OPTIONS: -Xmx1g\n${file} ${pathToFileURL(file).href} ${join(homedir(), 'lib')}`
+  expect(tidyOutput(text, folder)).toBe(`node.mjs node.mjs ${join('~', 'lib')}`)
+})
