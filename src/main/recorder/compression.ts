@@ -11,7 +11,9 @@ const MAX_OPENED_BYTES = 512 * 1024 * 1024
 
 /** Compresses off the event loop, except on virtual time, which would advance in the meantime. */
 export async function pack(bytes: Uint8Array): Promise<Buffer> {
-  return isPacingSuspended() ? gzipSync(bytes) : gzip(bytes)
+  const packed = isPacingSuspended() ? gzipSync(bytes) : await gzip(bytes)
+  // The result is a view of zlib's much larger output buffer, which a stored block would keep alive.
+  return Buffer.from(new Uint8Array(packed).buffer)
 }
 
 /** Compresses a text that is produced in parts. */

@@ -6,6 +6,7 @@
 import type { Recorded } from '../../shared/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/lab-state'
+import { MAX_RECORDING_BYTES } from '../../shared/limits'
 import type { LabState } from '../../shared/model'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Moment, RecordingInfo, RecordingSpan, Timeline } from '../../shared/recording/types'
@@ -27,10 +28,12 @@ export interface RecordingOptions {
 const DEFAULTS: Required<RecordingOptions> = {
   blockMs: 10_000,
   blockBytes: 512 * 1024,
-  budgetBytes: 160 * 1024 * 1024
+  budgetBytes: MAX_RECORDING_BYTES
 }
 /** A large checkpoint is not repeated until changes of this multiple of its size have followed. */
 const CHANGES_PER_CHECKPOINT = 4
+/** The memory of a block's objects, besides its compressed bytes. */
+const BLOCK_OVERHEAD_BYTES = 768
 /** The size of the cache of opened blocks. Scrubbing along the timeline requests the same ones repeatedly. */
 const OPENED = 16
 
@@ -144,7 +147,8 @@ export class Recording {
 
   #keepBudget(): void {
     this.#bytes = this.#blocks.reduce((sum, block) => sum + block.bytes, 0)
-    if (this.#bytes <= this.#options.budgetBytes || this.#thinning !== null) return
+    const heldBytes = this.#bytes + this.#blocks.length * BLOCK_OVERHEAD_BYTES
+    if (heldBytes <= this.#options.budgetBytes || this.#thinning !== null) return
     this.#thinning = this.#thin().finally(() => {
       this.#thinning = null
       this.#keepBudget()
