@@ -12,6 +12,14 @@ const app = inRoot('out/main/cli.cjs')
 /** A simulator search with a time limit. It fails if fewer than a tenth of its seeds were run. */
 const sim = (seeds, minutes, ...args) =>
   [app, 'sim', ...args, '--seeds', seeds, '--min-seeds', seeds / 10, '--minutes', minutes].map(String)
+/** The memory test, with the real limits (`full`) or with hours of churn (`churn`). */
+const memory = (mode) => [
+  `TORUS_LAB_MEMORY=${mode}`,
+  inRoot('node_modules/vitest/vitest.mjs'),
+  'run',
+  'src/main/lab/test/memory-limits.isolated.test.ts'
+]
+/** Each search is the arguments of `node`, after any environment variables that it needs. */
 const SEARCHES = [
   sim(5000, 30),
   sim(8000, 30, '--replicas', 'drawn', '--clients', 'drawn'),
@@ -25,6 +33,8 @@ const SEARCHES = [
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', '--project=pure', '--project=searches', '--project=rings'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/programs'],
+  memory('full'),
+  memory('churn'),
   [inRoot('scripts/mutants.mjs')],
   // These parts start child processes, which a change of the bundling can break.
   [inRoot('scripts/bench.mjs'), '--quick', '--only', 'unary,idle'],
@@ -41,7 +51,10 @@ await runScript(async () => {
   for (const search of SEARCHES) {
     const name = search.join(' ').replace(inRoot(''), '')
     print(`\n== ${name} ==`)
-    const { code } = await run(process.execPath, search)
+    const isVariable = (word) => /^[A-Z_]+=/.test(word)
+    const env = { ...process.env, ...Object.fromEntries(search.filter(isVariable).map((word) => word.split('='))) }
+    const args = search.filter((word) => !isVariable(word))
+    const { code } = await run(process.execPath, args, { env })
     // The largest model checks are meant to end at their bound on states.
     if (code === 2 && search.includes('--nightly')) unjudged.push(name)
     else if (code !== 0) failed.push(name)

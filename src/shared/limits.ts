@@ -31,7 +31,7 @@ export const MIN_FORK_MS = 500
 export const MAX_FORK_MS = 60_000
 export const MAX_FORK_ACTS = 64
 export const MAX_FORK_TOOK_MS = 30_000
-/** Replica changes retained for key history, and the bytes of values that only the history still holds. */
+/** Replica changes retained for key history, and their memory, with the records that only the history still holds. */
 export const MAX_KEY_CHANGES = 500_000
 export const MAX_KEY_CHANGE_BYTES = 64 * 1024 * 1024
 /** Calls, and likewise events, in one reply about a trace or a history. */
@@ -106,6 +106,8 @@ export const MAX_JSON_VALUES = 8_000_000
 /** The size of a settings or window-position file, and of a trace file. */
 export const MAX_SETTINGS_BYTES = 64 * 1024
 export const MAX_TRACE_BYTES = 64 * 1024 * 1024
+/** The memory of the live recording. */
+export const MAX_RECORDING_BYTES = 160 * 1024 * 1024
 /** Recordings from files or from disk that can be open at once. */
 export const OPENED_RECORDS = 2
 /** All saved recordings together; the oldest are deleted first. */
@@ -147,6 +149,8 @@ export const MAX_VALUES_AT_ONCE = 128
 export const MAX_LISTED = 1024
 /** Bytes of keys and values that the nodes of one process store together before they refuse more. */
 export const MAX_STORED_BYTES = 1024 * 1024 * 1024
+/** The replicas that they store, each at about 1 KB more: enough for the largest snapshot with the most copies. */
+export const MAX_STORED_RECORDS = 1_600_000
 /** Links per node, including those of unknown peers. */
 export const MAX_LINKS = 1024
 /** Concurrent requests on one link. */

@@ -7,7 +7,7 @@ import { MAX_KEY_BYTES } from '../../../shared/limits'
 import type { LossCause } from '../../../shared/model'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { decode, encode } from '../../rpc/wire/codec'
-import { choice, idOrEmpty, key, many, message, oneOrNull, text, uint } from '../../rpc/wire/fields'
+import { choice, key, many, message, nodeId, oneOrNull, text, uint } from '../../rpc/wire/fields'
 import { record, version } from '../../rpc/wire/messages'
 import type { Loss } from './losses'
 
@@ -34,7 +34,7 @@ export interface ReplicaChange {
 const change = message<ReplicaChange>({
   what: choice(1, WHATS),
   atUs: uint(2),
-  node: idOrEmpty(3),
+  node: { ...nodeId(3), required: false },
   key: { ...key(4, MAX_KEY_BYTES), required: false },
   record: oneOrNull(5, record),
   version: oneOrNull(6, version),

@@ -7,6 +7,7 @@ import { KeyHistory } from './key-history'
 import { KeyIndex } from './key-index'
 import type { KeyEntry } from './key-lists'
 import { StoreListener } from './store-listener'
+import { Write } from './write'
 import { recordWith } from '../../chord/test/testing'
 
 const space = idSpace(16)
@@ -20,6 +21,8 @@ const record = (n: number, wallMs: number, deleted = false): StoredRecord =>
     version: { wallMs, counter: 0, writer: 'aaaa' },
     deleted
   })
+
+const write = (n: number, wallMs: number) => new Write(record(n, wallMs))
 
 /** Which node holds which version of which key, in a canonical order. */
 const picture = (entries: Iterable<KeyEntry>): string[] =>
@@ -64,9 +67,9 @@ test('the copies of any moment come back, whatever was written, dropped, cleared
 
 test('the history of a key is in order, up to the requested time', () => {
   const history = new KeyHistory(0)
-  const [first, second] = [record(1, 5), record(1, 9)]
+  const [first, second] = [write(1, 5), write(1, 9)]
   history.note(10, '4000', null, first)
-  history.note(15, '8000', null, record(2, 5))
+  history.note(15, '8000', null, write(2, 5))
   history.note(20, 'c000', null, first)
   history.note(30, '4000', first, second)
   history.note(40, 'c000', first, null)
@@ -81,9 +84,23 @@ test('the history of a key is in order, up to the requested time', () => {
 
 test('changes over the limits are evicted oldest first, and the start time shows it', () => {
   const few = new KeyHistory(0, { mostChanges: 3 })
-  for (let i = 1; i <= 5; i++) few.note(i * 10, '4000', null, record(i, i))
+  for (let i = 1; i <= 5; i++) few.note(i * 10, '4000', null, write(i, i))
   expect(few.fromMs).toBe(20)
-  const small = new KeyHistory(0, { mostBytes: 100 })
-  for (let i = 1; i <= 5; i++) small.note(i * 10, '4000', record(1, 49), record(1, 49))
+  const small = new KeyHistory(0, { mostBytes: 25_000 })
+  for (let i = 1; i <= 5; i++) {
+    const dropped = new Write({ ...record(i, i), value: new Uint8Array(10_000) })
+    small.note(i * 10, '4000', dropped, null)
+    small.retire(dropped)
+  }
   expect(small.fromMs).toBe(30)
+})
+
+test.each([0, 200, 5000])('a value of %i bytes that no node holds any more comes back unchanged', async (size) => {
+  let atMs = 0
+  const index = new KeyIndex({ space, wall: () => 0, atMs: () => ++atMs })
+  const value = Uint8Array.from({ length: size }, (_, i) => 255 - i)
+  for (const node of NODES) index.written(node, { ...record(1, 1), value: value.slice() })
+  for (const node of NODES) index.written(node, record(1, 2))
+  const { entries } = await index.history.at(4, 0, () => index.held())
+  expect(entries[0]?.copies.map((copy) => [...copy.value])).toEqual(NODES.map(() => [...value]))
 })

@@ -9,6 +9,7 @@ import { eachPaced } from '../../util/pace'
 import { formatVersion, isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import { type KeyEntry, KeyLists, newestOf } from './key-lists'
+import type { Write } from './write'
 
 /** A key with its replicas. */
 export type HeldKey = Pick<KeyEntry, 'key' | 'holders' | 'copies'>
@@ -23,8 +24,8 @@ interface Change {
   /** Lab time. */
   atMs: number
   node: Id
-  before: StoredRecord | null
-  after: StoredRecord | null
+  before: Write | null
+  after: Write | null
 }
 
 export interface KeyHistoryBounds {
@@ -33,23 +34,27 @@ export interface KeyHistoryBounds {
 }
 
 const BOUNDS: KeyHistoryBounds = { mostChanges: MAX_KEY_CHANGES, mostBytes: MAX_KEY_CHANGE_BYTES }
+/** The memory of a change: four slots of 8 bytes, in columns that have spare capacity and evicted slots. */
+const CHANGE_BYTES = 56
+/** The columns are compacted when this share of them is evicted. */
+const EVICTED_SHARE = 1 / 8
 
 export class KeyHistory {
   readonly #bounds: KeyHistoryBounds
   /** Stored in columns, because an object per change would dominate garbage collection. */
   readonly #times: number[] = []
   readonly #nodes: Id[] = []
-  readonly #befores: (StoredRecord | null)[] = []
-  readonly #afters: (StoredRecord | null)[] = []
+  readonly #befores: (Write | null)[] = []
+  readonly #afters: (Write | null)[] = []
   /** Changes before this index are evicted. The columns are compacted periodically. */
   #first = 0
+  /** The memory of the changes, and of the retired writes that they mention. */
   #bytes = 0
-  #noted = 0
   /** The lab time since which every change is known. */
   fromMs: number
   /** Why earlier changes are unknown; null if they were simply evicted. */
   reason: string | null = null
-  #cached: { atMs: number; wallMs: number; noted: number; keys: Promise<ThenKeys> } | null = null
+  #cached: { atMs: number; wallMs: number; keys: Promise<ThenKeys> } | null = null
 
   constructor(fromMs: number, bounds: Partial<KeyHistoryBounds> = {}) {
     this.fromMs = fromMs
@@ -57,26 +62,49 @@ export class KeyHistory {
   }
 
   /** Records a change to a node's replica of a key. Null means no replica. */
-  note(atMs: number, node: Id, before: StoredRecord | null, after: StoredRecord | null): void {
+  note(atMs: number, node: Id, before: Write | null, after: Write | null): void {
     this.#times.push(atMs)
     this.#nodes.push(node)
     this.#befores.push(before)
     this.#afters.push(after)
-    this.#noted++
-    this.#bytes += sizeOf(before)
-    while (this.#times.length - this.#first > this.#bounds.mostChanges || this.#bytes > this.#bounds.mostBytes)
-      this.#forgetOldest()
+    if (before !== null) before.references++
+    if (after !== null) after.references++
+    this.#bytes += CHANGE_BYTES
+    if (this.#cached !== null && atMs <= this.#cached.atMs) this.#cached = null
+    this.#evict()
   }
 
-  #forgetOldest(): void {
-    const oldest = this.#changeAt(this.#first)
-    this.#bytes -= sizeOf(oldest.before)
-    this.fromMs = oldest.atMs
+  /** Takes over a write whose last replica is gone. Call it after noting that change. */
+  retire(write: Write): void {
+    if (write.references === 0) return
+    write.retire()
+    this.#bytes += write.bytes
+    this.#evict()
+  }
+
+  #evict(): void {
+    const { mostChanges, mostBytes } = this.#bounds
+    while (this.#times.length - this.#first > mostChanges || this.#bytes > mostBytes) this.#evictOldest()
+  }
+
+  #evictOldest(): void {
+    const oldest = this.#first++
+    this.#bytes -= CHANGE_BYTES
+    this.#release(this.#befores, oldest)
+    this.#release(this.#afters, oldest)
+    this.fromMs = this.#times[oldest]!
     this.reason = null
-    this.#first++
-    if (this.#first < 4096 || this.#first * 2 < this.#times.length) return
+    // A cached result would keep evicted values alive.
+    if (this.#cached !== null && this.#cached.atMs < this.fromMs) this.#cached = null
+    if (this.#first < 1024 || this.#first < this.#times.length * EVICTED_SHARE) return
     for (const column of [this.#times, this.#nodes, this.#befores, this.#afters]) column.splice(0, this.#first)
     this.#first = 0
+  }
+
+  #release(column: (Write | null)[], i: number): void {
+    const write = column[i]!
+    column[i] = null
+    if (write !== null && --write.references === 0) this.#bytes -= write.bytes
   }
 
   #changeAt(i: number): Change {
@@ -88,13 +116,10 @@ export class KeyHistory {
    * ones, because this work yields to the event loop.
    */
   at(atMs: number, wallMs: number, now: () => Iterable<HeldKey>): Promise<ThenKeys> {
-    // The result can be cached, unless `atMs` is so recent that more changes may still fall before it.
-    const noted = (this.#times.at(-1) ?? 0) <= atMs ? this.#noted : -1
     const cached = this.#cached
-    if (cached !== null && cached.atMs === atMs && cached.wallMs === wallMs && cached.noted === noted)
-      return cached.keys
+    if (cached !== null && cached.atMs === atMs && cached.wallMs === wallMs) return cached.keys
     const keys = keysAt(this.between(atMs, Infinity), wallMs, now())
-    this.#cached = { atMs, wallMs, noted, keys }
+    this.#cached = { atMs, wallMs, keys }
     return keys
   }
 
@@ -110,8 +135,8 @@ export class KeyHistory {
   lifeOf(key: string, toMs: number, limit: number): KeyChange[] {
     const life: KeyChange[] = []
     for (let i = this.#times.length - 1; i >= this.#first && life.length < limit; i--) {
-      const change = this.#changeAt(i)
-      if (change.atMs <= toMs && (change.after ?? change.before)?.key === key) life.push(viewOf(change))
+      if (this.#times[i]! <= toMs && (this.#afters[i] ?? this.#befores[i])?.key === key)
+        life.push(viewOf(this.#changeAt(i)))
     }
     return life.reverse()
   }
@@ -119,29 +144,28 @@ export class KeyHistory {
 
 /** The current replicas with the changes undone. */
 async function keysAt(changes: Change[], wallMs: number, now: Iterable<HeldKey>): Promise<ThenKeys> {
-  const undone = new Map<string, Map<Id, StoredRecord | null>>()
+  const undone = new Map<string, Map<Id, Write | null>>()
   await eachPaced(changes.reverse(), ({ node, before, after }) => {
-    const { key } = (before ?? after) as StoredRecord
+    const { key } = (before ?? after) as Write
     let copies = undone.get(key)
     if (copies === undefined) undone.set(key, (copies = new Map()))
     copies.set(node, before)
   })
   const entries: KeyEntry[] = []
-  const add = (copies: ReadonlyMap<Id, StoredRecord | null>): void => {
-    const held = [...copies].filter((one): one is [Id, StoredRecord] => one[1] !== null)
-    if (held.length > 0) entries.push(entryOf(held, wallMs))
+  const add = (held: Map<Id, StoredRecord>, befores: ReadonlyMap<Id, Write | null> | undefined): void => {
+    for (const [node, before] of befores ?? []) {
+      if (before === null) held.delete(node)
+      else held.set(node, before.record)
+    }
+    if (held.size > 0) entries.push(entryOf([...held], wallMs))
   }
   await eachPaced(now, ({ key, holders, copies }) => {
-    const held = new Map<Id, StoredRecord | null>(holders.map((node, i) => [node, copies[i] as StoredRecord]))
-    for (const [node, before] of undone.get(key) ?? []) held.set(node, before)
+    add(new Map(holders.map((node, i) => [node, copies[i] as StoredRecord])), undone.get(key))
     undone.delete(key)
-    add(held)
   })
-  await eachPaced(undone.values(), add)
+  await eachPaced(undone.values(), (befores) => add(new Map(), befores))
   return { entries, lists: new KeyLists(() => entries) }
 }
-
-const sizeOf = (record: StoredRecord | null): number => record?.value.length ?? 0
 
 function entryOf(held: readonly [Id, StoredRecord][], wallMs: number): KeyEntry {
   const copies = held.map(([, record]) => record)
@@ -153,7 +177,7 @@ function entryOf(held: readonly [Id, StoredRecord][], wallMs: number): KeyEntry 
 }
 
 function viewOf({ atMs, node, before, after }: Change): KeyChange {
-  const { version, deleted, value } = (after ?? before) as StoredRecord
+  const { version, deleted, value } = ((after ?? before) as Write).record
   const did = after === null ? 'dropped' : before === null ? 'took' : 'replaced'
   return { atMs, node, did, version: formatVersion(version), deleted, size: value.length }
 }

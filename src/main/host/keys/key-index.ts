@@ -18,6 +18,7 @@ import { Losses } from './losses'
 import { noWrite, PendingWrites } from './pending-writes'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import type { ChangeFeed } from './change-feed'
+import { Write } from './write'
 
 const NO_BYTES = new Uint8Array(0)
 
@@ -31,6 +32,11 @@ export interface KeyIndexDeps {
   forgets?: boolean | undefined
 }
 
+interface IndexEntry extends KeyEntry {
+  /** The write of each replica, at the same indexes as `copies`. */
+  writes: Write[]
+}
+
 export class KeyIndex {
   readonly density: number[] = Array.from({ length: DENSITY_BINS }, () => 0)
   readonly lists: KeyLists
@@ -41,7 +47,7 @@ export class KeyIndex {
   feed: ChangeFeed | null = null
   readonly #deps: KeyIndexDeps
   #space: IdSpace
-  readonly #entries = new Map<string, KeyEntry>()
+  readonly #entries = new Map<string, IndexEntry>()
   readonly #pending = new PendingWrites()
   readonly #counts = new Map<Id, number>()
   /** For nodes that also hold replicas for others: the arcs that they own, and the number of live keys in them. */
@@ -123,13 +129,19 @@ export class KeyIndex {
     const entry = this.#entries.get(record.key) ?? this.#enter(record, pending === undefined ? record : noWrite(record))
     const at = entry.holders.indexOf(node)
     const before = entry.copies[at]
-    this.history.note(this.#deps.atMs(), node, before ?? null, record)
-    if (before !== undefined) entry.copies[at] = record
-    else {
-      entry.holders = [...entry.holders, node]
-      entry.copies = [...entry.copies, record]
+    const replaced = entry.writes[at] ?? null
+    const write = entry.writes.find((one) => one.matches(record)) ?? new Write(record)
+    if (before !== undefined) {
+      entry.copies[at] = record
+      entry.writes[at] = write
+    } else {
+      // Unlike a spread, `concat` leaves no spare capacity.
+      entry.holders = entry.holders.concat(node)
+      entry.copies = entry.copies.concat(record)
+      entry.writes = entry.writes.concat(write)
       if (entry.live) this.#count(node, entry.keyId, 1)
     }
+    this.#note(entry, node, replaced, write)
     if (pending !== undefined) pending.entry = entry
     else if (holds(record, entry.newest)) entry.newest = record
     if (record.deleted && (entry.deleted === undefined || compareVersions(record.version, entry.deleted) > 0))
@@ -263,7 +275,8 @@ export class KeyIndex {
     const atMs = this.#deps.atMs()
     for (const entry of this.#entries.values()) {
       entry.gone = true
-      entry.copies.forEach((copy, i) => this.history.note(atMs, entry.holders[i] as Id, copy, null))
+      entry.writes.forEach((write, i) => this.history.note(atMs, entry.holders[i] as Id, write, null))
+      for (const write of new Set(entry.writes)) this.history.retire(write)
     }
     this.#entries.clear()
     this.lists.clear()
@@ -280,12 +293,23 @@ export class KeyIndex {
     this.#dirtyKeys = true
   }
 
-  #enter(record: StoredRecord, first: StoredRecord): KeyEntry {
+  #enter(record: StoredRecord, first: StoredRecord): IndexEntry {
     const { keyId, key } = record
     const loss = this.losses.of(key)
     const missing = loss === undefined ? null : { node: loss.node, cause: loss.cause }
     const newest = loss?.write ?? first
-    const entry: KeyEntry = { keyId, key, record, holders: [], copies: [], newest, missing, live: false, gone: false }
+    const entry: IndexEntry = {
+      keyId,
+      key,
+      record,
+      holders: [],
+      copies: [],
+      writes: [],
+      newest,
+      missing,
+      live: false,
+      gone: false
+    }
     this.#entries.set(key, entry)
     this.lists.added(entry)
     return entry
@@ -297,9 +321,11 @@ export class KeyIndex {
     const at = entry?.holders.indexOf(node) ?? -1
     const copy = entry?.copies[at]
     if (entry === undefined || copy === undefined) return false
-    this.history.note(this.#deps.atMs(), node, copy, null)
+    const write = entry.writes[at] as Write
     entry.holders = entry.holders.filter((_, i) => i !== at)
     entry.copies = entry.copies.filter((_, i) => i !== at)
+    entry.writes = entry.writes.filter((_, i) => i !== at)
+    this.#note(entry, node, write, null)
     if (entry.live) this.#count(node, entry.keyId, -1)
     if (entry.copies.length === 0) this.#forget(entry)
     else {
@@ -311,6 +337,15 @@ export class KeyIndex {
     const pending = this.#pending.of(key)
     if (pending !== undefined) pending.last = last
     return this.#assess(entry, last)
+  }
+
+  /** Adds a change to the history. `entry` already reflects it. */
+  #note({ copies, writes }: IndexEntry, node: Id, before: Write | null, after: Write | null): void {
+    this.history.note(this.#deps.atMs(), node, before, after)
+    if (before === null) return
+    const remaining = copies[writes.indexOf(before)]
+    if (remaining === undefined) this.history.retire(before)
+    else before.record = remaining
   }
 
   #assessAll(records: Iterable<StoredRecord>): void {

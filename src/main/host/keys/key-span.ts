@@ -8,6 +8,7 @@ import type { StoredRecord } from '../../chord/messages'
 import { LabFailure } from '../failure'
 import type { HeldKey, KeyHistory } from './key-history'
 import { textOf } from './values'
+import type { Write } from './write'
 import type { SpanQuery } from '../protocol'
 
 /** The replica changes in (fromMs, toMs]. `now` returns the current replicas. */
@@ -35,7 +36,7 @@ export async function keySpanOf(
   )
   const changes: KeySpan['changes'] = []
   await eachPaced(changed, ({ atMs, node, before, after }) => {
-    const record = numbered.record((after ?? before) as StoredRecord)
+    const record = numbered.record(((after ?? before) as Write).record)
     changes.push({ atMs, node: numbered.node(node), record, has: after !== null })
   })
   const { nodes, records } = numbered

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import type { StoredRecord } from '../../chord/messages'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import { type RecordedKeys, keysOfSpans } from './recorded-keys'
+import { Write } from './write'
 import { KeyHistory } from './key-history'
 import { type HeldKey } from './key-history'
 import { mergeSpans } from './key-span'
@@ -39,7 +40,7 @@ class Run {
     const before = copies.get(node) ?? null
     if (before !== null && this.random(3) === 0) {
       copies.delete(node)
-      this.history.note(this.atMs, node, before, null)
+      this.history.note(this.atMs, node, new Write(before), null)
     } else {
       const version = { wallMs: this.atMs, counter: 0, writer: node }
       const value = Buffer.from(`${this.atMs}`)
@@ -56,7 +57,7 @@ class Run {
         partedMs: 0
       }
       copies.set(node, record)
-      this.history.note(this.atMs, node, before, record)
+      this.history.note(this.atMs, node, before && new Write(before), new Write(record))
     }
     this.truth.push({ atMs: this.atMs, copies: await copiesIn(this.keys, this.atMs) })
   }

@@ -5,6 +5,7 @@ import { eachPaced } from '../../util/pace'
 import type { StoredRecord } from '../../chord/messages'
 import { type HeldKey, KeyHistory } from './key-history'
 import { notKnown, PastKeys } from './past-keys'
+import { Write } from './write'
 
 /** The keys of a recording, in consecutive parts that are separated by gaps in the history. */
 export class RecordedKeys {
@@ -53,7 +54,7 @@ class Replay {
   readonly history: KeyHistory
   readonly keys: PastKeys
   toMs: number
-  readonly #copies = new Map<string, Map<Id, StoredRecord>>()
+  readonly #copies = new Map<string, Map<Id, Write>>()
 
   constructor(span: KeySpan) {
     this.history = new KeyHistory(span.fromMs)
@@ -64,17 +65,17 @@ class Replay {
 
   /** Loads the span's initial replicas. */
   async begin({ nodes, records: texts, held }: KeySpan): Promise<void> {
-    const records = await storedIn(texts)
-    await eachPaced(held ?? [], ([node, record]) => this.#set(nodes[node] as Id, records[record] as StoredRecord, true))
+    const records = await writesOf(texts)
+    await eachPaced(held ?? [], ([node, record]) => this.#set(nodes[node] as Id, records[record] as Write, true))
   }
 
   /** Applies the span's changes. */
   async follow({ nodes, records: texts, changes, toMs }: KeySpan): Promise<void> {
-    const records = await storedIn(texts)
+    const records = await writesOf(texts)
     await eachPaced(changes, ({ atMs, node, record, has }) => {
       if (atMs <= this.toMs) return
       const id = nodes[node] as Id
-      const after = records[record] as StoredRecord
+      const after = records[record] as Write
       const before = this.#set(id, after, has)
       if (has || before !== null) this.history.note(atMs, id, before, has ? after : null)
     })
@@ -82,7 +83,7 @@ class Replay {
   }
 
   /** Returns the node's previous record. */
-  #set(node: Id, record: StoredRecord, has: boolean): StoredRecord | null {
+  #set(node: Id, record: Write, has: boolean): Write | null {
     let held = this.#copies.get(record.key)
     if (held === undefined) this.#copies.set(record.key, (held = new Map()))
     const before = held.get(node) ?? null
@@ -92,13 +93,15 @@ class Replay {
   }
 
   *#entries(): Generator<HeldKey> {
-    for (const [key, held] of this.#copies) yield { key, holders: [...held.keys()], copies: [...held.values()] }
+    for (const [key, held] of this.#copies)
+      yield { key, holders: [...held.keys()], copies: Array.from(held.values(), ({ record }) => record) }
   }
 }
 
-async function storedIn(texts: readonly SpanRecord[]): Promise<StoredRecord[]> {
-  const records: StoredRecord[] = []
-  await eachPaced(texts, (text) => records.push(storedOf(text)))
+/** These are never retired, so the history's memory limit cuts nothing from a recording. Its file bounds their size. */
+async function writesOf(texts: readonly SpanRecord[]): Promise<Write[]> {
+  const records: Write[] = []
+  await eachPaced(texts, (text) => records.push(new Write(storedOf(text))))
   return records
 }
 

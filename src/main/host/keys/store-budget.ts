@@ -1,41 +1,50 @@
-/** Limits the total size of the records that the nodes of one process hold. */
-import { MAX_STORED_BYTES } from '../../../shared/limits'
+/** Limits the total size and number of the records that the nodes of one process hold. */
+import { MAX_STORED_BYTES, MAX_STORED_RECORDS } from '../../../shared/limits'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'
 
-/** The cost of a record beyond its key and value. */
+/** The size of a record beyond its key and value. The structures around it are bounded by the number of records. */
 const RECORD_OVERHEAD_BYTES = 256
 
-/** Counts the bytes of keys and values. */
 export class StoreBudget {
-  readonly #whole: number
-  #limit: number
-  #held = 0
+  readonly #maxBytes: number
+  #threads = 1
+  #bytes = 0
+  #records = 0
 
-  constructor(limit = MAX_STORED_BYTES) {
-    this.#whole = this.#limit = limit
+  constructor(maxBytes = MAX_STORED_BYTES) {
+    this.#maxBytes = maxBytes
   }
 
-  /** Divides the limit between threads, each of which has its own budget. */
+  /** Divides the limits between threads, each of which has its own budget. */
   share(threads: number): void {
-    this.#limit = Math.floor(this.#whole / threads)
+    this.#threads = threads
   }
 
   /** A store replaced `before` with `record`, or dropped it if `record` is undefined. */
   changed(before: StoredRecord | undefined, record: StoredRecord | undefined): void {
-    this.#held += sizeOf(record) - sizeOf(before)
+    this.#bytes += sizeOf(record) - sizeOf(before)
+    this.#records += Number(record !== undefined) - Number(before !== undefined)
   }
 
-  /** Throws ChordError `full` if `bytes` more would exceed the limit. Zero or fewer bytes always fit. */
+  /** Throws ChordError `full` if `bytes` more would exceed a limit. Zero or fewer bytes always fit. */
   check(bytes: number): void {
-    if (bytes <= 0 || this.#held + bytes <= this.#limit) return
-    throw new ChordError('full', `nodes of this process are full: ${this.#held} bytes (limit ${this.#limit})`)
+    if (bytes <= 0) return
+    const maxBytes = Math.floor(this.#maxBytes / this.#threads)
+    const maxRecords = Math.floor(MAX_STORED_RECORDS / this.#threads)
+    if (this.#bytes + bytes > maxBytes) throw full(`${this.#bytes} bytes (limit ${maxBytes})`)
+    if (this.#records >= maxRecords) throw full(`${this.#records} records (limit ${maxRecords})`)
   }
 }
+
+const full = (held: string): ChordError => new ChordError('full', `nodes of this process are full: ${held}`)
 
 /** The budget of this process. */
 export const STORED = new StoreBudget()
 
 function sizeOf(record: StoredRecord | undefined): number {
-  return record === undefined ? 0 : record.value.length + record.key.length + RECORD_OVERHEAD_BYTES
+  if (record === undefined) return 0
+  const { key, value } = record
+  // One character outside Latin-1 makes a string take two bytes per character.
+  return value.length + key.length * (/[\u0100-\uffff]/.test(key) ? 2 : 1) + RECORD_OVERHEAD_BYTES
 }
