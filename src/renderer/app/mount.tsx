@@ -2,6 +2,8 @@ import { StrictMode } from 'react'
 import { createRoot } from 'react-dom/client'
 import { App } from './frame/app'
 import './styles'
+import '../ui/style/compact.css'
+import '../ui/style/touch.css'
 
 /** Renders the app into the page. */
 export function mount(): void {

@@ -12,6 +12,7 @@ import { readSettings } from '../../actions/settings'
 import { Banner } from './banner'
 import { BottomBar } from './bottom-bar'
 import { Drawer } from './drawer'
+import { PaneBar } from './pane-bar'
 import { Body } from './body'
 import { LiveRegion, Toasts } from './toasts'
 import { TopBar } from './top-bar'
@@ -51,6 +52,7 @@ export function App() {
       <div className="banners">
         <Banner />
       </div>
+      {fork === null && viewport.layout !== 'desktop' ? <PaneBar /> : null}
       {fork === null ? <Body viewport={viewport} /> : <ForkView key={fork.atMs} atMs={fork.atMs} />}
       {fork === null ? <Drawer /> : null}
       <BottomBar />

@@ -1,3 +1,4 @@
+import type { CSSProperties } from 'react'
 import { Inspector } from '../../features/inspector/inspector'
 import { LessonPanel } from '../../features/lessons/lesson-panel'
 import { useLessonRun } from '../../features/lessons/lesson-store'
@@ -16,7 +17,8 @@ import { FailurePanel } from '../../features/programs/failure-panel'
 
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
- * for both, the inspector replaces the panel, unless that is a lesson or a guided scenario.
+ * for both, the inspector replaces the panel, unless that is a lesson or a guided scenario. A compact layout
+ * renders every open panel, and `PaneBar` chooses the one to show.
  */
 export function Body({ viewport }: { viewport: Viewport }) {
   const lesson = useLessonRun()
@@ -25,14 +27,16 @@ export function Body({ viewport }: { viewport: Viewport }) {
   const isSelected = useWindow(
     (state) => state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
   )
-  const { isWide, side } = viewport
+  const { isWide, layout } = viewport
   const player = usePlayer()
   // A narrow window needs all its width for the close-up.
   const hasRight = player === null ? isSelected : viewport.width !== 'narrow' || player.isUnfolded
-  const hasLeft = lesson !== null || guided !== null || (panel !== null && (isWide || !hasRight))
+  const hasLeft =
+    lesson !== null || guided !== null || (panel !== null && (isWide || !hasRight || layout !== 'desktop'))
+  const side = hasLeft && hasRight ? viewport.sideOfTwo : viewport.side
   const covered = { left: hasLeft ? side : 0, right: hasRight ? side : 0 }
   return (
-    <div className="body">
+    <div className="body" style={{ '--side': `${Math.round(side * viewport.scale)}px` } as CSSProperties}>
       {hasLeft ? (
         <aside
           className="side left"
@@ -53,7 +57,7 @@ export function Body({ viewport }: { viewport: Viewport }) {
         <Stage covered={covered} isCentred={isWide} />
       </main>
       {!hasRight ? null : player !== null ? (
-        <aside className="side inspector" aria-label="Walkthrough">
+        <aside className="side inspector walkthrough-details" aria-label="Walkthrough">
           <ErrorBoundary name="The walkthrough">
             {player.level === undefined ? (
               <WalkthroughPanel player={player} />

@@ -12,6 +12,7 @@ import { SessionStrip } from '../../features/timeline/session-strip'
 import { clockTime } from '../../state/text/format'
 import { InMemoryNote } from './in-memory'
 import { groupsOf, offeredPanels, openPanel, type Panel, panelAt } from '../panels'
+import { showPane, useFrontPane } from './panes'
 import { useNow } from '../../state/use-now'
 import { stepThrough } from '../../actions/step-through'
 import { usePlayer } from '../../actions/player'
@@ -50,18 +51,23 @@ function GroupButton({ group }: { group: string }) {
   const open = useWindow((state) => openOf(group, state))
   const last = useWindow((state) => state.preferences.drawerPanel)
   const panels = useWindow(offeredPanels, shallowEqual).filter((panel) => panel.group === group)
+  const front = useFrontPane()
   const [first] = panels
   if (first === undefined) return null
   const next = (first.place === 'drawer' ? panels.find(({ id }) => id === last) : undefined) ?? first
+  const isBehind = open !== null && front !== null && front !== open.place
   const onClick = () => {
+    // In a compact layout these buttons switch between panels, instead of piling them up.
+    if (open === null && front !== null) prefer(next.place === 'left' ? { drawerOpen: false } : { leftPanel: '' })
     if (open === null) openPanel(next)
+    else if (isBehind) showPane(open.place)
     else if (open.place === 'left') showAtLeft('')
     else prefer({ drawerOpen: false })
   }
   return (
     <button
       type="button"
-      aria-expanded={open !== null}
+      aria-expanded={open !== null && !isBehind}
       aria-keyshortcuts={first.shortcut}
       title={panels
         .map(({ label, shortcut }) =>

@@ -2,17 +2,22 @@
 import { useEffect, useLayoutEffect, useState } from 'react'
 import { useMedia, useReducedMotion } from '../../state/use-media'
 import { isPast, shallowEqual, usePreference, useWindow } from '../../state/lab'
+import { type Layout, layoutOf, layoutStore } from '../../state/layout'
+import { MIN_RING_STAGE_PX, MIN_RING_PX } from '../../picture/geometry/frame'
 import { usePresenting } from '../../state/presentation'
 
 export type WidthClass = 'full' | 'medium' | 'narrow'
 
 export interface Viewport {
+  layout: Layout
   width: WidthClass
   height: 'tall' | 'short'
   /** Wide enough for a panel on each side without moving the ring. */
   isWide: boolean
   /** Width of a side panel, in the stage's pixels. */
   side: number
+  /** Width of each of two side panels, which leave the ring its least size. */
+  sideOfTwo: number
   /** How much the stage is magnified. */
   scale: number
 }
@@ -29,33 +34,48 @@ const textScaleOf = (scale: number): number => 1 + (scale - 1) * PANEL_GROWTH
 /** The size classes for a window of this size. */
 export function viewportOf(width: number, height: number, isPresenting = false): Viewport {
   const fitting = Math.min(width / PRESENTED.width, (height - BARS_PX) / PRESENTED.height)
-  const scale = isPresenting ? Math.max(1, Math.floor(fitting * 20) / 20) : 1
-  const side = width >= 1280 ? 320 : width >= 1100 ? 304 : 288
+  const layout = layoutOf(width, height)
+  const scale = isPresenting && layout === 'desktop' ? Math.max(1, Math.floor(fitting * 20) / 20) : 1
+  const side = (width >= 1280 ? 320 : width >= 1100 ? 304 : 288) * textScaleOf(scale)
+  const ring = MIN_RING_PX + (MIN_RING_STAGE_PX - MIN_RING_PX) * scale
   return {
-    width: width >= 1280 ? 'full' : width >= 1100 ? 'medium' : 'narrow',
+    layout,
+    width: layout !== 'desktop' ? 'narrow' : width >= 1280 ? 'full' : width >= 1100 ? 'medium' : 'narrow',
     height: height >= 800 ? 'tall' : 'short',
-    isWide: width / scale >= 1440,
-    side: (side * textScaleOf(scale)) / scale,
+    isWide: layout === 'desktop' && width / scale >= 1440,
+    side: layout === 'desktop' ? side / scale : 0,
+    sideOfTwo: layout === 'desktop' ? Math.min(side, Math.floor((width - ring) / 2)) / scale : 0,
     scale
   }
 }
+
+const isTyping = (): boolean => document.activeElement?.matches('input, textarea') ?? false
 
 /** Tracks the window's size classes and mirrors them on <html>. */
 export function useViewport(): Viewport {
   const isPresenting = usePresenting()
   const [viewport, setViewport] = useState(() => viewportOf(innerWidth, innerHeight))
   useEffect(() => {
-    const onResize = () =>
+    let width = innerWidth
+    const onResize = () => {
+      const isSameWidth = width === innerWidth
+      width = innerWidth
       setViewport((before) => {
         const next = viewportOf(innerWidth, innerHeight, isPresenting)
+        // An on-screen keyboard can make an upright tablet wider than it is tall.
+        if (before.layout === 'stacked' && next.layout === 'beside' && isSameWidth && isTyping()) return before
         return shallowEqual(before, next) ? before : next
       })
+    }
     addEventListener('resize', onResize)
     onResize()
     return () => removeEventListener('resize', onResize)
   }, [isPresenting])
   useLayoutEffect(() => {
     const { dataset, style } = document.documentElement
+    layoutStore.update(() => viewport.layout)
+    dataset.layout = viewport.layout
+    document.documentElement.toggleAttribute('data-compact', viewport.layout !== 'desktop')
     dataset.width = viewport.width
     dataset.height = viewport.height
     document.documentElement.toggleAttribute('data-presenting', isPresenting)

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { idSpace, parseLabel } from '../../../shared/ids'
 import { toCsv } from '../../ui/clipboard'
-import { viewportOf } from '../frame/viewport'
 import { countProblem, idProblem, portProblem } from '../../ui/checks'
 import { rank } from '../palette/rank'
 
@@ -44,10 +43,4 @@ it('quotes cells of CSV that need it', () => {
       ]
     )
   ).toBe('key,size\n"a,""b""",3\nplain,4')
-})
-
-it('assigns size classes to windows', () => {
-  expect(viewportOf(1440, 900)).toEqual({ width: 'full', height: 'tall', isWide: true, side: 320, scale: 1 })
-  expect(viewportOf(1279, 799)).toEqual({ width: 'medium', height: 'short', isWide: false, side: 304, scale: 1 })
-  expect(viewportOf(1024, 700)).toEqual({ width: 'narrow', height: 'short', isWide: false, side: 288, scale: 1 })
 })

@@ -1,7 +1,7 @@
 /** Zoom and pan with d3-zoom, which only attaches listeners to one element. */
 import { select } from 'd3-selection'
 import 'd3-transition'
-import { zoom, type ZoomBehavior, zoomIdentity } from 'd3-zoom'
+import { zoom, type ZoomBehavior, zoomIdentity, zoomTransform } from 'd3-zoom'
 import { type RefObject, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { NO_ZOOM, type ZoomState } from '../../picture/geometry/frame'
 import type { Point } from '../../picture/geometry/polar'
@@ -19,6 +19,14 @@ export interface ZoomControl {
   centreOn(point: Point): void
 }
 
+function startsGesture(event: MouseEvent | TouchEvent, svg: SVGSVGElement): boolean {
+  if (event.type === 'wheel') return true
+  if (isLassoArmed()) return false
+  // One finger pans only a zoomed ring. Otherwise a slightly unsteady tap would move the ring instead of selecting.
+  if ('touches' in event) return event.touches.length > 1 || zoomTransform(svg).k !== 1
+  return event.button === 0 && !event.ctrlKey && !event.shiftKey
+}
+
 /** The zoom of the SVG in `target`. With `still` (reduced motion) there are no transitions. */
 export function useZoom(target: RefObject<SVGSVGElement | null>, size: Size, still: boolean): ZoomControl {
   const [state, setState] = useState<ZoomState>(NO_ZOOM)
@@ -30,10 +38,7 @@ export function useZoom(target: RefObject<SVGSVGElement | null>, size: Size, sti
     if (svg === null) return
     const zooming = zoom<SVGSVGElement, unknown>()
       .scaleExtent(ZOOM_RANGE)
-      .filter(
-        (event: MouseEvent | WheelEvent) =>
-          event.type === 'wheel' || (event.button === 0 && !event.ctrlKey && !event.shiftKey && !isLassoArmed())
-      )
+      .filter((event: MouseEvent | TouchEvent) => startsGesture(event, svg))
       .on('zoom', (event: { transform: ZoomState }) => {
         const { k, x, y } = event.transform
         setState({ k, x, y })

@@ -23,9 +23,9 @@ export interface RingFrame {
   /** The bounds of the uncovered part of the stage, px from its left edge. Labels stay within them. */
   from: number
   to: number
-  /** The compact variant, for short stages. */
+  /** The compact variant, for short or narrow stages. */
   small: boolean
-  /** The variant for still shorter stages, whose caption may take two lines. */
+  /** The variant for still smaller stages, whose caption may take two lines. */
   tiny: boolean
   zoom: number
   /** The centre of the unzoomed ring, px from the left edge. */
@@ -47,6 +47,12 @@ export interface RingFrame {
 const SMALL_BELOW_PX = 640
 /** Stages shorter than this, as at 200 % zoom or in presentation mode, get a thinner band of keys, px. */
 const TINY_BELOW_PX = 440
+/** The same two limits for the width that panels leave free, px. */
+const SMALL_BELOW_FREE_PX = 440
+const TINY_BELOW_FREE_PX = 400
+/** The diameter that every layout leaves the circle, and the free width that it needs with its labels, px. */
+export const MIN_RING_PX = 220
+export const MIN_RING_STAGE_PX = 340
 /** The height of the caption under the ring. */
 export const CAPTION_PX = 44
 
@@ -64,12 +70,12 @@ const SIDE_PX = 320
 /** The frame for `count` nodes. Zooming spreads things out; discs, bars and text keep their size. */
 export function ringFrame(width: number, height: number, count: number, options: FrameOptions = {}): RingFrame {
   const { zoom = NO_ZOOM, covered = NOTHING_COVERED, isCentred = false } = options
-  const small = height < SMALL_BELOW_PX
   const [from, to] = [covered.left, width - covered.right]
   const free = isCentred ? width - 2 * SIDE_PX : to - from
   const middle = isCentred ? width / 2 : (from + to) / 2
   const high = (height - CAPTION_PX) / 2
-  const tiny = height < TINY_BELOW_PX
+  const small = height < SMALL_BELOW_PX || free < SMALL_BELOW_FREE_PX
+  const tiny = height < TINY_BELOW_PX || free < TINY_BELOW_FREE_PX
   const saved = tiny ? 10 : 0
   const fitting = small ? Math.min(high - 54 + saved, free / 2 - 70 + saved) : Math.min(high - 78, free / 2 - 92)
   const radius = Math.max(24, fitting) * zoom.k

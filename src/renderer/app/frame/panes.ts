@@ -1,0 +1,34 @@
+/** The compact layouts show one pane at a time. This decides which. */
+import { createStore, useStore } from '../../ui/store'
+
+/** `left` is the left panel of the desktop layout. A `walkthrough` has its place on the stage. */
+export type PaneId = 'left' | 'drawer' | 'inspector' | 'walkthrough'
+
+export interface Pane {
+  id: PaneId
+  label: string
+  /** What the pane shows. When this changes, the pane comes to the front. */
+  content: string
+  /** While it is in front, only the user or a walkthrough replaces it. */
+  holdsFront?: boolean
+}
+
+/** The ids of the `open` panes, front first, given their previous `order` and the panes that were open `before`. */
+export function orderPanes(order: readonly PaneId[], before: readonly Pane[], open: readonly Pane[]): PaneId[] {
+  const remaining = order.filter((id) => open.some((pane) => pane.id === id))
+  const changed = open.filter(({ id, content }) => before.find((pane) => pane.id === id)?.content !== content)
+  const holder = open.find(({ id, holdsFront }) => id === remaining[0] && holdsFront === true)
+  const opened = changed.filter(({ id }) => id === 'walkthrough')
+  return [
+    ...new Set([...opened, ...(holder === undefined ? [] : [holder]), ...changed].map(({ id }) => id).concat(remaining))
+  ]
+}
+
+/** The open panes, front first. Empty in the desktop layout. */
+export const paneOrder = createStore<readonly PaneId[]>([])
+
+export const useFrontPane = (): PaneId | null => useStore(paneOrder, (order) => order[0] ?? null)
+
+/** Brings an open pane to the front. */
+export const showPane = (id: PaneId): void =>
+  paneOrder.update((order) => (order.includes(id) ? [id, ...order.filter((other) => other !== id)] : order))
