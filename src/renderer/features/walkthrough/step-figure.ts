@@ -33,7 +33,7 @@ export function stepFigure(
   const ring = placeRing(model, frame)
   const { centre, radius } = frame
   const inside: Space = { centre, halfWidth: radius * 0.8, halfHeight: radius * 0.6, reach: radius - 16 }
-  const hasMiddle = scene.closeUp !== undefined || scene.text !== undefined
+  const hasMiddle = hasCloseUp(scene)
   if (hasMiddle && (radius < MIN_RADIUS_PX || (scene.closeUp !== undefined && !fits(scene.closeUp, inside)))) {
     const halfWidth = Math.min(300, (frame.to - frame.from) / 2 - 12)
     const space = {
@@ -46,13 +46,38 @@ export function stepFigure(
     return { ring: null, still: [...thumbnail(ring, scene), ...middle.still], entering: middle.entering }
   }
   const middle = middleFigure(scene, inside)
-  const around = [
+  const around = sceneOnRing(ring, scene, hasMiddle)
+  return { ring, still: [...around.still, ...middle.still], entering: [...around.entering, ...middle.entering] }
+}
+
+/** The ring of a step without its close-up, for a stage that shows the two apart. */
+export function stepRingFigure(
+  walkthrough: Walkthrough,
+  step: Step,
+  frame: RingFrame,
+  keyIds: readonly Id[]
+): Figure & { ring: PlacedRing } {
+  const ring = placeRing({ ...modelOf(walkthrough, step), keyIds }, frame)
+  return { ring, ...sceneOnRing(ring, step.scene, hasCloseUp(step.scene)) }
+}
+
+/** The close-up or text of a step, filling a box of its own. */
+export function stepCloseUpFigure({ scene }: Step, width: number, height: number): Figure {
+  const halfWidth = Math.min(300, width / 2 - 8)
+  const centre = { x: width / 2, y: height / 2 }
+  return middleFigure(scene, { centre, halfWidth, halfHeight: height / 2 - 12, reach: halfWidth - 16 })
+}
+
+export const hasCloseUp = ({ closeUp, text: lines }: Scene): boolean => closeUp !== undefined || lines !== undefined
+
+function sceneOnRing(ring: PlacedRing, scene: Scene, hasMiddle: boolean): Figure {
+  const still = [
     ...shadedArc(ring, scene),
     ...fingerFigure(ring, scene),
-    ...ringFigure(model, frame, { ticks: true, sides: hasMiddle }),
+    ...ringFigure(ring.model, ring.frame, { ticks: true, sides: hasMiddle }),
     ...marks(ring, scene)
   ]
-  return { ring, still: [...around, ...middle.still], entering: [...waveFigure(ring, scene), ...middle.entering] }
+  return { still, entering: waveFigure(ring, scene) }
 }
 
 function modelOf({ bits, density }: Walkthrough, { nodes, atMs, scene }: Step): RingModel {

@@ -1,20 +1,9 @@
 /** The stage during a walkthrough: the step's picture, its caption and the player's controls. */
-import {
-  type CSSProperties,
-  type KeyboardEvent,
-  type RefObject,
-  useEffect,
-  useLayoutEffect,
-  useMemo,
-  useRef
-} from 'react'
+import { type KeyboardEvent, type RefObject, useEffect, useLayoutEffect, useMemo, useRef } from 'react'
 import { count, shortTime } from '../../../shared/util/words'
 import type { Step } from '../../../shared/walkthrough/types'
-import { openContextMenu, selectNode } from '../../actions/window'
 import { WithTerms } from '../../ui/term'
-import type { PlacedRing } from '../../picture/figure/ring-model'
 import { CAPTION_PX, type Covered, ringFrame } from '../../picture/geometry/frame'
-import { Shapes } from '../../picture/shapes'
 import type { Size } from '../../state/use-media'
 import { isPast, useWindow } from '../../state/lab'
 import {
@@ -28,13 +17,16 @@ import {
   stepBy,
   stepOf
 } from '../../actions/player'
-import { stepFigure } from './step-figure'
-import { useKeyIds } from '../../state/use-key-ids'
+import { SplitPicture, WholePicture } from './step-picture'
+import { useLayout } from '../../state/layout'
 import { WithCode } from '../../ui/with-code'
 import './walkthrough.css'
+import './split-stage.css'
 
 /** The height of the caption and the controls. On a narrow stage the caption may take three lines. */
 const FOOT_PX = 108
+/** On a narrower stage, a close-up does not fit inside the ring. */
+const SPLIT_BELOW_PX = 600
 
 interface Props {
   player: Player
@@ -47,40 +39,32 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
   const { walkthrough } = player
   const step = stepOf(player)
   const { left, right } = covered
-  const keyIds = useKeyIds()
-  const figure = useMemo(() => {
-    const height = size.height - FOOT_PX
-    const frame = ringFrame(size.width, height + CAPTION_PX, step.nodes.length, { covered: { left, right }, isCentred })
-    return { frame, ...stepFigure(walkthrough, step, frame, height, keyIds) }
-  }, [walkthrough, step, size.width, size.height, left, right, isCentred, keyIds])
-  const { frame } = figure
+  const layout = useLayout()
+  const isSplit = layout === 'beside' || (layout === 'stacked' && size.width < SPLIT_BELOW_PX)
+  const height = size.height - FOOT_PX
+  const frame = useMemo(
+    () => ringFrame(size.width, height + CAPTION_PX, step.nodes.length, { covered: { left, right }, isCentred }),
+    [size.width, height, step.nodes.length, left, right, isCentred]
+  )
   const group = useRef<HTMLDivElement>(null)
   useAdvance(player)
   useFocusFallback(group)
   const width = 2 * Math.min(frame.middle - frame.from, frame.to - frame.middle) - 16
   return (
-    <div className="walkthrough-stage" data-step={step.id}>
-      <svg className="ring-svg" data-testid="close-up" width={size.width} height={size.height} aria-hidden="true">
-        <Shapes shapes={figure.still} />
-        {figure.entering.map(({ shapes, dx, order }, index) => (
-          <g
-            key={`${walkthrough.fromMs} ${step.id} ${index}`}
-            className="entering"
-            style={{ '--dx': `${-dx}px`, '--order': order } as CSSProperties}
-          >
-            <Shapes shapes={shapes} />
-          </g>
-        ))}
-        {figure.ring === null ? null : <Targets ring={figure.ring} />}
-      </svg>
+    <div className="walkthrough-stage" data-step={step.id} data-split={isSplit || undefined}>
+      {isSplit ? (
+        <SplitPicture walkthrough={walkthrough} step={step} />
+      ) : (
+        <WholePicture walkthrough={walkthrough} step={step} frame={frame} size={size} height={height} />
+      )}
       <div
         ref={group}
         className="player"
         role="group"
         aria-label={`Walkthrough: ${walkthrough.title}`}
         tabIndex={-1}
-        style={{ left: frame.middle, width }}
-        data-narrow={width < 720 || undefined}
+        style={isSplit ? undefined : { left: frame.middle, width }}
+        data-narrow={isSplit || width < 720 || undefined}
         onKeyDown={(event) => onKey(event, player)}
       >
         <StepCaption step={step} isProgramText={player.level !== undefined} />
@@ -88,29 +72,6 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
       </div>
     </div>
   )
-}
-
-/** A click on a node returns to the live ring, as if the walkthrough had not been there. */
-function Targets({ ring }: { ring: PlacedRing }) {
-  return ring.nodes.map(({ node: { id }, point }) => (
-    <circle
-      key={id}
-      className="target"
-      data-target={id}
-      cx={point.x}
-      cy={point.y}
-      r={10}
-      onClick={() => {
-        closeWalkthrough()
-        selectNode(id)
-      }}
-      onContextMenu={(event) => {
-        event.preventDefault()
-        closeWalkthrough()
-        openContextMenu({ kind: 'node', id }, { x: event.clientX, y: event.clientY })
-      }}
-    />
-  ))
 }
 
 function StepCaption({ step: { what, why }, isProgramText }: { step: Step; isProgramText: boolean }) {

@@ -1,0 +1,117 @@
+/** The picture of a walkthrough's step, as one drawing or, on a phone, as two. */
+import { type CSSProperties, type ReactNode, useMemo, useRef } from 'react'
+import type { Step, Walkthrough } from '../../../shared/walkthrough/types'
+import { closeWalkthrough } from '../../actions/player'
+import { openContextMenu, selectNode } from '../../actions/window'
+import type { PlacedRing } from '../../picture/figure/ring-model'
+import { CAPTION_PX, type RingFrame, ringFrame } from '../../picture/geometry/frame'
+import { Shapes } from '../../picture/shapes'
+import { useKeyIds } from '../../state/use-key-ids'
+import { type Size, useSize } from '../../state/use-media'
+import type { Figure } from './close-up-figure'
+import { hasCloseUp, stepCloseUpFigure, stepFigure, stepRingFigure } from './step-figure'
+
+interface StepProps {
+  walkthrough: Walkthrough
+  step: Step
+}
+
+/** The ring with the close-up inside it. `height` is the space above the caption. */
+export function WholePicture(props: StepProps & { frame: RingFrame; size: Size; height: number }) {
+  const { walkthrough, step, frame, size, height } = props
+  const keyIds = useKeyIds()
+  const figure = useMemo(
+    () => stepFigure(walkthrough, step, frame, height, keyIds),
+    [walkthrough, step, frame, height, keyIds]
+  )
+  return (
+    <Drawing walkthrough={walkthrough} step={step} figure={figure} size={size} testId="close-up">
+      {figure.ring === null ? null : <Targets ring={figure.ring} />}
+    </Drawing>
+  )
+}
+
+/** The ring and the close-up in boxes of their own, which the style sheet arranges. */
+export function SplitPicture(props: StepProps) {
+  return (
+    <>
+      <RingBox {...props} />
+      {hasCloseUp(props.step.scene) ? <CloseUpBox {...props} /> : null}
+    </>
+  )
+}
+
+function RingBox({ walkthrough, step }: StepProps) {
+  const box = useRef<HTMLDivElement>(null)
+  const size = useSize(box)
+  const keyIds = useKeyIds()
+  const figure = useMemo(() => {
+    if (size === null || size.height === 0) return null
+    const frame = ringFrame(size.width, size.height + CAPTION_PX, step.nodes.length)
+    return stepRingFigure(walkthrough, step, frame, keyIds)
+  }, [walkthrough, step, size, keyIds])
+  return (
+    <div ref={box} className="step-ring">
+      {size === null || figure === null ? null : (
+        <Drawing walkthrough={walkthrough} step={step} figure={figure} size={size} testId="step-ring">
+          <Targets ring={figure.ring} />
+        </Drawing>
+      )}
+    </div>
+  )
+}
+
+function CloseUpBox({ walkthrough, step }: StepProps) {
+  const box = useRef<HTMLDivElement>(null)
+  const size = useSize(box)
+  const figure = useMemo(() => (size === null ? null : stepCloseUpFigure(step, size.width, size.height)), [step, size])
+  return (
+    <div ref={box} className="step-close-up">
+      {size === null || figure === null ? null : (
+        <Drawing walkthrough={walkthrough} step={step} figure={figure} size={size} testId="close-up" />
+      )}
+    </div>
+  )
+}
+
+function Drawing(props: StepProps & { figure: Figure; size: Size; testId: string; children?: ReactNode }) {
+  const { walkthrough, step, figure, size, testId, children } = props
+  return (
+    <svg className="ring-svg" data-testid={testId} width={size.width} height={size.height} aria-hidden="true">
+      <Shapes shapes={figure.still} />
+      {figure.entering.map(({ shapes, dx, order }, index) => (
+        <g
+          key={`${walkthrough.fromMs} ${step.id} ${index}`}
+          className="entering"
+          style={{ '--dx': `${-dx}px`, '--order': order } as CSSProperties}
+        >
+          <Shapes shapes={shapes} />
+        </g>
+      ))}
+      {children}
+    </svg>
+  )
+}
+
+/** A click on a node returns to the live ring, as if the walkthrough had not been there. */
+function Targets({ ring }: { ring: PlacedRing }) {
+  return ring.nodes.map(({ node: { id }, point }) => (
+    <circle
+      key={id}
+      className="target"
+      data-target={id}
+      cx={point.x}
+      cy={point.y}
+      r={10}
+      onClick={() => {
+        closeWalkthrough()
+        selectNode(id)
+      }}
+      onContextMenu={(event) => {
+        event.preventDefault()
+        closeWalkthrough()
+        openContextMenu({ kind: 'node', id }, { x: event.clientX, y: event.clientY })
+      }}
+    />
+  ))
+}
