@@ -9,6 +9,8 @@ import type { ChordNode } from '../chord/node'
 import type { ViewMember } from '../chord/replication/view'
 import { StaticBootstrap } from '../chord/ring/static-bootstrap'
 import { failureOf, FolderFailure, LabFailure } from './failure'
+import { joinInWaves } from './join-waves'
+import type { Platform } from './platform/platform'
 import type { NodeFactory } from './node-factory'
 import type { NodeEntry } from './node-entry'
 import { inParallel, spread } from '../util/parallel'
@@ -36,6 +38,7 @@ export interface StartingNode {
 }
 
 export interface StartupDeps {
+  platform: Platform
   nodeTable: NodeTable
   factory: NodeFactory
   reporter: Reporter
@@ -137,18 +140,20 @@ export class Startup {
   }
 
   async #join(queues: CommandQueues, starting: readonly StartingNode[], onUp: () => void): Promise<Id[]> {
-    const { nodeTable, isOver } = this.#deps
+    const { platform, factory, nodeTable, isOver } = this.#deps
     const up: Id[] = []
     const bringUp = (one: StartingNode): Promise<void> => this.#bringUp(one, up, onUp)
     const order = spread(starting)
     const first = nodeTable.contacts(null).length === 0 ? order.shift() : undefined
     if (first !== undefined) await bringUp(first)
-    // Each wave doubles the ring: every joining node has its own gap, and its neighbours' lists change once per wave.
-    // This takes half as many messages as a steady trickle.
-    while (order.length > 0 && !isOver(queues)) {
-      const wave = Math.min(nodeTable.liveIds().length + 1, Math.ceil(WAVE / this.threads))
-      await Promise.all(order.splice(0, wave).map(bringUp))
-    }
+    await joinInWaves(order, {
+      timers: platform.timers,
+      rpcTimeoutMs: factory.settings.rpcTimeoutMs ?? DEFAULT_RPC_TIMEOUT_MS,
+      // A wave at most doubles the ring: every joining node has its own gap, and its neighbours' lists change once.
+      maxSize: () => (isOver(queues) ? 0 : Math.min(nodeTable.liveIds().length + 1, Math.ceil(WAVE / this.threads))),
+      join: bringUp,
+      isJoining: ({ entry }) => entry.state === 'joining' && !factory.clock.paused && !isOver(queues)
+    })
     return up
   }
 

@@ -19,6 +19,8 @@ const COMMAND_MS = 0.5
 export interface VirtualLabOptions extends MemoryLabOptions {
   /** Default: 1. */
   seed?: number
+  /** Default: a time in which computing is all but free. */
+  time?: VirtualTime
 }
 
 /** Parsing and forks take no virtual time. */
@@ -35,7 +37,7 @@ export class VirtualLab extends Lab {
   readonly platform: Platform
 
   constructor(options: VirtualLabOptions = {}) {
-    const time = new VirtualTime()
+    const { time = new VirtualTime() } = options
     const platform = virtualPlatform(time, options.seed ?? 1)
     super(
       labOptionsOn(platform, {

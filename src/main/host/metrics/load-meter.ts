@@ -1,10 +1,8 @@
 /** Measures a host's load: bytes sent between nodes, requests served, and event loop lag. */
 import { quantile } from '../../../shared/util/quantile'
 import type { LagView, LoadView } from '../../../shared/model'
-import { every, type Timers } from '../../util/timers'
-
-/** The sampling interval of the event loop. Any extra delay is lag. */
-const RESOLUTION_MS = 50
+import type { Timers } from '../../util/timers'
+import { LagSampler } from './lag-sampler'
 
 /** What a host counted since its last batch. */
 export interface HostLoad {
@@ -21,23 +19,18 @@ export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadV
 
 export class LoadMeter {
   readonly #atMs: () => number
-  readonly close: () => void
-  #sampledAtMs: number
-  /** The lag of each sample in the current second. */
-  #delaysMs: number[] = []
+  readonly #sampler: LagSampler
   #bytes = 0
   #requests = 0
   #lag: LagView | undefined
 
   constructor(atMs: () => number, timers: Timers) {
-    this.#sampledAtMs = atMs()
     this.#atMs = atMs
-    // Node's built-in monitor forgets its last sample whenever it is read, and so misses a delay at that moment.
-    this.close = every(
-      RESOLUTION_MS,
-      () => this.#sample(),
-      (ms, task) => timers.background(ms, task)
-    )
+    this.#sampler = new LagSampler(timers)
+  }
+
+  close(): void {
+    this.#sampler.close()
   }
 
   /** Counts bytes that a node sent to another. */
@@ -52,18 +45,10 @@ export class LoadMeter {
 
   /** Ends the current second and returns its lag. */
   closeSecond(): LagView {
-    this.#sample()
-    const sorted = this.#delaysMs.sort((a, b) => a - b)
+    const sorted = this.#sampler.take()
     const at = (share: number): number => quantile(sorted, share) ?? 0
-    this.#delaysMs = []
     this.#lag = { atMs: this.#atMs(), p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) }
     return this.#lag
-  }
-
-  #sample(): void {
-    const now = this.#atMs()
-    this.#delaysMs.push(Math.max(0, now - this.#sampledAtMs - RESOLUTION_MS))
-    this.#sampledAtMs = now
   }
 
   /** The counts since the last call; undefined if there are none. */

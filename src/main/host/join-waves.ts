@@ -1,0 +1,51 @@
+/**
+ * Paces the joins of many nodes by how their thread is coping. Its event loop lag grows with the number of concurrent
+ * joins. Near the RPC timeout, nodes suspect each other, and the repairs add more load than the ring can work off.
+ */
+import { sleep, type Timers } from '../util/timers'
+import { LagSampler } from './metrics/lag-sampler'
+
+const FIRST_WAVE = 8
+/** The mean lag that waves are sized for, as a share of the RPC timeout. A call waits for several turns of the loop. */
+const LAG_SHARE = 1 / 4
+/** How often unfinished joins are checked, and how long they may hold back the next wave. */
+const POLL_MS = 250
+const MAX_WAIT_MS = 60_000
+
+export interface JoinWaves<T> {
+  timers: Timers
+  rpcTimeoutMs: number
+  /** The limit on the next wave, whatever the load; 0 ends the joins. */
+  maxSize(): number
+  /** Resolves when the node serves, has failed, or has been waited for long enough. */
+  join(node: T): Promise<void>
+  /** Whether the node is still at work on its join. */
+  isJoining(node: T): boolean
+}
+
+/** Joins the nodes in order, in waves. A wave takes half as many messages as a steady trickle of the same nodes. */
+export async function joinInWaves<T>(nodes: readonly T[], waves: JoinWaves<T>): Promise<void> {
+  const { timers } = waves
+  const targetMs = waves.rpcTimeoutMs * LAG_SHARE
+  const sampler = new LagSampler(timers)
+  const meanLagMs = (): number => {
+    const lagsMs = sampler.take()
+    return lagsMs.reduce((sum, ms) => sum + ms) / lagsMs.length
+  }
+  const left = [...nodes]
+  try {
+    for (let size = FIRST_WAVE; left.length > 0 && waves.maxSize() > 0; ) {
+      const wave = left.splice(0, Math.min(size, waves.maxSize()))
+      await Promise.all(wave.map((node) => waves.join(node)))
+      const waveLagMs = meanLagMs()
+      // Without lag, a slow join is due to faults or slow motion, and neither waiting nor a smaller wave would help.
+      const endMs = timers.now() + MAX_WAIT_MS
+      const isOverloaded = waveLagMs > targetMs / 2
+      while (isOverloaded && wave.some((node) => waves.isJoining(node)) && timers.now() < endMs)
+        await sleep(timers, POLL_MS)
+      size = Math.max(1, Math.min(2 * size, Math.round((wave.length * targetMs) / waveLagMs)))
+    }
+  } finally {
+    sampler.close()
+  }
+}
