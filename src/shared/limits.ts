@@ -151,6 +151,8 @@ export const MAX_LISTED = 1024
 export const MAX_STORED_BYTES = 1024 * 1024 * 1024
 /** The replicas that they store, each at about 1 KB more: enough for the largest snapshot with the most copies. */
 export const MAX_STORED_RECORDS = 1_600_000
+/** Distinct keys in one thread. Each has an entry in the key index, and more would not fit into the thread's heap. */
+export const MAX_STORED_KEYS = 1_000_000
 /** Links per node, including those of unknown peers. */
 export const MAX_LINKS = 1024
 /** Concurrent requests on one link. */

@@ -34,7 +34,7 @@ export async function joinInWaves<T>(nodes: readonly T[], waves: JoinWaves<T>): 
   }
   const left = [...nodes]
   try {
-    for (let size = FIRST_WAVE; left.length > 0 && waves.maxSize() > 0; ) {
+    for (let size = FIRST_WAVE; left.length > 0 && waves.maxSize() > 0;) {
       const wave = left.splice(0, Math.min(size, waves.maxSize()))
       await Promise.all(wave.map((node) => waves.join(node)))
       const waveLagMs = meanLagMs()

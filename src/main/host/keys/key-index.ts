@@ -76,6 +76,11 @@ export class KeyIndex {
     return this.#liveKeys
   }
 
+  /** The number of distinct keys, including tombstones. */
+  get size(): number {
+    return this.#entries.size
+  }
+
   /** How many live keys a node holds. */
   heldBy(node: Id): number {
     return this.#counts.get(node) ?? 0

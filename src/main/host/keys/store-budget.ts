@@ -1,5 +1,5 @@
 /** Limits the total size and number of the records that the nodes of one process hold. */
-import { MAX_STORED_BYTES, MAX_STORED_RECORDS } from '../../../shared/limits'
+import { MAX_STORED_BYTES, MAX_STORED_KEYS, MAX_STORED_RECORDS } from '../../../shared/limits'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'
 
@@ -27,17 +27,21 @@ export class StoreBudget {
     this.#records += Number(record !== undefined) - Number(before !== undefined)
   }
 
-  /** Throws ChordError `full` if `bytes` more would exceed a limit. Zero or fewer bytes always fit. */
-  check(bytes: number): void {
+  /** Throws ChordError `full` if `bytes` more exceed a limit; zero or fewer always fit. `keys` counts distinct keys. */
+  check(bytes: number, keys: number): void {
     if (bytes <= 0) return
-    const maxBytes = Math.floor(this.#maxBytes / this.#threads)
-    const maxRecords = Math.floor(MAX_STORED_RECORDS / this.#threads)
-    if (this.#bytes + bytes > maxBytes) throw full(`${this.#bytes} bytes (limit ${maxBytes})`)
-    if (this.#records >= maxRecords) throw full(`${this.#records} records (limit ${maxRecords})`)
+    this.#checkOne('bytes', this.#bytes, bytes, this.#maxBytes)
+    this.#checkOne('replicas', this.#records, 1, MAX_STORED_RECORDS)
+    // Each thread may hold a replica of every key, so this limit is not divided.
+    this.#checkOne('keys', keys, 1, MAX_STORED_KEYS * this.#threads)
+  }
+
+  #checkOne(unit: string, held: number, more: number, processLimit: number): void {
+    const limit = Math.floor(processLimit / this.#threads)
+    if (held + more > limit)
+      throw new ChordError('full', `nodes of this process are full: ${held} ${unit} (limit ${limit})`)
   }
 }
-
-const full = (held: string): ChordError => new ChordError('full', `nodes of this process are full: ${held}`)
 
 /** The budget of this process. */
 export const STORED = new StoreBudget()

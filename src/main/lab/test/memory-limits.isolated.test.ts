@@ -29,7 +29,8 @@ vi.mock('../../../shared/limits', async (original) => {
     MAX_KEY_CHANGE_BYTES: 6 * 2 ** 20,
     MAX_RECORDING_BYTES: 3 * 2 ** 20,
     MAX_STORED_BYTES: 12 * 2 ** 20,
-    MAX_STORED_RECORDS: 10_000
+    MAX_STORED_RECORDS: 12_000,
+    MAX_STORED_KEYS: 7500
   }
   return { ...(await original<object>()), ...(process.env['TORUS_LAB_MEMORY'] === 'full' ? {} : scaled) }
 })
@@ -37,7 +38,7 @@ vi.mock('../../../shared/limits', async (original) => {
 const { MAX_KEY_BYTES, MAX_VALUE_BYTES } = limits
 const MIB = 1024 * 1024
 /** The memory of a replica beyond what the budget counts, as the limits page states it. */
-const REPLICA_BYTES = 1000
+const REPLICA_BYTES = 1024
 /** Compiled code and the test runner's own objects. */
 const NOISE_BYTES = MIB / 2
 const NODES = ['4', '8', 'c'].map((digit) => digit.repeat(40))
@@ -104,14 +105,18 @@ test.each(ITEMS)('the key history, with %j', async ({ keyBytes, valueBytes, copi
 
 test.each(ITEMS)('the stores of a process, with %j', async ({ keyBytes, valueBytes, copies }) => {
   const replicaBytes = 256 + 2 * keyBytes + valueBytes + 6
-  const replicas = Math.min(limits.MAX_STORED_RECORDS, limits.MAX_STORED_BYTES / replicaBytes)
+  const replicas = Math.min(
+    limits.MAX_STORED_RECORDS,
+    limits.MAX_STORED_KEYS * copies,
+    limits.MAX_STORED_BYTES / replicaBytes
+  )
   await expectWithin(replicas * (replicaBytes + REPLICA_BYTES), () => {
     const budget = new StoreBudget()
     const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0, forgets: true })
     const stores = NODES.map((node) => new StoreListener(new MemoryStore(), node, index, budget).store)
     expect(() => {
       for (let n = 0; ; n++) {
-        budget.check(copies * valueBytes)
+        stores[0]!.check(copies * valueBytes)
         replicasOf(keyOf(n, keyBytes), valueBytes, n, copies).forEach((replica, i) => stores[i]!.set(replica))
       }
     }).toThrow('full')
