@@ -2,6 +2,7 @@
 import { nodeLabel } from '../../shared/ids'
 import { LINK_SCHEME } from '../../shared/limits'
 import { keyText } from '../../shared/key-text'
+import { IS_VIEWER } from '../state/viewer'
 import { IS_IN_TAB } from '../ui/runtime'
 import { copyText } from '../ui/clipboard'
 import { clockTime } from '../state/text/format'
@@ -69,8 +70,8 @@ export const linkToMoment = (atMs: number, lab: Pick<LabView, 'startedAt'>, orig
   linkAt(`moment/${Math.floor(atMs)}@${runOf(lab)}`, origin)
 
 function linkAt(path: string, origin: string): string {
-  // The HTML file may have any path, also under file://.
-  if (IS_IN_TAB) return new URL(`#/${path}`, location.href).href
+  // The HTML file may have any path, also under file://, and a viewer's path is the link's secret.
+  if (IS_IN_TAB || IS_VIEWER) return new URL(`#/${path}`, location.href).href
   return origin.startsWith('http') ? `${origin}/#/${path}` : `${SCHEME}${path}`
 }
 

@@ -5,6 +5,8 @@ import { messageOf } from '../../shared/util/errors'
 import { type CallLab, WalkthroughReader } from '../../shared/walkthrough/reader'
 import { subjectAt, subjectsIn } from '../../shared/walkthrough/subjects'
 import type { Step, Subject, Walkthrough } from '../../shared/walkthrough/types'
+import { SharedWalkthroughReader } from './shared-walkthrough'
+import { IS_VIEWER } from '../state/viewer'
 import { toast } from './window'
 import { recordShown, sessionLab, windowStore } from '../state/lab'
 import { sendRequest } from '../state/session'
@@ -72,7 +74,7 @@ export function showWalkthrough(walkthrough: Walkthrough, options: Partial<Omit<
 /** Reads a subject from the recording and plays it. Resolves when it is shown; rejects if it cannot be read. */
 export async function playSubject(subject: Subject): Promise<void> {
   const mine = ++generation
-  const reader = new WalkthroughReader(call, subject, recordShown())
+  const reader = IS_VIEWER ? new SharedWalkthroughReader(subject) : new WalkthroughReader(call, subject, recordShown())
   const walkthrough = await reader.read()
   if (mine !== generation) return
   if (walkthrough.steps.length === 0) throw new Error('the recording has no steps for this event')
@@ -81,7 +83,7 @@ export async function playSubject(subject: Subject): Promise<void> {
 }
 
 /** Extends the open walkthrough until it is complete. */
-async function follow(reader: WalkthroughReader, mine: number): Promise<void> {
+async function follow(reader: Pick<WalkthroughReader, 'read'>, mine: number): Promise<void> {
   for (let isComplete = false; !isComplete;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     if (mine !== generation) return

@@ -4,6 +4,7 @@ import type { LabView } from './lab-view'
 import type { Preferences } from './preferences'
 import { readPreferences } from './preferences'
 import { createStore, useStore, type IsEqual } from '../ui/store'
+import { IS_VIEWER, VIEWER_REASON } from './viewer'
 import { initialWindow, type Selection, type WindowState } from './window-state'
 
 export { shallowEqual } from '../ui/store'
@@ -56,6 +57,7 @@ export function usePreference<K extends keyof Preferences>(name: K): Preferences
 
 /** Why the window is read-only ("Read-only: a snapshot is open."), or null if it is not. */
 export const readOnlyReason = (state: WindowState): string | null => {
+  if (IS_VIEWER) return VIEWER_REASON
   if (state.snapshot !== null) return 'Read-only: a snapshot is open.'
   if (state.rewound !== null) return 'Read-only in the past.'
   if (state.connection.state === 'closed' || state.connection.state === 'silent') return 'The lab is not responding.'

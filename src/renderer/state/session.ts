@@ -10,6 +10,10 @@ import { isPast, windowStore } from './lab'
 import { AWAKE_AFTER_EVENT_MS } from './pacer'
 import { publishTraffic } from './traffic'
 import { isQuiet } from './quiet'
+import { IS_VIEWER } from './viewer'
+
+/** How many earlier events a viewer fetches. */
+const VIEWER_EVENTS = 1000
 
 let connection: LabConnection | null = null
 
@@ -74,6 +78,8 @@ export function connect(next: LabConnection): () => void {
     const isCurrent = (): boolean => mine === reading && connection === next
     // Deferred, so that the state is rendered first.
     setTimeout(() => {
+      // A whole class arrives at once. Its viewers get only the log, in a request that is the same for all.
+      if (IS_VIEWER) return void readTimeline(isCurrent, VIEWER_EVENTS)
       void readBack(next, { afterSeq, beforeSeq }, onPage, isCurrent)
       if (afterSeq === 0) void readTimeline(isCurrent)
     })
@@ -88,8 +94,8 @@ export function connect(next: LabConnection): () => void {
 }
 
 /** Fetches the lab's history from before the window subscribed. */
-async function readTimeline(isCurrent: () => boolean): Promise<void> {
-  const answer = await sendRequest('record.tape', {})
+async function readTimeline(isCurrent: () => boolean, events = 0): Promise<void> {
+  const answer = await sendRequest('record.tape', { events })
   if (answer.ok && isCurrent())
     windowStore.update((state) => ({ ...state, live: withTimeline(state.live, answer.value) }))
 }

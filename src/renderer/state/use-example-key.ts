@@ -36,7 +36,7 @@ export function exampleOrigin(key: string): Id | null {
  * The owner's successor, from which `target` is almost a full turn away. Its lookup takes two hops or more, unless the
  * ring is so small that every successor list names every node.
  */
-function farthestOrigin({ nodes }: LabView, target: Id): Id | null {
+export function farthestOrigin({ nodes }: LabView, target: Id): Id | null {
   const running = nodes.filter(({ state, outside }) => state === 'running' && outside !== true).map(({ id }) => id)
   return running[(running.indexOf(successorOf(running, target)) + 1) % running.length] ?? null
 }

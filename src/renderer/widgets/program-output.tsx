@@ -1,6 +1,7 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { NodeView } from '../../shared/model'
 import { isPast, useWindow } from '../state/lab'
+import { IS_VIEWER } from '../state/viewer'
 import { sendRequest } from '../state/session'
 import { WithCode } from '../ui/with-code'
 
@@ -8,7 +9,7 @@ const POLL_MS = 500
 
 /** The inspector's part for a program's node: the fault that ended it, and the end of its stderr. */
 export function ProgramOutput({ node: { id, reason } }: { node: NodeView }) {
-  const isLive = useWindow((state) => !isPast(state))
+  const isLive = useWindow((state) => !isPast(state) && !IS_VIEWER)
   const [read, setRead] = useState({ id, text: '' })
   useEffect(() => {
     if (!isLive) return

@@ -40,7 +40,7 @@ export function TaskList({ running, className }: { running: readonly TaskView[];
             <span style={{ width: `${task.total === 0 ? 0 : (task.done / task.total) * 100}%` }} />
           </span>
           <span className="hint">{`${count(task.done)} of ${count(task.total)}`}</span>
-          <button type="button" className="button small" onClick={() => void cancelTask(task.task)}>
+          <button type="button" className="button small presenter-only" onClick={() => void cancelTask(task.task)}>
             Cancel
           </button>
         </li>

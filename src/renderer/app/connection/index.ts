@@ -1,4 +1,6 @@
 import type { LabConnection } from '../../../shared/api/contract'
+import { IS_VIEWER, viewerStore } from '../../state/viewer'
+import { viewerConnection } from './viewer'
 import { socketConnection } from './websocket'
 
 declare global {
@@ -10,5 +12,10 @@ declare global {
 
 /** Opens this page's connection to the lab: the desktop app's if present, otherwise a WebSocket. Call it once. */
 export function openConnection(): LabConnection {
-  return window.torusLab ?? socketConnection()
+  if (!IS_VIEWER) return window.torusLab ?? socketConnection()
+  return viewerConnection({
+    link: new URL('.', location.href).href,
+    onShowsValues: (showsValues) =>
+      viewerStore.update((was) => (was.showsValues === showsValues ? was : { showsValues }))
+  })
 }

@@ -21,6 +21,8 @@ import { usePresent } from '../../state/use-now'
 import { stepThrough } from '../../actions/step-through'
 import { usePlayer } from '../../actions/player'
 import { showFirstWrongStep } from '../../features/programs/failed-run'
+import { ViewerBanner } from '../../features/share/viewer-banner'
+import { IS_VIEWER } from '../../state/viewer'
 import { useOffers } from '../../state/offered'
 
 /** The line under the top bar. It appears when the window is not showing the user's live ring, or cannot reach it. */
@@ -31,6 +33,7 @@ export function Banner() {
   const isStepping = useLab((lab) => lab.clock.stepping === true)
   const ended = useLab((lab) => hostEnd(lab.nodes), sameEnd)
   const offers = useOffers()
+  if (IS_VIEWER && (rewound === null || connection.state === 'closed')) return <ViewerBanner />
   if (snapshot !== null && rewound !== null) return <Rewinding {...rewound} file={snapshot.fileName} />
   if (snapshot !== null)
     return (

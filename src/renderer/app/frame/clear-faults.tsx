@@ -13,7 +13,7 @@ export function ClearFaultsButton() {
   return (
     <button
       type="button"
-      className="button small acknowledge"
+      className="button small acknowledge presenter-only"
       aria-keyshortcuts="Shift+M"
       title="Undo all faults (Shift M)"
       onClick={() => runCommand(clear)}

@@ -57,7 +57,7 @@ export function AcknowledgeButton() {
   return (
     <button
       type="button"
-      className="button small acknowledge"
+      className="button small acknowledge presenter-only"
       aria-keyshortcuts="K"
       title="Acknowledge the loss (K): the counters and the log keep it"
       onClick={() => runCommand(acknowledge)}

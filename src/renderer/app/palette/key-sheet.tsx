@@ -24,7 +24,7 @@ export function KeySheet() {
       </label>
       <button
         type="button"
-        className="button dialog-first"
+        className="button dialog-first presenter-only"
         onClick={() => {
           openSheet(null)
           runCommand(command('help.callouts'))

@@ -10,6 +10,8 @@ import { failureMessage } from '../../actions/lab'
 import { isPast as isPastShown, labNowMs, useLab, useReadOnlyReason, useWindow, windowStore } from '../../state/lab'
 import { beginRequest } from '../../actions/request'
 import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../../state/sources'
+import { computeRoute } from '../../actions/route'
+import { IS_VIEWER, useHidesValues } from '../../state/viewer'
 import { KeyHistory } from './explain/key-history-view'
 import { bytes, expiry, groupId } from '../../state/text/format'
 import { ownerReason, resultLine } from '../../state/text/lookups'
@@ -35,7 +37,8 @@ const UNREAD: Reading = { row: null, value: null, lookup: null, history: null, e
 
 /** Inspects a key: its location, the reason for it, and its value, from a real get or from the recording. */
 export function KeyInspector({ name, id }: { name: string; id: Id }) {
-  const reading = useReading(name)
+  const reading = useReading(name, id)
+  const hidesValues = useHidesValues()
   const { row, value, lookup, error, done, history } = reading
   const words = error ?? (lookup !== null ? resultLine(lookup) : done ? where(row) : 'Reading')
   return (
@@ -58,7 +61,7 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
             <section className="section" aria-label="Path">
               <h3 className="row-head">
                 <span className="strong">Path</span>
-                <span className="hint">{`read from ${nodeLabel(lookup.origin)}`}</span>
+                <span className="hint">{`${IS_VIEWER ? 'computed' : 'read'} from ${nodeLabel(lookup.origin)}`}</span>
               </h3>
               <Waterfall lookup={lookup} />
               <p className="why soft">
@@ -68,7 +71,8 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
           )}
           {history?.copies === undefined ? null : <KeyCopies id={id} copies={history.copies} />}
           {history === null ? null : <KeyHistory id={id} history={history} />}
-          {value === null ? null : <ValueView value={value} />}
+          {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
+          {value === null || hidesValues ? null : <ValueView value={value} />}
         </ScrollRegion>
       </div>
     </>
@@ -119,10 +123,12 @@ function KeyFacts({ id, row }: { id: Id; row: KeyRow | null }) {
 const SETTLE_MS = 150
 
 /**
- * Reads the key's row, history and value. The value comes from a get or, for a past moment, from the recording.
+ * Reads the key's row, history and value. The value comes from a get or, for a past moment or a viewer, from the
+ * recording.
  * Debounced, so that moving through a list does not read every key.
  */
-function useReading(name: string): Reading {
+function useReading(name: string, id: Id): Reading {
+  const hidesValues = useHidesValues()
   const [reading, setReading] = useState(UNREAD)
   const mark = useLab((lab) => `${lab.keys} ${lab.health.live} ${lab.transfers.map((one) => one.state).join()}`)
   const file = useWindow(keyDocument)
@@ -142,7 +148,7 @@ function useReading(name: string): Reading {
         if (!answer.ok)
           return setReading((before) => ({ ...before, error: failureMessage(answer.error), history: null, done: true }))
         const { row, value } = answer.value
-        const then = isPast ? { value, lookup: null, error: null } : {}
+        const then = isPast ? { value, lookup: null, error: null } : IS_VIEWER ? { value, error: null } : {}
         setReading((before) => ({ ...before, row, history: answer.value, ...then, done: true }))
       })
     }, SETTLE_MS)
@@ -150,11 +156,16 @@ function useReading(name: string): Reading {
       current = false
       clearTimeout(timer)
     }
-  }, [name, mark, file, momentMs, isPast])
+  }, [name, mark, file, momentMs, isPast, hidesValues])
   useEffect(() => {
     if (file !== null || isPast) return
     let current = true
     const timer = setTimeout(() => {
+      if (IS_VIEWER) {
+        const lookup = computeRoute(id, name)
+        setReading((before) => ({ ...before, lookup }))
+        return lookup === null ? undefined : showPath(name, lookup)
+      }
       void sendRequest('key.get', { key: name }).then((answer) => {
         if (!current) return
         if (!answer.ok) return setReading((before) => ({ ...before, error: failureMessage(answer.error), done: true }))
@@ -167,7 +178,7 @@ function useReading(name: string): Reading {
       current = false
       clearTimeout(timer)
     }
-  }, [name, file, isPast])
+  }, [name, id, file, isPast])
   if (file === null) return reading
   const record = snapshotRecord(file, name)
   return { ...reading, value: record === null ? null : { encoding: record.encoding, data: record.value }, done: true }

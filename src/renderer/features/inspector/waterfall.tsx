@@ -1,5 +1,6 @@
 import type { LookupView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
+import { isComputed } from '../../state/route'
 import { millis } from '../../state/text/format'
 import { contacts, lookupTitle, ownerReason } from '../../state/text/lookups'
 import { selectLookup } from '../../actions/window'
@@ -22,9 +23,9 @@ export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (
               <NodeLink id={hop.from} /> <span className="soft">→</span> <NodeLink id={hop.to} />
             </span>
             <span className="hop-bar" aria-hidden="true">
-              <span style={{ left: `${left}%`, width: `max(2px, ${width}%)` }} />
+              {isComputed(lookup) ? null : <span style={{ left: `${left}%`, width: `max(2px, ${width}%)` }} />}
             </span>
-            <span className="num">{hop.ok ? millis(hop.tookMs) : 'no answer'}</span>
+            <span className="num">{!hop.ok ? 'no answer' : isComputed(lookup) ? '' : millis(hop.tookMs)}</span>
             {reasons === undefined ? null : <span className="hop-reason hint">{reasons(i)}</span>}
           </li>
         )

@@ -23,7 +23,7 @@ export function StatisticsTab() {
         <span className="end">
           <Segmented label="Show as" choices={FORMS} value={form} onChange={setForm} />
         </span>
-        <button type="button" className="button bare small" onClick={() => void copy(cards)}>
+        <button type="button" className="button bare small presenter-only" onClick={() => void copy(cards)}>
           <ClipboardCopy size={14} strokeWidth={1.75} />
           Copy all as CSV
         </button>
@@ -59,7 +59,7 @@ export function Card({ card, form }: { card: Figures; form: Form }) {
         <span className="strong">{title}</span> <span className="hint cut">{note}</span>
         <button
           type="button"
-          className="button bare icon small"
+          className="button bare icon small presenter-only"
           aria-label={`Copy ${title} as CSV`}
           title="Copy as CSV"
           disabled={rows.length === 0}

@@ -99,7 +99,7 @@ function EventTools(props: { filter: Filter; onFilter: (change: Partial<Filter>)
       </span>
       <button
         type="button"
-        className="button bare small"
+        className="button bare small presenter-only"
         onClick={() => void copyEvents(rows)}
         disabled={rows.length === 0}
       >

@@ -144,7 +144,7 @@ function KeyTools(props: {
       </span>
       <button
         type="button"
-        className="button bare small"
+        className="button bare small presenter-only"
         disabled={total === 0}
         onClick={() => void copyKeys(props.query)}
       >

@@ -107,7 +107,7 @@ function Tools({ rows, total, isPinned }: { rows: readonly NodeRow[]; total: num
       {isPinned ? null : (
         <button
           type="button"
-          className="button bare icon small"
+          className="button bare icon small presenter-only"
           aria-label="Copy as CSV"
           title="Copy as CSV"
           disabled={rows.length === 0}

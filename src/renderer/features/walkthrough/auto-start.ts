@@ -132,7 +132,7 @@ function expectSubjects(kinds: readonly Kind[], reply: Promise<unknown>): void {
 const showsRaft = ({ pinned }: WindowState): boolean => pinned?.kind === 'service' && pinned.service === 'raft'
 
 /** A user who has slowed or paused the ring, or who holds messages, wants to watch the ring itself. */
-function isWanted(state: WindowState): boolean {
+export function isWanted(state: WindowState): boolean {
   const { clock, held, health, scenario, settings } = state.live
   if (settings.program === true) return false
   const isAtFullSpeed = !clock.paused && clock.rate === 1 && held.length === 0

@@ -51,6 +51,7 @@ export function WalkthroughPanel({ player }: { player: Player }) {
         )}
         <MenuButton
           label="Export the walkthrough"
+          className="presenter-only"
           placement="bottom-start"
           items={
             <>

@@ -2,6 +2,7 @@
 import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
+import { isComputed } from '../../state/route'
 import { millis } from '../../state/text/format'
 import { diamondPath, trimmedArc } from '../geometry/arcs'
 import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
@@ -31,7 +32,8 @@ export function hopFigures(ring: PlacedRing): HopFigure[] {
     const chord = hopChord(ring, hop)
     return chord === null ? [] : [{ hop, chord, number: index + 1 }]
   })
-  const small = drawn.length > 12
+  // A computed route has no times to show.
+  const small = drawn.length > 12 || isComputed(lookup)
   const points = placeOnChords(
     drawn.map((entry) => entry.chord),
     (index) => ({ width: small ? 20 : pillWidth(drawn[index]?.hop), height: PILL_HEIGHT })

@@ -4,6 +4,7 @@ import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
 import { plural } from '../../../shared/util/words'
 import { millis } from './format'
+import { isComputed } from '../route'
 
 /** The number of nodes that answered, including the owner. The window shows this as the hop count. */
 export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length
@@ -28,7 +29,7 @@ export function farthestPath(lookup: LookupView): LookupView {
 export function resultParts(lookup: LookupView): { ok: boolean; head: string; node: string | null; tail: string } {
   const { copies } = lookup
   const held = copies === undefined ? '' : `${copies.held} of ${plural(copies.of, 'copy', 'copies')} · `
-  const cost = `${held}${plural(contacts(lookup), 'hop')} · ${millis(lookup.tookMs)}`
+  const cost = `${held}${plural(contacts(lookup), 'hop')}${isComputed(lookup) ? '' : ` · ${millis(lookup.tookMs)}`}`
   const timeouts = lookup.timeouts > 0 ? ` · ${plural(lookup.timeouts, 'timeout')}` : ''
   if (lookup.result === 'not found')
     return {
@@ -53,7 +54,8 @@ export function resultLine(lookup: LookupView): string {
 export function resultSummary(lookup: LookupView): string {
   const { head, node } = resultParts(lookup)
   const what = node === null ? head : `${head} ${node}`
-  return `${what.charAt(0).toUpperCase()}${what.slice(1)} in ${millis(lookup.tookMs)}`
+  const how = isComputed(lookup) ? ', by the nodes’ pointers' : ` in ${millis(lookup.tookMs)}`
+  return `${what.charAt(0).toUpperCase()}${what.slice(1)}${how}`
 }
 
 /** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */

@@ -1,0 +1,18 @@
+/** A viewer's lookup, which never leaves the viewer's window. */
+import type { Id } from '../../shared/ids'
+import type { LookupView } from '../../shared/model'
+import { shownLab, windowStore } from '../state/lab'
+import { routeOf } from '../state/route'
+import { farthestOrigin } from '../state/use-example-key'
+
+/**
+ * The route to an id on the displayed ring; null if no node is running. It starts at the selected node, or else as far
+ * from the owner as possible, which gives a route worth looking at.
+ */
+export function computeRoute(target: Id, key: string | null): LookupView | null {
+  const state = windowStore.get()
+  const lab = shownLab(state)
+  const selected = state.selection?.kind === 'node' ? lab.byId.get(state.selection.id) : undefined
+  const origin = selected?.state === 'running' ? selected.id : farthestOrigin(lab, target)
+  return origin === null ? null : routeOf(lab, origin, target, key)
+}
