@@ -8,6 +8,8 @@ import { LagSampler } from './metrics/lag-sampler'
 const FIRST_WAVE = 8
 /** The mean lag that waves are sized for, as a share of the RPC timeout. A call waits for several turns of the loop. */
 const LAG_SHARE = 1 / 4
+/** The smallest wave, as a share of the ring. Maintenance causes lag too, and a smaller wave would not reduce that. */
+const MIN_SHARE = 1 / 16
 /** How often unfinished joins are checked, and how long they may hold back the next wave. */
 const POLL_MS = 250
 const MAX_WAIT_MS = 60_000
@@ -15,8 +17,11 @@ const MAX_WAIT_MS = 60_000
 export interface JoinWaves<T> {
   timers: Timers
   rpcTimeoutMs: number
-  /** The limit on the next wave, whatever the load; 0 ends the joins. */
-  maxSize(): number
+  /** The limit on a wave, whatever the load. */
+  maxSize: number
+  /** The number of live nodes. */
+  live(): number
+  isCancelled(): boolean
   /** Resolves when the node serves, has failed, or has been waited for long enough. */
   join(node: T): Promise<void>
   /** Whether the node is still at work on its join. */
@@ -34,8 +39,10 @@ export async function joinInWaves<T>(nodes: readonly T[], waves: JoinWaves<T>): 
   }
   const left = [...nodes]
   try {
-    for (let size = FIRST_WAVE; left.length > 0 && waves.maxSize() > 0;) {
-      const wave = left.splice(0, Math.min(size, waves.maxSize()))
+    for (let size = FIRST_WAVE; left.length > 0 && !waves.isCancelled();) {
+      const live = waves.live()
+      // A wave at most doubles the ring: every joining node has its own gap, and its neighbours' lists change once.
+      const wave = left.splice(0, Math.min(Math.max(size, Math.ceil(live * MIN_SHARE)), live + 1, waves.maxSize))
       await Promise.all(wave.map((node) => waves.join(node)))
       const waveLagMs = meanLagMs()
       // Without lag, a slow join is due to faults or slow motion, and neither waiting nor a smaller wave would help.

@@ -149,8 +149,9 @@ export class Startup {
     await joinInWaves(order, {
       timers: platform.timers,
       rpcTimeoutMs: factory.settings.rpcTimeoutMs ?? DEFAULT_RPC_TIMEOUT_MS,
-      // A wave at most doubles the ring: every joining node has its own gap, and its neighbours' lists change once.
-      maxSize: () => (isOver(queues) ? 0 : Math.min(nodeTable.liveIds().length + 1, Math.ceil(WAVE / this.threads))),
+      maxSize: Math.ceil(WAVE / this.threads),
+      live: () => nodeTable.liveIds().length,
+      isCancelled: () => isOver(queues),
       join: bringUp,
       isJoining: ({ entry }) => entry.state === 'joining' && !factory.clock.paused && !isOver(queues)
     })
