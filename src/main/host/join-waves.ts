@@ -10,7 +10,7 @@ const FIRST_WAVE = 8
 const LAG_SHARE = 1 / 4
 /** The smallest wave, as a share of the ring. Maintenance causes lag too, and a smaller wave would not reduce that. */
 const MIN_SHARE = 1 / 16
-/** How often unfinished joins are checked, and how long they may hold back the next wave. */
+/** How often unfinished joins are checked, and how long they may hold back the next wave while none ends. */
 const POLL_MS = 250
 const MAX_WAIT_MS = 60_000
 
@@ -25,7 +25,7 @@ export interface JoinWaves<T> {
   /** Resolves when the node serves, has failed, or has been waited for long enough. */
   join(node: T): Promise<void>
   /** Whether the node is still at work on its join. */
-  isJoining(node: T): boolean
+  isJoining: (node: T) => boolean
 }
 
 /** Joins the nodes in order, in waves. A wave takes half as many messages as a steady trickle of the same nodes. */
@@ -46,13 +46,20 @@ export async function joinInWaves<T>(nodes: readonly T[], waves: JoinWaves<T>): 
       await Promise.all(wave.map((node) => waves.join(node)))
       const waveLagMs = meanLagMs()
       // Without lag, a slow join is due to faults or slow motion, and neither waiting nor a smaller wave would help.
-      const endMs = timers.now() + MAX_WAIT_MS
-      const isOverloaded = waveLagMs > targetMs / 2
-      while (isOverloaded && wave.some((node) => waves.isJoining(node)) && timers.now() < endMs)
-        await sleep(timers, POLL_MS)
+      if (waveLagMs > targetMs / 2) await untilJoined(wave, waves)
       size = Math.max(1, Math.min(2 * size, Math.round((wave.length * targetMs) / waveLagMs)))
     }
   } finally {
     sampler.close()
+  }
+}
+
+async function untilJoined<T>(wave: readonly T[], { timers, isJoining }: JoinWaves<T>): Promise<void> {
+  let joining = wave.filter(isJoining)
+  for (let endMs = timers.now() + MAX_WAIT_MS; joining.length > 0 && timers.now() < endMs;) {
+    await sleep(timers, POLL_MS)
+    const { length } = joining
+    joining = joining.filter(isJoining)
+    if (joining.length < length) endMs = timers.now() + MAX_WAIT_MS
   }
 }
