@@ -8,6 +8,10 @@ const out = resolve(root, process.env['TORUS_LAB_OUT'] ?? 'out')
 // What each bundle took in, with its licence: the package carries these texts.
 const license = { fileName: 'licenses.json' }
 
+/** The cache only serves files that load after it is turned on, and the bundler may reorder imports. */
+const loadCompileCache = ({ isEntry, name }: { isEntry: boolean; name: string }): string =>
+  isEntry && name !== 'compile-cache' ? "require('./compile-cache.cjs');" : ''
+
 // One bundle runs on every Electron from 25 on (Chromium 114, Node 18.15). Chunks lie beside their entries, so that
 // `__dirname` means `out/main` in all of them.
 export default defineConfig({
@@ -24,10 +28,17 @@ export default defineConfig({
         input: {
           index: 'src/main/index.ts',
           host: 'src/main/host/thread/worker.ts',
+          'spare-host': 'src/main/host/thread/spare-worker.ts',
+          'compile-cache': 'src/main/startup/compile-cache.ts',
           reader: 'src/main/lab/import/worker.ts',
           cli: 'src/main/cli/index.ts'
         },
-        output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name]-[hash].cjs' }
+        output: {
+          format: 'cjs',
+          entryFileNames: '[name].cjs',
+          chunkFileNames: '[name]-[hash].cjs',
+          intro: loadCompileCache
+        }
       }
     }
   },

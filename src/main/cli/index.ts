@@ -1,4 +1,10 @@
 /** Entry point of the command line without Electron. */
-import { runCommandLine } from './run'
+import { startSpareThread } from '../host/thread/host-thread'
+import { BUNDLE } from '../startup/paths'
 
-void runCommandLine(process.argv.slice(2)).then((code) => process.exit(code))
+const args = process.argv.slice(2)
+// Loading the nodes' code takes as long as loading the lab's, so both load at once.
+if (args[0] === 'serve' && !args.some((arg) => /^(-h|--help|--version|--program)(=|$)/.test(arg)))
+  startSpareThread(BUNDLE.spareHostEntry)
+
+void import('./run').then(({ runCommandLine }) => runCommandLine(args)).then((code) => process.exit(code))

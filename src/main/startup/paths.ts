@@ -9,6 +9,7 @@ const app = join(__dirname, '..', '..')
 export const BUNDLE = {
   app,
   hostEntry: join(__dirname, 'host.cjs'),
+  spareHostEntry: join(__dirname, 'spare-host.cjs'),
   readerEntry: join(__dirname, 'reader.cjs'),
   preload: join(app, 'out', 'preload', 'index.cjs'),
   rendererDir: join(app, 'out', 'renderer'),

@@ -19,7 +19,11 @@ export async function buildCli(): Promise<string> {
       target: 'node18',
       minify: false,
       rollupOptions: {
-        input: { cli: 'src/main/cli/index.ts', host: 'src/main/host/thread/worker.ts' },
+        input: {
+          cli: 'src/main/cli/index.ts',
+          host: 'src/main/host/thread/worker.ts',
+          'spare-host': 'src/main/host/thread/spare-worker.ts'
+        },
         output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' }
       }
     }

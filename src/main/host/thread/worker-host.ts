@@ -1,15 +1,12 @@
 /** Runs a host in a worker thread, so that an RPC storm never blocks the main thread. */
-import { Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import { messageOf } from '../../../shared/util/errors'
 import { LabFailure } from '../failure'
 import { ChunkedPort } from '../../util/chunked-port'
 import type { HostBatch, HostConnection, HostOp, HostOptions, HostRequest, HostResponse } from '../protocol'
+import { hostThread } from './host-thread'
 import type { FromHost, ToHost } from './messages'
 
-/** Large enough for messages to die young. Half of it costs throughput; more costs memory and longer GC pauses. */
-const YOUNG_GENERATION_MB = 24
-/** With a higher limit, V8 lets the old generation grow fourfold between collections instead of twofold. */
-const OLD_GENERATION_MB = 2000
 /**
  * The thread is terminated if it has not closed by then. This is a last resort: Node.js may crash if requests are still
  * arriving (nodejs/node#38418), and a large ring on a busy machine needs seconds to close its servers.
@@ -34,10 +31,7 @@ export class WorkerHost implements HostConnection {
 
   /** Starts the thread from `entry`, the bundled worker. */
   constructor(entry: string, options: HostOptions) {
-    this.#worker = new Worker(entry, {
-      workerData: options,
-      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB }
-    })
+    this.#worker = hostThread(entry, options)
     // Keep messages in order: a reset must not overtake earlier puts.
     this.#thread = new ChunkedPort(this.#worker, (message) => this.#receive(message), true)
     this.#worker.on('error', (cause) => {

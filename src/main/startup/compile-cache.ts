@@ -1,0 +1,12 @@
+/**
+ * Turns on Node's cache of compiled code, where there is one (Node 22 and later). The build loads this file first in
+ * every entry point. Node ignores a cache that is missing, stale or read-only.
+ */
+import Module from 'node:module'
+import { isAbsolute, join } from 'node:path'
+
+const { enableCompileCache } = Module as { enableCompileCache?: (folder: string) => unknown }
+const { XDG_CACHE_HOME = '', LOCALAPPDATA = '', HOME = '', NODE_COMPILE_CACHE } = process.env
+// Node's default is in the temporary folder, where another user of a shared server could plant code.
+const base = [XDG_CACHE_HOME, LOCALAPPDATA, join(HOME, '.cache')].find((folder) => isAbsolute(folder))
+if (base !== undefined && NODE_COMPILE_CACHE === undefined) enableCompileCache?.(join(base, 'torus-lab', 'code'))
