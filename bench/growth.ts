@@ -14,7 +14,7 @@ const CALM_MS = 15_000
 /** One interval of anti-entropy. */
 const REST_MS = 20_000
 
-/** From the launch of `torus-lab serve` until its ring holds the sample keys. */
+/** From the launch of `torus-lab serve` until its ring holds the sample keys, and its cost at rest after that. */
 export async function launchFigures(report: Report, app: string, runs: number): Promise<void> {
   const tookMs: number[] = []
   const usedMs: number[] = []
@@ -27,6 +27,21 @@ export async function launchFigures(report: Report, app: string, runs: number): 
   }
   report.add({ name: 'launch_ms', value: median(tookMs), unit: 'ms', note: `median of ${runs}` })
   report.add({ name: 'launch_cpu_ms', value: median(usedMs), unit: 'ms', note: 'all threads' })
+  await restFigures(report, app)
+}
+
+/** The CPU time of `torus-lab serve` at rest, with the default ring and with a large one. */
+async function restFigures(report: Report, app: string): Promise<void> {
+  for (const nodes of [DEFAULT_NODES, GROWN]) {
+    const lab = await ServedLab.start({ app, ...DEFAULT_RING, nodes })
+    try {
+      await sleep(2 * CALM_MS)
+      const share = (await processorShare(lab.processId, 2 * REST_MS)) ?? Number.NaN
+      report.add({ name: `rest_cpu_pct/${nodes}`, value: share, unit: '% of a core' })
+    } finally {
+      await lab.stop()
+    }
+  }
 }
 
 /** Compares a fresh start of a large ring with growing the default ring to that size, as *Add many* does. */

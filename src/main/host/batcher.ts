@@ -78,6 +78,11 @@ export class Batcher {
     this.#due(BATCH_INTERVAL_MS)
   }
 
+  /** Like `changed`, for a measurement: it is no activity of the ring, which stays calm. */
+  sendSoon(): void {
+    this.#due(BATCH_INTERVAL_MS)
+  }
+
   /** Whether nothing but routine maintenance has happened for a while. */
   get isCalm(): boolean {
     return this.#options.atMs() - this.#activeAtMs > CALM_AFTER_MS

@@ -15,7 +15,7 @@ import type { NodeEntry } from './node-entry'
 import { Batcher } from './batcher'
 import type { HostBatch } from './protocol'
 import type { NodeTable } from './node-table'
-import { every, type Timers } from '../util/timers'
+import { every, REAL_TIME, type Timers } from '../util/timers'
 
 const SECOND_MS = 1000
 /** Event loop lag above this triggers a batch. */
@@ -50,11 +50,21 @@ export class Reporter {
   #cancelTicker: (() => void) | null = null
   /** Whether a call has ended in the current second. */
   #hasCalled = false
+  /** The listed nodes that have run a service. */
+  readonly #withServices = new Set<NodeEntry>()
 
   constructor(deps: ReporterDeps) {
     this.#deps = deps
     const { timers, atMs, send } = deps
     this.batcher = new Batcher({ timers, atMs, send, collect: () => this.#collect() })
+  }
+
+  /**
+   * Whether timers may be coarse to save wake-ups: the ring is calm, and no service runs, since those need exact timers.
+   * Virtual time has no wake-ups to save.
+   */
+  get isAtRest(): boolean {
+    return this.#deps.timers === REAL_TIME && this.#withServices.size === 0 && this.batcher.isCalm
   }
 
   /** The entry as the lab sees it. */
@@ -99,6 +109,7 @@ export class Reporter {
   /** An entry was removed from the table. */
   forgotten(entry: NodeEntry): void {
     this.#dirty.delete(entry)
+    this.#withServices.delete(entry)
     this.#deps.linkStats.forget(entry.id)
     this.#removed.push(entry.id)
     this.batcher.changed()
@@ -165,6 +176,7 @@ export class Reporter {
     const entry = this.#deps.nodeTable.find(node)
     if (entry === undefined) return
     entry.beliefsChanged()
+    this.#withServices.add(entry)
     this.#dirty.add(entry)
     this.batcher.canWait()
   }
@@ -215,7 +227,7 @@ export class Reporter {
   #tick(): void {
     const { meter, index, nodeTable } = this.#deps
     // Lag normally waits for the next batch; high lag is reported at once.
-    if (meter.closeSecond().maxMs > LATE_MS) this.batcher.changed()
+    if (meter.closeSecond(this.isAtRest).maxMs > LATE_MS) this.batcher.sendSoon()
     index.sweep()
     // A ring without any call, such as a paused one, shows its rate of zero at once.
     const isCalm = this.batcher.isCalm && this.#hasCalled

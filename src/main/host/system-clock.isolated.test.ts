@@ -26,6 +26,28 @@ describe('SystemClock', () => {
     expect(task).toHaveBeenCalledTimes(1)
   })
 
+  test.each([
+    [16, 2000, 1],
+    [256, 2000, 4],
+    [16, 10_000, 1]
+  ])('at rest, %i nodes with a period of %i ms wake up %i times per period, and keep it', (nodes, periodMs, phases) => {
+    const clock = new SystemClock()
+    clock.rest = () => ({ periodMs, nodes })
+    const wakeUps = new Set<number>()
+    let rounds = 0
+    const pause = (): void => {
+      clock.schedule(periodMs * (0.8 + 0.4 * ((rounds++ * 0.618) % 1)), () => {
+        wakeUps.add(Math.round(clock.now() / 10))
+        pause()
+      })
+    }
+    for (let i = 0; i < nodes; i++) pause()
+    vi.advanceTimersByTime(100 * periodMs)
+    expect(wakeUps.size).toBeLessThanOrEqual(100 * phases + 1)
+    expect(wakeUps.size).toBeGreaterThan(80 * phases)
+    expect(Math.abs(rounds / nodes - 100.5)).toBeLessThan(1.5)
+  })
+
   test('forgets a cancelled task, and a second cancel does nothing', () => {
     const clock = new SystemClock()
     const task = vi.fn<() => void>()

@@ -26,6 +26,17 @@ interface Slot {
 const GRIDS_MS = [100, 20] as const
 const MIN_STEPS = 8
 
+/** At rest, the period is divided into as many phases as it takes to run about this many nodes' rounds at once. */
+const NODES_PER_PHASE = 64
+/** A delay of at least this share of the period is a pause at the slow period, with its jitter. */
+const SLOW_SHARE = 0.75
+
+/** A ring that does nothing but maintenance. */
+export interface Rest {
+  periodMs: number
+  nodes: number
+}
+
 /** In slow motion, a task with no delay takes this much protocol time, so that the user can watch each step. */
 const TICK_MS = 1
 
@@ -34,6 +45,11 @@ const TICK_MS = 1
  * deadlines use real time, except while the clock is stopped. At rate 1, a task with no delay runs in the next tick of the event loop.
  */
 export class SystemClock implements Clock {
+  /**
+   * Whether the ring is at rest. A wake-up then costs more than the round that it runs, so slow pauses end at the
+   * nearest point of a coarse grid, which keeps their mean.
+   */
+  rest: () => Rest | null = () => null
   readonly #tasks = new Set<Task>()
   /** The slots by their due time, in ms. */
   readonly #slots = new Map<number, Slot>()
@@ -128,6 +144,12 @@ export class SystemClock implements Clock {
     }
     if (this.#currentRate === 1 && task.leftMs === 0) {
       task.disarm = this.#timers.soon(run)
+      return
+    }
+    const rest = this.#currentRate === 1 ? this.rest() : null
+    if (rest !== null && task.leftMs >= SLOW_SHARE * rest.periodMs) {
+      const gridMs = rest.periodMs / Math.max(1, Math.ceil(rest.nodes / NODES_PER_PHASE))
+      task.disarm = this.#onGrid(Math.round((this.#timers.now() + task.leftMs) / gridMs) * gridMs, run)
       return
     }
     task.disarm = this.#after(Math.max(TICK_MS, task.leftMs) / this.#currentRate, run)

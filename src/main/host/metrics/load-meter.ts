@@ -43,8 +43,9 @@ export class LoadMeter {
     this.#requests++
   }
 
-  /** Ends the current second and returns its lag. */
-  closeSecond(): LagView {
+  /** Ends the current second and returns its lag. In a calm ring, the next second has fewer samples. */
+  closeSecond(isCalm: boolean): LagView {
+    this.#sampler.setCalm(isCalm)
     const sorted = this.#sampler.take()
     const at = (share: number): number => quantile(sorted, share) ?? 0
     this.#lag = { atMs: this.#atMs(), p50Ms: at(0.5), p99Ms: at(0.99), maxMs: at(1) }
