@@ -26,14 +26,30 @@ describe.skipIf(lacks('python3'))('grading', () => {
     expect(output).toContain('ada: 12 of 10')
     expect(code).toBe(0)
     const rows = parse(read('grades/grades.csv')) as string[][]
-    expect(rows[0]).toEqual(['submission', 'score', 'max', 'level 1', 'level 2', 'first failure'])
-    expect(rows.slice(1).sort()).toEqual([
-      ["'=1+1", '0', '10', '0', '0', expect.stringContaining('wrote a line to stdout that is not JSON')],
-      ['ada', '12', '10', '10', '2', ''],
-      ['empty', '0', '10', '0', '0', expect.stringContaining('could not be started')]
+    expect(rows[0]).toEqual([
+      'submission',
+      'score',
+      'max',
+      'level 1',
+      'level 2',
+      'first failure',
+      'status',
+      'id',
+      'late',
+      'remarks'
     ])
-    expect(read('grades/junit.xml')).toContain('<testsuite name="ada" tests="2" failures="0">')
-    expect(read('grades/junit.xml')).toContain('<testsuite name="empty" tests="1" failures="1">')
+    expect(
+      rows
+        .slice(1)
+        .map((row) => row.slice(0, 7))
+        .sort()
+    ).toEqual([
+      ["'=1+1", '0', '10', '0', '0', expect.stringContaining('wrote a line to stdout that is not JSON'), 'graded'],
+      ['ada', '12', '10', '10', '2', '', 'graded'],
+      ['empty', '0', '10', '0', '0', expect.stringContaining('could not be started'), 'needs attention']
+    ])
+    expect(read('grades/junit.xml')).toContain('<testsuite name="ada" tests="2" failures="0" time=')
+    expect(read('grades/junit.xml')).toContain('<testsuite name="empty" tests="1" failures="1" time=')
     for (const file of ['grades/junit.xml', 'grades/=1+1/index.html']) {
       expect(read(file)).toContain('script')
       expect(read(file)).not.toContain('<script>')
@@ -66,6 +82,8 @@ describe.skipIf(lacks('python3'))('grading', () => {
   test.each([
     [`grade class/nobody ${PROGRAM} --out grades`, 'not a folder: class/nobody'],
     [`grade class/* ${PROGRAM} --gradescope results.json`, '--gradescope takes one submission: 3'],
+    ['grade --class store.jsonc --out grades', '--class cannot be read (not a zip archive, or cut short): store.jsonc'],
+    ['grade --class class --out grades --gradebook moodle', "--gradebook moodle needs its students' ids"],
     [`levels ${PROGRAM} --levels leave.jsonc`, "not available for a program's nodes: steps.0.leave"],
     ['levels --program no-such-program', 'could not be started with "no-such-program"']
   ])('refuses %s', async (command, message) => {

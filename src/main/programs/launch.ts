@@ -42,13 +42,16 @@ export function environmentOf(command: string, own = process.env): NodeJS.Proces
 }
 
 /** Starts the command as the leader of a process group, so that `killTree` reaches all that it starts. */
-export function launch({ command, folder, uid }: Omit<Program, 'stepMs'>): ChildProcessWithoutNullStreams {
+export function launch(
+  { command, folder, uid }: Omit<Program, 'stepMs'>,
+  env: NodeJS.ProcessEnv = {}
+): ChildProcessWithoutNullStreams {
   const isWindows = process.platform === 'win32'
   // cmd.exe reads `./node` as the command `.` with the switch `/node`.
   const line = isWindows ? command.replace(/^\.\/\S+/, (path) => path.replaceAll('/', '\\')) : command
   return spawn(`${process.platform === 'linux' ? LINUX_SETUP : ''}${line}`, {
     cwd: folder,
-    env: environmentOf(command),
+    env: { ...environmentOf(command), ...env },
     shell: true,
     detached: !isWindows,
     windowsHide: true,

@@ -54,7 +54,8 @@ export function junitOf(runs: readonly RunReport[]): string {
       return `${open}>\n      <failure message="${message}">${escaped([...failures, ...enoughWords(run)].join('\n'))}</failure>\n    </testcase>`
     })
     const failed = mine.filter(({ outcome }) => outcome !== 'passed').length
-    return `  <testsuite name="${escaped(file)}" tests="${mine.length}" failures="${failed}">\n${cases.join('\n')}\n  </testsuite>`
+    const time = (mine.reduce((sum, { tookMs }) => sum + tookMs, 0) / 1000).toFixed(3)
+    return `  <testsuite name="${escaped(file)}" tests="${mine.length}" failures="${failed}" time="${time}">\n${cases.join('\n')}\n  </testsuite>`
   })
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suites.join('\n')}\n</testsuites>\n`
 }

@@ -1,33 +1,56 @@
-/** `grade`: plays the levels on many submissions. Each gets a `levels` process, so that one cannot harm another. */
-import { spawn } from 'node:child_process'
-import { existsSync, rmSync, statSync } from 'node:fs'
-import { availableParallelism } from 'node:os'
-import { basename, dirname, join, relative, resolve, sep } from 'node:path'
-import type { LevelResult } from '../../../shared/api/levels'
+/** `grade`: plays the levels on many submissions, and writes their grades. */
+import { chmodSync, existsSync, mkdtempSync, realpathSync } from 'node:fs'
+import { availableParallelism, tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
 import { plural } from '../../../shared/util/words'
-import { type Level, skipped } from '../../programs/levels'
-import { type Graded, gradesCsv, gradescopeJson, runReports, scoreOf, studentPage } from '../../programs/report'
+import { PLATFORMS } from '../../programs/grading/download-names'
+import { diskEntry, isLitter, reasonOf } from '../../programs/grading/entries'
+import { type Graded, scoreOf, statusOf } from '../../programs/grading/graded'
+import { Grader, type Plan, removeScratch } from '../../programs/grading/grader'
+import { Users } from '../../programs/grading/isolation'
+import { defaultRecipes, filesOf } from '../../programs/grading/locate'
+import { classPage, studentPage, summaryOf } from '../../programs/grading/pages'
+import { ClassReader, type Submission, submissionsOf } from '../../programs/grading/submissions'
+import {
+  canvasCsv,
+  gradesCsv,
+  gradescopeJson,
+  isInGradebook,
+  moodleCsv,
+  runReports
+} from '../../programs/grading/tables'
+import { skipped } from '../../programs/levels'
 import { junitOf } from '../../scenario/report'
 import { EXIT } from '../../startup/exit-codes'
 import { checkedProgram } from '../../startup/lab-options'
 import { nodeProgram } from '../../startup/node-program'
-import { defineCommand, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
+import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 import { inParallel } from '../../util/parallel'
 import { writeNamed } from '../../util/write-whole'
 import { untilStopRequested } from '../stop'
-import { oneLine, printLine, ProgressLine } from '../terminal'
+import { oneLine, printLine, ProgressLine, remark } from '../terminal'
 import { LEVEL_OPTIONS, levelArguments, levelsOf, recordingName, seedOf } from './levels'
 
 const OPTIONS = {
+  class: valued(
+    'DIR|ZIP',
+    'the download of Canvas or Moodle, or a folder or zip archive with an item for each student'
+  ),
   ...LEVEL_OPTIONS,
-  out: valued('FOLDER', 'write grades.csv, junit.xml and a folder for each submission here'),
-  gradescope: valued('FILE', "write Gradescope's results.json, for one submission"),
+  program: valued('CMD', 'the command that runs one node (default: run.sh, node.py, node.mjs, node.js or node.go)'),
+  build: valued('CMD', 'the command that compiles a submission, once; needs --program'),
+  out: valued('FOLDER', 'write index.html, grades.csv, junit.xml and a folder for each submission here'),
+  gradebook: valued('KIND', 'also write a file to import', { choices: PLATFORMS }),
+  assignment: valued('NAME', "the assignment's name in Canvas (default: Chord)"),
+  gradescope: valued('FILE', "write Gradescope's results.json after each level, for one submission"),
+  isolate: flag('run each submission as a user of its own; needs root on Linux'),
   jobs: valued('N', 'submissions to grade at once (default: the number of cores)')
 }
+type Options = Values<typeof OPTIONS>
 const BAR_CHARS = 24
 
 export const gradeCommand = defineCommand({
-  arguments: { '<DIR...>': 'the submissions; the command runs in each of these folders' },
+  arguments: { '[DIR...]': 'the submissions, in place of --class' },
   options: OPTIONS,
   notes: `The programs run with your rights: docs/teach/grading.md shows how to use a container.
 Exit codes: 0 the grades are written, whatever they are; 2 bad input.`,
@@ -35,131 +58,169 @@ Exit codes: 0 the grades are written, whatever they are; 2 bad input.`,
   run
 })
 
-async function run(values: Values<typeof OPTIONS>, ...given: string[]): Promise<number> {
-  const { out, gradescope } = values
-  const seed = seedOf(values.seed)
+async function run(values: Options, ...given: string[]): Promise<number> {
+  checkOptions(values, given)
+  const { out, gradescope, program, build } = values
   const jobs = wholeNumber('jobs', values.jobs, { least: 1, most: 256, fallback: availableParallelism() })
-  const folders = foldersOf(given, out)
-  if (out === undefined && gradescope === undefined) throw new OptionError('missing required option: --out')
-  if (gradescope !== undefined && folders.length > 1)
-    throw new OptionError(`--gradescope takes one submission: ${folders.length}`)
+  const recipes = program === undefined ? defaultRecipes() : [{ command: checkedProgram(program), build }]
   const levels = await levelsOf(values.levels, values.optional)
   if (levels === null) return EXIT.badInput
-  const args = ['levels', `--program=${checkedProgram(values.program)}`, '--json', '--all', ...levelArguments(values)]
-  // Find out now, and not after all the work, if the folder cannot be written.
-  if (out !== undefined && !existsSync(join(out, 'grades.csv')))
-    writeNamed(join(out, 'grades.csv'), '', { makesFolder: true })
+  const { command, args: prefix, env = {} } = nodeProgram()
+  const args = [...prefix, 'levels', '--json', '--all', '--stream', ...levelArguments(values)]
 
   const stop = new AbortController()
+  const { signal } = stop
   void untilStopRequested(() => 'no grades are written').then(() => stop.abort())
+  // Programs report the real path, and `tidyOutput` must recognize it.
+  const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'torus-grade-')))
+  const reader = new ClassReader(mkdtempSync(join(scratch, 'class-')), recipes.flatMap(filesOf))
+  try {
+    if (values.isolate === true) chmodSync(scratch, 0o711)
+    const submissions = await collect(values, given, reader)
+    checkSubmissions(values, submissions)
+    // Find out now, and not after all the work, if the folder cannot be written.
+    if (out !== undefined && !existsSync(join(out, 'grades.csv')))
+      writeNamed(join(out, 'grades.csv'), '', { makesFolder: true })
+    const writeResults = (one: Graded): void => {
+      if (gradescope !== undefined) writeNamed(gradescope, gradescopeJson(one), { makesFolder: true })
+    }
+    const graded = await gradeAll(submissions, jobs, {
+      recipes,
+      levels: { command, args, env },
+      unplayed: levels.map((level) => skipped(level, seedOf(values.seed))),
+      recordingName,
+      scratch,
+      out: out === undefined ? null : resolve(out),
+      users: values.isolate === true ? new Users() : null,
+      signal,
+      onProgress: writeResults
+    })
+    if (signal.aborted) return EXIT.interrupted
+    graded.forEach(writeResults)
+    printLine(`\n${summaryOf(graded)}.`)
+    const written = [...(out === undefined ? [] : writeClass(out, graded, values)), gradescope ?? []].flat()
+    printLine(`Wrote ${written.join(', ')}`)
+    return EXIT.done
+  } finally {
+    reader.close()
+    removeScratch(scratch)
+  }
+}
+
+/** Throws OptionError. */
+function checkOptions(values: Options, given: readonly string[]): void {
+  const refuse = (message: string): never => {
+    throw new OptionError(message)
+  }
+  if (values.class === undefined && given.length === 0) refuse('missing the submissions: --class DIR|ZIP, or DIR...')
+  if (values.class !== undefined && given.length > 0) refuse(`--class takes one folder or zip archive: ${given[0]}`)
+  if (values.out === undefined && (values.gradescope === undefined || values.gradebook !== undefined))
+    refuse('missing required option: --out')
+  if (values.class !== undefined && values.out !== undefined && resolve(values.class) === resolve(values.out))
+    refuse(`--out must differ from --class: ${values.out}`)
+  if (values.build !== undefined && values.program === undefined) refuse(`--build needs --program: ${values.build}`)
+  if (values.assignment !== undefined && values.gradebook !== 'canvas')
+    refuse(`--assignment needs --gradebook canvas: ${values.assignment}`)
+  if (values.isolate === true && (process.platform !== 'linux' || process.getuid?.() !== 0))
+    refuse('--isolate needs root on Linux, as in a container')
+}
+
+/** Throws OptionError. */
+function checkSubmissions({ gradescope, gradebook, class: path }: Options, submissions: readonly Submission[]): void {
+  if (submissions.length === 0) throw new OptionError(`no submissions found${path === undefined ? '' : `: ${path}`}`)
+  if (gradescope !== undefined && submissions.length > 1)
+    throw new OptionError(`--gradescope takes one submission: ${submissions.length}`)
+  if (
+    gradebook !== undefined &&
+    !submissions.some(({ student }) => isInGradebook(gradebook, { student, attention: null }))
+  )
+    throw new OptionError(`--gradebook ${gradebook} needs its students' ids in the names: ${submissions[0]?.name}`)
+}
+
+/** The output of an earlier run is no submission, although `*` matches it. Throws OptionError. */
+async function collect(values: Options, given: readonly string[], reader: ClassReader): Promise<Submission[]> {
+  const isOutput = ({ path }: { path?: string }): boolean => values.out !== undefined && path === resolve(values.out)
+  if (values.class !== undefined) {
+    const items = await reader.open(diskEntry(resolve(values.class))).catch((cause: unknown) => {
+      throw new OptionError(`--class cannot be read (${reasonOf(cause)}): ${values.class}`)
+    })
+    return submissionsOf(
+      await reader.flatten(
+        items.filter((item) => !isOutput(item)),
+        true
+      )
+    )
+  }
+  if (!given.some((path) => existsSync(path))) throw new OptionError(`not a folder: ${given[0]}`)
+  const all = [...new Set(given.map((path) => resolve(path)))].map(diskEntry)
+  const others = all.filter((item) => !isOutput(item) && !isLitter(item.name))
+  const named = others.length > 0 ? others : all
+  const items = values.gradescope === undefined ? await reader.flatten(named, false) : named
+  const folders = items.flatMap((item) => (item.kind === 'folder' && named.includes(item) ? (item.path ?? []) : []))
+  return submissionsOf(items, folders)
+}
+
+async function gradeAll(submissions: readonly Submission[], jobs: number, plan: Plan): Promise<Graded[]> {
   const progress = new ProgressLine()
   const graded: Graded[] = []
-  let done = 0
-  const showProgress = (): void =>
-    progress.show(
-      `[${'#'.repeat(Math.floor((BAR_CHARS * done) / folders.length)).padEnd(BAR_CHARS)}] ${done} of ${folders.length}`
-    )
-  showProgress()
-  await inParallel(namesOf(folders).entries(), jobs, async ([i, name]) => {
-    if (stop.signal.aborted) return
-    const target = out === undefined ? null : resolve(out, name)
-    const one = await gradeOne({ folder: folders[i] as string, name, target, args, levels, seed }, stop.signal)
-    if (one === null) return
+  const showProgress = (): void => {
+    const done = graded.filter(Boolean).length
+    const bar = '#'.repeat(Math.floor((BAR_CHARS * done) / submissions.length))
+    progress.show(`[${bar.padEnd(BAR_CHARS)}] ${done} of ${submissions.length}`)
+  }
+  const gradeOne = async ([i, submission]: [number, Submission]): Promise<void> => {
+    const one = plan.signal.aborted ? null : await new Grader(submission, plan).grade()
+    if (one === null || plan.signal.aborted) return
     graded[i] = one
-    done++
-    const { score, max } = scoreOf(one.results)
-    printLine(`${oneLine(name)}: ${score} of ${max}`)
+    if (plan.out !== null) writePage(plan.out, one)
+    printLine(oneLine(lineOf(one)))
     showProgress()
-  }).finally(() => progress.end())
-  if (stop.signal.aborted) return EXIT.interrupted
-
-  if (gradescope !== undefined) writeNamed(gradescope, gradescopeJson(graded[0]?.results ?? []), { makesFolder: true })
-  if (out !== undefined) {
-    writeNamed(join(out, 'grades.csv'), gradesCsv(graded))
-    writeNamed(join(out, 'junit.xml'), junitOf(graded.flatMap(runReports)))
   }
-  printLine(
-    `Graded ${plural(graded.length, 'submission')}: ${out === undefined ? gradescope : join(out, 'grades.csv')}`
-  )
-  return EXIT.done
-}
-
-/** The distinct submissions. A pattern such as `*` may match the output of an earlier run. Throws OptionError. */
-function foldersOf(given: readonly string[], out: string | undefined): string[] {
-  for (const folder of given)
-    if (!existsSync(folder) || !statSync(folder).isDirectory()) throw new OptionError(`not a folder: ${folder}`)
-  const folders = [...new Set(given.map((folder) => resolve(folder)))]
-  const others = folders.filter((folder) => out === undefined || folder !== resolve(out))
-  return others.length > 0 ? others : folders
-}
-
-/** Each folder's path below their common parent, as one file name. */
-function namesOf(folders: readonly string[]): string[] {
-  let parent = dirname(folders[0] ?? '')
-  const isBelow = (folder: string): boolean => !['..', ''].includes(relative(parent, folder).split(sep)[0] ?? '')
-  while (!folders.every(isBelow) && dirname(parent) !== parent) parent = dirname(parent)
-  const taken = new Set(['grades.csv', 'junit.xml'])
-  return folders.map((folder) => {
-    const base = relative(parent, folder).replaceAll(/[\\/:]/g, '-') || basename(folder) || 'submission'
-    let name = base
-    for (let n = 2; taken.has(name.toLowerCase()); n++) name = `${base}-${n}`
-    taken.add(name.toLowerCase())
-    return name
-  })
-}
-
-interface Submission {
-  folder: string
-  name: string
-  /** The folder for its page and recordings. */
-  target: string | null
-  args: readonly string[]
-  levels: readonly Level[]
-  seed: number | undefined
-}
-
-/** Resolves to null if it was stopped. */
-async function gradeOne(
-  { folder, name, target, args, levels, seed }: Submission,
-  signal: AbortSignal
-): Promise<Graded | null> {
-  const pathOf = (level: number): string => join(target ?? '', recordingName(level))
-  if (target !== null) for (const { level } of levels) rmSync(pathOf(level), { force: true })
-  const { stdout, stderr } = await runLevels(
-    folder,
-    target === null ? args : [...args, `--recordings=${target}`],
-    signal
-  )
-  if (signal.aborted) return null
-  let results: LevelResult[]
   try {
-    results = (JSON.parse(stdout) as { levels: LevelResult[] }).levels
-  } catch {
-    const text = `The check of this submission ended without a result: ${stderr.trim().split('\n').at(-1) || 'it was killed'}`
-    const failure = { rule: 'no-result', text, hint: 'Grade it again.', step: null, earlier: [], nodes: [] }
-    results = levels.map((level) => ({ ...skipped(level, seed), outcome: 'failed', failure }))
+    showProgress()
+    await inParallel(submissions.entries(), jobs, gradeOne)
+    // Only Linux separates a program's own time from the load of the other jobs.
+    const isSlow = (i: number): boolean =>
+      graded[i]?.results.some(({ failure }) => failure?.rule === 'stuck' || failure?.rule === 'budget') === true
+    const slow = [...submissions.entries()].filter(([i]) => isSlow(i))
+    if (process.platform === 'linux' || jobs === 1 || submissions.length === 1 || slow.length === 0) return graded
+    printLine(`${plural(slow.length, 'submission')} ran out of time. Grading each again, alone.`)
+    await inParallel(slow, 1, gradeOne)
+    return graded
+  } finally {
+    progress.end()
   }
-  const saved = target === null ? [] : levels.filter(({ level }) => existsSync(pathOf(level)))
-  const graded = { name, results, recordings: new Map(saved.map(({ level }) => [level, recordingName(level)])) }
-  if (target !== null) writeNamed(join(target, 'index.html'), studentPage(graded), { makesFolder: true })
-  return graded
 }
 
-function runLevels(
-  cwd: string,
-  args: readonly string[],
-  signal: AbortSignal
-): Promise<{ stdout: string; stderr: string }> {
-  const { command, args: prefix, env } = nodeProgram()
-  const output = { stdout: '', stderr: '' }
-  const child = spawn(command, [...prefix, ...args], {
-    cwd,
-    env: { ...process.env, ...env },
-    signal,
-    stdio: ['ignore', 'pipe', 'pipe']
-  })
-  for (const stream of ['stdout', 'stderr'] as const)
-    child[stream].setEncoding('utf8').on('data', (chunk: string) => (output[stream] += chunk))
-  child.on('error', ({ message }) => (output.stderr += message))
-  return new Promise((resolve) => child.on('close', () => resolve(output)))
+function lineOf(one: Graded): string {
+  const { score, max } = scoreOf(one.results)
+  const status = statusOf(one)
+  const reason = one.attention === null ? '' : `. ${one.attention.split('\n')[0]}`
+  return `${one.name}: ${score} of ${max}${status === 'graded' ? '' : `, ${status}${reason}`}`
+}
+
+/** One page that cannot be written must not cost the grades of the class. */
+function writePage(out: string, one: Graded): void {
+  try {
+    writeNamed(join(out, one.name, 'index.html'), studentPage(one), { makesFolder: true })
+  } catch (cause) {
+    remark(oneLine(`No page for ${one.name}: ${reasonOf(cause)}`))
+  }
+}
+
+/** Returns the paths of the files. */
+function writeClass(out: string, graded: readonly Graded[], { gradebook, assignment = 'Chord' }: Options): string[] {
+  const files = new Map([
+    ['grades.csv', gradesCsv(graded)],
+    ['junit.xml', junitOf(graded.flatMap(runReports))]
+  ])
+  if (gradebook !== undefined) {
+    files.set(`${gradebook}.csv`, gradebook === 'canvas' ? canvasCsv(graded, assignment) : moodleCsv(graded))
+    const absent = graded.filter((one) => !isInGradebook(gradebook, one)).map(({ name }) => name)
+    if (absent.length > 0)
+      printLine(oneLine(`Not in ${gradebook}.csv, for lack of a student's id: ${absent.join(', ')}`))
+  }
+  files.set('index.html', classPage(graded, [...files.keys()]))
+  for (const [name, text] of files) writeNamed(join(out, name), text)
+  return [...files.keys()].map((name) => join(out, name))
 }

@@ -62,7 +62,7 @@ export const seedOf = (text: string | undefined): number | undefined =>
 const seedsOf = (text: string | undefined): number => wholeNumber('seeds', text, { least: 1, most: 1000, fallback: 1 })
 
 /** The arguments that make a `levels` process in another folder play the same levels. Throws OptionError. */
-export function levelArguments({ levels, optional, seed, seeds }: Values<typeof LEVEL_OPTIONS>): string[] {
+export function levelArguments({ levels, optional, seed, seeds }: Partial<Values<typeof LEVEL_OPTIONS>>): string[] {
   return [
     ...(seed === undefined ? [] : [`--seed=${seedOf(seed)}`]),
     ...(seeds === undefined ? [] : [`--seeds=${seedsOf(seeds)}`]),

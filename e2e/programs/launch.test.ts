@@ -3,8 +3,8 @@ import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
-import { hiddenCause, isWindowsCommand } from './exit-cause'
-import { environmentOf, tidyOutput } from './launch'
+import { hiddenCause, isWindowsCommand } from '../../src/main/programs/exit-cause'
+import { environmentOf, tidyOutput } from '../../src/main/programs/launch'
 
 const folder = mkdtempSync(join(tmpdir(), 'torus launch-'))
 afterAll(() => rmSync(folder, { recursive: true }))

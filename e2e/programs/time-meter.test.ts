@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Sample, SAMPLE_MS, TimeMeter } from './time-meter'
+import { type Sample, SAMPLE_MS, TimeMeter } from '../../src/main/programs/time-meter'
 
 /** The meter of a started program after `count` samples. */
 function measure(count: number, sampleOf: (i: number) => Sample): TimeMeter {

@@ -1,0 +1,136 @@
+/** `grade --class` on downloads as Canvas and Moodle write them. */
+import { execFileSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parse } from 'csv-parse/sync'
+import { strToU8, zipSync } from 'fflate'
+import { describe, expect, test } from 'vitest'
+import { listProcesses, uidOf } from '../../src/main/programs/process-tree'
+import { folderWith, lacks, reference, scratch, shell } from './testing'
+
+const NODE = reference('recursive.py')
+const LEVELS = '--levels store.jsonc bonus.jsonc'
+const level = (name: string, more: object): string =>
+  JSON.stringify({ name, nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }], ...more })
+const read = (file: string): string => readFileSync(join(scratch, file), 'utf8')
+const rowsOf = (file: string) => parse(read(file), { columns: true }) as Record<string, string>[]
+const zip = (files: Record<string, string | Uint8Array>): Uint8Array =>
+  zipSync(
+    Object.fromEntries(Object.entries(files).map(([name, is]) => [name, typeof is === 'string' ? strToU8(is) : is]))
+  )
+
+folderWith('.', 'store.jsonc', level('Store', { points: 10 }))
+folderWith('.', 'bonus.jsonc', level('Two nodes', { points: 2, bonus: true, nodes: 2 }))
+
+describe.skipIf(lacks('python3'))('a class', () => {
+  test('from Canvas', async () => {
+    const download = zip({
+      'lovelaceada_LATE_1008_88124_node-1.py': `import helper\n${NODE}`,
+      'lovelaceada_LATE_1008_88125_helper-2.py': '',
+      'müllerzoë_1009_88130_chord.zip': zip({ 'chord/node.py': NODE, '__MACOSX/chord/._node.py': 'x' }),
+      'hoppergrace_1010_88131_node.py': 'import json\njson.loads("")',
+      'turingalan_1011_88132_node.zip': 'cut short',
+      'knuthdon_1012_link.html': '<a href="https://example.com">',
+      'notes.txt': ''
+    })
+    writeFileSync(join(scratch, 'submissions.zip'), download)
+    const { code, output } = await shell(
+      `torus-lab grade --class submissions.zip --out canvas --gradebook canvas ${LEVELS}`
+    ).ended
+    expect(output).toContain('6 submissions: 2 graded, 4 need attention.')
+    expect(output).toContain("Not in canvas.csv, for lack of a student's id: notes.txt")
+    expect(code).toBe(0)
+    expect(read('canvas/canvas.csv').split('\r\n')).toEqual([
+      '\ufeffStudent,ID,SIS User ID,SIS Login ID,Section,Chord',
+      'Points Possible,,,,,10',
+      'hoppergrace,1010,,,,',
+      'knuthdon,1012,,,,',
+      'lovelaceada,1008,,,,12',
+      'müllerzoë,1009,,,,12',
+      'turingalan,1011,,,,',
+      ''
+    ])
+    const rows = rowsOf('canvas/grades.csv')
+    expect(rows).toMatchObject([
+      { submission: 'hoppergrace_1010', score: '0', remarks: expect.stringContaining('JSONDecodeError') },
+      { status: 'needs attention', remarks: expect.stringContaining('Files found: link.html.') },
+      { score: '12', status: 'graded', id: '1008', late: 'late' },
+      { score: '12', late: '' },
+      { submission: 'notes.txt', status: 'needs attention' },
+      { remarks: expect.stringContaining('node.zip was not unpacked: not a zip archive') }
+    ])
+    const links = [...read('canvas/index.html').matchAll(/href="([^"]+)"/g)].map(([, path = '']) => decodeURI(path))
+    expect(links).toEqual(expect.arrayContaining(rows.map(({ submission }) => `${submission}/index.html`)))
+    expect(links.filter((path) => !existsSync(join(scratch, 'canvas', path)))).toEqual([])
+    const page = read('canvas/hoppergrace_1010/index.html')
+    expect(page).toContain('File &quot;node.py&quot;')
+    expect(page).toContain('File &quot;…/decoder.py&quot;')
+    expect(page + read('canvas/hoppergrace_1010/level-1.torus.json')).not.toContain('torus-grade-')
+  })
+
+  test('from Moodle, with a build', async () => {
+    folderWith('moodle/Ada Lovelace_71_assignsubmission_file_/src', 'source.py', NODE)
+    folderWith('moodle/Ada Lovelace_71_assignsubmission_onlinetext_', 'onlinetext.html', '')
+    folderWith('moodle/Alan Turing_72_assignsubmission_file', 'report.pdf', '')
+    const recipe = '--build "cp source.py built.py" --program "python3 built.py"'
+    await shell(`torus-lab grade --class moodle --out sheet --gradebook moodle ${recipe} ${LEVELS}`).ended
+    expect(read('sheet/moodle.csv').split('\r\n')).toEqual([
+      '\ufeffIdentifier,Full name,Grade,Maximum Grade,Last modified (grade),Feedback comments',
+      'Participant 71,Ada Lovelace,10,10,,12 of 10 points.',
+      'Participant 72,Alan Turing,,10,,',
+      ''
+    ])
+    expect(read('sheet/Alan Turing_72/index.html')).toContain('The build failed. cp:')
+    expect(readdirSync(join(scratch, 'moodle/Ada Lovelace_71_assignsubmission_file_/src'))).toEqual(['source.py'])
+  })
+
+  test('as arguments, among which are a file and a missing folder', async () => {
+    folderWith('loose/ada', 'node.py', NODE)
+    folderWith('loose', 'notes.txt', '')
+    const command = `torus-lab grade loose/* loose/gone --program "python3 node.py" --out loose/out ${LEVELS}`
+    expect(await shell(command).ended).toMatchObject({ code: 0 })
+    expect(rowsOf('loose/out/grades.csv').map(({ submission, status }) => [submission, status])).toEqual([
+      ['ada', 'graded'],
+      ['notes.txt', 'needs attention'],
+      ['gone', 'needs attention']
+    ])
+  })
+})
+
+describe.skipIf(lacks('python3'))('Gradescope', () => {
+  test('keeps the finished levels when it is stopped, and shows a missed bonus as no failure', async () => {
+    const waits = NODE.replace(
+      'import sys\n',
+      'import os, sys, time\nwhile os.path.exists("first") and os.path.exists("hold"): time.sleep(0.1)\nopen("first", "w")\n'
+    )
+    folderWith('slow', 'node.py', waits)
+    folderWith('slow', 'hold', '')
+    const { child, ended } = shell(`torus-lab grade slow --gradescope slow.json ${LEVELS}`)
+    await expect.poll(() => existsSync(join(scratch, 'slow.json')) && JSON.parse(read('slow.json')).score).toBe(10)
+    child.kill('SIGTERM')
+    const { tests } = JSON.parse(read('slow.json'))
+    rmSync(join(scratch, 'slow/hold'))
+    await ended
+    expect(JSON.parse(read('slow.json')).score).toBeGreaterThanOrEqual(10)
+    expect(tests[1]).not.toHaveProperty('status')
+    expect(tests[1].output).toMatch(/^Bonus not earned. Not played, because grading was stopped/)
+  })
+
+  // The other user cannot reach a Python in root's home folder.
+  test.skipIf(process.getuid?.() !== 0 || !existsSync('/usr/bin/python3'))(
+    '--isolate runs a submission as another user, and ends its daemons',
+    async () => {
+      const secret = join(folderWith('.', 'secret', ''), 'secret')
+      const script = `! cat ${secret} || exit 1\n(setsid sleep 150 >/dev/null 2>&1 </dev/null &)\necho uid $(id -u) >&2; exit 3\n`
+      folderWith('isolated/daemon', 'run.sh', script)
+      folderWith('isolated/ada', 'run.sh', 'exec /usr/bin/python3 node.py')
+      folderWith('isolated/ada', 'node.py', NODE)
+      execFileSync('chmod', ['600', secret])
+      const { output } = await shell(`torus-lab grade --class isolated --isolate --out users ${LEVELS}`).ended
+      expect(output).toContain('ada: 12 of 10')
+      const uid = Number(/code 3 before its first message: uid (\d+)/.exec(output)?.[1])
+      expect(uid).toBeGreaterThan(60_000)
+      expect(listProcesses().filter((one) => uidOf(one) === uid)).toEqual([])
+    }
+  )
+})

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# Gradescope runs this once, to build the autograder's image. See docs/teach/grading.md.
+set -euo pipefail
+
+# Add your students' compilers here.
+apt-get update
+DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends python3 npm
+
+# Ubuntu's Node is too old, so take one from npm.
+npm install --prefix /opt/node node@22
+ln -sf /opt/node/node_modules/node/bin/node /usr/local/bin/node
+npm install --global --prefix /usr/local --ignore-scripts /autograder/source/torus-lab-*.tgz
+torus-lab --version

@@ -1,0 +1,229 @@
+/** Grades one submission: unpacks it, builds it, and plays the levels in a `levels` process, so that it cannot harm others. */
+import { spawn } from 'node:child_process'
+import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import type { LevelFailure, LevelResult } from '../../../shared/api/levels'
+import { hiddenCause } from '../exit-cause'
+import { launch, tidyOutput } from '../launch'
+import { passesAll } from '../levels'
+import { killTree } from '../process-tree'
+import { reasonOf } from './entries'
+import { type Graded, publicResult, withoutPaths } from './graded'
+import type { Users } from './isolation'
+import { CannotRun, filesOf, locate, type Located, type Recipe } from './locate'
+import type { Submission } from './submissions'
+import { Unpacker } from './unpack'
+
+const BUILD_LIMIT_MS = 600_000
+const OUTPUT_CHARS = 1500
+const SHOWN_ERRORS = 5
+const UNFINISHED = 'Not played, because grading was stopped before the end of this level.'
+
+export interface Plan {
+  /** The teacher's recipe, or the default ones. */
+  readonly recipes: readonly Recipe[]
+  /** The command that starts `levels`, without `--program`. */
+  readonly levels: { readonly command: string; readonly args: readonly string[]; readonly env: NodeJS.ProcessEnv }
+  /** The result of each level if it is not played. */
+  readonly unplayed: readonly LevelResult[]
+  readonly recordingName: (level: number) => string
+  /** The folder for the working copies. */
+  readonly scratch: string
+  /** The folder with a folder for each submission's recordings. */
+  readonly out: string | null
+  readonly users: Users | null
+  readonly signal: AbortSignal
+  /** Receives the grades so far, at the start and after each level. */
+  readonly onProgress: (graded: Graded) => void
+}
+
+/** Removes a working folder. A program may have made that impossible, which must not cost the grades. */
+export function removeScratch(folder: string): void {
+  try {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 2 })
+  } catch {
+    // It is in the system's temporary folder.
+  }
+}
+
+export class Grader {
+  readonly #submission: Submission
+  readonly #plan: Plan
+  readonly #results: LevelResult[] = []
+  readonly #remarks: string[]
+  #files: readonly string[] = []
+  #unpackErrors: readonly string[] = []
+
+  constructor(submission: Submission, plan: Plan) {
+    this.#submission = submission
+    this.#plan = plan
+    this.#remarks = [...submission.remarks]
+  }
+
+  /** Any error becomes the submission's reason for attention. */
+  async grade(): Promise<Graded> {
+    const { scratch, users, unplayed } = this.#plan
+    const work = mkdtempSync(join(scratch, 'submission-'))
+    let uid: number | undefined
+    let error: string | null = null
+    this.#reportProgress()
+    try {
+      for (const { level } of unplayed) if (this.#hasRecording(level)) rmSync(this.#recordingPath(level))
+      const program = await this.#prepare(join(work, 'files'))
+      const home = join(work, 'home')
+      if (users !== null) mkdirSync(home)
+      uid = users?.take(work)
+      const env = users === null ? {} : { HOME: home, TMPDIR: home }
+      if (program.build !== undefined) await this.#build({ ...program, command: program.build }, uid, env)
+      await this.#play(program, uid, env)
+    } catch (cause) {
+      error = withoutPaths(cause instanceof CannotRun ? cause.message : `Grading failed: ${reasonOf(cause)}.`)
+    } finally {
+      if (uid !== undefined) users?.release(uid)
+      removeScratch(work)
+    }
+    return this.#finish(error)
+  }
+
+  /** A folder that is ready to run is used where it is, so that the command can refer to files around it. */
+  async #prepare(root: string): Promise<Located> {
+    const { folder, entries } = this.#submission
+    const { recipes, users } = this.#plan
+    const [recipe] = recipes
+    if (
+      folder !== null &&
+      users === null &&
+      recipes.length === 1 &&
+      recipe !== undefined &&
+      recipe.build === undefined
+    ) {
+      const files = filesOf(recipe)
+      if (files.length === 0 || files.some((file) => existsSync(join(folder, file)))) {
+        this.#files = entries.map(({ name, kind }) => (kind === 'folder' ? `${name}/` : name))
+        return { ...recipe, folder, remarks: [] }
+      }
+    }
+    const unpacker = new Unpacker(root)
+    await unpacker.add(entries)
+    const { found, errors } = unpacker
+    this.#files = found.map(shown)
+    this.#unpackErrors = errors
+    const more = errors.length > SHOWN_ERRORS ? [`${errors.length - SHOWN_ERRORS} more files were not unpacked.`] : []
+    this.#remarks.push(...errors.slice(0, SHOWN_ERRORS).map(shown), ...more)
+    const located = locate(root, found, recipes)
+    this.#remarks.push(...located.remarks.map(shown))
+    return located
+  }
+
+  /** Throws CannotRun. */
+  async #build({ command, folder }: Located, uid: number | undefined, env: NodeJS.ProcessEnv): Promise<void> {
+    const { signal } = this.#plan
+    signal.throwIfAborted()
+    const child = launch({ command, folder, uid }, env)
+    let output = ''
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (chunk: string) => (output = (output + chunk).slice(0, 4 * OUTPUT_CHARS)))
+    child.stdin.on('error', () => undefined).end()
+    const kill = (): void => (child.pid === undefined ? undefined : killTree(child.pid))
+    const timer = setTimeout(kill, BUILD_LIMIT_MS)
+    signal.addEventListener('abort', kill)
+    const code = await new Promise<number | null>((resolve, reject) => {
+      child.on('error', reject).on('close', resolve)
+      // A daemon of the build tool may keep the pipes open.
+      child.on('exit', (exitCode) => setTimeout(resolve, 1000, exitCode).unref())
+    }).finally(() => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', kill)
+      child.stdout.destroy()
+      child.stderr.destroy()
+    })
+    if (code === 0) return
+    const hidden = hiddenCause({ command, folder })
+    const how = code === null ? `did not end within ${BUILD_LIMIT_MS / 60_000} minutes, or was killed` : 'failed'
+    const text = tidyOutput(output, folder).trim().slice(0, OUTPUT_CHARS)
+    throw new CannotRun(`The build ${how}. ${hidden === null ? '' : `${hidden}. `}${text}`.trim())
+  }
+
+  /** Throws CannotRun if the process ends before the last level. */
+  async #play({ command: program, folder }: Located, uid: number | undefined, env: NodeJS.ProcessEnv): Promise<void> {
+    const { levels, out, signal, unplayed } = this.#plan
+    const args = [
+      ...levels.args,
+      `--program=${program}`,
+      ...(out === null ? [] : [`--recordings=${join(out, this.#submission.name)}`]),
+      ...(uid === undefined ? [] : [`--uid=${uid}`])
+    ]
+    const child = spawn(levels.command, args, {
+      cwd: folder,
+      env: { ...process.env, ...levels.env, ...env },
+      signal,
+      stdio: ['ignore', 'pipe', 'pipe']
+    })
+    let stderr = ''
+    child.stderr.setEncoding('utf8').on('data', (chunk: string) => (stderr = (stderr + chunk).slice(-OUTPUT_CHARS)))
+    child.on('error', ({ message }) => (stderr += message))
+    const closed = new Promise((resolve) => child.on('close', resolve))
+    for await (const line of createInterface({ input: child.stdout })) {
+      const result = resultOf(line)
+      // The last line is the summary, which has no `level`.
+      if (result?.level === undefined || result.level !== unplayed[this.#results.length]?.level) continue
+      this.#results.push(publicResult(result))
+      this.#reportProgress()
+    }
+    await closed
+    if (this.#results.length === unplayed.length) return
+    const reason = stderr.trim().split('\n').at(-1) || 'it was killed'
+    throw new CannotRun(`The check of this submission ended without a result: ${reason}`)
+  }
+
+  #reportProgress(): void {
+    const later = this.#plan.unplayed.slice(this.#results.length).map((one) => ({ ...one, notes: [UNFINISHED] }))
+    this.#plan.onProgress(this.#graded([...this.#results, ...later], null))
+  }
+
+  #finish(error: string | null): Graded {
+    const [next, ...later] = this.#plan.unplayed.slice(this.#results.length)
+    if (error !== null && next !== undefined) {
+      const text = shown(error)
+      const hint = 'Check the files, and grade the submission again.'
+      const failure: LevelFailure = { rule: 'no-result', text, hint, step: null, earlier: [], nodes: [] }
+      return this.#graded([...this.#results, { ...next, outcome: 'failed', failure }, ...later], text)
+    }
+    const results = this.#results
+    const { step, text = '' } = results[0]?.failure ?? {}
+    if (step?.number === 1 && step.after === null) return this.#graded(results, `The program did not start. ${text}`)
+    const mayLackFile = this.#unpackErrors.length > 0 && !passesAll(results)
+    return this.#graded(
+      results,
+      mayLackFile ? 'The program failed a level, and not all of its files were unpacked.' : null
+    )
+  }
+
+  #graded(results: readonly LevelResult[], attention: string | null): Graded {
+    const { name, student } = this.#submission
+    const saved = results.filter(({ level }) => this.#hasRecording(level))
+    const recordings = new Map(saved.map(({ level }) => [level, this.#plan.recordingName(level)]))
+    return { name, student, results, recordings, attention, remarks: this.#remarks, files: this.#files }
+  }
+
+  #recordingPath(level: number): string {
+    return join(this.#plan.out ?? '', this.#submission.name, this.#plan.recordingName(level))
+  }
+
+  #hasRecording(level: number): boolean {
+    return this.#plan.out !== null && existsSync(this.#recordingPath(level))
+  }
+}
+
+/** Shows the files of an archive below the archive's own name. */
+const shown = (text: string): string => text.replaceAll('.unpacked/', '/')
+
+/** Electron may print other lines. */
+function resultOf(line: string): LevelResult | null {
+  try {
+    return JSON.parse(line) as LevelResult | null
+  } catch {
+    return null
+  }
+}

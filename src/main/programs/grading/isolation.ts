@@ -1,0 +1,53 @@
+/** Runs each submission as a user of its own, so that it cannot change the grades or read other submissions. */
+import { chmodSync, chownSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { listProcesses, uidOf } from '../process-tree'
+
+/** A range that neither Debian nor systemd assigns. The users need no accounts. */
+const UIDS = { first: 60_578, count: 600 }
+/** A process can fork while its siblings are killed. */
+const KILL_PASSES = 20
+
+export class Users {
+  readonly #taken = new Set<number>()
+  /** Two runs on one machine start far apart. */
+  #next = process.pid * 97
+
+  /** Gives the folder to an unused user, and returns its id. */
+  take(folder: string): number {
+    const running = new Set(listProcesses().map(uidOf))
+    for (let tries = 0; tries < UIDS.count; tries++) {
+      const uid = UIDS.first + (this.#next++ % UIDS.count)
+      if (this.#taken.has(uid) || running.has(uid)) continue
+      this.#taken.add(uid)
+      chmodSync(folder, 0o700)
+      chownAll(folder, uid)
+      return uid
+    }
+    throw new Error(`no unused user id from ${UIDS.first} on`)
+  }
+
+  /** Kills what the user has left running, such as a daemon. */
+  release(uid: number): void {
+    for (let pass = 0; pass < KILL_PASSES; pass++) {
+      const left = listProcesses().filter((one) => uidOf(one) === uid)
+      if (left.length === 0) break
+      for (const { pid } of left) {
+        try {
+          process.kill(pid, 'SIGKILL')
+        } catch {
+          // The process has just ended.
+        }
+      }
+    }
+    this.#taken.delete(uid)
+  }
+}
+
+/** `Unpacker` has created no links that this could follow. */
+function chownAll(folder: string, uid: number): void {
+  for (const entry of readdirSync(folder, { withFileTypes: true }))
+    if (entry.isDirectory()) chownAll(join(folder, entry.name), uid)
+    else chownSync(join(folder, entry.name), uid, uid)
+  chownSync(folder, uid, uid)
+}

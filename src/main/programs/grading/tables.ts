@@ -1,0 +1,108 @@
+/** Writes the grades for other programs: CSV, the gradebooks of Canvas and Moodle, JUnit and Gradescope. */
+import { stripVTControlCharacters } from 'node:util'
+import { type CsvCell, csvLine, csvRow } from '../../../shared/formats/csv'
+import { escaped } from '../../recorder/exports/page'
+import type { RunReport } from '../../scenario/report'
+import { titleOf } from '../report'
+import type { Platform } from './download-names'
+import { earned, findingsOf, firstFailure, type Graded, maximum, outputOf, scoreOf, statusOf } from './graded'
+
+/** Excel needs it to read UTF-8. Both importers accept it. */
+const BOM = '\ufeff'
+
+const plain = (cell: CsvCell): CsvCell =>
+  typeof cell === 'string'
+    ? stripVTControlCharacters(cell).replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu, ' ')
+    : cell
+const linesOf = (rows: readonly CsvCell[][]): string => rows.map((row) => csvLine(row.map(plain))).join('')
+
+export function gradesCsv(all: readonly Graded[]): string {
+  const levels = (all[0]?.results ?? []).map(({ level }) => `level ${level}`)
+  const rows = all.map((one) => {
+    const { name, results, student } = one
+    const { score, max } = scoreOf(results)
+    const marks = [statusOf(one), student?.id, student?.isLate === true ? 'late' : '', findingsOf(one).join(' ')]
+    return [name, score, max, ...results.map(earned), firstFailure(results)?.failure?.text, ...marks]
+  })
+  return linesOf([
+    ['submission', 'score', 'max', ...levels, 'first failure', 'status', 'id', 'late', 'remarks'],
+    ...rows
+  ])
+}
+
+const idOn = (platform: Platform, { student }: Pick<Graded, 'student'>): string | null =>
+  student?.platform === platform && /^\d+$/.test(student.id) ? student.id : null
+
+/** Whether the importer can find the student. Without an id, Canvas matches the name, or asks the teacher. */
+export const isInGradebook = (platform: Platform, one: Pick<Graded, 'student' | 'attention'>): boolean =>
+  idOn(platform, one) !== null ||
+  (platform === 'canvas' && one.attention === null && one.student?.platform !== 'canvas')
+
+/** The file for Canvas's *Grades → Import*. `assignment` is the title of the column. */
+export function canvasCsv(all: readonly Graded[], assignment: string): string {
+  const { max } = scoreOf(all[0]?.results ?? [])
+  const head = linesOf([
+    ['Student', 'ID', 'SIS User ID', 'SIS Login ID', 'Section', assignment],
+    ['Points Possible', '', '', '', '', max]
+  ])
+  const rows = all
+    .filter((one) => isInGradebook('canvas', one))
+    .map((one) => {
+      const score = one.attention === null ? scoreOf(one.results).score : ''
+      // An id of many digits must not get the apostrophe that marks text.
+      return `${csvRow([plain(one.student?.name || one.name)])},${idOn('canvas', one) ?? ''},,,,${csvLine([score])}`
+    })
+  return BOM + head + rows.join('')
+}
+
+/** Moodle's offline grading worksheet. Its importer needs the column of dates, and skips a grade above the maximum. */
+export function moodleCsv(all: readonly Graded[]): string {
+  const head = ['Identifier', 'Full name', 'Grade', 'Maximum Grade', 'Last modified (grade)', 'Feedback comments']
+  const rows = all
+    .filter((one) => isInGradebook('moodle', one))
+    .map(({ student, results, attention }) => {
+      const { score, max } = scoreOf(results)
+      const failed = firstFailure(results)
+      const feedback = `${score} of ${max} points.${failed === undefined ? '' : ` ${titleOf(failed)}. ${failed.failure?.text}`}`
+      // Moodle stores feedback as HTML.
+      const [grade, comment] = attention === null ? [Math.min(score, max), escaped(String(plain(feedback)))] : ['', '']
+      return [`Participant ${student?.id}`, student?.name, grade, max, '', comment]
+    })
+  return BOM + linesOf([head, ...rows])
+}
+
+/** For `junitOf`. A missed bonus level is no failure, and is left out. */
+export function runReports({ name: file, results }: Graded): RunReport[] {
+  return results
+    .filter(({ bonus, outcome }) => !bonus || outcome === 'passed')
+    .map((result) => ({
+      file,
+      name: titleOf(result),
+      where: 'program',
+      seed: result.seed,
+      outcome: result.outcome === 'passed' ? 'passed' : 'failed',
+      failures: result.outcome === 'passed' ? [] : [result.failure?.text ?? outputOf(result)],
+      tookMs: result.tookMs
+    }))
+}
+
+/** Gradescope's results.json. */
+export function gradescopeJson(graded: Graded): string {
+  const tests = graded.results.map((result) => {
+    const hasPassed = result.outcome === 'passed'
+    const isMissedBonus = result.bonus && !hasPassed
+    return {
+      name: titleOf(result),
+      score: earned(result),
+      max_score: maximum(result),
+      // Without a status, a test fails only if its score is below its maximum.
+      ...(isMissedBonus ? {} : { status: hasPassed ? 'passed' : 'failed' }),
+      output: `${isMissedBonus ? 'Bonus not earned. ' : ''}${outputOf(result)}`,
+      output_format: 'text'
+    }
+  })
+  const status = statusOf(graded)
+  const output = [...(status === 'graded' ? [] : [`This submission ${status}.`]), ...findingsOf(graded)].join('\n')
+  const { score } = scoreOf(graded.results)
+  return `${JSON.stringify({ score, output, output_format: 'text', extra_data: { status }, tests }, null, 2)}\n`
+}
