@@ -61,5 +61,5 @@ it('separates keys that would touch, and finds the one under the pointer', () =>
   expect(Math.hypot((a?.point.x ?? 0) - (b?.point.x ?? 0), (a?.point.y ?? 0) - (b?.point.y ?? 0))).toBeGreaterThan(7)
   expect(keyMarkAt(marks, b?.point ?? { x: 0, y: 0 })?.key).toBe('k0.2501')
   expect(keyMarkAt(marks, { x: 0, y: 0 })).toBeNull()
-  expect(keyMarks({ ...ring, model: { ...model, layers: { ...model.layers, keys: false } } })).toEqual([])
+  expect(keyMarks({ ...ring, model: { ...ring.model, layers: { ...model.layers, keys: false } } })).toEqual([])
 })

@@ -75,7 +75,7 @@ const MARK_GAP = 9
 const LEVEL_STEP = 9
 
 /** Places keys on the band. Keys that would touch are stacked outward, up to the band's height. */
-export function keyMarks(ring: PlacedRing): KeyMark[] {
+export function keyMarks(ring: PlacedRing<'sight' | 'layers' | 'spacing'>): KeyMark[] {
   const { frame, model } = ring
   const keys = model.sight?.keys ?? null
   if (keys === null || !model.layers.keys) return []

@@ -1,11 +1,11 @@
-import { type CSSProperties, memo, useMemo } from 'react'
-import { hopFigures, keyFigure } from '../picture/figure/lookup'
+import { type CSSProperties, useMemo } from 'react'
+import { hopFigures, keyFigure, type LookupInput } from '../picture/figure/lookup'
 import type { PlacedRing } from '../picture/figure/ring-model'
 import { HOP_MS, PATH_MS } from '../picture/ease'
 import { Shapes } from '../picture/shapes'
 
 /** The path of the displayed lookup. It animates hop by hop once per request, then stays. */
-export const LookupLayer = memo(function LookupLayer({ ring }: { ring: PlacedRing }) {
+export function LookupLayer({ ring }: { ring: PlacedRing<LookupInput> }) {
   const { lookup } = ring.model
   const hops = useMemo(() => hopFigures(ring), [ring])
   const mark = useMemo(() => keyFigure(ring), [ring])
@@ -33,4 +33,4 @@ export const LookupLayer = memo(function LookupLayer({ ring }: { ring: PlacedRin
       ))}
     </g>
   )
-})
+}

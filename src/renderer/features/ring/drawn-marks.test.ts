@@ -3,7 +3,7 @@ import type { FaultView } from '../../../shared/api/fault'
 import type { HeldView } from '../../../shared/api/held-messages'
 import { faultMarks, keyMarkNames, ringMarks } from './drawn-marks'
 import { heldFigure } from '../../picture/figure/faults'
-import { flightChord, movesFigure } from '../../picture/figure/moves'
+import { flightChord, moveLines } from '../../picture/figure/moves'
 import { KEY_LABEL, ringLabels } from '../../picture/figure/ring-labels'
 import { type MovingArc, type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'
 import { ringNodes } from '../../picture/figure/ring-node'
@@ -68,7 +68,7 @@ test('no travelling copy covers a label of copies', () => {
   for (let at = 0; at < PICTURED_IDS.length; at++) {
     const moves = [1, 2, 3].map((step) => copying(idAt(at), idAt(at + step)))
     const ring = placed({ moves })
-    const labels = textBoxes(movesFigure(ring).line)
+    const labels = textBoxes(moveLines(ring))
     expect(labels.length).toBeGreaterThan(0)
     expect(overlap(labels, moves.flatMap((move) => flightChord(ring, move) ?? []).flatMap(boxesAlong))).toBe(false)
   }

@@ -18,14 +18,14 @@ const hasStroke = (shapes: readonly Shape[], tone: Token, tag: Shape['tag'] = 'p
 
 /** The marks of the selection, the pointers, the lookup, the transfers and a partition. */
 export function ringMarks(ring: PlacedRing): MarkName[] {
-  const { lookup, moves, selected, chosen, holders, sides = [] } = ring.model
+  const { lookup, moves, selected, chosen, holders, sides } = ring.model
   const pointers = pointersFigure(ring)
   const hops = hopFigures(ring)
   const lit = litArc(ring)
   const isWhole = sides.length === 0
   return marksWhere({
-    selected: ring.byId.has(selected ?? '') || (chosen?.size ?? 0) > 0,
-    holder: (holders?.size ?? 0) > 0,
+    selected: ring.byId.has(selected ?? '') || chosen.size > 0,
+    holder: holders.size > 0,
     owned: lit?.end.live === true,
     inherited: lit?.end.live === false,
     finger: hasStroke(pointers, 'accent'),

@@ -4,11 +4,13 @@ import type { Id } from '../../../shared/ids'
 import { count } from '../../../shared/util/words'
 import { EmptyStage } from './empty-stage'
 import { registerPicture } from '../../picture/export-picture'
-import { type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'
+import { type PlacedRing, placeNodes, type RingModel, withModel } from '../../picture/figure/ring-model'
 import { ringFrame } from '../../picture/geometry/frame'
+import { overlayBoxes } from '../../picture/geometry/obstacles'
 import { toWindow } from '../../picture/geometry/stage-scale'
 import { Ghost } from './layers/ghost'
-import { EmptyRing, KeysCanvas, RingLayers } from './layers/ring-layers'
+import { KeysCanvas } from './layers/keys-canvas'
+import { EmptyRing, RingLayers } from './layers/ring-layers'
 import { AddNode } from './add-node'
 import { Caption } from './caption'
 import { JoinNote } from './join-note'
@@ -24,6 +26,7 @@ import { Pointed } from './pointed'
 import { RingList } from './ring-list'
 import { usePointer } from './use-pointer'
 import { type Size, useReducedMotion } from '../../state/use-media'
+import { shallowEqual } from '../../ui/store'
 import { useNarratives } from '../../state/narrative'
 import { ViewMenu } from './view-menu'
 import { useMotion } from './use-motion'
@@ -95,7 +98,7 @@ export function RingView({ hasCaption, Layer, Overlay, ...space }: RingViewProps
         aria-hidden="true"
         {...pointer.handlers}
       >
-        {empty ? <EmptyRing ring={ring} /> : <RingLayers ring={ring} focused={focused} />}
+        {empty ? <EmptyRing ring={ring} /> : <RingLayers ring={ring} />}
         <KeyName ring={ring} hovered={pointer.key} />
         <Ghost ring={ring} at={pointer.ghost} />
         <CopiesLayer ring={ring} />
@@ -134,7 +137,7 @@ function Around({
             {count(meter.drawn)} of {count(meter.seen)} drawn
           </span>
         )}
-        <SightNote sight={ring.model.sight ?? null} />
+        <SightNote sight={ring.model.sight} />
       </div>
       <div className="stage-right">
         <ViewMenu />
@@ -157,54 +160,24 @@ function usePlacedRing(input: {
 }): PlacedRing {
   const { data, space, zoom, still, arcs, focused } = input
   const { size, left, right, isCentred } = space
-  const { nodes, behind, selected, chosen, holders, lookup, heir, sides, layers, labels, density, bits, atMs } = data
+  const { nodes, behind } = data
   const spacing = useSpacing(nodes, data.spacing, still)
-  const hovered = data.hovered ?? focused
   const frame = useMemo(
     () => ringFrame(size.width, size.height, nodes.length, { zoom: zoom.state, covered: { left, right }, isCentred }),
     [size.width, size.height, nodes.length, zoom.state, left, right, isCentred]
   )
+  const obstacles = useMemo(() => overlayBoxes(frame), [frame])
   const sight = useSight(frame, spacing)
   const keyIds = useKeyIds()
-  const model = useMemo(
-    (): RingModel => ({
-      nodes,
-      behind,
-      selected,
-      chosen,
-      holders,
-      hovered,
-      lookup,
-      moves: arcs,
-      heir,
-      sides,
-      layers,
-      labels,
-      spacing,
-      density,
-      sight,
-      atMs,
-      bits
-    }),
-    [
-      nodes,
-      behind,
-      selected,
-      chosen,
-      holders,
-      hovered,
-      lookup,
-      arcs,
-      heir,
-      sides,
-      layers,
-      labels,
-      spacing,
-      density,
-      sight,
-      atMs,
-      bits
-    ]
-  )
-  return useMemo(() => placeRing({ ...model, keyIds }, frame), [model, keyIds, frame])
+  const placement = useMemo(() => placeNodes({ nodes, behind, spacing }, frame), [nodes, behind, spacing, frame])
+  const hovered = data.hovered ?? focused
+  const model = useShallowStable({ ...data, hovered, focused, moves: arcs, spacing, sight, keyIds, obstacles })
+  return useMemo(() => withModel(placement, model), [placement, model])
+}
+
+/** Returns the previous object for as long as all fields are identical. */
+function useShallowStable<T>(value: T): T {
+  const last = useRef(value)
+  if (!shallowEqual(last.current, value)) last.current = value
+  return last.current
 }

@@ -2,7 +2,7 @@
 import { arcHolds, type Bar, barWidth, binCount, densityBars, foldDensity } from '../geometry/density'
 import { pointAt, px } from '../geometry/polar'
 import { movedArc } from './moves'
-import { litArc } from './focus'
+import { LIT_ARC_INPUTS, litArc } from './focus'
 import type { PlacedRing } from './ring-model'
 import type { Shape, Token } from './shape'
 
@@ -15,8 +15,12 @@ export interface Bars {
   width: number
 }
 
+/** The inputs of the bars. */
+export const BARS_INPUTS = [...LIT_ARC_INPUTS, 'density', 'sight'] as const
+type BarsInput = (typeof BARS_INPUTS)[number]
+
 /** The bars of the displayed ring. */
-export function ringBars(ring: PlacedRing): Bars {
+export function ringBars(ring: PlacedRing<BarsInput>): Bars {
   const { frame, model } = ring
   // Bars are redundant when keys are drawn individually.
   if (!model.layers.keys || model.density.length === 0 || model.sight?.keys != null) return { bars: [], width: 0 }
@@ -33,7 +37,7 @@ export function ringBars(ring: PlacedRing): Bars {
 }
 
 /** The bars as shapes, for the export; the window draws them on a canvas. */
-export function barsFigure(ring: PlacedRing): Shape[] {
+export function barsFigure(ring: PlacedRing<BarsInput>): Shape[] {
   const { bars, width } = ringBars(ring)
   const { centre, bandInner } = ring.frame
   return bars.map((bar) => {

@@ -7,11 +7,11 @@ import type { DensityArc } from '../geometry/density'
 import { clockwise, type Point } from '../geometry/polar'
 import { placeOnChords } from '../geometry/pills'
 import { shownTurn } from '../geometry/spacing'
-import { clearance, isHandingOver, type PlacedNode, type PlacedRing } from './ring-model'
+import { clearance, isHandingOver, type PlacedNode, type PlacedRing, type Marked, type Placement } from './ring-model'
 import { filled, type Run, type Shape, stroked, text } from './shape'
 
 /** A node's arc in display turns: (servedFrom, id], or from its predecessor while it serves nothing. */
-function ownedArc(ring: PlacedRing, placed: PlacedNode): DensityArc {
+function ownedArc(ring: PlacedRing<'spacing' | 'bits'>, placed: PlacedNode): DensityArc {
   const start = placed.node.servedFrom ?? placed.node.predecessor
   return { from: shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), start)), to: placed.turn }
 }
@@ -22,12 +22,26 @@ interface LitArc {
   end: PlacedNode
 }
 
+/** The inputs of `litArc`. */
+export const LIT_ARC_INPUTS = [
+  'selected',
+  'hovered',
+  'layers',
+  'lookup',
+  'sides',
+  'heir',
+  'moves',
+  'spacing',
+  'bits'
+] as const
+export type LitArcInput = (typeof LIT_ARC_INPUTS)[number]
+
 /**
  * The arc to highlight: the selected node's, else the hovered node's, else the one just taken over from a departed
  * node. There is none while a lookup path is shown.
  */
-export function litArc(ring: PlacedRing): LitArc | null {
-  const { selected, hovered, layers, lookup, sides = [], heir = null } = ring.model
+export function litArc(ring: PlacedRing<LitArcInput>): LitArc | null {
+  const { selected, hovered, layers, lookup, sides, heir } = ring.model
   if (!layers.arcs || lookup !== null || sides.length > 0 || isHandingOver(ring.model)) return null
   const placed = ring.byId.get(selected ?? hovered ?? '')
   if (placed?.live === true) return { arc: ownedArc(ring, placed), end: placed }
@@ -36,37 +50,39 @@ export function litArc(ring: PlacedRing): LitArc | null {
 }
 
 /** The start of a departed node's arc: the last live node before it. */
-function turnBefore({ nodes }: PlacedRing, gone: PlacedNode): number {
+function turnBefore({ nodes }: Placement, gone: PlacedNode): number {
   const at = nodes.indexOf(gone)
   const before = [...nodes.slice(at + 1), ...nodes.slice(0, at)].filter(({ live }) => live)
   return before.at(-1)?.turn ?? gone.turn
 }
 
-/** Owned arc on the ring and its sector over the band. */
-export function ownedFigure(ring: PlacedRing): { sector: Shape[]; line: Shape[] } {
+/** The sector over the band of the highlighted arc. */
+export function ownedSector(ring: PlacedRing<LitArcInput>): Shape[] {
   const lit = litArc(ring)
-  const { frame } = ring
-  if (lit === null) return { sector: [], line: [] }
-  const { arc, end } = lit
-  return {
-    sector: [filled(sectorPath(frame.centre, frame.radius, frame.sectorOuter, arc), 'accent-soft')],
-    line: [stroked(trimmedArc(frame.centre, frame.radius, arc, 0, clearance(ring, end)), 'accent', 3)]
-  }
+  const { centre, radius, sectorOuter } = ring.frame
+  return lit === null ? [] : [filled(sectorPath(centre, radius, sectorOuter, lit.arc), 'accent-soft')]
+}
+
+/** The highlighted arc on the ring. */
+export function ownedLine(ring: PlacedRing<LitArcInput | Marked>): Shape[] {
+  const lit = litArc(ring)
+  const { centre, radius } = ring.frame
+  return lit === null ? [] : [stroked(trimmedArc(centre, radius, lit.arc, 0, clearance(ring, lit.end)), 'accent', 3)]
 }
 
 /** Fingers, neighbours and stale pointers of the selected node. */
-export function pointersFigure(ring: PlacedRing): Shape[] {
+export function pointersFigure(ring: PlacedRing<Marked | 'layers' | 'lookup' | 'sides' | 'moves'>): Shape[] {
   const placed = selectedOf(ring)
-  const { lookup, sides = [] } = ring.model
+  const { lookup, sides } = ring.model
   if (placed === undefined || !placed.live || lookup !== null || sides.length > 0 || isHandingOver(ring.model))
     return []
   return [...neighbourFigure(ring, placed), ...fingerFigure(ring, placed)]
 }
 
-const selectedOf = (ring: PlacedRing): PlacedNode | undefined =>
+const selectedOf = (ring: PlacedRing<'selected'>): PlacedNode | undefined =>
   ring.model.selected === null ? undefined : ring.byId.get(ring.model.selected)
 
-function neighbourFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
+function neighbourFigure(ring: PlacedRing<Marked | 'layers'>, placed: PlacedNode): Shape[] {
   const { layers } = ring.model
   const successor = ring.byId.get(placed.node.successors[0] ?? '')
   const predecessor = ring.byId.get(placed.node.predecessor)
@@ -76,7 +92,7 @@ function neighbourFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
   ]
 }
 
-function neighbour(ring: PlacedRing, from: PlacedNode, to: PlacedNode, sign: 1 | -1): Shape[] {
+function neighbour(ring: PlacedRing<Marked>, from: PlacedNode, to: PlacedNode, sign: 1 | -1): Shape[] {
   if (from === to) return []
   const sweep = sign === 1 ? clockwise(from.turn, to.turn) : -clockwise(to.turn, from.turn)
   const arrow = arcArrow(ring.frame.centre, ring.frame.radius - 11, from.turn, to.turn, {
@@ -99,7 +115,7 @@ interface FingerChord {
 }
 
 /** One chord per distinct finger, except the successor, which the neighbour arrow already shows. */
-function fingerChords(ring: PlacedRing, placed: PlacedNode): FingerChord[] {
+function fingerChords(ring: PlacedRing<Marked | 'layers'>, placed: PlacedNode): FingerChord[] {
   const { node } = placed
   const spans = ring.model.layers.fingers ? joinedSpans(node.fingers) : []
   const drawn = new Set(spans.map((span) => span.node))
@@ -110,7 +126,7 @@ function fingerChords(ring: PlacedRing, placed: PlacedNode): FingerChord[] {
     : chords
 }
 
-function chordTo(ring: PlacedRing, from: PlacedNode, id: string, span: FingerSpan | null): FingerChord[] {
+function chordTo(ring: PlacedRing<Marked>, from: PlacedNode, id: string, span: FingerSpan | null): FingerChord[] {
   const to = ring.byId.get(id)
   if (to === undefined || to === from || (to.live && id === from.node.successors[0])) return []
   const chord = chordBetween(ring.frame.centre, from.point, to.point)
@@ -136,7 +152,7 @@ export function exponentRuns(span: FingerSpan): Run[] {
 
 const labelWidth = (span: FingerSpan): number => (span.from === span.to ? 30 : 50)
 
-function fingerFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
+function fingerFigure(ring: PlacedRing<Marked | 'layers'>, placed: PlacedNode): Shape[] {
   const chords = fingerChords(ring, placed)
   const named = chords.filter(
     (finger): finger is FingerChord & { span: FingerSpan } =>
@@ -162,7 +178,7 @@ function fingerFigure(ring: PlacedRing, placed: PlacedNode): Shape[] {
 }
 
 /** Whether a disc would cover a label, in which case the arrow is clearer without it. */
-const isCovered = (ring: PlacedRing, middle: Point, width: number): boolean =>
+const isCovered = (ring: Placement, middle: Point, width: number): boolean =>
   ring.nodes.some(
     ({ point, r }) => Math.abs(point.x - middle.x) < width / 2 + r - 4 && Math.abs(point.y - middle.y) < 8 + r - 2
   )

@@ -1,18 +1,18 @@
 /** Draws the successor links of the whole ring, and pointers that are wrong. */
 import { arcArrow, circlePath, trimmedArc } from '../geometry/arcs'
 import { clockwise, shortestTurn } from '../geometry/polar'
-import { clearance, type PlacedNode, type PlacedRing } from './ring-model'
+import { clearance, type PlacedNode, type PlacedRing, type Marked } from './ring-model'
 import { filled, type Shape, stroked } from './shape'
 
 /**
  * The ring's line consists of the links from each node to its first successor. A link that skips a live node or ends at
  * a dead one is drawn dashed, inside the ring.
  */
-export function linkFigure(ring: PlacedRing): Shape[] {
+export function linkFigure(ring: PlacedRing<Marked | 'sides' | 'layers' | 'behind'>): Shape[] {
   const { frame, model } = ring
   const whole = circlePath(frame.centre, frame.radius, 0, 1)
   // During a partition, show the sides and no pointers.
-  if ((model.sides ?? []).length > 0) return [stroked(whole, 'line-3', 1)]
+  if (model.sides.length > 0) return [stroked(whole, 'line-3', 1)]
   if (!model.layers.successors || ring.nodes.length === 0) return [stroked(whole, 'line-3', 1), ...predecessors(ring)]
   const live = ring.nodes.filter((placed) => placed.live)
   const right: string[] = []
@@ -39,7 +39,7 @@ function passesOnlyJoining(live: readonly PlacedNode[], from: PlacedNode, to: Pl
 }
 
 /** Draws wrong predecessors. Correct ones appear only for the selected node. */
-function predecessors(ring: PlacedRing): Shape[] {
+function predecessors(ring: PlacedRing<Marked | 'layers' | 'behind'>): Shape[] {
   const { frame, model } = ring
   if (!model.layers.predecessors) return []
   return ring.nodes.flatMap((placed) => {
@@ -50,7 +50,13 @@ function predecessors(ring: PlacedRing): Shape[] {
   })
 }
 
-function wrongPointerArc(ring: PlacedRing, from: PlacedNode, to: PlacedNode, radius: number, sweep: number): Shape[] {
+function wrongPointerArc(
+  ring: PlacedRing<Marked>,
+  from: PlacedNode,
+  to: PlacedNode,
+  radius: number,
+  sweep: number
+): Shape[] {
   const short = Math.abs(shortestTurn(from.turn, to.turn))
   const arrow = arcArrow(ring.frame.centre, radius, from.turn, to.turn, {
     atStart: clearance(ring, from),

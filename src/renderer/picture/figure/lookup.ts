@@ -9,7 +9,7 @@ import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '
 import { placeOnChords } from '../geometry/pills'
 import { distanceBetween, type Point, pointAt, px } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
-import { clearance, type PlacedRing } from './ring-model'
+import { clearance, type PlacedRing, type Marked } from './ring-model'
 import { circle, filled, type Shape, stroked, text } from './shape'
 
 /** A hop ready to draw. An unanswered hop ends partway, with a cross instead of an arrowhead. */
@@ -21,11 +21,28 @@ export interface HopFigure {
   pill: Shape[]
 }
 
+/** The inputs of the lookup's figures. */
+export const LOOKUP_INPUTS = ['lookup', 'selected', 'chosen', 'spacing', 'bits'] as const
+export type LookupInput = (typeof LOOKUP_INPUTS)[number]
+
+/** The whole path, without animation. */
+export function lookupFigure(ring: PlacedRing<LookupInput>): Shape[] {
+  const hops = hopFigures(ring)
+  return [
+    ...hops.flatMap((hop) => [
+      stroked(hop.line, hop.ok ? 'accent' : 'bad', 2, hop.ok ? {} : { 'stroke-dasharray': '5 4' }),
+      hop.ok ? filled(hop.head, 'accent') : stroked(hop.head, 'bad', 2)
+    ]),
+    ...keyFigure(ring),
+    ...hops.flatMap((hop) => hop.pill)
+  ]
+}
+
 const HEAD = 12
 const PILL_HEIGHT = 22
 
 /** The hops of the displayed lookup, in order, except those from or to a node that is no longer on the ring. */
-export function hopFigures(ring: PlacedRing): HopFigure[] {
+export function hopFigures(ring: PlacedRing<Marked | 'lookup'>): HopFigure[] {
   const { lookup } = ring.model
   if (lookup === null) return []
   const drawn = lookup.path.flatMap((hop, index) => {
@@ -59,7 +76,7 @@ function lostOn(chord: Chord): { line: string; head: string } {
   }
 }
 
-function hopChord(ring: PlacedRing, hop: Hop): Chord | null {
+function hopChord(ring: PlacedRing<Marked>, hop: Hop): Chord | null {
   const from = ring.byId.get(hop.from)
   const to = ring.byId.get(hop.to)
   if (from === undefined || to === undefined || from === to) return null
@@ -109,12 +126,12 @@ function pillFigure(middle: Point, number: number, hop: Hop, small: boolean): Sh
 }
 
 /** The display position of the lookup's key. */
-export function keyTurn(ring: PlacedRing, lookup: LookupView): number {
+export function keyTurn(ring: PlacedRing<'spacing' | 'bits'>, lookup: LookupView): number {
   return shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), lookup.target))
 }
 
 /** The key as a diamond on the ring, and the arc from it to its owner. */
-export function keyFigure(ring: PlacedRing): Shape[] {
+export function keyFigure(ring: PlacedRing<LookupInput>): Shape[] {
   const { lookup } = ring.model
   if (lookup === null) return []
   const { centre, radius } = ring.frame

@@ -5,16 +5,16 @@ import { boxAround, boxesAlong, placeBeside } from '../geometry/beside'
 import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
 import type { DensityArc } from '../geometry/density'
 import { shownTurn } from '../geometry/spacing'
-import { clearance, type MovingArc, type PlacedRing } from './ring-model'
+import { clearance, type MovingArc, type PlacedRing, type Marked, type RingScene } from './ring-model'
 import { filled, type Shape, stroked, text } from './shape'
 
 /** A transfer's arc in display turns. */
-export function movedArc(ring: PlacedRing, move: MovingArc): DensityArc {
+export function movedArc(ring: PlacedRing<'spacing'>, move: MovingArc): DensityArc {
   return { from: shownTurn(ring.model.spacing, move.start), to: shownTurn(ring.model.spacing, move.end) }
 }
 
 /** The curve from sender to receiver; null if either is no longer on the ring. */
-export function flightChord(ring: PlacedRing, move: Pick<MovingArc, 'from' | 'to'>): Chord | null {
+export function flightChord(ring: PlacedRing<Marked>, move: Pick<MovingArc, 'from' | 'to'>): Chord | null {
   const from = ring.byId.get(move.from)
   const to = ring.byId.get(move.to)
   if (from === undefined || to === undefined || from === to) return null
@@ -22,34 +22,41 @@ export function flightChord(ring: PlacedRing, move: Pick<MovingArc, 'from' | 'to
   return trimmedChord(chord, clearance(ring, from) + 1, clearance(ring, to) + 1)
 }
 
-/** The highlighted arcs with their sectors, and a dotted curve for each transfer. */
-export function movesFigure(ring: PlacedRing): { sector: Shape[]; line: Shape[] } {
+/** During a partition, the transfers within each side would obscure the partition. */
+const shownMoves = ({ moves, sides }: Pick<RingScene, 'moves' | 'sides'>): readonly MovingArc[] =>
+  sides.length > 0 ? [] : moves
+
+/** The sectors over the band of the arcs that change owner. */
+export function moveSectors(ring: PlacedRing<'moves' | 'sides' | 'spacing'>): Shape[] {
+  const { centre, radius, sectorOuter } = ring.frame
+  return shownMoves(ring.model)
+    .filter((move) => move.isHandedOver)
+    .map((move) => filled(sectorPath(centre, radius, sectorOuter, movedArc(ring, move)), 'move-soft'))
+}
+
+/** The arcs that change owner, and a dotted curve for each transfer. */
+export function moveLines(ring: PlacedRing<Marked | 'moves' | 'sides' | 'spacing'>): Shape[] {
   const { frame, model } = ring
-  const sector: Shape[] = []
-  const line: Shape[] = []
-  // During a partition, the transfers within each side would obscure the partition.
-  if ((model.sides ?? []).length > 0) return { sector, line }
+  const lines: Shape[] = []
   const copies: { chord: Chord; words: string }[] = []
-  for (const move of model.moves) {
+  for (const move of shownMoves(model)) {
     const arc = movedArc(ring, move)
     const chord = flightChord(ring, move)
     const end = ring.byId.get(move.cause === 'leave' ? move.from : move.to)
     const lit = trimmedArc(frame.centre, frame.radius, arc, 0, end === undefined ? 0 : clearance(ring, end))
-    if (move.isHandedOver)
-      sector.push(filled(sectorPath(frame.centre, frame.radius, frame.sectorOuter, arc), 'move-soft'))
-    if (lit !== '' && move.isHandedOver) line.push(stroked(lit, 'move', 3))
+    if (lit !== '' && move.isHandedOver) lines.push(stroked(lit, 'move', 3))
     if (chord === null) continue
-    line.push(...flight(chord))
+    lines.push(...flight(chord))
     if (!move.isHandedOver && move.keys > 0) copies.push({ chord, words: plural(move.keys, 'copy', 'copies') })
   }
-  return { sector, line: [...line, ...copyLabels(ring, copies.slice(0, MOST_NAMED))] }
+  return [...lines, ...copyLabels(ring, copies.slice(0, MOST_NAMED))]
 }
 
 /** How many transfers are labelled with their number of copies. */
 const MOST_NAMED = 3
 
 /** The labels stand beside the curves, because the dots that travel on them would cover the text. */
-function copyLabels(ring: PlacedRing, flights: readonly { chord: Chord; words: string }[]): Shape[] {
+function copyLabels(ring: PlacedRing<Marked | 'moves'>, flights: readonly { chord: Chord; words: string }[]): Shape[] {
   if (flights.length === 0) return []
   const taken = ring.model.moves.flatMap((move) => flightChord(ring, move) ?? []).flatMap(boxesAlong)
   return flights.flatMap(({ chord, words }) => {

@@ -1,6 +1,9 @@
 /** Draws a node's disc with its halo and its selection and hover rings. */
 import { GLYPH_TONES, type Glyph, glyphFigure } from './glyphs'
+import { pathNodes } from './lookup'
+import { isMarked, type PlacedNode, type PlacedRing } from './ring-model'
 import { circle, type Shape, type Token } from './shape'
+import { sideTones } from './sides'
 
 export interface NodeMark {
   glyph: Glyph
@@ -14,6 +17,43 @@ export interface NodeMark {
   faded?: boolean
   /** It holds a replica of the selected key. */
   holds?: boolean
+}
+
+/** The inputs of the nodes' discs. */
+export const NODE_INPUTS = ['selected', 'chosen', 'hovered', 'focused', 'holders', 'lookup', 'sides'] as const
+export type NodeInput = (typeof NODE_INPUTS)[number]
+
+/** How each node of the ring is drawn. */
+export function nodeMarks({ nodes, model }: PlacedRing<NodeInput>): { placed: PlacedNode; mark: NodeMark }[] {
+  const path = pathNodes(model.lookup)
+  const sides = sideTones(model.sides)
+  return nodes.map((placed) => {
+    const {
+      node: { id },
+      glyph,
+      r
+    } = placed
+    const mark = {
+      glyph,
+      r,
+      selected: isMarked(model, id),
+      hovered: model.hovered === id,
+      onPath: path.has(id),
+      faded: model.lookup !== null,
+      side: sides.get(id),
+      holds: model.holders.has(id)
+    }
+    return { placed, mark }
+  })
+}
+
+/** The discs of all nodes, each at its position. */
+export function nodesFigure(ring: PlacedRing<NodeInput>): Shape[] {
+  return nodeMarks(ring).map(({ placed: { point }, mark }) => ({
+    tag: 'g',
+    attrs: { transform: `translate(${point.x.toFixed(2)} ${point.y.toFixed(2)})` },
+    children: nodeFigure(mark)
+  }))
 }
 
 /** A node's colour: that of its state, or the accent while it is selected, hovered or on the lookup path. */

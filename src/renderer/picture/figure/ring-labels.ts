@@ -2,11 +2,10 @@
 import { nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
-import { type Box } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
 import { GLYPH_TONES } from './glyphs'
 import { keyTurn, keyWords, pathNodes } from './lookup'
-import { clearance, type MovingArc, type PlacedNode, type PlacedRing } from './ring-model'
+import { clearance, memoized, type MovingArc, type PlacedNode, type PlacedRing } from './ring-model'
 import { type Shape, stroked, text, type Token } from './shape'
 import { sideTones } from './sides'
 
@@ -24,19 +23,40 @@ export interface RingLabel {
   litLeader: boolean
 }
 
+/** The inputs of the labels. */
+export const LABEL_INPUTS = [
+  'labels',
+  'keyIds',
+  'lookup',
+  'moves',
+  'heir',
+  'sides',
+  'behind',
+  'atMs',
+  'spacing',
+  'bits',
+  'obstacles',
+  'selected',
+  'chosen',
+  'hovered'
+] as const
+export type LabelInput = (typeof LABEL_INPUTS)[number]
+
 export const KEY_LABEL = 'key'
 const AGE_SHOWN_MS = 60_000
 const RECENT_MS = 5_000
 
 /** The ring's labels, placed so that none touches another label or an obstacle. */
-export function ringLabels(ring: PlacedRing, obstacles: readonly Box[] = []): RingLabel[] {
+export const ringLabels = memoized(LABEL_INPUTS, placeAll)
+
+function placeAll(ring: PlacedRing<LabelInput>): readonly RingLabel[] {
   const words = new Map(wordsOf(ring).map((label) => [label.id, label]))
-  const rule = ring.model.labels ?? 'fit'
+  const rule = ring.model.labels
   if (rule === 'none') return []
   const requests = [...words.values()]
     .map((label) => requestOf(label))
     .filter((request) => rule === 'fit' || request.interest > 0)
-  return placeLabels(requests, ring.frame, obstacles).flatMap((place) => {
+  return placeLabels(requests, ring.frame, ring.model.obstacles).flatMap((place) => {
     const label = words.get(place.id)
     return label === undefined ? [] : [{ ...label, place }]
   })
@@ -44,8 +64,8 @@ export function ringLabels(ring: PlacedRing, obstacles: readonly Box[] = []): Ri
 
 type Words = Omit<RingLabel, 'place'> & { turn: number; interest: number; leaderStart: number }
 
-function wordsOf(ring: PlacedRing): Words[] {
-  const sides = sideTones(ring.model.sides ?? [])
+function wordsOf(ring: PlacedRing<LabelInput>): Words[] {
+  const sides = sideTones(ring.model.sides)
   const path = pathNodes(ring.model.lookup)
   const near = nearSelected(ring)
   const labels = ring.nodes.map((placed) =>
@@ -69,8 +89,8 @@ function wordsOf(ring: PlacedRing): Words[] {
 }
 
 /** Labels for the few keys of a small ring. They yield to every node, and the lookup's key has its own. */
-function keyIdWords({ model, frame }: PlacedRing): Words[] {
-  return (model.keyIds ?? [])
+function keyIdWords({ model, frame }: PlacedRing<LabelInput>): Words[] {
+  return model.keyIds
     .filter((id) => id !== model.lookup?.target)
     .map((id) => ({
       id: `${KEY_LABEL} ${id}`,
@@ -88,7 +108,7 @@ function keyIdWords({ model, frame }: PlacedRing): Words[] {
 }
 
 function nodeWords(
-  ring: PlacedRing,
+  ring: PlacedRing<LabelInput>,
   placed: PlacedNode,
   { onPath, near, side }: { onPath: boolean; near: ReadonlySet<string>; side: Token | undefined }
 ): Words {
@@ -142,14 +162,17 @@ function interestOf(
 }
 
 /** Neighbours and finger targets of the selected node. */
-function nearSelected(ring: PlacedRing): ReadonlySet<string> {
+function nearSelected(ring: PlacedRing<'selected'>): ReadonlySet<string> {
   const node = ring.model.selected === null ? undefined : ring.byId.get(ring.model.selected)?.node
   if (node === undefined) return new Set()
   return new Set([node.predecessor, ...node.successors.slice(0, 1), ...node.fingers.map((span) => span.node)])
 }
 
 /** A node's role in the current lookup or transfer. Only a short word fits beside a panel. */
-function roleOf({ model, frame }: PlacedRing, { node: { id, state }, turn }: PlacedNode): string | null {
+function roleOf(
+  { model, frame }: PlacedRing<'lookup' | 'moves' | 'heir'>,
+  { node: { id, state }, turn }: PlacedNode
+): string | null {
   const { lookup, moves, heir } = model
   const isTight = turn < 0.5 ? frame.to < frame.width : frame.from > 0
   if (lookup !== null) {
@@ -170,7 +193,7 @@ function moveRole({ cause, ended, from }: MovingArc, id: string, state: PlacedNo
   return ended ? null : 'sending'
 }
 
-function noteOf(placed: PlacedNode, ring: PlacedRing): string | null {
+function noteOf(placed: PlacedNode, ring: PlacedRing<'atMs' | 'behind'>): string | null {
   const { state, sinceMs } = placed.node
   if (state !== 'crashed' && state !== 'hung' && state !== 'failed') return null
   const ageMs = ring.model.atMs - sinceMs

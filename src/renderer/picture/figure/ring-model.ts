@@ -3,7 +3,7 @@ import { type Id, LIVE_STATES_SET, type RingNode } from './ring-node'
 import type { BehindView, LookupView, SideView } from '../../../shared/model'
 import { discSteps } from '../geometry/discs'
 import type { RingFrame } from '../geometry/frame'
-import { type Point, pointAt } from '../geometry/polar'
+import { type Box, type Point, pointAt } from '../geometry/polar'
 import { shownTurn, type Spacing } from '../geometry/spacing'
 import type { Labels, Layers } from '../../state/preferences'
 import type { Sight } from '../sight-key'
@@ -64,7 +64,27 @@ export interface RingModel {
   bits: number
   /** The ids of the keys that get a label. */
   keyIds?: readonly Id[]
+  /** The node with the keyboard focus. Default: null. */
+  focused?: Id | null
+  /** The areas that labels must avoid. Default: none. */
+  obstacles?: readonly Box[]
 }
+
+/** A model with its defaults filled in. No field is optional, so a `Pick` that omits an input does not compile. */
+export type RingScene = Required<RingModel>
+export type RingInput = keyof RingScene
+
+const DEFAULTS = {
+  chosen: new Set<Id>(),
+  holders: new Set<Id>(),
+  heir: null,
+  sides: [],
+  labels: 'fit',
+  sight: null,
+  keyIds: [],
+  focused: null,
+  obstacles: []
+} satisfies Partial<RingScene>
 
 /** A node with its position in the picture. */
 export interface PlacedNode {
@@ -79,15 +99,29 @@ export interface PlacedNode {
   live: boolean
 }
 
-export interface PlacedRing {
+/** The positions of the nodes. They do not depend on the selection or the pointer. */
+export interface Placement {
   frame: RingFrame
-  model: RingModel
   nodes: readonly PlacedNode[]
   byId: ReadonlyMap<Id, PlacedNode>
 }
 
+/** A placement with the inputs `K` of its scene. A figure names in `K` everything that it reads. */
+export interface PlacedRing<K extends RingInput = RingInput> extends Placement {
+  model: Pick<RingScene, K>
+}
+
+/** Combines a placement with the model that it was computed from. */
+export const withModel = (placement: Placement, model: RingModel): PlacedRing => ({
+  ...placement,
+  model: { ...DEFAULTS, ...model }
+})
+
 /** Places every node of the model in the frame. */
-export function placeRing(model: RingModel, frame: RingFrame): PlacedRing {
+export const placeRing = (model: RingModel, frame: RingFrame): PlacedRing => withModel(placeNodes(model, frame), model)
+
+/** The part of `placeRing` that is worth caching. */
+export function placeNodes(model: Pick<RingModel, 'nodes' | 'behind' | 'spacing'>, frame: RingFrame): Placement {
   const turns = model.nodes.map((node) => shownTurn(model.spacing, node.turn))
   const steps = discSteps(turns, frame)
   const nodes = model.nodes.map((node, index): PlacedNode => {
@@ -104,17 +138,40 @@ export function placeRing(model: RingModel, frame: RingFrame): PlacedRing {
       live: LIVE_STATES_SET.has(node.state)
     }
   })
-  return { frame, model, nodes, byId: new Map(nodes.map((placed) => [placed.node.id, placed])) }
+  return { frame, nodes, byId: new Map(nodes.map((placed) => [placed.node.id, placed])) }
 }
 
 /** Whether an arc is changing owner, which hides the ring's other highlights. */
-export const isHandingOver = ({ moves }: RingModel): boolean => moves.some((move) => move.isHandedOver)
+export const isHandingOver = ({ moves }: Pick<RingScene, 'moves'>): boolean => moves.some((move) => move.isHandedOver)
+
+/** The inputs of `isMarked` and `clearance`. */
+export type Marked = 'selected' | 'chosen'
 
 /** Whether a node has the selection ring, alone or in a multiple selection. */
-export const isMarked = ({ selected, chosen }: RingModel, id: Id): boolean =>
-  selected === id || chosen?.has(id) === true
+export const isMarked = ({ selected, chosen }: Pick<RingScene, Marked>, id: Id): boolean =>
+  selected === id || chosen.has(id)
 
 /** The space that a disc needs along a line: its radius, its halo and any selection ring. */
-export function clearance(ring: PlacedRing, placed: PlacedNode): number {
+export function clearance(ring: PlacedRing<Marked>, placed: PlacedNode): number {
   return isMarked(ring.model, placed.node.id) ? placed.r + 6 : placed.r + (placed.r < 4 ? 1 : 2)
+}
+
+/** Whether two rings have the same placement and identical `inputs`. */
+export function hasSameInputs<K extends RingInput>(a: PlacedRing<K>, b: PlacedRing<K>, inputs: readonly K[]): boolean {
+  return a.nodes === b.nodes && inputs.every((name) => Object.is(a.model[name], b.model[name]))
+}
+
+/** Caches the last result of `compute` for each placement, until one of `inputs` changes. */
+export function memoized<K extends RingInput, T>(
+  inputs: readonly K[],
+  compute: (ring: PlacedRing<NoInfer<K>>) => T
+): (ring: PlacedRing<K>) => T {
+  const cache = new WeakMap<Placement['nodes'], { ring: PlacedRing<K>; result: T }>()
+  return (ring) => {
+    const last = cache.get(ring.nodes)
+    if (last !== undefined && hasSameInputs(last.ring, ring, inputs)) return last.result
+    const result = compute(ring)
+    cache.set(ring.nodes, { ring, result })
+    return result
+  }
 }

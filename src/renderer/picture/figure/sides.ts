@@ -3,7 +3,7 @@ import type { SideView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { linePath, trimmedArc } from '../geometry/arcs'
 import { clockwise, distanceBetween, type Point, pointAt, px, TAU } from '../geometry/polar'
-import type { PlacedNode, PlacedRing } from './ring-model'
+import type { PlacedNode, PlacedRing, Placement } from './ring-model'
 import { filled, type Shape, stroked, text, type Token } from './shape'
 
 const TONES: readonly Token[] = ['accent', 'move']
@@ -24,7 +24,7 @@ interface Piece {
 }
 
 /** The two pieces of the ring if a single line separates the sides; otherwise none. */
-function piecesOf(ring: PlacedRing, sides: readonly SideView[]): readonly Piece[] {
+function piecesOf(ring: Placement, sides: readonly SideView[]): readonly Piece[] {
   if (sides.length !== 2) return []
   const sideOf = new Map(sides.flatMap(({ nodes }, i) => nodes.map((id) => [id, i] as const)))
   const nodes = ring.nodes.filter(({ node }) => sideOf.has(node.id))
@@ -43,8 +43,8 @@ function piecesOf(ring: PlacedRing, sides: readonly SideView[]): readonly Piece[
 }
 
 /** The sides of a partition, drawn inside the ring. */
-export function sidesFigure(ring: PlacedRing): Shape[] {
-  const { sides = [] } = ring.model
+export function sidesFigure(ring: PlacedRing<'sides'>): Shape[] {
+  const { sides } = ring.model
   const { centre, radius } = ring.frame
   const pieces = piecesOf(ring, sides)
   const [first, second] = pieces
@@ -79,7 +79,7 @@ function longer([a, b]: readonly Point[]): Point[] {
 const at = (point: Point | undefined): string => `${px(point?.x ?? 0)},${px(point?.y ?? 0)}`
 
 /** A side's node count and the number of keys it can write, in the middle of the side. */
-function wordsOf({ frame }: PlacedRing, { side, from, length }: Piece, view: SideView | undefined): Shape[] {
+function wordsOf({ frame }: Placement, { side, from, length }: Piece, view: SideView | undefined): Shape[] {
   if (view === undefined || frame.radius < 120) return []
   const angle = length * TAU
   const away = (4 * frame.radius * Math.sin(angle / 2) ** 3) / (3 * (angle - Math.sin(angle)))

@@ -1,27 +1,44 @@
 import { memo } from 'react'
-import { labelFigure, leaderFigure, type RingLabel } from '../../../picture/figure/ring-labels'
+import {
+  labelFigure,
+  type LabelInput,
+  leaderFigure,
+  type RingLabel,
+  ringLabels
+} from '../../../picture/figure/ring-labels'
+import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { Shapes } from '../../../picture/shapes'
 
-/** Leader lines are drawn below the nodes. */
-export const LeaderLayer = memo(function LeaderLayer({ labels }: { labels: readonly RingLabel[] }) {
+const Leader = memo(function Leader({ label }: { label: RingLabel }) {
+  return <Shapes shapes={[leaderFigure(label)]} />
+})
+
+const Label = memo(function Label({ label }: { label: RingLabel }) {
   return (
-    <g>
-      {labels.map((label) => (
-        <Shapes key={label.id} shapes={[leaderFigure(label)]} />
-      ))}
+    <g data-label={label.id}>
+      <Shapes shapes={labelFigure(label)} />
     </g>
   )
 })
 
-/** Label text is drawn above everything else. */
-export const LabelLayer = memo(function LabelLayer({ labels }: { labels: readonly RingLabel[] }) {
+/** Leader lines are drawn below the nodes. */
+export function LeaderLayer({ ring }: { ring: PlacedRing<LabelInput> }) {
   return (
-    <g className="ring-labels">
-      {labels.map((label) => (
-        <g key={label.id} data-label={label.id}>
-          <Shapes shapes={labelFigure(label)} />
-        </g>
+    <g>
+      {ringLabels(ring).map((label) => (
+        <Leader key={label.id} label={label} />
       ))}
     </g>
   )
-})
+}
+
+/** Label text is drawn above everything else. */
+export function LabelLayer({ ring }: { ring: PlacedRing<LabelInput> }) {
+  return (
+    <g className="ring-labels">
+      {ringLabels(ring).map((label) => (
+        <Label key={label.id} label={label} />
+      ))}
+    </g>
+  )
+}
