@@ -22,6 +22,8 @@ export interface NodeOptions {
   readonly hashedIds?: boolean | undefined
   /** Route by fingers only. By default, lookups also take shortcuts through the successor list. */
   readonly fingersOnly?: boolean | undefined
+  /** Send no `changed`, and no `nudge` on joining: the predecessor finds out in its next round, as in the paper. */
+  readonly periodicOnly?: boolean | undefined
   /** Minimum lifetime of a tombstone in a replicated ring. Default: ten minutes. */
   readonly tombstoneMs?: number
   /** A node that coordinates more views than this merges them. Default: `MAX_VIEWS`. */

@@ -12,6 +12,7 @@
 import { type Id, exactLabel } from '../../shared/ids'
 import { type Consistency, countOf } from '../../shared/consistency'
 import type { FingerSpan, NodeRef, RangeView } from '../../shared/model'
+import type { RingVariant } from '../../shared/ring-variant'
 import { createHandlers, positionOf } from './handlers'
 import { checkKey, checkTtl, checkValue } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
@@ -110,8 +111,9 @@ export class ChordNode implements Handler {
 
   /** Sends this node's pointers and range to a peer, which saves that peer its next `neighbours` call. */
   #announceTo(peer: Id): void {
-    const { ring, peers } = this.#parts
-    if (ring.isOnRing && !this.#skipsAnnouncements) peers.send(peer, 'changed', positionOf(this.#parts))
+    const { ring, peers, policy } = this.#parts
+    if (ring.isOnRing && !this.#skipsAnnouncements && !policy.periodicOnly)
+      peers.send(peer, 'changed', positionOf(this.#parts))
   }
 
   get state(): MembershipState {
@@ -273,9 +275,9 @@ export class ChordNode implements Handler {
     this.#parts.maintenance.setPeriod(ms)
   }
 
-  /** Sets whether lookups route by fingers only. */
-  setFingersOnly(isOn: boolean): void {
-    this.#parts.lookup.policy.fingersOnly = isOn
+  /** Sets how this node routes and stabilizes from now on. */
+  setVariant({ fingersOnly = false, periodicOnly = false }: RingVariant): void {
+    Object.assign(this.#parts.policy, { fingersOnly, periodicOnly })
   }
 
   /** Sets the minimum RPC timeout, starting with the next call. */

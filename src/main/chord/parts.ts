@@ -25,6 +25,8 @@ export interface NodeParts {
   readonly self: NodeRef
   readonly life: string
   readonly environment: NodeEnvironment
+  /** The ring's variant, which can change while the node runs. */
+  readonly policy: { fingersOnly: boolean; periodicOnly: boolean }
   readonly tracing: Tracing
   readonly peers: Peers
   readonly ring: Ring
@@ -62,13 +64,14 @@ export function makeParts(
   const peers = new Peers({ self, transport, clock, emit, onCall, timeoutMs, tracing, isGenuine })
   const ring = new Ring({ ...options, life }, peers, clock, emit)
   const fingers = new FingerTable(space, self.id, peers, emit, (target) => ownerOf(lookup, target))
+  const policy = { fingersOnly: options.fingersOnly === true, periodicOnly: options.periodicOnly === true }
   const lookup: LookupDeps = {
     self,
     ring,
     peers,
     clock,
     routes: () => fingers.routes,
-    policy: { fingersOnly: options.fingersOnly === true },
+    policy,
     met: (id) => fingers.consider(id)
   }
   const fingerInvalidation = new FingerInvalidation({
@@ -81,14 +84,14 @@ export function makeParts(
   })
   const maintenance = new Maintenance(clock, random, options.stabilizeIntervalMs, round, tracing)
   const wake = (): void => maintenance.wake()
-  const membership = new Membership({ self, lookup, ring, peers, transport, clock, emit, wake })
+  const membership = new Membership({ self, lookup, ring, peers, transport, clock, policy, emit, wake })
   const storage = new Storage(self.id, store, clock, emit)
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
   const shared = { self, life, peers, ring, lookup, membership, storage, transport, clock, random }
   const ranges = new RangeManager({ ...shared, check, emit, wake, tombstoneMs, maxViews, giveAhead })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })
-  const routing = { tracing, peers, ring, fingers, fingerInvalidation, lookup, tickets: new Tickets(clock) }
+  const routing = { policy, tracing, peers, ring, fingers, fingerInvalidation, lookup, tickets: new Tickets(clock) }
   return { ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance }, ...routing }
 }
 

@@ -3,6 +3,7 @@ import { type Id, type IdSpace, idSpace } from '../../shared/ids'
 import type { NodeEvent } from '../../shared/events'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
 import type { LabSettings, NodeRef } from '../../shared/model'
+import { withVariant } from '../../shared/ring-variant'
 import { ChordError } from '../chord/errors'
 import type { ChordNode } from '../chord/node'
 import { FaultTable } from '../faults/table'
@@ -181,19 +182,19 @@ export class NodeFactory {
   }
 
   /**
-   * Sets the periods, routing and replica count of the `up` nodes and of future ones. Returns whether the replica count was
+   * Sets the periods, variant and replica count of the `up` nodes and of future ones. Returns whether the replica count was
    * applied: foreign nodes do not support replication.
    */
   setPeriods(next: LabSettings, up: readonly ChordNode[]): boolean {
-    const { stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS, replicas = 1, fingersOnly = false } = next
+    const { stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS, replicas = 1 } = next
     const before = this.settings
     const isApplied = replicas === 1 || !up.some((node) => node.hasForeignNeighbour)
-    const periods = { ...before, stabilizeIntervalMs, rpcTimeoutMs, fingersOnly }
+    const periods = withVariant({ ...before, stabilizeIntervalMs, rpcTimeoutMs }, next)
     this.settings = isApplied ? { ...periods, replicas } : periods
-    this.data?.setFingersOnly(fingersOnly)
+    this.data?.setVariant(next)
     for (const node of up) {
       node.setRpcTimeout(rpcTimeoutMs)
-      node.setFingersOnly(fingersOnly)
+      node.setVariant(next)
       if (isApplied) node.setCopies(replicas)
       if (before.stabilizeIntervalMs !== stabilizeIntervalMs) node.setPeriod(stabilizeIntervalMs)
     }

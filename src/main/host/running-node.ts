@@ -4,6 +4,7 @@ import type { PingView } from '../../shared/api/fault'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../shared/limits'
 import { type Id, type IdSpace, exactLabel } from '../../shared/ids'
 import type { LabSettings, NodeRef, ForeignNodeRef } from '../../shared/model'
+import { variantOf } from '../../shared/ring-variant'
 import { ChordError } from '../chord/errors'
 import type { NodeOptions } from '../chord/environment'
 import { ChordNode } from '../chord/node'
@@ -262,6 +263,16 @@ export class RunningNode {
 }
 
 function optionsOf({ space, settings, hashedIds, machine }: NodeDeps, self: NodeRef): NodeOptions {
-  const { successors, replicas = 1, fingersOnly, stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = settings
-  return { self, space, successors, replicas, machine, hashedIds, fingersOnly, stabilizeIntervalMs, rpcTimeoutMs }
+  const { successors, replicas = 1, stabilizeIntervalMs, rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = settings
+  return {
+    self,
+    space,
+    successors,
+    replicas,
+    machine,
+    hashedIds,
+    stabilizeIntervalMs,
+    rpcTimeoutMs,
+    ...variantOf(settings)
+  }
 }

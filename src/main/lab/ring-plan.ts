@@ -19,13 +19,6 @@ export function parkedSizeOf({ state: { health, keys, nodes } }: StoppedRing): L
   return { nodes: health.live, keys, ...(down === 0 ? {} : { down }) }
 }
 
-/** The settings with this routing. The field is left out when off, as in files that were written before it existed. */
-export function withRouting(settings: LabSettings, fingersOnly: boolean): LabSettings {
-  const next: LabSettings = { ...settings, fingersOnly }
-  if (!fingersOnly) delete next.fingersOnly
-  return next
-}
-
 export interface RingPlan {
   settings: LabSettings
   clock: ClockView

@@ -13,6 +13,7 @@ import {
   snapshotSchema
 } from '../../shared/formats/snapshot'
 import { quoted, shortened } from '../../shared/util/text'
+import { variantOf } from '../../shared/ring-variant'
 
 /** The text is not a snapshot that this lab can open. The message names the field and the value. */
 export class SnapshotError extends Error {
@@ -31,7 +32,7 @@ export function buildSnapshot(
   writer: string
 ): Snapshot {
   const { health } = state
-  const { bits, successors, stabilizeIntervalMs, replicas = 1, fingersOnly, program } = state.settings
+  const { bits, successors, stabilizeIntervalMs, replicas = 1, program } = state.settings
   const known = new Set(state.nodes.map(({ id }) => id))
   // A node may hold keys a moment before it first appears in the state.
   const withKnownHolders = (key: SnapshotRecord): SnapshotRecord =>
@@ -49,7 +50,7 @@ export function buildSnapshot(
       successors,
       stabilizeIntervalMs,
       ...(replicas === 1 ? {} : { replicas }),
-      ...(fingersOnly === true ? { fingersOnly } : {}),
+      ...variantOf(state.settings),
       ...(program === true ? { program } : {})
     },
     clock: { rate: state.clock.rate, paused: state.clock.paused },

@@ -141,8 +141,20 @@ export function stepBy(steps: number): void {
   else player.advance?.()
 }
 
-/** How long a step is shown: two seconds for the picture, and more for a long caption. A summary stays longer. */
-export function durationOf({ id, what, why }: Step): number {
+/** The reading speed as a factor, and whether the mouse holds the current step. It outlasts a walkthrough. */
+export const paceStore = createStore({ speed: 1, isHeld: false })
+
+export const setSpeed = (speed: number): void => paceStore.update((pace) => ({ ...pace, speed }))
+
+/** Holds the current step, or releases it, which starts its time again. */
+export function hold(isHeld: boolean): void {
+  if (paceStore.get().isHeld === isHeld) return
+  if (!isHeld) change(() => ({ sinceMs: performance.now() }))
+  paceStore.update((pace) => ({ ...pace, isHeld }))
+}
+
+/** How long a step is shown at normal speed: 2 s for the picture, and 0.3 s for each word of the caption. */
+export function durationOf({ what, why }: Step): number {
   const words = `${what} ${why}`.split(' ').length
-  return (2000 + 60 * words) * (id === 'summary' ? 2.5 : 1)
+  return 2000 + 300 * words
 }

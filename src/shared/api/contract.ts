@@ -50,6 +50,7 @@ import {
 } from './schemas/recording'
 import { settingsFields, settingsView } from './settings'
 import { batch, events, type Update } from './stream'
+import { ringVariantFields } from '../ring-variant'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 /** A node's full id, an unambiguous prefix of it, or its port. */
@@ -92,11 +93,11 @@ const schemas = {
     confirm: z.literal(true),
     replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
     bits: bits.optional(),
-    fingersOnly: z.boolean().optional(),
+    ...ringVariantFields,
     aside: z.boolean().default(false)
   }),
-  /** Sets whether all nodes of this ring route by fingers only, as in the Chord paper's figures. */
-  'lab.routing': z.object({ fingersOnly: z.boolean() }),
+  /** Sets how all nodes of this ring route and stabilize. A setting that is left out keeps its value. */
+  'lab.routing': z.object(ringVariantFields),
 
   /**
    * `process`: run the node in a separate process, which a crash really kills and a hang really stops. `mostKeys`: try

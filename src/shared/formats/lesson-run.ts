@@ -12,6 +12,7 @@ import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
 import { isRingBehind, type LookupView, type NodeView } from '../model'
 import { leaderOf } from '../services/raft-members'
+import { variantOf } from '../ring-variant'
 
 /** Access to a lab and to time. */
 export interface LessonIo {
@@ -59,9 +60,14 @@ export async function call<C extends CommandName>(
 
 /** Parks the lab's ring and starts the lesson's. Throws LessonError if a command fails. */
 export async function startLessonRing(io: LessonIo, { ring }: Lesson): Promise<void> {
-  // The lesson's replication factor, id width and routing override those of the user's ring.
-  const { bits, fingersOnly } = ring
-  await call(io, 'lab.reset', { confirm: true, replicas: ring.copies, bits, fingersOnly, aside: true })
+  // The lesson's replication factor, id width and variant override those of the user's ring.
+  await call(io, 'lab.reset', {
+    confirm: true,
+    replicas: ring.copies,
+    bits: ring.bits,
+    ...variantOf(ring),
+    aside: true
+  })
   await call(io, 'fault.clear', {})
   await call(io, 'clock.set', { rate: 1, paused: false })
   const ids = ring.nodes.map((id) => wholeId(id, ring))

@@ -159,6 +159,8 @@ const ring = z
     bits: z.int().min(MIN_BITS).max(MAX_BITS).default(MAX_BITS),
     /** Route by fingers only, as in the Chord paper's figures. */
     fingersOnly: z.boolean().default(false),
+    /** Announce no changes, so that nodes learn of them by periodic stabilization, as in the paper. */
+    periodicOnly: z.boolean().optional(),
     /** Id prefixes of the initial nodes. */
     nodes: z.array(idStart).min(1).max(MAX_RING),
     /** Virtual nodes per machine. `nodes` are assigned round-robin: m1, m2, …, then m1 again. */

@@ -23,6 +23,7 @@ import {
 import { levelResult } from '../api/levels'
 import { MACHINE_NAME } from '../machines'
 import { keyError, valueError } from '../values'
+import { ringVariantFields } from '../ring-variant'
 
 export const SNAPSHOT_FORMAT = 'torus-lab-snapshot'
 /** The newest version. A bare document is version 1; one followed by a recording, which older readers reject, is 2. */
@@ -86,8 +87,7 @@ export const snapshotSchema = z.object({
     stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
     /** Copies of each record; left out for one. */
     replicas: z.int().min(1).max(MAX_REPLICAS).optional(),
-    /** Left out unless lookups route by fingers only. */
-    fingersOnly: z.boolean().optional(),
+    ...ringVariantFields,
     /** Left out unless the nodes were a student's program. */
     program: z.literal(true).optional()
   }),

@@ -52,7 +52,7 @@ export function changeSteps(state: LabState, batches: readonly Batch[], delivere
     const script = new Script(span, null, first.atMs)
     if (state.settings.program === true) programStep(script, events)
     else addStep(script, events)
-    return script.steps.map((step) => ({ ...step, id: `change-${first.seq}` }))
+    return script.steps.map((step) => ({ ...step, id: `change-${first.seq}-${step.id}` }))
   })
 }
 
@@ -202,7 +202,9 @@ function keyStep(script: Script, events: readonly KeyEvent[]): void {
     why: isDropped
       ? first.cause === 'handed-off'
         ? 'It is no longer a replica of that range.'
-        : 'The record has expired.'
+        : first.cause === 'expired'
+          ? 'The record has expired.'
+          : 'The tombstone has been kept long enough, so it is collected.'
       : isRequest
         ? 'It acknowledges the write when enough replicas have it.'
         : 'A replica keeps the newest version of each key that it is sent.',

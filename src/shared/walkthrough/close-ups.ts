@@ -4,7 +4,7 @@ import { clockwiseFrom, type Id, keyLabel, isDecimal, nodeLabel } from '../ids'
 import { keyText } from '../key-text'
 import type { Script } from './script'
 import type { SampleKey } from './span'
-import type { Arrow, Call, Chip, Column, IdList, Scene } from './types'
+import type { Arrow, Call, Chip, Column, IdList, Message, Scene } from './types'
 
 const ROLES: Readonly<Record<string, string>> = { starting: 'new', running: '' }
 
@@ -23,17 +23,28 @@ interface PointerOptions {
   /** The events of this step. The pointers that they changed are highlighted. */
   readonly changes?: readonly Recorded[]
   readonly message?: Pick<Call, 'from' | 'to' | 'method' | 'ok'> | undefined
+  /** Messages that are drawn in order under the nodes. */
+  readonly exchange?: readonly Message[]
   readonly list?: IdList | undefined
 }
 
 /** Successors above the nodes, predecessors below them, and the step's message in between. */
-export function pointerScene(script: Script, { nodes, subject, changes = [], message, list }: PointerOptions): Scene {
+export function pointerScene(script: Script, options: PointerOptions): Scene {
+  const { nodes, subject, changes = [], message, exchange = [], list } = options
+  const lanes = exchange.map(({ from, to, label }, lane): Arrow => ({
+    from: nodes.indexOf(from),
+    to: nodes.indexOf(to),
+    label,
+    side: 'between',
+    state: 'message',
+    lane
+  }))
   const arrows = nodes.flatMap((_, from) => [
     ...pointerArrows(script, nodes, from, 'successor', changes),
     ...pointerArrows(script, nodes, from, 'predecessor', changes)
   ])
   const columns = nodes.map((node) => columnOf(script, node, subject))
-  const closeUp = { heading: '', columns, arrows: [...arrows, ...messageArrow(nodes, message)] }
+  const closeUp = { heading: '', columns, arrows: [...arrows, ...messageArrow(nodes, message), ...lanes] }
   return {
     marked: nodes,
     arc: [nodes[0] as Id, nodes.at(-1) as Id],
@@ -77,6 +88,17 @@ function messageArrow(nodes: readonly Id[], message: PointerOptions['message']):
   return [{ from, to, label: message.method, side: 'between', state: message.ok ? 'message' : 'failed' }]
 }
 
+/** The request of a call. */
+export const requestOf = ({ from, to, method, ok }: Call): Message => ({
+  from,
+  to,
+  label: method,
+  kind: ok ? 'request' : 'failed'
+})
+
+/** The reply to a call, labelled with what it said. */
+export const replyTo = ({ from, to }: Call, label: string): Message => ({ from: to, to: from, label, kind: 'reply' })
+
 /** A node's successor list, showing how it differs from `before`. Padding entries are not nodes, so they are omitted. */
 export function successorList(script: Script, node: Id, before: readonly Id[]): IdList {
   const after = script.ring.get(node)?.successors ?? []
@@ -108,12 +130,17 @@ interface KeyOptions {
   readonly atMs: number
   /** Receivers of this step, and the node that sends to each. */
   readonly senders?: ReadonlyMap<Id, Id>
+  /** The calls to draw, where both ends have a column. */
+  readonly calls?: readonly Call[]
 }
 
 const MAX_COLUMNS = 5
 
 /** One column per node and one chip per sampled key. */
-export function keyScene(script: Script, { heading, subject, owner, roles, atMs, senders }: KeyOptions): Scene {
+export function keyScene(
+  script: Script,
+  { heading, subject, owner, roles, atMs, senders, calls = [] }: KeyOptions
+): Scene {
   const { start, total, keys } = script.keys ?? { start: subject ?? '', total: 0, keys: [] }
   const ranked = [...roles.keys()].slice(0, MAX_COLUMNS)
   const clockwise = clockwiseFrom(start)
@@ -134,9 +161,20 @@ export function keyScene(script: Script, { heading, subject, owner, roles, atMs,
     chips: keys.map((key) => chipOf(node, key)),
     isOptional: ranked.indexOf(node) > 2
   }))
+  const arrows = nodes.flatMap((node, to): Arrow[] => {
+    const call = calls.find((one) => one.to === node && nodes.includes(one.from))
+    return call === undefined
+      ? []
+      : [{ from: nodes.indexOf(call.from), to, label: call.method, side: 'above', state: 'message' }]
+  })
+  const flights = [...(total === 0 ? [] : (senders ?? []))].map(([to, from]) => ({ from, to, keys: total }))
   return {
     marked: nodes,
-    ...(nodes.length === 0 || start === '' ? {} : { arc: [start, nodes.at(-1) as Id] as const }),
-    closeUp: { heading, columns, arrows: [], moreChips: total - keys.length }
+    // The sample of a request ends at its key, which is no range of the ring.
+    ...(script.keys !== null && script.ring.has(script.keys.end) && total > 0
+      ? { range: [start, script.keys.end] as const }
+      : {}),
+    flights,
+    closeUp: { heading, columns, arrows, moreChips: total - keys.length }
   }
 }

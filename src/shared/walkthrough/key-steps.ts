@@ -50,7 +50,9 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
   const isCopy = isLeave && first.brings === 'copies'
   const roles = rolesOf([[first.to], 'receiving'], [[first.from], 'owner, for now'], [holdersOf(script), 'replica'])
   const atMs = Math.max(...events.map((event) => event.atMs))
-  const senders = new Map(events.map((event) => [event.to, event.from]))
+  const senders = new Map(events.filter((event) => event.moved > 0).map((event) => [event.to, event.from]))
+  const calls = transferCalls(script, events)
+  const pushes = calls.filter(({ method }) => method === 'push')
   const heading = total === 0 ? `No keys in ${range}` : `${plural(total, 'key')} in ${range}`
   script.add({
     id: 'migrate',
@@ -65,11 +67,11 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
     why: isCopy
       ? `Its successor is already a replica, so the new copies go to ${to}.`
       : `${from} keeps serving the range until the copy is complete.`,
-    scene: keyScene(script, { heading, subject, owner: first.from, roles, atMs, senders }),
+    scene: keyScene(script, { heading, subject, owner: first.from, roles, atMs, senders, calls: pushes }),
     code: isLeave
       ? code('leave', first.from, ['copy'])
       : code('handOff', first.from, ['copy'], shareNote(script, total)),
-    calls: transferCalls(script, events)
+    calls
   })
 }
 
@@ -229,7 +231,8 @@ export function restoreStep(script: Script, subject: Id): void {
             owner,
             roles,
             atMs,
-            senders
+            senders,
+            calls: transferCalls(script, own).filter(({ method }) => method === 'push')
           }),
     code: code('replicate', sample?.from ?? null, ['copy']),
     calls: transferCalls(script, events)

@@ -1,7 +1,7 @@
 /** The steps of a join, a crash, a leave, a hang and a resume. */
-import { type Id, idLabel, inArc, nodeLabel } from '../ids'
+import { arcLabel, type Id, idLabel, inArc, nodeLabel } from '../ids'
 import { plural } from '../util/words'
-import { pointerScene, successorList } from './close-ups'
+import { pointerScene, replyTo, requestOf, successorList } from './close-ups'
 import { migrateStep, restoreStep, switchStep, takeOverStep, transfers, viewOver } from './key-steps'
 import {
   catchUpStep,
@@ -32,15 +32,20 @@ function joinSteps(script: Script, node: Id): void {
   if (list === undefined || pred === undefined) return
   const nodes = [pred.after, node, list.after[0] as Id]
   const [before, me, after] = nodes.map(nodeLabel)
+  const range = arcLabel(pred.after, list.after[0] as Id)
   const lookups = script.calls(['route'], (call) => call.from === node && call.startedMs <= list.atMs)
   const last = lookups.at(-1)
+  const messages = last === undefined ? [] : [...lookups.map(requestOf), replyTo(last, range)]
+  const isLocal = lookups.length <= 1 && lookups.every(({ to }) => nodes.includes(to))
   script.add({
     id: 'find',
     title: 'Find the position',
-    what: `${me} looks up its own id, and finds its place ${before === after ? `next to ${before}` : `between ${before} and ${after}`}.`,
-    why: 'A new node needs to know only one member of the ring. No node points to it yet.',
+    what: `${me} looks up its own id, and learns that it is in ${range}.`,
+    why: `As in the paper, the owner, ${after}, will be its successor. Here the lookup also names its predecessor, ${before}.`,
     ...(last === undefined ? {} : { atMs: last.atMs }),
-    scene: pointerScene(script, { nodes, subject: node, message: last }),
+    scene: isLocal
+      ? pointerScene(script, { nodes, subject: node, exchange: messages })
+      : { marked: [...nodes, ...lookups.map(({ to }) => to)], messages },
     code: code(
       'join',
       node,
@@ -112,16 +117,18 @@ function arrivalSteps(script: Script, node: Id, own: EventOf<'successors-changed
     script,
     (event) => event.after[0] === node && event.node !== node && event.cause === 'stabilize'
   )
-  notifyStep(script, notified, node)
-  stabilizeStep(script, adopted, node)
   const handOffs = transfers(script, ({ to, end, cause }) => to === node && end === node && cause === 'join').slice(
     0,
     1
   )
-  migrateStep(script, node, handOffs)
   const view = viewOver(script, node, (owner) => owner === node)
   const previous = handOffs[0]?.from ?? ownerBefore(script, node)
-  if (previous !== undefined) switchStep(script, node, view, previous)
+  script.inOrder(
+    [notified, () => notifyStep(script, notified, node)],
+    [adopted, () => stabilizeStep(script, adopted, node)],
+    [handOffs[0], () => migrateStep(script, node, handOffs)],
+    [view, () => (previous === undefined ? undefined : switchStep(script, node, view, previous))]
+  )
   catchUpStep(script, node)
   summaryStep(script, node, [...own, notified, adopted], previous === undefined ? null : (view?.node ?? null))
 }

@@ -2,10 +2,10 @@
 import type { Recorded } from '../events'
 import { between, type Id, nodeLabel } from '../ids'
 import { plural, shortTime } from '../util/words'
-import { keyName, pointerScene, successorList } from './close-ups'
+import { keyName, pointerScene, replyTo, requestOf, successorList } from './close-ups'
 import { code } from './pseudocode'
 import type { Script } from './script'
-import type { EventOf } from './types'
+import type { Call, EventOf } from './types'
 import { listed, nodesListed, unique, verb } from './words'
 
 type HeadChange = EventOf<'successors-changed'>
@@ -43,32 +43,70 @@ export function notifyStep(script: Script, event: EventOf<'predecessor-changed'>
   })
 }
 
-/** A node finds a closer successor, by stabilizing. */
+/** A node learns of a closer successor, and adopts it. */
 export function stabilizeStep(script: Script, event: HeadChange | undefined, subject: Id): void {
   if (event === undefined) return
-  script.apply([event])
   const { node, by } = event
   const [old = node, next = node] = [event.before[0], event.after[0]]
   const round = script.calls(
     ['neighbours'],
     (call) => call.from === node && call.trace === by?.trace && call.startedMs <= event.atMs
   )
-  const hint = script.calls(['changed', 'nudge'], (call) => call.to === node && call.rpc === round[0]?.parent)
+  if (old !== node) learnStep(script, [node, next, old], round, subject)
+  script.apply([event])
   const [me, source, found] = [node, old, next].map(nodeLabel)
-  const message = script.causeOf(event)[0]
+  const calls = round.filter(({ to }) => to === next)
   script.add({
     id: 'stabilize',
     title: 'The predecessor stabilizes',
-    what: `${me} learns ${old === node ? '' : `from ${source} `}about ${found}, and makes it its successor.`,
-    why: 'This is stabilization: each node checks who precedes its successor, and adopts a closer one.',
-    scene: pointerScene(script, { nodes: [node, next, old], subject, changes: [event], message }),
+    what: `${me} asks ${found} for its successor list, and makes it its successor.`,
+    why: 'A node adopts a closer successor only after that node has answered.',
+    scene: pointerScene(script, { nodes: [node, next, old], subject, changes: [event], message: calls[0] }),
     code: code(
       'stabilize',
       node,
       ['adopt'],
       old === node ? `${me} was alone.` : `${found} is between ${me} and ${source}.`
     ),
-    calls: [...hint, ...round]
+    calls
+  })
+}
+
+/** How `node` heard of `next` from its successor `old`: by a query in `round`, or else by an announcement. */
+function learnStep(script: Script, nodes: readonly [Id, Id, Id], round: readonly Call[], subject: Id): void {
+  const [node, , old] = nodes
+  const [me, found, source] = nodes.map(nodeLabel)
+  const query = round.find(({ to }) => to === old)
+  if (query !== undefined) {
+    const hints = script.calls(['changed', 'nudge'], ({ to, rpc }) => to === node && rpc === query.parent)
+    return script.add({
+      id: 'ask',
+      title: 'Ask the successor',
+      what: `${me} asks ${source} for its predecessor, and ${source} replies ${found}.`,
+      why:
+        hints.length === 0
+          ? 'This is stabilization: every node asks its successor periodically.'
+          : 'A message prompted this round; in the paper, it would wait for its timer.',
+      atMs: query.atMs,
+      scene: pointerScene(script, { nodes, subject, exchange: [requestOf(query), replyTo(query, `pred = ${found}`)] }),
+      code: code('stabilize', node, ['query']),
+      calls: [...hints, query]
+    })
+  }
+  const roundMs = round[0]?.startedMs ?? -1
+  const announced = script
+    .calls(['changed'], (call) => call.from === old && call.to === node && call.startedMs <= roundMs)
+    .at(-1)
+  if (announced === undefined) return
+  script.add({
+    id: 'announce',
+    title: 'The successor announces it',
+    what: `${source} announces to ${me} that its predecessor is now ${found}.`,
+    why: `In the paper, ${me} finds out later, by asking in its next stabilization round.`,
+    atMs: announced.startedMs,
+    scene: pointerScene(script, { nodes, subject, exchange: [requestOf(announced)] }),
+    code: code('announce', old, ['announce']),
+    calls: [announced]
   })
 }
 
@@ -114,26 +152,25 @@ export function fallBackStep(script: Script, event: HeadChange | undefined, subj
 /** Other nodes find out that `node` is down. */
 export function detectStep(script: Script, node: Id): void {
   const verdicts = script.all('peer-dead', (event) => event.peer === node && event.evidence !== 'told')
-  const [first] = verdicts
+  const [before, after] = script.neighboursOf(node)
+  const first = verdicts.find((event) => event.node === before || event.node === after) ?? verdicts[0]
   if (first === undefined) return
   script.apply([first])
   const witnesses = unique(verdicts.map((event) => event.node))
   const isRefused = first.evidence === 'refused'
   const failed = script.span.calls.filter(({ to, ok }) => to === node && !ok)
-  const [before, after] = script.neighboursOf(node)
   const afterMs = first.atMs - (script.ring.get(node)?.sinceMs ?? first.atMs)
-  const sender = witnesses.find((id) => id === before || id === after)
-  const message =
-    sender === undefined ? undefined : { from: sender, to: node, method: isRefused ? 'refused' : 'timeout', ok: false }
+  const nodes = first.node === before || first.node === after ? [before, node, after] : [first.node, node]
+  const message = { from: first.node, to: node, method: isRefused ? 'refused' : 'timeout', ok: false }
   script.add({
     id: 'detect',
     title: isRefused ? 'Connections are refused' : 'Calls time out',
     tally: plural(witnesses.length, 'node'),
-    what: `${nodeLabel(first.node)} is the first to notice, after ${shortTime(afterMs)}: ${nodeLabel(node)} ${isRefused ? 'refuses connections' : 'does not answer'}.`,
+    what: `${nodeLabel(first.node)} notices after ${shortTime(afterMs)}: ${nodeLabel(node)} ${isRefused ? 'refuses connections' : 'does not answer'}.`,
     why: isRefused
       ? 'A refusal proves that the process is gone. Each node finds out for itself.'
       : 'Silence proves nothing: the node may be slow or cut off, and may return.',
-    scene: pointerScene(script, { nodes: [before, node, after], subject: node, message }),
+    scene: pointerScene(script, { nodes, subject: node, message }),
     code: code('detect', first.node, [isRefused ? 'refused' : 'silent']),
     calls: failed
   })
@@ -166,7 +203,10 @@ export function catchUpStep(script: Script, subject: Id | null): void {
     why: 'Each list is copied from the next node, so changes travel backwards. A stale finger only costs hops.',
     atMs: Math.max(...[...lists, ...fingers].map(({ atMs }) => atMs)),
     scene: { marked: subject === null ? marked : [...marked, subject], wave, text: ['Updated', ...counts] },
-    code: code('catchUp', null, [...(lists.length > 0 ? ['list'] : []), ...(fingers.length > 0 ? ['fingers'] : [])]),
+    code: code(script.last.settings.periodicOnly === true ? 'periodicCatchUp' : 'catchUp', null, [
+      ...(lists.length > 0 ? ['list'] : []),
+      ...(fingers.length > 0 ? ['fingers'] : [])
+    ]),
     calls
   })
 }
@@ -188,7 +228,9 @@ export function summaryStep(
   events: readonly (Recorded | undefined)[],
   owner: Id | null
 ): void {
-  const changes = events.flatMap((event) => (event === undefined ? [] : (pointerChange(event) ?? [])))
+  const changes = [...events]
+    .sort((a, b) => (a?.seq ?? 0) - (b?.seq ?? 0))
+    .flatMap((event) => (event === undefined ? [] : (pointerChange(event) ?? [])))
   if (changes.length === 0 || !script.span.isComplete) return
   const { total = 0, keys = [] } = script.keys ?? {}
   const lost = script.all('keys-lost', ({ node }) => node === subject).reduce((sum, event) => sum + event.keys, 0)

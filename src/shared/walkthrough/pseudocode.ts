@@ -5,7 +5,7 @@ import type { Code } from './types'
 /** A `#name` at the end of a line is its label, by which a step marks it. */
 export const PSEUDOCODE = {
   join: `join(contact):
-  p = node before my id, by lookup #find
+  look up my id: it is in (p, s] #find
   list = p.neighbours().successors #copy
   if I am not between p and list[0]:
     start over
@@ -18,7 +18,11 @@ export const PSEUDOCODE = {
   successors = [s, ...list] #list
   if p is between me and s: #adopt
     successors = [p, ...p's list] #adopt
-  notify successors[0]`,
+  notify it, unless I am its pred`,
+  announce: `when my predecessor changes: #announce
+  send my pointers to the old one #announce
+on changed(pointers):
+  stabilize now, without asking`,
   notify: `on notify(sender):
   if sender is between pred and me #closer
      or pred is down: #down
@@ -30,6 +34,11 @@ export const PSEUDOCODE = {
   redirect requests for them to new #switch`,
   catchUp: `when my successor list changes:
   send it to pred, which stabilizes #list
+fix_fingers():
+  for each i:
+    finger[i] = owner of (me + 2^i) #fingers`,
+  periodicCatchUp: `in every round:
+  successors = [s, ...s's list] #list
 fix_fingers():
   for each i:
     finger[i] = owner of (me + 2^i) #fingers`,
@@ -58,14 +67,14 @@ fix_fingers():
   stop`,
   route: `route(id):
   if id is in (pred, me]: return me #self
-  if my successors show its owner: #owner
-    return that owner #owner
+  if id is in (me, successor]: #owner
+    return successor #owner
   n = my closest known node before id #closer
-  continue at n #closer
-  if n is silent: try the next best #retry`,
+  return "ask n" #closer`,
   request: `request(key):
   id = hash(key) #hash
-  owner = route(id) #route
+  owner = from my own pointers, #known
+    or else by calling route(id) #route
   reply = send the request to owner #send
   if it redirects or fails: try again #retry
   return reply #reply`,

@@ -3,10 +3,10 @@ import { arcLabel, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nod
 import { keyText } from '../key-text'
 import type { Hop, LookupView } from '../model'
 import { plural, shortTime } from '../util/words'
-import { keyScene } from './close-ups'
+import { keyScene, replyTo, requestOf } from './close-ups'
 import { code } from './pseudocode'
 import type { Draft, Script } from './script'
-import type { Call, Scene } from './types'
+import type { Call, Message, Scene } from './types'
 import { nodesListed, unique, verb } from './words'
 
 /** A request that is retried while the ring heals can have dozens of hops. */
@@ -30,20 +30,43 @@ export function requestSteps(script: Script, lookup: LookupView): void {
         ? `${nodeLabel(origin)} looks for the owner of ${keyLabel(target)}.`
         : `${nodeLabel(origin)} hashes ${keyText(key)} to position ${idLabel(target)}.`,
     why: 'The owner is the first node at or after that position, clockwise.',
-    scene: routeScene(lookup, 0),
+    scene: routeScene(lookup, []),
     code: code('request', origin, [key === null ? 'route' : 'hash'])
   })
   const unused = calls.filter(({ from }) => from === origin)
-  let atMs = lookup.atMs
+  /** The latest answered call to each node. */
+  const answered = new Map<Id, Call>()
   path.slice(0, MAX_HOP_STEPS).forEach((hop, index) => {
+    if (hop.via === 'owner') {
+      const start = index === path.length - 1 ? lookup.predecessor : null
+      ownerStep(
+        script,
+        lookup,
+        { id: `owner-${index + 1}`, by: hop.from, owner: hop.to, start },
+        answered.get(hop.from)
+      )
+    }
     const at = unused.findIndex(({ to }) => to === hop.to)
-    const own = at < 0 ? [] : unused.splice(at, 1)
-    atMs = own[0]?.atMs ?? atMs + hop.tookMs
+    const [call] = at < 0 ? [] : unused.splice(at, 1)
     const isRouting = hop.via === 'finger' || hop.via === 'successor'
-    const fingers = { node: hop.from, chosen: hop.exponent ?? null }
-    const scene = { ...routeScene(lookup, index + 1), ...(isRouting ? { fingers } : {}) }
-    script.add({ id: `hop-${index + 1}`, ...hopWords(script, lookup, hop, index), atMs, scene, calls: own })
+    const earlier = hop.ok && hop.via !== 'owner' ? answered.get(hop.from) : undefined
+    const replies = earlier === undefined ? [] : [replyTo(earlier, `ask ${nodeLabel(hop.to)}`)]
+    const messages = [...replies, ...(call === undefined ? [] : [requestOf(call)])]
+    const choice = { fingers: { node: hop.from, chosen: hop.exponent ?? null }, pointer: [hop.from, hop.to] as const }
+    script.add({
+      id: `hop-${index + 1}`,
+      ...hopWords(script, lookup, hop, index),
+      ...(call === undefined ? {} : { atMs: call.startedMs }),
+      scene: { ...routeScene(lookup, messages, hop.via === 'owner' ? hop.to : null), ...(isRouting ? choice : {}) },
+      calls: [earlier, call].filter((one) => one !== undefined)
+    })
+    if (call?.ok === true) answered.set(hop.to, call)
   })
+  const last = path.at(-1)
+  if (lookup.op === 'lookup' && lookup.owner !== null && last?.via !== 'owner') {
+    const by = last?.ok === true ? last.to : origin
+    ownerStep(script, lookup, { id: 'owner', by, owner: lookup.owner, start: lookup.predecessor }, answered.get(by))
+  }
   if (lookup.ok && lookup.owner !== null && lookup.op !== 'lookup') replicaStep(script, lookup, lookup.owner, calls)
   answerStep(script, lookup)
 }
@@ -54,16 +77,49 @@ export function answerStep(script: Script, lookup: LookupView): void {
     id: 'answer',
     ...answerWords(lookup),
     atMs: lookup.atMs + lookup.tookMs,
-    scene: routeScene(lookup, Infinity)
+    scene: { marked: [lookup.origin, ...lookup.path.map(({ to }) => to)], route: lookup }
   })
 }
 
-/** The first `hops` hops. The owner is marked only once the path has reached it. */
-function routeScene(lookup: LookupView, hops: number): Scene {
-  const path = lookup.path.slice(0, hops)
-  const isFound = hops === Infinity || path.at(-1)?.via === 'owner'
-  const route = { ...lookup, path, owner: isFound ? lookup.owner : null }
-  return { marked: [lookup.origin, ...path.map(({ to }) => to)], route }
+/** The key and one step's messages. The origin makes every call, so the path is drawn only with the answer. */
+function routeScene(lookup: LookupView, messages: readonly Message[], owner: Id | null = null): Scene {
+  const marked = [lookup.origin, ...messages.flatMap(({ from, to }) => [from, to])]
+  return { marked, messages, route: { ...lookup, path: [], owner } }
+}
+
+/** The node `by` finds the owner in its own pointers. `start` is where the owner's range begins, if that is known. */
+interface Naming {
+  readonly id: string
+  readonly by: Id
+  readonly owner: Id
+  readonly start: Id | null
+}
+
+function ownerStep(script: Script, lookup: LookupView, { id, by, owner, start }: Naming, call: Call | undefined): void {
+  const [me, name] = [nodeLabel(by), nodeLabel(owner)]
+  const isOrigin = by === lookup.origin
+  const reason =
+    start === null
+      ? `${name} owns ${keyLabel(lookup.target)}`
+      : `${idLabel(lookup.target)} is in ${arcLabel(start, owner)}`
+  const isListed = isOrigin && lookup.op !== 'lookup'
+  script.add({
+    id,
+    title: 'The owner is found',
+    what: isOrigin ? `${me} sees that ${reason}.` : `${me} sees that ${reason}, and replies ${name}.`,
+    why:
+      by === owner
+        ? `That is its own range.`
+        : `${name} is ${isListed ? 'in its successor list' : 'its successor'}, so the lookup ends here.`,
+    ...(call === undefined ? {} : { atMs: call.atMs }),
+    scene: {
+      ...routeScene(lookup, call === undefined ? [] : [replyTo(call, `owner ${name}`)], owner),
+      pointer: [by, owner],
+      ...(start === null ? {} : { range: [start, owner] as const })
+    },
+    code: isListed ? code('request', by, ['known']) : code('route', by, [by === owner ? 'self' : 'owner']),
+    calls: call === undefined ? [] : [call]
+  })
 }
 
 type Words = Pick<Draft, 'title' | 'what' | 'why' | 'code'>
@@ -85,23 +141,28 @@ function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): 
       why: 'Pointers can lag behind ownership. A redirect costs a hop, but never gives a wrong answer.',
       code: code('request', origin, ['retry'])
     }
-  if (hop.via === 'owner') {
-    const isFinal = index === lookup.path.length - 1 && lookup.predecessor !== null
-    const range = isFinal ? `: ${idLabel(target)} is in ${arcLabel(lookup.predecessor as Id, hop.to)}` : ''
+  if (hop.via === 'owner')
     return {
       title: 'Call the owner',
-      what: `${from} names ${to} as the owner${range}.`,
-      why: `It knows ${to} as a successor. ${me} ${op === 'lookup' ? 'checks that it is alive' : `sends the ${op} straight there`}.`,
-      code: code('route', hop.from, ['owner'])
+      what:
+        hop.to === origin
+          ? `${me} is the owner itself.`
+          : op === 'lookup'
+            ? `${me} asks ${to} whether it is alive.`
+            : `${me} sends the ${op} to ${to}.`,
+      why: 'The request goes straight to the owner, not along the path of the lookup.',
+      code: code('request', origin, ['send'])
     }
-  }
   const space = idSpace(script.last.settings.bits)
   const [left, after] = [distance(space, hop.from, target), distance(space, hop.to, target)]
   const share = (steps: bigint): string => `${(Number((steps * 1000n) / space.size) / 10).toFixed(1)} %`
   const pointer = hop.via === 'finger' ? 'its last finger' : 'the last entry of its successor list'
   return {
     title: `Hop ${index + 1}: ${to}`,
-    what: `${from} chooses ${to}, ${pointer} before ${id}.`,
+    what:
+      hop.from === origin
+        ? `${me} asks ${to}, ${pointer} before ${id}.`
+        : `${from} suggests ${to}, ${pointer} before ${id}, so ${me} asks ${to}.`,
     why: isDecimal(target)
       ? `The distance left falls from ${left} to ${after}.`
       : `The distance left falls from ${share(left)} of the ring to ${share(after)}.`,
@@ -138,7 +199,7 @@ function replicaStep(script: Script, lookup: LookupView, owner: Id, traced: read
       ? lookup.atMs
       : Math.max(endMs, ...written.filter((one) => one.version === version).map((one) => one.atMs))
   const heading = op === 'delete' ? 'A tombstone replaces the value' : ''
-  const scene = keyScene(script, { heading, subject: owner, owner, roles, atMs, senders })
+  const scene = keyScene(script, { heading, subject: owner, owner, roles, atMs, senders, calls })
   const common = {
     id: 'replicas',
     title: replicas.length === 0 ? 'At the owner' : 'The owner and its replicas',
@@ -184,14 +245,16 @@ function answerWords(lookup: LookupView): Words {
       code: code('request', origin, ['retry'])
     }
   const outcome =
-    op === 'lookup' ? `${nodeLabel(owner)} owns ${keyLabel(target)}` : `${nodeLabel(owner)} replies “${result}”`
+    op === 'lookup'
+      ? `${nodeLabel(owner)} owns ${keyLabel(target)}`
+      : `The result is “${result}”, from ${nodeLabel(owner)}`
   return {
     title: 'The answer',
     what: `${outcome}.`,
     why:
       path.length === 0
         ? `${nodeLabel(origin)} knew that without calling another node.`
-        : `That took ${cost}. No node had to know the whole ring.`,
+        : `The arrows show the pointers that led there. That took ${cost}.`,
     code: code('request', origin, ['reply'])
   }
 }

@@ -73,7 +73,15 @@ export class Script {
 
   add({ calls = [], ...draft }: Draft): void {
     const tally = calls.length === 0 ? '' : plural(calls.length, 'call')
-    this.steps.push({ atMs: this.#atMs, tally, calls, ...draft, nodes: inRingOrder(this.ring.values()) })
+    // A step's picture includes all earlier steps, so it shows the ring no earlier than they do.
+    const atMs = Math.max(draft.atMs ?? this.#atMs, this.steps.at(-1)?.atMs ?? 0)
+    this.steps.push({ tally, calls, ...draft, atMs, nodes: inRingOrder(this.ring.values()) })
+  }
+
+  /** Adds concurrent steps in the order of the events that complete them. Those without an event come last. */
+  inOrder(...phases: readonly (readonly [Recorded | undefined, () => void])[]): void {
+    const seqOf = (event: Recorded | undefined): number => event?.seq ?? Number.MAX_SAFE_INTEGER
+    for (const [, add] of [...phases].sort(([a], [b]) => seqOf(a) - seqOf(b))) add()
   }
 
   /** Whether a node answers at this step. The lab does not know the state of a foreign node. */

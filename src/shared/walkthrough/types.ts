@@ -51,6 +51,16 @@ export interface Arrow {
   readonly label: string
   readonly side: 'above' | 'below' | 'between'
   readonly state: 'steady' | 'new' | 'old' | 'stale' | 'message' | 'failed' | 'wrong' | 'right'
+  /** The row of a message that is drawn under the nodes, from 0. */
+  readonly lane?: number
+}
+
+/** A request or a reply, from the node that sent it. */
+export interface Message {
+  readonly from: Id
+  readonly to: Id
+  readonly label: string
+  readonly kind: 'request' | 'reply' | 'failed'
 }
 
 /** A row of node ids under a close-up, such as a successor list. */
@@ -75,6 +85,14 @@ export interface Scene {
   readonly marked: readonly Id[]
   /** The shaded arc, clockwise from the first id to the second. */
   readonly arc?: readonly [Id, Id]
+  /** The ids (first, second] that the step is about, marked exactly. */
+  readonly range?: readonly [Id, Id]
+  /** Keys that travel along the ring. */
+  readonly flights?: readonly { readonly from: Id; readonly to: Id; readonly keys: number }[]
+  /** Messages that are drawn across the ring. */
+  readonly messages?: readonly Message[]
+  /** The pointer that a routing step follows. */
+  readonly pointer?: readonly [Id, Id]
   readonly closeUp?: CloseUp
   /** A heading and lines of text, for the middle of the ring. */
   readonly text?: readonly string[]

@@ -29,6 +29,7 @@ export interface MembershipDeps {
   readonly peers: Peers
   readonly transport: Transport
   readonly clock: Clock
+  readonly policy: { readonly periodicOnly: boolean }
   emit(event: NodeEvent): void
   wake(): void
 }
@@ -96,7 +97,7 @@ export class Membership {
 
   /** Finds this node's predecessor and joins after it. False if the ring changed in the meantime. */
   async #joinThrough(contact: NodeRef): Promise<boolean> {
-    const { self, lookup, peers, ring, transport } = this.#deps
+    const { self, lookup, peers, ring, transport, policy } = this.#deps
     const search = (): Promise<Found> => find(lookup, self.id, [], contact, JOIN_TIMEOUT_MS, { near: true })
     const found = await this.unlessStopped(this.#within(search))
     if (found.owner.id === self.id && found.owner.address !== self.address) {
@@ -112,7 +113,7 @@ export class Membership {
     return this.#within(() => {
       const hasJoined = ring.joinAfter(answer.node.id, answer)
       // Make the predecessor stabilize: it has a new successor, or still points to this node's previous incarnation.
-      peers.send(answer.node.id, 'nudge', {})
+      if (!policy.periodicOnly) peers.send(answer.node.id, 'nudge', {})
       return hasJoined
     })
   }

@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Id, nodeLabel } from '../../../shared/ids'
 import type { LabSettings } from '../../../shared/model'
+import type { RingVariant } from '../../../shared/ring-variant'
 import { DiskError, reasonOf } from '../../store/disk-error'
 import {
   quarantine,
@@ -153,8 +154,8 @@ export class DataFolder {
   }
 
   /** Saves the routing setting of the current ring. */
-  setFingersOnly(isOn: boolean): void {
-    if (!this.#isClosed) this.#manifest?.setFingersOnly(isOn)
+  setVariant(variant: RingVariant): void {
+    if (!this.#isClosed) this.#manifest?.setVariant(variant)
   }
 
   /** Records a new node or a change of its state. Resolves when the manifest is saved. */

@@ -7,6 +7,13 @@ import { z } from 'zod'
 import type { Id } from '../../../shared/ids'
 import { MAX_BITS, MAX_NODES, MAX_PERIOD_MS, MAX_SUCCESSORS, MIN_PERIOD_MS } from '../../../shared/limits'
 import type { LabSettings } from '../../../shared/model'
+import {
+  isSameVariant,
+  type RingVariant,
+  ringVariantFields,
+  variantOf,
+  withVariant
+} from '../../../shared/ring-variant'
 import { type Disk, type DiskWrite, openDisk } from '../../store/disk'
 import { DiskError } from '../../store/disk-error'
 import { RETRY_MS } from '../../store/disk-store'
@@ -24,7 +31,7 @@ const manifestSchema = z.object({
     bits: z.int().min(1).max(MAX_BITS),
     successors: z.int().min(1).max(MAX_SUCCESSORS),
     stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
-    fingersOnly: z.boolean().optional()
+    ...ringVariantFields
   }),
   nodes: z
     .array(
@@ -107,10 +114,10 @@ export class Manifest {
     this.#next = ringSettings(settings)
   }
 
-  setFingersOnly(fingersOnly: boolean): void {
-    this.#next = ringSettings({ ...this.#next, fingersOnly })
-    if (fingersOnly === (this.#settings.fingersOnly ?? false)) return
-    this.#settings = ringSettings({ ...this.#settings, fingersOnly })
+  setVariant(variant: RingVariant): void {
+    this.#next = withVariant(this.#next, variant)
+    if (isSameVariant(variant, this.#settings)) return
+    this.#settings = withVariant(this.#settings, variant)
     void this.#save()
   }
 
@@ -199,8 +206,8 @@ export class Manifest {
   }
 }
 
-function ringSettings({ bits, successors, stabilizeIntervalMs, fingersOnly }: LabSettings): RingSettings {
-  return { bits, successors, stabilizeIntervalMs, ...(fingersOnly === true ? { fingersOnly } : {}) }
+function ringSettings({ bits, successors, stabilizeIntervalMs, ...rest }: LabSettings): RingSettings {
+  return { bits, successors, stabilizeIntervalMs, ...variantOf(rest) }
 }
 
 const bytesOf = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value))

@@ -1,7 +1,8 @@
 /** Commands on the whole lab: start, reset, clock, log. */
 import { type Id, exactLabel } from '../../../shared/ids'
-import type { ClockView } from '../../../shared/model'
+import type { ClockView, LabSettings } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
+import { type RingVariant, withVariant } from '../../../shared/ring-variant'
 import { LabFailure } from '../../host/failure'
 import type { Commands } from './types'
 import { checkDone, startBulk } from './key'
@@ -11,7 +12,6 @@ import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { checkCapacity } from './node'
 import { unparkRing, reopen, parkRing, unlist, unlistUnshown } from '../parked-ring'
 import { readId } from '../node-lookup'
-import { withRouting } from '../ring-plan'
 import { startNodes } from '../ring-start'
 
 const SAMPLE_PREFIX = 'user:'
@@ -48,13 +48,10 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       if (scenario?.state === 'running') throw new LabFailure('conflict', `scenario is running: ${scenario.name}`)
       return lab.exclusive.run('bringing the ring back', () => unparkRing(lab, parked), 'reset')
     },
-    'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, bits, fingersOnly = false, aside }) => {
+    'lab.reset': ({ replicas = lab.settingsFile.view().kept.replicas, bits, aside, ...variant }) => {
       const work = async () => {
         const userRing = model.parked?.state ?? { settings: model.settings, nodes: [...model.nodes.values()] }
-        const settings = withRouting(
-          { ...userRing.settings, replicas, bits: bits ?? userRing.settings.bits },
-          fingersOnly
-        )
+        const settings = withVariant({ ...userRing.settings, replicas, bits: bits ?? userRing.settings.bits }, variant)
         if (aside) await parkRing(lab, settings)
         else {
           const ids = userRing.nodes.map(({ id }) => id)
@@ -69,7 +66,7 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
       }
       return lab.exclusive.run('resetting', work, 'reset')
     },
-    'lab.routing': ({ fingersOnly }) => setRouting(lab, fingersOnly),
+    'lab.routing': (change) => setVariant(lab, change),
     'clock.set': async (request) => {
       const clock: ClockView = { rate: model.clock.rate, paused: model.clock.paused, ...defined(request) }
       await lab.act('clock.set', words(clock), [], () => lab.setClock(clock))
@@ -87,11 +84,23 @@ export function ringCommands(lab: LabContext): Commands<'lab' | 'clock' | 'event
   }
 }
 
-function setRouting(lab: LabContext, fingersOnly: boolean): Promise<Record<string, never>> {
-  const text = `route by ${fingersOnly ? 'fingers only' : 'fingers and successor lists'}`
-  return lab.act('lab.routing', text, [], async () => {
-    await lab.host.callIfUp('settings', { settings: withRouting(lab.model.settings, fingersOnly) })
-    lab.model.setSettings(withRouting(lab.model.settings, fingersOnly))
+function setVariant(lab: LabContext, change: RingVariant): Promise<Record<string, never>> {
+  const { fingersOnly, periodicOnly } = change
+  const texts = [
+    ...(fingersOnly === undefined ? [] : [`route by ${fingersOnly ? 'fingers only' : 'fingers and successor lists'}`]),
+    ...(periodicOnly === undefined ? [] : [periodicOnly ? 'stabilize periodically only' : 'announce changes'])
+  ]
+  if (texts.length === 0) throw new LabFailure('invalid', 'no setting given: fingersOnly or periodicOnly')
+  const changed = (): LabSettings => {
+    const { settings } = lab.model
+    return withVariant(settings, {
+      fingersOnly: fingersOnly ?? settings.fingersOnly,
+      periodicOnly: periodicOnly ?? settings.periodicOnly
+    })
+  }
+  return lab.act('lab.routing', texts.join(', and '), [], async () => {
+    await lab.host.callIfUp('settings', { settings: changed() })
+    lab.model.setSettings(changed())
     return {}
   })
 }

@@ -7,6 +7,7 @@ import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../sha
 import { keyLabel, nodeLabel } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
 import { PAPER_RING } from '../../../shared/paper-ring'
+import { variantOf } from '../../../shared/ring-variant'
 import { startRing } from '../../api/start-ring'
 import { labStart } from '../../startup/lab-options'
 import { OptionError } from '../../startup/options'
@@ -22,7 +23,7 @@ const labIn = (name: string, bits?: number): Lab => rings.lab(join(rings.parent,
 const route = ({ path }: LookupView): string => path.map(({ to }) => nodeLabel(to)).join(' ')
 
 async function startPaperRing(lab: Lab): Promise<void> {
-  await ok(lab, 'lab.reset', { confirm: true, bits: PAPER_RING.bits, fingersOnly: true })
+  await ok(lab, 'lab.reset', { confirm: true, bits: PAPER_RING.bits, ...PAPER_RING.variant })
   await ok(lab, 'lab.start', { count: PAPER_RING.ids.length, ids: PAPER_RING.ids })
   await settled(lab, 10)
 }
@@ -44,22 +45,25 @@ test('in the paper’s ring, N8 finds K54 by N42 and N51, unless successor lists
   expect((await refusal(lab, 'node.add', { id: '26' })).message).toBe('duplicate id: N38')
 })
 
-test('a new ring is the user’s own: it is saved with its width and routing, also in snapshots', async () => {
+test('a new ring is the user’s own: it is saved with its width and variant, also in snapshots', async () => {
   const first = labIn('own')
   await ok(first, 'lab.start', { count: 2 })
   await startPaperRing(first)
   await rings.close()
   const second = labIn('own')
   expect(await rings.open(second)).toBe('10 nodes are back with their saved data.')
-  expect(second.model.settings).toMatchObject({ bits: 6, fingersOnly: true })
+  expect(second.model.settings).toMatchObject({ bits: 6, fingersOnly: true, periodicOnly: true })
   const text = JSON.stringify(await ok(second, 'snapshot.export', {}))
   await ok(second, 'lab.routing', { fingersOnly: false })
   await rings.close()
   const third = labIn('own')
   await rings.open(third)
-  expect(third.model.settings.fingersOnly).toBeUndefined()
+  expect(variantOf(third.model.settings)).toEqual({ periodicOnly: true })
+  await ok(third, 'lab.routing', { periodicOnly: false })
+  expect(variantOf(third.model.settings)).toEqual({})
+  expect((await refusal(third, 'lab.routing', {})).message).toBe('no setting given: fingersOnly or periodicOnly')
   await ok(third, 'snapshot.restore', { text, confirm: true })
-  expect(third.model.settings.fingersOnly).toBe(true)
+  expect(variantOf(third.model.settings)).toEqual(PAPER_RING.variant)
 })
 
 test('--bits starts at most half the ids, and a folder of another width is refused unharmed', async () => {

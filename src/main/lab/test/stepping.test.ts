@@ -40,7 +40,13 @@ test('a join advances one change at a time, and no deadline passes in between', 
     expect.arrayContaining(['The predecessor stabilizes', 'Keys are copied', 'A replica set changes'])
   )
   expect(
-    steps.map((step) => step.filter(({ title }) => title !== 'Fingers change').length).filter((changes) => changes > 1)
+    steps
+      .map(
+        (step) =>
+          step.filter(({ title }) => !/^(Fingers change|Ask the successor|The successor announces it)$/.test(title))
+            .length
+      )
+      .filter((changes) => changes > 1)
   ).toEqual([])
   expect(steps.flat().find(({ title }) => title === 'Notify the successor')!.calls).toMatchObject([
     { from: full('50'), to: full('70'), method: 'notify' }

@@ -49,6 +49,22 @@ export const stepOf = ({ steps }: Walkthrough, id: string): Step => {
   return steps.find((step) => step.id === id)!
 }
 
+/** A caption that names a message: its sender, and its receiver. */
+const NAMED = /(\w+) (?:asks|notifies|announces to|sends the \w+ to|copies \d+ keys? to) (N\d+|[0-9a-f]{4})\b/g
+
+/** Every message that the caption names is drawn from its sender, and listed. */
+function expectMessagesAgree({ id, what, scene, calls }: Step): void {
+  const { columns = [], arrows = [] } = scene.closeUp ?? {}
+  const ends = ({ from, to }: { from: Id; to: Id }) => `${nodeLabel(from)} ${nodeLabel(to)}`
+  const drawn = arrows
+    .filter(({ state }) => state === 'message')
+    .map(({ from, to }) => ({ from: columns[from]!.node, to: columns[to]!.node }))
+  for (const [, from, to] of what.matchAll(NAMED)) {
+    expect([...drawn, ...(scene.messages ?? [])].map(ends), `${id}: ${what}`).toContain(`${from} ${to}`)
+    expect(calls.map(ends), `${id}: ${what}`).toContain(`${from} ${to}`)
+  }
+}
+
 /** What must hold of every walkthrough, whatever its subject. */
 function checked(lab: VirtualLab, walkthrough: Walkthrough): Walkthrough {
   const events = eventsOf(lab)
@@ -62,11 +78,14 @@ function checked(lab: VirtualLab, walkthrough: Walkthrough): Walkthrough {
         : event.type === 'predecessor-changed' && event.node === node && [event.before, event.after].includes(target)
     )
   expect(new Set(walkthrough.steps.map(({ id }) => id)).size).toBe(walkthrough.steps.length)
+  const times = walkthrough.steps.map(({ atMs }) => atMs)
+  expect(times).toEqual([...times].sort((a, b) => a - b))
   for (const step of walkthrough.steps) {
     const text = [step.title, step.what, step.why, step.tally, step.code?.note, ...(step.scene.text ?? [])].join(' ')
     expect(text).not.toMatch(/undefined|NaN|null|\b1 \w+s\b(?<!hangs|was|is|has)| \.|\(, /)
     expect(step.calls.filter(({ seq }) => !calls.has(seq))).toEqual([])
     const { columns = [], arrows = [] } = step.scene.closeUp ?? {}
+    expectMessagesAgree(step)
     for (const { from, to, label, state } of arrows) {
       const pointer = /successor|predecessor/.exec(label)?.[0]
       if (pointer === undefined) continue

@@ -28,7 +28,9 @@ test('a join shows each pointer change in causal order, then the keys that moved
   const moving = await keysIn(lab, full('40'), full('50'))
   await ok(lab, 'node.add', { id: full('50') })
   const join = await latest(lab, 'join')
-  expect(ids(join)).toBe('find copy-list notify stabilize migrate switch catch-up summary')
+  expect(ids(join)).toMatch(
+    /^find copy-list notify (announce stabilize migrate|migrate announce stabilize) switch catch-up summary$/
+  )
   expect(['find', 'copy-list', 'notify'].map((id) => methods(join, id))).toEqual([
     ['route'],
     ['neighbours'],
@@ -109,10 +111,17 @@ test('a request has one step per hop, with the finger that was chosen', async ()
     const { path } = await ok(lab, command, { key: 'a', from, ...request } as never)
     const walkthrough = await latest(lab, 'request')
     expect(path.length).toBeGreaterThan(2)
-    expect(ids(walkthrough)).toBe(['hash', ...path.map((_, i) => `hop-${i + 1}`), 'replicas', 'answer'].join(' '))
+    expect(ids(walkthrough)).toBe(
+      [
+        'hash',
+        ...path.flatMap(({ via }, i) => [...(via === 'owner' ? [`owner-${i + 1}`] : []), `hop-${i + 1}`]),
+        'replicas',
+        'answer'
+      ].join(' ')
+    )
     path.forEach((hop, i) => {
       const { calls, scene, nodes } = stepOf(walkthrough, `hop-${i + 1}`)
-      expect(calls.map((call) => [call.from, call.to])).toEqual([[from, hop.to]])
+      expect(calls.at(-1)).toMatchObject({ from, to: hop.to })
       if (hop.via !== 'finger') return
       const { chosen } = scene.fingers!
       expect(
@@ -234,7 +243,11 @@ test('a walkthrough names what interfered, has no step without its event, and sa
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])('seed %i: names and numbers agree with the ring', async (seed) => {
   const size = [1, 2, 3, 5, 9, 16][seed % 6]!
-  const { lab } = await ringAtRest(size, { replicas: seed > 6 ? 1 : 3, bits: seed % 4 === 0 ? 8 : 160 }, seed)
+  const { lab } = await ringAtRest(
+    size,
+    { replicas: seed > 6 ? 1 : 3, bits: seed % 4 === 0 ? 8 : 160, periodicOnly: seed % 5 < 2 },
+    seed
+  )
   const live = () => lab.model.state().nodes.filter(({ state }) => state === 'running')
   const all = await keysIn(lab, live()[0]!.id, live()[0]!.id)
   for (const action of ['node.leave', 'node.crash'] as const) {
@@ -247,7 +260,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])('seed %i: names and numbers a
       `${me} takes ${after} as its successor, and ${before} as its predecessor.`
     )
     expect(stepOf(join, 'notify').what).toContain(`${me} notifies ${after},`)
-    expect(stepOf(join, 'stabilize').what).toMatch(new RegExp(`^${before} learns .*about ${me},`))
+    expect(stepOf(join, 'stabilize').what).toMatch(new RegExp(`^${before} asks ${me} `))
     expect(Number.parseInt(stepOf(join, 'migrate').tally)).toBe(owned)
     await ok(lab, action, { node: id })
     const end = await latest(lab, action === 'node.leave' ? 'leave' : 'crash')

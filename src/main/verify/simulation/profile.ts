@@ -106,6 +106,8 @@ export interface Profile {
   readonly rpcTimeoutMs?: number
   /** Whether nodes merge any two views. Runs are too short to reach the usual threshold for merging. */
   readonly mergesAll?: boolean
+  /** Whether nodes announce no changes, as on the paper's ring. */
+  readonly periodicOnly?: boolean
   readonly faults: readonly PlannedFault[]
 }
 

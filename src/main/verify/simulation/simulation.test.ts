@@ -30,6 +30,11 @@ describe('a run', () => {
     expect(runs.filter((run) => run.rounds > 0).length).toBeGreaterThan(2)
   })
 
+  test.each(SEEDS.slice(0, 6))('violates no predicate without announcements: seed %i', async (seed) => {
+    const options = { events: 2000, replicas: seed % 2 === 0 ? 3 : 1, periodicOnly: true }
+    expect(failureOf(await simulate(seed, options))).toBeNull()
+  })
+
   test('draws every kind of fault', () => {
     const clean: readonly PlannedKind[] = [...CLEAN_KINDS, 'crash-in-handoff', ...DISK_KINDS]
     const profiles = SEEDS.flatMap((seed) => [

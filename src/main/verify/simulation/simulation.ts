@@ -84,6 +84,8 @@ export interface RunOptions {
   readonly blackouts?: boolean
   /** Timeout of one call between nodes, ms; 500 by default. */
   readonly rpcTimeoutMs?: number | undefined
+  /** Nodes announce no changes, as on the paper's ring. */
+  readonly periodicOnly?: boolean
   /** Replaces the seed's fault schedule, as when shrinking a failure. */
   readonly faults?: readonly PlannedFault[]
   /** Also logs every pointer change, failure verdict and transfer. */
@@ -94,8 +96,8 @@ export interface RunOptions {
 
 /** Runs the simulation for `seed`. */
 export function simulate(seed: number, options: RunOptions): Promise<RunResult> {
-  const { events, replicas, clients, places, blackouts, rpcTimeoutMs } = options
-  const profile = profileOf(seed, events, replicas, clients, places, blackouts)
+  const { events, replicas, clients, places, blackouts, rpcTimeoutMs, periodicOnly = false } = options
+  const profile = { ...profileOf(seed, events, replicas, clients, places, blackouts), periodicOnly }
   const { faults = profile.faults } = options
   return new Simulation({ ...profile, ...(rpcTimeoutMs === undefined ? {} : { rpcTimeoutMs }), faults }, options).run()
 }

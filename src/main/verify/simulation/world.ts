@@ -164,6 +164,7 @@ export class World {
         machine: slot.machine === undefined ? undefined : digitsOf(slot.machine),
         tombstoneMs: TOMBSTONE_MS,
         ...(this.profile.mergesAll === true ? { maxViews: 1 } : {}),
+        periodicOnly: this.profile.periodicOnly,
         stabilizeIntervalMs: STABILIZE_INTERVAL_MS,
         rpcTimeoutMs
       },

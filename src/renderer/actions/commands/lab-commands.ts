@@ -12,7 +12,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.put',
     title: 'Put a key',
-    keywords: 'write store set',
+    keywords: 'write store set insert',
     group: 'Requests',
     keys: ['p'],
     run: () => beginRequest('put'),

@@ -97,7 +97,7 @@ function Stepping() {
         Next change <Kbd>.</Kbd>
       </button>
       <button type="button" className="button" onClick={() => void togglePause()}>
-        Run again
+        Resume
       </button>
     </div>
   )

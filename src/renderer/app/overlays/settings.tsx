@@ -14,6 +14,7 @@ import {
 import type { SavedSettings } from '../../../shared/api/settings'
 import { IS_IN_TAB, NODE_LIMIT } from '../../ui/runtime'
 import { ConsistencyField, ConsistencyPromise } from '../../widgets/consistency'
+import { requestOrToast } from '../../actions/lab'
 import { toggleFingersOnly } from '../../actions/new-ring'
 import { Dialog } from '../../ui/dialog'
 import { Segmented, type Choice } from '../../ui/segmented'
@@ -97,6 +98,20 @@ function FingersOnly() {
   )
 }
 
+function PeriodicOnly() {
+  const isOn = useWindow(({ live }) => live.settings.periodicOnly === true)
+  return (
+    <label className="check settings-check">
+      <input
+        type="checkbox"
+        checked={isOn}
+        onChange={() => void requestOrToast('lab.routing', { periodicOnly: !isOn })}
+      />
+      Stabilize this ring periodically only, as in the paper
+    </label>
+  )
+}
+
 function AtStart() {
   const settings = useWindow((state) => state.settings)
   const period = useLab((lab) => lab.settings.stabilizeIntervalMs)
@@ -125,6 +140,7 @@ function AtStart() {
           onSave={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
         />
         {isProgram ? null : <FingersOnly />}
+        {isProgram ? null : <PeriodicOnly />}
       </section>
       {isProgram ? null : <Copies kept={kept} usual={defaults.replicas} />}
       <section aria-label="Next start">

@@ -117,7 +117,8 @@ function expectSubjects(kinds: readonly Kind[], reply: Promise<unknown>): void {
   }
   expected = mine
   // The open walkthrough stays until the next one replaces it, so that the live ring does not flash up in between.
-  const open = playerStore.get()?.subject
+  // Step through has no subject, and stays open.
+  const open = playerStore.get()?.subject ?? undefined
   setPlaying(false)
   setTimeout(() => {
     if (open !== undefined && playerStore.get()?.subject === open) playerStore.update(() => null)

@@ -12,6 +12,8 @@ export interface Entering {
   shapes: Shape[]
   dx: number
   order: number
+  /** They travel this many turns around `centre` instead. */
+  orbit?: { centre: Point; turns: number }
 }
 
 export interface Figure {
@@ -71,6 +73,7 @@ function isLabelled(arrow: Arrow, { arrows, columns }: CloseUp): boolean {
 function addArrow(figure: Figure, arrow: Arrow, hasLabel: boolean, layout: Layout): void {
   const [from, to] = [layout.xs[arrow.from], layout.xs[arrow.to]]
   if (from === undefined || to === undefined) return
+  if (arrow.lane !== undefined) return addLane(figure, arrow, [from, to], layout)
   const { y, r, font } = layout
   const { tone, width, dash } = ARROWS[arrow.state]
   const span = Math.abs(arrow.to - arrow.from)
@@ -94,6 +97,16 @@ function addArrow(figure: Figure, arrow: Arrow, hasLabel: boolean, layout: Layou
       dx: span === 1 ? (to - from) / 4 : 0,
       order: 0
     })
+}
+
+/** A message under the nodes, as in a sequence diagram. */
+function addLane(figure: Figure, { label, lane = 0 }: Arrow, [from, to]: [number, number], layout: Layout): void {
+  const y = layout.y + layout.apex(1) + layout.font + 24 + lane * 24
+  const middle = { x: (from + to) / 2, y }
+  const { line, head } = arrowChord({ from: { x: from, y }, control: middle, to: { x: to, y } }, 9)
+  const lifelines = [from, to].map((x) => stroked(`M${px(x)},${px(y - 14)}v24`, 'line-3', 1))
+  figure.still.push(...lifelines, stroked(line, 'accent', 2), filled(head, 'accent'))
+  figure.entering.push({ shapes: pill(middle, label, 'accent', layout.font), dx: (to - from) / 4, order: 4 * lane })
 }
 
 /** An arrow between two nodes of radius `r` in the row `y`, whose middle is `rise` above the row. */
@@ -126,7 +139,8 @@ function box(
   return { tag: 'rect', ...paint, attrs: dash === undefined ? attrs : { ...attrs, 'stroke-dasharray': dash } }
 }
 
-function pill(at: Point, label: string, tone: Token, font: number): Shape[] {
+/** The label of a message. */
+export function pill(at: Point, label: string, tone: Token, font: number): Shape[] {
   const size = Math.min(font, 12)
   return [
     box(at, label.length * size * MONO + 10, size + 9, 10, { fill: tone }),

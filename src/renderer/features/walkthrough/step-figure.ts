@@ -14,6 +14,7 @@ import { isOnRing } from '../../state/members'
 import { DEFAULT_PREFERENCES } from '../../state/preferences'
 import { closeUpFigure, type Entering, type Figure } from './close-up-figure'
 import { fits, type Space } from './close-up-layout'
+import { flightFigure, messageFigure, rangeFigure } from './ring-marks'
 
 /** In a smaller ring, nothing is legible. The close-up then takes the whole stage, beside a thumbnail of the ring. */
 const MIN_RADIUS_PX = 140
@@ -73,11 +74,13 @@ export const hasCloseUp = ({ closeUp, text: lines }: Scene): boolean => closeUp 
 function sceneOnRing(ring: PlacedRing, scene: Scene, hasMiddle: boolean): Figure {
   const still = [
     ...shadedArc(ring, scene),
+    ...rangeFigure(ring, scene),
     ...fingerFigure(ring, scene),
     ...ringFigure(ring.model, ring.frame, { ticks: true, sides: hasMiddle }),
+    ...messageFigure(ring, scene),
     ...marks(ring, scene)
   ]
-  return { still, entering: waveFigure(ring, scene) }
+  return { still, entering: [...waveFigure(ring, scene), ...flightFigure(ring, scene)] }
 }
 
 function modelOf({ bits, density }: Walkthrough, { nodes, atMs, scene }: Step): RingModel {
@@ -127,7 +130,7 @@ function middleFigure({ closeUp, text: lines }: Scene, space: Space): Figure {
   return { still: [{ tag: 'rect', fill: 'bg', attrs }, ...rows], entering: [] }
 }
 
-function arcOf(ring: PlacedRing, { arc }: Scene): { from: number; length: number } | null {
+function arcOf(ring: PlacedRing, { range, arc = range }: Scene): { from: number; length: number } | null {
   const [from, to] = (arc ?? []).map((id) => ring.byId.get(id)?.turn)
   if (from === undefined || to === undefined) return null
   return { from, length: clockwise(from, to) || 0.9999 }
@@ -136,7 +139,7 @@ function arcOf(ring: PlacedRing, { arc }: Scene): { from: number; length: number
 /** Shades the part of the ring that the close-up magnifies, and a little more, so that a sliver is visible too. */
 function shadedArc(ring: PlacedRing, scene: Scene): Shape[] {
   const arc = arcOf(ring, scene)
-  if (arc === null) return []
+  if (arc === null || scene.arc === undefined) return []
   const { centre, radius } = ring.frame
   const margin = Math.min(0.006, (0.9999 - arc.length) / 2)
   const shaded = { from: arc.from - margin, to: arc.from + arc.length + margin }
@@ -144,21 +147,21 @@ function shadedArc(ring: PlacedRing, scene: Scene): Shape[] {
 }
 
 function marks(ring: PlacedRing, { marked, route, sides }: Scene): Shape[] {
-  if (route !== undefined || sides !== undefined) return []
+  if ((route?.path.length ?? 0) > 0 || sides !== undefined) return []
   return [...new Set(marked)].flatMap((id) => {
     const placed = ring.byId.get(id)
     return placed?.glyph === 'running' ? [circle(placed.point, placed.r + 1, { fill: 'fg' })] : []
   })
 }
 
-/** The fingers that a node did not choose. The chosen one is the hop itself. */
-function fingerFigure(ring: PlacedRing, { fingers, route }: Scene): Shape[] {
+/** The fingers that a node did not choose. `messageFigure` draws the chosen one. */
+function fingerFigure(ring: PlacedRing, { fingers, pointer }: Scene): Shape[] {
   const from = ring.byId.get(fingers?.node ?? '')
   if (from === undefined) return []
   const targets = new Set<Id>(from.node.fingers.map(({ node }) => node))
   return [...targets].flatMap((id) => {
     const to = ring.byId.get(id)
-    if (to === undefined || to === from || id === route?.path.at(-1)?.to) return []
+    if (to === undefined || to === from || id === pointer?.[1]) return []
     const chord = trimmedChord(
       chordBetween(ring.frame.centre, from.point, to.point),
       clearance(ring, from),

@@ -79,11 +79,19 @@ function Drawing(props: StepProps & { figure: Figure; size: Size; testId: string
   return (
     <svg className="ring-svg" data-testid={testId} width={size.width} height={size.height} aria-hidden="true">
       <Shapes shapes={figure.still} />
-      {figure.entering.map(({ shapes, dx, order }, index) => (
+      {figure.entering.map(({ shapes, dx, order, orbit }, index) => (
         <g
           key={`${walkthrough.fromMs} ${step.id} ${index}`}
           className="entering"
-          style={{ '--dx': `${-dx}px`, '--order': order } as CSSProperties}
+          style={
+            {
+              '--dx': `${-dx}px`,
+              '--order': order,
+              ...(orbit === undefined
+                ? {}
+                : { '--turn': `${-orbit.turns}turn`, transformOrigin: `${orbit.centre.x}px ${orbit.centre.y}px` })
+            } as CSSProperties
+          }
         >
           <Shapes shapes={shapes} />
         </g>

@@ -1,5 +1,6 @@
 /** The side panel of a walkthrough: its steps, and the current step's pseudocode and messages. */
 import { Check } from 'lucide-react'
+import { useEffect } from 'react'
 import { fingerStart, idLabel, idSpace, isDecimal, nodeLabel } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
 import { count, plural, shortTime } from '../../../shared/util/words'
@@ -9,20 +10,33 @@ import { prefer, showTrace } from '../../actions/window'
 import { WithTerms } from '../../ui/term'
 import { ValueView } from '../../widgets/value-view'
 import { usePreference, useWindow } from '../../state/lab'
-import { goTo, indexOf, type Player, replay, setPlaying, stepOf } from '../../actions/player'
+import { goTo, hold, indexOf, paceStore, type Player, replay, setPlaying, setSpeed, stepOf } from '../../actions/player'
 import { MenuButton, MenuItem } from '../../ui/menu'
 import { exportWalkthrough } from './export'
 import { useIsProgram } from '../../state/offered'
+import { useStore } from '../../ui/store'
 
 const MAX_CALLS = 6
+const SPEEDS = [
+  [0.5, 'Slower'],
+  [1, 'Normal'],
+  [2, 'Faster']
+] as const
 
 export function WalkthroughPanel({ player }: { player: Player }) {
   const { walkthrough, subject } = player
   const step = stepOf(player)
   const explains = usePreference('explain')
   const isProgram = useIsProgram()
+  const { speed, isHeld } = useStore(paceStore, (pace) => pace)
+  useEffect(() => () => hold(false), [])
   return (
-    <div className="walkthrough-panel scroll">
+    // Only a moving mouse holds the step, because the panel often opens under a resting one.
+    <div
+      className="walkthrough-panel scroll"
+      onPointerMove={({ pointerType }) => hold(pointerType === 'mouse')}
+      onPointerLeave={() => hold(false)}
+    >
       <header>
         <h2>{walkthrough.title}</h2>
         <p className="hint">
@@ -30,6 +44,22 @@ export function WalkthroughPanel({ player }: { player: Player }) {
             ? `Replay of ${plural(walkthrough.calls, 'recorded call')} in ${shortTime(walkthrough.tookMs)}`
             : 'The live ring, one change at a time'}
         </p>
+        {player.advance === undefined ? (
+          <div className="parts" role="group" aria-label="Reading speed">
+            {SPEEDS.map(([factor, name]) => (
+              <button
+                key={name}
+                type="button"
+                className="button small"
+                aria-pressed={factor === speed}
+                onClick={() => setSpeed(factor)}
+              >
+                {name}
+              </button>
+            ))}
+            {isHeld && player.isPlaying ? <span className="hint">Held</span> : null}
+          </div>
+        ) : null}
         {walkthrough.notes.map((note) => (
           <p key={note} className="note">
             {note}

@@ -11,6 +11,7 @@ import {
   durationOf,
   goTo,
   indexOf,
+  paceStore,
   type Player,
   setPlaying,
   setUnfolded,
@@ -20,6 +21,7 @@ import {
 import { SplitPicture, WholePicture } from './step-picture'
 import { useLayout } from '../../state/layout'
 import { WithCode } from '../../ui/with-code'
+import { useStore } from '../../ui/store'
 import './walkthrough.css'
 import './split-stage.css'
 
@@ -166,8 +168,9 @@ function useAdvance(player: Player): void {
   const { isPlaying, walkthrough, sinceMs } = player
   const index = indexOf(player)
   const hasNext = index < walkthrough.steps.length - 1
-  const isDue = isPlaying && (hasNext || walkthrough.isComplete)
-  const durationMs = durationOf(stepOf(player))
+  const { speed, isHeld } = useStore(paceStore, (pace) => pace)
+  const isDue = isPlaying && !isHeld && (hasNext || walkthrough.isComplete)
+  const durationMs = durationOf(stepOf(player)) / speed
   useEffect(() => {
     if (!isDue) return
     const leftMs = sinceMs + durationMs - performance.now()
