@@ -28,7 +28,6 @@ export function WalkthroughPanel({ player }: { player: Player }) {
   const step = stepOf(player)
   const explains = usePreference('explain')
   const isProgram = useIsProgram()
-  const { speed, isHeld } = useStore(paceStore, (pace) => pace)
   useEffect(() => () => hold(false), [])
   return (
     // Only a moving mouse holds the step, because the panel often opens under a resting one.
@@ -44,22 +43,7 @@ export function WalkthroughPanel({ player }: { player: Player }) {
             ? `Replay of ${plural(walkthrough.calls, 'recorded call')} in ${shortTime(walkthrough.tookMs)}`
             : 'The live ring, one change at a time'}
         </p>
-        {player.advance === undefined ? (
-          <div className="parts" role="group" aria-label="Reading speed">
-            {SPEEDS.map(([factor, name]) => (
-              <button
-                key={name}
-                type="button"
-                className="button small"
-                aria-pressed={factor === speed}
-                onClick={() => setSpeed(factor)}
-              >
-                {name}
-              </button>
-            ))}
-            {isHeld && player.isPlaying ? <span className="hint">Held</span> : null}
-          </div>
-        ) : null}
+        {player.advance === undefined ? <Speeds isPlaying={player.isPlaying} /> : null}
         {walkthrough.notes.map((note) => (
           <p key={note} className="note">
             {note}
@@ -93,6 +77,26 @@ export function WalkthroughPanel({ player }: { player: Player }) {
           Export…
         </MenuButton>
       </footer>
+    </div>
+  )
+}
+
+function Speeds({ isPlaying }: { isPlaying: boolean }) {
+  const { speed, isHeld } = useStore(paceStore, (pace) => pace)
+  return (
+    <div className="parts" role="group" aria-label="Reading speed">
+      {SPEEDS.map(([factor, name]) => (
+        <button
+          key={name}
+          type="button"
+          className="button small"
+          aria-pressed={factor === speed}
+          onClick={() => setSpeed(factor)}
+        >
+          {name}
+        </button>
+      ))}
+      {isHeld && isPlaying ? <span className="hint">Held</span> : null}
     </div>
   )
 }

@@ -1,0 +1,66 @@
+/** What a step draws on the ring itself: a range of ids, keys in flight, and messages. */
+import type { Id } from '../../../shared/ids'
+import type { Scene } from '../../../shared/walkthrough/types'
+import { clearance, type PlacedRing } from '../../picture/figure/ring-model'
+import { circle, filled, type Shape, stroked } from '../../picture/figure/shape'
+import { arcArrow, sectorPath } from '../../picture/geometry/arcs'
+import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
+import { clockwise, pointAt, shortestTurn } from '../../picture/geometry/polar'
+import { type Entering, pill } from './close-up-figure'
+
+const MAX_DOTS = 5
+
+/** Shades exactly the step's range. */
+export function rangeFigure(ring: PlacedRing, { range }: Scene): Shape[] {
+  const [from, to] = (range ?? []).map((id) => ring.byId.get(id)?.turn)
+  if (from === undefined || to === undefined) return []
+  const { centre, radius } = ring.frame
+  const sector = { from, to: from + (clockwise(from, to) || 0.9999) }
+  return [filled(sectorPath(centre, radius - 11, radius + 11, sector), 'move', 0.3)]
+}
+
+/** An arrow along the ring for each transfer, and dots that follow it. */
+export function flightFigure(ring: PlacedRing, { flights = [] }: Scene): Entering[] {
+  const { centre } = ring.frame
+  return flights.flatMap(({ from, to, keys }, lane) => {
+    const [start, end] = [from, to].map((id) => ring.byId.get(id)?.turn)
+    if (start === undefined || end === undefined) return []
+    const radius = ring.frame.radius - 18 - 10 * lane
+    const sweep = shortestTurn(start, end)
+    const arrow = arcArrow(centre, radius, start, end, { atStart: 0, atEnd: 5, head: 8, sweep })
+    const track = arrow === null ? [] : [stroked(arrow.line, 'move', 1.5), filled(arrow.head, 'move')]
+    const dots = Array.from({ length: Math.min(keys, MAX_DOTS) }, (_, order) => ({
+      shapes: [circle(pointAt(centre, radius, end), 4, { fill: 'move' })],
+      dx: 0,
+      order,
+      orbit: { centre, turns: sweep }
+    }))
+    return [{ shapes: track, dx: 0, order: 0 }, ...dots]
+  })
+}
+
+function chordOf(ring: PlacedRing, ends: readonly [Id, Id], depth: number): Chord | null {
+  const [from, to] = ends.map((id) => ring.byId.get(id))
+  if (from === undefined || to === undefined || from === to) return null
+  const chord = chordBetween(ring.frame.centre, from.point, to.point, depth)
+  return trimmedChord(chord, clearance(ring, from), clearance(ring, to) + 2)
+}
+
+/** The pointer that the step follows, in green, and its messages. A reply is dashed, and bends more than a request. */
+export function messageFigure(ring: PlacedRing, { pointer, messages = [] }: Scene): Shape[] {
+  const followed = pointer === undefined ? null : chordOf(ring, pointer, 1)
+  const green = followed === null ? null : arrowChord(followed, 10)
+  const drawn = messages.flatMap(({ from, to, label, kind }) => {
+    const chord = chordOf(ring, [from, to], kind === 'reply' ? 0.3 : 0.7)
+    if (chord === null) return []
+    const tone = kind === 'failed' ? 'bad' : 'accent'
+    const { line, head } = arrowChord(chord, 12)
+    const arrow = [stroked(line, tone, 2, kind === 'request' ? {} : { 'stroke-dasharray': '5 4' }), filled(head, tone)]
+    return [{ arrow, name: pill(alongChord(chord, 0.35), label, tone, 12) }]
+  })
+  return [
+    ...(green === null ? [] : [stroked(green.line, 'ok', 2), filled(green.head, 'ok')]),
+    ...drawn.flatMap(({ arrow }) => arrow),
+    ...drawn.flatMap(({ name }) => name)
+  ]
+}
