@@ -37,7 +37,7 @@ test(
         [
           `${me} takes ${after} as its successor, and ${before} as its predecessor.`,
           `${me} notifies ${after}, and ${after} accepts it as its predecessor.`,
-          `${before} learns from ${after} about ${me}, and makes it its successor.`,
+          `${before} asks ${me} for its successor list, and makes it its successor.`,
           added.keys === 0 ? `${after} has no keys` : `${after} copies ${added.keys} key`,
           `4 pointers changed, at ${me}, ${after} and ${before}`
         ].map((text) => expect.stringContaining(text))
@@ -152,10 +152,10 @@ test.describe('with reduced motion', () => {
     }
     const files = unzipSync(await exported(/^A picture/))
     expect(Object.keys(files).slice(0, 3)).toEqual(['01-find.png', '02-copy-list.png', '03-notify.png'])
-    expect(new Set(Object.values(files).map(({ length }) => length)).size).toBe(8)
+    expect(new Set(Object.values(files).map(({ length }) => length)).size).toBe(9)
     const gif = await exported(/^An animation/)
-    expect(await sharp(gif, { animated: true }).metadata()).toMatchObject({ format: 'gif', pages: 8 })
-    await expect(page.getByTestId('step-position')).toContainText('Step 1 of 8')
+    expect(await sharp(gif, { animated: true }).metadata()).toMatchObject({ format: 'gif', pages: 9 })
+    await expect(page.getByTestId('step-position')).toContainText('Step 1 of 9')
   })
 
   test('Step through advances the real ring one change at a time', async ({ win, lab, page }) => {
@@ -176,7 +176,7 @@ test.describe('with reduced motion', () => {
       await expect(captionOf(page)).not.toHaveText(caption, { useInnerText: true })
     }
     expect(await predecessor()).toBe(joiner)
-    await win.button('Run again').click()
+    await win.banner.getByRole('button', { name: 'Resume' }).click()
     await added
     await win.expectIdeal(9)
     await expect(playerOf(page)).toBeHidden()

@@ -86,8 +86,8 @@ test('a leave hands over its keys before its neighbours link up', async () => {
 })
 
 test.each([
-  [3, 'A replica takes over', 'resume notify stabilize migrate switch catch-up summary'],
-  [1, 'Its range waits', 'resume notify stabilize catch-up summary']
+  [3, 'A replica takes over', 'resume notify ask stabilize migrate switch catch-up summary'],
+  [1, 'Its range waits', 'resume notify announce stabilize catch-up summary']
 ])('a hang with %i copies: %s', async (replicas, title, resumeSteps) => {
   const { lab } = await ringAtRest(TEN, { replicas })
   await ok(lab, 'node.hang', { node: full('40') })
@@ -237,8 +237,12 @@ test('a walkthrough names what interfered, has no step without its event, and sa
     return walkthroughOf(subject, { state, batches, keys: null, isFinal: true })
   }
   expect(ids(without('transfer'))).not.toContain('migrate')
+  // The query to the successor is only a message, so its step goes with the messages.
   const trimmed = without('rpc')
-  expect([ids(trimmed), trimmed.notes.at(-1)]).toEqual([ids(without()), 'The messages are no longer in the recording.'])
+  expect([ids(trimmed), trimmed.notes.at(-1)]).toEqual([
+    ids(without()).replace(' ask ', ' '),
+    'The messages are no longer in the recording.'
+  ])
 })
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])('seed %i: names and numbers agree with the ring', async (seed) => {
