@@ -10,6 +10,7 @@ export const NODE_API_OPTIONS = {
   'allow-origin': { ...API_OPTIONS['allow-origin'], variadic: true },
   'trust-origin': { ...API_OPTIONS['trust-origin'], variadic: true },
   'allow-host': { ...API_OPTIONS['allow-host'], variadic: true },
+  'rate-limit': API_OPTIONS['rate-limit'],
   otlp: API_OPTIONS.otlp
 } as const
 

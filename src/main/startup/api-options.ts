@@ -2,11 +2,12 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { writeNew } from '../util/write-whole'
-import { flag, OptionError, type Options, valued } from './options'
+import { flag, OptionError, type Options, valued, wholeNumber } from './options'
 import { secretIn } from './secret-file'
 
 /** A shorter token could be guessed. */
 const MIN_TOKEN_CHARS = 16
+const MAX_RATE = 1_000_000
 /** Keeps the token off the command line, which every process on the computer can read. */
 const TOKEN_VARIABLE = 'TORUS_LAB_TOKEN'
 
@@ -18,6 +19,7 @@ export const API_OPTIONS = {
   'allow-origin': valued('URL', 'let pages from this origin call the API with the token', { multiple: true }),
   'trust-origin': valued('URL', 'let pages from this origin use the Torus routes without a token', { multiple: true }),
   'allow-host': valued('NAME', 'also accept API requests for this host name', { multiple: true }),
+  'rate-limit': valued('N', 'answer 429 to a client address beyond N API requests per second (default: no limit)'),
   'node-ports': flag('open an HTTP port for each node, as Torus does'),
   otlp: valued('URL', 'send traces to this OpenTelemetry collector')
 } as const satisfies Options
@@ -29,6 +31,8 @@ export interface ApiSettings {
   allowOrigins: string[]
   trustOrigins: string[]
   allowHosts: string[]
+  /** Requests per second from one address; undefined for no limit. */
+  rateLimit?: number | undefined
   nodePorts: boolean
   /** Base URL of the collector, or null for no traces. */
   otlp: string | null
@@ -38,12 +42,13 @@ type Values = { [K in keyof typeof API_OPTIONS]?: string | string[] | boolean | 
 
 /** Checks the API options. Throws OptionError. */
 export function apiSettings(values: Values, env: NodeJS.ProcessEnv = process.env): ApiSettings {
-  const file = values['token-file']
+  const { 'token-file': file, 'rate-limit': rate } = values
   return {
     ...(typeof file === 'string' ? tokenOfFile(file) : tokenOfEnvironment(env)),
     allowOrigins: list(values['allow-origin']).map((text) => origin('allow-origin', text)),
     trustOrigins: list(values['trust-origin']).map((text) => origin('trust-origin', text)),
     allowHosts: list(values['allow-host']).map(hostName),
+    rateLimit: wholeNumber('rate-limit', rate?.toString(), { least: 1, most: MAX_RATE, fallback: undefined }),
     nodePorts: values['node-ports'] === true,
     otlp: typeof values.otlp === 'string' ? collector(values.otlp) : null
   }
@@ -68,9 +73,9 @@ function tokenOfFile(file: string): Token {
 }
 
 /** Reads a token or secret file, creating it if missing. `noun` names it in errors. Throws OptionError or FileError. */
-export function fileToken(file: string, noun: 'token' | 'secret'): string {
+export function fileToken(file: string, noun: 'token' | 'secret', bytes?: number): string {
   // Readable by the owner only.
-  if (!existsSync(file)) writeNew(file, `${newToken()}\n`, true)
+  if (!existsSync(file)) writeNew(file, `${newToken(bytes)}\n`, true)
   return checked(secretIn(file, noun), file, noun)
 }
 
@@ -81,9 +86,8 @@ function checked(token: string, where: string, noun = 'token'): string {
   return token
 }
 
-/** 256 random bits. */
-function newToken(): string {
-  return randomBytes(32).toString('base64url')
+function newToken(bytes = 32): string {
+  return randomBytes(bytes).toString('base64url')
 }
 
 function list(value: Values[keyof Values]): string[] {

@@ -2,7 +2,9 @@
 import { timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIPv6 } from 'node:net'
+import { BoundedMap } from '../../../shared/util/bounded-map'
 import { headersNamed } from '../guard'
+import { retryAfter, TokenBucket } from '../token-bucket'
 import { GRPC, RestError } from './errors'
 
 export interface AccessOptions {
@@ -14,7 +16,12 @@ export interface AccessOptions {
   trustOrigins?: readonly string[]
   /** Host names allowed in addition to the server's address: `lab.example`. */
   allowHosts?: readonly string[]
+  /** Requests per second from one address, and as many at once. By default there is no limit. */
+  rateLimit?: number | undefined
 }
+
+/** The number of recent client addresses whose rates are remembered. */
+const RATED_ADDRESSES = 10_000
 
 /** What a route requires. `torus`: a token, unless the origin is trusted; `open`: nothing. */
 export type Need = 'token' | 'torus' | 'open'
@@ -25,12 +32,27 @@ export class Access {
   readonly #allowed: ReadonlySet<string>
   readonly #trusted: ReadonlySet<string>
   readonly #hosts: readonly string[]
+  readonly #rateLimit: number | undefined
+  readonly #rates = new BoundedMap<string, TokenBucket>(RATED_ADDRESSES)
 
-  constructor({ token, allowOrigins = [], trustOrigins = [], allowHosts = [] }: AccessOptions) {
+  constructor({ token, allowOrigins = [], trustOrigins = [], allowHosts = [], rateLimit }: AccessOptions) {
     this.#token = Buffer.from(token)
     this.#trusted = new Set(trustOrigins)
     this.#allowed = new Set([...allowOrigins, ...trustOrigins])
     this.#hosts = allowHosts
+    this.#rateLimit = rateLimit
+  }
+
+  /** Throws if the request's address is over the rate limit. Refused requests count too, which slows down guessing. */
+  checkRate({ socket: { remoteAddress = '' } }: IncomingMessage): void {
+    const limit = this.#rateLimit
+    if (limit === undefined) return
+    const bucket = this.#rates.get(remoteAddress) ?? new TokenBucket({ perSecond: limit, burst: limit })
+    this.#rates.set(remoteAddress, bucket)
+    const waitMs = bucket.take()
+    if (waitMs === 0) return
+    const message = `too many requests: the limit is ${limit} per second`
+    throw new RestError(429, GRPC.resourceExhausted, message, { headers: retryAfter(waitMs) })
   }
 
   /** Throws unless the request's Host and Origin are both allowed. */

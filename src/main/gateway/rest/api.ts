@@ -85,6 +85,7 @@ export class Api {
     request.on('error', () => undefined)
     const headers = { ...BASE_HEADERS, ...this.#access.corsHeaders(request) }
     try {
+      this.#access.checkRate(request)
       this.#access.checkAddress(request)
       if (request.method === 'OPTIONS' && request.headers.origin !== undefined)
         return send(request, response, 204, { ...headers, ...PREFLIGHT_HEADERS }, '')
@@ -170,6 +171,7 @@ export class Api {
 
   /** Checks a WebSocket handshake and returns the handler for the socket. */
   #acceptSocket(request: IncomingMessage, node: Id | null): (socket: WebSocket) => void {
+    this.#access.checkRate(request)
     this.#access.checkAddress(request)
     const path = pathOf(request)
     const { lab, source } = this.#options
