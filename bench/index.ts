@@ -93,6 +93,7 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
   mtls: async (report) => (await beyond()).securityFigures(report, Math.min(runs, 3), options.quick ? 4000 : 20_000),
   attach: async (report) => (await beyond()).attachFigures(report, Math.min(runs, 3)),
   observe: async (report) => (await beyond()).observerFigures(report, Math.min(runs, 3), options.quick ? 4000 : 20_000),
+  viewers: async (report) => (await import('./viewers')).viewerFigures(report, options.quick ? 3 : 12),
   launch: (report) => launchFigures(report, app, runs),
   grow: (report) => growFigures(report, app),
   window: async (report) => (await import('./window')).windowFigures(report, app, Math.min(runs, 3)),

@@ -10,6 +10,7 @@ import type { Update } from '../../src/shared/api/stream'
 import type { Lab } from '../../src/main/lab/lab'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import { programLab } from '../../src/main/programs/program-lab'
+import { shareableLab } from '../../src/main/gateway/share/shareable-lab'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import type { LabApi } from '../../src/main/api/lab-api'
 import { type Answer, httpRequest, BEARER, ring, type RestOfLab, restOf } from './rest-harness'
@@ -60,7 +61,7 @@ beforeAll(async () => {
   await ok(before, 'lab.start', { count: 1, sampleKeys: 0 })
   await before.close()
   lab = ring(folder)
-  api = await restOf(lab)
+  api = await restOf(shareableLab(lab, { rendererDir: folder, settingsFolder: folder }))
   broken = await restOf(failing)
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
   await settled(lab, 4)
@@ -198,6 +199,9 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('node.forget', { node: node.id })
   await run('node.forgetAll', {})
   await run('lab.alive', {})
+  await run('share.start', { host: '127.0.0.1', port: 0 })
+  await run('share.set', { showsValues: true })
+  for (const command of ['share.status', 'share.stop'] as const) await run(command, {})
   await settled(lab, 6)
   await run('events.page', { limit: 2000 })
   await run('record.moment', { atMs: lab.model.atMs() })
@@ -314,6 +318,8 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'record.export': { format: 'csv' },
   'record.compare': { b: 'x' },
   'record.open': { run: 'x' },
+  'share.start': { host: '127.0.0.1', port: 0 },
+  'share.set': { showsValues: true },
   'level.run': { level: 1 },
   'level.recording': { level: 1 },
   'level.stderr': { node: 'x' },

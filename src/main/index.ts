@@ -5,6 +5,8 @@ import { createLab } from './lab/create-lab'
 import type { Lab } from './lab/lab'
 import { threadedReader } from './lab/import/reader'
 import { programLab } from './programs/program-lab'
+import { shareableLab } from './gateway/share/shareable-lab'
+import type { LabStart } from './startup/lab-options'
 import { nodeProgram } from './startup/node-program'
 import { BUNDLE } from './startup/paths'
 import { threadedHost } from './host/thread/worker-host'
@@ -13,30 +15,28 @@ import { runProgram } from './desktop/program'
 
 let created: Lab | null = null
 
+function labOf(settingsFolder: string, { program, ring, threads, data, passphrase, torusToken }: LabStart): Lab {
+  const reader = threadedReader(BUNDLE.readerEntry)
+  if (program !== undefined) return programLab({ command: program, folder: process.cwd(), bits: ring.bits, reader })
+  return createLab({
+    connect: threadedHost(BUNDLE.hostEntry),
+    threads: threads ?? 'auto',
+    program: nodeProgram(),
+    reader,
+    forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
+    protoDir: BUNDLE.protoDir,
+    settingsFolder,
+    replicas: ring.replicas,
+    bits: ring.bits,
+    dataDir: data,
+    passphrase,
+    torusToken
+  })
+}
+
 runProgram({
-  createLab: (settingsFolder, { program, ring, threads, data, passphrase, torusToken }) =>
-    (created =
-      program !== undefined
-        ? programLab({
-            command: program,
-            folder: process.cwd(),
-            bits: ring.bits,
-            reader: threadedReader(BUNDLE.readerEntry)
-          })
-        : createLab({
-            connect: threadedHost(BUNDLE.hostEntry),
-            threads: threads ?? 'auto',
-            program: nodeProgram(),
-            reader: threadedReader(BUNDLE.readerEntry),
-            forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
-            protoDir: BUNDLE.protoDir,
-            settingsFolder,
-            replicas: ring.replicas,
-            bits: ring.bits,
-            dataDir: data,
-            passphrase,
-            torusToken
-          })),
+  createLab: (settingsFolder, start) =>
+    shareableLab((created = labOf(settingsFolder, start)), { rendererDir: BUNDLE.rendererDir, settingsFolder }),
   // Loaded on demand, so that the window opens sooner.
   openApi: async (lab, { port, settings }) => {
     const { labRest } = await import('./gateway/rest/lab-rest')

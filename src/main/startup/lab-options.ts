@@ -12,6 +12,7 @@ import {
   type Values,
   wholeNumber
 } from './options'
+import { SHARE_OPTIONS } from './share-options'
 import { secretIn, torusTokenOf } from './secret-file'
 
 /** The only source of a command that the lab runs. */
@@ -42,6 +43,7 @@ export const SERVE_OPTIONS = {
   ...RING,
   host: valued('ADDRESS', 'serve the REST API on this address (default: 127.0.0.1)'),
   ...API_OPTIONS,
+  ...SHARE_OPTIONS,
   version
 } as const satisfies Options
 
@@ -52,7 +54,7 @@ export const WINDOW_OPTIONS = {
   ...RING,
   'api-port': valued(
     'N',
-    'serve the REST API (docs/reference/rest.md) on this port of 127.0.0.1; the next six options need it'
+    'serve the REST API (docs/reference/rest.md) on this port of 127.0.0.1; the next seven options need it'
   ),
   ...API_OPTIONS,
   version,

@@ -104,6 +104,7 @@ export type Sheet =
   | 'keys-help'
   | 'palette'
   | 'settings'
+  | 'share'
   | 'invariants'
   | 'records'
   | 'request'

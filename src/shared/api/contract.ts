@@ -49,6 +49,7 @@ import {
   traceView
 } from './schemas/recording'
 import { settingsFields, settingsView } from './settings'
+import { shareCommands, shareResponses } from './share'
 import { batch, events, type Update } from './stream'
 import { ringVariantFields } from '../ring-variant'
 
@@ -236,6 +237,7 @@ const schemas = {
   'record.compare': z.object({ a: z.string().max(64).optional(), b: z.string().max(64) }),
   ...lessonCommands,
   ...levelCommands,
+  ...shareCommands,
 
   /** Recorded events older than `beforeSeq`, newest last. */
   'events.page': z.object({
@@ -333,6 +335,7 @@ export const responses = {
   'lesson.list': z.strictObject({ lessons: z.array(lessonSchema) }),
   'lesson.read': z.strictObject({ lesson: lessonSchema }),
   ...levelResponses,
+  ...shareResponses,
   'events.page': z.strictObject({ events, oldestSeq: count })
 } satisfies Record<CommandName, z.ZodType>
 

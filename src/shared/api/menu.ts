@@ -7,5 +7,6 @@ export const MENU_EVENT = 'torus-lab:menu'
 export const FILE_MENU: readonly { id: string; label: string; accelerator?: string }[] = [
   { id: 'lab.new', label: '&New ring…' },
   { id: 'file.open', label: '&Open snapshot…', accelerator: 'CmdOrCtrl+O' },
-  { id: 'file.export', label: '&Export snapshot…', accelerator: 'CmdOrCtrl+E' }
+  { id: 'file.export', label: '&Export snapshot…', accelerator: 'CmdOrCtrl+E' },
+  { id: 'lab.share', label: '&Share this ring…' }
 ]

@@ -5,6 +5,7 @@ import { plural } from '../../../shared/util/words'
 import type { Lab } from '../../lab/lab'
 import { SERVE_OPTIONS } from '../../startup/lab-options'
 import { defineCommand, OptionError, valued, type Values } from '../../startup/options'
+import { SHARE_OPTIONS } from '../../startup/share-options'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress } from '../address'
 import { serveOptionsOf, serveLab } from './serve'
@@ -15,6 +16,7 @@ const OPTIONS = {
   ...(Object.fromEntries(hidden) as typeof SERVE_OPTIONS),
   port: SERVE_OPTIONS.port,
   'no-open': SERVE_OPTIONS['no-open'],
+  ...SHARE_OPTIONS,
   tls: valued('DIR', 'folder with a certificate from `torus-lab cert`, for a ring that uses TLS')
 }
 

@@ -11,10 +11,13 @@ import { type LabStart, labStart, SERVE_OPTIONS } from '../../startup/lab-option
 import { defineCommand, OptionError, type Values, wholeNumber } from '../../startup/options'
 import { nodeProgram } from '../../startup/node-program'
 import { BUNDLE } from '../../startup/paths'
+import { type ShareStart, shareStart } from '../../startup/share-options'
+import type { LabApi } from '../../api/lab-api'
 import { startRing } from '../../api/start-ring'
 import { labRest } from '../../gateway/rest/lab-rest'
 import type { Rest } from '../../gateway/rest/rest'
 import { type Gateway, openGateway } from '../../gateway/server'
+import { shareableLab } from '../../gateway/share/shareable-lab'
 import { foreign } from '../../host/data/data-folder'
 import { foreignFilesIn } from '../../host/data/unlisted-nodes'
 import { threadedHost } from '../../host/thread/worker-host'
@@ -40,6 +43,7 @@ export function serveOptionsOf(values: Values<typeof SERVE_OPTIONS>): ServeOptio
     port: wholeNumber('port', values.port, { least: 0, most: 65_535, fallback: 0 }),
     host: values.host ?? '127.0.0.1',
     api: apiSettings(values),
+    share: shareStart(values),
     opens: values['no-open'] !== true
   }
 }
@@ -48,6 +52,7 @@ export interface ServeOptions extends LabStart {
   readonly port: number
   readonly host: string
   readonly api: ApiSettings
+  readonly share?: ShareStart | null
   readonly opens: boolean
   /** Overrides the default settings folder. */
   readonly settingsFolder?: string | undefined
@@ -67,16 +72,32 @@ export async function serveLab(options: ServeOptions, begin?: (lab: Lab) => Prom
       `Stopping: ${isAttached ? 'the lab closes, and the ring keeps running' : 'every node leaves and the lab closes'}.`
   )
   if (isAttached && options.program !== undefined) throw new OptionError('--program does not work with attach')
-  const lab = await labOf(options)
+  const folder = options.settingsFolder ?? settingsFolder()
+  const lab = await labOf(options, folder)
+  const { rendererDir } = BUNDLE
+  const shareable = shareableLab(lab, { rendererDir, settingsFolder: folder, secretFile: options.share?.secretFile })
   try {
     const begun = await begin?.(lab)
-    return await openToBrowsers(lab, options, stopRequested, begun)
+    const shared = options.share ? await startSharing(shareable, options.share) : []
+    const { host, api } = options
+    const rest = labRest(shareable, { ...api, host, version, onPorts: (ports) => void lab.setHttpPorts(ports) })
+    return await openToBrowsers({ lab: shareable, rest, shared }, options, stopRequested, begun)
   } finally {
-    await lab.close()
+    await shareable.close()
   }
 }
 
-async function labOf(options: ServeOptions): Promise<Lab> {
+/** Returns the lines that announce the sharing. Throws OptionError. */
+async function startSharing(lab: LabApi, { request }: ShareStart): Promise<string[]> {
+  const reply = await lab.handle('share.start', request)
+  if (!reply.ok) throw new OptionError(`--share: ${reply.error.message}`)
+  const links = reply.value.sharing?.links ?? []
+  const warning = links[0]?.startsWith('https:') === true ? '' : ' The traffic is not encrypted.'
+  const visible = request.showsValues ? 'keys and values' : 'keys but not values'
+  return [...links.map((link) => `Viewers: ${link}`), `Viewers can change nothing, and see ${visible}.${warning}`]
+}
+
+async function labOf(options: ServeOptions, folder: string | undefined): Promise<Lab> {
   const reader = threadedReader(BUNDLE.readerEntry)
   if (options.program !== undefined) {
     const { programLab } = await import('../../programs/program-lab')
@@ -89,7 +110,7 @@ async function labOf(options: ServeOptions): Promise<Lab> {
     reader,
     forker: threadedReader(BUNDLE.readerEntry, { mostMs: MAX_FORK_TOOK_MS }),
     protoDir: BUNDLE.protoDir,
-    settingsFolder: options.settingsFolder ?? settingsFolder(),
+    settingsFolder: folder,
     dataDir: options.data,
     passphrase: options.passphrase,
     replicas: options.ring.replicas,
@@ -99,26 +120,25 @@ async function labOf(options: ServeOptions): Promise<Lab> {
 }
 
 async function openToBrowsers(
-  lab: Lab,
+  { lab, rest, shared }: { lab: LabApi; rest: Rest; shared: readonly string[] },
   options: ServeOptions,
   stopRequested: Promise<string>,
   begun?: string
 ): Promise<number> {
   const { port, host, ring, opens, api } = options
-  const rest = labRest(lab, { ...api, host, version, onPorts: (ports) => void lab.setHttpPorts(ports) })
   // The window is always served on 127.0.0.1; any other address serves only the REST API.
-  const isShared = host === '0.0.0.0' || host === '127.0.0.1'
+  const isOnePort = host === '0.0.0.0' || host === '127.0.0.1'
   const gateway = await openGateway({
     lab,
     rendererDir: BUNDLE.rendererDir,
     port,
     rest,
-    ...(isShared ? { host } : {})
+    ...(isOnePort ? { host } : {})
   }).catch((cause: Error) => {
     // An unavailable address is bad input, as it is for `node`.
     throw new OptionError(cause.message)
   })
-  if (!isShared) await listenToo(rest, gateway)
+  if (!isOnePort) await listenToo(rest, gateway)
   const started = begun === undefined ? startRing(lab, ring) : Promise.resolve(begun)
   // A data folder of another width is bad input, which must end the command before it opens a browser.
   if (ring.bits !== undefined)
@@ -130,7 +150,8 @@ async function openToBrowsers(
   printLine(`Torus Lab is at ${link}`)
   const another = process.stdin.isTTY ? '; press Enter for another' : ''
   printLine(`The link works once, for one browser${another}. Ctrl+C stops the lab.`)
-  printLine(apiAnnouncement(isShared ? '127.0.0.1' : host, gateway.port, api))
+  printLine(apiAnnouncement(isOnePort ? '127.0.0.1' : host, gateway.port, api))
+  for (const line of shared) printLine(line)
   if (opens) openInBrowser(link)
   const stopListening = onEnter(() => printLine(`Torus Lab is at ${gateway.newLink()}`))
   try {

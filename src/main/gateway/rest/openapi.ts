@@ -68,7 +68,8 @@ export function openApi(routes: readonly Route[], { version, hasLab }: { version
     info: {
       title: 'Torus Lab',
       version,
-      description: 'The Torus routes and the lab commands. docs/reference/rest.md describes both, and the streams. With --rate-limit, any operation can answer 429 with Retry-After.'
+      description:
+        'The Torus routes and the lab commands. docs/reference/rest.md describes both, and the streams. With --rate-limit, any operation can answer 429 with Retry-After.'
     },
     security: [{ bearer: [] }, { header: [] }],
     paths,

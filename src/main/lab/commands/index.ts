@@ -18,6 +18,7 @@ import { recordingCommands } from './recording'
 import { ringCommands } from './ring'
 import { scenarioCommandsOf } from './scenario'
 import { settingsCommands } from './settings'
+import { shareCommands } from './share'
 import { snapshotCommands } from './snapshot'
 
 /** Binds every command to one lab. */
@@ -39,6 +40,7 @@ export function commandTable(lab: LabContext, client: LabClient): CommandTable {
     ...recordingCommands(lab),
     ...forkCommands(lab),
     ...lessonCommands(),
+    ...shareCommands(),
     ...levelCommands()
   }
 }

@@ -12,6 +12,13 @@ import { BUILD_PANEL } from '../../state/preferences'
 
 const FILE_COMMANDS: readonly Command[] = [
   {
+    id: 'lab.share',
+    title: 'Share this ring…',
+    keywords: 'viewers class phones link QR code',
+    group: 'Files',
+    run: () => openSheet('share')
+  },
+  {
     id: 'file.export',
     title: 'Export JSON snapshot',
     group: 'Files',

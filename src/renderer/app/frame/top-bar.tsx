@@ -12,6 +12,7 @@ import {
   Keyboard,
   ListRestart,
   Presentation,
+  QrCode,
   Search,
   Settings as SettingsIcon,
   Spline
@@ -25,6 +26,9 @@ import { MenuButton, MenuItem, MenuLine } from '../../ui/menu'
 import { ThemeIcon } from '../../widgets/glyphs/icons'
 import { Mark } from '../../widgets/glyphs/mark'
 import { RequestBar } from '../../features/request/request-bar'
+import { LookupBar } from '../../features/share/lookup-bar'
+import { ShareIndicator } from '../../features/share/share-indicator'
+import { IS_VIEWER } from '../../state/viewer'
 import { useLab, useWindow } from '../../state/lab'
 import { togglePresenting, usePresenting } from '../../state/presentation'
 import { openSheet } from '../../actions/window'
@@ -41,9 +45,10 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
         <h1 className={viewport.width === 'full' ? '' : 'unseen'}>Torus Lab</h1>
         <Health short={viewport.width === 'narrow'} />
       </div>
-      <RequestBar isShort={viewport.width === 'narrow'} />
+      {IS_VIEWER ? <LookupBar /> : <RequestBar isShort={viewport.width === 'narrow'} />}
       <div className="top-right">
         {viewport.width === 'full' ? <IdRange /> : null}
+        <ShareIndicator />
         <StopPresenting />
         <button
           type="button"
@@ -90,6 +95,7 @@ const ITEMS: readonly (readonly [id: string, words: string, Icon: ComponentType<
   ['key.lookupId', 'Look up an id…', Crosshair],
   ['help.build', 'Build Chord', Hammer],
   null,
+  ['lab.share', 'Share this ring…', QrCode],
   ['view.present', 'Presentation mode', Presentation],
   ['view.theme', 'Switch theme', ThemeIcon],
   ['view.settings', 'Settings…', SettingsIcon],
@@ -113,7 +119,7 @@ function More() {
       label="More"
       className="bare icon"
       items={ITEMS.map((item, i) => {
-        if (item === null) return <MenuLine key={i} />
+        if (item === null) return IS_VIEWER ? null : <MenuLine key={i} />
         const [id, words, Icon] = item
         if (!offers(id) || (id === 'file.restore' && !hasSnapshot)) return null
         const entry = command(id)

@@ -9,6 +9,7 @@ import { Latency } from './latency'
 import { LookUpId } from './look-up-id'
 import { NewRing } from './new-ring'
 import { Recordings } from '../../features/recordings/recordings-sheet'
+import { ShareDialog } from '../../features/share/share-dialog'
 import { Palette } from '../palette/palette'
 import { Settings } from './settings'
 
@@ -30,6 +31,7 @@ export function Overlays() {
       <Palette />
       <Recordings />
       <Settings />
+      <ShareDialog />
       <Confirm />
     </>
   )

@@ -9,6 +9,7 @@ import { showAtLeft } from '../../actions/window'
 import { windowStore } from '../../state/lab'
 import { BUILD_PANEL } from '../../state/preferences'
 import { returnToPresent } from '../../actions/rewind'
+import { IS_VIEWER } from '../../state/viewer'
 import { sendRequest } from '../../state/session'
 import { createStore } from '../../ui/store'
 import { playerStore } from '../../actions/player'
@@ -44,7 +45,7 @@ let generation = 0
 
 /** In a lab with a program, opens the panel and plays the levels after each save, until the returned function is called. */
 export function startBuildChord(runsProgram: boolean): (() => void) | undefined {
-  if (!runsProgram) {
+  if (!runsProgram || IS_VIEWER) {
     // The preference may be left from a lab that ran a program.
     if (windowStore.get().preferences.leftPanel === BUILD_PANEL) showAtLeft('')
     return undefined

@@ -1,0 +1,151 @@
+/** The dialog that starts the sharing and then shows its link. */
+import { type FormEvent, useEffect, useState } from 'react'
+import type { ShareStatus } from '../../../shared/api/share'
+import { plural } from '../../../shared/util/words'
+import { openSheet } from '../../actions/window'
+import { useWindow } from '../../state/lab'
+import { CopyButton } from '../../ui/copy-button'
+import { Dialog } from '../../ui/dialog'
+import { Select } from '../../ui/select'
+import { QrCode } from './qr-code'
+import { refreshSharing, setShowsValues, startSharing, stopSharing, useShareStatus } from './share-status'
+import './share.css'
+
+const DEFAULT_PORT = '8765'
+const LOOPBACK = '127.0.0.1'
+
+const close = (): void => openSheet(null)
+
+export function ShareDialog() {
+  const isOpen = useWindow((state) => state.sheet === 'share')
+  const status = useShareStatus()
+  useEffect(() => {
+    if (isOpen) void refreshSharing()
+  }, [isOpen])
+  if (status === null) return null
+  const { sharing } = status
+  // Each part is a dialog of its own, so that the focus moves into the second when the first goes.
+  return (
+    <>
+      <Dialog open={isOpen && sharing === null} onClose={close} title="Share this ring">
+        <ShareForm status={status} />
+      </Dialog>
+      <Dialog open={isOpen && sharing !== null} onClose={close} title="Scan to follow this ring" size="wide">
+        {sharing === null ? null : <ShareLink {...sharing} />}
+      </Dialog>
+    </>
+  )
+}
+
+function ShareForm({ status: { addresses, isLinkSaved } }: { status: ShareStatus }) {
+  const [chosen, setChosen] = useState('')
+  const [port, setPort] = useState(DEFAULT_PORT)
+  const [url, setUrl] = useState('')
+  const [showsValues, showValues] = useState(false)
+  const [saveLink, setSaveLink] = useState(isLinkSaved)
+  const [problem, setProblem] = useState<string | null>(null)
+  const host = (addresses.find(({ address }) => address === chosen) ?? addresses[0])?.address ?? LOOPBACK
+  const submit = async (event: FormEvent): Promise<void> => {
+    event.preventDefault()
+    if (!/^\d{1,5}$/.test(port.trim()) || Number(port) > 65_535) return setProblem(`Port is not 0 to 65535: ${port}`)
+    const proxy = url.trim() === '' ? {} : { url: url.trim() }
+    setProblem(await startSharing({ host, port: Number(port), ...proxy, showsValues, saveLink }))
+  }
+  const labelOf = (address: string, name: string): string =>
+    `${address} (${address === LOOPBACK ? 'this computer only' : name})`
+  return (
+    <form onSubmit={(event) => void submit(event)} noValidate>
+      <p className="dialog-text">
+        Anyone with the link can watch this ring and its recording, and sees the names of its keys. Viewers can change
+        nothing.
+      </p>
+      <div className="dialog-row">
+        <span className="soft">Address</span>
+        <Select
+          label="Address"
+          value={host}
+          options={addresses.map(({ address, name }) => ({ value: address, label: labelOf(address, name) }))}
+          onChange={setChosen}
+        />
+      </div>
+      <TextRow id="share-port" label="Port" value={port} onChange={setPort} />
+      <TextRow id="share-url" label="Public address" placeholder="only behind a proxy" value={url} onChange={setUrl} />
+      <div className="share-checks">
+        <Check label="Let viewers see values" isOn={showsValues} onChange={showValues} />
+        <Check label="Use the same link next time" isOn={saveLink} onChange={setSaveLink} />
+      </div>
+      <p
+        className={`dialog-note ${problem === null ? 'hint' : 'tone-bad'}`}
+        role={problem === null ? undefined : 'alert'}
+      >
+        {problem ?? 'The traffic is not encrypted: others on the network can read it, and the link.'}
+      </p>
+      <footer className="dialog-foot">
+        <button type="button" className="button" onClick={close}>
+          Cancel
+        </button>
+        <button type="submit" className="button primary">
+          Start sharing
+        </button>
+      </footer>
+    </form>
+  )
+}
+
+function TextRow(props: {
+  id: string
+  label: string
+  value: string
+  placeholder?: string
+  onChange(to: string): void
+}) {
+  const { label, onChange, ...field } = props
+  return (
+    <div className="dialog-row">
+      <label htmlFor={field.id}>{label}</label>
+      <input
+        {...field}
+        className="input mono"
+        autoComplete="off"
+        spellCheck={false}
+        onChange={(event) => onChange(event.target.value)}
+      />
+    </div>
+  )
+}
+
+function Check({ label, isOn, onChange }: { label: string; isOn: boolean; onChange(isOn: boolean): void }) {
+  return (
+    <label className="check">
+      <input type="checkbox" checked={isOn} onChange={(event) => onChange(event.target.checked)} />
+      {label}
+    </label>
+  )
+}
+
+function ShareLink({ links: [link = ''], viewers, showsValues }: NonNullable<ShareStatus['sharing']>) {
+  return (
+    <>
+      <QrCode text={link} label="QR code of the link" />
+      <p className="share-link">
+        <span className="mono" data-testid="share-link">
+          {link}
+        </span>
+        <CopyButton text={link} what="link" />
+      </p>
+      <footer className="dialog-foot share-foot">
+        <p>
+          <b role="status">{plural(viewers, 'viewer')}</b>
+          {link.startsWith('https:') ? null : <span className="hint"> · not encrypted</span>}
+        </p>
+        <Check label="Let viewers see values" isOn={showsValues} onChange={(isOn) => void setShowsValues(isOn)} />
+        <button type="button" className="button" onClick={() => void stopSharing().then(close)}>
+          Stop sharing
+        </button>
+        <button type="button" className="button primary" onClick={close}>
+          Done
+        </button>
+      </footer>
+    </>
+  )
+}

@@ -1,0 +1,52 @@
+/** The presenter's view of the sharing, and the actions on it. */
+import type { Request } from '../../../shared/api/contract'
+import type { ShareStatus } from '../../../shared/api/share'
+import { failureMessage } from '../../actions/lab'
+import { toast } from '../../actions/window'
+import { type Answer, sendRequest } from '../../state/session'
+import { createStore, useStore } from '../../ui/store'
+
+/** A class arrives within seconds, and the count need not show every step. */
+const PAUSE_MS = 250
+
+const shareStore = createStore<ShareStatus | null>(null)
+
+/** Null until the lab has answered. */
+export const useShareStatus = (): ShareStatus | null => useStore(shareStore, (status) => status)
+
+/** Follows the status until the returned function is called. Another window or the REST API may change it too. */
+export function watchSharing(): () => void {
+  let isWatching = true
+  const watch = async (seen?: number): Promise<void> => {
+    const answer = await sendRequest('share.status', seen === undefined ? {} : { seen })
+    if (!isWatching || !answer.ok) return
+    if (answer.value.revision !== seen) shareStore.update(() => answer.value)
+    setTimeout(() => isWatching && void watch(answer.value.revision), PAUSE_MS)
+  }
+  void watch()
+  return () => void (isWatching = false)
+}
+
+/** Stores the status in a reply. Returns the reason for a failure, or null. */
+function taken(answer: Answer<'share.status'>): string | null {
+  if (!answer.ok) return failureMessage(answer.error)
+  shareStore.update(() => answer.value)
+  return null
+}
+
+function orToast(answer: Answer<'share.status'>): void {
+  const problem = taken(answer)
+  if (problem !== null) toast('bad', problem)
+}
+
+/** Reads the addresses again, because the computer may have joined another network. */
+export const refreshSharing = (): Promise<void> => sendRequest('share.status', {}).then(orToast)
+
+/** Resolves with the reason for a failure, or null. */
+export const startSharing = (request: Request<'share.start'>): Promise<string | null> =>
+  sendRequest('share.start', request).then(taken)
+
+export const setShowsValues = (showsValues: boolean): Promise<void> =>
+  sendRequest('share.set', { showsValues }).then(orToast)
+
+export const stopSharing = (): Promise<void> => sendRequest('share.stop', {}).then(orToast)
