@@ -132,6 +132,9 @@ const SUITES = {
     const display = await setUpDisplay()
     if (display.missing !== undefined) return withoutTools('Electron', display.missing)
     const env = electron.folder === null ? {} : { ELECTRON_OVERRIDE_DIST_PATH: electron.folder }
+    // The test of sharing opens the link in a browser.
+    const { path } = await setUpChromium()
+    if (path !== undefined) env.CHROMIUM_PATH = path
     return playwright(['electron'], { wrap: display.wrap, env }, part, more)
   },
   async packaged(part, more) {
