@@ -8,7 +8,8 @@ import { composeServices, Stack } from './stack'
 
 const has = (program: string): boolean => spawnSync(program, ['--version']).status === 0
 const hasCompose = has('docker-compose')
-const canRun = hasCompose && has('prometheus') && missingNamespaces() === null
+/** The run takes about a minute, and needs docker-compose, Prometheus and network namespaces. */
+const isRequested = process.env['TORUS_LAB_COMPOSE'] === '1'
 
 const NODES = ['node-1', 'node-2', 'node-3']
 const WAIT = { timeout: 90_000, interval: 500 }
@@ -23,7 +24,8 @@ it.runIf(hasCompose)('pins its images, publishes ports on 127.0.0.1 only, and mo
   }
 })
 
-it.runIf(canRun)('runs a ring that is shared, scraped and survives restarts', { timeout: 600_000 }, async () => {
+it.runIf(isRequested)('runs a ring that is shared, scraped and survives restarts', { timeout: 600_000 }, async () => {
+  expect(missingNamespaces()).toBeNull()
   const stack = new Stack(composeServices())
   onTestFinished(() => stack.remove())
   const startNode = async (name: string) => {
