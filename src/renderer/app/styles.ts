@@ -1,5 +1,6 @@
 import '@fontsource-variable/inter/wght.css'
 import '@fontsource-variable/jetbrains-mono/wght.css'
+import '../ui/style/fonts/fonts.css'
 import '../ui/style/tokens.css'
 import '../ui/style/base.css'
 import '../ui/style/controls.css'

@@ -1,7 +1,7 @@
 /** Embeds the window's fonts in an SVG file, which cannot load them when it is shown as an image. */
 
-/** Basic Latin. The viewer's fonts draw the rest. */
-const LATIN = /^U\+0+-0*FF\b/i
+/** The faces of our own texts, by their first range: Latin and the symbols. The viewer's fonts draw the rest. */
+const OWN_TEXTS = /^U\+(0+-0*FF|2070-207B)\b/i
 
 let embedded: Promise<string> | null = null
 
@@ -19,7 +19,7 @@ export async function withFonts(svg: string): Promise<string> {
 async function fontFaces(): Promise<string> {
   const faces = [...document.styleSheets].flatMap((sheet) =>
     [...sheet.cssRules].flatMap((rule) =>
-      rule instanceof CSSFontFaceRule && LATIN.test(rule.style.getPropertyValue('unicode-range'))
+      rule instanceof CSSFontFaceRule && OWN_TEXTS.test(rule.style.getPropertyValue('unicode-range'))
         ? [fontFace(rule.style, sheet.href ?? document.baseURI)]
         : []
     )
