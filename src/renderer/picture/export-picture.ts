@@ -32,6 +32,7 @@ export function registerPicture(read: () => { model: RingModel; palette: Palette
 
 /** The stage as an SVG file or a PNG at twice the size. Throws if no ring is on screen. */
 export async function exportPicture(kind: 'svg' | 'png'): Promise<Blob> {
+  await document.fonts.ready
   const svg = stageSvg()
   return kind === 'svg' ? svgBlob(await withFonts(svg)) : pngOf(svg)
 }
