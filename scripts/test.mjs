@@ -1,6 +1,7 @@
 // npm test: the tests most likely to catch a mistake, in a few minutes: quick unit tests, one real ring, the window's
 // basics.
-// `--rest` runs everything else, and `--all` both, as CI does.
+// `--ci` runs all unit tests and a journey through each feature, as `.ci/run` does.
+// `--all` runs every test, and `--rest` all that `npm test` leaves out.
 // `--only unit|simulator|e2e|browser|web|firefox|electron|packaged` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
@@ -24,19 +25,28 @@ const GROUPS = {
 /** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
 const PARTS = {
   first: { suites: ['unit', 'browser', 'electron'], projects: ['pure', 'ring'], tag: ['--grep=@first'] },
-  rest: { suites: ALL, projects: ['searches', 'rings', 'programs'], tag: ['--grep-invert=@first|@night'] },
-  all: { suites: ALL, projects: [], tag: ['--grep-invert=@night'] },
-  whole: { suites: ALL, projects: [], tag: [] }
+  rest: { suites: ALL, projects: ['searches', 'rings', 'programs'], tag: ['--grep-invert=@first'] },
+  ci: {
+    suites: ALL.filter((suite) => suite !== 'firefox'),
+    projects: [],
+    tag: ['--grep=@first|@ci'],
+    // Scenarios on real sockets and installations from source take minutes.
+    excluded: ['src/main/lab/test/scenarios.test.ts', 'e2e/install/install.test.ts'],
+    seeds: 25,
+    withoutDeb: true
+  },
+  all: { suites: ALL, projects: [], tag: [] }
 }
 /** In CI, a missing tool fails a suite instead of skipping it. */
 const isCi = Boolean(process.env.CI)
 
-async function unitSuite({ projects }, more) {
+async function unitSuite({ projects, excluded = [] }, more) {
   // An empty list means all projects.
   if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpUnitTestTools()
   const report = inRoot('test-results/unit.json')
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
-  const args = [...reporters, ...projects.map((name) => `--project=${name}`), ...more]
+  const chosen = [...projects.map((name) => `--project=${name}`), ...excluded.map((path) => `--exclude=${path}`)]
+  const args = [...reporters, ...chosen, ...more]
   const { code } = await run(process.execPath, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...args])
   print(`The slowest files: ${slowestFiles(report).join(', ')}`)
   return settled(vitestResults(report), code)
@@ -46,8 +56,7 @@ async function unitSuite({ projects }, more) {
  * Each simulator search, with one replica or several, counts as one test; `npm run nightly` runs more seeds. A search
  * uses one CPU, so they run in parallel.
  */
-async function simulatorSuite(_part, more) {
-  const seeds = 100
+async function simulatorSuite({ seeds = 100 }, more) {
   // CI must run every seed, however slow its machine is. Elsewhere the time limit keeps the suite short.
   const limits = isCi ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
   const searches = [
@@ -145,7 +154,7 @@ const SUITES = {
     const { buildDeb, packFolder } = await import('./lib/package.mjs')
     const startedMs = performance.now()
     const folder = await packFolder(electron.folder ?? inRoot('node_modules/electron/dist'))
-    const { files: [deb] = [], missing } = await buildDeb(folder, { quick: true })
+    const { files: [deb] = [], missing } = part.withoutDeb ? {} : await buildDeb(folder, { quick: true })
     print(`Packed ${folder} in ${((performance.now() - startedMs) / 1000).toFixed(0)} s.`)
     if (missing !== undefined) print(`No deb, and no test of it: ${missing}.`)
     const env = deb === undefined ? {} : { TORUS_LAB_DEB: inRoot('dist', deb) }
@@ -154,14 +163,19 @@ const SUITES = {
 }
 
 function readArgs() {
-  const options = { only: { type: 'string' }, rest: { type: 'boolean' }, all: { type: 'boolean' } }
+  const options = {
+    only: { type: 'string' },
+    rest: { type: 'boolean' },
+    ci: { type: 'boolean' },
+    all: { type: 'boolean' }
+  }
   const { values, positionals } = parseOnce({ options, allowPositionals: true })
   const given = Object.keys(options).filter((name) => name in values)
   if (given.length > 1) throw new Error(`these options exclude each other: --${given.join(', --')}`)
   if (values.only === undefined) return { part: PARTS[given[0] ?? 'first'], more: positionals }
   const suites = GROUPS[values.only]
   if (suites === undefined) throw new Error(`unknown suite: ${values.only} (one of ${Object.keys(GROUPS).join(', ')})`)
-  return { part: { ...PARTS.whole, suites }, more: positionals }
+  return { part: { ...PARTS.all, suites }, more: positionals }
 }
 
 async function main() {
@@ -181,7 +195,7 @@ async function main() {
   }
   if (part === PARTS.first)
     print('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
-  if (part === PARTS.first) print('`npm test -- --rest` runs them, and `npm test -- --all` runs both parts.')
+  if (part === PARTS.first) print('`npm test -- --ci` runs the tests of CI, and `npm run test:full` all tests.')
   print('')
   for (const test of sum.failed) print(`failed: ${test}`)
   print(`${sum.passed} passed, ${sum.failed.length} failed, ${sum.skipped} skipped`)

@@ -35,10 +35,10 @@ jobs:
         include:
           - suite: unit
           - suite: simulator
-          - { suite: browser, args: --grep-invert=@night }
+          - suite: browser
           - suite: firefox
-          - { suite: electron, args: --grep-invert=@night }
-          - { suite: packaged, args: --grep-invert=@night }
+          - suite: electron
+          - suite: packaged
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -54,7 +54,7 @@ jobs:
         run: sudo apt-get update && sudo apt-get install -y zsh fish
       # Ubuntu requires an AppArmor profile to create the namespaces that Chromium's sandbox needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npm test -- --only ${{ matrix.suite }} -- ${{ matrix.args }}
+      - run: npm test -- --only ${{ matrix.suite }}
       - if: matrix.suite == 'packaged'
         name: install the deb as the README says
         working-directory: dist

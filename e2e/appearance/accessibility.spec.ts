@@ -6,8 +6,7 @@ import { expect, test } from '../window/test'
 const [A = '', B = ''] = RING_8.ids
 
 for (const colorScheme of ['dark', 'light'] as const)
-  // The themes differ in little but colour, so one of them runs only at night.
-  test.describe(colorScheme, { tag: colorScheme === 'light' ? ['@night'] : [] }, () => {
+  test.describe(colorScheme, () => {
     test.use({ colorScheme, contextOptions: { reducedMotion: 'reduce' } })
 
     test('the live ring and what is selected in it', async ({ win, lab }) => {

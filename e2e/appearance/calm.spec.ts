@@ -40,7 +40,7 @@ async function expectCalm(win: LabWindow): Promise<void> {
   }
 }
 
-test('the idle window has few words, few controls and a large ring', ({ win }) => expectCalm(win))
+test('the idle window has few words, few controls and a large ring', { tag: '@ci' }, ({ win }) => expectCalm(win))
 
 test.describe('on the first run', () => {
   test.use({ firstRun: true })
@@ -65,19 +65,20 @@ test('panels that were left open are open at the next start', async ({ win }) =>
 test.describe('with copies', () => {
   test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40), copies: 3 } })
 
-  test('a partition shows two coloured sides and what each can write, and heals with one click', async ({
-    win,
-    lab
-  }) => {
-    const { page } = win
-    await win.barButton('Experiments').click()
-    await page.getByRole('button', { name: /^Partition the network/ }).click()
-    await expect(win.health).toHaveText('Partition: 7 nodes cannot reach 9')
-    await expect(win.outcome).toContainText('Partition: 7 nodes cannot reach 9.')
-    await expect(win.ring.getByText('7 nodes', { exact: true })).toBeVisible()
-    await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
-    await page.getByRole('button', { name: 'Heal', exact: true }).click()
-    await expect(win.outcome).toContainText('The partition healed.')
-    expect((await lab.call('lab.state', {})).faults).toEqual([])
-  })
+  test(
+    'a partition shows two coloured sides and what each can write, and heals with one click',
+    { tag: '@ci' },
+    async ({ win, lab }) => {
+      const { page } = win
+      await win.barButton('Experiments').click()
+      await page.getByRole('button', { name: /^Partition the network/ }).click()
+      await expect(win.health).toHaveText('Partition: 7 nodes cannot reach 9')
+      await expect(win.outcome).toContainText('Partition: 7 nodes cannot reach 9.')
+      await expect(win.ring.getByText('7 nodes', { exact: true })).toBeVisible()
+      await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
+      await page.getByRole('button', { name: 'Heal', exact: true }).click()
+      await expect(win.outcome).toContainText('The partition healed.')
+      expect((await lab.call('lab.state', {})).faults).toEqual([])
+    }
+  )
 })

@@ -28,7 +28,7 @@ async function csvOf(win: LabWindow, name: string): Promise<string[][]> {
   return text.split('\n').map((line) => line.split(','))
 }
 
-test('every figure has a chart, a table and CSV', async ({ win, lab }) => {
+test('every figure has a chart, a table and CSV', { tag: '@ci' }, async ({ win, lab }) => {
   await win.showTab('Statistics')
   for (let i = 1; i <= 5; i++) await lab.call('key.get', { key: `user:000${i}` })
   for (const name of CARDS) await expect(card(win, name)).toBeVisible()

@@ -10,7 +10,7 @@ const [A = '', B = ''] = RING_8.ids
 test.describe('at 200 % on a screen of 1440 × 900', () => {
   test.use({ viewport: { width: 720, height: 450 }, deviceScaleFactor: 2 })
 
-  test('everything stays on screen', async ({ win }) => {
+  test('everything stays on screen', { tag: '@ci' }, async ({ win }) => {
     const { page } = win
     for (const id of RING_8.ids) await expect(win.ring.locator(`[data-label="${id}"]`)).toBeInViewport({ ratio: 1 })
     await win.click(A)
@@ -123,34 +123,30 @@ test('motion can be reduced by choice', async ({ win }) => {
 })
 
 for (const colorScheme of ['dark', 'light'] as const)
-  test(
-    `axe in states that come and go, ${colorScheme}`,
-    { tag: colorScheme === 'light' ? ['@night'] : [] },
-    async ({ win, lab }) => {
-      const { page } = win
-      await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
-      await page.keyboard.press('Control+,')
-      const settings = page.getByRole('dialog', { name: 'Settings' })
-      await settings.getByRole('textbox', { name: 'Nodes' }).fill('many')
-      await settings.getByRole('textbox', { name: 'Nodes' }).press('Enter')
-      await expect(settings.getByRole('alert')).toBeVisible()
-      await expectClean(win, 'settings with a mistake')
-      await win.escape()
-      await page.evaluate(() => void (location.hash = '#/node/ffff0000'))
-      await expect(win.messages).toContainText('ffff0000')
-      await expectClean(win, 'message')
-      await win.showTab('Statistics')
-      await page.getByRole('radio', { name: 'Tables' }).click()
-      await expectClean(win, 'statistics as tables')
-      await win.showTab('Timeline')
-      await lab.call('fault.set', { faults: [steadyDelay(null, null, 100)] })
-      const joined = lab.call('node.add', { id: idOf('7000') })
-      await expect(win.outcome).toContainText('7000 is joining.')
-      await expectClean(win, 'keys in transit')
-      await lab.call('fault.clear', {})
-      await joined
-      await page.locator('#stage').focus()
-      for (let i = 0; i < 6; i++) await page.keyboard.press('+')
-      await expectClean(win, 'zoomed in')
-    }
-  )
+  test(`axe in states that come and go, ${colorScheme}`, async ({ win, lab }) => {
+    const { page } = win
+    await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
+    await page.keyboard.press('Control+,')
+    const settings = page.getByRole('dialog', { name: 'Settings' })
+    await settings.getByRole('textbox', { name: 'Nodes' }).fill('many')
+    await settings.getByRole('textbox', { name: 'Nodes' }).press('Enter')
+    await expect(settings.getByRole('alert')).toBeVisible()
+    await expectClean(win, 'settings with a mistake')
+    await win.escape()
+    await page.evaluate(() => void (location.hash = '#/node/ffff0000'))
+    await expect(win.messages).toContainText('ffff0000')
+    await expectClean(win, 'message')
+    await win.showTab('Statistics')
+    await page.getByRole('radio', { name: 'Tables' }).click()
+    await expectClean(win, 'statistics as tables')
+    await win.showTab('Timeline')
+    await lab.call('fault.set', { faults: [steadyDelay(null, null, 100)] })
+    const joined = lab.call('node.add', { id: idOf('7000') })
+    await expect(win.outcome).toContainText('7000 is joining.')
+    await expectClean(win, 'keys in transit')
+    await lab.call('fault.clear', {})
+    await joined
+    await page.locator('#stage').focus()
+    for (let i = 0; i < 6; i++) await page.keyboard.press('+')
+    await expectClean(win, 'zoomed in')
+  })

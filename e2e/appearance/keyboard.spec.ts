@@ -11,7 +11,7 @@ const short = (id: string) => id.slice(0, 4)
 /** What has the focus, as it is announced. */
 const focused = (page: Page) => page.locator(':focus')
 
-test('add, crash, restart, put, look up, export', async ({ win, lab }) => {
+test('add, crash, restart, put, look up, export', { tag: '@ci' }, async ({ win, lab }) => {
   const { page } = win
   const { keyboard } = page
   await keyboard.press('n')

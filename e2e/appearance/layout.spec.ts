@@ -108,7 +108,7 @@ test('the selected node shows its fingers and its predecessor', async ({ win }) 
 test.describe('lookups', () => {
   test.use({ seed: RING_16 })
 
-  test('a lookup is drawn hop by hop along the path it really took', async ({ win, lab, calls }) => {
+  test('a lookup is drawn hop by hop along the path it really took', { tag: '@ci' }, async ({ win, lab, calls }) => {
     const from = RING_16.ids[0] ?? ''
     const key = await farKey(lab, from)
     await win.request('Get', key, { from })

@@ -17,7 +17,7 @@ const search = (win: LabWindow) => win.page.getByRole('searchbox', { name: 'Filt
 
 const event = (win: LabWindow, text: string | RegExp) => win.rows('Events').filter({ hasText: text }).first()
 
-test('joins, crashes, pointer changes, moves, lookups and actions are logged', async ({ win, lab }) => {
+test('joins, crashes, pointer changes, moves, lookups and actions are logged', { tag: '@ci' }, async ({ win, lab }) => {
   await win.showTab('Events')
   await lab.call('node.add', { id: JOINER })
   await expect(win.row(JOINER)).toHaveAccessibleName(/running/)

@@ -7,7 +7,7 @@ test.use({ seed: RING_8 })
 const [FIRST = '', SECOND = ''] = RING_8.ids
 const short = (id: string) => id.slice(0, 4)
 
-test('a key shows its history, and its past location and value', async ({ win, lab }) => {
+test('a key shows its history, and its past location and value', { tag: '@ci' }, async ({ win, lab }) => {
   await win.expectIdeal(8)
   const key = 'colour'
   const owner = ownerOf(RING_8.ids, hashId(key))

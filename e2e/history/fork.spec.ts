@@ -42,7 +42,7 @@ for (const colorScheme of ['dark', 'light'] as const)
     await expect(win.ring).toBeVisible()
   })
 
-test('a moment becomes the live ring after confirmation', async ({ win, lab, calls }) => {
+test('a moment becomes the live ring after confirmation', { tag: '@ci' }, async ({ win, lab, calls }) => {
   await win.expectIdeal(8)
   await lab.call('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'blue' } })
   const { atMs } = await lab.call('lab.state', {})

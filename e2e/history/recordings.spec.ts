@@ -28,40 +28,40 @@ async function exported(win: LabWindow, format: string): Promise<Buffer> {
   return readFile(await download.path())
 }
 
-test('a span opens as a file, with every moment in it, and is compared with the live recording', async ({
-  win,
-  lab,
-  calls
-}) => {
-  await win.expectIdeal(8)
-  await lab.call('node.crash', { node: FIRST })
-  await win.expectState(FIRST, 'crashed')
-  const text = await exported(win, 'Snapshot with recording')
-  await lab.call('node.restart', { node: FIRST })
-  await win.expectState(FIRST, 'running')
+test(
+  'a span opens as a file, with every moment in it, and is compared with the live recording',
+  { tag: '@ci' },
+  async ({ win, lab, calls }) => {
+    await win.expectIdeal(8)
+    await lab.call('node.crash', { node: FIRST })
+    await win.expectState(FIRST, 'crashed')
+    const text = await exported(win, 'Snapshot with recording')
+    await lab.call('node.restart', { node: FIRST })
+    await win.expectState(FIRST, 'running')
 
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chosen).setFiles({ name: 'crash.torus.json', mimeType: 'application/json', buffer: text })
-  await expect(win.banner).toContainText('Viewing crash.torus.json')
-  await win.expectState(FIRST, 'crashed')
-  // The recording includes the keys.
-  await win.showTab('Keys')
-  await win.rows('Keys').first().click()
-  await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('value of user:')
-  await stepBackToRunning(win, calls, FIRST)
-  await expect(win.banner).toContainText(/Viewing \d\d:\d\d\.\d of crash\.torus\.json · it ends at .* — read-only/)
+    const chosen = win.page.waitForEvent('filechooser')
+    await win.chooseFromMenu('More', 'Open snapshot…')
+    await (await chosen).setFiles({ name: 'crash.torus.json', mimeType: 'application/json', buffer: text })
+    await expect(win.banner).toContainText('Viewing crash.torus.json')
+    await win.expectState(FIRST, 'crashed')
+    // The recording includes the keys.
+    await win.showTab('Keys')
+    await win.rows('Keys').first().click()
+    await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('value of user:')
+    await stepBackToRunning(win, calls, FIRST)
+    await expect(win.banner).toContainText(/Viewing \d\d:\d\d\.\d of crash\.torus\.json · it ends at .* — read-only/)
 
-  await win.chooseFromMenu('More', 'Recordings…')
-  const sheet = win.page.getByRole('dialog', { name: 'Recordings' })
-  await sheet.getByRole('button', { name: 'Compare', exact: true }).click()
-  await expect(sheet.getByRole('status').last()).toContainText('Compared from the start of each')
-  await expectClean(win, 'recordings')
-  await win.escape()
-  await win.page.keyboard.press('l')
-  await expect(win.banner).toHaveCount(0)
-  await win.expectState(FIRST, 'running')
-})
+    await win.chooseFromMenu('More', 'Recordings…')
+    const sheet = win.page.getByRole('dialog', { name: 'Recordings' })
+    await sheet.getByRole('button', { name: 'Compare', exact: true }).click()
+    await expect(sheet.getByRole('status').last()).toContainText('Compared from the start of each')
+    await expectClean(win, 'recordings')
+    await win.escape()
+    await win.page.keyboard.press('l')
+    await expect(win.banner).toHaveCount(0)
+    await win.expectState(FIRST, 'running')
+  }
+)
 
 test('a span becomes a video that the browser plays', async ({ win }) => {
   await win.expectIdeal(8)

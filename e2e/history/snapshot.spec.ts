@@ -61,7 +61,7 @@ test('the ring is exported as a document of the schema', { tag: '@first' }, asyn
   expect(snapshot.events.length).toBeLessThanOrEqual(5000)
 })
 
-test('the picture is exported as SVG and PNG', async ({ win, lab }) => {
+test('the picture is exported as SVG and PNG', { tag: '@ci' }, async ({ win, lab }) => {
   await win.select(RING_8.ids[0] ?? '')
   const { bytes: svg } = await exported(win, 'Picture as SVG')
   const read = await win.page.evaluate((text) => {
@@ -135,7 +135,7 @@ test.describe('files', () => {
     expect(await fingerprint(lab)).toEqual(before)
   })
 
-  test('a snapshot is restored as a live ring after confirmation', async ({ win, lab }) => {
+  test('a snapshot is restored as a live ring after confirmation', { tag: '@ci' }, async ({ win, lab }) => {
     await open(win, 'ring.torus.json', JSON.stringify(snapshotOf(RING_8)))
     await win.button('Restore as live ring').click()
     const question = win.page.getByRole('alertdialog', { name: 'Restore as live ring?' })

@@ -7,22 +7,26 @@ test.use({ seed: RING_8 })
 
 const [FIRST = ''] = RING_8.ids
 
-test('a request is a waterfall and a diagram of its calls; each call shows its timing', async ({ win }) => {
-  await win.expectIdeal(8)
-  const key = Object.keys(RING_8.keys).find((one) => ownerOf(RING_8.ids, hashId(one)) !== FIRST) ?? ''
-  await win.request('Get', key, { from: FIRST })
-  await expect(win.outcome).toContainText('found at')
-  await win.showTab('Traces')
-  const waterfall = win.page.getByRole('region', { name: 'Waterfall' })
-  const read = waterfall.getByRole('button', { name: new RegExp(`^read ${FIRST.slice(0, 4)} to `) })
-  await read.focus()
-  await win.page.keyboard.press('Enter')
-  await expect(win.page.getByRole('status').filter({ hasText: /sent .* answered after .* p99/ })).toBeVisible()
-  await expectClean(win, 'waterfall')
-  await win.page.getByRole('radio', { name: 'Space–time' }).click()
-  await expect(win.page.getByRole('img', { name: /calls? between \d nodes; the waterfall lists them/ })).toBeVisible()
-  await expectClean(win, 'space and time')
-})
+test(
+  'a request is a waterfall and a diagram of its calls; each call shows its timing',
+  { tag: '@ci' },
+  async ({ win }) => {
+    await win.expectIdeal(8)
+    const key = Object.keys(RING_8.keys).find((one) => ownerOf(RING_8.ids, hashId(one)) !== FIRST) ?? ''
+    await win.request('Get', key, { from: FIRST })
+    await expect(win.outcome).toContainText('found at')
+    await win.showTab('Traces')
+    const waterfall = win.page.getByRole('region', { name: 'Waterfall' })
+    const read = waterfall.getByRole('button', { name: new RegExp(`^read ${FIRST.slice(0, 4)} to `) })
+    await read.focus()
+    await win.page.keyboard.press('Enter')
+    await expect(win.page.getByRole('status').filter({ hasText: /sent .* answered after .* p99/ })).toBeVisible()
+    await expectClean(win, 'waterfall')
+    await win.page.getByRole('radio', { name: 'Space–time' }).click()
+    await expect(win.page.getByRole('img', { name: /calls? between \d nodes; the waterfall lists them/ })).toBeVisible()
+    await expectClean(win, 'space and time')
+  }
+)
 
 test('a thousand lookups are compared with ½·log₂ N, and those with the most hops are one click away', async ({
   win

@@ -70,7 +70,7 @@ test('a JSON file of entries may carry bytes and expiry', async ({ win, lab }) =
   expect(left).toBeLessThanOrEqual(3_600_000)
 })
 
-test('a CSV file is imported', async ({ win, lab }) => {
+test('a CSV file is imported', { tag: '@ci' }, async ({ win, lab }) => {
   const csv = 'key,value,encoding,ttl_seconds\n"a, b","line 1\nline 2",,\nraw,/wE=,base64,\n'
   await expect(await importFile(win, 'keys.csv', csv)).toBeHidden()
   await expect(win.page.getByTestId('key-count')).toHaveText('62 keys')

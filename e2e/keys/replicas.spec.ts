@@ -39,28 +39,32 @@ test('the reply does not wait for a late replica', async ({ win, lab }) => {
   await expect(win.outcome).toContainText('The reply waited for 2 of 3 copies.')
 })
 
-test('the window shows where the replicas of a key are, and their repair after a crash', async ({ win, lab }) => {
-  await expect(win.health).toContainText('60 keys, 3 copies each')
-  const key = 'user:0007'
-  const owner = ownerOf(RING_8.ids, hashId(key))
-  const others = successorsOf(RING_8.ids, owner)
-  await win.request('Get', key)
-  await win.button('Show the key').click()
-  const copies = win.inspector.getByRole('region', { name: 'Copies' })
-  const rows = copies.getByRole('listitem')
-  await expect(rows).toHaveCount(3)
-  await expect(rows.filter({ hasText: 'owner' })).toContainText(owner.slice(0, 4))
-  for (const other of others.slice(0, 2)) await expect(copies).toContainText(other.slice(0, 4))
+test(
+  'the window shows where the replicas of a key are, and their repair after a crash',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    await expect(win.health).toContainText('60 keys, 3 copies each')
+    const key = 'user:0007'
+    const owner = ownerOf(RING_8.ids, hashId(key))
+    const others = successorsOf(RING_8.ids, owner)
+    await win.request('Get', key)
+    await win.button('Show the key').click()
+    const copies = win.inspector.getByRole('region', { name: 'Copies' })
+    const rows = copies.getByRole('listitem')
+    await expect(rows).toHaveCount(3)
+    await expect(rows.filter({ hasText: 'owner' })).toContainText(owner.slice(0, 4))
+    for (const other of others.slice(0, 2)) await expect(copies).toContainText(other.slice(0, 4))
 
-  await lab.call('node.crash', { node: owner })
-  await expect(rows.filter({ hasText: 'owner' })).toContainText((others[0] ?? '').slice(0, 4))
-  await expect(copies).toContainText((others[2] ?? '').slice(0, 4))
-  await expect(win.health).toContainText('7 nodes · ring ideal · 60 keys, 3 copies each')
-  await win.showTab('Statistics')
-  const card = win.page.getByRole('region', { name: 'Copies', exact: true }).last()
-  await expect(card).toContainText('keys lost now0')
-  await expect(card).toContainText('keys with fewer than 3 copies0')
-})
+    await lab.call('node.crash', { node: owner })
+    await expect(rows.filter({ hasText: 'owner' })).toContainText((others[0] ?? '').slice(0, 4))
+    await expect(copies).toContainText((others[2] ?? '').slice(0, 4))
+    await expect(win.health).toContainText('7 nodes · ring ideal · 60 keys, 3 copies each')
+    await win.showTab('Statistics')
+    const card = win.page.getByRole('region', { name: 'Copies', exact: true }).last()
+    await expect(card).toContainText('keys lost now0')
+    await expect(card).toContainText('keys with fewer than 3 copies0')
+  }
+)
 
 test('a partitioned ring shows what each side can write, and the replicas that a node holds', async ({ win, lab }) => {
   await win.expectIdeal(8)

@@ -38,26 +38,30 @@ async function beginLesson({ page }: LabWindow): Promise<void> {
   await expect(page.getByRole('region', { name: 'Lesson: Hashing on a circle' })).toContainText('Answer first')
 }
 
-test('a lesson leaves the ring on disk unchanged, even if the page is reloaded', async ({ win, lab }) => {
-  const { page } = win
-  await expectSeeded(lab)
-  await beginLesson(win)
-  expect((await lab.call('lab.state', {})).aside).toEqual({ nodes: 8, keys: 60 })
-  await expect(win.banner).toHaveCount(0)
-  await win.button('Close the lesson').press('Enter')
-  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
-  await expectSeeded(lab)
+test(
+  'a lesson leaves the ring on disk unchanged, even if the page is reloaded',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    const { page } = win
+    await expectSeeded(lab)
+    await beginLesson(win)
+    expect((await lab.call('lab.state', {})).aside).toEqual({ nodes: 8, keys: 60 })
+    await expect(win.banner).toHaveCount(0)
+    await win.button('Close the lesson').press('Enter')
+    await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+    await expectSeeded(lab)
 
-  await beginLesson(win)
-  await page.reload()
-  await expect(win.banner).toContainText(
-    'This is a temporary ring, in memory only; yours (8 nodes and 60 keys) is set aside.'
-  )
-  await win.command('Return to your ring')
-  await expect(win.messages).toContainText('Your ring is back: 8 nodes')
-  await expect(win.banner).toHaveCount(0)
-  await expectSeeded(lab)
-})
+    await beginLesson(win)
+    await page.reload()
+    await expect(win.banner).toContainText(
+      'This is a temporary ring, in memory only; yours (8 nodes and 60 keys) is set aside.'
+    )
+    await win.command('Return to your ring')
+    await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+    await expect(win.banner).toHaveCount(0)
+    await expectSeeded(lab)
+  }
+)
 
 const SCENARIO =
   '{ "name": "Mine", "nodes": 3, "steps": [{ "crash": "n1" }, { "expect": { "live": 2, "withinMs": 20000 } }] }'

@@ -6,46 +6,48 @@ import { expect, test } from '../window/test'
 const [A = '', B = '', C = ''] = RING_8.ids
 const short = (id: string) => id.slice(0, 4)
 
-test('a link is cut in the matrix by keyboard, a preset splits the brain, and all faults are undone at once', async ({
-  win,
-  lab
-}) => {
-  const { page } = win
-  await win.showTab('Faults')
-  const matrix = page.getByRole('application', { name: /^Fault matrix of 8 nodes/ })
-  const reading = page.getByTestId('matrix-reading')
-  expect(await page.getByRole('region', { name: 'Drawer' }).boundingBox()).toMatchObject({ height: 320 })
-  await matrix.focus()
-  for (const key of ['ArrowDown', 'ArrowDown', 'ArrowRight', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key)
-  await expect(reading).toContainText(`${short(B)} → ${short(C)}`)
-  await page.keyboard.press('Enter')
-  const form = page.getByRole('form', { name: 'New fault' })
-  await expect(form.getByRole('combobox', { name: 'From' })).toHaveText(short(B))
-  await form.getByRole('button', { name: 'Set', exact: true }).press('Enter')
-  const on = page.getByRole('region', { name: 'Active faults' })
-  await expect(on.getByRole('listitem')).toHaveText([`cut · ${short(B)} → ${short(C)}`])
-  await expect(reading).toContainText('cut')
-  await expect(page.getByTestId('ring-faults')).toBeAttached()
-  await expectClean(win, 'an active fault')
-  expect((await lab.call('fault.list', {})).faults.map(({ what }) => what)).toEqual([{ kind: 'cut', from: B, to: C }])
+test(
+  'a link is cut in the matrix by keyboard, a preset splits the brain, and all faults are undone at once',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    const { page } = win
+    await win.showTab('Faults')
+    const matrix = page.getByRole('application', { name: /^Fault matrix of 8 nodes/ })
+    const reading = page.getByTestId('matrix-reading')
+    expect(await page.getByRole('region', { name: 'Drawer' }).boundingBox()).toMatchObject({ height: 320 })
+    await matrix.focus()
+    for (const key of ['ArrowDown', 'ArrowDown', 'ArrowRight', 'ArrowRight', 'ArrowRight'])
+      await page.keyboard.press(key)
+    await expect(reading).toContainText(`${short(B)} → ${short(C)}`)
+    await page.keyboard.press('Enter')
+    const form = page.getByRole('form', { name: 'New fault' })
+    await expect(form.getByRole('combobox', { name: 'From' })).toHaveText(short(B))
+    await form.getByRole('button', { name: 'Set', exact: true }).press('Enter')
+    const on = page.getByRole('region', { name: 'Active faults' })
+    await expect(on.getByRole('listitem')).toHaveText([`cut · ${short(B)} → ${short(C)}`])
+    await expect(reading).toContainText('cut')
+    await expect(page.getByTestId('ring-faults')).toBeAttached()
+    await expectClean(win, 'an active fault')
+    expect((await lab.call('fault.list', {})).faults.map(({ what }) => what)).toEqual([{ kind: 'cut', from: B, to: C }])
 
-  await win.click(A)
-  await win.click(C, { modifiers: ['Shift'] })
-  await page.getByRole('group', { name: 'Fault presets' }).getByRole('button', { name: 'Split brain' }).click()
-  await expect(win.messages).toContainText('Split brain: 3 nodes')
-  await expect.poll(async () => (await lab.call('fault.list', {})).faults.length).toBeGreaterThan(1)
-  await expect(win.health).toContainText('Partition: 3 nodes cannot reach 5')
-  await page.setViewportSize({ width: 880, height: 600 })
-  await expect.poll(() => page.evaluate(() => document.querySelector('.top')?.scrollWidth)).toBe(880)
-  await page.setViewportSize({ width: 1440, height: 900 })
-  await win.showTab('Timeline')
-  await expect(page.getByTestId('lanes').locator('[data-fault]').last()).toHaveAttribute('data-fault', /cut 2b3c/)
-  await page.getByRole('button', { name: '3 faults on', exact: true }).press('Enter')
-  await page.getByRole('button', { name: 'Heal', exact: true }).press('Enter')
-  await expect(on).toContainText('No faults are injected.')
-  expect((await lab.call('fault.list', {})).faults).toEqual([])
-  await win.expectIdeal(8)
-})
+    await win.click(A)
+    await win.click(C, { modifiers: ['Shift'] })
+    await page.getByRole('group', { name: 'Fault presets' }).getByRole('button', { name: 'Split brain' }).click()
+    await expect(win.messages).toContainText('Split brain: 3 nodes')
+    await expect.poll(async () => (await lab.call('fault.list', {})).faults.length).toBeGreaterThan(1)
+    await expect(win.health).toContainText('Partition: 3 nodes cannot reach 5')
+    await page.setViewportSize({ width: 880, height: 600 })
+    await expect.poll(() => page.evaluate(() => document.querySelector('.top')?.scrollWidth)).toBe(880)
+    await page.setViewportSize({ width: 1440, height: 900 })
+    await win.showTab('Timeline')
+    await expect(page.getByTestId('lanes').locator('[data-fault]').last()).toHaveAttribute('data-fault', /cut 2b3c/)
+    await page.getByRole('button', { name: '3 faults on', exact: true }).press('Enter')
+    await page.getByRole('button', { name: 'Heal', exact: true }).press('Enter')
+    await expect(on).toContainText('No faults are injected.')
+    expect((await lab.call('fault.list', {})).faults).toEqual([])
+    await win.expectIdeal(8)
+  }
+)
 
 test('a held message shows in the list and on the ring, with its fields, until it is delivered', async ({
   win,

@@ -70,7 +70,7 @@ test('nodes chosen by clicks and by a line around them crash at once, and come b
   ])
 })
 
-test('by keyboard alone every third node is chosen, hung and resumed', async ({ win, lab }) => {
+test('by keyboard alone every third node is chosen, hung and resumed', { tag: '@ci' }, async ({ win, lab }) => {
   const { page, inspector } = win
   await win.click(B)
   await win.nodeList.focus()

@@ -15,7 +15,7 @@ async function clickDisc(win: LabWindow, id: string): Promise<void> {
   await expect(win.inspector.getByRole('heading', { name: short(id), exact: true })).toBeVisible()
 }
 
-test('a click on a node shows its id, address, state and range', async ({ win, lab }) => {
+test('a click on a node shows its id, address, state and range', { tag: '@ci' }, async ({ win, lab }) => {
   await clickDisc(win, NODE)
   const { view } = await lab.call('node.detail', { node: NODE })
   const { inspector } = win

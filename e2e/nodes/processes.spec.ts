@@ -4,30 +4,31 @@ import { startProgram, stopProgram } from '../harness/process'
 import { NO_RING } from '../window/ring'
 import { expect, test } from '../window/test'
 
-test('a node gets a process of its own, which is shown, stopped, killed from outside, and started again', async ({
-  win,
-  lab
-}) => {
-  await win.chooseFromMenu('More ways to add nodes', 'One, in its own process')
-  await win.expectIdeal(9)
-  const node = (await lab.call('lab.state', {})).nodes.find(({ process }) => process !== undefined)
-  const [id, pid] = [node?.id ?? '', node?.process?.pid ?? 0]
-  await win.select(id)
-  const facts = win.page.locator('.facts').last()
-  await expect(facts).toContainText(new RegExp(`pid ${pid} · [\\d.]+ % CPU · [\\d.]+ MiB`))
-  await win.page.keyboard.press('h')
-  await win.expectState(id, 'hung')
-  await expect(facts).toContainText(`pid ${pid} · stopped`)
-  await win.page.keyboard.press('h')
-  await win.expectState(id, 'running')
-  // Its id is random, so its range may hold no keys.
-  const held = (await lab.call('lab.state', {})).nodes.find((one) => one.id === id)?.keys ?? 0
-  process.kill(pid, 'SIGKILL')
-  await win.expectState(id, 'crashed')
-  if (held > 0) await win.acknowledgeLosses()
-  await win.page.keyboard.press('r')
-  await win.expectIdeal(9)
-})
+test(
+  'a node gets a process of its own, which is shown, stopped, killed from outside, and started again',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    await win.chooseFromMenu('More ways to add nodes', 'One, in its own process')
+    await win.expectIdeal(9)
+    const node = (await lab.call('lab.state', {})).nodes.find(({ process }) => process !== undefined)
+    const [id, pid] = [node?.id ?? '', node?.process?.pid ?? 0]
+    await win.select(id)
+    const facts = win.page.locator('.facts').last()
+    await expect(facts).toContainText(new RegExp(`pid ${pid} · [\\d.]+ % CPU · [\\d.]+ MiB`))
+    await win.page.keyboard.press('h')
+    await win.expectState(id, 'hung')
+    await expect(facts).toContainText(`pid ${pid} · stopped`)
+    await win.page.keyboard.press('h')
+    await win.expectState(id, 'running')
+    // Its id is random, so its range may hold no keys.
+    const held = (await lab.call('lab.state', {})).nodes.find((one) => one.id === id)?.keys ?? 0
+    process.kill(pid, 'SIGKILL')
+    await win.expectState(id, 'crashed')
+    if (held > 0) await win.acknowledgeLosses()
+    await win.page.keyboard.press('r')
+    await win.expectIdeal(9)
+  }
+)
 
 test.describe('a ring of other processes', () => {
   test.use({ seed: NO_RING })

@@ -20,7 +20,7 @@ let folder = ''
 test.beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-hard-'))))
 test.afterEach(() => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }))
 
-test('the fuses are set', async () => {
+test('the fuses are set', { tag: '@ci' }, async () => {
   expect(await getCurrentFuseWire(PACKAGED.program)).toMatchObject({
     [FuseV1Options.RunAsNode]: OFF,
     [FuseV1Options.EnableCookieEncryption]: OFF,

@@ -4,7 +4,7 @@ import { expect, test } from '../window/test'
 
 const row = (id: string) => new RegExp(`^${id.slice(0, 4)}`)
 
-test('a skewed clock is corrected when all nodes follow another one', async ({ win, lab }, info) => {
+test('a skewed clock is corrected when all nodes follow another one', { tag: '@ci' }, async ({ win, lab }, info) => {
   const [first = '', second = ''] = RING_8.ids
   await lab.call('fault.set', { faults: [{ kind: 'clock', nodes: second, offsetMs: 90_000 }] })
   await win.chooseFromMenu('View', 'Clocks')

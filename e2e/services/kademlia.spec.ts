@@ -13,49 +13,53 @@ const NEAREST = [
 ] as const
 test.use({ seed: { ids: STARTS.split(' ').map(idOf), keys: { 'user:0077': 'Ada', 'user:0078': 'Grace' } } })
 
-test('a lookup is repeated with Kademlia, and rewinding shows the earlier comparison', async ({ win, calls }, info) => {
-  await win.expectIdeal(16)
-  await win.request('Get', 'user:0077', { from: idOf('12da') })
-  await win.page.screenshot({ path: info.outputPath('lookup.png') })
-  await win.button('Compare with Kademlia').click()
-  const both = win.inspector.getByRole('table', { name: 'Chord and Kademlia' })
-  await expect(both.getByRole('row', { name: /^12da knows/ })).toBeVisible()
-  const reply = () => calls.find(({ command }) => command === 'node.order')?.reply
-  await expect.poll(reply).toMatchObject({ ok: true })
-  const search = (reply() as unknown as { value: { answer: SearchView } }).value.answer
-  // A search may end without a slow node, and any node can be slow on a busy machine.
-  const isSlow = (id: string) => search.questions.some(({ node, answer }) => node === idOf(id) && answer === 'open')
-  const [end, distance] = NEAREST.find(([id]) => !isSlow(id))!
-  await expect(both.getByRole('row', { name: /^Ends at/ })).toHaveText(new RegExp(`f360.*${end}`))
-  const questions = win.page.getByTestId('ring-kademlia').locator('.way')
-  await expect(both.getByRole('row', { name: /^Nodes asked/ })).toContainText(String(await questions.count()))
-  await expect(win.inspector.getByRole('listitem').first()).toHaveText(new RegExp(`d24e xor ${end}\\s*${distance}`))
-  await win.page.screenshot({ path: info.outputPath('both.png') })
+test(
+  'a lookup is repeated with Kademlia, and rewinding shows the earlier comparison',
+  { tag: '@ci' },
+  async ({ win, calls }, info) => {
+    await win.expectIdeal(16)
+    await win.request('Get', 'user:0077', { from: idOf('12da') })
+    await win.page.screenshot({ path: info.outputPath('lookup.png') })
+    await win.button('Compare with Kademlia').click()
+    const both = win.inspector.getByRole('table', { name: 'Chord and Kademlia' })
+    await expect(both.getByRole('row', { name: /^12da knows/ })).toBeVisible()
+    const reply = () => calls.find(({ command }) => command === 'node.order')?.reply
+    await expect.poll(reply).toMatchObject({ ok: true })
+    const search = (reply() as unknown as { value: { answer: SearchView } }).value.answer
+    // A search may end without a slow node, and any node can be slow on a busy machine.
+    const isSlow = (id: string) => search.questions.some(({ node, answer }) => node === idOf(id) && answer === 'open')
+    const [end, distance] = NEAREST.find(([id]) => !isSlow(id))!
+    await expect(both.getByRole('row', { name: /^Ends at/ })).toHaveText(new RegExp(`f360.*${end}`))
+    const questions = win.page.getByTestId('ring-kademlia').locator('.way')
+    await expect(both.getByRole('row', { name: /^Nodes asked/ })).toContainText(String(await questions.count()))
+    await expect(win.inspector.getByRole('listitem').first()).toHaveText(new RegExp(`d24e xor ${end}\\s*${distance}`))
+    await win.page.screenshot({ path: info.outputPath('both.png') })
 
-  await win.button('Many keys').click()
-  const many = win.inspector.getByRole('region', { name: 'Many keys' })
-  await expect(many).toContainText(/^2 keys from 12da.*Chord\d\.\d asked.*Kademlia\d\.\d asked$/)
-  await expect(win.inspector.getByRole('heading', { name: 'user:0077' })).toBeVisible()
-  await win.page.screenshot({ path: info.outputPath('many.png') })
+    await win.button('Many keys').click()
+    const many = win.inspector.getByRole('region', { name: 'Many keys' })
+    await expect(many).toContainText(/^2 keys from 12da.*Chord\d\.\d asked.*Kademlia\d\.\d asked$/)
+    await expect(win.inspector.getByRole('heading', { name: 'user:0077' })).toBeVisible()
+    await win.page.screenshot({ path: info.outputPath('many.png') })
 
-  await win.button('From another node').click()
-  await expect(both.getByRole('row', { name: /^3237 knows/ })).toBeVisible()
-  const moments = () => calls.filter(({ command }) => command === 'record.moment').length
-  const earlier = both.getByRole('row', { name: /^12da knows/ })
-  do {
-    const before = moments()
-    await win.page.keyboard.press('[')
-    await expect.poll(moments, { intervals: [20] }).toBeGreaterThan(before)
-  } while ((await earlier.count()) === 0)
-  await expect(win.button('Another key')).toBeDisabled()
-  await expect(win.page.getByTestId('ring-kademlia').locator('.hop')).not.toHaveCount(0)
-  await win.page.screenshot({ path: info.outputPath('past.png') })
-  await win.page.keyboard.press('l')
-  await expect(both.getByRole('row', { name: /^3237 knows/ })).toBeVisible()
-  await win.page.keyboard.press('Escape')
-  await win.page.keyboard.press('Escape')
-  await expect(both).toHaveCount(0)
-})
+    await win.button('From another node').click()
+    await expect(both.getByRole('row', { name: /^3237 knows/ })).toBeVisible()
+    const moments = () => calls.filter(({ command }) => command === 'record.moment').length
+    const earlier = both.getByRole('row', { name: /^12da knows/ })
+    do {
+      const before = moments()
+      await win.page.keyboard.press('[')
+      await expect.poll(moments, { intervals: [20] }).toBeGreaterThan(before)
+    } while ((await earlier.count()) === 0)
+    await expect(win.button('Another key')).toBeDisabled()
+    await expect(win.page.getByTestId('ring-kademlia').locator('.hop')).not.toHaveCount(0)
+    await win.page.screenshot({ path: info.outputPath('past.png') })
+    await win.page.keyboard.press('l')
+    await expect(both.getByRole('row', { name: /^3237 knows/ })).toBeVisible()
+    await win.page.keyboard.press('Escape')
+    await win.page.keyboard.press('Escape')
+    await expect(both).toHaveCount(0)
+  }
+)
 
 test('the panel compares the key that was typed', async ({ win }) => {
   await win.chooseFromMenu('View', 'Kademlia')

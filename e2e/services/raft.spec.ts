@@ -7,36 +7,40 @@ import { expect, test } from '../window/test'
 
 const short = (id = ''): string => id.slice(0, 4)
 
-test('five nodes replicate one log, and elect another leader when theirs crashes', async ({ win, lab }, info) => {
-  await win.chooseFromMenu('View', 'Raft group')
-  await win.button('Form a Raft group of 5').click()
-  const log = win.inspector.getByRole('table', { name: 'Logs of the members' })
-  await expect(log.getByRole('row')).toHaveCount(7)
-  await expect(win.inspector).toContainText('A majority is 3 of 5')
-  await expect(win.page.getByTestId('ring-group')).toContainText('Term 1')
+test(
+  'five nodes replicate one log, and elect another leader when theirs crashes',
+  { tag: '@ci' },
+  async ({ win, lab }, info) => {
+    await win.chooseFromMenu('View', 'Raft group')
+    await win.button('Form a Raft group of 5').click()
+    const log = win.inspector.getByRole('table', { name: 'Logs of the members' })
+    await expect(log.getByRole('row')).toHaveCount(7)
+    await expect(win.inspector).toContainText('A majority is 3 of 5')
+    await expect(win.page.getByTestId('ring-group')).toContainText('Term 1')
 
-  await win.button('Send a command').click()
-  await win.inspector.getByRole('button', { name: 'Write' }).click()
-  await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('config/colour = red')
-  await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('it is committed and permanent')
-  await win.button('Send a command').click()
-  await win.inspector.getByRole('button', { name: 'Read' }).click()
-  await expect(win.page.getByRole('status').filter({ hasText: 'config/colour = red' })).toBeVisible()
-  await expectClean(win, 'a Raft group')
-  await win.page.screenshot({ path: info.outputPath('group.png') })
+    await win.button('Send a command').click()
+    await win.inspector.getByRole('button', { name: 'Write' }).click()
+    await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('config/colour = red')
+    await expect(win.inspector.getByRole('region', { name: 'Entry' })).toContainText('it is committed and permanent')
+    await win.button('Send a command').click()
+    await win.inspector.getByRole('button', { name: 'Read' }).click()
+    await expect(win.page.getByRole('status').filter({ hasText: 'config/colour = red' })).toBeVisible()
+    await expectClean(win, 'a Raft group')
+    await win.page.screenshot({ path: info.outputPath('group.png') })
 
-  await win.button('Stop the leader').click()
-  await expect(win.page.getByTestId('ring-group')).toContainText('elected')
-  await expect(win.page.getByTestId('ring-group')).not.toContainText('Term 1')
-  await expect(win.inspector).toContainText(/leads term \d+; 1 member down/)
-  await win.page.screenshot({ path: info.outputPath('elected.png') })
+    await win.button('Stop the leader').click()
+    await expect(win.page.getByTestId('ring-group')).toContainText('elected')
+    await expect(win.page.getByTestId('ring-group')).not.toContainText('Term 1')
+    await expect(win.inspector).toContainText(/leads term \d+; 1 member down/)
+    await win.page.screenshot({ path: info.outputPath('elected.png') })
 
-  const { nodes } = await lab.call('lab.state', {})
-  const follower = nodes.find(({ services }) => services?.raft?.role === 'follower')
-  await win.button(`Time out ${short(follower?.id)}`).click()
-  await expect(win.inspector).toContainText(`${short(follower?.id)} leads term`)
-  expect(RING_8.ids).toContain(follower?.id)
-})
+    const { nodes } = await lab.call('lab.state', {})
+    const follower = nodes.find(({ services }) => services?.raft?.role === 'follower')
+    await win.button(`Time out ${short(follower?.id)}`).click()
+    await expect(win.inspector).toContainText(`${short(follower?.id)} leads term`)
+    expect(RING_8.ids).toContain(follower?.id)
+  }
+)
 
 test('messages are labelled, and the window asks before the group loses its majority', async ({ win, lab }, info) => {
   const [a = '', b = '', c = ''] = RING_8.ids

@@ -28,7 +28,7 @@ const UPGRADE = {
   'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ=='
 }
 
-test('the link lets one browser in and leaves the address bar', async ({ page, lab, browser }) => {
+test('the link lets one browser in and leaves the address bar', { tag: '@ci' }, async ({ page, lab, browser }) => {
   expect(page.url()).toBe(`${lab.origin}/`)
   await expect(page).toHaveTitle('Torus Lab')
   await page.reload()
@@ -43,27 +43,31 @@ test('the link lets one browser in and leaves the address bar', async ({ page, l
   await outsider.close()
 })
 
-test('foreign hosts, foreign origins and clients without a session are refused', async ({ lab, page }) => {
-  const [cookie] = await page.context().cookies()
-  expect(cookie).toMatchObject({ httpOnly: true, sameSite: 'Strict' })
-  const session = { cookie: `${cookie?.name}=${cookie?.value}` }
-  const host = `127.0.0.1:${lab.port}`
-  expect(await rawRequest(lab.port, '/', { ...session, host: 'evil.example' })).toMatchObject({
-    status: 403,
-    body: expect.stringContaining('host not allowed: evil.example')
-  })
-  expect(
-    await rawRequest(lab.port, '/door', { ...UPGRADE, ...session, host, origin: 'http://evil.example' })
-  ).toMatchObject({
-    status: 403,
-    body: expect.stringContaining('origin not allowed: http://evil.example')
-  })
-  const origin = `http://${host}`
-  expect(await rawRequest(lab.port, '/door', { ...UPGRADE, host, origin })).toMatchObject({
-    status: 401,
-    body: expect.stringContaining('no session')
-  })
-})
+test(
+  'foreign hosts, foreign origins and clients without a session are refused',
+  { tag: '@ci' },
+  async ({ lab, page }) => {
+    const [cookie] = await page.context().cookies()
+    expect(cookie).toMatchObject({ httpOnly: true, sameSite: 'Strict' })
+    const session = { cookie: `${cookie?.name}=${cookie?.value}` }
+    const host = `127.0.0.1:${lab.port}`
+    expect(await rawRequest(lab.port, '/', { ...session, host: 'evil.example' })).toMatchObject({
+      status: 403,
+      body: expect.stringContaining('host not allowed: evil.example')
+    })
+    expect(
+      await rawRequest(lab.port, '/door', { ...UPGRADE, ...session, host, origin: 'http://evil.example' })
+    ).toMatchObject({
+      status: 403,
+      body: expect.stringContaining('origin not allowed: http://evil.example')
+    })
+    const origin = `http://${host}`
+    expect(await rawRequest(lab.port, '/door', { ...UPGRADE, host, origin })).toMatchObject({
+      status: 401,
+      body: expect.stringContaining('no session')
+    })
+  }
+)
 
 test('the page runs no inline script and loads nothing foreign', async ({ page }) => {
   await expectPolicyHolds(page)

@@ -21,7 +21,7 @@ async function copied(win: LabWindow): Promise<string> {
 const go = (page: Page, link: string) => page.evaluate((url) => void (location.href = url), link)
 const heading = (win: LabWindow, name: string | RegExp) => win.inspector.getByRole('heading', { name })
 
-test('a link to a node opens in this window and in a new one', async ({ win, context }) => {
+test('a link to a node opens in this window and in a new one', { tag: '@ci' }, async ({ win, context }) => {
   await win.select(A)
   const link = await copied(win)
   expect(link).toBe(`${new URL(win.page.url()).origin}/#/node/${A}`)

@@ -73,7 +73,7 @@ test('window preferences apply at once and after a reload, and a reset can be un
   await expect(html).toHaveAttribute('data-theme', 'dark')
 })
 
-test('lab settings are validated, saved, and applied to the live ring', async ({ win, lab }) => {
+test('lab settings are validated, saved, and applied to the live ring', { tag: '@ci' }, async ({ win, lab }) => {
   const { page } = win
   await page.keyboard.press('Control+,')
   const field = (name: string) => sheet(page).getByRole('textbox', { name })
@@ -121,31 +121,35 @@ test.describe('an empty lab', () => {
   })
 })
 
-test('a lab starts as its settings say, the command line overrides them, and a bad file is set aside', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-home-'))
-  const file = join(folder, 'torus-lab', 'settings.json')
-  const serve = (...args: string[]) =>
-    startProgram(process.execPath, [`${ROOT}/out/main/cli.cjs`, 'serve', '--no-open', '--port=0', ...args], {
-      XDG_CONFIG_HOME: folder
-    })
-  try {
-    const empty = serve('--nodes=0')
-    await empty.prints(/The lab is empty/)
-    expect(await stopProgram(empty)).toBe(0)
-    expect(() => readFileSync(file)).toThrow('ENOENT')
-    mkdirSync(join(folder, 'torus-lab'))
-    writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":2,"sampleKeys":3}')
-    const saved = serve()
-    await saved.prints(/2 nodes are running with 3 sample keys\./)
-    expect(await stopProgram(saved)).toBe(0)
-    const overridden = serve('--nodes=1')
-    await overridden.prints(/1 node is running with 3 sample keys\./)
-    expect(await stopProgram(overridden)).toBe(0)
-    writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":"two"}')
-    const bad = serve('--nodes=0')
-    await bad.prints(/1 invalid setting ignored in .*settings\.json: "nodes" \(line 1; .*The lab is empty/)
-    expect(await stopProgram(bad)).toBe(0)
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
+test(
+  'a lab starts as its settings say, the command line overrides them, and a bad file is set aside',
+  { tag: '@ci' },
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'torus-lab-home-'))
+    const file = join(folder, 'torus-lab', 'settings.json')
+    const serve = (...args: string[]) =>
+      startProgram(process.execPath, [`${ROOT}/out/main/cli.cjs`, 'serve', '--no-open', '--port=0', ...args], {
+        XDG_CONFIG_HOME: folder
+      })
+    try {
+      const empty = serve('--nodes=0')
+      await empty.prints(/The lab is empty/)
+      expect(await stopProgram(empty)).toBe(0)
+      expect(() => readFileSync(file)).toThrow('ENOENT')
+      mkdirSync(join(folder, 'torus-lab'))
+      writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":2,"sampleKeys":3}')
+      const saved = serve()
+      await saved.prints(/2 nodes are running with 3 sample keys\./)
+      expect(await stopProgram(saved)).toBe(0)
+      const overridden = serve('--nodes=1')
+      await overridden.prints(/1 node is running with 3 sample keys\./)
+      expect(await stopProgram(overridden)).toBe(0)
+      writeFileSync(file, '{"format":"torus-lab-settings","version":1,"nodes":"two"}')
+      const bad = serve('--nodes=0')
+      await bad.prints(/1 invalid setting ignored in .*settings\.json: "nodes" \(line 1; .*The lab is empty/)
+      expect(await stopProgram(bad)).toBe(0)
+    } finally {
+      rmSync(folder, { recursive: true, force: true })
+    }
   }
-})
+)

@@ -5,7 +5,7 @@ import { LabWindow } from '../window/lab-window'
 test.describe('as it starts by itself', () => {
   test.use({ nodes: 16, sampleKeys: 200 })
 
-  test('sixteen live nodes with eight successors each hold two hundred keys', async ({ page }) => {
+  test('sixteen live nodes with eight successors each hold two hundred keys', { tag: '@ci' }, async ({ page }) => {
     const win = new LabWindow(page)
     await expect(win.health).toHaveText('16 nodes · ring ideal · 200 keys, 3 copies each')
     await expect(win.nodeList.getByRole('option')).toHaveCount(16)

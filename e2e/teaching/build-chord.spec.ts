@@ -25,52 +25,56 @@ function newFolder(): string {
 
 test.use({ seed: NO_RING })
 
-test('a level fails, the window shows the wrong step, and saving the fix passes it', async ({ page }) => {
-  const folder = newFolder()
-  writeFileSync(join(folder, 'node.mjs'), `console.error('<b>first draft</b>')\n${ACCEPTS_ANYONE}`)
-  const lab = startProgram(
-    process.execPath,
-    [CLI, 'serve', '--no-open', '--port=0', '--nodes=1', PROGRAM],
-    QUIET,
-    folder
-  )
-  try {
-    const [link] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+\/\?token=\S+/)
-    await page.goto(link)
-    const win = new LabWindow(page)
-    const levels = page.getByRole('list', { name: 'Levels' }).getByRole('listitem')
-    const failure = page.getByRole('complementary', { name: 'Walkthrough' })
-    await expect(levels.nth(1)).toHaveAttribute('data-outcome', 'failed')
-    await expect(levels.first()).toHaveAttribute('data-outcome', 'passed')
-    await win.button('Hint').click()
-    await expect(page.getByRole('region', { name: 'Level 2' }).getByRole('status')).toContainText('predecessor')
-    await expectClean(win, 'a failed level')
+test(
+  'a level fails, the window shows the wrong step, and saving the fix passes it',
+  { tag: '@ci' },
+  async ({ page }) => {
+    const folder = newFolder()
+    writeFileSync(join(folder, 'node.mjs'), `console.error('<b>first draft</b>')\n${ACCEPTS_ANYONE}`)
+    const lab = startProgram(
+      process.execPath,
+      [CLI, 'serve', '--no-open', '--port=0', '--nodes=1', PROGRAM],
+      QUIET,
+      folder
+    )
+    try {
+      const [link] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+\/\?token=\S+/)
+      await page.goto(link)
+      const win = new LabWindow(page)
+      const levels = page.getByRole('list', { name: 'Levels' }).getByRole('listitem')
+      const failure = page.getByRole('complementary', { name: 'Walkthrough' })
+      await expect(levels.nth(1)).toHaveAttribute('data-outcome', 'failed')
+      await expect(levels.first()).toHaveAttribute('data-outcome', 'passed')
+      await win.button('Hint').click()
+      await expect(page.getByRole('region', { name: 'Level 2' }).getByRole('status')).toContainText('predecessor')
+      await expectClean(win, 'a failed level')
 
-    await win.button('Show me').click()
-    await expect(page.getByTestId('step-caption')).toContainText('replaced its predecessor')
-    await expect(page.getByTestId('close-up')).toContainText('wrong predecessor')
-    await expect(failure).toContainText('"type": "notify"')
-    await expect(failure.getByRole('row', { name: /^predecessor/ })).toContainText('correct:')
-    await expect(failure.getByRole('group', { name: 'stderr' })).toHaveText('<b>first draft</b>')
-    await expectClean(win, 'the first wrong step')
-    await page.keyboard.press('ArrowLeft')
-    await expect(page.getByTestId('close-up')).toContainText('Before it')
+      await win.button('Show me').click()
+      await expect(page.getByTestId('step-caption')).toContainText('replaced its predecessor')
+      await expect(page.getByTestId('close-up')).toContainText('wrong predecessor')
+      await expect(failure).toContainText('"type": "notify"')
+      await expect(failure.getByRole('row', { name: /^predecessor/ })).toContainText('correct:')
+      await expect(failure.getByRole('group', { name: 'stderr' })).toHaveText('<b>first draft</b>')
+      await expectClean(win, 'the first wrong step')
+      await page.keyboard.press('ArrowLeft')
+      await expect(page.getByTestId('close-up')).toContainText('Before it')
 
-    writeFileSync(join(folder, 'node.mjs'), `console.error('second draft')\n${REFERENCE}`)
-    await expect(levels.nth(1)).toHaveAttribute('data-outcome', 'passed')
-    await expect(page.getByTestId('live-pill')).toHaveText('LIVE')
-    await page.locator('#stage').press('ArrowDown')
-    await expect(win.inspector).toContainText('first draft')
-    await expect(win.inspector.getByRole('group', { name: 'Actions on this node' })).toHaveText('CrashHang')
-    await win.button('Restart the ring').click()
-    await expect(win.inspector).toBeHidden()
-    await expect(win.nodeList.getByRole('option').nth(1)).toBeAttached()
-    await page.locator('#stage').press('ArrowDown')
-    await expect(win.inspector).toContainText('second draft')
-  } finally {
-    await stopProgram(lab)
+      writeFileSync(join(folder, 'node.mjs'), `console.error('second draft')\n${REFERENCE}`)
+      await expect(levels.nth(1)).toHaveAttribute('data-outcome', 'passed')
+      await expect(page.getByTestId('live-pill')).toHaveText('LIVE')
+      await page.locator('#stage').press('ArrowDown')
+      await expect(win.inspector).toContainText('first draft')
+      await expect(win.inspector.getByRole('group', { name: 'Actions on this node' })).toHaveText('CrashHang')
+      await win.button('Restart the ring').click()
+      await expect(win.inspector).toBeHidden()
+      await expect(win.nodeList.getByRole('option').nth(1)).toBeAttached()
+      await page.locator('#stage').press('ArrowDown')
+      await expect(win.inspector).toContainText('second draft')
+    } finally {
+      await stopProgram(lab)
+    }
   }
-})
+)
 
 test('a lab without a program says how to start, and opens a failed run at its wrong step', async ({
   win,

@@ -7,7 +7,7 @@ import { expect, test } from '../window/test'
 
 const IDS = RING_8.ids
 
-test('a lesson is answered on the ring, and the previous ring comes back', async ({ win, lab }) => {
+test('a lesson is answered on the ring, and the previous ring comes back', { tag: '@ci' }, async ({ win, lab }) => {
   const { page } = win
   await page.keyboard.press('Shift+L')
   const panel = page.getByRole('complementary', { name: 'Lessons' })

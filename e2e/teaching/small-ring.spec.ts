@@ -35,28 +35,32 @@ async function exportedTexts(win: LabWindow): Promise<string> {
   }, svg)
 }
 
-test('the paper’s ring is one click away, and is read and written in decimal', async ({ win, lab, calls }) => {
-  await startPaperRing(win)
-  await expect(win.banner).toBeHidden()
-  await expect(win.ring.locator('[data-label]')).toHaveText(
-    Array.from({ length: 15 }, () => /^(N(1|8|14|21|32|38|42|48|51|56)|K(10|24|30|38|54))$/)
-  )
-  await lookUp54(win)
-  await expect
-    .poll(() => calls.find(({ command }) => command === 'key.lookup')?.reply)
-    .toMatchObject({ value: { origin: '08', path: [{ to: '2a' }, { to: '33' }], owner: '38' } })
+test(
+  'the paper’s ring is one click away, and is read and written in decimal',
+  { tag: '@ci' },
+  async ({ win, lab, calls }) => {
+    await startPaperRing(win)
+    await expect(win.banner).toBeHidden()
+    await expect(win.ring.locator('[data-label]')).toHaveText(
+      Array.from({ length: 15 }, () => /^(N(1|8|14|21|32|38|42|48|51|56)|K(10|24|30|38|54))$/)
+    )
+    await lookUp54(win)
+    await expect
+      .poll(() => calls.find(({ command }) => command === 'key.lookup')?.reply)
+      .toMatchObject({ value: { origin: '08', path: [{ to: '2a' }, { to: '33' }], owner: '38' } })
 
-  await win.chooseFromMenu('More ways to add nodes', 'At a chosen id…')
-  const id = win.page.getByRole('dialog').getByLabel('Id', { exact: true })
-  await id.fill('64')
-  await id.press('Enter')
-  await expect(win.page.getByRole('dialog')).toContainText('not a whole number from 0 to 63: 64')
-  await id.fill('26')
-  await id.press('Enter')
-  await win.expectIdeal(11)
-  expect((await lab.call('lab.state', {})).nodes.map((node) => node.id)).toContain('1a')
-  await expect(win.page.getByTestId('stage')).toContainText('N26')
-})
+    await win.chooseFromMenu('More ways to add nodes', 'At a chosen id…')
+    const id = win.page.getByRole('dialog').getByLabel('Id', { exact: true })
+    await id.fill('64')
+    await id.press('Enter')
+    await expect(win.page.getByRole('dialog')).toContainText('not a whole number from 0 to 63: 64')
+    await id.fill('26')
+    await id.press('Enter')
+    await win.expectIdeal(11)
+    expect((await lab.call('lab.state', {})).nodes.map((node) => node.id)).toContain('1a')
+    await expect(win.page.getByTestId('stage')).toContainText('N26')
+  }
+)
 
 test('a new ring of 3 bits fills half its ids', async ({ win }) => {
   await win.chooseFromMenu('More', 'New ring…')

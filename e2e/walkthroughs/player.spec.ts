@@ -50,29 +50,33 @@ test(
 test.describe('with reduced motion', () => {
   test.use({ contextOptions: { reducedMotion: 'reduce' } })
 
-  test('a crash by keyboard alone: the player takes the lost focus, and waits for Next', async ({ win, page }) => {
-    await win.select(idOf('5e91'))
-    await win.inspector.getByRole('button', { name: /^Crash/ }).press('Enter')
-    await expect(playerOf(page, 'Walkthrough: 5e91 crashes')).toBeFocused()
-    await expect(win.button('Play')).toBeVisible()
-    const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')
-    await expect(steps.last()).toContainText('Summary')
-    await page.keyboard.press('ArrowRight')
-    await page.keyboard.press('ArrowRight')
-    await expect(captionOf(page)).toContainText('47d0 drops 5e91 and makes 8f22 its successor.')
-    await expect(page.locator('.pseudocode mark')).toHaveText('if s is down: drop s, start over')
-    await expect(win.banner).toBeHidden()
-    await expectClean(win, 'a walkthrough')
-    await page.keyboard.press('ArrowRight')
-    await page
-      .getByRole('button', { name: /^47d0 → 8f22 notify/ })
-      .first()
-      .press('Enter')
-    await expect(win.panel('Traces')).toContainText('notify')
-    await page.keyboard.press('Escape')
-    await expect(playerOf(page)).toBeHidden()
-    await expect(page.getByRole('main', { name: 'Ring' })).toBeFocused()
-  })
+  test(
+    'a crash by keyboard alone: the player takes the lost focus, and waits for Next',
+    { tag: '@ci' },
+    async ({ win, page }) => {
+      await win.select(idOf('5e91'))
+      await win.inspector.getByRole('button', { name: /^Crash/ }).press('Enter')
+      await expect(playerOf(page, 'Walkthrough: 5e91 crashes')).toBeFocused()
+      await expect(win.button('Play')).toBeVisible()
+      const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')
+      await expect(steps.last()).toContainText('Summary')
+      await page.keyboard.press('ArrowRight')
+      await page.keyboard.press('ArrowRight')
+      await expect(captionOf(page)).toContainText('47d0 drops 5e91 and makes 8f22 its successor.')
+      await expect(page.locator('.pseudocode mark')).toHaveText('if s is down: drop s, start over')
+      await expect(win.banner).toBeHidden()
+      await expectClean(win, 'a walkthrough')
+      await page.keyboard.press('ArrowRight')
+      await page
+        .getByRole('button', { name: /^47d0 → 8f22 notify/ })
+        .first()
+        .press('Enter')
+      await expect(win.panel('Traces')).toContainText('notify')
+      await page.keyboard.press('Escape')
+      await expect(playerOf(page)).toBeHidden()
+      await expect(page.getByRole('main', { name: 'Ring' })).toBeFocused()
+    }
+  )
 
   test('a new action acts on the live ring at once, and replaces the walkthrough', async ({ win, page }) => {
     await win.button('Add node').click()

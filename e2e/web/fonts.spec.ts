@@ -50,19 +50,23 @@ async function drawnBySystem(page: Page, families: string[], characters: string[
   return [...new Set(samples.filter((_, i) => !isBundled(i)).map(({ character }) => character))]
 }
 
-test('the HTML file and its exported pictures hold every character of our texts @ci', async ({ win, page }) => {
-  const families = ["'Inter Variable'", "'JetBrains Mono Variable'"]
-  // The last character is not bundled, which shows that the check can fail.
-  const characters = [...ownCharacters(), 'Ж']
-  expect(characters).toContain('→')
+test(
+  'the HTML file and its exported pictures hold every character of our texts',
+  { tag: '@ci' },
+  async ({ win, page }) => {
+    const families = ["'Inter Variable'", "'JetBrains Mono Variable'"]
+    // The last character is not bundled, which shows that the check can fail.
+    const characters = [...ownCharacters(), 'Ж']
+    expect(characters).toContain('→')
 
-  const download = page.waitForEvent('download')
-  await win.command('Export picture as SVG')
-  const picture = await page.context().newPage()
-  const path = test.info().outputPath('ring.svg')
-  await (await download).saveAs(path)
-  await picture.goto(`file://${path}`)
+    const download = page.waitForEvent('download')
+    await win.command('Export picture as SVG')
+    const picture = await page.context().newPage()
+    const path = test.info().outputPath('ring.svg')
+    await (await download).saveAs(path)
+    await picture.goto(`file://${path}`)
 
-  expect(await drawnBySystem(page, families, characters), 'in the window').toEqual(['Ж'])
-  expect(await drawnBySystem(picture, families, characters), 'in the picture').toEqual(['Ж'])
-})
+    expect(await drawnBySystem(page, families, characters), 'in the window').toEqual(['Ж'])
+    expect(await drawnBySystem(picture, families, characters), 'in the picture').toEqual(['Ж'])
+  }
+)

@@ -5,7 +5,7 @@ import { useRing } from '../harness/main-job'
 import { WEB_FILE } from '../harness/web'
 import { expect, test } from './test'
 
-test('the main job, in a file copied alone to an empty folder', async ({ win, lab }, { outputDir }) => {
+test('the main job, in a file copied alone to an empty folder', { tag: '@ci' }, async ({ win, lab }, { outputDir }) => {
   const { page } = win
   mkdirSync(outputDir, { recursive: true })
   copyFileSync(WEB_FILE, `${outputDir}/copy.html`)

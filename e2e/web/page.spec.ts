@@ -11,36 +11,40 @@ import { enterLab, SocketClient } from '../window/client'
 import { ringOf, snapshotOf } from '../window/ring'
 import { expect, test, USUAL_HEALTH } from './test'
 
-test('on a static host it asks for nothing but itself, and its policy holds, in the worker too', async ({ page }) => {
-  const requests: string[] = []
-  const server = createServer((request, response) => {
-    requests.push(request.url ?? '')
-    response.writeHead(200, { 'content-type': 'text/html', 'access-control-allow-origin': '*' })
-    response.end(readFileSync(WEB_FILE))
-  }).listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  try {
-    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/course/lab.html`
-    await page.goto(url)
-    await expect(page.getByTestId('health')).toHaveText(USUAL_HEALTH)
-    await expectPolicyHolds(page, url)
-    const [worker] = page.workers()
-    expect(
-      await worker?.evaluate(
-        (to) =>
-          fetch(to).then(
-            () => 'sent',
-            () => 'refused'
-          ),
-        url
-      )
-    ).toBe('refused')
-    expect(requests).toEqual(['/course/lab.html'])
-  } finally {
-    server.closeAllConnections()
-    server.close()
+test(
+  'on a static host it asks for nothing but itself, and its policy holds, in the worker too',
+  { tag: '@ci' },
+  async ({ page }) => {
+    const requests: string[] = []
+    const server = createServer((request, response) => {
+      requests.push(request.url ?? '')
+      response.writeHead(200, { 'content-type': 'text/html', 'access-control-allow-origin': '*' })
+      response.end(readFileSync(WEB_FILE))
+    }).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    try {
+      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/course/lab.html`
+      await page.goto(url)
+      await expect(page.getByTestId('health')).toHaveText(USUAL_HEALTH)
+      await expectPolicyHolds(page, url)
+      const [worker] = page.workers()
+      expect(
+        await worker?.evaluate(
+          (to) =>
+            fetch(to).then(
+              () => 'sent',
+              () => 'refused'
+            ),
+          url
+        )
+      ).toBe('refused')
+      expect(requests).toEqual(['/course/lab.html'])
+    } finally {
+      server.closeAllConnections()
+      server.close()
+    }
   }
-})
+)
 
 test('it hides processes, disks and ports, saves its settings, and asks before a reload loses work', async ({
   win,
