@@ -100,6 +100,10 @@ export const COMMANDS: Commands = {
     description: "play the levels on students' submissions, and write their grades",
     load: async () => (await import('./commands/grade')).gradeCommand
   },
+  measure: {
+    description: 'measure hops, joins and healing of your own Chord node, and plot them',
+    load: async () => (await import('./commands/measure')).measureCommand
+  },
   paper: {
     description: 'reproduce the figures of the Chord papers',
     load: async () => (await import('./verify/paper')).paperCommand

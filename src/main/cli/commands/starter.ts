@@ -2,8 +2,10 @@
 /** `starter`: writes the skeleton of a student's node. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { STARTER_LANGUAGES as LANGUAGES, starterOf } from '../../../shared/starters'
 import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, OptionError } from '../../startup/options'
+import { repairShim } from '../../startup/windows-shim'
 import { writeNamed } from '../../util/write-whole'
 import { printLine } from '../terminal'
 
@@ -12,12 +14,6 @@ const TEXTS = import.meta.glob<string>('../../../../resources/starters/node.*', 
   import: 'default',
   eager: true
 })
-const STARTERS = new Map([
-  ['python', { name: 'node.py', command: `${process.platform === 'win32' ? 'py' : 'python3'} node.py` }],
-  ['javascript', { name: 'node.mjs', command: 'node node.mjs' }],
-  ['go', { name: 'node.go', command: 'go run node.go' }]
-])
-const LANGUAGES = [...STARTERS.keys()]
 
 export const starterCommand = defineCommand({
   arguments: { '<LANGUAGE>': LANGUAGES.join(', '), '[DIR]': 'the folder to write to (default: the current one)' },
@@ -26,12 +22,21 @@ export const starterCommand = defineCommand({
   notes: 'docs/reference/program-protocol.md describes the messages and the levels.',
   strict: true,
   run(_values, language = '', folder = '.') {
-    const starter = STARTERS.get(language)
-    if (starter === undefined) throw new OptionError(`unknown language: ${language} (use ${LANGUAGES.join(', ')})`)
-    const file = join(folder, starter.name)
+    const known = LANGUAGES.find((one) => one === language)
+    if (known === undefined) throw new OptionError(`unknown language: ${language} (use ${LANGUAGES.join(', ')})`)
+    const isWindows = process.platform === 'win32'
+    const [starter, unix] = [starterOf(known, isWindows), starterOf(known, false)]
+    const file = join(folder, starter.file)
     if (existsSync(file)) throw new OptionError(`file exists, and was not changed: ${file}`)
-    writeNamed(file, TEXTS[`../../../../resources/starters/${starter.name}`] as string, { makesFolder: true })
+    // The file's header shows the commands for Unix.
+    const text = (TEXTS[`../../../../resources/starters/${starter.file}`] as string)
+      .replaceAll(unix.command, starter.command)
+      .replace(unix.build ?? '', starter.build ?? '')
+    writeNamed(file, text, { makesFolder: true })
+    // From out/main of the package to npm's global folder.
+    if (isWindows) repairShim(join(__dirname, '../../../../torus-lab.cmd'))
     printLine(`Wrote ${file}. Fill in its handlers, and check it from its folder with:`)
+    if (starter.build !== undefined) printLine(`  ${starter.build}`)
     printLine(`  torus-lab levels --program "${starter.command}"`)
     return EXIT.done
   }

@@ -1,6 +1,7 @@
 /** The Build Chord panel: the levels and their verdicts, or how to start if the lab runs no program. */
 import { Check, Ellipsis, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
+import { starterOf } from '../../../shared/starters'
 import type { Responses } from '../../../shared/api/contract'
 import type { LevelResult } from '../../../shared/api/levels'
 import { plural, seconds } from '../../../shared/util/words'
@@ -46,7 +47,7 @@ function HowToStart() {
           <WithCode text="There are also starters for `javascript` and `go`." />
         </p>
         <h3>2. Quit Torus Lab, and run this in that folder</h3>
-        <CommandLine text={'torus-lab --program "python3 node.py"'} />
+        <CommandLine text={`torus-lab --program "${starterOf('python', navigator.userAgent.includes('Windows')).command}"`} />
         <p className="soft">This panel then lists the levels, and plays them each time you save.</p>
       </section>
     </div>

@@ -1,0 +1,74 @@
+/** `measure`: writes a table and plots of a student's program, for a report. */
+import { join } from 'node:path'
+import { csvLine } from '../../../shared/formats/csv'
+import { MeasuredRing, type Measurement } from '../../programs/measure'
+import { STEP_LIMIT_MS } from '../../programs/node-process'
+import { EXIT } from '../../startup/exit-codes'
+import { checkedProgram } from '../../startup/lab-options'
+import { defineCommand, valued, type Values, wholeNumber } from '../../startup/options'
+import { writeNamed } from '../../util/write-whole'
+import { type Point, type Series, svgOf } from '../../verify/paper/plot'
+import { untilStopRequested } from '../stop'
+import { oneLine, printLine, ProgressLine } from '../terminal'
+import { LEVEL_OPTIONS, seedOf } from './levels'
+
+const OPTIONS = {
+  program: LEVEL_OPTIONS.program,
+  out: valued('FOLDER', 'the folder for measurements.csv and the plots', { default: 'measurements' }),
+  nodes: valued('N', 'measure rings of 4, 8, 16, 32 and 64 nodes up to this size (default: 64)'),
+  seed: valued('S', 'the seed of the ids and the timing (default: 1)')
+}
+const SIZES = [4, 8, 16, 32, 64]
+const PLOTS = [
+  { field: 'hops', file: 'hops.svg', title: 'Hops per lookup' },
+  { field: 'joinMessages', file: 'joins.svg', title: 'Messages per join' },
+  { field: 'healRounds', file: 'healing.svg', title: 'Rounds to heal after two adjacent crashes' }
+] as const
+
+export const measureCommand = defineCommand({
+  options: OPTIONS,
+  notes: 'Exit codes: 0 everything was measured; 1 the program failed, and values are blank; 2 bad input.',
+  strict: true,
+  run
+})
+
+const halfLog = (nodes: number): number => Math.log2(nodes) / 2
+
+async function run(values: Values<typeof OPTIONS>): Promise<number> {
+  const program = { command: checkedProgram(values.program), folder: process.cwd(), stepMs: STEP_LIMIT_MS }
+  const largest = wholeNumber('nodes', values.nodes, { least: 8, most: 64, fallback: 64 })
+  const seed = seedOf(values.seed) ?? 1
+  const sizes = SIZES.filter((size) => size <= largest)
+  const stop = new AbortController()
+  void untilStopRequested().then(() => stop.abort())
+  const progress = new ProgressLine()
+  const rows: Measurement[] = []
+  for (const nodes of sizes) {
+    progress.show(`Measuring ${nodes} nodes (${rows.length + 1} of ${sizes.length}) …`)
+    const row = await new MeasuredRing(program, nodes, seed, stop.signal).measure().finally(() => progress.end())
+    if (stop.signal.aborted) return EXIT.interrupted
+    const [hops, joins, healing] = PLOTS.map(({ field }) => row[field]?.toFixed(1) ?? '-')
+    printLine(`${nodes} nodes: ${hops} hops, ${joins} messages per join, ${healing} rounds to heal`)
+    for (const note of row.notes) printLine(`  ${oneLine(note)}`)
+    if (row.isMissing) return EXIT.badInput
+    rows.push(row)
+    // A larger ring would not form either.
+    if (row.joinMessages === null) break
+  }
+  write(values.out, rows, sizes)
+  return rows.every((row) => PLOTS.every(({ field }) => row[field] !== null)) ? EXIT.done : EXIT.failed
+}
+
+function write(out: string, rows: readonly Measurement[], sizes: readonly number[]): void {
+  const head = ['nodes', 'hops', 'half log2 N', 'messages per join', 'rounds to heal', 'notes']
+  const cells = rows.map((row) => [row.nodes, row.hops, halfLog(row.nodes), row.joinMessages, row.healRounds, oneLine(row.notes.join(' '))])
+  writeNamed(join(out, 'measurements.csv'), [head, ...cells].map(csvLine).join(''), { makesFolder: true })
+  for (const { field, file, title } of PLOTS) {
+    const points = rows.flatMap((row): Point[] => (row[field] === null ? [] : [[row.nodes, row[field]]]))
+    const series: Series[] = points.length === 0 ? [] : [{ name: 'your program', kind: 'ours', points }]
+    if (field === 'hops') series.push({ name: '½ log₂ N', kind: 'formula', points: sizes.map((n) => [n, halfLog(n)]) })
+    const x = { label: 'nodes', ticks: sizes, log: true }
+    if (series.length > 0) writeNamed(join(out, file), svgOf({ title, x, yLabel: 'mean', legend: 'top left', series }))
+  }
+  printLine(`Wrote measurements.csv and the plots to ${out}`)
+}
