@@ -105,7 +105,7 @@ describe.skipIf(lacks('python3'))('Gradescope', () => {
     )
     folderWith('slow', 'node.py', waits)
     folderWith('slow', 'hold', '')
-    const { child, ended } = shell(`torus-lab grade slow --gradescope slow.json ${LEVELS}`)
+    const { child, ended } = shell(`torus-lab grade slow --program "python3 node.py" --gradescope slow.json ${LEVELS}`)
     await expect.poll(() => existsSync(join(scratch, 'slow.json')) && JSON.parse(read('slow.json')).score).toBe(10)
     child.kill('SIGTERM')
     const { tests } = JSON.parse(read('slow.json'))

@@ -10,7 +10,9 @@ describe.skipIf(lacks('python3'))('measure', () => {
   const read = (file: string): string => readFileSync(join(folder, 'measurements', file), 'utf8')
 
   test('writes a table and plots', async () => {
-    expect(await shell('torus-lab measure --program "python3 node.py" --nodes 8', folder).ended).toMatchObject({ code: 0 })
+    expect(await shell('torus-lab measure --program "python3 node.py" --nodes 8', folder).ended).toMatchObject({
+      code: 0
+    })
     const rows = parse(read('measurements.csv'), { columns: true, cast: true }) as Record<string, number>[]
     expect(rows.map(({ nodes }) => nodes)).toEqual([4, 8])
     for (const row of rows) {

@@ -175,7 +175,10 @@ export class MeasuredRing {
   }
 
   #live(): Id[] {
-    return [...this.#ring.nodes.values()].filter(isUp).map(({ id }) => id).sort()
+    return [...this.#ring.nodes.values()]
+      .filter(isUp)
+      .map(({ id }) => id)
+      .sort()
   }
 
   #randomId(): Id {

@@ -61,7 +61,14 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
 
 function write(out: string, rows: readonly Measurement[], sizes: readonly number[]): void {
   const head = ['nodes', 'hops', 'half log2 N', 'messages per join', 'rounds to heal', 'notes']
-  const cells = rows.map((row) => [row.nodes, row.hops, halfLog(row.nodes), row.joinMessages, row.healRounds, oneLine(row.notes.join(' '))])
+  const cells = rows.map((row) => [
+    row.nodes,
+    row.hops,
+    halfLog(row.nodes),
+    row.joinMessages,
+    row.healRounds,
+    oneLine(row.notes.join(' '))
+  ])
   writeNamed(join(out, 'measurements.csv'), [head, ...cells].map(csvLine).join(''), { makesFolder: true })
   for (const { field, file, title } of PLOTS) {
     const points = rows.flatMap((row): Point[] => (row[field] === null ? [] : [[row.nodes, row[field]]]))

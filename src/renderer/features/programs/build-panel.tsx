@@ -47,7 +47,9 @@ function HowToStart() {
           <WithCode text="There are also starters for `javascript` and `go`." />
         </p>
         <h3>2. Quit Torus Lab, and run this in that folder</h3>
-        <CommandLine text={`torus-lab --program "${starterOf('python', navigator.userAgent.includes('Windows')).command}"`} />
+        <CommandLine
+          text={`torus-lab --program "${starterOf('python', navigator.userAgent.includes('Windows')).command}"`}
+        />
         <p className="soft">This panel then lists the levels, and plays them each time you save.</p>
       </section>
     </div>
