@@ -15,6 +15,8 @@ import { windowStore } from '../state/lab'
 import { failureMessage } from './lab'
 import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTimeline } from '../state/lab-view'
 import { recallBookmarks, returnToPresent } from './rewind'
+import { copyText } from '../ui/clipboard'
+import { isFramed } from '../ui/embedding'
 import { confirmFirst, toast } from './window'
 
 /** Offers a file to the user as a download. */
@@ -26,6 +28,20 @@ export function download(name: string, content: Blob): void {
   link.click()
   // The browser reads the blob after the click returns.
   setTimeout(() => URL.revokeObjectURL(url), 60_000)
+  if (isFramed()) offerCopy(name, content)
+}
+
+let hasMentionedDownloads = false
+
+/** A sandboxed frame drops a download without an error. Text can still be copied; for other files, say so once. */
+function offerCopy(name: string, content: Blob): void {
+  const note = 'If no file arrives, the surrounding page blocks downloads.'
+  const copy = async (): Promise<void> =>
+    (await copyText(await content.text())) ? toast('ok', `Copied ${name}`) : toast('bad', `Could not copy ${name}`)
+  if (/^text\/|json|svg/.test(content.type))
+    toast('info', note, { action: { label: 'Copy instead', run: () => void copy() } })
+  else if (!hasMentionedDownloads) toast('info', note)
+  hasMentionedDownloads = true
 }
 
 /** Exports the displayed ring as a snapshot. */

@@ -11,9 +11,19 @@ export interface NewRing {
   start: Request<'lab.start'>
 }
 
+/** Whether the last ring that this window started was the paper's. */
+let hasStartedPaperRing = false
+
+/** Whether the user's ring, live or parked, began as the paper's. */
+export function isPaperRing(): boolean {
+  const { aside, nodes, settings } = windowStore.get().live
+  return hasStartedPaperRing && (aside !== undefined || (nodes.length > 0 && settings.bits === PAPER_RING.bits))
+}
+
 /** Deletes the user's ring and starts another. Returns whether it started. */
 export async function startNewRing({ bits, fingersOnly, start }: NewRing): Promise<boolean> {
   if ((await requestOrToast('lab.reset', { confirm: true, bits, fingersOnly })) === null) return false
+  hasStartedPaperRing = start.ids === PAPER_RING.ids
   select(null)
   return (await requestOrToast('lab.start', start)) !== null
 }

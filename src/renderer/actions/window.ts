@@ -7,9 +7,9 @@ import { labNowMs, shownLab, windowStore } from '../state/lab'
 import { isOnRing, membersOf } from '../state/members'
 import {
   DEFAULT_PREFERENCES,
-  keepPreferences,
   type Layers,
   type Preferences,
+  savePreferences,
   type Spacing,
   type Theme
 } from '../state/preferences'
@@ -86,8 +86,9 @@ export const togglePin = (): void =>
 
 /** Changes preferences and saves them. */
 export function prefer(change: Partial<Preferences>): void {
+  const before = windowStore.get().preferences
   windowStore.update((state) => ({ ...state, preferences: { ...state.preferences, ...change } }))
-  keepPreferences(windowStore.get().preferences)
+  savePreferences(before, windowStore.get().preferences)
 }
 
 export const setTheme = (theme: Theme): void => prefer({ theme })

@@ -8,6 +8,7 @@ import { goTo } from '../actions/rewind'
 import type { StartTarget } from '../actions/start-links'
 import { confirmFirst, select, toast } from '../actions/window'
 import { startLesson } from '../features/lessons/lesson-store'
+import type { Position } from '../features/lessons/position'
 import { isPast, labNowMs, readOnlyReason, sessionLab, shownLab, windowStore } from '../state/lab'
 import { membersOf } from '../state/members'
 import { reach, reachWords, recordedEvent, recordedLookup } from '../state/recorded'
@@ -16,6 +17,7 @@ import { keyRow } from '../state/sources'
 import { deletedWords } from '../state/text/parked-ring'
 import type { Selection } from '../state/window-state'
 import { IS_IN_TAB } from '../ui/runtime'
+import { mirrorAddress, restoreAddress, savedPosition } from './address'
 
 /** Opens a link from the operating system. While the ring is starting, it waits for the target to appear. */
 export async function openSystemLink(link: string): Promise<void> {
@@ -108,14 +110,26 @@ export function followAddress(): () => void {
     const { hash } = location
     const target = parseLink(hash)
     if (target === null) return
-    // Clear the hash so that the same link can be opened again.
-    history.replaceState(null, '', location.pathname + location.search)
+    const position = event === undefined && target.kind === 'lesson' ? savedPosition(target.id) : null
+    // Remove the link, so that it can be opened again. A lesson or ring returns to the URL once it runs.
+    restoreAddress()
+    if (position !== null) return void resumeLesson(position)
     // A lab in a tab starts with its page, so the target may not be there yet.
     void (IS_IN_TAB && event === undefined ? openSystemLink(hash) : openLink(target))
   }
   follow()
+  const stopMirroring = mirrorAddress()
   addEventListener('hashchange', follow)
-  return () => removeEventListener('hashchange', follow)
+  return () => {
+    stopMirroring()
+    removeEventListener('hashchange', follow)
+  }
+}
+
+async function resumeLesson(position: Position): Promise<void> {
+  const answer = await sendRequest('lesson.read', { text: JSON.stringify(position.lesson) })
+  if (answer.ok) startLesson(answer.value.lesson, position)
+  else await startLessonById(position.lesson.id)
 }
 
 /** Starts the target. If there is a ring already, the user confirms first. */

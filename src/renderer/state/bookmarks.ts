@@ -1,4 +1,5 @@
 /** Timeline bookmarks, saved in localStorage for the current run of the lab. */
+import { fieldsIn, readStored, writeStored } from '../ui/storage'
 import type { Bookmark } from './window-state'
 
 const STORAGE_KEY = 'torus-lab.bookmarks'
@@ -6,23 +7,15 @@ export const MAX_BOOKMARKS = 50
 
 /** The bookmarks of the run that started at `startedAt`; empty if nothing valid is saved. */
 export function readBookmarks(startedAt: number): Bookmark[] {
-  try {
-    const saved: unknown = JSON.parse(localStorage.getItem(STORAGE_KEY) ?? 'null')
-    if (typeof saved !== 'object' || saved === null) return []
-    const { run, bookmarks } = saved as { run?: unknown; bookmarks?: unknown }
-    return run === startedAt && Array.isArray(bookmarks) ? bookmarks.filter(isBookmark).slice(-MAX_BOOKMARKS) : []
-  } catch {
-    return []
-  }
+  const { run, bookmarks } = fieldsIn(readStored(STORAGE_KEY))
+  return run === startedAt && Array.isArray(bookmarks) ? bookmarks.filter(isBookmark).slice(-MAX_BOOKMARKS) : []
 }
 
-/** Saves a run's bookmarks, replacing those of any other run. */
+/** Saves a run's bookmarks beside those that other tabs saved for it, replacing those of any other run. */
 export function keepBookmarks(startedAt: number, bookmarks: readonly Bookmark[]): void {
-  try {
-    localStorage.setItem(STORAGE_KEY, JSON.stringify({ run: startedAt, bookmarks: bookmarks.slice(-MAX_BOOKMARKS) }))
-  } catch {
-    // Without storage, the bookmarks last until the window closes.
-  }
+  const others = readBookmarks(startedAt).filter(({ atMs }) => !bookmarks.some((own) => own.atMs === atMs))
+  const all = [...others, ...bookmarks].sort((a, b) => a.atMs - b.atMs)
+  writeStored(STORAGE_KEY, JSON.stringify({ run: startedAt, bookmarks: all.slice(-MAX_BOOKMARKS) }))
 }
 
 function isBookmark(value: unknown): value is Bookmark {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { DEFAULT_PREFERENCES, keepPreferences, readPreferences } from './preferences'
+import { DEFAULT_PREFERENCES, readPreferences, savePreferences } from './preferences'
 
 const saved = (text: string | null) => ({ getItem: () => text })
 
@@ -7,11 +7,16 @@ it('starts with the default preferences', () => {
   expect(readPreferences(saved(null))).toEqual(DEFAULT_PREFERENCES)
 })
 
-it('reads back what it saved', () => {
-  let text = ''
-  const preferences = { ...DEFAULT_PREFERENCES, theme: 'light', drawerHeight: 320 } as const
-  keepPreferences(preferences, { setItem: (_, value) => void (text = value) })
-  expect(readPreferences(saved(text))).toEqual(preferences)
+it('saves the changes of two tabs without undoing either', () => {
+  let text: string | null = null
+  const storage = { getItem: () => text, setItem: (_: string, value: string) => void (text = value) }
+  const { layers } = DEFAULT_PREFERENCES
+  const first = { ...DEFAULT_PREFERENCES, theme: 'light', layers: { ...layers, keys: false } } as const
+  savePreferences(DEFAULT_PREFERENCES, first, storage)
+  expect(readPreferences(storage)).toEqual(first)
+  const second = { ...DEFAULT_PREFERENCES, drawerHeight: 320, layers: { ...layers, copies: true } }
+  savePreferences(DEFAULT_PREFERENCES, second, storage)
+  expect(readPreferences(storage)).toEqual({ ...first, drawerHeight: 320, layers: { ...first.layers, copies: true } })
 })
 
 it('keeps the valid fields of damaged data', () => {
@@ -28,12 +33,4 @@ it('keeps the valid fields of damaged data', () => {
     layers: { ...DEFAULT_PREFERENCES.layers, keys: false }
   })
   expect(readPreferences(saved('{'))).toEqual(DEFAULT_PREFERENCES)
-})
-
-it('works when the storage throws', () => {
-  const forbidden = () => {
-    throw new Error('forbidden')
-  }
-  expect(readPreferences({ getItem: forbidden })).toEqual(DEFAULT_PREFERENCES)
-  expect(() => keepPreferences(DEFAULT_PREFERENCES, { setItem: forbidden })).not.toThrow()
 })

@@ -1,4 +1,6 @@
 /** The window's preferences, saved between runs. */
+import { fieldsIn, mergeChanges, pageStorage } from '../ui/storage'
+
 export type Theme = 'system' | 'dark' | 'light'
 export type Spacing = 'true' | 'even'
 export type Motion = 'system' | 'full' | 'reduced'
@@ -76,33 +78,12 @@ export const DEFAULT_PREFERENCES: Preferences = {
 const STORAGE_KEY = 'torus-lab.preferences'
 
 /** Reads the saved preferences field by field, so that an outdated or damaged field does not affect the others. */
-export function readPreferences(storage: Pick<Storage, 'getItem'> | null = pageStorage()): Preferences {
-  try {
-    const saved: unknown = JSON.parse(storage?.getItem(STORAGE_KEY) ?? '{}')
-    return isObject(saved) ? sameShape(DEFAULT_PREFERENCES, saved) : DEFAULT_PREFERENCES
-  } catch {
-    return DEFAULT_PREFERENCES
-  }
-}
+export const readPreferences = (storage: Pick<Storage, 'getItem'> = pageStorage): Preferences =>
+  sameShape(DEFAULT_PREFERENCES, fieldsIn(storage.getItem(STORAGE_KEY)))
 
-/** Saves the preferences. Full or forbidden storage is ignored. */
-export function keepPreferences(
-  preferences: Preferences,
-  storage: Pick<Storage, 'setItem'> | null = pageStorage()
-): void {
-  try {
-    storage?.setItem(STORAGE_KEY, JSON.stringify(preferences))
-  } catch {
-    return
-  }
-}
-
-function pageStorage(): Storage | null {
-  try {
-    return globalThis.localStorage ?? null
-  } catch {
-    return null
-  }
+/** Saves what changed from `before` to `after`. Other fields stay as this or another tab last saved them. */
+export function savePreferences(before: Preferences, after: Preferences, storage = pageStorage): void {
+  storage.setItem(STORAGE_KEY, JSON.stringify(mergeChanges(fieldsIn(storage.getItem(STORAGE_KEY)), before, after)))
 }
 
 const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null

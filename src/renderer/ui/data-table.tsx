@@ -5,11 +5,15 @@ import {
   useEffect,
   useId,
   useRef,
+  useState,
+  type RefObject,
   type CSSProperties,
   type KeyboardEvent,
   type MouseEvent,
   type ReactNode
 } from 'react'
+import { fitColumns } from './fit-columns'
+import { isTouchScreen, useLayout } from './layout'
 
 export interface Column<R> {
   id: string
@@ -47,10 +51,10 @@ interface Props<R> {
 }
 
 const HEAD = 24
-const ROW = 24
+const ROW = isTouchScreen() ? 32 : 24
 
 export function DataTable<R>(props: Props<R>) {
-  const { label, columns, count, rowAt, keyOf, selected, onSelect, onRange, sorting, onSort, onMenu, empty } = props
+  const { label, count, rowAt, keyOf, selected, onSelect, onRange, sorting, onSort, onMenu, empty } = props
   const box = useRef<HTMLDivElement>(null)
   const base = useId()
   // oxlint-disable-next-line react/incompatible-library -- its functions change with the scroll, and nothing here is memoized on them
@@ -63,6 +67,8 @@ export function DataTable<R>(props: Props<R>) {
     scrollMargin: HEAD,
     scrollPaddingStart: HEAD
   })
+  const width = useWidth(box)
+  const columns = useLayout() === 'desktop' || width === 0 ? props.columns : fitColumns(props.columns, width)
   const items = virtual.getVirtualItems()
   const first = items[0]?.index ?? 0
   const last = items.at(-1)?.index ?? 0
@@ -119,6 +125,16 @@ export function DataTable<R>(props: Props<R>) {
       </div>
     </div>
   )
+}
+
+function useWidth(box: RefObject<HTMLElement | null>): number {
+  const [width, setWidth] = useState(0)
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => setWidth(entry?.contentRect.width ?? 0))
+    if (box.current !== null) observer.observe(box.current)
+    return () => observer.disconnect()
+  }, [box])
+  return width
 }
 
 function Row<R>(props: {

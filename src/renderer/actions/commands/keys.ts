@@ -14,6 +14,7 @@ export interface KeyPress {
  * Latin letter on the key (Cyrillic, Greek, Hebrew), the US layout's letter is used.
  */
 export function comboOf(event: KeyPress): string {
+  if (isTypedWithAlt(event)) return event.key
   // With Alt, some layouts type a different character, so use the physical key.
   const raw = event.altKey || isNonAscii(event.key) ? (physicalKey(event) ?? event.key) : event.key
   const key = raw === ' ' ? 'space' : raw.toLowerCase()
@@ -25,6 +26,15 @@ export function comboOf(event: KeyPress): string {
     key
   ]
   return parts.filter((part) => part !== null).join('+')
+}
+
+/**
+ * Whether Option or AltGr served to type a sign, as for `[` on German and French layouts. Windows reports AltGr as Ctrl
+ * with Alt. With Alt alone only brackets count, because the French digit row types other signs without any modifier.
+ */
+function isTypedWithAlt(event: KeyPress): boolean {
+  if (!event.altKey || event.metaKey || event.key === physicalKey(event)) return false
+  return (event.ctrlKey ? /^[!-/:-@[-`{-~]$/ : /^[[\]{}]$/).test(event.key)
 }
 
 /** Whether a key types something that no shortcut uses: a non-ASCII character or a dead key. */

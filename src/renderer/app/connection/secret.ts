@@ -20,15 +20,6 @@ export function takeSecret(
   return given
 }
 
-/** This origin's storage, or null if the browser forbids it. */
-export function secretStorage(): Storage | null {
-  try {
-    return globalThis.localStorage ?? null
-  } catch {
-    return null
-  }
-}
-
 function read(storage: Pick<Storage, 'getItem'> | null): string {
   try {
     return storage?.getItem(SECRET_KEY) ?? ''

@@ -1,15 +1,24 @@
 /** A lab in a tab ends with its page. This asks before that loses work, and says so afterwards. */
+import { parseLink } from '../../actions/links'
+import { windowStore } from '../../state/lab'
 import { toast } from '../../actions/window'
+import { readStored, writeStored } from '../../ui/storage'
 
 /** In sessionStorage, which outlasts a reload and a tab that the browser discarded without asking. */
 const STORAGE_KEY = 'torus-lab.unsaved'
 const LOST = 'The page was reloaded, so the previous ring is gone. To keep a ring, export a snapshot (Ctrl E).'
 
-const confirmLeaving = (event: BeforeUnloadEvent): void => event.preventDefault()
+/** A reload returns to the same step of a lesson. */
+const isInLesson = (): boolean => parseLink(location.hash)?.kind === 'lesson'
+
+/** The user's own ring, if a lesson has parked it, is still lost. */
+function confirmLeaving(event: BeforeUnloadEvent): void {
+  if (!isInLesson() || (windowStore.get().live.aside?.nodes ?? 0) > 0) event.preventDefault()
+}
 
 /** Reports work that the previous page in this tab lost. Returns the function to call when work is done or saved. */
 export function guardUnsavedWork(): (isUnsaved: boolean) => void {
-  if (swapFlag(false)) toast('warn', LOST)
+  if (swapFlag(false) && !isInLesson()) toast('warn', LOST)
   return (isUnsaved) => {
     swapFlag(isUnsaved)
     if (isUnsaved) addEventListener('beforeunload', confirmLeaving)
@@ -17,13 +26,9 @@ export function guardUnsavedWork(): (isUnsaved: boolean) => void {
   }
 }
 
-/** Stores the flag and returns its previous value. Full or forbidden storage is ignored. */
+/** Stores the flag and returns its previous value. */
 function swapFlag(isUnsaved: boolean): boolean {
-  try {
-    const before = sessionStorage.getItem(STORAGE_KEY) === 'true'
-    sessionStorage.setItem(STORAGE_KEY, String(isUnsaved))
-    return before
-  } catch {
-    return false
-  }
+  const before = readStored(STORAGE_KEY, 'sessionStorage') === 'true'
+  writeStored(STORAGE_KEY, String(isUnsaved), 'sessionStorage')
+  return before
 }

@@ -9,7 +9,8 @@ import {
   socketProtocols,
   refused
 } from '../../../shared/api/connection'
-import { secretStorage, takeSecret } from './secret'
+import { pageStorage } from '../../ui/storage'
+import { takeSecret } from './secret'
 
 const FIRST_RETRY_MS = 250
 const SLOWEST_RETRY_MS = 4000
@@ -24,7 +25,7 @@ export interface SocketConnectionOptions {
 
 /** The options for the current page: a session cookie, and a secret that only this origin can read. */
 function pageOptions(): SocketConnectionOptions {
-  const secret = takeSecret(location, history, secretStorage())
+  const secret = takeSecret(location, history, pageStorage)
   return {
     connect: () => new WebSocket(`ws://${location.host}/door`, socketProtocols(secret)),
     checkSession: async () => {

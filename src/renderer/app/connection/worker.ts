@@ -2,6 +2,8 @@
 import { createConnection, refused, type SocketToWindow } from '../../../shared/api/connection'
 import type { LabConnection, Reply } from '../../../shared/api/contract'
 import type { FromWorker, ToWorker } from '../../../shared/api/worker-messages'
+import { DEFAULT_SAVED_SETTINGS } from '../../../shared/api/settings'
+import { fieldsIn, mergeChanges, readStored, writeStored } from '../../ui/storage'
 
 const SETTINGS_KEY = 'torus-lab.settings'
 
@@ -17,6 +19,8 @@ export function workerConnection({ script, startsRing, onUnsaved }: WorkerOption
     const worker = new Worker(URL.createObjectURL(script), { name: 'lab' })
     const send = (message: ToWorker): void => worker.postMessage(message)
     const pending = new Map<number, (reply: Reply) => void>()
+    const settings = readStored(SETTINGS_KEY)
+    const saveSettings = settingsSaver(settings)
     let lastCall = 0
     let hasAnswered = false
     let failure: string | null = null
@@ -41,7 +45,7 @@ export function workerConnection({ script, startsRing, onUnsaved }: WorkerOption
       for (const resolve of pending.values()) resolve(refused('unavailable', failure))
       events.status({ state: 'closed', reason: failure, final: true })
     })
-    send({ t: 'start', script, settings: savedSettings(), startsRing })
+    send({ t: 'start', script, settings, startsRing })
 
     return {
       kind: 'browser',
@@ -56,19 +60,14 @@ export function workerConnection({ script, startsRing, onUnsaved }: WorkerOption
   })
 }
 
-function savedSettings(): string | null | undefined {
-  try {
-    return localStorage.getItem(SETTINGS_KEY)
-  } catch {
-    return undefined
-  }
-}
-
-/** Full or forbidden storage is ignored: the settings then last as long as the page. */
-function saveSettings(text: string): void {
-  try {
-    localStorage.setItem(SETTINGS_KEY, text)
-  } catch {
-    return
+/** Returns a function that saves the fields that the worker has changed, and leaves those of other tabs. */
+function settingsSaver(initial: string | null | undefined): (text: string) => void {
+  let before: object = { ...DEFAULT_SAVED_SETTINGS, ...fieldsIn(initial) }
+  return (text) => {
+    const stored = readStored(SETTINGS_KEY)
+    const after = fieldsIn(text)
+    // The worker's text also repairs invalid fields, so it replaces a text that no other tab has changed.
+    writeStored(SETTINGS_KEY, stored === initial ? text : JSON.stringify(mergeChanges(fieldsIn(stored), before, after)))
+    before = after
   }
 }

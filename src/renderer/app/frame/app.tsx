@@ -4,6 +4,8 @@ import { ForkView } from '../../features/fork/fork-view'
 import { Overlays } from '../overlays/overlays'
 import { watchAttention } from '../../state/user-activity'
 import { openSnapshotFile } from '../../actions/file'
+import { closeFork } from '../../actions/fork'
+import { confirmFirst, openSheet } from '../../actions/window'
 import { useWindow } from '../../state/lab'
 import { followAddress } from '../open-link'
 import { recallBookmarks } from '../../actions/rewind'
@@ -13,6 +15,7 @@ import { Banner } from './banner'
 import { BottomBar } from './bottom-bar'
 import { Drawer } from './drawer'
 import { PaneBar } from './pane-bar'
+import { ErrorBoundary } from './error-boundary'
 import { Body } from './body'
 import { LiveRegion, Toasts } from './toasts'
 import { TopBar } from './top-bar'
@@ -48,20 +51,47 @@ export function App() {
       <a className="skip" href="#stage">
         Skip to the ring
       </a>
-      <TopBar viewport={viewport} />
+      <ErrorBoundary name="The top bar">
+        <TopBar viewport={viewport} />
+      </ErrorBoundary>
       <div className="banners">
-        <Banner />
+        <ErrorBoundary name="The banner">
+          <Banner />
+        </ErrorBoundary>
       </div>
-      {fork === null && viewport.layout !== 'desktop' ? <PaneBar /> : null}
-      {fork === null ? <Body viewport={viewport} /> : <ForkView key={fork.atMs} atMs={fork.atMs} />}
+      {fork === null && viewport.layout !== 'desktop' ? (
+        <ErrorBoundary name="The list of open panels">
+          <PaneBar />
+        </ErrorBoundary>
+      ) : null}
+      {fork === null ? (
+        <Body viewport={viewport} />
+      ) : (
+        <ErrorBoundary key={fork.atMs} name="The fork" onRetry={closeFork}>
+          <ForkView atMs={fork.atMs} />
+        </ErrorBoundary>
+      )}
       {fork === null ? <Drawer /> : null}
-      <BottomBar />
+      <ErrorBoundary name="The bottom bar">
+        <BottomBar />
+      </ErrorBoundary>
       {drop.over ? <div className="drop">Drop a snapshot to open it read-only</div> : null}
-      <Toasts />
-      <Overlays />
-      <LiveRegion />
+      <ErrorBoundary name="The messages">
+        <Toasts />
+      </ErrorBoundary>
+      <ErrorBoundary name="The dialog" onRetry={closeOverlays}>
+        <Overlays />
+      </ErrorBoundary>
+      <ErrorBoundary name="The announcements">
+        <LiveRegion />
+      </ErrorBoundary>
     </div>
   )
+}
+
+function closeOverlays(): void {
+  openSheet(null)
+  confirmFirst(null)
 }
 
 /** A snapshot can be dropped anywhere on the window. */

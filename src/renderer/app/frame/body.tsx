@@ -43,9 +43,13 @@ export function Body({ viewport }: { viewport: Viewport }) {
           aria-label={lesson !== null ? 'Lesson' : guided !== null ? 'Guided scenario' : panel?.label}
         >
           {lesson !== null ? (
-            <LessonPanel run={lesson} />
+            <ErrorBoundary key="lesson" name="The lesson">
+              <LessonPanel run={lesson} />
+            </ErrorBoundary>
           ) : guided !== null ? (
-            <GuidePanel run={guided} />
+            <ErrorBoundary key="scenario" name="The scenario">
+              <GuidePanel run={guided} />
+            </ErrorBoundary>
           ) : panel === null ? null : (
             <ErrorBoundary key={panel.id} name={panel.label}>
               <panel.Component isPinned />
@@ -54,7 +58,9 @@ export function Body({ viewport }: { viewport: Viewport }) {
         </aside>
       ) : null}
       <main className="stage" id="stage" aria-label="Ring" tabIndex={-1}>
-        <Stage covered={covered} isCentred={isWide} />
+        <ErrorBoundary name="The ring">
+          <Stage covered={covered} isCentred={isWide} />
+        </ErrorBoundary>
       </main>
       {!hasRight ? null : player !== null ? (
         <aside className="side inspector walkthrough-details" aria-label="Walkthrough">

@@ -2,6 +2,7 @@ import { ChevronsDownUp, ChevronsUpDown } from 'lucide-react'
 import { useLayoutEffect, useRef, useState } from 'react'
 import { chosenNodes } from '../../actions/multi-select'
 import { usePlayer } from '../../actions/player'
+import { FirstStepsPane } from '../../features/lessons/first-steps'
 import { isBusy, useLessonRun } from '../../features/lessons/lesson-store'
 import { useGuidedRun } from '../../features/scenarios/guide'
 import { useWindow } from '../../state/lab'
@@ -24,7 +25,7 @@ export function PaneBar() {
     if (front !== null) dataset.pane = front
     return () => void delete dataset.pane
   }, [front])
-  if (front === null) return null
+  if (panes.length === 0) return <FirstStepsPane />
   return (
     <nav className="pane-bar" aria-label="Open panels">
       {panes.length < 2

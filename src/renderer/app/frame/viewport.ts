@@ -2,7 +2,7 @@
 import { useEffect, useLayoutEffect, useState } from 'react'
 import { useMedia, useReducedMotion } from '../../state/use-media'
 import { isPast, shallowEqual, usePreference, useWindow } from '../../state/lab'
-import { type Layout, layoutOf, layoutStore } from '../../state/layout'
+import { type Layout, layoutOf, layoutStore } from '../../ui/layout'
 import { MIN_RING_STAGE_PX, MIN_RING_PX } from '../../picture/geometry/frame'
 import { usePresenting } from '../../state/presentation'
 

@@ -44,6 +44,17 @@ describe('a combination', () => {
     expect(comboOf(press('ı', { code: 'KeyI' }))).toBe('i')
   })
 
+  it('is the sign that Option or AltGr types', () => {
+    // German and French on macOS, then on Windows.
+    expect(comboOf(press('[', { code: 'Digit5', altKey: true }))).toBe('[')
+    expect(comboOf(press(']', { code: 'Minus', altKey: true, shiftKey: true }))).toBe(']')
+    expect(comboOf(press('[', { code: 'Digit8', altKey: true, ctrlKey: true }))).toBe('[')
+    expect(comboOf(press('}', { code: 'Equal', altKey: true, ctrlKey: true }))).toBe('}')
+    // Alt as a modifier.
+    expect(comboOf(press('&', { code: 'Digit1', altKey: true }))).toBe('alt+1')
+    expect(comboOf(press('[', { code: 'BracketLeft', altKey: true }))).toBe('alt+[')
+  })
+
   it('belongs to the input method while that composes', () => {
     expect(isComposing({ isComposing: true, keyCode: 27 })).toBe(true)
     expect(isComposing({ isComposing: false, keyCode: 229 })).toBe(true)

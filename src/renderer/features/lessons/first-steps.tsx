@@ -1,6 +1,7 @@
 import { Check } from 'lucide-react'
 import { type ReactNode, useEffect } from 'react'
 import { IS_IN_TAB } from '../../ui/runtime'
+import { isTouchScreen, useLayout } from '../../ui/layout'
 import { Kbd } from '../../ui/kbd'
 import { startFirstLesson } from './lesson-files'
 import { useLessonRun } from './lesson-store'
@@ -30,7 +31,7 @@ export function FirstSteps({ ring }: { ring: PlacedRing }) {
   // A lesson gives its own instructions.
   const inLesson = useLessonRun() !== null
   useWatch(done)
-  const fits = frame.radius >= LEAST_RADIUS_PX && frame.zoom === 1
+  const fits = useLayout() === 'desktop' && frame.radius >= LEAST_RADIUS_PX && frame.zoom === 1
   if (done === ALL_DONE || blocked || isBusy || inLesson || !fits) return null
   return (
     <section
@@ -39,6 +40,30 @@ export function FirstSteps({ ring }: { ring: PlacedRing }) {
       data-small={frame.small || undefined}
       style={{ left: frame.middle }}
     >
+      <Checklist done={done} />
+    </section>
+  )
+}
+
+/** In a compact layout, the checklist takes the place of the pane while none is open. */
+export function FirstStepsPane() {
+  const done = usePreference('callout')
+  const isProgram = useIsProgram()
+  const blocked = useReadOnlyReason() !== null || isProgram
+  const isEmpty = useWindow((state) => state.live.nodes.length === 0)
+  if (done === ALL_DONE || blocked || isEmpty)
+    return <p className="pane-hint hint">Select a node, or open a panel below.</p>
+  return (
+    <section className="first-steps first-steps-pane" aria-label="Three things to try" data-small>
+      <Checklist done={done} />
+    </section>
+  )
+}
+
+function Checklist({ done }: { done: number }) {
+  const words = isTouchScreen() ? TOUCH_WORDS : WORDS
+  return (
+    <>
       <p className="first-steps-about">
         {`This is a Chord ring: each dot is a ${IS_IN_TAB ? 'node' : 'real server'}, and it stores the keys on the arc before it.`}
       </p>
@@ -49,7 +74,7 @@ export function FirstSteps({ ring }: { ring: PlacedRing }) {
             <span className="lesson-number">
               {isDone(done, thing) ? <Check size={12} strokeWidth={2} aria-label="done" /> : null}
             </span>
-            <span>{WORDS[thing]}</span>
+            <span>{words[thing]}</span>
           </li>
         ))}
       </ul>
@@ -61,7 +86,7 @@ export function FirstSteps({ ring }: { ring: PlacedRing }) {
           Hide
         </button>
       </p>
-    </section>
+    </>
   )
 }
 
@@ -85,6 +110,8 @@ const WORDS: Record<(typeof THINGS)[number], ReactNode> = {
     </>
   )
 }
+
+const TOUCH_WORDS = { ...WORDS, add: 'Add a node with + and watch', crash: 'Tap a node, then tap Crash' }
 
 function GetStep() {
   const key = useExampleKey()

@@ -21,23 +21,25 @@ import { createStore, useStore } from '../../ui/store'
 import { returnToParkedRing } from '../../actions/parked-ring'
 import { confirmFirst, selectKey, selectNode, selectLookup, toast } from '../../actions/window'
 import { parkedRingText } from '../../state/text/parked-ring'
-import { saveProgress, type Progress, readProgress, withAnswer, withDone } from './progress'
+import { onStoredByOtherTab, pageStorage } from '../../ui/storage'
+import type { Position } from './position'
+import {
+  mergeProgress,
+  type Progress,
+  PROGRESS_KEY,
+  readProgress,
+  saveProgress,
+  withAnswer,
+  withDone
+} from './progress'
 
-export interface LessonRun {
-  lesson: Lesson
-  /** Index of the frame. The last frame is followed by the quiz, then the end. */
-  at: number
+export interface LessonRun extends Position {
   /** `preparing`: the ring is starting or the frame's setup is running; `told`: the frame's result is revealed. */
   phase: 'preparing' | 'reading' | 'doing' | 'told'
   guess: Guess | null
   verdict: Verdict | null
   measured: Measured | null
   problem: string | null
-  /** The options chosen in the final quiz. */
-  check: readonly (number | null)[]
-  isChecked: boolean
-  /** The score so far, including the quiz. */
-  score: { right: number; of: number }
   course: Course
 }
 
@@ -46,7 +48,7 @@ interface Lessons {
   progress: Progress
 }
 
-const store = createStore<Lessons>({ run: null, progress: readProgress(storage()) })
+const store = createStore<Lessons>({ run: null, progress: readProgress(pageStorage) })
 
 export const useLessonRun = (): LessonRun | null => useStore(store, (state) => state.run)
 /** Whether a question is unanswered. Until it is answered, nothing may reveal where the lesson's keys are stored. */
@@ -58,17 +60,19 @@ export const useHasOpenQuestion = (): boolean =>
 export const currentRun = (): LessonRun | null => store.get().run
 export const useProgress = (): Progress => useStore(store, (state) => state.progress)
 
-function storage(): Pick<Storage, 'getItem' | 'setItem'> {
-  return globalThis.localStorage ?? { getItem: () => null, setItem: () => undefined }
-}
+/** Calls `listener` after each change of the lesson or the results, until the returned function is called. */
+export const subscribeToLesson = (listener: () => void): (() => void) => store.subscribe(listener)
 
 const patch = (change: Partial<LessonRun>): void =>
   store.update((state) => (state.run === null ? state : { ...state, run: { ...state.run, ...change } }))
 
 function save(change: (progress: Progress) => Progress): void {
-  store.update((state) => ({ ...state, progress: change(state.progress) }))
-  saveProgress(store.get().progress, storage())
+  store.update((state) => ({ ...state, progress: saveProgress(change(state.progress), pageStorage) }))
 }
+
+onStoredByOtherTab(PROGRESS_KEY, () =>
+  store.update((state) => ({ ...state, progress: mergeProgress(state.progress, readProgress(pageStorage)) }))
+)
 
 export const setLearner = (learner: string): void => save((progress) => ({ ...progress, learner }))
 export const currentProgress = (): Progress => store.get().progress
@@ -101,42 +105,65 @@ windowStore.subscribe(() => {
   if ((isReturned || isReplaced) && currentRun() !== null) endLesson()
 })
 
-/** Starts a lesson. Its ring replaces the live one until the lesson is closed. */
-export function startLesson(lesson: Lesson): void {
+/** Starts a lesson, or resumes it at `position`. Its ring replaces the live one until the lesson is closed. */
+export function startLesson(lesson: Lesson, position?: Position): void {
   const state = windowStore.get()
   const blocked = readOnlyReason(state)
   if (blocked !== null) return toast('warn', blocked)
-  if (state.live.nodes.length === 0) return void begin(lesson)
+  // A served lab still runs the lesson's ring after a reload.
+  const isOnOwnRing =
+    position !== undefined && state.live.aside !== undefined && state.live.scenario?.state !== 'running'
+  if (state.live.nodes.length === 0 || isOnOwnRing) return void begin(lesson, position)
   confirmFirst({
     title: `Begin “${lesson.title}”?`,
     text: `The lesson runs on a temporary ring. ${parkedRingText(state.live, 'you close the lesson')}`,
     verb: 'Begin',
-    run: () => void begin(lesson)
+    run: () => void begin(lesson, position)
   })
 }
 
-async function begin(lesson: Lesson): Promise<void> {
+async function begin(lesson: Lesson, position?: Position): Promise<void> {
   const runId = ++currentRunId
   clearScene()
   endAnswer()
   const fresh: LessonRun = {
-    lesson,
     at: 0,
     phase: 'preparing',
     guess: null,
+    guesses: [],
     verdict: null,
     measured: null,
     problem: null,
     check: lesson.check.map(() => null),
     isChecked: false,
     score: { right: 0, of: 0 },
-    course: newCourse()
+    course: newCourse(),
+    ...position,
+    lesson
   }
   store.update((state) => ({ ...state, run: fresh }))
   await attempt(runId, async () => {
     await startLessonRing(ioOf(runId), lesson)
-    if (runId === currentRunId) await enter(runId, 0)
+    await replayEarlierFrames(runId, fresh)
+    if (runId === currentRunId) await enter(runId, fresh.at)
   })
+  // The frame's result was shown before the reload.
+  const guess = fresh.guesses[fresh.at]
+  if (guess === undefined || runId !== currentRunId) return
+  if (guess !== null) answer(guess)
+  await proceed()
+}
+
+/** Brings the ring to where a resumed lesson left it. */
+async function replayEarlierFrames(runId: number, { lesson, at, guesses, course }: LessonRun): Promise<void> {
+  // The final quiz does not use the ring.
+  if (at >= lesson.frames.length) return
+  for (const [index, frame] of lesson.frames.slice(0, at).entries()) {
+    await runActs(ioOf(runId), frame.before, course)
+    const guess = guesses[index]
+    if (guess?.kind === 'node') course.picked = guess.id
+    await runActs(ioOf(runId), frame.act, course)
+  }
 }
 
 /** Queues work for the lesson behind any earlier work. Errors are shown in the lesson's panel. */
@@ -202,12 +229,15 @@ export async function proceed(): Promise<void> {
     await walkThrough(runId, frame.act)
     if (runId !== currentRunId) return
     if (verdict !== null && run.guess !== null) recordVerdict(run, frame, run.guess, verdict)
-    patch({ phase: 'told', measured, verdict })
+    const guesses = Array.from({ length: run.at + 1 }, (_, i) => (i === run.at ? run.guess : (run.guesses[i] ?? null)))
+    patch({ phase: 'told', measured, verdict, guesses })
   })
 }
 
 function recordVerdict(run: LessonRun, frame: LessonFrame, guess: Guess, verdict: Verdict): void {
   if (guess.kind === 'place' || guess.kind === 'node') markAnswer(guess.id, verdict.at ?? guess.id)
+  // A frame that is shown again after a reload was already counted.
+  if (run.at < run.guesses.length) return
   const answered = frame.ask === undefined ? '' : guessWords(frame.ask, guess)
   noteAnswer(run.lesson.id, frame.title, answered, verdict.truth, verdict.isRight)
 }

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { saveProgress, NO_PROGRESS, readProgress, resultsCsv, standing, withAnswer, withDone } from './progress'
 
@@ -9,6 +10,10 @@ const row = (question: string, right: boolean) => ({
   right,
   at: '2026-01-31T14:25:01.000Z'
 })
+
+function storageWith(text: string | null) {
+  return { getItem: () => text, setItem: (_: string, value: string) => void (text = value) }
+}
 
 describe('progress', () => {
   const ada = withAnswer(withAnswer({ ...NO_PROGRESS, learner: 'Ada' }, row('one', false)), row('two', true))
@@ -28,18 +33,36 @@ describe('progress', () => {
   })
 
   it('is saved, and only damaged entries are lost', () => {
-    const saved = new Map<string, string>()
-    saveProgress(ada, { setItem: (key, text) => void saved.set(key, text) })
-    const storage = { getItem: (key: string) => saved.get(key) ?? null }
+    const storage = storageWith(null)
+    saveProgress(ada, storage)
     expect(readProgress(storage)).toEqual(ada)
     expect(readProgress({ getItem: () => '{"learner": 4, "rows": [{}, 3], "done": [1]}' })).toEqual(NO_PROGRESS)
     expect(readProgress({ getItem: () => 'no JSON' })).toEqual(NO_PROGRESS)
-    expect(() =>
-      saveProgress(ada, {
-        setItem: () => {
-          throw new Error('full')
-        }
-      })
-    ).not.toThrow()
+  })
+
+  it('keeps what another tab has saved in the meantime, once', () => {
+    const storage = storageWith(null)
+    const ben = withDone(withAnswer({ ...NO_PROGRESS, learner: 'Ben' }, row('one', true)), 'hashing')
+    saveProgress(ada, storage)
+    saveProgress(ben, storage)
+    const merged = saveProgress(withAnswer(ada, row('three', true)), storage)
+    expect(readProgress(storage)).toEqual(merged)
+    expect(merged.rows.map(({ learner, question }) => `${learner} ${question}`)).toEqual([
+      'Ada one',
+      'Ada two',
+      'Ben one',
+      'Ada three'
+    ])
+    expect(standing({ ...merged, learner: 'Ben' }, 'hashing').isDone).toBe(true)
+  })
+
+  it('reads, extends and exports the results that version 0.3.0 stored', () => {
+    const released = (name: string) => readFileSync(new URL(`released/31e42405/${name}`, import.meta.url), 'utf8')
+    const storage = storageWith(released('lessons.txt'))
+    const stored = readProgress(storage)
+    expect(stored).toEqual(JSON.parse(released('lessons.txt')))
+    expect(standing(stored, 'hashing')).toMatchObject({ isDone: true, of: 5 })
+    expect(resultsCsv(stored)).toBe(released('results.csv'))
+    expect(saveProgress(ada, storage).rows).toEqual([...stored.rows, ...ada.rows])
   })
 })

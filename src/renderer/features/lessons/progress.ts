@@ -23,14 +23,14 @@ export interface Progress {
 
 export const NO_PROGRESS: Progress = { learner: '', rows: [], done: [] }
 
-const STORAGE_KEY = 'torus-lab.lessons'
+export const PROGRESS_KEY = 'torus-lab.lessons'
 /** A class of thirty doing nine lessons produces about two thousand rows. */
 const MAX_ROWS = 10_000
 
 /** Reads the saved progress, skipping damaged entries. */
 export function readProgress(storage: Pick<Storage, 'getItem'>): Progress {
   try {
-    const saved = JSON.parse(storage.getItem(STORAGE_KEY) ?? '{}') as Partial<Record<keyof Progress, unknown>>
+    const saved = JSON.parse(storage.getItem(PROGRESS_KEY) ?? '{}') as Partial<Record<keyof Progress, unknown>>
     return {
       learner: typeof saved.learner === 'string' ? saved.learner : '',
       rows: Array.isArray(saved.rows) ? saved.rows.filter(isRow) : [],
@@ -50,13 +50,24 @@ function isRow(row: unknown): row is AnswerRow {
   )
 }
 
-/** Saves the progress. Errors are ignored: full or blocked storage should not stop a lesson. */
-export function saveProgress(progress: Progress, storage: Pick<Storage, 'setItem'>): void {
-  try {
-    storage.setItem(STORAGE_KEY, JSON.stringify(progress))
-  } catch {
-    return
+/** Adds the answers and completed lessons that only `other` has. The learner stays the same. */
+export function mergeProgress(own: Progress, other: Progress): Progress {
+  const keyOf = ({ learner, lesson, question, answer, at }: AnswerRow): string =>
+    JSON.stringify([learner, lesson, question, answer, at])
+  const known = new Set(other.rows.map(keyOf))
+  const added = own.rows.filter((row) => !known.has(keyOf(row)))
+  return {
+    learner: own.learner,
+    rows: [...other.rows, ...added].slice(-MAX_ROWS),
+    done: [...new Set([...other.done, ...own.done])]
   }
+}
+
+/** Saves the progress together with what other tabs have saved, and returns the two combined. */
+export function saveProgress(progress: Progress, storage: Pick<Storage, 'getItem' | 'setItem'>): Progress {
+  const merged = mergeProgress(progress, readProgress(storage))
+  storage.setItem(PROGRESS_KEY, JSON.stringify(merged))
+  return merged
 }
 
 export const withAnswer = (progress: Progress, row: Omit<AnswerRow, 'learner'>): Progress => ({

@@ -3,8 +3,10 @@ import { idSpace, toId, type Id } from '../../../shared/ids'
 import type { PlacedNode, PlacedRing } from '../../picture/figure/ring-model'
 import { distanceBetween, type Point, turnAt } from '../../picture/geometry/polar'
 import { trueTurn } from '../../picture/geometry/spacing'
+import { isTouchScreen } from '../../ui/layout'
 
-const REACH = 12
+/** How far from a node's centre a click or a tap still hits it, px. */
+const REACH = isTouchScreen() ? 22 : 12
 
 /** The nearest node within reach of the point. */
 export function nodeAt(ring: PlacedRing, point: Point): PlacedNode | null {

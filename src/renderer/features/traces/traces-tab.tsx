@@ -22,6 +22,9 @@ import { callsOf, type TraceFilter, type TraceRow, tracesOf, underRequest } from
 import { ROW_PX, waterfallFigure, waterfallRows } from './waterfall-figure'
 import './traces.css'
 
+/** The width of a figure on a phone, px. */
+const MIN_FIGURE_PX = 352
+
 type Form = 'waterfall' | 'space-time' | 'hops'
 const FORMS = [
   { value: 'waterfall', label: 'Waterfall' },
@@ -209,7 +212,7 @@ function Waterfall({ calls, selected, zoom, onSelect }: FigureProps) {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
   const rows = useMemo(() => waterfallRows(calls), [calls])
-  const width = Math.max(420, (size?.width ?? 0) - 8) * zoom
+  const width = Math.max(MIN_FIGURE_PX, (size?.width ?? 0) - 8) * zoom
   const shapes = useMemo(() => waterfallFigure(rows, width, selected), [rows, width, selected])
   return (
     <div ref={box} className="trace-figure scroll" tabIndex={0} role="region" aria-label="Waterfall">
@@ -241,7 +244,7 @@ const LEAST_HEIGHT = 220
 function SpaceTime({ calls, selected, zoom, onSelect }: FigureProps) {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
-  const width = Math.max(420, (size?.width ?? 0) - 8)
+  const width = Math.max(MIN_FIGURE_PX, (size?.width ?? 0) - 8)
   const height = Math.max(LEAST_HEIGHT, (size?.height ?? 0) - 4) * zoom
   const plan = useMemo(() => spaceTimeOf(calls, width, height), [calls, width, height])
   const shapes = useMemo(() => spaceTimeFigure(plan, width, height, selected), [plan, width, height, selected])

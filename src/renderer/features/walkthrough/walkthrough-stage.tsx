@@ -19,7 +19,7 @@ import {
   stepOf
 } from '../../actions/player'
 import { SplitPicture, WholePicture } from './step-picture'
-import { useLayout } from '../../state/layout'
+import { useLayout } from '../../ui/layout'
 import { WithCode } from '../../ui/with-code'
 import { useStore } from '../../ui/store'
 import './walkthrough.css'

@@ -1,5 +1,5 @@
 /** The arrangement of the window, for components that adapt to a small screen. */
-import { createStore, useStore } from '../ui/store'
+import { createStore, useStore } from './store'
 
 /**
  * `desktop`: panels overlay both sides of the ring. The other two are compact, and show one pane at a time:
@@ -22,3 +22,6 @@ export function layoutOf(width: number, height: number): Layout {
 export const layoutStore = createStore<Layout>('desktop')
 
 export const useLayout = (): Layout => useStore(layoutStore, (layout) => layout)
+
+/** Whether the main pointer is a finger. */
+export const isTouchScreen = (): boolean => globalThis.matchMedia?.('(pointer: coarse)').matches ?? false

@@ -1,0 +1,56 @@
+/** Keeps the running lesson or the paper's ring in the page's URL, so that a reload returns to it. */
+import { isPaperRing } from '../actions/new-ring'
+import { startPath } from '../actions/start-links'
+import { currentRun, subscribeToLesson } from '../features/lessons/lesson-store'
+import { parsePosition, type Position, positionOf } from '../features/lessons/position'
+import { windowStore } from '../state/lab'
+import { IS_IN_TAB } from '../ui/runtime'
+import { fieldsIn, readStored, writeStored } from '../ui/storage'
+import { shallowEqual } from '../ui/store'
+
+/**
+ * The position is saved twice. The history entry works in a sandboxed frame, which has no storage. sessionStorage also
+ * outlasts a reload of the page around the frame, which resets the frame's history.
+ */
+const storageKey = (lesson: string): string => `torus-lab.position.${lesson}`
+
+/** Where this tab was in a lesson before it was reloaded; null if the lesson was not running. */
+export function savedPosition(lesson: string): Position | null {
+  const saved = [history.state, fieldsIn(readStored(storageKey(lesson), 'sessionStorage'))].map(parsePosition)
+  return saved.find((position) => position?.lesson.id === lesson) ?? null
+}
+
+/** What the URL should hold. */
+let current: { hash: string; position: Position | null } = { hash: '', position: null }
+
+/** Replaces whatever is in the URL's fragment with the current address. */
+export function restoreAddress(): void {
+  try {
+    // An absolute URL, because a frame with `srcdoc` resolves relative ones against its parent's.
+    history.replaceState(current.position, '', location.href.replace(/#.*/s, '') + current.hash)
+  } catch {
+    // The browser limits how often, or in which frames, a page may do this. A reload then starts anew.
+  }
+}
+
+/** Updates the URL until the returned function is called. */
+export function mirrorAddress(): () => void {
+  // The desktop app has no address bar, and its window is not reloaded.
+  if (!IS_IN_TAB && !location.protocol.startsWith('http')) return () => undefined
+  const stops = [subscribeToLesson(update), windowStore.subscribe(update)]
+  return () => stops.forEach((stop) => stop())
+}
+
+function update(): void {
+  const run = currentRun()
+  const position = run === null ? null : positionOf(run)
+  const hash = position !== null ? `#/${startPath({ kind: 'lesson', id: position.lesson.id })}` : ringHash()
+  if (hash === current.hash && shallowEqual(position, current.position)) return
+  if (current.position !== null) writeStored(storageKey(current.position.lesson.id), null, 'sessionStorage')
+  if (position !== null) writeStored(storageKey(position.lesson.id), JSON.stringify(position), 'sessionStorage')
+  current = { hash, position }
+  restoreAddress()
+}
+
+/** A served lab keeps its ring through a reload, so its URL need not name it. */
+const ringHash = (): string => (IS_IN_TAB && isPaperRing() ? `#/${startPath({ kind: 'ring' })}` : '')
