@@ -1,6 +1,6 @@
-/** Words that explain themselves on hover and focus. */
+/** Words that explain themselves on hover, focus or a tap. */
 import * as Ariakit from '@ariakit/react'
-import { Fragment, type KeyboardEvent, memo, type ReactElement, type ReactNode } from 'react'
+import { Fragment, type KeyboardEvent, memo, type MouseEvent, type ReactElement, type ReactNode } from 'react'
 import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/glossary'
 import './term.css'
 
@@ -18,6 +18,11 @@ export function Tip(props: { text: string; className?: string; render?: ReactEle
     event.preventDefault()
     store.hide()
   }
+  // A finger cannot hover.
+  const onClick = ({ currentTarget }: MouseEvent<HTMLElement>): void => {
+    store.setAnchorElement(currentTarget)
+    store.show()
+  }
   return (
     <>
       <Ariakit.TooltipAnchor
@@ -26,6 +31,7 @@ export function Tip(props: { text: string; className?: string; render?: ReactEle
         render={render}
         aria-description={text}
         onKeyDown={onKeyDown}
+        onClick={onClick}
       >
         {children}
       </Ariakit.TooltipAnchor>
