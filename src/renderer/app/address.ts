@@ -8,16 +8,23 @@ import { IS_IN_TAB } from '../ui/runtime'
 import { fieldsIn, readStored, writeStored } from '../ui/storage'
 import { shallowEqual } from '../ui/store'
 
-/**
- * The position is saved twice. The history entry works in a sandboxed frame, which has no storage. sessionStorage also
- * outlasts a reload of the page around the frame, which resets the frame's history.
- */
 const storageKey = (lesson: string): string => `torus-lab.position.${lesson}`
+
+/**
+ * A sandboxed frame has no storage, and loses `history.state` on a reload because its origin is new each time. Only its
+ * name remains.
+ */
+function savePosition(lesson: string, position: Position | null): void {
+  const text = position === null ? null : JSON.stringify(position)
+  if (readStored(storageKey(lesson), 'sessionStorage') === undefined) window.name = text ?? ''
+  else writeStored(storageKey(lesson), text, 'sessionStorage')
+}
 
 /** Where this tab was in a lesson before it was reloaded; null if the lesson was not running. */
 export function savedPosition(lesson: string): Position | null {
-  const saved = [history.state, fieldsIn(readStored(storageKey(lesson), 'sessionStorage'))].map(parsePosition)
-  return saved.find((position) => position?.lesson.id === lesson) ?? null
+  const stored = readStored(storageKey(lesson), 'sessionStorage')
+  const position = parsePosition(fieldsIn(stored === undefined ? window.name : stored))
+  return position?.lesson.id === lesson ? position : null
 }
 
 /** What the URL should hold. */
@@ -27,7 +34,7 @@ let current: { hash: string; position: Position | null } = { hash: '', position:
 export function restoreAddress(): void {
   try {
     // An absolute URL, because a frame with `srcdoc` resolves relative ones against its parent's.
-    history.replaceState(current.position, '', location.href.replace(/#.*/s, '') + current.hash)
+    history.replaceState(null, '', location.href.replace(/#.*/s, '') + current.hash)
   } catch {
     // The browser limits how often, or in which frames, a page may do this. A reload then starts anew.
   }
@@ -46,8 +53,8 @@ function update(): void {
   const position = run === null ? null : positionOf(run)
   const hash = position !== null ? `#/${startPath({ kind: 'lesson', id: position.lesson.id })}` : ringHash()
   if (hash === current.hash && shallowEqual(position, current.position)) return
-  if (current.position !== null) writeStored(storageKey(current.position.lesson.id), null, 'sessionStorage')
-  if (position !== null) writeStored(storageKey(position.lesson.id), JSON.stringify(position), 'sessionStorage')
+  if (current.position !== null) savePosition(current.position.lesson.id, null)
+  if (position !== null) savePosition(position.lesson.id, position)
   current = { hash, position }
   restoreAddress()
 }

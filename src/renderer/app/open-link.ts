@@ -127,6 +127,7 @@ export function followAddress(): () => void {
 }
 
 async function resumeLesson(position: Position): Promise<void> {
+  while (!windowStore.get().live.loaded) await change()
   const answer = await sendRequest('lesson.read', { text: JSON.stringify(position.lesson) })
   if (answer.ok) startLesson(answer.value.lesson, position)
   else await startLessonById(position.lesson.id)
