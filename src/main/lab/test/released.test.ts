@@ -54,6 +54,38 @@ test('settings and the recording of a run', async () => {
   expect(value?.data).toBe('blue')
 })
 
+test.each([
+  { run: '2026-12-28T01-47-59.549Z-26869', nodes: 3, key: 'colour', value: 'blue' },
+  // This lab was killed, so its last block is still open.
+  { run: '2026-12-28T01-47-52.776Z-26834', nodes: 4, key: 'key-3', value: 'value of key-3' }
+])('settings and the recording of a run of 0.3.0: $run', async ({ run, nodes, key, value }) => {
+  labOf({ settingsFolder: copyOf('settings-31e42405') })
+  const { kept, problem } = await ok(lab, 'settings.get', {})
+  expect([problem, kept]).toMatchObject([null, { nodes: 5, sampleKeys: 7, keepRecord: true, replicas: 2 }])
+  const { snapshot, record } = await ok(lab, 'record.open', { run })
+  expect([record.flaws, snapshot.nodes.length]).toEqual([[], nodes])
+  expect((await ok(lab, 'key.history', { key, atMs: record.toMs, of: record.of })).value?.data).toBe(value)
+})
+
+test('the recording of a failed level', async () => {
+  labOf({})
+  const text = readFileSync(join(RELEASED, 'level-31e42405.torus.json'), 'utf8')
+  const { snapshot, warning, flaws, record } = await ok(lab, 'snapshot.read', { text })
+  expect([warning, flaws, record?.flaws]).toEqual([undefined, undefined, []])
+  expect(snapshot.nodes).toMatchObject([{ id: '64cf' }])
+  expect(snapshot.level).toMatchObject(JSON.parse(text.slice(0, text.indexOf('\n'))).level)
+  const { events } = await ok(lab, 'events.page', { of: record?.of })
+  expect(events.length).toBeGreaterThan(0)
+})
+
+test('a data folder with nodes that ran in processes, and one copy of each key', async () => {
+  labOf({ dataDir: copyOf('data-31e42405'), replicas: 1 })
+  expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with their saved data.')
+  const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
+  for (let i = 0; i < 39; i++) await vi.waitFor(async () => expect(await valueOf(`key-${i}`)).toBe(`value of key-${i}`))
+  expect(await valueOf('key-39')).toBeUndefined()
+})
+
 test('a data folder', async () => {
   labOf({ dataDir: copyOf('data-b89f95e') })
   expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with their saved data.')
