@@ -45,7 +45,10 @@ test('a lesson is finished in a sandboxed frame that is reloaded on the way', { 
   await button(frame, 'Show').tap()
   await expect(lesson).toContainText('2 of 2 right')
 
-  await Promise.all([page.waitForEvent('framenavigated'), frame.evaluate(() => void setTimeout(() => location.reload()))])
+  await Promise.all([
+    page.waitForEvent('framenavigated'),
+    frame.evaluate(() => void setTimeout(() => location.reload()))
+  ])
   await expect(lesson).toContainText('Right: 5e91')
   await expect(lesson).toContainText(/Step 2 of 5.*2 of 2 right/)
   await button(frame, 'Next').tap()
@@ -72,7 +75,10 @@ test('forms work in a sandboxed frame, and a reload returns to the paper’s rin
   await frame.locator('.request-details button[type=submit]').tap()
   await button(frame, 'Skip to live').tap()
   await expect(frame.getByTestId('caption')).toContainText('colour')
-  await Promise.all([page.waitForEvent('framenavigated'), frame.evaluate(() => void setTimeout(() => location.reload()))])
+  await Promise.all([
+    page.waitForEvent('framenavigated'),
+    frame.evaluate(() => void setTimeout(() => location.reload()))
+  ])
   await expect(frame.getByTestId('health')).toContainText('10 nodes · ideal')
   expect(frame.url()).toBe('http://lab.test/#/ring/paper')
 })

@@ -82,7 +82,7 @@ export class LabWindow {
 
   /** A button in the bottom bar. */
   barButton(name: string): Locator {
-    return this.page.getByRole('navigation', { name: 'Panels' }).getByRole('button', { name, exact: true })
+    return this.page.getByRole('navigation', { name: 'Panels', exact: true }).getByRole('button', { name, exact: true })
   }
 
   /** A panel of the drawer, by name. */
