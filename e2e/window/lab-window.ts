@@ -98,8 +98,8 @@ export class LabWindow {
       if ((await opener.getAttribute('aria-expanded')) === 'false') await opener.click()
       if (OPENERS[name] === 'Experiments') {
         await this.button('Faults per link').click()
-        // Close the list of experiments, now that the drawer is open.
-        await opener.click()
+        // Close the list of experiments, now that the drawer is open. In a compact layout the drawer has replaced it.
+        if ((await opener.getAttribute('aria-expanded')) === 'true') await opener.click()
       }
     }
     await expect(this.page.getByRole('region', { name: 'Drawer' })).toBeVisible()
