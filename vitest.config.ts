@@ -28,6 +28,9 @@ const RINGS = [
 /** The part of `npm test` that needs separate processes: one real ring, and the isolated tests of pure modules. */
 const QUICK_ISOLATED = ['src/main/lab/lab.test.ts', `src/main/${PURE_MODULES}/**/*.isolated.test.ts`]
 
+/** Only `npm run test:full` runs these: each takes minutes, for installations or for scenarios on real sockets. */
+const FULL = ['e2e/install/install.test.ts', 'e2e/compose/compose.test.ts', 'src/main/lab/test/scenarios.test.ts']
+
 /** What takes longest. Begun last, as small files are, it would keep one processor busy and leave the others idle. */
 const LONG = [
   'e2e/install/install.test.ts',
@@ -88,17 +91,24 @@ export default defineConfig({
       { extends: true, test: { name: 'ring', include: QUICK_ISOLATED, ...apart } },
       {
         extends: true,
-        test: { name: 'rings', include: RINGS, exclude: [...ISOLATED, ...QUICK_ISOLATED], ...apart, ...sharing }
+        test: {
+          name: 'rings',
+          include: RINGS,
+          exclude: [...ISOLATED, ...QUICK_ISOLATED, ...FULL],
+          ...apart,
+          ...sharing
+        }
       },
       {
         extends: true,
         test: {
           name: 'programs',
           include: [...ISOLATED, '{src/preload,scripts,e2e}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', ...QUICK_ISOLATED, API_TESTS],
+          exclude: ['**/node_modules/**', ...QUICK_ISOLATED, ...FULL, API_TESTS],
           ...apart
         }
-      }
+      },
+      { extends: true, test: { name: 'full', include: FULL, ...apart } }
     ]
   }
 })

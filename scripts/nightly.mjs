@@ -30,7 +30,14 @@ const SEARCHES = [
   [app, 'verify', '--group', '--nightly'],
   sim(100000, 60, '--group'),
   [inRoot('scripts/fuzz.mjs'), '--messages', '1000000'],
-  [inRoot('node_modules/vitest/vitest.mjs'), 'run', '--project=pure', '--project=searches', '--project=rings'],
+  [
+    inRoot('node_modules/vitest/vitest.mjs'),
+    'run',
+    '--project=pure',
+    '--project=searches',
+    '--project=rings',
+    '--project=full'
+  ],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/programs'],
   memory('full'),

@@ -25,13 +25,11 @@ const GROUPS = {
 /** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
 const PARTS = {
   first: { suites: ['unit', 'browser', 'electron'], projects: ['pure', 'ring'], tag: ['--grep=@first'] },
-  rest: { suites: ALL, projects: ['searches', 'rings', 'programs'], tag: ['--grep-invert=@first'] },
+  rest: { suites: ALL, projects: ['searches', 'rings', 'programs', 'full'], tag: ['--grep-invert=@first'] },
   ci: {
     suites: ALL.filter((suite) => suite !== 'firefox'),
-    projects: [],
+    projects: ['pure', 'searches', 'ring', 'rings', 'programs'],
     tag: ['--grep=@first|@ci'],
-    // Scenarios on real sockets and installations from source take minutes.
-    excluded: ['src/main/lab/test/scenarios.test.ts', 'e2e/install/install.test.ts'],
     seeds: 25,
     withoutDeb: true
   },
@@ -40,13 +38,12 @@ const PARTS = {
 /** In CI, a missing tool fails a suite instead of skipping it. */
 const isCi = Boolean(process.env.CI)
 
-async function unitSuite({ projects, excluded = [] }, more) {
+async function unitSuite({ projects }, more) {
   // An empty list means all projects.
   if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpUnitTestTools()
   const report = inRoot('test-results/unit.json')
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
-  const chosen = [...projects.map((name) => `--project=${name}`), ...excluded.map((path) => `--exclude=${path}`)]
-  const args = [...reporters, ...chosen, ...more]
+  const args = [...reporters, ...projects.map((name) => `--project=${name}`), ...more]
   const { code } = await run(process.execPath, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...args])
   print(`The slowest files: ${slowestFiles(report).join(', ')}`)
   return settled(vitestResults(report), code)
