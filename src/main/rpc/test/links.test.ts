@@ -28,13 +28,17 @@ afterEach(async () => {
 class SkippedClock extends SystemClock {
   #skippedMs = 0
   readonly #timers = new Map<() => void, number>()
+  /** Whether only `skip` ends a deadline, so that a busy machine cannot. */
+  isManual = false
 
   override now(): number {
     return super.now() + this.#skippedMs
   }
 
   override deadline(delayMs: number, task: () => void): Cancel {
-    const cancel = super.deadline(delayMs, () => this.#run(task))
+    const cancel = super.deadline(delayMs, () => {
+      if (!this.isManual) this.#run(task)
+    })
     this.#timers.set(task, this.now() + delayMs)
     return () => {
       cancel()
@@ -145,12 +149,14 @@ describe('links', () => {
     const a = await node(LOW, { clock })
     const b = await node(HIGH, {}, { handle: handle as Handler['handle'] })
     await a.links.call(b.ref, 'nudge', {}, LONG_MS)
+    clock.isManual = true
     const answered = a.links.call(b.ref, 'nudge', {}, 300)
     clock.skip(500)
     expect(await answered).toEqual({})
     const silent = a.links.call(b.ref, 'ping', {}, 300)
     clock.skip(500)
     clock.skip(200)
+    clock.isManual = false
     await expect(silent).rejects.toMatchObject({ code: 'timeout' })
   })
 
