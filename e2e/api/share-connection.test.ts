@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket as Socket } from 'ws'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import { TestViewer } from '../../src/main/gateway/share/test/test-viewer'
-import { shared } from '../../src/main/gateway/share/test/testing'
+import { shared } from '../../src/main/gateway/share/test/share-testing'
 import { viewerConnection } from '../../src/renderer/app/connection/viewer'
 import { record } from './contract'
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { TestViewer } from '../../src/main/gateway/share/test/test-viewer'
-import { shared } from '../../src/main/gateway/share/test/testing'
+import { shared } from '../../src/main/gateway/share/test/share-testing'
 import { Listener, ok, settled } from '../../src/main/lab/test/testing'
 import { VirtualLab } from '../../src/main/lab/virtual-lab'
 import { unpackWalkthrough, WALKTHROUGH_COMMAND, type WalkthroughAnswer } from '../../src/shared/api/viewer'

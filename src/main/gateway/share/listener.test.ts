@@ -3,7 +3,7 @@ import { WebSocket } from 'ws'
 import { SHARING_ENDED, VIEWER_ATTRIBUTE } from '../../../shared/api/viewer'
 import { FakeLab } from '../../api/test/fake-lab'
 import { TestViewer } from './test/test-viewer'
-import { SECRET, shared } from './test/testing'
+import { SECRET, shared } from './test/share-testing'
 
 const WAIT = { timeout: 15_000, interval: 10 }
 /** A rate at which a test never sees a token return. */

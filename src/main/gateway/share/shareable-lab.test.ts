@@ -7,7 +7,7 @@ import { FakeLab } from '../../api/test/fake-lab'
 import { ownAddresses } from './links'
 import { shareableLab, type ShareOptions } from './shareable-lab'
 import { TestViewer } from './test/test-viewer'
-import { rendererFolder } from './test/testing'
+import { rendererFolder } from './test/share-testing'
 
 function labIn(folder: string, options: Partial<ShareOptions> = {}) {
   const fake = Object.assign(new FakeLab(), { close: async () => {} })

@@ -169,6 +169,10 @@ test('no other part of the program deletes a folder with all that is in it', () 
     /(?<!\.test|-testing)\.ts$/.test(file)
   )
   const deletes = (file: string) => /\brm(Sync)?\([^\n]*recursive/.test(readFileSync(join(main, file), 'utf8'))
-  // The second one deletes the copy that it made.
-  expect(files.filter(deletes).sort()).toEqual([join('host', 'data', 'data-folder.ts'), join('store', 'recovery.ts')])
+  // The other two delete only temporary folders that they made.
+  expect(files.filter(deletes).sort()).toEqual([
+    join('host', 'data', 'data-folder.ts'),
+    join('programs', 'grading', 'grader.ts'),
+    join('store', 'recovery.ts')
+  ])
 })
