@@ -11,7 +11,6 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Held, AntiEntropy } from './anti-entropy'
 import type { ViewMember } from './view'
-import { detach } from '../timers'
 
 /** A learner that lacks at most this many ids is ready. The view change transfers them while writes wait. */
 const READY_IDS = 64
@@ -71,7 +70,7 @@ export class Learners {
     if (this.#learners.some((one) => one.id === id && one.arc.start === arc.start && one.arc.end === arc.end)) return
     const learner: Learner = { arc, id, member: null, untilMs: Number.POSITIVE_INFINITY }
     this.#learners.push(learner)
-    detach(this.#deps.clock, this.#catchUp(learner, cause, brings))
+    void this.#catchUp(learner, cause, brings)
   }
 
   close(): void {

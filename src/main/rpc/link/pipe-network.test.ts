@@ -23,9 +23,7 @@ type Handlers = { a: Handler; b: Handler }
 async function nodeOn({ network, timers }: Platform, id: string, handler: Handler) {
   const server = await network.listen({ space: SPACE_160, port: 0 })
   const ref = { id, address: server.address }
-  // The contract makes a handler throw on purpose.
-  const onError = (): void => undefined
-  const transport = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock(timers), network, onError })
+  const transport = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock(timers), network })
   server.serve(handler, transport)
   const crash = (): void => {
     server.crash()

@@ -1,7 +1,6 @@
 /** A network in memory, for a browser tab and for virtual time. Its addresses look like loopback addresses. */
 import { ChordError } from '../../chord/errors'
 import type { Clock, Handler } from '../../chord/ports'
-import { rethrow } from '../../util/guarded'
 import type { Timers } from '../../util/timers'
 import { status, statusObject } from '../wire/status'
 import { flusher } from './flush-soon'
@@ -106,7 +105,6 @@ class PipeServer implements NodeServer {
   readonly port: number
   readonly credentials = undefined
   onRefused: NodeServer['onRefused'] = () => undefined
-  onError = rethrow
   readonly connections = new Set<Connection>()
   #unbind: (() => void) | null
   #links: LinkAcceptor | null = null

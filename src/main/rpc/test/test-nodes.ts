@@ -38,7 +38,6 @@ export async function testNode(
     credentials: options.credentials
   })
   server.onRefused = options.onRefused ?? server.onRefused
-  server.onError = options.onError ?? server.onError
   const ref = { id, address: server.address }
   const links = new LinkTransport({ clock: new SystemClock(), network: GRPC_NETWORK, ...options, self: ref, space })
   server.serve(handler, links)

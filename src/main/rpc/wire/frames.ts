@@ -119,7 +119,6 @@ export class FrameWriter {
       vouch: '',
       vouched: false,
       release: PROTOCOL_VERSION,
-      ring: '',
       ...proof
     })
     this.#wire.end(start)

@@ -8,7 +8,6 @@ import type { Cancel } from '../../ports'
 import type { ServiceContext, Service } from '../service'
 import type { Reading, TimeMethods } from './messages'
 import { type Goal, meanOf, quickest, type OffsetSample, sampleOf, withinAt, withSample } from './samples'
-import { detach } from '../../timers'
 
 type TimeCommand = PlacedOrder<OrderOf<'time'>>
 
@@ -119,10 +118,7 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
     this.#cancel()
     if (this.#task === null) return
     this.#cancel = this.#context.clock.schedule(PERIOD_MS, () => {
-      detach(
-        this.#context.clock,
-        this.#compare().finally(() => this.#wait())
-      )
+      void this.#compare().finally(() => this.#wait())
     })
   }
 
