@@ -1,13 +1,13 @@
 /** Replaces the user's ring with a new one, and sets how it routes. */
 import type { Request } from '../../shared/api/contract'
 import { PAPER_RING } from '../../shared/paper-ring'
+import type { RingVariant } from '../../shared/ring-variant'
 import { windowStore } from '../state/lab'
 import { requestOrToast } from './lab'
 import { select } from './window'
 
-export interface NewRing {
+export interface NewRing extends RingVariant {
   bits: number
-  fingersOnly: boolean
   start: Request<'lab.start'>
 }
 
@@ -21,17 +21,17 @@ export function isPaperRing(): boolean {
 }
 
 /** Deletes the user's ring and starts another. Returns whether it started. */
-export async function startNewRing({ bits, fingersOnly, start }: NewRing): Promise<boolean> {
-  if ((await requestOrToast('lab.reset', { confirm: true, bits, fingersOnly })) === null) return false
+export async function startNewRing({ start, ...settings }: NewRing): Promise<boolean> {
+  if ((await requestOrToast('lab.reset', { confirm: true, ...settings })) === null) return false
   hasStartedPaperRing = start.ids === PAPER_RING.ids
   select(null)
   return (await requestOrToast('lab.start', start)) !== null
 }
 
-/** Replaces the user's ring with that of the Chord paper, including its keys and its routing. */
+/** Replaces the user's ring with that of the Chord paper, including its keys, its routing and its periodic stabilization. */
 export async function startPaperRing(): Promise<void> {
-  const { bits, ids, keys } = PAPER_RING
-  if (!(await startNewRing({ bits, fingersOnly: true, start: { count: ids.length, ids } }))) return
+  const { bits, variant, ids, keys } = PAPER_RING
+  if (!(await startNewRing({ bits, ...variant, start: { count: ids.length, ids } }))) return
   // An import, because single puts would each be narrated as the user's request.
   const text = ['key,value', ...keys.map((key) => `${key},value of ${key}`)].join('\n')
   await requestOrToast('key.import', { format: 'csv', text })
