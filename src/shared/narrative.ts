@@ -5,6 +5,7 @@
  */
 import type { LabEvent, Recorded } from './events'
 import { SERVICE_WORDS } from './services'
+import { type Episode, episodeOf, episodesAfter, isReset } from './episodes'
 import type { Id } from './ids'
 import type { LookupView } from './model'
 import { afterEvent, type Departure, departureOf } from './departure'
@@ -41,9 +42,13 @@ export interface Newcomer {
 }
 
 export type Narrative =
-  | (Begun & { readonly kind: 'join'; readonly newcomers: readonly Newcomer[] })
+  | (Begun & { readonly kind: 'join'; readonly episode: number; readonly newcomers: readonly Newcomer[] })
   /** Nodes that crashed, hung, resumed or began to leave at about the same time, oldest first. */
-  | (Begun & { readonly kind: 'crashed' | 'hung' | 'resumed' | 'leaving'; readonly departures: readonly Departure[] })
+  | (Begun & {
+      readonly kind: 'crashed' | 'hung' | 'resumed' | 'leaving'
+      readonly episode: number
+      readonly departures: readonly Departure[]
+    })
   | (Begun & {
       readonly kind: 'split'
       readonly sides: readonly (readonly Id[])[]
@@ -66,25 +71,23 @@ export type Narrative =
 type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
 type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
 type All = readonly Narrative[]
+type Episodes = readonly Episode[]
 
 /** The state of the fold. */
 export interface Narratives {
   /** Oldest first. */
   readonly all: All
-  /** The user's latest action. */
-  readonly actionSeq: number
+  /** They decide which membership changes share a narrative. Its `episode` is the `seq` of one of these. */
+  readonly episodes: Episodes
 }
 
-export const NO_NARRATIVES: Narratives = { all: [], actionSeq: 0 }
+export const NO_NARRATIVES: Narratives = { all: [], episodes: [] }
 
 /** How many narratives are retained. */
 const MOST = 200
 /** The same service event on several nodes within this time is one narrative. */
 const SIMULTANEOUS_MS = 500
-/** Membership changes of one kind that follow each other within this time are one narrative. */
-const TOGETHER_MS = 2000
-/** These actions start a new ring, so the narratives of the old one are discarded. */
-const RESETS: ReadonlySet<string> = new Set(['lab.reset', 'lab.reopen', 'snapshot.restore'])
+const EPISODE_KINDS = { crashed: 'crash', hung: 'hang', resumed: 'resume', leaving: 'leave' } as const
 
 /** Folds further events into the narratives. Unchanged parts keep their identity. */
 export function narrativesAfter(before: Narratives, events: readonly Recorded[]): Narratives {
@@ -92,16 +95,17 @@ export function narrativesAfter(before: Narratives, events: readonly Recorded[])
 }
 
 function after(before: Narratives, event: Recorded): Narratives {
-  if (event.type === 'user') return { all: RESETS.has(event.action) ? [] : before.all, actionSeq: event.seq }
-  const all = changed(withReactions(before.all, event), event, before.actionSeq)
-  return all === before.all ? before : { ...before, all: all.slice(-MOST) }
+  if (isReset(event)) return NO_NARRATIVES
+  const episodes = episodesAfter(before.episodes, [event])
+  const all = changed(withReactions(before.all, event), event, episodes)
+  return all === before.all && episodes === before.episodes ? before : { all: all.slice(-MOST), episodes }
 }
 
-function changed(all: All, event: Recorded, actionSeq: number): All {
+function changed(all: All, event: Recorded, episodes: Episodes): All {
   const { seq, atMs } = event
   switch (event.type) {
     case 'node-state':
-      return withState(all, event, actionSeq)
+      return withState(all, event, episodes)
     case 'transfer':
       return withTransfer(all, event)
     case 'keys-found':
@@ -171,20 +175,20 @@ function mapped<T>(items: readonly T[], change: (item: T) => T): readonly T[] {
   return next.every((item, at) => item === items[at]) ? items : next
 }
 
-function withState(all: All, event: EventOf<'node-state'>, actionSeq: number): All {
+function withState(all: All, event: EventOf<'node-state'>, episodes: Episodes): All {
   const { node, before, after: state, reason } = event
   if (before === 'hung' && (state === 'running' || state === 'joining' || state === 'leaving')) {
     const isMine = (one: Departure): boolean => one.node === node
     const hung = newest(all, 'hung', ({ departures }) => departures.some(isMine))?.departures.find(isMine)
-    return hung === undefined ? all : withDeparture(all, 'resumed', hung, event)
+    return hung === undefined ? all : withDeparture(all, 'resumed', hung, event, episodes)
   }
   switch (state) {
     case 'joining':
-      return withNewcomer(all, event, actionSeq)
+      return withNewcomer(all, event, episodes)
     case 'running':
-      return before === 'leaving' ? all : withJoined(all, event, actionSeq)
+      return before === 'leaving' ? all : withJoined(all, event, episodes)
     case 'failed':
-      return newcomer(withNewcomer(all, event, actionSeq), node, () => ({
+      return newcomer(withNewcomer(all, event, episodes), node, () => ({
         state: 'failed',
         ...(reason === undefined ? {} : { reason })
       }))
@@ -192,7 +196,7 @@ function withState(all: All, event: EventOf<'node-state'>, actionSeq: number): A
     case 'hung':
     case 'leaving': {
       const rest = newcomer(all, node, (one) => (one.state === 'joining' ? { state: 'down' } : {}))
-      return withDeparture(withoutSide(rest, node, state), state, departureOf(event), event)
+      return withDeparture(withoutSide(rest, node, state), state, departureOf(event), event, episodes)
     }
     case 'left':
       return withoutSide(all, node, state)
@@ -201,46 +205,37 @@ function withState(all: All, event: EventOf<'node-state'>, actionSeq: number): A
   }
 }
 
-/** Adds the node to the latest narrative if that tells of the same change, or begins a new one. */
+/** Adds the node to the narrative of its episode, or begins that narrative. */
 function withDeparture(
   all: All,
-  kind: 'crashed' | 'hung' | 'resumed' | 'leaving',
+  kind: keyof typeof EPISODE_KINDS,
   departure: Departure,
-  { seq, atMs }: Begun
+  { seq, atMs }: Begun,
+  episodes: Episodes
 ): All {
-  const last = all.filter((one) => one.kind !== 'request' && one.kind !== 'service').at(-1)
-  const isRecent = ({ sinceMs, endedAtMs }: Departure): boolean =>
-    (kind === 'leaving' && endedAtMs === null) || atMs - (endedAtMs ?? sinceMs) < TOGETHER_MS
-  if (
-    last?.kind !== kind ||
-    !last.departures.some(isRecent) ||
-    last.departures.some((one) => one.node === departure.node)
-  )
-    return [...all, { kind, seq, atMs, departures: [departure] }]
-  return promoted(all, last, { ...last, departures: [...last.departures, departure] })
+  const episode = episodeOf(episodes, EPISODE_KINDS[kind], departure.node)?.seq ?? seq
+  const open = newest(all, kind, (one) => one.episode === episode)
+  if (open === undefined) return [...all, { kind, seq, atMs, episode, departures: [departure] }]
+  return promoted(all, open, { ...open, departures: [...open.departures, departure] })
 }
 
-/** Adds the node to the join in progress or to the one that the same action began, or else begins a new one. */
-function withNewcomer(all: All, { seq, atMs, node }: EventOf<'node-state'>, actionSeq: number): All {
+/** The same for a joining node. */
+function withNewcomer(all: All, { seq, atMs, node }: EventOf<'node-state'>, episodes: Episodes): All {
   const one: Newcomer = { node, sinceMs: atMs, state: 'joining', ranges: [], recovered: 0 }
-  const last = all.at(-1)
-  const isSameAction =
-    last?.kind === 'join' && last.seq > actionSeq && last.newcomers.some(({ sinceMs }) => atMs - sinceMs < TOGETHER_MS)
-  const open = isSameAction ? last : newest(all, 'join', isOpen)
-  if (open === undefined) return [...all, { kind: 'join', seq, atMs, newcomers: [one] }]
+  const episode = episodeOf(episodes, 'join', node)?.seq ?? seq
+  const open = newest(all, 'join', (join) => join.episode === episode)
+  if (open === undefined) return [...all, { kind: 'join', seq, atMs, episode, newcomers: [one] }]
   if (open.newcomers.some((other) => other.node === node && other.state === 'joining')) return all
   return promoted(all, open, { ...open, newcomers: [...open.newcomers.filter((other) => other.node !== node), one] })
 }
 
 /** A node that hung in the middle of its join completes it after it resumes. */
-function withJoined(all: All, event: EventOf<'node-state'>, actionSeq: number): All {
+function withJoined(all: All, event: EventOf<'node-state'>, episodes: Episodes): All {
   const latest = newest(all, 'join', ({ newcomers }) => newcomers.some(({ node }) => node === event.node))
   const wasDown = latest?.newcomers.some(({ node, state }) => node === event.node && state === 'down') === true
-  const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, actionSeq) : all
+  const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, episodes) : all
   return newcomer(joining, event.node, ({ state }) => (state === 'joining' ? { state: 'in' } : {}))
 }
-
-const isOpen = ({ newcomers }: NarrativeOf<'join'>): boolean => newcomers.some(({ state }) => state === 'joining')
 
 /** Updates the node's entry in the newest join that includes it. */
 function newcomer(all: All, node: Id, factsOf: (one: Newcomer) => Partial<Newcomer>): All {

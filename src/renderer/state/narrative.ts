@@ -53,7 +53,7 @@ function grow(): void {
   const source = `${state.snapshot?.fileName ?? ''} ${startedAt} ${state.rewound?.atMs ?? ''}`
   store.update((before) => {
     const base = before.source === source ? before : NOTHING
-    const fresh = newerThan(events, base.lastSeq)
+    const fresh = newerThan(events, base.lastSeq, base === before ? Infinity : MOST_EVENTS)
     if (fresh.length === 0 && base === before) return before
     return {
       ...base,
@@ -65,8 +65,8 @@ function grow(): void {
 }
 
 /** `events` must be in order. */
-function newerThan(events: readonly Recorded[], seq: number): readonly Recorded[] {
+function newerThan(events: readonly Recorded[], seq: number, most: number): readonly Recorded[] {
   let from = events.length
-  while (from > 0 && events.length - from < MOST_EVENTS && (events[from - 1]?.seq ?? 0) > seq) from--
+  while (from > 0 && events.length - from < most && (events[from - 1]?.seq ?? 0) > seq) from--
   return events.slice(from)
 }

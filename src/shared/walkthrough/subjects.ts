@@ -1,16 +1,13 @@
 /** Finds the subjects of walkthroughs in a list of events. */
+import { episodesAfter, isReset, kindOf, TOGETHER_MS } from '../episodes'
 import type { Recorded } from '../events'
 import type { Id } from '../ids'
 import type { EventOf, NodeSubject, RaftSubject, Subject } from './types'
 
-/** Membership changes that follow each other within this time get one walkthrough. */
-export const TOGETHER_MS = 2000
+export { isReset, kindOf, TOGETHER_MS }
+
 /** How long after its start a subject can still explain an event. */
 export const MAX_SPAN_MS = 60_000
-
-/** Whether the event replaces the ring, which ends every walkthrough. */
-export const isReset = (event: Recorded): boolean =>
-  event.type === 'user' && ['lab.reset', 'lab.reopen', 'snapshot.restore', 'fork.restore'].includes(event.action)
 
 export const isNodeSubject = (subject: Subject): subject is NodeSubject => 'node' in subject
 
@@ -37,15 +34,6 @@ export function subjectsIn(events: readonly Recorded[]): Subject[] {
     } else if (event.type === 'service' && event.service === 'raft') subjects.push(...raftSubject(events, index, event))
   })
   return subjects
-}
-
-/** The walkthrough that a change of state begins, if any. */
-export function kindOf({ before, after }: EventOf<'node-state'>): NodeSubject['kind'] | null {
-  if (after === 'crashed') return 'crash'
-  if (after === 'hung') return 'hang'
-  if (before === 'hung') return after === 'running' || after === 'joining' ? 'resume' : null
-  if (after === 'joining') return 'join'
-  return after === 'leaving' ? 'leave' : null
 }
 
 /** An election begins with the winner's last timeout, and a commit with the leader's append. */
@@ -91,19 +79,20 @@ export function subjectAt(events: readonly Recorded[], seq: number): Subject | n
     ? changes.find((one) => one.seq > seq && one.atMs - event.atMs < TOGETHER_MS)
     : changes.filter((one) => one.seq <= seq).at(-1)
   if (found === undefined || events.some((one) => one.seq > found.seq && one.seq <= seq && isReset(one))) return null
-  return isNodeSubject(found) ? (together(burstOf(changes.filter(isNodeSubject), found)) ?? found) : found
+  return isNodeSubject(found) ? (together(withEpisodes(events, [found])) ?? found) : found
 }
 
-/** The subjects of the same kind as `subject` that are linked to it by short gaps. */
-function burstOf(subjects: readonly NodeSubject[], subject: NodeSubject): NodeSubject[] {
-  let burst: NodeSubject[] = []
-  for (const one of subjects) {
-    const last = burst.at(-1)
-    if (last !== undefined && (one.kind !== last.kind || one.atMs - last.atMs > TOGETHER_MS)) {
-      if (burst.includes(subject)) break
-      burst = []
-    }
-    burst.push(one)
-  }
-  return burst
+/** All subjects in the episodes of `some`. A summary counts what happened, so it omits failed changes. */
+export function withEpisodes(events: readonly Recorded[], some: readonly NodeSubject[]): NodeSubject[] {
+  if (some.length === 0) return []
+  const subjects = subjectsIn(events).filter(isNodeSubject).reverse()
+  const parts = episodesAfter([], events).flatMap(({ kind, members }) => {
+    const found = members.flatMap(({ node, seq, state }) => {
+      const subject = subjects.find((one) => one.kind === kind && one.node === node && one.seq <= seq)
+      return subject === undefined ? [] : [{ subject, state }]
+    })
+    if (!found.some(({ subject }) => some.some(({ seq }) => seq === subject.seq))) return []
+    return found.filter(({ state }) => state !== 'failed').map(({ subject }) => subject)
+  })
+  return parts.length === 0 ? [...some] : parts
 }

@@ -106,7 +106,7 @@ function NewRingForm() {
 /** What the new ring destroys. The dialog is the confirmation. */
 function Loss() {
   const text = useWindow(({ live }) => {
-    const size = `${plural(live.nodes.length, 'node')} and ${plural(live.keys, 'key')}`
+    const size = `${plural(live.health.live, 'live node')} and ${plural(live.keys, 'key')}`
     return `${live.nodes.length === 0 ? '' : `The current ring is deleted, with its ${size}.`}${deletedWords(live)}`
   })
   return text === '' ? null : <p className="dialog-text">{text}</p>

@@ -1,6 +1,7 @@
 /** The timeline lanes. Each is drawn in session pixels and shifted as a whole, so scrolling updates one attribute. */
 import { curveMonotoneX, line } from 'd3-shape'
 import { memo, type ReactNode, useMemo } from 'react'
+import type { Episode } from '../../../shared/episodes'
 import { plural } from '../../../shared/util/words'
 import { NodeGlyphShape, STATUS_TONE } from '../../widgets/glyphs/node-glyph'
 import { useMedia } from '../../state/use-media'
@@ -130,12 +131,17 @@ const Marks = memo(function Marks({ placed }: { placed: readonly PlacedMark[] })
 })
 
 /** Membership changes. The line steps down for each down node, and marks name the nodes. */
-export function MemberLane({ marks, liveX, ...lane }: LaneProps & { marks: readonly MemberMark[]; liveX: number }) {
+export function MemberLane({
+  marks,
+  episodes,
+  liveX,
+  ...lane
+}: LaneProps & { marks: readonly MemberMark[]; episodes: readonly Episode[]; liveX: number }) {
   const down = useSession(
     (lab) =>
       lab.nodes.filter((node) => node.state === 'crashed' || node.state === 'hung' || node.state === 'failed').length
   )
-  const placed = useMemo(() => memberMarks(marks, lane.scale), [marks, lane.scale])
+  const placed = useMemo(() => memberMarks(episodes, lane.scale), [episodes, lane.scale])
   const first = marks[0]?.atMs ?? null
   const steps = useMemo(() => downSteps(marks, down), [marks, down])
   const end = liveX - lane.shift

@@ -1,11 +1,11 @@
 /** Lays out the model on the lanes, in pixels from the start of the session, without overlapping labels. */
-import { nodeLabel } from '../../../shared/ids'
-import type { NodeState } from '../../../shared/model'
+import { type Episode, type EpisodeKind, isUnderway } from '../../../shared/episodes'
+import { type Id, nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import type { RateSample } from '../../state/lab-view'
 import type { NodeStatus } from '../../state/text/node-status'
 import { seconds } from '../../state/text/format'
-import type { FaultSpan, HealthSpan, KeyBucket, LossMark, MemberMark, UserMark } from './timeline-model'
+import type { FaultSpan, HealthSpan, KeyBucket, LossMark, UserMark } from './timeline-model'
 
 /** A range of session time and its scale in pixels. */
 export interface Scale {
@@ -51,46 +51,39 @@ export function userMarks(marks: readonly UserMark[], scale: Scale): PlacedMark[
 const verb = (text: string): string => text.split(' ', 1)[0] ?? text
 const cut = (text: string): string => (text.length > 26 ? `${text.slice(0, 25)}…` : text)
 
-const STATUS_OF: Partial<Record<NodeState, NodeStatus>> = {
-  running: 'running',
-  joining: 'joining',
-  leaving: 'leaving',
-  left: 'left',
-  hung: 'hung',
-  crashed: 'crashed',
-  failed: 'crashed'
+/** The glyph of each kind of episode while it is underway, and afterwards. */
+const STATUS_OF: Record<EpisodeKind, readonly [NodeStatus, NodeStatus]> = {
+  join: ['joining', 'running'],
+  leave: ['leaving', 'left'],
+  crash: ['crashed', 'crashed'],
+  hang: ['hung', 'hung'],
+  resume: ['running', 'running']
 }
 
-/** Marks of the Membership lane. A join is one mark with its last state, and nearby changes merge into a count. */
-export function memberMarks(marks: readonly MemberMark[], scale: Scale): PlacedMark[] {
-  const groups: { marks: MemberMark[]; status: NodeStatus }[] = []
-  for (const mark of inside(marks, scale)) {
-    const status = STATUS_OF[mark.after]
-    if (status === undefined) continue
+/** Marks of the Membership lane: one per episode, without its failed members. Marks that would touch are merged. */
+export function memberMarks(episodes: readonly Episode[], scale: Scale): PlacedMark[] {
+  const groups: { key: number; x: number; nodes: Set<Id>; status: NodeStatus }[] = []
+  for (const episode of inside(episodes, scale)) {
+    const { kind, seq, atMs, members } = episode
+    const changed = members.filter(({ state }) => state !== 'failed')
+    const nodes = (changed.length > 0 ? changed : members).map(({ node }) => node)
+    const status =
+      changed.length === 0 && kind === 'join'
+        ? 'crashed'
+        : STATUS_OF[kind][isUnderway(episode) || changed.length === 0 ? 0 : 1]
+    const x = atMs * scale.pxPerMs
     const last = groups.at(-1)
-    const near = last !== undefined && (mark.atMs - (last.marks.at(-1)?.atMs ?? 0)) * scale.pxPerMs < MARK_PX
-    if (near && sameTransition(last.status, status)) {
-      last.marks = [...last.marks.filter((other) => other.node !== mark.node), mark]
-      last.status = status
-    } else groups.push({ marks: [mark], status })
+    if (last?.status === status && x - last.x < MARK_PX) for (const node of nodes) last.nodes.add(node)
+    else groups.push({ key: seq, x, nodes: new Set(nodes), status })
   }
   return labelled(
-    groups.map(({ marks: group, status }) => ({
-      key: group[0]?.seq ?? 0,
-      x: (group[0]?.atMs ?? 0) * scale.pxPerMs,
-      label: group.length === 1 ? nodeLabel(group[0]?.node ?? '') : plural(group.length, 'node'),
-      status
+    groups.map(({ nodes, ...mark }) => ({
+      ...mark,
+      label: nodes.size === 1 ? nodeLabel([...nodes][0] ?? '') : plural(nodes.size, 'node')
     })),
     scale
   )
 }
-
-const GOING: ReadonlySet<NodeStatus> = new Set(['leaving', 'left'])
-const sameTransition = (a: NodeStatus, b: NodeStatus): boolean =>
-  a === b ||
-  (a === 'joining' && b === 'running') ||
-  (GOING.has(a) && GOING.has(b)) ||
-  (a === 'running' && b === 'joining')
 
 function inside<T extends { atMs: number }>(marks: readonly T[], scale: Scale): T[] {
   return marks.filter((mark) => mark.atMs >= scale.fromMs && mark.atMs <= scale.toMs)

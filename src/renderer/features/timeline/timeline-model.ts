@@ -2,6 +2,7 @@
  * The timeline's data: marks, spans and counts folded from events, bounded in size however long the session lasts.
  * Pure: new events give a new model, and no new events give the same object.
  */
+import { type Episode, episodesAfter } from '../../../shared/episodes'
 import type { Recorded } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
 import type { HealthView, LossCause, NodeState } from '../../../shared/model'
@@ -59,6 +60,7 @@ export interface TimelineModel {
   firstSeq: number
   user: readonly UserMark[]
   members: readonly MemberMark[]
+  episodes: readonly Episode[]
   health: readonly HealthSpan[]
   losses: readonly LossMark[]
   faults: readonly FaultSpan[]
@@ -76,6 +78,7 @@ export const EMPTY_MODEL: TimelineModel = {
   firstSeq: Number.POSITIVE_INFINITY,
   user: [],
   members: [],
+  episodes: [],
   health: [],
   losses: [],
   faults: [],
@@ -103,6 +106,7 @@ export function extended(model: TimelineModel, events: readonly Recorded[]): Tim
     firstSeq: Math.min(model.firstSeq, fresh[0]?.seq ?? last.seq),
     user: [...model.user, ...draft.user].slice(-MAX_MARKS),
     members: [...model.members, ...draft.members].slice(-MAX_MARKS),
+    episodes: episodesAfter(model.episodes, fresh),
     health: draft.health.slice(-MAX_MARKS),
     losses: [...model.losses, ...draft.losses].slice(-MAX_MARKS),
     faults: draft.faults.slice(-MAX_MARKS),

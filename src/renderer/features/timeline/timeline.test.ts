@@ -178,8 +178,8 @@ describe('lanes', () => {
       state(1000 + index, node, null, 'joining'),
       state(1050 + index, node, 'joining', 'running')
     ])
-    const { members } = extended(EMPTY_MODEL, [...events, state(40_000, 'dddd', 'running', 'crashed')])
-    expect(memberMarks(members, scale).map(({ label, status }) => [label, status])).toEqual([
+    const { episodes } = extended(EMPTY_MODEL, [...events, state(40_000, 'dddd', 'running', 'crashed')])
+    expect(memberMarks(episodes, scale).map(({ label, status }) => [label, status])).toEqual([
       ['3 nodes', 'running'],
       ['dddd', 'crashed']
     ])

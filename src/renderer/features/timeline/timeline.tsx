@@ -78,7 +78,7 @@ function Lanes(props: { width: number; windowMs: number; model: ReturnType<typeo
       <div className="lanes-time" {...touch} data-testid="lanes">
         <Axis scale={scale} ticks={times} shift={shift} liveX={idle ? null : liveX} />
         <UserLane {...lane} marks={model.user} faults={model.faults} nowMs={nowMs} empty={empty} />
-        <MemberLane {...lane} marks={model.members} liveX={liveX} />
+        <MemberLane {...lane} marks={model.members} episodes={model.episodes} liveX={liveX} />
         <KeyLane {...lane} buckets={model.keys} liveX={liveX} />
         <HealthLane {...lane} spans={model.health} losses={model.losses} nowMs={nowMs} />
         <RateLane {...lane} />

@@ -1,6 +1,6 @@
 /** Starts a walkthrough after the user's own action, and ends it when the user turns to something else. */
 import type { CommandName } from '../../../shared/api/contract'
-import { isNodeSubject, subjectsIn, together, TOGETHER_MS } from '../../../shared/walkthrough/subjects'
+import { isNodeSubject, subjectsIn, together, TOGETHER_MS, withEpisodes } from '../../../shared/walkthrough/subjects'
 import type { Subject } from '../../../shared/walkthrough/types'
 import { isPast, windowStore } from '../../state/lab'
 import { subscribeCommands } from '../../state/session'
@@ -161,5 +161,5 @@ function subjectOf({ afterSeq, kinds }: Expected, state: WindowState): Subject |
   const own = subjects.filter(({ kind }) => kinds.has(kind))
   // Of all requests, only the one whose result the window shows is the user's.
   const isShown = (one: Subject): boolean => one.kind !== 'request' || one.lookup.lookup === state.shownLookup?.lookup
-  return together(own.filter(isNodeSubject)) ?? own.find(isShown)
+  return together(withEpisodes(state.live.events, own.filter(isNodeSubject))) ?? own.find(isShown)
 }
