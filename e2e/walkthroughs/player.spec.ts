@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { Page } from '@playwright/test'
 import { unzipSync } from 'fflate'
 import sharp from 'sharp'
-import { TOGETHER_MS } from '../../src/shared/walkthrough/subjects'
+import { TOGETHER_MS } from '../../src/shared/episodes'
 import { expectClean } from '../window/axe'
 import { RING_8, idOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -100,11 +100,6 @@ test.describe('with reduced motion', () => {
   })
 
   test('a skipped walkthrough does not return as part of the next one', async ({ win, page }) => {
-    // With the window's clock stopped, the two actions count as simultaneous on any machine.
-    await page.evaluate(() => {
-      const nowMs = performance.now()
-      performance.now = () => nowMs
-    })
     await win.button('Add node').click()
     await expect(playerOf(page, /joins$/)).toBeVisible()
     await win.button('Skip to live').click()

@@ -5,6 +5,7 @@
  * narrative, never on the current ring, so a replay shows the same text.
  */
 import type { Departure } from './departure'
+import { episodeTitle } from './episodes'
 import { type Id, keyLabel, nodeLabel } from './ids'
 import { keyText } from './key-text'
 import type { LookupView } from './model'
@@ -128,7 +129,7 @@ function joins(newcomers: readonly Newcomer[]): Words {
   const taken = joined.flatMap(({ ranges }) => ranges.filter(({ isOwned, from }) => isOwned && !nodes.includes(from)))
   const moved = sum(taken.map(({ total }) => total))
   const why = moved === 0 ? '' : `${plural(moved, 'key')} changed owner.`
-  return { what: `${plural(joined.length, 'node')} joined.`, why, follows: failed, nodes }
+  return { what: `${episodeTitle('join', joined.length)}.`, why, follows: failed, nodes }
 }
 
 type Phrases = Omit<Words, 'nodes'>
@@ -156,7 +157,12 @@ function crash({ node, sinceMs, wasJoining, keys, noticed, isBypassed, heir, los
 
 function crashes(all: readonly Departure[]): Phrases {
   const isRepaired = all.every(({ heir, wasJoining }) => heir !== null || wasJoining)
-  return withLoss(`${namesOf(all)} crashed.`, lossOf(lostWith(all)), takeovers(all), isRepaired ? NONE_LOST : '')
+  return withLoss(
+    `${episodeTitle('crash', namesOf(all))}.`,
+    lossOf(lostWith(all)),
+    takeovers(all),
+    isRepaired ? NONE_LOST : ''
+  )
 }
 
 const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) => lost))
@@ -188,7 +194,7 @@ function hang({ node, sinceMs, noticed, heir, lost }: Departure): Phrases {
 }
 
 function hangs(all: readonly Departure[]): Phrases {
-  return withLoss(`${namesOf(all)} hung.`, unreachable(lostWith(all), 'they resume'), takeovers(all))
+  return withLoss(`${episodeTitle('hang', namesOf(all))}.`, unreachable(lostWith(all), 'they resume'), takeovers(all))
 }
 
 function resume({ node, sinceMs, endedAtMs, heir }: Departure): Phrases {
@@ -219,7 +225,7 @@ function leaves(all: readonly Departure[]): Phrases {
     return { what: `${namesOf(leaving)} ${leaving.length === 1 ? 'is' : 'are'} leaving.`, why, follows: stay }
   }
   if (left.length === 0 && stay !== '') return { what: stay, why: '', follows: '' }
-  return { what: `${namesOf(left)} left.`, why: lossOf(lostWith(all)) || NONE_LOST, follows: stay }
+  return { what: `${episodeTitle('leave', namesOf(left))}.`, why: lossOf(lostWith(all)) || NONE_LOST, follows: stay }
 }
 
 /** "7 nodes cannot reach 9", "3 groups of nodes cannot reach each other". */

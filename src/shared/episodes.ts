@@ -4,6 +4,7 @@
  */
 import type { LabEvent, Recorded } from './events'
 import type { Id } from './ids'
+import { plural } from './util/words'
 
 type StateChange = Recorded<Extract<LabEvent, { type: 'node-state' }>>
 export type EpisodeKind = 'join' | 'crash' | 'leave' | 'hang' | 'resume'
@@ -30,6 +31,18 @@ export interface Episode {
 /** Changes of one kind that follow each other within this time are one episode. */
 export const TOGETHER_MS = 2000
 const MAX_EPISODES = 2000
+
+const PAST: Readonly<Record<EpisodeKind, string>> = {
+  join: 'joined',
+  crash: 'crashed',
+  leave: 'left',
+  hang: 'hung',
+  resume: 'resumed'
+}
+
+/** "5 nodes joined" for a count, or "8f22 and a6b4 crashed" for names. */
+export const episodeTitle = (kind: EpisodeKind, who: number | string): string =>
+  `${typeof who === 'number' ? plural(who, 'node') : who} ${PAST[kind]}`
 
 /** Whether the event replaces the ring. */
 export const isReset = (event: Recorded): boolean =>

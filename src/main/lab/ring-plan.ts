@@ -2,7 +2,13 @@
 import { MAX_TTL_MS } from '../../shared/limits'
 import type { LatencyRule } from '../../shared/api/fault'
 import type { ClockView, LabSettings, LabState } from '../../shared/model'
-import { latencyOf, type Snapshot, type SnapshotNode, type SnapshotRecord } from '../../shared/formats/snapshot'
+import {
+  isLiveRecord,
+  latencyOf,
+  type Snapshot,
+  type SnapshotNode,
+  type SnapshotRecord
+} from '../../shared/formats/snapshot'
 import { quoted } from '../../shared/util/text'
 import { LabFailure } from '../host/failure'
 import { type BulkEntry, DEAD_STATES } from '../host/protocol'
@@ -60,7 +66,7 @@ export function planOfLiving(state: LabState, records: SnapshotRecord[], nowMs: 
 
 /** The keys that are live at `nowMs`. */
 function entriesOf(keys: readonly SnapshotRecord[], nowMs: number): BulkEntry[] {
-  const alive = keys.filter((record) => !record.deleted && (record.expiresAt === null || record.expiresAt > nowMs))
+  const alive = keys.filter((record) => isLiveRecord(record, nowMs))
   return alive.map(({ key, encoding, value, expiresAt }) => ({
     key,
     encoding,

@@ -52,6 +52,18 @@ test('a document that changed since it was written opens, and the window says so
   expect(windowStore.get().confirmation?.text).toMatch(/The file has changed since it was written\.$/)
 })
 
+test('Restore promises only the nodes and keys that will start', async () => {
+  const file = JSON.parse(text)
+  file.nodes[0].state = 'crashed'
+  const [record] = file.keys
+  file.keys = [record, { ...record, key: 'deleted', deleted: true }, { ...record, key: 'expired', expiresAt: 1 }]
+  await openSnapshotFile(new File([JSON.stringify(file)], 'a.torus.json'))
+  restoreSnapshot()
+  expect(windowStore.get().confirmation?.text).toContain(
+    '3 nodes with the same ids and 1 key will start from a.torus.json. Its 1 other node will stay down.'
+  )
+})
+
 test('a file over the size limit is refused before it is read, and the live ring stays', async () => {
   const file = Object.defineProperty(new File([text], 'large.torus.json'), 'size', { value: 500_000_000 })
   await openSnapshotFile(file)

@@ -3,13 +3,14 @@ import type { OpenedFile, Responses } from '../../shared/api/contract'
 import { MAX_IMPORT_CHARS, MAX_SNAPSHOT_CHARS, OPENED_RECORDS } from '../../shared/limits'
 import type { LabState } from '../../shared/model'
 import { decodeSnapshot } from '../../shared/recording/text'
-import type { Snapshot } from '../../shared/formats/snapshot'
+import { isLiveRecord, type Snapshot } from '../../shared/formats/snapshot'
 import { keyFormat } from '../../shared/formats/key-format'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import { plural } from '../../shared/util/words'
 import { fileName } from '../state/text/format'
 import { deletedWords } from '../state/text/parked-ring'
+import { hasEnded } from '../state/members'
 import { sendRequest } from '../state/session'
 import { windowStore } from '../state/lab'
 import { failureMessage } from './lab'
@@ -52,8 +53,15 @@ export async function exportSnapshot(): Promise<void> {
   if (!answer.ok) return toast('bad', `Export failed: ${failureMessage(answer.error)}`)
   const name = fileName(new Date(), 'torus.json')
   download(name, jsonBlob(`${JSON.stringify(answer.value, null, 2)}\n`))
-  const { nodes, keys } = answer.value
-  toast('ok', `Exported ${name} · ${plural(nodes.length, 'node')}, ${plural(keys.length, 'key')}`)
+  const { live, keys } = countsOf(answer.value)
+  toast('ok', `Exported ${name} · ${plural(live, 'live node')}, ${plural(keys, 'key')}`)
+}
+
+/** What a restore would bring back. A snapshot also lists nodes that are down, and deleted and expired keys. */
+function countsOf({ nodes, keys }: Pick<Snapshot, 'nodes' | 'keys'>): { live: number; down: number; keys: number } {
+  const down = nodes.filter(hasEnded).length
+  const nowMs = Date.now()
+  return { live: nodes.length - down, down, keys: keys.filter((record) => isLiveRecord(record, nowMs)).length }
 }
 
 const jsonBlob = (text: string) => new Blob([text], { type: 'application/json' })
@@ -161,11 +169,12 @@ export function returnToLive(): void {
 export function restoreSnapshot(): void {
   const { snapshot, live } = windowStore.get()
   if (snapshot === null) return
-  const { nodes, keys } = snapshot.snapshot
+  const saved = countsOf(snapshot.snapshot)
+  const down = saved.down === 0 ? '' : ` Its ${plural(saved.down, 'other node')} will stay down.`
   const changed = snapshot.isChanged ? ' The file has changed since it was written.' : ''
   confirmFirst({
     title: 'Restore as live ring?',
-    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(nodes.length, 'node')} with the same ids and ${plural(keys.length, 'key')} will start from ${snapshot.fileName}.${changed}`,
+    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(saved.live, 'node')} with the same ids and ${plural(saved.keys, 'key')} will start from ${snapshot.fileName}.${down}${changed}`,
     verb: 'Restore',
     run: () => void restore(snapshot.text)
   })

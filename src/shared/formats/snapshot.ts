@@ -128,3 +128,7 @@ function single(names: FaultEnd): string | null | undefined {
 export type Snapshot = Omit<z.output<typeof snapshotSchema>, 'events'> & { events: Recorded<LabEvent>[] }
 export type SnapshotNode = z.output<typeof nodeSchema>
 export type SnapshotRecord = z.output<typeof recordSchema>
+
+/** Whether a restore at the wall-clock time `nowMs` brings the record back. */
+export const isLiveRecord = ({ deleted, expiresAt }: SnapshotRecord, nowMs: number): boolean =>
+  !deleted && (expiresAt === null || expiresAt > nowMs)

@@ -1,4 +1,5 @@
 /** The steps of several membership changes at once: a summary, then each stage with counts. */
+import { episodeTitle } from '../episodes'
 import type { Id } from '../ids'
 import { plural } from '../util/words'
 import { movedBy, transferCalls, transferLines, transfers } from './key-steps'
@@ -8,19 +9,11 @@ import type { Script } from './script'
 import type { NodeSubject } from './types'
 import { listed, nodesListed, unique, verb } from './words'
 
-const PAST: Readonly<Record<NodeSubject['kind'], string>> = {
-  join: 'joined',
-  crash: 'crashed',
-  leave: 'left',
-  hang: 'hung',
-  resume: 'resumed'
-}
-
 /** "20 nodes crashed", or "2 nodes joined and 1 node crashed". */
 export function manyTitle(parts: readonly Pick<NodeSubject, 'kind'>[]): string {
   const kinds = unique(parts.map(({ kind }) => kind))
   return listed(
-    kinds.map((kind) => `${plural(parts.filter((part) => part.kind === kind).length, 'node')} ${PAST[kind]}`),
+    kinds.map((kind) => episodeTitle(kind, parts.filter((part) => part.kind === kind).length)),
     kinds.length,
     kinds.length
   )

@@ -4,7 +4,7 @@ import type { Recorded } from '../events'
 import type { Id } from '../ids'
 import type { EventOf, NodeSubject, RaftSubject, Subject } from './types'
 
-export { isReset, kindOf, TOGETHER_MS }
+export { isReset, kindOf }
 
 /** How long after its start a subject can still explain an event. */
 export const MAX_SPAN_MS = 60_000

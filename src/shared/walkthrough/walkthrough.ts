@@ -2,6 +2,7 @@
  * Turns an excerpt of a recording into a walkthrough. The function is pure and invents nothing: a step whose event is
  * missing does not appear. The window, its exports and the tests all use it.
  */
+import { episodeTitle } from '../episodes'
 import { nodeLabel } from '../ids'
 import { plural } from '../util/words'
 import { manySteps, manyTitle } from './many'
@@ -83,9 +84,7 @@ function interference(subject: Subject, { events }: Span, toMs: number): string[
     (event) => event.type === 'fault' && event.phase === 'began' && event.kind !== 'hang' && event.kind !== 'crash'
   )
   const changes =
-    others.length > 2
-      ? [manyTitle(others)]
-      : others.map((other) => manyTitle([other]).replace('1 node', nodeLabel(other.node)))
+    others.length > 2 ? [manyTitle(others)] : others.map((other) => episodeTitle(other.kind, nodeLabel(other.node)))
   const all = [...changes, ...(faults.length === 0 ? [] : [`${plural(faults.length, 'fault')} began`])]
   return all.length === 0 ? [] : [`Meanwhile, ${listed(all)}. The steps show what really happened.`]
 }

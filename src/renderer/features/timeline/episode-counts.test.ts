@@ -31,5 +31,5 @@ test.each([
   expect(titleOf(subjectAt(events, caption.seq)!)).toBe(`${joined} nodes joined`)
   const scale = { fromMs: 0, toMs: 60_000, pxPerMs: 0.02, liveMs: 60_000 }
   const marks = memberMarks(extended(EMPTY_MODEL, events).episodes, scale)
-  expect(marks.findLast(({ status }) => status === 'running')?.label).toBe(`${joined} nodes`)
+  expect(marks.findLast(({ status }) => status === 'running')?.title).toBe(`${joined} nodes joined`)
 })

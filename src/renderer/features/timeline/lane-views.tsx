@@ -169,6 +169,7 @@ const MemberMarks = memo(function MemberMarks({ placed }: { placed: readonly Pla
         const width = mark.side === 'none' ? 0 : mark.label.length * 7.2 + 6
         return (
           <g key={mark.key} data-mark={mark.label}>
+            {mark.title === undefined ? null : <title>{mark.title}</title>}
             <rect
               className="lane-clear"
               x={mark.x - 8 - (mark.side === 'left' ? width : 0)}

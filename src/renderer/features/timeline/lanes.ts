@@ -1,5 +1,5 @@
 /** Lays out the model on the lanes, in pixels from the start of the session, without overlapping labels. */
-import { type Episode, type EpisodeKind, isUnderway } from '../../../shared/episodes'
+import { type Episode, type EpisodeKind, episodeTitle, isUnderway } from '../../../shared/episodes'
 import { type Id, nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import type { RateSample } from '../../state/lab-view'
@@ -23,6 +23,8 @@ export interface PlacedMark {
   /** The side of the mark that has the label; `none` hides it. */
   side: 'left' | 'right' | 'none'
   status?: NodeStatus
+  /** What a completed membership change reads in its caption and walkthrough. */
+  title?: string
 }
 
 const LETTER_PX = 6.4
@@ -62,25 +64,24 @@ const STATUS_OF: Record<EpisodeKind, readonly [NodeStatus, NodeStatus]> = {
 
 /** Marks of the Membership lane: one per episode, without its failed members. Marks that would touch are merged. */
 export function memberMarks(episodes: readonly Episode[], scale: Scale): PlacedMark[] {
-  const groups: { key: number; x: number; nodes: Set<Id>; status: NodeStatus }[] = []
+  const groups: { key: number; x: number; nodes: Set<Id>; status: NodeStatus; done: EpisodeKind | null }[] = []
   for (const episode of inside(episodes, scale)) {
     const { kind, seq, atMs, members } = episode
     const changed = members.filter(({ state }) => state !== 'failed')
     const nodes = (changed.length > 0 ? changed : members).map(({ node }) => node)
-    const status =
-      changed.length === 0 && kind === 'join'
-        ? 'crashed'
-        : STATUS_OF[kind][isUnderway(episode) || changed.length === 0 ? 0 : 1]
+    const done = isUnderway(episode) || changed.length === 0 ? null : kind
+    const status = changed.length === 0 && kind === 'join' ? 'crashed' : STATUS_OF[kind][done === null ? 0 : 1]
     const x = atMs * scale.pxPerMs
     const last = groups.at(-1)
-    if (last?.status === status && x - last.x < MARK_PX) for (const node of nodes) last.nodes.add(node)
-    else groups.push({ key: seq, x, nodes: new Set(nodes), status })
+    if (last?.status === status && last.done === done && x - last.x < MARK_PX)
+      for (const node of nodes) last.nodes.add(node)
+    else groups.push({ key: seq, x, nodes: new Set(nodes), status, done })
   }
   return labelled(
-    groups.map(({ nodes, ...mark }) => ({
-      ...mark,
-      label: nodes.size === 1 ? nodeLabel([...nodes][0] ?? '') : plural(nodes.size, 'node')
-    })),
+    groups.map(({ nodes, done, ...mark }) => {
+      const label = nodes.size === 1 ? nodeLabel([...nodes][0] ?? '') : plural(nodes.size, 'node')
+      return { ...mark, label, ...(done === null ? {} : { title: episodeTitle(done, label) }) }
+    }),
     scale
   )
 }

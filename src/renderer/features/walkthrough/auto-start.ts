@@ -1,6 +1,6 @@
 /** Starts a walkthrough after the user's own action, and ends it when the user turns to something else. */
 import type { CommandName } from '../../../shared/api/contract'
-import { isNodeSubject, subjectsIn, together, TOGETHER_MS, withEpisodes } from '../../../shared/walkthrough/subjects'
+import { isNodeSubject, subjectsIn, together, withEpisodes } from '../../../shared/walkthrough/subjects'
 import type { Subject } from '../../../shared/walkthrough/types'
 import { isPast, windowStore } from '../../state/lab'
 import { subscribeCommands } from '../../state/session'
@@ -42,16 +42,14 @@ const KINDS: Partial<Record<CommandName, readonly Kind[]>> = {
 const OTHER_ACTIONS =
   /^(lab\.(start|reset|reopen)|clock\.|node\.(forget|declareGone)|key\.(generate|import)|load\.start|scenario\.run|ring\.|held\.(decide|stepThrough)|\w+\.restore)/
 
-/** The user's recent actions, whose events the window is waiting for. */
+/** The user's latest action, whose events the window is waiting for. */
 interface Expected {
   readonly afterSeq: number
   readonly kinds: ReadonlySet<Kind>
-  readonly sentAtMs: number
-  unanswered: number
+  isAnswered: boolean
   untilMs: number
-  /** The subject that was started for them, so that it is not started twice. */
+  /** The subject that was started for it, so that it is not started twice. */
   started: string
-  wasShown: boolean
 }
 
 let expected: Expected | null = null
@@ -98,23 +96,8 @@ function turnsAway(before: WindowState, now: WindowState): boolean {
 }
 
 function expectSubjects(kinds: readonly Kind[], reply: Promise<unknown>): void {
-  const nowMs = performance.now()
-  const isMembership = (some: Iterable<Kind>): boolean => [...some].some((kind) => NODE_KINDS.includes(kind))
-  // The user has finished with an action whose walkthrough they closed.
-  if (expected?.wasShown === true && playerStore.get() === null) expected = null
-  const earlier =
-    expected !== null && nowMs - expected.sentAtMs < TOGETHER_MS && isMembership(expected.kinds) && isMembership(kinds)
-      ? expected
-      : null
-  const mine: Expected = {
-    afterSeq: earlier?.afterSeq ?? windowStore.get().live.seq,
-    kinds: new Set([...(earlier?.kinds ?? []), ...kinds]),
-    sentAtMs: nowMs,
-    unanswered: 1,
-    untilMs: Infinity,
-    started: '',
-    wasShown: false
-  }
+  const afterSeq = windowStore.get().live.seq
+  const mine: Expected = { afterSeq, kinds: new Set(kinds), isAnswered: false, untilMs: Infinity, started: '' }
   expected = mine
   // The open walkthrough stays until the next one replaces it, so that the live ring does not flash up in between.
   // Step through has no subject, and stays open.
@@ -124,7 +107,7 @@ function expectSubjects(kinds: readonly Kind[], reply: Promise<unknown>): void {
     if (open !== undefined && playerStore.get()?.subject === open) playerStore.update(() => null)
   }, EVENTS_MS)
   void reply.then(() => {
-    mine.unanswered = 0
+    mine.isAnswered = true
     mine.untilMs = performance.now() + (showsRaft(windowStore.get()) ? ELECTION_MS : EVENTS_MS)
     startIfDue()
   })
@@ -144,14 +127,13 @@ export function isWanted(state: WindowState): boolean {
 
 function startIfDue(): void {
   const state = windowStore.get()
-  if (expected === null || expected.unanswered > 0 || performance.now() > expected.untilMs || !isWanted(state)) return
+  if (expected === null || !expected.isAnswered || performance.now() > expected.untilMs || !isWanted(state)) return
   const subject = subjectOf(expected, state)
   const name = subject === undefined ? '' : `${subject.seq} ${subject.kind === 'many' ? subject.parts.length : 1}`
   if (subject === undefined || name === expected.started) return
-  const mine = expected
-  mine.started = name
+  expected.started = name
   // The action has succeeded and has a caption, so a walkthrough that cannot be read is no error.
-  playSubject(subject).then(() => (mine.wasShown = true), closeWalkthrough)
+  playSubject(subject).catch(closeWalkthrough)
 }
 
 function subjectOf({ afterSeq, kinds }: Expected, state: WindowState): Subject | undefined {
@@ -161,5 +143,6 @@ function subjectOf({ afterSeq, kinds }: Expected, state: WindowState): Subject |
   const own = subjects.filter(({ kind }) => kinds.has(kind))
   // Of all requests, only the one whose result the window shows is the user's.
   const isShown = (one: Subject): boolean => one.kind !== 'request' || one.lookup.lookup === state.shownLookup?.lookup
+  // Earlier actions are included if they are part of the same episode.
   return together(withEpisodes(state.live.events, own.filter(isNodeSubject))) ?? own.find(isShown)
 }
