@@ -53,6 +53,11 @@ test(
 
     await beginLesson(win)
     await page.reload()
+    await expect(page.getByRole('region', { name: 'Lesson: Hashing on a circle' })).toContainText('Answer first')
+    expect((await lab.call('lab.state', {})).aside).toEqual({ nodes: 8, keys: 60 })
+
+    // A page without the lesson in its address finds the lesson's ring still running.
+    await page.goto(new URL('/', page.url()).href)
     await expect(win.banner).toContainText(
       'This is a temporary ring, in memory only; yours (8 nodes and 60 keys) is set aside.'
     )
