@@ -4,6 +4,7 @@
  */
 import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
+import { lacksManifest } from './leveldb-repair'
 
 export type DiskErrorReason =
   /** Another program has it open. */
@@ -31,13 +32,13 @@ export class DiskError extends ChordError {
   }
 }
 
-/** Advice by system error. LevelDB passes on only the message; Node also has the code. */
+/** Advice by system error. LevelDB passes on only the message of POSIX or Windows; Node also has the code. */
 const REMEDIES: readonly [RegExp, string][] = [
-  [/no space left|ENOSPC|quota|EDQUOT/i, 'make room there: free some space or inodes'],
+  [/no space left|not enough space|disk (is )?full|ENOSPC|quota|EDQUOT/i, 'make room there: free some space or inodes'],
   [/too many open files|EMFILE|ENFILE/i, 'allow more open files (ulimit -n), or run fewer nodes'],
-  [/read-only|EROFS/i, 'make it writable'],
-  [/permission denied|not permitted|EACCES|EPERM/i, 'give this user write permission'],
-  [/input\/output error|EIO\b/i, 'check the disk: it may be failing']
+  [/read-only|write.protected|EROFS/i, 'make it writable'],
+  [/permission denied|access (is )?denied|not permitted|EACCES|EPERM/i, 'give this user write permission'],
+  [/input\/output error|I\/O device error|cyclic redundancy|EIO\b/i, 'check the disk: it may be failing']
 ]
 
 /** The system's error message, with advice if there is any. */
@@ -63,7 +64,8 @@ export function diskError(folder: string, error: unknown): DiskError {
   // LevelDB reports every lock failure this way, even on a file system that has no locks.
   if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(message))
     return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })
-  if (code === 'LEVEL_CORRUPTION' || GONE.test(message))
+  // Windows words its errors in the user's language, so the folder has to show that the manifest is missing.
+  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksManifest(folder))
     return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
   return new DiskError('trouble', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
     cause

@@ -3,7 +3,7 @@
  * byte, and then deletes the log. So the logs are read before LevelDB opens them: that distinguishes I/O errors from
  * corruption, and a single damaged byte can be corrected from its checksum.
  */
-import { readdirSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CRC_START, crcOf, crcStep, maskedCrc, repairByte } from './crc32c'
@@ -36,6 +36,16 @@ export function contentOf(folder: string, own: string): 'begun' | 'level' | 'hea
   const holds = (name: string): boolean => !name.startsWith('MANIFEST') && statSync(join(folder, name)).size > 0
   if (!names.some((name) => (LOG.test(name) || TABLE.test(name)) && holds(name))) return 'begun'
   return isLevel ? 'headless' : 'other'
+}
+
+/** Whether `CURRENT` names a manifest that is not in the folder. False if the folder cannot be read. */
+export function lacksManifest(folder: string): boolean {
+  try {
+    const name = readFileSync(join(folder, FIRST_FILE), 'utf8').trim()
+    return !readdirSync(folder).includes(name)
+  } catch {
+    return false
+  }
 }
 
 /** Repairs `bytes` in place, and returns the ranges that changed. */

@@ -1,0 +1,26 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { diskError, reasonOf } from './disk-error'
+
+test('a missing manifest is damage, in whichever language the system reports it', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-disk-error-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'CURRENT'), 'MANIFEST-000002\n')
+  const error = new Error('IO error: MANIFEST-000002: Das System kann die angegebene Datei nicht finden.')
+  expect(diskError(folder, error).why).toBe('damaged')
+  expect(diskError(folder, Object.assign(new Error('IO error: LockFile'), { code: 'LEVEL_LOCKED' })).why).toBe('in-use')
+
+  writeFileSync(join(folder, 'MANIFEST-000002'), '')
+  expect(diskError(folder, new Error('IO error: 000003.log: Zugriff verweigert')).why).toBe('trouble')
+})
+
+test.each([
+  ['There is not enough space on the disk.', 'free some space'],
+  ['Access is denied.', 'write permission'],
+  ['The media is write protected.', 'make it writable'],
+  ['Data error (cyclic redundancy check).', 'check the disk']
+])('Windows’ error “%s” gets advice', (message, advice) => {
+  expect(reasonOf(new Error(message))).toContain(advice)
+})
