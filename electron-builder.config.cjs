@@ -18,6 +18,11 @@ const FILE_PRIVILEGES_SINCE = 29
 
 const ELECTRON = process.env.TORUS_LAB_ELECTRON_VERSION ?? require('./package.json').devDependencies.electron
 
+const LICENSES = [
+  { from: 'LICENSE', to: 'LICENSE.txt' },
+  { from: 'dist/LICENSES.dependencies.txt', to: 'LICENSES.dependencies.txt' }
+]
+
 /** @type {import('electron-builder').Configuration} */
 module.exports = {
   appId: 'lab.torus.desktop',
@@ -58,10 +63,6 @@ module.exports = {
   ],
   // Windows learns of it from the program itself (src/main/desktop/desktop.ts) and the installer.
   protocols: [{ name: 'Torus Lab link', schemes: ['torus-lab'] }],
-  extraFiles: [
-    { from: 'LICENSE', to: 'LICENSE.txt' },
-    { from: 'dist/LICENSES.dependencies.txt', to: 'LICENSES.dependencies.txt' }
-  ],
   afterPack({ appOutDir, electronPlatformName }) {
     // An Electron that has been unpacked elsewhere may bring an app of its own.
     if (electronPlatformName !== 'darwin')
@@ -71,6 +72,7 @@ module.exports = {
   linux: {
     target: ['AppImage', 'deb', 'tar.gz'],
     executableName: 'torus-lab',
+    extraFiles: LICENSES,
     icon: 'resources/icons',
     category: 'Education',
     // A package has to name an address; this one, by its last part, leads nowhere.
@@ -94,15 +96,17 @@ module.exports = {
       { target: 'zip', arch: ['x64', 'arm64'] }
     ],
     icon: 'resources/icon.icns',
+    // `extraFiles` would put them directly in Contents/, where codesign accepts only code.
+    extraResources: LICENSES,
     category: 'public.app-category.education',
-    // A Mac knows a document by the last part of its name alone: we are offered for JSON, and take it from nobody.
+    // macOS matches only the last extension, so the app is an alternate viewer of JSON, never the default.
     fileAssociations: [{ ext: 'json', name: 'Torus Lab snapshot', role: 'Viewer', rank: 'Alternate' }],
     artifactName: 'torus-lab-${version}-mac-${arch}.${ext}'
   },
   win: {
     target: ['nsis', 'portable'],
     icon: 'resources/icon.ico',
-    extraFiles: [{ from: 'resources/torus-lab.cmd', to: 'torus-lab.cmd' }],
+    extraFiles: [...LICENSES, { from: 'resources/torus-lab.cmd', to: 'torus-lab.cmd' }],
     artifactName: 'torus-lab-${version}-win-${arch}.${ext}'
   },
   nsis: {

@@ -103,9 +103,15 @@ describe('what is packed', () => {
   })
 
   it('has a command on Windows that puts -- before its arguments', () => {
-    const [{ from, to }] = config.win.extraFiles
+    const { from, to } = config.win.extraFiles.at(-1)
     expect(to).toBe('torus-lab.cmd')
     expect(readFileSync(join(ROOT, from), 'utf8')).toContain(`@"%~dp0${config.productName}.exe" -- %*\r\n`)
+  })
+
+  it('has its licence texts on every system, and on macOS where codesign accepts them', () => {
+    for (const files of [config.linux.extraFiles, config.win.extraFiles, config.mac.extraResources])
+      expect(files).toContainEqual({ from: 'LICENSE', to: 'LICENSE.txt' })
+    expect([config.extraFiles, config.mac.extraFiles]).toEqual([undefined, undefined])
   })
 
   it('keeps its sandbox as an AppImage', () => {
