@@ -58,7 +58,7 @@ export default defineConfig<HarnessOptions, Target>({
   projects: [
     {
       name: 'browser',
-      testIgnore: ['**/electron/**', '**/packaged/**', '**/shots/**', '**/e2e/web/**'],
+      testIgnore: ['**/electron/**', '**/packaged/**', '**/shots/**', '**/e2e/web/**', '**/e2e/platforms/**'],
       grepInvert: ONLY_ON_WEB,
       // A reused page keeps its compiled scripts. Playwright resets its storage, routes and emulation between tests.
       use: { ...chromium, reuseContext: true }
@@ -73,6 +73,7 @@ export default defineConfig<HarnessOptions, Target>({
     { name: 'firefox', testMatch: '**/e2e/web/firefox.spec.ts' },
     { name: 'shots', testMatch: '**/shots/**/*.spec.ts', use: chromium },
     { name: 'electron', testMatch: '**/electron/**/*.spec.ts' },
+    ...['webkit', 'wayland', 'kubernetes', 'wine'].map((name) => ({ name, testMatch: `**/platforms/${name}.spec.ts` })),
     // What `npm run package -- --dir` made.
     { name: 'packaged', testMatch: '**/packaged/**/*.spec.ts' }
   ]

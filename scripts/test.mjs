@@ -2,30 +2,47 @@
 // basics.
 // `--ci` runs all unit tests and a journey through each feature, as `.ci/run` does.
 // `--all` runs every test, and `--rest` all that `npm test` leaves out.
-// `--only unit|simulator|e2e|browser|web|firefox|electron|packaged` runs one whole suite.
+// `--ci`, `--all` and `--rest` run the unit tests on the Node that ships, and the end-to-end tests on the oldest supported one.
+// `--only unit|simulator|e2e|browser|web|firefox|electron|packaged|platforms` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
 import { ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
+import { PLATFORMS, missingFor } from './lib/platforms.mjs'
 import { complain, inRoot, requireNode, run, print } from './lib/project.mjs'
 import { addResults, noResults, playwrightResults, searchFailure, slowestFiles, vitestResults } from './lib/results.mjs'
-import { setUpChromium, setUpDisplay, setUpElectron, setUpFirefox, setUpUnitTestTools } from './lib/setup.mjs'
+import {
+  NODES,
+  setUpChromium,
+  setUpDisplay,
+  setUpElectron,
+  setUpFirefox,
+  setUpNode,
+  setUpUnitTestTools
+} from './lib/setup.mjs'
 
 requireNode(20, 19)
 
 const REPORTS = inRoot('test-results')
 const ALL = ['unit', 'simulator', 'browser', 'firefox', 'electron', 'packaged']
+const FULL = [...ALL, ...Object.keys(PLATFORMS)]
 const GROUPS = {
-  ...Object.fromEntries(ALL.map((suite) => [suite, [suite]])),
+  ...Object.fromEntries(FULL.map((suite) => [suite, [suite]])),
   web: ['web'],
+  platforms: Object.keys(PLATFORMS),
   e2e: ['browser', 'firefox', 'electron', 'packaged']
 }
 /** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
 const PARTS = {
-  first: { suites: ['unit', 'browser', 'electron'], projects: ['pure', 'ring'], tag: ['--grep=@first'] },
-  rest: { suites: ALL, projects: ['searches', 'rings', 'programs', 'full'], tag: ['--grep-invert=@first'] },
+  first: {
+    suites: ['unit', 'browser', 'electron'],
+    projects: ['pure', 'ring'],
+    tag: ['--grep=@first'],
+    onOwnNode: true
+  },
+  rest: { suites: FULL, projects: ['searches', 'rings', 'programs', 'full'], tag: ['--grep-invert=@first'] },
   ci: {
     suites: ALL.filter((suite) => suite !== 'firefox'),
     projects: ['pure', 'searches', 'ring', 'rings', 'programs'],
@@ -33,18 +50,18 @@ const PARTS = {
     seeds: 25,
     withoutDeb: true
   },
-  all: { suites: ALL, projects: [], tag: [] }
+  all: { suites: FULL, projects: [], tag: [] }
 }
 /** In CI, a missing tool fails a suite instead of skipping it. */
 const isCi = Boolean(process.env.CI)
 
-async function unitSuite({ projects }, more) {
+async function unitSuite({ projects, node }, more) {
   // An empty list means all projects.
   if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpUnitTestTools()
   const report = inRoot('test-results/unit.json')
   const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`]
   const args = [...reporters, ...projects.map((name) => `--project=${name}`), ...more]
-  const { code } = await run(process.execPath, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...args])
+  const { code } = await run(node, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...args])
   print(`The slowest files: ${slowestFiles(report).join(', ')}`)
   return settled(vitestResults(report), code)
 }
@@ -53,7 +70,7 @@ async function unitSuite({ projects }, more) {
  * Each simulator search, with one replica or several, counts as one test; `npm run nightly` runs more seeds. A search
  * uses one CPU, so they run in parallel.
  */
-async function simulatorSuite({ seeds = 100 }, more) {
+async function simulatorSuite({ node, seeds = 100 }, more) {
   // CI must run every seed, however slow its machine is. Elsewhere the time limit keeps the suite short.
   const limits = isCi ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
   const searches = [
@@ -66,7 +83,7 @@ async function simulatorSuite({ seeds = 100 }, more) {
   const results = await Promise.all(
     searches.map(async (search) => {
       const args = [inRoot('out/main/cli.cjs'), 'sim', ...search, '--seeds', `${seeds}`, ...limits, ...more]
-      const { code, output } = await run(process.execPath, args, { quiet: true })
+      const { code, output } = await run(node, args, { quiet: true })
       print(output)
       return code === 0 ? { ...noResults(), passed: 1 } : { ...noResults(), failed: [searchFailure(output)] }
     })
@@ -74,10 +91,10 @@ async function simulatorSuite({ seeds = 100 }, more) {
   return results.reduce(addResults)
 }
 
-async function playwright(projects, { wrap = [], env = {} }, { tag }, more) {
+async function playwright(projects, { wrap = [], env = {} }, { node, tag }, more) {
   const [project] = projects
   const report = inRoot(`test-results/${project}.json`)
-  const command = [...wrap, process.execPath, inRoot('node_modules/@playwright/test/cli.js'), 'test']
+  const command = [...wrap, node, inRoot('node_modules/@playwright/test/cli.js'), 'test']
   const args = [
     ...command,
     ...projects.map((name) => `--project=${name}`),
@@ -121,7 +138,22 @@ async function inChromium(projects, part, more) {
   return addResults(await buildPage(), await playwright(projects, { env }, part, more))
 }
 
+/** A platform whose programs are missing is skipped, in CI too. */
+async function onPlatform(name, part, more) {
+  const display = await setUpDisplay()
+  const electron = name === 'wayland' ? await setUpElectron() : {}
+  const missing = (await missingFor(name)) ?? display.missing ?? electron.missing
+  if (missing !== undefined) {
+    print(`The ${name} suite was skipped: ${missing}.`)
+    return { ...noResults(), skipped: 1 }
+  }
+  const built = name === 'webkit' ? await buildPage() : noResults()
+  const env = electron.folder ? { ELECTRON_OVERRIDE_DIST_PATH: electron.folder } : {}
+  return addResults(built, await playwright([name], { wrap: display.wrap, env }, part, more))
+}
+
 const SUITES = {
+  ...Object.fromEntries(Object.keys(PLATFORMS).map((name) => [name, (part, more) => onPlatform(name, part, more)])),
   unit: unitSuite,
   simulator: simulatorSuite,
   // Most window tests run in only one of the two projects (playwright.config.ts).
@@ -159,6 +191,15 @@ const SUITES = {
   }
 }
 
+/** Runs a suite on the Node that fits it. Outside CI, this process's Node stands in for one that cannot be installed. */
+async function runSuite(name, part, more) {
+  const version = ['unit', 'simulator'].includes(name) ? NODES.shipped : NODES.oldest
+  const { path: node = process.execPath, missing } = part.onOwnNode ? {} : await setUpNode(version)
+  if (missing !== undefined && isCi) return withoutTools(name, missing)
+  print(missing ?? `Node ${part.onOwnNode ? process.versions.node : version}`)
+  return SUITES[name]({ ...part, node }, more)
+}
+
 function readArgs() {
   const options = {
     only: { type: 'string' },
@@ -172,7 +213,7 @@ function readArgs() {
   if (values.only === undefined) return { part: PARTS[given[0] ?? 'first'], more: positionals }
   const suites = GROUPS[values.only]
   if (suites === undefined) throw new Error(`unknown suite: ${values.only} (one of ${Object.keys(GROUPS).join(', ')})`)
-  return { part: { ...PARTS.all, suites }, more: positionals }
+  return { part: { ...PARTS.all, suites, onOwnNode: true }, more: positionals }
 }
 
 async function main() {
@@ -185,7 +226,7 @@ async function main() {
   for (const name of part.suites) {
     print(`\n== ${name} ==`)
     const startedMs = performance.now()
-    const results = await SUITES[name](part, more)
+    const results = await runSuite(name, part, more)
     const took = ((performance.now() - startedMs) / 1000).toFixed(0)
     print(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
     sum = addResults(sum, results)

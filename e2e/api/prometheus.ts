@@ -1,9 +1,9 @@
 /** A real Prometheus for tests. */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { freePort } from '../harness/port'
 
 /** Why Prometheus is unavailable, or null if it is available. In CI this installs it, and throws if that fails. */
 export function missingPrometheus(): string | null {
@@ -99,14 +99,4 @@ export class Prometheus {
     if (body.status !== 'success') throw new Error(`${body.error}: ${decodeURIComponent(path)}`)
     return body
   }
-}
-
-/** Prometheus does not report the port that it bound. */
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as AddressInfo
-      server.close(() => resolve(port))
-    })
-  })
 }
