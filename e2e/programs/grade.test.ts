@@ -15,7 +15,7 @@ const read = (file: string): string => readFileSync(join(scratch, file), 'utf8')
 
 folderWith('.', 'store.jsonc', level('Store', { points: 10 }))
 folderWith('.', 'bonus.jsonc', level('Two nodes', { points: 2, bonus: true, nodes: 2 }))
-folderWith('.', 'leave.jsonc', level('Leave', { nodes: 2, steps: [{ leave: 'n1' }] }))
+folderWith('.', 'stabilize.jsonc', level('Stabilize', { nodes: 2, steps: [{ stabilize: 'n1' }] }))
 folderWith('class/ada', 'node.py', NODE)
 folderWith('class/=1+1', 'node.py', NODE.replace('await stabilize()', 'print("<script>\\x1b[2J")'))
 folderWith('class/empty', 'notes.txt', '')
@@ -84,7 +84,7 @@ describe.skipIf(lacks('python3'))('grading', () => {
     [`grade class/* ${PROGRAM} --gradescope results.json`, '--gradescope takes one submission: 3'],
     ['grade --class store.jsonc --out grades', '--class cannot be read (not a zip archive, or cut short): store.jsonc'],
     ['grade --class class --out grades --gradebook moodle', "--gradebook moodle needs its students' ids"],
-    [`levels ${PROGRAM} --levels leave.jsonc`, "not available for a program's nodes: steps.0.leave"],
+    [`levels ${PROGRAM} --levels stabilize.jsonc`, "not available for a program's nodes: steps.0.stabilize"],
     ['levels --program no-such-program', 'could not be started with "no-such-program"']
   ])('refuses %s', async (command, message) => {
     expect(await shell(`torus-lab ${command}`).ended).toEqual({ code: 2, output: expect.stringContaining(message) })

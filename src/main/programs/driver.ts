@@ -50,6 +50,11 @@ export class ProgramDriver extends LabDriver {
     return facts.live === 0 ? facts : { ...facts, level: this.#evidence().isIdeal() ? 'ideal' : 'healing' }
   }
 
+  /** Requests to programs are expensive, so the pauses grow. */
+  retryMs(waitedMs: number): number {
+    return waitedMs / 3
+  }
+
   override wrongFingers(): number {
     return wrongFingers(this.#evidence()).length
   }
@@ -61,7 +66,7 @@ export class ProgramDriver extends LabDriver {
     await super.put(key, value, ttlMs, from)
     if (!isCalm) return
     const latest = (): ClientRequest => evidence.requests.at(-1) as ClientRequest
-    let finding = misplacedWrite(evidence, latest())
+    let finding = misplacedWrite(latest())
     // Requests go to the nodes in turn.
     if (finding === null) await this.get(key)
     finding ??= wrongRead(evidence, latest())
@@ -80,7 +85,7 @@ export function unsupportedIn({ places, mutants, settings, steps, nodes }: Scena
   if ((places ?? 1) > 1) return 'places'
   if (mutants !== undefined) return 'mutants'
   if ((settings.replicas ?? 1) > 1) return 'settings.replicas'
-  const fields: (keyof ScenarioStep)[] = ['places', 'leave', 'order', 'stabilize', 'delete', 'ttlSeconds']
+  const fields: (keyof ScenarioStep)[] = ['places', 'order', 'stabilize', 'ttlSeconds']
   for (const [i, step] of steps.entries()) {
     const field = fields.find((name) => step[name] !== undefined)
     if (field !== undefined) return `steps.${i}.${field}`

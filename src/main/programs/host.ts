@@ -17,7 +17,7 @@ import type { HostBatch, HostConnection, HostOp, HostRequest, HostResponse, Requ
 import { hashId } from '../rpc/wire/hash'
 import { RingBuffer } from '../util/ring-buffer'
 import { every, sleep } from '../util/timers'
-import { faultText } from './explain/words'
+import { errorText, faultText } from './explain/words'
 import { STEP_LIMIT_MS } from './node-process'
 import { NO_STATE, type ProgramFault } from './protocol'
 import { type Call, isUp, type ProgramNode, ProgramRing, type RingDeps, type Step } from './ring'
@@ -148,6 +148,7 @@ export class ProgramHost implements HostConnection {
       start: (request) => this.#startMany(request),
       restart: async ({ node }) => ({ node: this.#view(await this.#add(node)) }),
       crash: ({ node }) => crash(node),
+      leave: ({ node }) => this.#leave(this.#node(node)),
       crashMany: ({ nodes }) => ({ keysLost: nodes.reduce((sum, node) => sum + crash(node).keysLost, 0) }),
       stake: ({ nodes }) => ({ keys: nodes.reduce((sum, id) => sum + this.#view(this.#node(id)).keys, 0) }),
       hang: ({ node: id }) =>
@@ -259,6 +260,18 @@ export class ProgramHost implements HostConnection {
     return node
   }
 
+  /** The node gets no more ticks. The work of its last tick ends first, so that no `notify` overtakes its messages. */
+  async #leave(node: ProgramNode): Promise<HostResponse<'leave'>> {
+    node.stopTicks()
+    this.#enter(node, 'leaving')
+    await sleep(this.#deps.timers, this.ring.settings.stabilizeIntervalMs)
+    const keysHandedOver = node.reported.keys ?? 0
+    const call = await this.ring.request(node.id, { type: 'leave' })
+    if (call.reply?.type !== 'leave_ok') throw new LabFailure('unavailable', `${node.id} ${errorText(call)}`)
+    this.#end(node, 'left')
+    return { node: this.#view(node), keysHandedOver }
+  }
+
   #checkCapacity(more: number): void {
     const total = this.ring.nodes.size + more
     if (total > MAX_PROGRAM_NODES)
@@ -288,7 +301,6 @@ export class ProgramHost implements HostConnection {
 
   async #request(request: HostRequest<'request'>): Promise<RequestResult> {
     const { op, key, value, ttlMs, trace } = request
-    if (op === 'delete') throw unavailable('delete')
     if (ttlMs > 0) throw unavailable('a TTL')
     // The command line and the REST API send text as base64 too.
     const text = value === null ? null : textOf(bytesOf(value))
@@ -296,7 +308,8 @@ export class ProgramHost implements HostConnection {
     if (key !== null) checkKey(key)
     const id = key === null ? request.id : hashId(this.ring.space, key)
     const write = { type: 'write', key, id, value: text?.data ?? '' }
-    const body = op === 'lookup' ? { type: op, id } : op === 'get' ? { type: 'read', key, id } : write
+    const body =
+      op === 'lookup' ? { type: op, id } : op === 'put' ? write : { type: op === 'get' ? 'read' : op, key, id }
     const origin = request.from ?? this.#origin()
     const name = String(++this.#requests)
     const call = await this.ring.request(origin, body, trace)
@@ -356,7 +369,7 @@ export class ProgramHost implements HostConnection {
       )
   }
 
-  #end(node: ProgramNode, state: 'crashed' | 'failed'): void {
+  #end(node: ProgramNode, state: 'crashed' | 'failed' | 'left'): void {
     this.#enter(node, state)
     this.ring.stop([node])
   }

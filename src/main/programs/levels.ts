@@ -94,7 +94,7 @@ async function playSeed(program: Program, level: Level, seed: number, options: L
   let run = await play(options)
   // A busy machine must not cost points.
   if (run.fault?.isUncertain === true) run = await play(options)
-  const { failure, fault, steps, recording } = run
+  const { failure, fault, steps, recording, review } = run
   const tookMs = performance.now() - startedMs
   const notes: string[] = []
   if (
@@ -107,7 +107,15 @@ async function playSeed(program: Program, level: Level, seed: number, options: L
       'The same seed gave two different runs. The program depends on the real clock, on unseeded random numbers or on the order of a hash table, so a failure may not repeat.'
     )
   const outcome = failure === null ? 'passed' : 'failed'
-  const result: LevelResult = { ...skipped(level, seed), outcome, steps, tookMs, failure, notes }
+  const result: LevelResult = {
+    ...skipped(level, seed),
+    outcome,
+    steps,
+    tookMs,
+    failure,
+    notes,
+    ...(review.length > 0 ? { review } : {})
+  }
   return { result, fault, recording: recording === null ? null : await withResult(recording, result) }
 }
 

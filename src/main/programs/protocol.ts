@@ -36,7 +36,8 @@ const HINTS = {
   memory: 'Look for a collection that grows without bound.',
   stdout: 'Only messages belong on stdout, one JSON object per line. Log to stderr.',
   flush: 'Output to a pipe is buffered. End each message with a newline, and flush.',
-  stuck: 'A step must end with the reply to `state`. Replies from peers arrive as later messages.',
+  stuck:
+    'A step must end with the reply to `state`. Replies from peers arrive as later messages. With threads, answer `state` only when each has finished or waits for a reply; with asyncio, first let the tasks run with `await asyncio.sleep(0)`.',
   flood: 'Every chain of messages needs a case that ends it.',
   fork: 'A node is one process, and needs no others.',
   message: 'Compare the message with the protocol page.',

@@ -107,7 +107,7 @@ export interface RingDeps {
   onCall(call: Call): void
 }
 
-export const isUp = ({ state }: ProgramNode): boolean => state !== 'crashed' && state !== 'failed'
+export const isUp = ({ state }: ProgramNode): boolean => state !== 'crashed' && state !== 'failed' && state !== 'left'
 
 export class ProgramRing {
   readonly nodes = new Map<Id, ProgramNode>()

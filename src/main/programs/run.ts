@@ -13,10 +13,11 @@ import { failedRequest, misdirectedKey, missingKeys, wrongRead } from './explain
 import { isWrongLookup, tooManyHops, wrongFinger, wrongLookup } from './explain/lookups'
 import { wrongPointer } from './explain/pointers'
 import { wrongStep } from './explain/steps'
-import { faultText } from './explain/words'
+import { faultText, ownFrames } from './explain/words'
 import { ProgramHost, type RunObserver } from './host'
 import { type Program, usedMsOf } from './node-process'
 import { type Message, PROGRAM_SETTINGS, type ProgramFault } from './protocol'
+import { reviewEvidence } from './review'
 import type { Call, Step } from './ring'
 
 /** The budget of a run. A textbook node needs a twentieth of it. */
@@ -33,6 +34,8 @@ export interface RunOutcome {
   /** Set if the failure is a fault of the process. */
   fault: ProgramFault | null
   steps: number
+  /** Evidence that the program does not route as Chord does. */
+  review: string[]
   /** Equal for runs in which the nodes took the same steps. */
   digest: number
   /** The recording of a failed run, if it was requested. */
@@ -104,7 +107,14 @@ export class ProgramRun implements RunObserver {
       )
       const recording = record && this.#finding !== null ? await this.#export() : null
       const failure = this.#finding === null ? null : this.#viewOf(this.#finding)
-      return { failure, fault: this.#fault, steps: steps.length, digest, recording }
+      return {
+        failure,
+        fault: this.#fault,
+        steps: steps.length,
+        digest,
+        recording,
+        review: reviewEvidence(this.#evidence)
+      }
     } finally {
       signal?.removeEventListener('abort', cancel)
       await this.#driver.close()
@@ -229,7 +239,7 @@ export class ProgramRun implements RunObserver {
     const view = (one: Step): ProgramStep => {
       const { number, atMs, trace, node, received, sent, before, after } = one
       const { lastStep, process } = this.#evidence.node(node)
-      const stderr = (lastStep === one ? process.stderr : one.stderr).slice(-SHOWN.stderrChars)
+      const stderr = ownFrames(lastStep === one ? process.stderr : one.stderr).slice(-SHOWN.stderrChars)
       const messages = { received: messageView(received), sent: sent.slice(0, SHOWN.sent).map(messageView) }
       return { number, atMs, trace: trace.id, node, ...messages, before, after, stderr }
     }

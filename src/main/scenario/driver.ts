@@ -54,6 +54,8 @@ export interface ScenarioDriver {
   space(): IdSpace
   /** How many fingers of live nodes are wrong. */
   wrongFingers(): number
+  /** The pause before an expectation's requests are repeated, after it has been unmet for `waitedMs`. */
+  retryMs?(waitedMs: number): number
   /** Starts a load. */
   load(order: Accepted<'load.start'>): Promise<void>
   /** Stops the load; resolves to its checked results, or to null if there was no load. */

@@ -41,7 +41,8 @@ export async function unmetExpectations(
   for (;;) {
     const errors = await requestErrors(expect, engine, driver)
     if (errors.length === 0 || leftMs() === 0) return errors.map(late)
-    await engine.until(() => false, Math.min(READ_AGAIN_MS, leftMs()))
+    const pauseMs = Math.max(READ_AGAIN_MS, driver.retryMs?.(withinMs - leftMs()) ?? 0)
+    await engine.until(() => false, Math.min(pauseMs, leftMs()))
   }
 }
 

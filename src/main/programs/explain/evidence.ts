@@ -92,7 +92,7 @@ export class Evidence {
   /** "crashed 60 rounds ago", of a node that is not live. */
   fate(id: Id): string {
     const { state, sinceMs } = this.node(id)
-    return `${state === 'hung' ? 'hung' : 'crashed'} ${this.ago(sinceMs)}`
+    return `${state === 'hung' || state === 'left' ? state : 'crashed'} ${this.ago(sinceMs)}`
   }
 
   /** The steps of a node, from a lab time on. */

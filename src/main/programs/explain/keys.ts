@@ -1,5 +1,5 @@
 /** Explains failed and wrong reads and writes. The lab sees a key only in messages, and in the counts that nodes report. */
-import { type Id, inArc } from '../../../shared/ids'
+import type { Id } from '../../../shared/ids'
 import { quoted } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
 import type { Step } from '../ring'
@@ -10,7 +10,7 @@ import { code, errorText, mentions, trigger } from './words'
 
 const ROUTE_HINT = "Look up the owner of the key's id, pass the request to it, and reply when it has answered."
 const MOVE_HINT =
-  'A node that joins takes over the keys in (its predecessor, itself] from its successor, which keeps the others. That interval may wrap past zero.'
+  'A node that joins takes over the keys in (its predecessor, itself] from its successor, which keeps the others.'
 
 const nameOf = ({ key, id }: ClientRequest): string => `${quoted(key)} (id ${id})`
 const endOf = ({ call }: ClientRequest): number => (callError(call) === null ? (call.endedMs ?? Infinity) : Infinity)
@@ -58,7 +58,7 @@ const earlyReply = (write: ClientRequest): Finding => ({
 })
 
 /** A write that was acknowledged although its owner had not seen it. */
-export function misplacedWrite(evidence: Evidence, write: ClientRequest): Finding | null {
+export function misplacedWrite(write: ClientRequest): Finding | null {
   const { call, owner } = write
   const served = servedBy(write)
   const stored = stepsOf(write).find((step) => keysAdded(step) > 0)
@@ -67,21 +67,32 @@ export function misplacedWrite(evidence: Evidence, write: ClientRequest): Findin
   const origin = call.message.dest
   if (stored === undefined && isInFlight(write)) return earlyReply(write)
   const where = stored === undefined ? `went no further than ${served?.node ?? origin}` : `was stored at ${stored.node}`
-  const live = evidence.liveIds()
-  const note = inArc(live.at(-1) as Id, write.id, live[0] as Id) ? ', whose interval wraps past zero' : ''
   return {
     rule: 'misplaced-key',
     hint: ROUTE_HINT,
     nodes: [...new Set([stored?.node ?? origin, owner])],
     step: stored ?? served,
-    text: `${nameOf(write)}, written through ${origin}, ${where}, but belongs to ${owner}${note}.`
+    text: `${nameOf(write)}, written through ${origin}, ${where}, but belongs to ${owner}.`
   }
 }
+
+const notDeleted = (read: ClientRequest): Finding => ({
+  rule: 'key-not-deleted',
+  hint: 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
+  nodes: [...new Set([servedBy(read)?.node ?? read.owner, read.owner])],
+  step: servedBy(read),
+  text: `Read through ${read.call.message.dest}, ${nameOf(read)} is ${quoted(valueOf(read))}, although it was deleted.`
+})
 
 /** A read whose answer no order of the writes explains. */
 export function wrongRead(evidence: Evidence, read: ClientRequest): Finding | null {
   if (read.type !== 'read' || callError(read.call) !== null) return null
   const writes = evidence.requests.filter(({ type, key }) => type === 'write' && key === read.key)
+  const change = lastOf(
+    evidence.requests,
+    (one) => one.type !== 'read' && one.key === read.key && endOf(one) <= read.call.startedMs
+  )
+  if (change?.type === 'delete') return valueOf(read) === null ? null : notDeleted(read)
   const write = lastOf(writes, (one) => endOf(one) <= read.call.startedMs)
   const value = valueOf(read)
   const sources = writes.filter((one) => valueOf(one) === value)
@@ -119,13 +130,7 @@ function notHandedOver(evidence: Evidence, read: ClientRequest, holder: Id, betw
   const { startedAtMs } = evidence.node(owner)
   const handOff = between.find((step) => step.node === owner && keysAdded(step) > 0)
   const loss = between.find((step) => step.node === holder && step.atMs >= startedAtMs && keysAdded(step) < 0)
-  const { predecessor } = evidence.ideal(owner)
-  const edge =
-    read.id === owner
-      ? " Its id equals the new owner's."
-      : predecessor > owner
-        ? ` The interval (${predecessor}, ${owner}] wraps past zero.`
-        : ''
+  const edge = read.id === owner ? " Its id equals the new owner's." : ''
   const fate =
     move !== undefined
       ? `${moved(move)} instead`
@@ -157,7 +162,10 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
   if (!evidence.isLive(holder))
     return {
       text: `It was stored at ${holder}, which ${evidence.fate(holder)}.`,
-      hint: 'Only a replica survives a crash.'
+      hint:
+        evidence.node(holder).state === 'left'
+          ? 'A node gives its keys to its successor before it answers `leave`.'
+          : 'Only a replica survives a crash. Copy each key to the next two successors, and again when they change.'
     }
   if (isInFlight(write) && !stepsOf(write).some((step) => keysAdded(step) > 0)) return earlyReply(write)
   const between = evidence.steps.filter(
@@ -166,7 +174,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
   const moves = between.filter(({ received }) => mentions(received.body, key))
   const arrival = moves.find(({ node }) => node === owner)
   const move = moves.at(-1)
-  if (!reaches(read, owner) || (server !== owner && !evidence.ring.faults.quiet))
+  if (!reaches(read, owner) || server !== owner)
     return {
       text: `The read was served by ${server}, but the key belongs to ${owner}.`,
       hint: evidence.isCalm() ? ROUTE_HINT : 'A node should serve a key only while it knows that it owns it.'
@@ -205,9 +213,10 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
 export function missingKeys(evidence: Evidence): Finding | null {
   const live = evidence.live()
   if (live.every(({ reported }) => !reported.keys)) return null
-  const written = new Map(
-    evidence.requests.filter((one) => one.type === 'write' && endOf(one) < Infinity).map(({ key, id }) => [key, id])
-  )
+  const written = new Map<string, Id>()
+  for (const one of evidence.requests)
+    if (one.type === 'delete') written.delete(one.key)
+    else if (one.type === 'write' && endOf(one) < Infinity) written.set(one.key, one.id)
   for (const { id, reported, lastStep } of live) {
     const owned = [...written.values()].filter((keyId) => evidence.ownerOf(keyId) === id).length
     if (reported.keys === null || reported.keys >= owned) continue

@@ -181,6 +181,16 @@ export function wrongFinger(evidence: Evidence): Finding | null {
   const lastChange = lastOf(steps, ({ before, after }) => !isSameList(before.fingers, after?.fingers ?? []))
   const recent = evidence.callsOf(id, evidence.atMs() - evidence.ring.space.bits * evidence.roundMs)
   const isRefreshed = recent.some(({ message }) => mentions(message.body, start))
+  const isMalformed = (value: unknown): boolean =>
+    typeof value === 'string' &&
+    value !== start &&
+    /^(0x)?[0-9a-f]+$/i.test(value) &&
+    Number.parseInt(value, 16) === Number.parseInt(start, 16)
+  const malformed = recent.flatMap(({ message }) => Object.values(message.body)).find(isMalformed)
+  const form =
+    malformed === undefined
+      ? null
+      : `${id} sent that id as "${String(malformed)}", but an id has ${start.length} lower-case hex digits.`
   const history =
     step !== undefined && evidence.node(expected).startedAtMs >= step.atMs - evidence.roundMs && !isRefreshed
       ? `It was set ${evidence.ago(step.atMs)}, when ${expected} was new or had not joined, and never corrected.`
@@ -188,6 +198,6 @@ export function wrongFinger(evidence: Evidence): Finding | null {
   return {
     ...found,
     step: step ?? lastChange,
-    text: `Finger ${i} of ${id} is ${actual ?? 'not set'}, but the owner of ${id} + 2^${i} = ${start} is ${expected}. ${fingerPattern(evidence, wrong) ?? history}`
+    text: `Finger ${i} of ${id} is ${actual ?? 'not set'}, but the owner of ${id} + 2^${i} = ${start} is ${expected}. ${form ?? fingerPattern(evidence, wrong) ?? history}`
   }
 }

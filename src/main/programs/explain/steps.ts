@@ -10,7 +10,7 @@ const SUSPICION_ROUNDS = 10
 
 export function wrongStep(evidence: Evidence, step: Step): Finding | null {
   const { node, before, after } = step
-  if (after === null) return null
+  if (after === null || evidence.node(node).state === 'leaving') return null
   const opening = (): string => `${capitalized(trigger(step))}, node ${node}`
   const [was = node, is = node] = [before.successors[0], after.successors[0]]
   if (before.successors.length > 0 && after.successors.length === 0)
@@ -27,7 +27,7 @@ export function wrongStep(evidence: Evidence, step: Step): Finding | null {
     return {
       rule: `dropped-${kind}`,
       text: `${opening()} replaced its ${kind} ${old} with ${replacement}, although ${old} is alive${next === null ? '' : ' and closer'}, and no call to it had failed.`,
-      hint: `Take a new ${kind} only if it lies between the node and the current one, also where the ring wraps past zero. Give up the current one only when a call to it fails.`,
+      hint: `Take a new ${kind} only if it lies between the node and the current one. Give up the current one only when a call to it fails.`,
       step,
       nodes: [node, old, ...(next === null || next === node ? [] : [next])],
       pointer: { kind, actual: next, expected: old }
@@ -43,7 +43,7 @@ export function wrongStep(evidence: Evidence, step: Step): Finding | null {
 
 function isExcused(evidence: Evidence, { node, atMs }: Step, peer: Id): boolean {
   const sinceMs = atMs - SUSPICION_ROUNDS * evidence.roundMs
-  if (!evidence.isLive(peer) || !evidence.ring.faults.quiet) return true
+  if (!evidence.isLive(peer) || evidence.node(peer).state === 'leaving' || !evidence.ring.faults.quiet) return true
   const { steps } = evidence
   for (let i = steps.length - 1; i >= 0 && (steps[i] as Step).atMs >= sinceMs; i--) {
     const { call } = steps[i] as Step
