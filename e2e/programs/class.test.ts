@@ -38,6 +38,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
       `torus-lab grade --class submissions.zip --out canvas --gradebook canvas ${LEVELS}`
     ).ended
     expect(output).toContain('6 submissions: 2 graded, 4 need attention.')
+    expect(output).toContain('turingalan_1011: 0 of 10, needs attention. node.zip was not unpacked: not a zip archive')
     expect(output).toContain("Not in canvas.csv, for lack of a student's id: notes.txt")
     expect(code).toBe(0)
     expect(read('canvas/canvas.csv').split('\r\n')).toEqual([

@@ -39,3 +39,10 @@ test('output names files relative to the folder of the program', () => {
   const text = `Picked up JAVA_TOOL_OPTIONS: -Xmx1g\n${file} ${pathToFileURL(file).href} ${join(homedir(), 'lib')}`
   expect(tidyOutput(text, folder)).toBe(`node.mjs node.mjs ${join('~', 'lib')}`)
 })
+
+test("AddressSanitizer's report ends with its summary, not with its memory map", () => {
+  const summary = 'SUMMARY: AddressSanitizer: heap-buffer-overflow node.cpp:8 in main\n'
+  const map =
+    'Shadow bytes around the buggy address:\n  0x0c04: 00\n=>0x0c05: fa\nShadow byte legend (one):\n  Addressable: 00\n'
+  expect(tidyOutput(`${summary}${map}==7==ABORTING\n`, '/tmp/x')).toBe(`${summary}==7==ABORTING\n`)
+})

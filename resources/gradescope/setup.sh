@@ -6,8 +6,9 @@ set -euo pipefail
 apt-get update
 DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends python3 npm
 
-# Ubuntu's Node is too old, so take one from npm.
+npm install --global --prefix /usr/local --ignore-scripts /autograder/source/torus-lab-*.tgz
+
+# Ubuntu's Node is too old, so take one from npm. This comes last, because Ubuntu's npm is built for Ubuntu's Node.
 npm install --prefix /opt/node node@22
 ln -sf /opt/node/node_modules/node/bin/node /usr/local/bin/node
-npm install --global --prefix /usr/local --ignore-scripts /autograder/source/torus-lab-*.tgz
 torus-lab --version

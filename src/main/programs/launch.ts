@@ -17,6 +17,8 @@ export interface Program {
 /** Before version 18, Java takes its encoding from the locale. It sizes its heap by the machine's memory. */
 const JAVA_OPTIONS = `-Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8${process.platform === 'linux' ? ' -Xmx768m' : ''}`
 const JAVA_NOTICE = /^Picked up JAVA_TOOL_OPTIONS: .*\r?\n/gm
+/** AddressSanitizer ends with a memory map and its legend, which would push the faulty line out of an excerpt. */
+const SHADOW_MAP = /^Shadow byte.*\r?\n(?:(?: {2}|=>).*\r?\n)*/gm
 /** No core files. If the machine runs out of memory, the kernel kills a program before it kills the lab. */
 const LINUX_SETUP = 'ulimit -c 0; echo 1000 2>/dev/null >/proc/self/oom_score_adj; '
 
@@ -68,5 +70,8 @@ export function tidyOutput(text: string, folder: string): string {
   ] as const
   return prefixes
     .filter(([path]) => dirname(path) !== path)
-    .reduce((short, [, prefix, instead]) => short.replaceAll(prefix, instead), text.replace(JAVA_NOTICE, ''))
+    .reduce(
+      (short, [, prefix, instead]) => short.replaceAll(prefix, instead),
+      text.replace(JAVA_NOTICE, '').replace(SHADOW_MAP, '')
+    )
 }

@@ -14,7 +14,7 @@ import { isUp, type ProgramRing, type Trace } from './ring'
 
 const ROUND_MS = PROGRAM_SETTINGS.stabilizeIntervalMs
 const WAIT_ROUNDS = 60
-/** As in level 4. */
+/** Enough to refresh each finger twice, one per round. A longer wait would be slow on 64 nodes without fingers. */
 const FINGER_ROUNDS = 32
 const LOOKUPS = 200
 const CRASH_TRIALS = 3

@@ -11,7 +11,7 @@ import { killTree } from '../process-tree'
 import { reasonOf } from './entries'
 import { type Graded, publicResult, withoutPaths } from './graded'
 import type { Users } from './isolation'
-import { CannotRun, filesOf, locate, type Located, type Recipe } from './locate'
+import { CannotRun, filesOf, locate, type Located, NoProgram, type Recipe } from './locate'
 import type { Submission } from './submissions'
 import { Unpacker } from './unpack'
 
@@ -78,7 +78,8 @@ export class Grader {
       if (program.build !== undefined) await this.#build({ ...program, command: program.build }, uid, env)
       await this.#play(program, uid, env)
     } catch (cause) {
-      error = withoutPaths(cause instanceof CannotRun ? cause.message : `Grading failed: ${reasonOf(cause)}.`)
+      const reason = cause instanceof CannotRun ? cause.message : `Grading failed: ${reasonOf(cause)}.`
+      error = withoutPaths(cause instanceof NoProgram ? this.#whyMissing(reason) : reason)
     } finally {
       if (uid !== undefined) users?.release(uid)
       removeScratch(work)
@@ -191,7 +192,8 @@ export class Grader {
       return this.#graded([...this.#results, { ...next, outcome: 'failed', failure }, ...later], text)
     }
     const results = this.#results
-    const { step, text = '' } = results[0]?.failure ?? {}
+    const { step, rule, text = '' } = results[0]?.failure ?? {}
+    if (rule === 'missing') return this.#graded(results, this.#whyMissing(`The program did not start. ${text}`))
     if (step?.number === 1 && step.after === null) return this.#graded(results, `The program did not start. ${text}`)
     const mayLackFile = this.#unpackErrors.length > 0 && !passesAll(results)
     return this.#graded(
@@ -200,11 +202,17 @@ export class Grader {
     )
   }
 
+  /** If a file could not be unpacked, the missing program is probably in it, so that error comes first. */
+  #whyMissing(reason: string): string {
+    return [...this.#unpackErrors.slice(0, 1).map(shown), reason].join(' ')
+  }
+
   #graded(results: readonly LevelResult[], attention: string | null): Graded {
     const { name, student } = this.#submission
     const saved = results.filter(({ level }) => this.#hasRecording(level))
     const recordings = new Map(saved.map(({ level }) => [level, this.#plan.recordingName(level)]))
-    return { name, student, results, recordings, attention, remarks: this.#remarks, files: this.#files }
+    const remarks = this.#remarks.filter((remark) => attention?.startsWith(remark) !== true)
+    return { name, student, results, recordings, attention, remarks, files: this.#files }
   }
 
   #recordingPath(level: number): string {

@@ -18,6 +18,9 @@ export interface Located extends Recipe {
 /** A submission cannot be graded. The message is for the student and the teacher. */
 export class CannotRun extends Error {}
 
+/** None of the submission's files is a program. */
+export class NoProgram extends CannotRun {}
+
 const SCRIPT: Recipe = { command: 'sh run.sh' }
 /** Files that say nothing about where the program is. */
 const DOCUMENT = /\.(pdf|md|txt|docx?|odt|rtf|html|png|jpe?g|zip|tar|t?gz)$|^(\.|readme|licen[sc]e)/i
@@ -63,7 +66,7 @@ export function locate(root: string, found: readonly string[], recipes: readonly
   // A word such as `chord.node` may be no file, so only running the teacher's command can show that it fails.
   if (recipe !== undefined && recipes.length === 1) return { ...recipe, folder: innermost(root), remarks: [] }
   const names = recipes.map((one) => filesOf(one)[0])
-  throw new CannotRun(`No program was found. It must be one of ${names.join(', ')}.`)
+  throw new NoProgram(`No program was found. It must be one of ${names.join(', ')}.`)
 }
 
 function matchesOf(recipe: Recipe, files: readonly string[]): Match[] {
