@@ -76,6 +76,32 @@ test(
   }
 )
 
+test("the window plays a teacher's level and an optional one, and judges the live ring by them", async ({ page }) => {
+  const folder = newFolder()
+  // Like a program of level 2, it keeps one successor and reports no fingers.
+  const source = REFERENCE.replace('listLength: body.successors', 'listLength: 1').replace('fingers, keys', 'keys')
+  writeFileSync(join(folder, 'node.mjs'), source)
+  const pair = { name: 'A pair', settings: { successors: 1 }, nodes: 2, steps: [{ expect: { lookups: {} } }] }
+  writeFileSync(join(folder, 'pair.jsonc'), JSON.stringify(pair))
+  const args = [CLI, 'serve', '--no-open', '--port=0', '--nodes=4', PROGRAM, '--levels=pair.jsonc']
+  const lab = startProgram(process.execPath, args, QUIET, folder)
+  try {
+    const [link] = await lab.prints(/http:\/\/127\.0\.0\.1:\d+\/\?token=\S+/)
+    await page.goto(link)
+    const win = new LabWindow(page)
+    const levels = page.getByRole('list', { name: 'Levels' }).getByRole('listitem')
+    await expect(levels).toHaveText([/A pair.*passed/, /Optional: Leave.*not played/, /Delete/, /Replicas/])
+    await expect(win.nodeList.getByRole('option')).toHaveText(Array.from({ length: 4 }, () => /, running,/))
+
+    await levels.nth(2).getByRole('button').click()
+    await win.button('Run this level').click()
+    await expect(page.getByRole('region', { name: 'Level 9' })).toContainText('no handler for delete')
+    await expectClean(win, 'an optional level')
+  } finally {
+    await stopProgram(lab)
+  }
+})
+
 test('a lab without a program says how to start, and opens a failed run at its wrong step', async ({
   win,
   page,

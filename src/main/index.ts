@@ -1,10 +1,10 @@
 /** Composition root of the desktop app. */
 import { version } from '../../package.json'
 import { COMMANDS } from './cli/program'
+import { programLabOf } from './cli/program-lab'
 import { createLab } from './lab/create-lab'
 import type { Lab } from './lab/lab'
 import { threadedReader } from './lab/import/reader'
-import { programLab } from './programs/program-lab'
 import { shareableLab } from './gateway/share/shareable-lab'
 import type { LabStart } from './startup/lab-options'
 import { nodeProgram } from './startup/node-program'
@@ -15,9 +15,10 @@ import { runProgram } from './desktop/program'
 
 let created: Lab | null = null
 
-function labOf(settingsFolder: string, { program, ring, threads, data, passphrase, torusToken }: LabStart): Lab {
+function labOf(settingsFolder: string, start: LabStart): Lab {
+  const { program, ring, threads, data, passphrase, torusToken } = start
   const reader = threadedReader(BUNDLE.readerEntry)
-  if (program !== undefined) return programLab({ command: program, folder: process.cwd(), bits: ring.bits, reader })
+  if (program !== undefined) return programLabOf(program, start, reader)
   return createLab({
     connect: threadedHost(BUNDLE.hostEntry),
     threads: threads ?? 'auto',

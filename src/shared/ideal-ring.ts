@@ -3,7 +3,7 @@
  * it as their oracle, so it shares no code with the protocol.
  */
 import { distance, fingerStart, type Id, type IdSpace, ownerOf } from './ids'
-import type { FingerSpan } from './model'
+import type { FingerSpan, NodeView } from './model'
 
 /**
  * The live node before `id` and up to `count` live nodes after it; `id` need not be live. The only live node is its own
@@ -30,6 +30,18 @@ export function idealFingers(space: IdSpace, live: readonly Id[], id: Id): Finge
     from = to + 1
   }
   return spans
+}
+
+/** Cuts a node's ideal pointers to those that its level requires, and those that it reports beyond them. */
+export function requiredPointers(
+  { required, successors, fingers }: Pick<NodeView, 'required' | 'successors' | 'fingers'>,
+  ideal: { successors: Id[]; fingers: FingerSpan[] }
+): { successors: Id[]; fingers: FingerSpan[] } {
+  if (required === undefined) return ideal
+  return {
+    successors: ideal.successors.slice(0, Math.max(required.successors, successors.length)),
+    fingers: required.fingers || fingers.length > 0 ? ideal.fingers : []
+  }
 }
 
 /** The index of the first of `sorted` at or after `id`, clockwise. */

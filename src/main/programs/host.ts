@@ -1,10 +1,8 @@
 /** A host whose nodes are processes of a student's program. It serves the lab on real time and on virtual time. */
-import type { RpcRow } from '../../shared/api/responses'
 import type { LabEvent } from '../../shared/events'
 import { exactLabel, firstFree, type Id, nodeLabel } from '../../shared/ids'
 import { MAX_PROGRAM_NODES } from '../../shared/limits'
 import type { LabSettings, NodeState, NodeView } from '../../shared/model'
-import { RpcLog } from '../../shared/recording/rpc-columns'
 import { Batcher } from '../host/batcher'
 import { LabFailure } from '../host/failure'
 import { HostFaults } from '../host/host-faults'
@@ -12,18 +10,17 @@ import { KeyIndex } from '../host/keys/key-index'
 import { keyAnswers } from '../host/keys/queries'
 import { bytesOf, checkKey, textOf } from '../host/keys/values'
 import { BulkTasks } from '../host/load/bulk'
-import { LinkStats } from '../host/metrics/link-stats'
 import type { HostBatch, HostConnection, HostOp, HostRequest, HostResponse, RequestResult } from '../host/protocol'
 import { hashId } from '../rpc/wire/hash'
-import { RingBuffer } from '../util/ring-buffer'
 import { every, sleep } from '../util/timers'
 import { errorText, faultText } from './explain/words'
 import { STEP_LIMIT_MS } from './node-process'
 import { NO_STATE, type ProgramFault } from './protocol'
+import type { Requirements } from './requirements'
 import { type Call, isUp, type ProgramNode, ProgramRing, type RingDeps, type Step } from './ring'
-import { callEvent, callTiming, nodeView, pointerEvents, requestResult } from './views'
+import { Traffic } from './traffic'
+import { nodeView, pointerEvents, requestResult } from './views'
 
-const RECENT_CALLS = 2048
 const JOIN_POLL_MS = 20
 
 /** Sees what the lab's recording does not hold: the content of messages. */
@@ -35,6 +32,8 @@ export interface RunObserver {
 
 export type ProgramHostDeps = Pick<RingDeps, 'program' | 'timers' | 'random' | 'atMs' | 'outside'> & {
   observer?: RunObserver
+  /** The requirements for a node that starts now. Default: the whole successor list, and no fingers. */
+  required?: () => Requirements
 }
 
 type Handlers = { [O in HostOp]?: (request: HostRequest<O>) => Promise<HostResponse<O>> | HostResponse<O> }
@@ -49,14 +48,11 @@ export class ProgramHost implements HostConnection {
   readonly #faults: HostFaults
   readonly #tasks: BulkTasks
   readonly #handlers: Handlers
-  readonly #calls = new RpcLog()
-  readonly #linkStats = new LinkStats()
-  readonly #recent = new RingBuffer<ReturnType<typeof callEvent>>(RECENT_CALLS)
+  readonly #traffic = new Traffic()
+  readonly #required = new WeakMap<ProgramNode, Requirements | undefined>()
   readonly #dirty = new Set<ProgramNode>()
   readonly #removed: Id[] = []
   readonly #stopSeconds: () => void
-  /** Each node's calls in the current second and in the last one. */
-  #rates = { current: new Map<Id, number>(), last: new Map<Id, number>() }
   #listener: (batch: HostBatch) => void = () => undefined
   #requests = 0
   #reportedRequests = 0
@@ -128,6 +124,12 @@ export class ProgramHost implements HostConnection {
     this.#batcher.stop()
   }
 
+  /** Reports every node again, after its requirements have changed. */
+  reportAll(): void {
+    for (const node of this.ring.nodes.values()) this.#touch(node)
+    this.#batcher.flush()
+  }
+
   #nodeHandlers(): Handlers {
     const { ring } = this
     const changing = (id: Id, change: (node: ProgramNode) => void): { node: NodeView } => {
@@ -166,7 +168,7 @@ export class ProgramHost implements HostConnection {
         this.#remove(this.#node(node))
         return {}
       },
-      rpcs: ({ node }) => ({ rows: this.#rpcRows(node) }),
+      rpcs: ({ node }) => ({ rows: this.#traffic.rowsOf(node) }),
       step: async () => {
         const nodes = [...ring.nodes.values()].filter((node) => isUp(node) && node.state !== 'hung')
         await this.#faults.unlessStepping(Promise.all(nodes.map((node) => ring.tick(node))))
@@ -189,7 +191,7 @@ export class ProgramHost implements HostConnection {
       clock: ({ rate, paused }) => done(ring.clock.setRate(rate, paused)),
       faults: (request) => done(this.#faults.set(request)),
       decide: ({ held, decision, ms }) => ({ decided: this.#faults.decide(held, decision, ms) }),
-      measured: ({ sinceMs }) => ({ atMs: atMs(), cells: this.#linkStats.pairs(sinceMs) }),
+      measured: ({ sinceMs }) => ({ atMs: atMs(), cells: this.#traffic.links.pairs(sinceMs) }),
       sync: () => ({ atMs: atMs() }),
       session: () => ({ session: null }),
       unlist: () => ({ left: [] }),
@@ -220,7 +222,7 @@ export class ProgramHost implements HostConnection {
     node.state = 'crashed'
     this.ring.nodes.delete(node.id)
     this.#dirty.delete(node)
-    this.#linkStats.forget(node.id)
+    this.#traffic.links.forget(node.id)
     this.#removed.push(node.id)
     this.#batcher.changed()
   }
@@ -253,6 +255,7 @@ export class ProgramHost implements HostConnection {
     const running = this.#running()
     const contact = running[Math.floor(random.next() * running.length)] ?? [...ring.nodes.values()].find(isUp)
     const { node, started } = ring.start(id, contact?.id ?? null)
+    this.#required.set(node, this.#deps.required?.())
     this.#enter(node, 'starting', previous?.state ?? null)
     // Without a time limit, a program that never answers must not block the command.
     await new Promise<void>((resolve) => void started.then(resolve).finally(timers.background(STEP_LIMIT_MS, resolve)))
@@ -333,40 +336,20 @@ export class ProgramHost implements HostConnection {
   }
 
   #onCall(call: Call): void {
-    const event = callEvent(call)
-    const atMs = this.#deps.atMs()
-    const { current } = this.#rates
-    for (const id of [event.from, event.to]) current.set(id, (current.get(id) ?? 0) + 1)
     this.#batcher.countRpc()
-    this.#recent.push(event)
-    this.#linkStats.note(event, atMs)
-    this.#calls.add(event, atMs, callTiming(call))
-    this.#batcher.emitTraffic(event)
+    this.#batcher.emitTraffic(this.#traffic.add(call, this.#deps.atMs()))
   }
 
   #closeSecond(): void {
-    const { current, last } = this.#rates
-    this.#rates = { current: new Map(), last: current }
+    const hasNewRate = this.#traffic.closeSecond()
     for (const node of this.ring.nodes.values()) {
-      if (current.get(node.id) !== last.get(node.id)) this.#dirty.add(node)
+      if (hasNewRate(node.id)) this.#dirty.add(node)
       const busyMs = this.#deps.atMs() - (node.busySinceMs ?? Infinity)
       if (busyMs < STEP_LIMIT_MS || busyMs >= STEP_LIMIT_MS + 1000) continue
       const text = `${nodeLabel(node.id)} has not answered \`state\` for 5 s. Does it flush stdout, or is it in a loop?`
       this.#batcher.emit({ type: 'error', text, nodes: [node.id] })
     }
     if (this.#dirty.size > 0) this.#batcher.canWait()
-  }
-
-  #rpcRows(id: Id): RpcRow[] {
-    const calls = this.#recent.toArray().filter(({ from, to }) => from === id || to === id)
-    return calls
-      .slice(-64)
-      .reverse()
-      .map(({ from, to, method, startedMs: atMs, tookMs, ok }) =>
-        from === id
-          ? { atMs, direction: 'out', method, peer: to, tookMs, ok }
-          : { atMs, direction: 'in', method, peer: from, tookMs, ok }
-      )
   }
 
   #end(node: ProgramNode, state: 'crashed' | 'failed' | 'left'): void {
@@ -389,7 +372,8 @@ export class ProgramHost implements HostConnection {
   }
 
   #view(node: ProgramNode): NodeView {
-    return nodeView(node, this.#rates.last.get(node.id) ?? 0)
+    const required = this.#required.get(node) ?? { successors: this.ring.settings.successors, fingers: false }
+    return nodeView(node, this.#traffic.rateOf(node.id), required)
   }
 
   #collect(): Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'> {
@@ -405,7 +389,7 @@ export class ProgramHost implements HostConnection {
       tasks: this.#tasks.takeChanges(),
       losses: {},
       starting: null,
-      calls: this.#calls.take(),
+      calls: this.#traffic.calls.take(),
       ...(this.#keys === keysBefore ? {} : { keys: this.#keys }),
       ...(requests === 0 ? {} : { load: { bytes: 0, requests } }),
       ...this.#faults.takeChanges()

@@ -2,18 +2,18 @@
 import type { CommandName } from '../../shared/api/contract'
 import { DEFAULT_SAVED_SETTINGS } from '../../shared/api/settings'
 import { MAX_PROGRAM_NODES } from '../../shared/limits'
-import { LabFailure } from '../host/failure'
 import { memoryPlatform } from '../host/platform/memory'
-import type { Commands, CommandTable } from '../lab/commands/types'
+import type { CommandTable } from '../lab/commands/types'
 import { Lab } from '../lab/lab'
 import { labOptionsOn, type MemoryLabOptions } from '../lab/memory-lab'
 import { findNode } from '../lab/node-lookup'
 import { SettingsStore } from '../lab/settings-store'
 import { ProgramHost, unavailable } from './host'
-import { type Level, type PlayedLevel, playLevel, shippedLevels } from './levels'
+import { LevelCommands } from './level-commands'
+import { type Level, shippedLevels } from './levels'
 import { type Program, STEP_LIMIT_MS } from './node-process'
 import { PROGRAM_SETTINGS } from './protocol'
-import { lastSaved } from './sources'
+import type { Requirements } from './requirements'
 
 const REFUSED = [
   'node.leave',
@@ -34,9 +34,12 @@ export interface ProgramLabOptions extends Pick<MemoryLabOptions, 'reader'> {
   command: string
   folder: string
   bits?: number | undefined
+  /** The levels that the window plays after each save. Default: the built-in ones. */
+  levels?: readonly Level[]
 }
 
-export function programLab({ command, folder, bits = PROGRAM_SETTINGS.bits, reader }: ProgramLabOptions): Lab {
+export function programLab(given: ProgramLabOptions): Lab {
+  const { command, folder, bits = PROGRAM_SETTINGS.bits, reader } = given
   const program: Program = { command, folder, stepMs: null }
   const { stabilizeIntervalMs, rpcTimeoutMs } = PROGRAM_SETTINGS
   const defaults = {
@@ -47,7 +50,8 @@ export function programLab({ command, folder, bits = PROGRAM_SETTINGS.bits, read
     nodes: 6,
     sampleKeys: 0
   }
-  const closing = new AbortController()
+  const levels = new LevelCommands({ ...program, stepMs: STEP_LIMIT_MS }, given.levels ?? shippedLevels())
+  const required = (): Requirements => levels.required()
   let host: ProgramHost | undefined
   const options = labOptionsOn(memoryPlatform(MAX_PROGRAM_NODES), {
     reader,
@@ -55,18 +59,18 @@ export function programLab({ command, folder, bits = PROGRAM_SETTINGS.bits, read
     settingsFile: new SettingsStore(defaults, null, null),
     settings: { ...PROGRAM_SETTINGS, bits, program: true },
     connect: (settings, { timers, random }, atMs) =>
-      (host = new ProgramHost({ program, timers, random, atMs, outside: (work) => work }, settings))
+      (host = new ProgramHost({ program, timers, random, atMs, required, outside: (work) => work }, settings))
   })
   const stderrOf = (name: string): string =>
     host?.ring.nodes.get(findNode(lab.model.nodes, name).id)?.process.stderr ?? ''
   const lab: Lab = new (class extends Lab {
     override close(): Promise<void> {
-      closing.abort()
+      levels.close()
       return super.close()
     }
   })(options, (table) => ({
     ...restrictions(table, defaults),
-    ...levelCommands({ ...program, stepMs: STEP_LIMIT_MS }, closing.signal),
+    ...levels.table(() => host?.reportAll()),
     'level.stderr': ({ node }) => ({ text: stderrOf(node) })
   }))
   return lab
@@ -84,37 +88,5 @@ function restrictions(table: CommandTable, defaults: typeof DEFAULT_SAVED_SETTIN
     'load.start': (request) => (request.mix.delete > 0 ? refuse('a load with deletes') : table['load.start'](request)),
     'settings.set': (request) => ((request.replicas ?? 1) > 1 ? refuse('replicas') : table['settings.set'](request)),
     'settings.reset': () => table['settings.set'](defaults)
-  }
-}
-
-function levelCommands(program: Program, signal: AbortSignal): Omit<Commands<'level'>, 'level.stderr'> {
-  const levels = shippedLevels()
-  const played = new Map<number, PlayedLevel>()
-  let queue: Promise<unknown> = Promise.resolve()
-  const find = (number: number): Level => {
-    const level = levels[number - 1]
-    if (level === undefined) throw new LabFailure('not-found', `unknown level: ${number} (there are ${levels.length})`)
-    return level
-  }
-  return {
-    'level.list': () => ({
-      program: program.command,
-      saved: lastSaved(program),
-      levels: levels.map(({ level, scenario: { name, about = '', bonus = false } }) => {
-        return { level, name, about, bonus, result: played.get(level)?.result ?? null }
-      })
-    }),
-    'level.run': async ({ level: number, seed }) => {
-      const level = find(number)
-      const run = queue.then(() => playLevel(program, level, { seed, signal, record: true }))
-      queue = run.catch(() => undefined)
-      played.set(number, await run)
-      return (await run).result
-    },
-    'level.recording': ({ level }) => {
-      const text = played.get(find(level).level)?.recording
-      if (text == null) throw new LabFailure('not-found', `level has no failed run: ${level}`)
-      return { name: `level-${level}.torus.json`, text }
-    }
   }
 }

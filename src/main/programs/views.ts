@@ -10,6 +10,7 @@ import { valueView } from '../host/keys/values'
 import type { HostRequest, RequestResult } from '../host/protocol'
 import { errorText } from './explain/words'
 import { CLIENT, ERROR_CODES } from './protocol'
+import type { Requirements } from './requirements'
 import { type Call, isUp, type ProgramNode, type Step } from './ring'
 
 function spansOf({ fingers }: ProgramState): FingerSpan[] {
@@ -22,7 +23,7 @@ function spansOf({ fingers }: ProgramState): FingerSpan[] {
   return spans
 }
 
-export function nodeView(node: ProgramNode, rpcPerSecond: number): NodeView {
+export function nodeView(node: ProgramNode, rpcPerSecond: number, required: Requirements): NodeView {
   const { id, state, sinceMs, startedAtMs, reason, reported } = node
   return {
     id,
@@ -37,7 +38,8 @@ export function nodeView(node: ProgramNode, rpcPerSecond: number): NodeView {
     fingers: spansOf(reported),
     servedFrom: null,
     keys: isUp(node) ? (reported.keys ?? 0) : 0,
-    rpcPerSecond
+    rpcPerSecond,
+    required: { ...required }
   }
 }
 

@@ -64,7 +64,8 @@ export function buildSnapshot(
 
 function snapshotNode(node: LabState['nodes'][number]): SnapshotNode {
   const { id, address, state, sinceMs, startedAtMs, predecessor, successors, fingers, servedFrom, machine } = node
-  const beliefs = { predecessor, successors, fingers, servedFrom }
+  const required = node.required === undefined ? {} : { required: node.required }
+  const beliefs = { predecessor, successors, fingers, servedFrom, ...required }
   return { id, address, state, sinceMs, startedAtMs, ...beliefs, ...(machine === undefined ? {} : { machine }) }
 }
 

@@ -23,6 +23,8 @@ export const PROGRAM_OPTION = valued(
 
 const RING = {
   program: PROGRAM_OPTION,
+  levels: valued('FILE', 'with --program, scenario files to play instead of the built-in levels', { variadic: true }),
+  optional: valued('NAMES', 'with --program, optional levels to play after each save, separated by commas'),
   nodes: valued('N', 'nodes to start with; 0 for an empty lab (default: 16, at most half the ids)'),
   bits: valued('N', 'width of ids, 3 to 160 (default: that of the saved ring, else 160)'),
   vnodes: valued('N', 'virtual nodes per machine; --nodes then counts machines (default: 1)', { alias: 'places' }),
@@ -66,6 +68,9 @@ export interface LabStart {
   readonly ring: RingFlags
   /** The command that runs a node, if the nodes are a student's program. */
   readonly program?: string | undefined
+  /** The program's level files, and the names of its optional levels. */
+  readonly levels?: readonly string[] | undefined
+  readonly optional?: string | undefined
   readonly threads: number | undefined
   /** Folder in which nodes and keys are saved. */
   readonly data: string | undefined
@@ -94,11 +99,17 @@ export function labStart(values: Values<typeof RING>): LabStart {
   const { data, 'passphrase-file': file } = values
   if (file !== undefined && data === undefined)
     throw new OptionError(`--passphrase-file needs a data folder: --data (${file})`)
-  const { program } = values
+  const { program, levels, optional } = values
+  if (program === undefined && (levels ?? optional) !== undefined)
+    throw new OptionError(
+      `--${levels === undefined ? 'optional' : 'levels'} needs --program: ${levels?.[0] ?? optional}`
+    )
   const unfit = (['vnodes', 'replicas', 'threads', 'data', 'torus-token'] as const).find((name) => name in values)
   if (program !== undefined && unfit !== undefined) throw new OptionError(`--program does not work with --${unfit}`)
   return {
     program: program === undefined ? undefined : checkedProgram(program),
+    levels,
+    optional,
     ring: withBits(ringOptions(values.nodes, values['sample-keys'], values.replicas, values.vnodes), values.bits),
     threads: wholeNumber('threads', values.threads, { least: 1, most: MAX_THREADS, fallback: undefined }),
     data: data === undefined ? undefined : resolve(data),

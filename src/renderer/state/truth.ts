@@ -1,6 +1,6 @@
 /** Computes the ideal ring's pointers from a full node list, for files, where there is no lab to query. */
 import type { NodeDetail } from '../../shared/api/responses'
-import { idealFingers, idealNeighbours } from '../../shared/ideal-ring'
+import { idealFingers, idealNeighbours, requiredPointers } from '../../shared/ideal-ring'
 import { arcShare, idSpace, type Id, ownerOf } from '../../shared/ids'
 import { LIVE_STATES, type FingerSpan, type NodeView } from '../../shared/model'
 
@@ -24,8 +24,10 @@ export function detailFrom(nodes: readonly NodeView[], view: NodeView, successor
     view,
     truth: {
       predecessor,
-      successors: ideal.successors.filter((id) => id !== view.id),
-      fingers: trueFingers(sorted, view.id, bits)
+      ...requiredPointers(view, {
+        successors: ideal.successors.filter((id) => id !== view.id),
+        fingers: trueFingers(sorted, view.id, bits)
+      })
     },
     owns: { from: predecessor, share: arcShare(idSpace(bits), predecessor, view.id) },
     recentRpcs: []

@@ -74,6 +74,14 @@ export const levelResult = z.strictObject({
 })
 export type LevelResult = z.output<typeof levelResult>
 
+const listedLevel = z.strictObject({
+  level,
+  name: z.string(),
+  about: z.string(),
+  bonus: z.boolean(),
+  result: levelResult.nullable()
+})
+
 export const levelCommands = {
   /** The program that the nodes run, and its levels with their latest results. */
   'level.list': z.object({}),
@@ -98,15 +106,9 @@ export const levelResponses = {
     program: z.string().nullable(),
     /** The source file in the program's folder that was saved last, and when, in Unix ms. */
     saved: z.strictObject({ file: z.string(), at: ms }).nullable(),
-    levels: z.array(
-      z.strictObject({
-        level,
-        name: z.string(),
-        about: z.string(),
-        bonus: z.boolean(),
-        result: levelResult.nullable()
-      })
-    )
+    levels: z.array(listedLevel),
+    /** Further levels, which are played only on request. */
+    optional: z.array(listedLevel)
   }),
   'level.run': levelResult,
   'level.recording': z.strictObject({ name: z.string(), text: z.string() }),

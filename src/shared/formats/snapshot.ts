@@ -48,6 +48,8 @@ const nodeSchema = z.object({
   successors: z.array(hexId).max(MAX_SUCCESSORS),
   fingers: z.array(span).max(MAX_BITS),
   servedFrom: hexId.nullable(),
+  /** Present for a program's nodes; absent in older files. */
+  required: z.object({ successors: z.int().min(1), fingers: z.boolean() }).optional(),
   /** Present for virtual nodes; absent in older files. */
   machine: z.string().regex(MACHINE_NAME, 'not a machine').optional()
 })

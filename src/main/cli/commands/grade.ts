@@ -29,7 +29,8 @@ import { inParallel } from '../../util/parallel'
 import { writeNamed } from '../../util/write-whole'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, ProgressLine, remark } from '../terminal'
-import { LEVEL_OPTIONS, levelArguments, levelsOf, recordingName, seedOf } from './levels'
+import { LEVEL_OPTIONS, levelArguments, recordingName, seedOf } from './levels'
+import { levelsOf } from './scenario-files'
 
 const OPTIONS = {
   class: valued(
@@ -63,7 +64,7 @@ async function run(values: Options, ...given: string[]): Promise<number> {
   const { out, gradescope, program, build } = values
   const jobs = wholeNumber('jobs', values.jobs, { least: 1, most: 256, fallback: availableParallelism() })
   const recipes = program === undefined ? defaultRecipes() : [{ command: checkedProgram(program), build }]
-  const levels = await levelsOf(values.levels, values.optional)
+  const levels = levelsOf(values.levels, values.optional)
   if (levels === null) return EXIT.badInput
   const { command, args: prefix, env = {} } = nodeProgram()
   const args = [...prefix, 'levels', '--json', '--all', '--stream', ...levelArguments(values)]

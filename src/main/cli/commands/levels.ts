@@ -1,16 +1,13 @@
 /** `levels`: plays the levels on a student's program, and explains its first failure. */
 import { join, resolve } from 'node:path'
 import type { LevelResult } from '../../../shared/api/levels'
-import type { Scenario } from '../../../shared/formats/scenario'
 import { seconds } from '../../../shared/util/words'
 import {
   type Level,
-  numbered,
   OPTIONAL_NAMES,
   passesAll,
   playLevel,
   reviewOf,
-  shippedLevels,
   skipped,
   withOptional
 } from '../../programs/levels'
@@ -24,7 +21,7 @@ import { REAL_TIME, sleep } from '../../util/timers'
 import { writeNamed } from '../../util/write-whole'
 import { untilStopRequested } from '../stop'
 import { coloured, printJson, printLine, ProgressLine, remark, visible } from '../terminal'
-import { readScenarios } from './scenario-files'
+import { levelsOf } from './scenario-files'
 
 export const LEVEL_OPTIONS = {
   program: { ...PROGRAM_OPTION, required: true },
@@ -73,19 +70,6 @@ export function levelArguments({ levels, optional, seed, seeds }: Partial<Values
 
 export const recordingName = (level: number): string => `level-${level}.torus.json`
 
-/**
- * The built-in levels or those in `files`, and then the levels that `--optional` names. Returns null if a file is
- * invalid, which has then been reported. Throws OptionError.
- */
-export async function levelsOf(files: readonly string[] | undefined, optional?: string): Promise<Level[] | null> {
-  const names = optional?.split(',').map((name) => name.trim()) ?? []
-  const unknown = names.find((name) => !OPTIONAL_NAMES.includes(name))
-  if (unknown !== undefined) throw new OptionError(`--optional must be among ${OPTIONAL_NAMES.join(', ')}: ${unknown}`)
-  if (files === undefined) return withOptional(shippedLevels(), names)
-  const read = await readScenarios(files, true)
-  return read === null ? null : withOptional(numbered(read.map(({ scenario }): Scenario => scenario)), names)
-}
-
 /** The levels that `--level` selects. It may name an optional level without `--optional`. Throws OptionError. */
 function selected(all: Level[], text: string | undefined): Level[] {
   if (text === undefined) return all
@@ -103,7 +87,7 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const program: Program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS, uid }
   const seed = seedOf(values.seed)
   const seeds = seedsOf(values.seeds)
-  const all = await levelsOf(values.levels, values.optional)
+  const all = levelsOf(values.levels, values.optional)
   if (all === null) return EXIT.badInput
   const levels = selected(all, values.level)
   if (values.watch === true && lastSaved(program) === null)

@@ -2,9 +2,11 @@
 import { MAX_SCENARIO_CHARS, type Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
 import { unsupportedIn } from '../../programs/driver'
+import { type Level, numbered, OPTIONAL_NAMES, shippedLevels, withOptional } from '../../programs/levels'
 import { readScenario } from '../../scenario/read'
+import { OptionError } from '../../startup/options'
 import { describeIssue, ValidationError } from '../../util/commented-json'
-import { FileError, readTextFile, whyUnread } from '../../util/regular-file'
+import { FileError, readTextFileSync, whyUnread } from '../../util/regular-file'
 import { remark, shown } from '../terminal'
 
 export interface ScenarioFile {
@@ -13,20 +15,33 @@ export interface ScenarioFile {
 }
 
 /** If any file is invalid, prints the errors of all and returns null. */
-export async function readScenarios(files: readonly string[], isForProgram: boolean): Promise<ScenarioFile[] | null> {
+export function readScenarios(files: readonly string[], isForProgram: boolean): ScenarioFile[] | null {
   const scenarios: ScenarioFile[] = []
   for (const file of files) {
-    const read = await readFile(file, isForProgram)
+    const read = readFile(file, isForProgram)
     if (Array.isArray(read)) for (const issue of read) remark(shown(issue, process.stderr))
     else scenarios.push({ file, scenario: read })
   }
   return scenarios.length === files.length ? scenarios : null
 }
 
+/**
+ * The built-in levels or those in `files`, and then the levels that `--optional` names. Returns null if a file is
+ * invalid, which has then been reported. Throws OptionError.
+ */
+export function levelsOf(files: readonly string[] | undefined, optional?: string): Level[] | null {
+  const names = optional?.split(',').map((name) => name.trim()) ?? []
+  const unknown = names.find((name) => !OPTIONAL_NAMES.includes(name))
+  if (unknown !== undefined) throw new OptionError(`--optional must be among ${OPTIONAL_NAMES.join(', ')}: ${unknown}`)
+  if (files === undefined) return withOptional(shippedLevels(), names)
+  const read = readScenarios(files, true)
+  return read === null ? null : withOptional(numbered(read.map(({ scenario }): Scenario => scenario)), names)
+}
+
 /** Returns the scenario, or the errors in its file. */
-async function readFile(file: string, isForProgram: boolean): Promise<Scenario | string[]> {
+function readFile(file: string, isForProgram: boolean): Scenario | string[] {
   try {
-    const scenario = readScenario(await readTextFile(file, MAX_SCENARIO_CHARS))
+    const scenario = readScenario(readTextFileSync(file, MAX_SCENARIO_CHARS))
     const unsupported = isForProgram ? unsupportedIn(scenario) : null
     return unsupported === null ? scenario : [`${file}: not available for a program's nodes: ${unsupported}`]
   } catch (cause) {

@@ -38,7 +38,7 @@ async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<
   const { sim = false, junit, html } = values
   const program = values.program === undefined ? undefined : checkedProgram(values.program)
   const seeds = wholeNumber('seeds', values.seeds, { least: 1, most: 100_000, fallback: 1 })
-  const scenarios = await readScenarios(files, program !== undefined)
+  const scenarios = readScenarios(files, program !== undefined)
   if (scenarios === null) return EXIT.badInput
   const seeded = scenarios.flatMap(({ file, scenario }) =>
     Array.from({ length: seeds }, (_, i) => ({ file, scenario: { ...scenario, seed: scenario.seed + i } }))

@@ -100,8 +100,8 @@ async function startSharing(lab: LabApi, { request }: ShareStart): Promise<strin
 async function labOf(options: ServeOptions, folder: string | undefined): Promise<Lab> {
   const reader = threadedReader(BUNDLE.readerEntry)
   if (options.program !== undefined) {
-    const { programLab } = await import('../../programs/program-lab')
-    return programLab({ command: options.program, folder: process.cwd(), bits: options.ring.bits, reader })
+    const { programLabOf } = await import('../program-lab')
+    return programLabOf(options.program, options, reader)
   }
   return createLab({
     connect: threadedHost(BUNDLE.hostEntry),

@@ -7,7 +7,7 @@ export function levelCommands(): Commands<'level'> {
     throw new LabFailure('conflict', 'the lab runs no program: start it with --program')
   }
   return {
-    'level.list': () => ({ program: null, saved: null, levels: [] }),
+    'level.list': () => ({ program: null, saved: null, levels: [], optional: [] }),
     'level.run': refuse,
     'level.recording': refuse,
     'level.stderr': refuse

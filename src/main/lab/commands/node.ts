@@ -1,6 +1,7 @@
 /** Commands on single nodes. */
 import type { Accepted, Responses } from '../../../shared/api/contract'
 import type { NodeDetail } from '../../../shared/api/responses'
+import { requiredPointers } from '../../../shared/ideal-ring'
 import { arcShare, idSpace, nodeLabel, exactLabel } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
@@ -139,7 +140,7 @@ function withIdeal(lab: LabContext, view: NodeView): Omit<NodeDetail, 'recentRpc
   const fingers = live || view.state === 'hung' ? truth.fingersOf(view.id) : []
   return {
     view,
-    truth: { predecessor, successors: truth.successorsOf(view.id), fingers },
+    truth: { predecessor, ...requiredPointers(view, { successors: truth.successorsOf(view.id), fingers }) },
     owns: { from: predecessor, share: live ? arcShare(idSpace(settings.bits), predecessor, view.id) : 0 }
   }
 }

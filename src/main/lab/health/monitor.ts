@@ -111,12 +111,23 @@ export class HealthMonitor {
     const foreignNodes = foreignNodesOf(live, ours, input.reports)
     const truth = this.#truthFor([...ours, ...foreignNodes.map(({ id }) => id)], input.settings)
     const behind = live.map((node) => this.#behind(node, truth)).filter((one) => one !== null)
-    const ring: RingView = new Map(live.map((node) => [node.id, { succ: node.successors, pred: node.predecessor }]))
+    // The predicates assume one length of list, and a program's level may require less than the setting.
+    const length = live.reduce(
+      (least, { required }) => Math.min(least, required?.successors ?? least),
+      settings.successors
+    )
+    const isShort = length < settings.successors
+    const ring: RingView = new Map(
+      live.map(({ id, successors, predecessor: pred }) => [
+        id,
+        { succ: isShort ? successors.slice(0, length) : successors, pred }
+      ])
+    )
+    const judging = { settings: { ...settings, successors: length }, atMs }
     // Zave's predicates apply to a whole ring. With foreign nodes we see only part, so check only our own lists.
     const isMixed = foreignNodes.length > 0
-    const notIdealNodes = isMixed
-      ? behind.filter(isRingBehind).map((one) => one.node)
-      : notIdeal(ring, settings.successors)
+    const notIdealNodes =
+      isMixed || isShort ? behind.filter(isRingBehind).map((one) => one.node) : notIdeal(ring, settings.successors)
     const ideal = notIdealNodes.length === 0
     const { faults = [], writes } = input
     const partition = sidesOf([...ours], faults)
@@ -126,7 +137,7 @@ export class HealthMonitor {
     this.#isPartitioned = partition !== null
     const nodes = [...input.nodes]
     this.#invariants.begin({ nodes, settings, clock, ideal, atMs })
-    const judged = this.#judge(isMixed ? NO_RING : ring, ideal, input, costClock)
+    const judged = this.#judge(isMixed ? NO_RING : ring, ideal, judging, costClock)
     const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: notIdealNodes }]
     const crowded = this.#machines.check(nodes, live)
     const unheld = crowded.length === 0 ? broken : [...broken, { predicate: 'M1' as const, nodes: crowded }]
@@ -151,7 +162,12 @@ export class HealthMonitor {
   }
 
   /** Evaluates the safety predicates, unless it did so very recently. An Ideal ring satisfies all of them. */
-  #judge(ring: RingView, ideal: boolean, input: HealthInput, costClock: () => number): boolean {
+  #judge(
+    ring: RingView,
+    ideal: boolean,
+    input: Pick<HealthInput, 'settings' | 'atMs'>,
+    costClock: () => number
+  ): boolean {
     if (!ideal && input.atMs < this.#judgeAgainAtMs) return false
     this.#safety = []
     this.#judgeAgainAtMs = 0

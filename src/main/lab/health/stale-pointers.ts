@@ -1,15 +1,17 @@
 /** Compares one node's pointers with the ideal ring. */
+import { requiredPointers } from '../../../shared/ideal-ring'
 import type { Id } from '../../../shared/ids'
 import type { BehindView, FingerSpan, NodeView } from '../../../shared/model'
 import type { IdealRing } from '../../invariants/ideal-ring'
 
 /** A live node's wrong pointers, or null if all are right. */
 export function behindOf(view: NodeView, truth: IdealRing): BehindView | null {
-  const wanted = truth.successorsOf(view.id)
-  const { stale, missing } = compareLists(view.successors, wanted)
-  const predecessorWrong = view.predecessor !== truth.predecessorOf(view.id)
   // The fingers of a node that is only seen from outside are unknown.
-  const fingersWrong = view.outside === true ? 0 : countWrongFingers(view.fingers, truth.fingersOf(view.id))
+  const fingers = view.outside === true ? [] : truth.fingersOf(view.id)
+  const wanted = requiredPointers(view, { successors: truth.successorsOf(view.id), fingers })
+  const { stale, missing } = compareLists(view.successors, wanted.successors)
+  const predecessorWrong = view.predecessor !== truth.predecessorOf(view.id)
+  const fingersWrong = countWrongFingers(view.fingers, wanted.fingers)
   if (stale.length === 0 && missing.length === 0 && !predecessorWrong && fingersWrong === 0) return null
   return { node: view.id, stale, missing, predecessorWrong, fingersWrong }
 }

@@ -2,7 +2,11 @@ import { expect, it } from 'vitest'
 import type { NodeView } from '../../../shared/model'
 import { fingerRows, foldAgreeing, neighbourRows } from './neighbours'
 
-const view = { predecessor: 'p', successors: ['a', 'dead', 'c', 'd', 'e', 'f', 'g', 'h'] } as NodeView
+const view = {
+  address: '127.0.0.1:1',
+  predecessor: 'p',
+  successors: ['a', 'dead', 'c', 'd', 'e', 'f', 'g', 'h']
+} as NodeView
 const truth = { predecessor: 'p', successors: ['a', 'c', 'd', 'e', 'f', 'g', 'h', 'i'], fingers: [] }
 
 it('compares successor lists by id, not by index', () => {
@@ -24,6 +28,11 @@ it('marks a predecessor that should be another', () => {
     truth: 'p',
     verdict: 'wrong'
   })
+})
+
+it("shows no predecessor for a program's node that reports none", () => {
+  const [row] = neighbourRows({ ...view, id: 'n', address: 'program:n', predecessor: 'n' }, truth)
+  expect(row).toMatchObject({ believes: null, truth: 'p', verdict: 'wrong' })
 })
 
 it('folds what agrees and keeps what does not', () => {

@@ -2,6 +2,7 @@
 import type { NodeDetail } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
 import type { FingerSpan, NodeView } from '../../../shared/model'
+import { predecessorOf } from '../../state/program-node'
 
 export interface BeliefRow {
   label: string
@@ -17,8 +18,9 @@ export function neighbourRows(view: NodeView, truth: NodeDetail['truth']): Belie
   const should = new Set(truth.successors)
   const has = new Set(view.successors)
   const right = view.predecessor === truth.predecessor
+  const believes = right ? view.predecessor : predecessorOf(view)
   return [
-    { label: 'predecessor', believes: view.predecessor, truth: truth.predecessor, verdict: right ? 'right' : 'wrong' },
+    { label: 'predecessor', believes, truth: truth.predecessor, verdict: right ? 'right' : 'wrong' },
     ...view.successors.map((id, i): BeliefRow => {
       const held = should.has(id)
       return { label: `successor ${i + 1}`, believes: id, truth: held ? id : null, verdict: held ? 'right' : 'stale' }

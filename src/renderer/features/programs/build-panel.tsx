@@ -65,8 +65,11 @@ const CommandLine = ({ text }: { text: string }) => (
 
 function Program({ list, levels }: { list: List; levels: Levels }) {
   const { results, running, chosen, error } = levels
-  const failed = list.levels.find(({ level }) => results.get(level)?.outcome === 'failed')
-  const shown = list.levels.find(({ level }) => level === (chosen ?? failed?.level ?? running))
+  const all = [...list.levels, ...list.optional]
+  const failures = all.filter(({ level }) => results.get(level)?.outcome === 'failed')
+  // A failed bonus level must not hide the failure of an optional level that the user works on.
+  const failed = failures.find(({ bonus }) => !bonus) ?? failures[0]
+  const shown = all.find(({ level }) => level === (chosen ?? failed?.level ?? running))
   const required = list.levels.filter(({ bonus }) => !bonus)
   const passed = required.filter(({ level }) => results.get(level)?.outcome === 'passed').length
   const { saved } = list
@@ -85,7 +88,7 @@ function Program({ list, levels }: { list: List; levels: Levels }) {
           </p>
         </div>
         <ol className="step-list" aria-label="Levels">
-          {list.levels.map((level) => (
+          {all.map((level) => (
             <LevelRow key={level.level} level={level} levels={levels} isShown={level === shown} />
           ))}
         </ol>
@@ -111,12 +114,13 @@ function LevelRow({
   isShown: boolean
 }) {
   const outcome = levels.running === level ? 'playing' : levels.results.get(level)?.outcome
+  const isOptional = levels.list?.optional.some((one) => one.level === level) === true
   const Icon = outcome === 'playing' ? Ellipsis : outcome === 'passed' ? Check : outcome === 'failed' ? X : null
   return (
     <li data-outcome={outcome}>
       <button type="button" aria-current={isShown || undefined} onClick={() => chooseLevel(level)}>
         <span className="number">{level}</span>
-        <span className="cut">{bonus ? `Bonus: ${name}` : name}</span>
+        <span className="cut">{`${bonus ? 'Bonus: ' : isOptional ? 'Optional: ' : ''}${name}`}</span>
         <span className="outcome">
           {Icon === null ? null : <Icon size={14} strokeWidth={2.25} aria-hidden="true" />}
           <span className="unseen">{outcome ?? 'not played'}</span>

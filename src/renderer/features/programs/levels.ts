@@ -22,6 +22,8 @@ export interface Levels {
   list: Responses['level.list'] | null
   /** The results of the code that was saved last, by level. */
   results: ReadonlyMap<number, LevelResult>
+  /** The optional levels that the user has run. They are played after each save too. */
+  added: ReadonlySet<number>
   /** The level that is being played. */
   running: number | null
   /** The level that the user chose to see. */
@@ -33,6 +35,7 @@ export interface Levels {
 export const levelsStore = createStore<Levels>({
   list: null,
   results: new Map(),
+  added: new Set(),
   running: null,
   chosen: null,
   error: null
@@ -70,20 +73,24 @@ export function startBuildChord(runsProgram: boolean): (() => void) | undefined 
   }
 }
 
-/** Plays the levels in order, up to the first required one that fails. */
+/** Plays the levels in order, up to the first required one that fails, and then the added ones. */
 export async function runLevels(): Promise<void> {
   const mine = ++generation
   patch({ results: new Map(), chosen: null })
-  for (const { level, bonus } of levelsStore.get().list?.levels ?? []) {
+  const { list, added } = levelsStore.get()
+  for (const { level, bonus } of list?.levels ?? []) {
     const result = await play(level, mine)
     if (result === null || (result.outcome !== 'passed' && !bonus)) break
   }
+  for (const { level } of list?.optional ?? []) if (added.has(level)) await play(level, mine)
   if (mine === generation) patch({ running: null })
 }
 
 /** Plays one level, whatever the results of the earlier ones. */
 export async function runLevel(level: number): Promise<void> {
   const mine = ++generation
+  const { list, added } = levelsStore.get()
+  if (list?.optional.some((one) => one.level === level) === true) patch({ added: new Set(added).add(level) })
   await play(level, mine)
   if (mine === generation) patch({ running: null })
 }

@@ -10,7 +10,7 @@ import { count } from '../../../shared/util/words'
 import { isForeign, type RingMember, membersOf } from '../../state/members'
 import { stateWord } from '../../state/text/node-status'
 import { isMarked, type PlacedNode, type PlacedRing } from '../../picture/figure/ring-model'
-import { isProgramNode } from '../../state/program-node'
+import { isProgramNode, predecessorOf } from '../../state/program-node'
 
 const STEPS: Record<string, number | undefined> = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }
 
@@ -112,10 +112,11 @@ const keyWords = ({ state, keys, outside }: RingMember): string =>
 
 /** "8fb0, port 50060, running, keys 6, successor 9521, predecessor 82fb". */
 function itemOf({ node }: PlacedNode, behind: BehindView | undefined, keys: string): { id: Id; words: string } {
-  const { id, address, successors, predecessor } = node
+  const { id, address, successors } = node
+  const predecessor = predecessorOf(node)
   const port = isProgramNode(node) ? '' : `, port ${address.slice(address.lastIndexOf(':') + 1)}`
   const next = successors[0] === undefined ? 'none' : nodeLabel(successors[0])
-  const words = `${nodeLabel(id)}${port}, ${stateWord(node, behind)}, keys ${keys}, successor ${next}, predecessor ${nodeLabel(predecessor)}`
+  const words = `${nodeLabel(id)}${port}, ${stateWord(node, behind)}, keys ${keys}, successor ${next}, predecessor ${predecessor === null ? 'none' : nodeLabel(predecessor)}`
   return { id, words }
 }
 

@@ -12,6 +12,7 @@ import { behindById } from '../../state/text/node-status'
 import { matches } from './filter'
 import { MACHINE_COLUMN, NODE_COLUMNS, type NodeRow } from './node-columns'
 import { useIsProgram } from '../../state/offered'
+import { predecessorOf } from '../../state/program-node'
 
 const WITHOUT_MACHINES = NODE_COLUMNS.filter((column) => column !== MACHINE_COLUMN)
 /** A student's program has no ports or copies, and does not report its range. */
@@ -154,7 +155,7 @@ async function copyRows(rows: readonly NodeRow[]): Promise<void> {
       node.id,
       node.address,
       node.state,
-      node.predecessor,
+      predecessorOf(node) ?? '',
       node.successors.join(' '),
       node.keys,
       node.copies ?? 0,

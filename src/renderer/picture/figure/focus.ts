@@ -1,6 +1,7 @@
 /** Draws the selected node's arc, neighbours, fingers and stale pointers. */
 import type { FingerSpan } from '../../../shared/model'
 import { idSpace, turnOf } from '../../../shared/ids'
+import { predecessorOf } from '../../state/program-node'
 import { arcArrow, sectorPath, trimmedArc } from '../geometry/arcs'
 import { arrowChord, type Chord, chordBetween, chordLength, trimmedChord } from '../geometry/chords'
 import type { DensityArc } from '../geometry/density'
@@ -44,7 +45,11 @@ export function litArc(ring: PlacedRing<LitArcInput>): LitArc | null {
   const { selected, hovered, layers, lookup, sides, heir } = ring.model
   if (!layers.arcs || lookup !== null || sides.length > 0 || isHandingOver(ring.model)) return null
   const placed = ring.byId.get(selected ?? hovered ?? '')
-  if (placed?.live === true) return { arc: ownedArc(ring, placed), end: placed }
+  if (placed?.live === true) {
+    // Without a predecessor, the start of a node's arc is unknown, unless the node is alone.
+    const isUnknown = predecessorOf(placed.node) === null && ring.nodes.some((one) => one.live && one !== placed)
+    return isUnknown ? null : { arc: ownedArc(ring, placed), end: placed }
+  }
   const gone = heir === null ? undefined : ring.byId.get(heir.of)
   return gone === undefined || gone.live ? null : { arc: { from: turnBefore(ring, gone), to: gone.turn }, end: gone }
 }

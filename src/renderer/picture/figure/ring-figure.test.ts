@@ -63,6 +63,21 @@ describe('the ring figure', () => {
     expect(keyWords({ ...lookup, key: null }).name).toBe('id d90a')
   })
 
+  test("colours no arc for a program's node without a predecessor, unless it is alone", () => {
+    const litBars = (ids: readonly string[]): number => {
+      const views = idealViews(ids).map((view) => ({
+        ...view,
+        address: 'program:',
+        predecessor: view.id,
+        servedFrom: null
+      }))
+      const ring = placeRing(pictured({ nodes: ringNodes(views, 160, []), selected: idOf('8fb0') }), frame)
+      return ringBars(ring).bars.filter((bar) => bar.tone === 'accent').length
+    }
+    expect(litBars(PICTURED_IDS)).toBe(0)
+    expect(litBars([idOf('8fb0')])).toBeGreaterThan(0)
+  })
+
   test('colours the bars of the selected arc only', () => {
     const ring = placeRing(pictured({ selected: idOf('8fb0') }), frame)
     const lit = ringBars(ring).bars.filter((bar) => bar.tone === 'accent')

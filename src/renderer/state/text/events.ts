@@ -65,12 +65,12 @@ const WORDS: Words = {
     const text = `${nodeLabel(node)} ${was} ${after}${reason === undefined ? '' : `: ${reason}`}`
     return { kind: after, text, tone: STATE_TONES[after] ?? 'plain', nodes: [node] }
   },
-  'predecessor-changed': ({ node, before, after, cause }) =>
-    line(
-      'predecessor',
-      `${nodeLabel(node)} changed its predecessor from ${nodeLabel(before)} to ${nodeLabel(after)} ${POINTER_CAUSES[cause]}`,
-      [node, after]
-    ),
+  'predecessor-changed': ({ node, before, after, cause }) => {
+    // The events of a program's node have its own id in place of null.
+    const name = (id: Id): string => (cause === 'program' && id === node ? 'none' : nodeLabel(id))
+    const text = `${nodeLabel(node)} changed its predecessor from ${name(before)} to ${name(after)} ${POINTER_CAUSES[cause]}`
+    return line('predecessor', text, [node, after])
+  },
   'successors-changed': ({ node, before, after, cause }) =>
     line('successors', `${nodeLabel(node)} ${changeOf(before, after)} ${POINTER_CAUSES[cause]}`, [node]),
   'fingers-changed': ({ node, after }) =>

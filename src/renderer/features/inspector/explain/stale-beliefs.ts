@@ -23,7 +23,7 @@ export function wrongBeliefs(view: NodeView, truth: NodeDetail['truth'], lab: La
   const neighbours = neighbourRows(view, truth)
     .filter(({ verdict }) => verdict !== 'right')
     .map(({ label, believes, truth: real }) =>
-      reader.wrong(believes === null ? 'successor list' : label, believes, real)
+      reader.wrong(label === 'missing' ? 'successor list' : label, believes, real)
     )
   const fingers = fingerRows(view.fingers, truth.fingers, lab.settings.bits)
     .filter((row) => row.believes !== null && row.truth !== null && row.believes !== row.truth)
@@ -51,12 +51,12 @@ class Reader {
       this.#adopted(believes, truth)
     ].filter((event) => event !== undefined)
     const event = changes.sort((a, b) => a.seq - b.seq).at(-1) ?? null
-    return { label, text: this.#words(believes, truth), sinceMs: event?.atMs ?? null, event }
+    return { label, text: this.#words(label, believes, truth), sinceMs: event?.atMs ?? null, event }
   }
 
-  #words(believes: Id | null, truth: Id | null): string {
+  #words(label: string, believes: Id | null, truth: Id | null): string {
     const is = truth === null ? '' : `; should be ${nodeLabel(truth)}`
-    if (believes === null) return `lacks ${nodeLabel(truth ?? '')}`
+    if (believes === null) return label === 'predecessor' ? `is unknown${is}` : `lacks ${nodeLabel(truth ?? '')}`
     const state = this.#byId.get(believes)?.state
     const fate = state === undefined || isLive(state) ? '' : `, which ${state === 'hung' ? 'is hung' : state}`
     return `points to ${nodeLabel(believes)}${fate}${is}`

@@ -1,0 +1,46 @@
+/** The live ring of a student's program: the values that it takes, and how its health is judged. */
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { ok, refusal } from '../../src/main/lab/test/testing'
+import { numbered } from '../../src/main/programs/levels'
+import { programLab } from '../../src/main/programs/program-lab'
+import { readScenario } from '../../src/main/scenario/read'
+import { folderWith, reference, ROOT } from './testing'
+
+const base64 = (bytes: Buffer) => ({ encoding: 'base64', data: bytes.toString('base64') }) as const
+
+test('text is stored even if it arrives as base64, as from the command line and REST; other bytes are refused', async () => {
+  const lab = programLab({ command: 'node recursive.mjs', folder: join(ROOT, 'e2e/programs/reference') })
+  onTestFinished(() => lab.close())
+  await ok(lab, 'lab.start', { count: 1 })
+  await ok(lab, 'key.put', { key: 'k', value: base64(Buffer.from('grüße')) })
+  expect((await ok(lab, 'key.get', { key: 'k' })).value).toMatchObject({ encoding: 'utf8', data: 'grüße' })
+  const { message } = await refusal(lab, 'key.put', { key: 'k', value: base64(Buffer.from([0xff])) })
+  expect(message).toContain('not UTF-8 text')
+})
+
+test('a ring is judged only by what the passed levels of its code require', async () => {
+  // It keeps one successor and reports no fingers, except in the levels below, whose ids have 16 bits.
+  const source = reference('recursive.mjs')
+    .replace('listLength: body.successors', 'listLength: body.bits === 16 ? body.successors : 1')
+    .replace('fingers, keys', 'fingers: node.bits === 16 ? fingers : [], keys')
+  const levels = [
+    { settings: { successors: 1 }, steps: [{ expect: { lookups: {} } }] },
+    { settings: { successors: 1 }, steps: [{ expect: { fingers: 'ideal' } }] },
+    { settings: { successors: 2 }, steps: [{ expect: { lookups: {} } }] }
+  ].map((level) => readScenario(JSON.stringify({ name: 'One node', nodes: 1, ...level })))
+  const folder = folderWith('judged', 'node.mjs', source)
+  const lab = programLab({ command: 'node node.mjs', folder, bits: 12, levels: numbered(levels) })
+  onTestFinished(() => lab.close())
+  const health = async () => (await ok(lab, 'lab.state', {})).health
+  const pass = async (level: number) => expect((await ok(lab, 'level.run', { level })).outcome).toBe('passed')
+  const [node = ''] = (await ok(lab, 'lab.start', { count: 3 })).nodes
+  await pass(1)
+  await expect.poll(health).toMatchObject({ level: 'ideal', live: 3, behind: [] })
+  expect((await ok(lab, 'node.detail', { node })).truth).toMatchObject({ successors: { length: 1 }, fingers: [] })
+
+  await pass(2)
+  await expect.poll(health).toMatchObject({ level: 'ideal', behind: [{ fingersWrong: 12 }, {}, {}] })
+  await pass(3)
+  await expect.poll(health).toMatchObject({ level: 'healing', behind: [{ missing: { length: 1 } }, {}, {}] })
+})

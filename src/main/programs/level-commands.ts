@@ -1,0 +1,85 @@
+/** The level commands of the lab of `--program`. They keep the latest run of each level. */
+import { LabFailure } from '../host/failure'
+import type { Commands } from '../lab/commands/types'
+import { type Level, OPTIONAL_NAMES, type PlayedLevel, playLevel, withOptional } from './levels'
+import type { Program } from './node-process'
+import { addRequirements, basicRequirements, type Requirements } from './requirements'
+import { lastSaved } from './sources'
+
+export class LevelCommands {
+  readonly #program: Program
+  readonly #levels: readonly Level[]
+  /** The optional levels that the command line did not name. */
+  readonly #optional: readonly Level[]
+  readonly #played = new Map<number, PlayedLevel>()
+  readonly #closing = new AbortController()
+  #queue: Promise<unknown> = Promise.resolve()
+  #code: { savedAt: number | undefined; required: Requirements } | undefined
+
+  constructor(program: Program, levels: readonly Level[]) {
+    this.#program = program
+    this.#levels = levels
+    const isNamed = ({ scenario }: Level): boolean => levels.some((one) => one.scenario.name === scenario.name)
+    const others = OPTIONAL_NAMES.filter((name) => !withOptional([], [name]).some(isNamed))
+    const taken = new Set(levels.map(({ level }) => level))
+    const own = withOptional([], others)
+    this.#optional = own.some(({ level }) => taken.has(level)) ? withOptional(levels, others).slice(levels.length) : own
+  }
+
+  /** The requirements for the code that is saved now. */
+  required(): Requirements {
+    const savedAt = lastSaved(this.#program)?.at
+    if (this.#code === undefined || this.#code.savedAt !== savedAt)
+      this.#code = { savedAt, required: basicRequirements() }
+    return this.#code.required
+  }
+
+  /** `onPassed` runs when requirements may have changed. */
+  table(onPassed: () => void): Omit<Commands<'level'>, 'level.stderr'> {
+    const program = this.#program
+    const viewOf = ({ level, scenario: { name, about = '', bonus = false } }: Level) => {
+      return { level, name, about, bonus, result: this.#played.get(level)?.result ?? null }
+    }
+    return {
+      'level.list': () => ({
+        program: program.command,
+        saved: lastSaved(program),
+        levels: this.#levels.map(viewOf),
+        optional: this.#optional.map(viewOf)
+      }),
+      'level.run': async ({ level: number, seed }) => {
+        const level = this.#find(number)
+        const run = this.#queue.then(() => this.#play(level, seed))
+        this.#queue = run.catch(() => undefined)
+        const { result } = await run
+        if (result.outcome === 'passed') onPassed()
+        return result
+      },
+      'level.recording': ({ level }) => {
+        const text = this.#played.get(this.#find(level).level)?.recording
+        if (text == null) throw new LabFailure('not-found', `level has no failed run: ${level}`)
+        return { name: `level-${level}.torus.json`, text }
+      }
+    }
+  }
+
+  /** Stops the run in progress. */
+  close(): void {
+    this.#closing.abort()
+  }
+
+  async #play(level: Level, seed: number | undefined): Promise<PlayedLevel> {
+    const required = this.required()
+    const played = await playLevel(this.#program, level, { seed, signal: this.#closing.signal, record: true })
+    this.#played.set(level.level, played)
+    if (played.result.outcome === 'passed') addRequirements(required, level.scenario)
+    return played
+  }
+
+  #find(number: number): Level {
+    const all = [...this.#levels, ...this.#optional]
+    const level = all.find((one) => one.level === number)
+    if (level === undefined) throw new LabFailure('not-found', `unknown level: ${number} (there are ${all.length})`)
+    return level
+  }
+}
