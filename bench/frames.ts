@@ -38,7 +38,7 @@ interface Session {
 }
 
 /** A second connection to the lab, which fills it with keys and gets them at a steady rate. */
-class Client {
+export class Client {
   readonly #socket: WebSocket
   readonly #waiting = new Map<number, (reply: Reply) => void>()
   #calls = 0
@@ -88,7 +88,7 @@ class Client {
 }
 
 /** Gets of keys at a steady rate until stopped. */
-class Load {
+export class Load {
   readonly #timer: NodeJS.Timeout
   readonly #startMs = performance.now()
   #sent = 0
@@ -235,7 +235,7 @@ export async function openPage(browser: Browser, lab: ServedLab): Promise<{ page
 }
 
 /** Reloads the page and returns the ms until `nodes` nodes are on screen, by the page's clock. */
-async function firstRing(page: Page, lab: ServedLab, nodes: number): Promise<number> {
+export async function firstRing(page: Page, lab: ServedLab, nodes: number): Promise<number> {
   await page.goto(lab.origin)
   return page.evaluate<number>(`new Promise((resolve) => {
     const look = () =>
@@ -268,7 +268,8 @@ const SELECT_NODES = (clicks: number): string => `(async () => {
   return took
 })()`
 
-async function metrics(session: CDPSession): Promise<Map<string, number>> {
+/** The page's performance counters, by name. */
+export async function metrics(session: CDPSession): Promise<Map<string, number>> {
   const { metrics: found } = await session.send('Performance.getMetrics')
   return new Map(found.map(({ name, value }) => [name, value]))
 }

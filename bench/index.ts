@@ -25,7 +25,7 @@ const HELP = `npm run bench -- [options]: measures the lab on this machine and p
   --json FILE    writes the figures into a file, too
   --against REF  measures this build and that of another commit alternately, and prints the ratios
   --pairs N      against: runs of each build (3)
-  --app FOLDER   launch, grow, window, crowd, frames, clicks: measures the build of this checkout instead
+  --app FOLDER   launch, grow, window, crowd, frames, clicks, page: measures the build of this checkout instead
   --minutes N    frames: watches the window's memory for N minutes (1)
   --keys N       frames: keys in the crowded ring (100,000)
 
@@ -106,7 +106,8 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
         ? { watchMs: 10_000, nodes: 64, keys: 10_000 }
         : { watchMs: Number(options.minutes ?? 1) * 60_000, nodes: 256, keys: Number(options.keys ?? 100_000) }
     ),
-  clicks: async (report) => (await import('./frames')).clickFigures(report, app)
+  clicks: async (report) => (await import('./frames')).clickFigures(report, app),
+  page: async (report) => (await import('./page')).pageFigures(report, app, runs)
 }
 
 async function main(): Promise<void> {
