@@ -41,7 +41,12 @@ export async function pageFigures(report: Report, app: string, runs: number): Pr
       await add('traffic', `a second with ${GETS_PER_SECOND} gets`, () => awakeSecond(page, thread))
       load.stop()
       // A machine too busy to serve the load gives the page less to draw.
-      report.add({ name: `page_gets_per_s/${NODES}`, value: load.perSecond, unit: '/s', note: 'the load that was served' })
+      report.add({
+        name: `page_gets_per_s/${NODES}`,
+        value: load.perSecond,
+        unit: '/s',
+        note: 'the load that was served'
+      })
       await sleep(CALM_MS)
       await add('click', 'pointing at a node and clicking it', () => pointAndClick(page, thread))
       client.close()

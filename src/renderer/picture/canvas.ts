@@ -4,7 +4,7 @@ import { filled, type Shape, stroked } from './figure/shape'
 import type { Palette } from './figure/standalone'
 import { diamondPath } from './geometry/arcs'
 import type { RingFrame } from './geometry/frame'
-import { TAU } from './geometry/polar'
+import { type Box, TAU } from './geometry/polar'
 import { stageScale } from './geometry/stage-scale'
 import { KEY_TONES, type KeyMark } from './sight'
 
@@ -20,6 +20,29 @@ export function cleared(canvas: HTMLCanvasElement, width: number, height: number
   }
   context.setTransform(density, 0, 0, density, 0, 0)
   context.clearRect(0, 0, width, height)
+  return context
+}
+
+/** Room around the key band for the widest stroke and a node's flash, px. */
+const RING_MARGIN_PX = 8
+
+/** The part of the stage that the ring and its key band cover. Its edges lie on whole pixels. */
+export function ringBox({ centre, sectorOuter, width, height }: RingFrame): Box {
+  const reach = sectorOuter + RING_MARGIN_PX
+  const [x, y] = [Math.max(0, Math.floor(centre.x - reach)), Math.max(0, Math.floor(centre.y - reach))]
+  const [right, bottom] = [Math.min(width, Math.ceil(centre.x + reach)), Math.min(height, Math.ceil(centre.y + reach))]
+  return { x, y, width: Math.max(1, right - x), height: Math.max(1, bottom - y) }
+}
+
+/**
+ * Like `cleared`, for a canvas that covers only `ringBox`. The context takes the stage's coordinates. Without a GPU, a
+ * frame costs in proportion to the canvas's area.
+ */
+export function clearedRing(canvas: HTMLCanvasElement, frame: RingFrame): CanvasRenderingContext2D | null {
+  const { x, y, width, height } = ringBox(frame)
+  Object.assign(canvas.style, { left: `${x}px`, top: `${y}px`, width: `${width}px`, height: `${height}px` })
+  const context = cleared(canvas, width, height)
+  context?.translate(-x, -y)
   return context
 }
 

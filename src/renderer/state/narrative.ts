@@ -6,7 +6,7 @@ import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from 
 import { useIsRaftView } from './use-raft-view'
 import { pacer } from './user-activity'
 import { shownLab, useWindow, windowStore } from './lab'
-import { createStore, useStore } from '../ui/store'
+import { createStore, type IsEqual, useStore } from '../ui/store'
 
 interface NarrativeState {
   /** Identifies the ring and the moment. */
@@ -30,14 +30,20 @@ export function useNarratives(): void {
   useEffect(grow, [past])
 }
 
-/** The newest narrative and its caption; null if nothing has happened yet. */
-export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
+/** Selects from the newest narrative, so that the caller renders only when its part changes. */
+export function useNarrativeFact<T>(select: (narrative: Narrative | undefined) => T, isEqual?: IsEqual<T>): T {
   const isRaft = useIsRaftView()
-  const narrative = useStore(store, ({ narratives: { all }, cleared }) => {
+  const selectNewest = ({ narratives: { all }, cleared }: NarrativeState): T => {
     // The other kinds describe Chord's repair.
     const newest = all.findLast((one) => !isRaft || one === cleared || one.kind === 'service' || one.kind === 'request')
-    return newest === cleared ? undefined : newest
-  })
+    return select(newest === cleared ? undefined : newest)
+  }
+  return useStore(store, selectNewest, isEqual)
+}
+
+/** The newest narrative and its caption; null if nothing has happened yet. */
+export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
+  const narrative = useNarrativeFact((newest) => newest)
   return useMemo(() => (narrative === undefined ? null : { narrative, caption: captionOf(narrative) }), [narrative])
 }
 

@@ -1,6 +1,17 @@
 /** Words that explain themselves on hover, focus or a tap. */
 import * as Ariakit from '@ariakit/react'
-import { Fragment, type KeyboardEvent, memo, type MouseEvent, type ReactElement, type ReactNode } from 'react'
+import {
+  cloneElement,
+  Fragment,
+  type HTMLAttributes,
+  memo,
+  type ReactElement,
+  type ReactNode,
+  useEffect,
+  useLayoutEffect,
+  useRef,
+  useState
+} from 'react'
 import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/glossary'
 import './term.css'
 
@@ -8,45 +19,81 @@ const SHOW_AFTER_MS = 200
 /** The tooltip is rendered outside the window's landmarks, so it needs its own. */
 const LANDMARK = { role: 'region', 'aria-label': 'Explanation' }
 
-/** Shows `text` in a tooltip while the pointer or the keyboard focus is on the children. */
-export function Tip(props: { text: string; className?: string; render?: ReactElement; children: ReactNode }) {
-  const { text, className, render = <span />, children } = props
-  const store = Ariakit.useTooltipStore({ showTimeout: SHOW_AFTER_MS })
-  // Esc closes the tooltip only, not the panel around it.
-  const onKeyDown = (event: KeyboardEvent): void => {
-    if (event.key !== 'Escape' || !store.getState().open) return
-    event.preventDefault()
-    store.hide()
+interface TipProps {
+  text: string
+  className?: string
+  /** The element around the children. Default: a span that takes the focus. */
+  render?: ReactElement<HTMLAttributes<HTMLElement>>
+  children: ReactNode
+}
+
+/**
+ * Shows `text` in a tooltip while the pointer or the keyboard focus is on the children. A panel has dozens of terms, so
+ * the tooltip and its store exist only while it is shown.
+ */
+export function Tip({ text, className, render = <span tabIndex={0} />, children }: TipProps) {
+  const [anchor, setAnchor] = useState<HTMLElement | null>(null)
+  const timer = useRef<ReturnType<typeof setTimeout>>(undefined)
+  const cancel = (): void => clearTimeout(timer.current)
+  const hide = (): void => {
+    cancel()
+    setAnchor(null)
   }
-  // A finger cannot hover.
-  const onClick = ({ currentTarget }: MouseEvent<HTMLElement>): void => {
-    store.setAnchorElement(currentTarget)
-    store.show()
+  const attributes: HTMLAttributes<HTMLElement> = {
+    className,
+    'aria-description': text,
+    onPointerEnter: ({ currentTarget, pointerType }) => {
+      if (pointerType !== 'touch') timer.current = setTimeout(() => setAnchor(currentTarget), SHOW_AFTER_MS)
+    },
+    // An open tooltip closes itself, because the pointer may be on its way into it.
+    onPointerLeave: cancel,
+    onFocus: ({ currentTarget }) => {
+      if (currentTarget.matches(':focus-visible')) setAnchor(currentTarget)
+    },
+    onBlur: hide,
+    // A finger cannot hover.
+    onClick: ({ currentTarget }) => setAnchor(currentTarget),
+    // Esc closes the tooltip only, not the panel around it.
+    onKeyDown: (event) => {
+      if (event.key !== 'Escape' || anchor === null) return
+      event.preventDefault()
+      hide()
+    }
   }
   return (
     <>
-      <Ariakit.TooltipAnchor
-        store={store}
-        className={className}
-        render={render}
-        aria-description={text}
-        onKeyDown={onKeyDown}
-        onClick={onClick}
-      >
-        {children}
-      </Ariakit.TooltipAnchor>
-      <Ariakit.Tooltip
-        store={store}
-        className="tooltip"
-        wrapperProps={LANDMARK}
-        gutter={6}
-        overflowPadding={8}
-        fixed
-        unmountOnHide
-      >
-        {text}
-      </Ariakit.Tooltip>
+      {cloneElement(render, attributes, children)}
+      {anchor === null ? null : <Tooltip anchor={anchor} text={text} onHide={hide} />}
     </>
+  )
+}
+
+/** Closes the window's open tooltip, if it has one. */
+let hideOpenTooltip: (() => void) | null = null
+
+function Tooltip({ anchor, text, onHide }: { anchor: HTMLElement; text: string; onHide: () => void }) {
+  const store = Ariakit.useTooltipStore({ open: true, setOpen: (isOpen) => (isOpen ? undefined : onHide()) })
+  useLayoutEffect(() => store.setAnchorElement(anchor), [store, anchor])
+  const [hide] = useState(() => onHide)
+  useEffect(() => {
+    hideOpenTooltip?.()
+    hideOpenTooltip = hide
+    return () => {
+      if (hideOpenTooltip === hide) hideOpenTooltip = null
+    }
+  }, [hide])
+  return (
+    <Ariakit.Tooltip
+      store={store}
+      className="tooltip"
+      wrapperProps={LANDMARK}
+      gutter={6}
+      overflowPadding={8}
+      fixed
+      hideOnHoverOutside={() => !anchor.matches(':focus-visible')}
+    >
+      {text}
+    </Ariakit.Tooltip>
   )
 }
 

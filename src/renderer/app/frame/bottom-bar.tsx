@@ -9,11 +9,10 @@ import { shallowEqual, useLab, useReadOnlyReason, useWindow } from '../../state/
 import { openSheet, prefer, showAtLeft } from '../../actions/window'
 import type { WindowState } from '../../state/window-state'
 import { SessionStrip } from '../../features/timeline/session-strip'
-import { clockTime } from '../../state/text/format'
 import { InMemoryNote } from './in-memory'
 import { groupsOf, offeredPanels, openPanel, type Panel, panelAt } from '../panels'
 import { showPane, useFrontPane } from './panes'
-import { useNow } from '../../state/use-now'
+import { useClockText } from '../../state/use-now'
 import { stepThrough } from '../../actions/step-through'
 import { usePlayer } from '../../actions/player'
 
@@ -145,7 +144,7 @@ function ClockControls() {
 }
 
 function LabTime() {
-  const now = useNow()
+  const time = useClockText()
   const paused = useLab((lab) => lab.clock.paused)
   const isEmpty = useLab((lab) => lab.nodes.length === 0)
   return (
@@ -154,7 +153,7 @@ function LabTime() {
       aria-label="Lab time"
       title={paused ? 'Lab time; maintenance is paused' : 'Lab time'}
     >
-      {clockTime(now)}
+      {time}
     </time>
   )
 }

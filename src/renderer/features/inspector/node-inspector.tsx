@@ -54,7 +54,8 @@ export function NodeInspector({ id, short, icons }: { id: Id; short: boolean; ic
 function Head({ node }: { node: NodeView }) {
   const behindList = useLab((lab) => lab.health.behind)
   const transfers = useLab((lab) => lab.transfers)
-  const now = useNow()
+  // The summary of a running node has no time in it.
+  const now = useNow(node.state === 'running' ? 60_000 : 1)
   const behind = useMemo(() => behindById(behindList), [behindList])
   const status = statusOf(node, behind)
   return (

@@ -1,5 +1,5 @@
 import { Check, ChevronDown, ChevronRight, Plus } from 'lucide-react'
-import { useState } from 'react'
+import { memo, useState } from 'react'
 import type { ClockOffset, NodeDetail } from '../../../shared/api/responses'
 import {
   arcShare,
@@ -15,7 +15,7 @@ import {
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { plural, count } from '../../../shared/util/words'
 import { Term, WithTerms } from '../../ui/term'
-import { useNow } from '../../state/use-now'
+import { useClockText, useNow } from '../../state/use-now'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { chooseMachine } from '../../actions/multi-select'
 import { useLab, usePreference } from '../../state/lab'
@@ -29,7 +29,7 @@ import { BeliefColumns } from './belief-columns'
 import { ringAnswer } from './ring-answer'
 import { NodeLink } from '../../widgets/node-link'
 import { Spark } from './spark'
-import { lastOf, useNodeDetail } from './use-detail'
+import { lastOf, useLocalDetail, useNodeDetail } from './use-detail'
 import { ScrollRegion } from '../../ui/scroll-region'
 import { WrongSince } from './explain/stale-since'
 import { isProgramNode } from '../../state/program-node'
@@ -38,7 +38,7 @@ import { ProgramOutput } from '../../widgets/program-output'
 /** A node's properties, and its pointers next to the correct ones. */
 export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
   const result = useNodeDetail(node.id)
-  const detail = lastOf(result)
+  const detail = useLocalDetail(node) ?? lastOf(result)
   const isProgram = isProgramNode(node)
   const live = LIVE_STATES.includes(node.state) || node.state === 'hung'
   return (
@@ -69,7 +69,7 @@ export function NodeTab({ node, short }: { node: NodeView; short: boolean }) {
             : 'It has no pointers: its memory is gone.'}
         </p>
       )}
-      <MoreFacts node={node} detail={detail} />
+      <MoreFacts node={node} detail={lastOf(result)} />
     </ScrollRegion>
   )
 }
@@ -136,7 +136,6 @@ function MachineFact({ name }: { name: string }) {
 
 /** Rarely needed details: the full id, the process and the uptime. */
 function MoreFacts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) {
-  const now = useNow()
   const up = isUp(node)
   const pid = (node.process ?? detail?.process)?.pid
   return (
@@ -150,11 +149,13 @@ function MoreFacts({ node, detail }: { node: NodeView; detail: NodeDetail | null
         </Fact>
       )}
       <Fact name={up ? 'Uptime' : 'Since'} className="uptime">
-        {up ? clockTime(now - node.startedAtMs) : clockTime(node.sinceMs)}
+        {up ? <Uptime sinceMs={node.startedAtMs} /> : clockTime(node.sinceMs)}
       </Fact>
     </dl>
   )
 }
+
+const Uptime = ({ sinceMs }: { sinceMs: number }) => useClockText(sinceMs)
 
 /** Describes a node's process. Only the process itself can report its resource use. */
 function processWords(pid: number, { state }: NodeView, detail: NodeDetail | null): string {
@@ -171,7 +172,13 @@ function clockWords({ aheadMs, withinMs }: ClockOffset): string {
   return ` · clock ${millis(Math.abs(aheadMs))} ${aheadMs > 0 ? 'ahead' : 'behind'}`
 }
 
-function Neighbours({ node, detail, short }: { node: NodeView; detail: NodeDetail | null; short: boolean }) {
+interface TableProps {
+  node: NodeView
+  detail: NodeDetail | null
+  short: boolean
+}
+
+const Neighbours = memo(function Neighbours({ node, detail, short }: TableProps) {
   const [unfolded, setUnfolded] = useState(false)
   const rows = detail === null ? null : neighbourRows(node, detail.truth)
   const { shown, folded } =
@@ -200,7 +207,7 @@ function Neighbours({ node, detail, short }: { node: NodeView; detail: NodeDetai
       </tbody>
     </table>
   )
-}
+})
 
 const Folded = ({ count, onUnfold }: { count: number; onUnfold: () => void }) => (
   <tr>
@@ -279,7 +286,7 @@ function Gone({ id }: { id: string }) {
   )
 }
 
-function Fingers({ node, detail, short }: { node: NodeView; detail: NodeDetail | null; short: boolean }) {
+const Fingers = memo(function Fingers({ node, detail, short }: TableProps) {
   const bits = useLab((lab) => lab.settings.bits)
   const preferred = usePreference('fingersOpen')
   const open = preferred ?? !short
@@ -311,15 +318,15 @@ function Fingers({ node, detail, short }: { node: NodeView; detail: NodeDetail |
             </tr>
           </thead>
           <tbody>
-            {rows.map((row) => (
-              <Finger key={row.to} row={row} self={node.id} bits={bits} />
+            {rows.map((row, index) => (
+              <Finger key={index} row={row} self={node.id} bits={bits} />
             ))}
           </tbody>
         </table>
       ) : null}
     </section>
   )
-}
+})
 
 const Power = ({ of }: { of: number }) => (
   <>

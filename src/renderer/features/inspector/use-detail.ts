@@ -1,9 +1,11 @@
-import { useEffect, useRef, useState } from 'react'
+import { useEffect, useMemo, useRef, useState } from 'react'
 import type { NodeDetail } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
+import type { NodeView } from '../../../shared/model'
 import type { Answer } from '../../state/session'
 import { pastLab, useLab, useWindow } from '../../state/lab'
 import { nodeDetail } from '../../state/sources'
+import { detailFrom } from '../../state/truth'
 
 export type Detail =
   | { state: 'loading' }
@@ -40,6 +42,24 @@ export function useNodeDetail(id: Id): Detail {
     }
   }, [id, past])
   return known.id === id ? known.detail : { state: 'loading' }
+}
+
+const hasSameMembers = (a: readonly NodeView[], b: readonly NodeView[]): boolean =>
+  a.length === b.length && a.every(({ id, state }, index) => id === b[index]?.id && state === b[index].state)
+
+/**
+ * A running node's correct pointers, computed in the window so that its tables are drawn with the click. Null if only
+ * the lab can tell, as in a ring with foreign nodes.
+ */
+export function useLocalDetail(node: NodeView): NodeDetail | null {
+  const nodes = useLab((lab) => lab.nodes, hasSameMembers)
+  const bits = useLab((lab) => lab.settings.bits)
+  const successors = useLab((lab) => lab.settings.successors)
+  const isKnown = useLab(({ health }) => node.state === 'running' && health.live > 1 && !health.strangers?.length)
+  return useMemo(
+    () => (isKnown ? detailFrom(nodes, node, successors, bits) : null),
+    [isKnown, nodes, node, successors, bits]
+  )
 }
 
 function settled(answer: Answer<'node.detail'>, last: NodeDetail | null): Detail {

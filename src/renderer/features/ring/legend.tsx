@@ -1,6 +1,6 @@
 import * as Ariakit from '@ariakit/react'
 import { Info } from 'lucide-react'
-import { type ReactNode, useMemo } from 'react'
+import { memo, type ReactNode, useMemo } from 'react'
 import { nodeLabel } from '../../../shared/ids'
 import type { ServiceName } from '../../../shared/services'
 import { Tip } from '../../ui/term'
@@ -78,6 +78,20 @@ function Row({ sample, name, meaning }: { sample: ReactNode; name: string; meani
   )
 }
 
+const StatusRow = memo(function StatusRow({ entry: [status, name, meaning] }: { entry: (typeof STATUSES)[number] }) {
+  return <Row sample={<NodeGlyph status={status} size={11} />} name={name} meaning={`${meaning}.`} />
+})
+
+const MarkRow = memo(function MarkRow({ mark, name }: { mark: MarkName; name: string }) {
+  const { sample, meaning } = LEGEND_MARKS[mark]
+  const picture = (
+    <svg width="22" height="14" aria-hidden="true">
+      <Shapes shapes={sample} />
+    </svg>
+  )
+  return <Row sample={picture} name={name} meaning={meaning} />
+})
+
 /** Explains the marks that are currently drawn. It collapses into a button when space is short. */
 export function Legend({ ring }: { ring: PlacedRing }) {
   const marks = useMarks(ring)
@@ -91,20 +105,11 @@ export function Legend({ ring }: { ring: PlacedRing }) {
   const list = (
     <Ariakit.CompositeProvider orientation="vertical">
       <Ariakit.Composite render={<ul />} className="legend-list" aria-label="Legend">
-        {statuses.map(([status, name, meaning]) => (
-          <Row key={status} sample={<NodeGlyph status={status} size={11} />} name={name} meaning={`${meaning}.`} />
+        {statuses.map((entry) => (
+          <StatusRow key={entry[0]} entry={entry} />
         ))}
         {marks.map((mark) => (
-          <Row
-            key={mark}
-            sample={
-              <svg width="22" height="14" aria-hidden="true">
-                <Shapes shapes={LEGEND_MARKS[mark].sample} />
-              </svg>
-            }
-            name={nameOf(mark)}
-            meaning={LEGEND_MARKS[mark].meaning}
-          />
+          <MarkRow key={mark} mark={mark} name={nameOf(mark)} />
         ))}
       </Ariakit.Composite>
     </Ariakit.CompositeProvider>

@@ -1,5 +1,5 @@
 /** The ring view: stacked layers that read the store and update in place. */
-import { type ComponentType, useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import { type ComponentType, memo, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import type { Id } from '../../../shared/ids'
 import { count } from '../../../shared/util/words'
 import { EmptyStage } from './empty-stage'
@@ -26,7 +26,7 @@ import { Pointed } from './pointed'
 import { RingList } from './ring-list'
 import { usePointer } from './use-pointer'
 import { type Size, useReducedMotion } from '../../state/use-media'
-import { shallowEqual } from '../../ui/store'
+import { shallowEqual, useStore } from '../../ui/store'
 import { useNarratives } from '../../state/narrative'
 import { ViewMenu } from './view-menu'
 import { useMotion } from './use-motion'
@@ -132,11 +132,7 @@ function Around({
     <>
       <div className="stage-left">
         <AddNode />
-        {meter === null ? null : (
-          <span className="traffic-note" data-testid="traffic-note">
-            {count(meter.drawn)} of {count(meter.seen)} drawn
-          </span>
-        )}
+        <TrafficNote meter={meter} />
         <SightNote sight={ring.model.sight} />
       </div>
       <div className="stage-right">
@@ -149,6 +145,15 @@ function Around({
     </>
   )
 }
+
+const TrafficNote = memo(function TrafficNote({ meter }: { meter: ReturnType<typeof useMotion> }) {
+  const counts = useStore(meter, (value) => value)
+  return counts === null ? null : (
+    <span className="traffic-note" data-testid="traffic-note">
+      {count(counts.drawn)} of {count(counts.seen)} drawn
+    </span>
+  )
+})
 
 function usePlacedRing(input: {
   data: RingData

@@ -4,23 +4,24 @@ import { subscribeTraffic } from '../../state/traffic'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import type { Palette } from '../../picture/figure/standalone'
 import { usePixelRatio } from '../../state/use-media'
+import { createStore, type ObservableStore } from '../../ui/store'
 import { MotionDriver } from './motion/motion-driver'
 import type { MoveBoard } from './motion/move-board'
 import { expireMotions } from './motion/recent-motions'
 import type { Meter } from './motion/traffic-meter'
 
-/** Runs the motion canvas. Returns the traffic counts while some traffic is not drawn, otherwise null. */
+/** Runs the motion canvas. The returned store has the traffic counts while some traffic is not drawn, otherwise null. */
 export function useMotion(
   canvas: RefObject<HTMLCanvasElement | null>,
   scene: { ring: PlacedRing; palette: Palette; still: boolean },
   board: MoveBoard
-): Meter | null {
+): ObservableStore<Meter | null> {
   const driver = useRef<MotionDriver>(null)
   driver.current ??= new MotionDriver(board)
   const { current } = driver
   const { ring, palette } = scene
   const still = useIsRaftView() || scene.still
-  const [meter, setMeter] = useState<Meter | null>(null)
+  const [meter] = useState(() => createStore<Meter | null>(null))
   const ratio = usePixelRatio()
 
   useEffect(() => {
@@ -31,7 +32,7 @@ export function useMotion(
     const timer = setInterval(() => {
       expireMotions(performance.now())
       const next = current.read()
-      setMeter((before) =>
+      meter.update((before) =>
         next.drawn === 0 || next.seen <= next.drawn
           ? null
           : before?.seen === next.seen && before.drawn === next.drawn
@@ -44,6 +45,6 @@ export function useMotion(
       clearInterval(timer)
       current.stop()
     }
-  }, [current])
+  }, [current, meter])
   return meter
 }

@@ -1,12 +1,22 @@
 /** Everything that the stage reads from the window's store. */
-import { useEffect, useMemo, useRef, useState } from 'react'
-import type { BehindView, LookupView, NodeView, SideView } from '../../../shared/model'
+import { useEffect, useMemo, useState } from 'react'
+import type { BehindView, LookupView, SideView } from '../../../shared/model'
 import type { Id } from '../../../shared/ids'
 import { useIsRaftView } from '../../state/use-raft-view'
 import { viewOf } from '../../state/key-view'
-import { isPast, labNowMs, useLab, usePreference, useSelection, useShownLookup, useWindow } from '../../state/lab'
+import {
+  isPast,
+  labNowMs,
+  shallowEqual,
+  useLab,
+  usePreference,
+  useSelection,
+  useShownLookup,
+  useWindow
+} from '../../state/lab'
 import { hasEnded, isOnRing, membersOf } from '../../state/members'
-import { useLatestNarrative } from '../../state/narrative'
+import type { LabView } from '../../state/lab-view'
+import { useNarrativeFact } from '../../state/narrative'
 import type { Labels, Layers, Spacing } from '../../state/preferences'
 import { farthestPath } from '../../state/text/lookups'
 import { behindById } from '../../state/text/node-status'
@@ -35,16 +45,12 @@ export interface RingData {
 
 /** Everything that the static picture depends on. */
 export function useRingData(): RingData {
-  const views = useLab(membersOf)
   const bits = useLab((lab) => lab.settings.bits)
   const loaded = useLab((lab) => lab.loaded)
   const behindList = useLab((lab) => lab.health.behind)
   const density = useLab((lab) => lab.density)
-  const previous = useRef<readonly RingNode[]>([])
-  const all = useMemo(() => ringNodes(views, bits, previous.current), [views, bits])
-  useEffect(() => {
-    previous.current = all
-  }, [all])
+  const [selectNodes] = useState(nodesSelector)
+  const all = useLab(selectNodes)
   const atMs = useFailureClock(all)
   const nodes = useStillThere(all, atMs)
   const isRaft = useIsRaftView()
@@ -60,7 +66,7 @@ export function useRingData(): RingData {
     bits,
     selected: selection?.kind === 'node' ? selection.id : null,
     chosen: useWindow((state) => state.chosen),
-    holders: useHolders(views),
+    holders: useHolders(),
     hovered: useWindow((state) => state.hovered),
     lookup: useRoute(),
     heir: isRaft ? null : heir,
@@ -72,6 +78,18 @@ export function useRingData(): RingData {
   }
 }
 
+/** Selects the ring's nodes. Its result keeps its identity while only their counters change, so traffic renders nothing. */
+function nodesSelector(): (lab: LabView) => readonly RingNode[] {
+  let members: unknown = null
+  let nodes: readonly RingNode[] = []
+  return (lab) => {
+    const next = membersOf(lab)
+    if (next !== members) nodes = ringNodes(next, lab.settings.bits, nodes)
+    members = next
+    return nodes
+  }
+}
+
 /** The path of the displayed request. */
 function useRoute(): LookupView | null {
   const lookup = useShownLookup()
@@ -80,11 +98,11 @@ function useRoute(): LookupView | null {
 
 /** The node that recently took over from a departed one. The object changes only when the nodes do. */
 function useHeir(atMs: number): Heir | null {
-  const narrative = useLatestNarrative()?.narrative
-  const isRecent = narrative !== undefined && atMs - narrative.atMs < HEIR_SHOWN_MS
-  const last = isRecent && 'departures' in narrative ? narrative.departures.at(-1) : undefined
-  const [id, of] = last === undefined || last.end === 'back' ? [null, ''] : [last.heir, last.node]
-  return useMemo(() => (id === null ? null : { id, of }), [id, of])
+  return useNarrativeFact((narrative) => {
+    const isRecent = narrative !== undefined && atMs - narrative.atMs < HEIR_SHOWN_MS
+    const last = isRecent && 'departures' in narrative ? narrative.departures.at(-1) : undefined
+    return last === undefined || last.end === 'back' || last.heir === null ? null : { id: last.heir, of: last.node }
+  }, shallowEqual)
 }
 
 const NO_LAYERS: Layers = {
@@ -113,16 +131,13 @@ function useStillThere(nodes: readonly RingNode[], atMs: number): readonly RingN
 }
 
 /** The nodes that hold replicas of the selected key. */
-function useHolders(nodes: readonly Pick<NodeView, 'views'>[]): ReadonlySet<Id> {
+function useHolders(): ReadonlySet<Id> {
   const selection = useSelection()
-  const keyId = selection?.kind === 'key' ? selection.id : null
-  const ids =
-    keyId === null
-      ? ''
-      : (viewOf(nodes, keyId)
-          ?.members.map((one) => one.id)
-          .join(' ') ?? '')
-  return useMemo(() => new Set(ids === '' ? [] : ids.split(' ')), [ids])
+  const ids = useLab((lab) => {
+    const view = selection?.kind === 'key' ? viewOf(membersOf(lab), selection.id) : undefined
+    return view?.members.map((one) => one.id) ?? []
+  }, shallowEqual)
+  return useMemo(() => new Set(ids), [ids])
 }
 
 /**

@@ -1,5 +1,6 @@
 import * as Ariakit from '@ariakit/react'
 import { Check, ChevronDown } from 'lucide-react'
+import { memo } from 'react'
 import { runCommand } from '../../actions/commands/command'
 import { command } from '../../actions/commands/commands'
 import { SERVICE_WORDS, SERVICES } from '../../../shared/services'
@@ -39,14 +40,14 @@ const COMMANDS: readonly (readonly [id: string, words: string, shortcut?: string
 ]
 
 /** The View menu: spacing, layers, selection, services and zoom. */
-export function ViewMenu() {
+export const ViewMenu = memo(function ViewMenu() {
   return (
     <MenuButton label="View" className="over view" items={<Items />}>
       View
       <ChevronDown size={14} strokeWidth={2} aria-hidden="true" />
     </MenuButton>
   )
-}
+})
 
 function Items() {
   const spacing = usePreference('spacing')

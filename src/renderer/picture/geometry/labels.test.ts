@@ -88,3 +88,23 @@ describe('labels', () => {
     expect((label?.middle.y ?? 0) - (label?.box.y ?? 0)).toBe(20)
   })
 })
+
+test('a selection reuses the pushed positions, and gives the same labels as a fresh placement', () => {
+  let boxes = 0
+  const { centre, ...rest } = ringFrame(1440, 816, 64)
+  // Each position that is tried reads the centre.
+  const frame = {
+    ...rest,
+    get centre() {
+      boxes++
+      return centre
+    }
+  }
+  placeLabels(requests(64), frame)
+  const pushing = boxes
+  const selected = requests(64, (index) => (index === 7 ? { interest: 100, leaderStart: 256 } : {}))
+  expect(placeLabels(selected, frame)).toEqual(placeLabels(selected, { ...rest, centre }))
+  expect(boxes - pushing).toBeLessThan(pushing / 10)
+  const wider = requests(64, (index) => (index === 7 ? { width: 70 } : {}))
+  expect(placeLabels(wider, frame)).toEqual(placeLabels(wider, { ...rest, centre }))
+})

@@ -107,11 +107,29 @@ function onStage(box: Box, frame: RingFrame, lenient: boolean): boolean {
   )
 }
 
-/** Pushes apart neighbouring labels that are too close, in rounds. */
-function relaxed(requests: readonly LabelRequest[], frame: RingFrame): Pushed[] {
-  const labels = [...requests]
-    .sort((a, b) => a.turn - b.turn)
-    .map((request): Pushed => ({ request, turn: request.turn, box: boxAt(request, request.turn, frame) }))
+const lastPushed = new WeakMap<RingFrame, readonly Pushed[]>()
+
+const hasSameBox = (a: LabelRequest, b: LabelRequest | undefined): boolean =>
+  a.turn === b?.turn && a.width === b.width && a.height === b.height && a.above === b.above
+
+/** Pushing is the costly part of placement. It ignores interest, so its result is reused when the selection changes. */
+function relaxed(requests: readonly LabelRequest[], frame: RingFrame): readonly Pushed[] {
+  const sorted = [...requests].sort((a, b) => a.turn - b.turn)
+  const last = lastPushed.get(frame)
+  if (last?.length === sorted.length && last.every(({ request }, index) => hasSameBox(request, sorted[index])))
+    return last.map((label, index) => ({ ...label, request: sorted[index] ?? label.request }))
+  const labels = pushedApart(sorted, frame)
+  lastPushed.set(frame, labels)
+  return labels
+}
+
+/** Pushes apart neighbouring labels that are too close, in rounds. `requests` must be in ring order. */
+function pushedApart(requests: readonly LabelRequest[], frame: RingFrame): Pushed[] {
+  const labels = requests.map((request): Pushed => ({
+    request,
+    turn: request.turn,
+    box: boxAt(request, request.turn, frame)
+  }))
   const count = labels.length
   if (count < 2) return labels
   for (let round = 0; round < MAX_ROUNDS; round++) {

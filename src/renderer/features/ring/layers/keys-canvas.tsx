@@ -1,5 +1,5 @@
 import { memo, useLayoutEffect, useRef } from 'react'
-import { cleared, drawBars, drawKeys, marksFigure } from '../../../picture/canvas'
+import { clearedRing, drawBars, drawKeys, marksFigure, ringBox } from '../../../picture/canvas'
 import { setCanvasMarkup } from '../../../picture/export/svg-of-element'
 import { ringBars } from '../../../picture/figure/bars'
 import { type InputOf, RING_LAYERS } from '../../../picture/figure/ring-layers'
@@ -17,12 +17,14 @@ export const KeysCanvas = memo(
     const ratio = usePixelRatio()
     useLayoutEffect(() => {
       const canvas = ref.current
-      const context = canvas === null ? null : cleared(canvas, ring.frame.width, ring.frame.height)
+      const context = canvas === null ? null : clearedRing(canvas, ring.frame)
       if (canvas === null || context === null) return
       const marks = keyMarks(ring)
       drawBars(context, ring.frame, ringBars(ring), palette)
       drawKeys(context, marks, palette)
-      setCanvasMarkup(canvas, () => shapesMarkup([...figure(ring), ...marksFigure(marks)], palette))
+      const { x, y } = ringBox(ring.frame)
+      const markup = (): string => shapesMarkup([...figure(ring), ...marksFigure(marks)], palette)
+      setCanvasMarkup(canvas, () => `<g transform="translate(${-x} ${-y})">${markup()}</g>`)
     }, [ring, palette, ratio])
     return (
       <canvas

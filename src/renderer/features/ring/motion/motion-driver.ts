@@ -2,8 +2,8 @@
 import type { Traffic } from '../../../state/traffic'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import type { Palette } from '../../../picture/figure/standalone'
-import { cleared } from '../../../picture/canvas'
-import { paceAfter } from './frame-pace'
+import { clearedRing } from '../../../picture/canvas'
+import { paceAfter, SMOOTH_MOTIONS } from './frame-pace'
 import { MotionField, type Trail, tracesOf } from './motion-field'
 import type { MoveBoard } from './move-board'
 import { layerOf, type Motion, motionsOf } from './narrate'
@@ -30,6 +30,8 @@ export class MotionDriver {
   #pause: ReturnType<typeof setTimeout> | undefined
   /** Whether the last frame drew flows. */
   #hasFlows = false
+  /** Whether the last frame drew nothing. */
+  #isBlank = true
   /** The static trails that a resting window shows for recent traffic. */
   #traces: readonly Trail[] = []
   /** Calls that were drawn when they started, by link and method, so that their completion is not drawn again. */
@@ -71,8 +73,9 @@ export class MotionDriver {
       const followed = (event.type === 'rpc' || event.type === 'rpc-started') && this.#isSecondHalf(event)
       if (!followed) for (const motion of motionsOf(event)) this.#admit(motion, startMs, scene)
     }
-    // New motions can wait for the paced frame, unless they are more than flows or maintenance.
-    if (this.#pause === undefined || !(this.#hasFlows || this.field.isRoutine)) this.#wake()
+    // New motions can wait for the paced frame, unless they are few enough to follow and more than maintenance.
+    const canWait = this.#hasFlows || this.field.isRoutine || this.field.size > SMOOTH_MOTIONS
+    if (this.#pause === undefined || !canWait) this.#wake()
   }
 
   /**
@@ -138,12 +141,13 @@ export class MotionDriver {
     const scene = this.#scene
     const traces = this.#traces
     if (scene === null) return
-    const { width, height } = scene.ring.frame
-    const context = cleared(scene.canvas, width, height)
-    if (context === null) return
     const nowMs = performance.now()
     const flows = scene.still ? [] : this.meter.flows(nowMs)
     const moves = scene.still ? [] : this.#board.shown()
+    const wasBlank = this.#isBlank
+    this.#isBlank = this.field.size + flows.length + moves.length + traces.length === 0
+    const context = wasBlank && this.#isBlank ? null : clearedRing(scene.canvas, scene.ring.frame)
+    if (context === null) return
     this.field.draw(context, scene.ring, { nowMs, palette: scene.palette, flows, moves, traces })
     this.#hasFlows = flows.length > 0
     const pace = paceAfter({

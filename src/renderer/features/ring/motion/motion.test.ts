@@ -30,6 +30,7 @@ describe('the next frame', () => {
   test('comes immediately for motions that the user follows, after a pause for flows and maintenance, and otherwise never', () => {
     expect(paceAfter(still)).toBe('never')
     expect(paceAfter({ ...still, motions: 3 })).toBe('next')
+    expect(paceAfter({ ...still, motions: 17 })).toBe('soon')
     expect(paceAfter({ ...still, motions: 3, isRoutine: true })).toBe('soon')
     expect(paceAfter({ ...still, motions: 200, flows: 40 })).toBe('soon')
     expect(paceAfter({ ...still, motions: 200, flows: 40, airborne: 1 })).toBe('next')
