@@ -103,7 +103,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'programs',
-          include: [...ISOLATED, '{src/preload,scripts,e2e}/**/*.test.ts'],
+          include: [...ISOLATED, '{src/preload,src/main/programs,scripts,e2e}/**/*.test.ts'],
           exclude: ['**/node_modules/**', ...QUICK_ISOLATED, ...FULL, API_TESTS],
           ...apart
         }

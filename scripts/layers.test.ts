@@ -90,6 +90,7 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/main/cli/x.ts', "import '../desktop/desktop'", 'imports point down only'],
   ['src/main/host/x.ts', "import '../chord/test/memory-ring'", 'does not import test support'],
   ['src/main/scenario/x.ts', "import '../verify/simulation/world'", 'imports point down only'],
+  ['src/main/programs/judge/x.ts', "import '../explain/keys'", 'a verdict does not depend on its wording'],
   ['src/main/misc/x.ts', "import '../lab/lab'", 'unknown module: misc'],
   ['src/main/host/x.ts', "import 'node:sqlite'", 'Node 18.15'],
   ['src/shared/x.ts', "import '../main/chord/steps'", 'shared may import nothing else of ours'],

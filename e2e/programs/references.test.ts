@@ -31,8 +31,9 @@ describe.each(LANGUAGES)('$language', ({ language, extension, command, isSkipped
 
       test.each(SEEDS)('passes levels 1 to 5 with seed %i', async (seed) => {
         for (const level of [1, 2, 3, 4, 5]) {
-          const { failure } = await play(join(scratch, file), level, { command, seed })
+          const { failure, review } = await play(join(scratch, file), level, { command, seed })
           expect(failure?.text, `level ${level}`).toBeUndefined()
+          expect(review, `level ${level}`).toBeUndefined()
         }
       })
     })

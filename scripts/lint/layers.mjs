@@ -76,6 +76,10 @@ function windowObjection(path, target) {
   return `features are independent: ${own.feature} may not import ${other.feature}. Move shared code to a lower layer.`
 }
 
+/** The code that decides whether a student's program passes, and the code that only words the result. */
+const VERDICTS = /^src.main.programs.(judge.|driver\.ts)/
+const WORDING = /^src.main.programs.explain./
+
 /** The module of a path below the root; null for the composition root and for files outside src/. */
 function moduleOf(path) {
   const [top, next, below] = path.split(sep)
@@ -95,6 +99,8 @@ function objection(path, source) {
   if (!target.startsWith(`src${sep}`)) return null
   if (target.split(sep).includes('test')) return 'product code does not import test support.'
   if (own === 'renderer' && moduleOf(target) === own) return windowObjection(path, target)
+  if (VERDICTS.test(path) && WORDING.test(target))
+    return 'a verdict does not depend on its wording: return a Violation.'
   const allowed = [own, ...rules.imports]
   if (allowed.includes(moduleOf(target))) return null
   const below = rules.imports.length === 0 ? 'nothing else of ours' : rules.imports.join(', ')

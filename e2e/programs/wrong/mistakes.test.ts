@@ -15,7 +15,9 @@ const SAMPLE = [
   'notify-accepts-anyone',
   'owns-every-lower-id',
   'finger-overshoots',
-  'hand-over-to-successor'
+  'hand-over-to-successor',
+  'exits-when-notify-fails',
+  'failed-read-is-absent'
 ]
 
 test('every mistake applies to its reference solution, gives a different program, and has an expectation', () => {

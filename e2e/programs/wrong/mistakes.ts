@@ -165,6 +165,18 @@ const keys = [
   iterative('hand-over-mutates-while-iterating', 'The hand-over deletes from the store while it iterates over it.', [
     'for key in moving:\n            node.store.pop(key, None)',
     'for key in node.store:\n            if key in moving:\n                del node.store[key]'
+  ]),
+  recursive('hand-over-loses-id', "A key that is handed over gets the new owner's id, and so never moves again.", [
+    '{**body["entries"], **node.store}',
+    '{**{key: {**entry, "id": node.id} for key, entry in body["entries"].items()}, **node.store}'
+  ]),
+  iterative('hand-over-skips-empty-values', 'The hand-over leaves out empty values.', [
+    MOVING_TEST,
+    `${MOVING_TEST} and entry["value"]`
+  ]),
+  recursive('reads-share-one-variable', 'Concurrent reads keep their key in the same variable.', [
+    '    owner = await find_owner(body["id"])\n    return await call(owner, "get", key=body["key"])',
+    '    node.key = body["key"]\n    owner = await find_owner(body["id"])\n    return await call(owner, "get", key=node.key)'
   ])
 ]
 
@@ -181,6 +193,10 @@ const fingers = [
   iterative('finger-start-not-wrapped', 'The start of a finger is not reduced modulo the size of the ring.', [
     ' % 2**node.bits',
     ''
+  ]),
+  recursive('finger-start-not-padded', 'The start of a finger lacks its leading zeros.', [
+    '"0%dx" % len(node.id)',
+    '"x"'
   ]),
   recursive('last-finger-skipped', 'The finger index wraps one entry too early.', [
     '(i + 1) % node.bits',
@@ -236,6 +252,26 @@ const crashes = [
   iterative('predecessor-cleared-before-ping', 'The predecessor is cleared on every tick until it answers a ping.', [
     '            await call(predecessor, "ping")',
     '            node.predecessor = None\n            await call(predecessor, "ping")\n            node.predecessor = predecessor'
+  ]),
+  recursive('last-node-keeps-dead-successor', 'A node whose whole list has crashed keeps the last entry.', [
+    'if other != peer] or [node.id]',
+    'if other != peer] or [peer]'
+  ]),
+  recursive('exits-when-notify-fails', 'A failed call to a new successor ends the process.', [
+    '    send(node.successors[0], "notify")',
+    '    try:\n        await call(node.successors[0], "notify")\n    except RpcError:\n        sys.exit("notify failed")'
+  ]),
+  recursive('failed-read-is-absent', 'A read whose lookup fails answers that the key is absent.', [
+    '    owner = await find_owner(body["id"])\n    return',
+    '    try:\n        owner = await find_owner(body["id"])\n    except RpcError:\n        raise RpcError(KEY_ABSENT)\n    return'
+  ]),
+  iterative('failed-write-is-acknowledged', 'A write is acknowledged although the call to the owner failed.', [
+    '    await call(owner, "put", key=body["key"], id=body["id"], value=body["value"])',
+    '    try:\n        await call(owner, "put", key=body["key"], id=body["id"], value=body["value"])\n    except RpcError:\n        pass'
+  ]),
+  recursive('failed-lookup-is-guessed', "A lookup whose next hop fails answers with the node's successor.", [
+    'for finger in node.fingers]\n        raise',
+    'for finger in node.fingers]\n        return node.successors[0]'
   ])
 ]
 

@@ -7,20 +7,21 @@ import type { RingFacts } from '../faults/conditions'
 import { labClient } from '../lab/lab-client'
 import type { VirtualLab } from '../lab/virtual-lab'
 import { LabDriver } from '../scenario/lab-driver'
-import type { ClientRequest, Evidence, Finding } from './explain/evidence'
-import { misplacedWrite, wrongRead } from './explain/keys'
-import { wrongFingers } from './explain/lookups'
+import type { ClientRequest, Evidence } from './judge/evidence'
+import { judgeRead, judgeWrite } from './judge/keys'
+import type { Violation } from './judge/violation'
 import { PROGRAM_SETTINGS } from './protocol'
 
-const HEAL_ROUNDS = 60
+/** The deadline for a ring to become ideal, and for its keys to reach their owners. */
+export const HEAL_ROUNDS = 60
 const SETTLE_ROUNDS = 4
 
 export class ProgramDriver extends LabDriver {
   readonly #lab: VirtualLab
   readonly #evidence: () => Evidence
-  readonly #fail: (finding: Finding) => void
+  readonly #fail: (violation: Violation) => void
 
-  constructor(lab: VirtualLab, evidence: () => Evidence, fail: (finding: Finding) => void) {
+  constructor(lab: VirtualLab, evidence: () => Evidence, fail: (violation: Violation) => void) {
     super(labClient(lab), lab.time)
     this.#lab = lab
     this.#evidence = evidence
@@ -56,7 +57,7 @@ export class ProgramDriver extends LabDriver {
   }
 
   override wrongFingers(): number {
-    return wrongFingers(this.#evidence()).length
+    return this.#evidence().wrongFingers().length
   }
 
   /** On a calm ring, also checks that the owner got the write, and reads it back through another node. */
@@ -66,11 +67,11 @@ export class ProgramDriver extends LabDriver {
     await super.put(key, value, ttlMs, from)
     if (!isCalm) return
     const latest = (): ClientRequest => evidence.requests.at(-1) as ClientRequest
-    let finding = misplacedWrite(latest())
+    let violation = judgeWrite(evidence, latest())
     // Requests go to the nodes in turn.
-    if (finding === null) await this.get(key)
-    finding ??= wrongRead(evidence, latest())
-    if (finding !== null) this.#fail(finding)
+    if (violation === null) await this.get(key)
+    violation ??= judgeRead(evidence, latest())
+    if (violation !== null) this.#fail(violation)
   }
 }
 

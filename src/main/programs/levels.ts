@@ -21,6 +21,8 @@ export interface Level {
   readonly scenario: Scenario
   /** The level is not played, and earns no points, once a required level has failed. */
   readonly needsRequired?: boolean
+  /** Built-in levels also judge every answer (see `judge/answers.ts`). */
+  readonly isBuiltIn?: boolean
 }
 
 export interface PlayedLevel extends Pick<RunOutcome, 'fault' | 'recording'> {
@@ -45,7 +47,7 @@ export const OPTIONAL_NAMES = FILES.filter(({ isOptional }) => isOptional).map((
 export function shippedLevels(): Level[] {
   return FILES.filter(({ isOptional }) => !isOptional).map(({ level, text }) => {
     const scenario = readScenario(text)
-    return { level, scenario, needsRequired: scenario.bonus === true }
+    return { level, scenario, needsRequired: scenario.bonus === true, isBuiltIn: true }
   })
 }
 
@@ -90,7 +92,8 @@ export async function playLevel(program: Program, level: Level, options: LevelOp
 async function playSeed(program: Program, level: Level, seed: number, options: LevelOptions): Promise<PlayedLevel> {
   const startedMs = performance.now()
   const { signal } = options
-  const play = (how: RunOptions): Promise<RunOutcome> => new ProgramRun(program, { ...level.scenario, seed }).play(how)
+  const play = (how: RunOptions): Promise<RunOutcome> =>
+    new ProgramRun(program, { ...level.scenario, seed }, level.isBuiltIn).play(how)
   let run = await play(options)
   // A busy machine must not cost points.
   if (run.fault?.isUncertain === true) run = await play(options)

@@ -1,12 +1,41 @@
-/** Finds evidence that a program's right answers do not come from Chord's routing. It never affects a verdict. */
+/** Finds evidence that a program's answers do not come from Chord's messages. It never affects a verdict. */
 import { inArc } from '../../shared/ids'
-import type { ClientRequest, Evidence } from './explain/evidence'
+import { quoted } from '../../shared/util/text'
+import type { ClientRequest, Evidence } from './judge/evidence'
+import { answerOf } from './judge/requests'
+import { leavesOf, type Unsupplied, unsuppliedIn } from './provenance'
 
-/** On a smaller ring, a long successor list can hold every node. */
+/** On a smaller ring, a successor list and the fingers can hold every node. */
 const MIN_NODES = 12
 const MIN_LOOKUPS = 20
 /** A cache of earlier answers explains some lookups without messages, but not this share. */
 const SUSPICIOUS_SHARE = 0.8
+/** A miscalculated pointer can equal a node's id by chance, but not this often. */
+const MIN_POINTERS = 3
+
+/** One sentence for each kind of evidence. */
+export function reviewEvidence(evidence: Evidence): string[] {
+  const isLarge = evidence.live().length >= MIN_NODES
+  const wholeRing = isLarge ? [localLookups(evidence), broadcast(evidence), memberList(evidence)] : []
+  return [...sideChannels(evidence), ...wholeRing].filter((text) => text !== null)
+}
+
+const USES: Record<Unsupplied['use'], (text: string) => string> = {
+  pointer: (id) => `pointed to ${id}`,
+  lookup: (id) => `answered a lookup with ${id}`,
+  value: (value) => `sent the value ${quoted(value)}`
+}
+
+function sideChannels(evidence: Evidence): string[] {
+  const all = unsuppliedIn(evidence)
+  const ids = all.filter(({ use }) => use !== 'value')
+  const examples = [ids.length >= MIN_POINTERS ? ids[0] : undefined, all.find(({ use }) => use === 'value')]
+  return examples.flatMap((one) =>
+    one === undefined
+      ? []
+      : `In step ${one.step.number}, ${one.step.node} ${USES[one.use](one.text)}, which no message could have supplied. The nodes may share a file or a socket.`
+  )
+}
 
 /** Whether the id lies beyond the neighbors that the asked node reported. */
 function isFar({ call, id }: ClientRequest): boolean {
@@ -18,24 +47,34 @@ function isFar({ call, id }: ClientRequest): boolean {
 const isLocal = ({ call }: ClientRequest): boolean =>
   call.trace.calls.every(({ message }) => message.dest === call.message.dest)
 
-/** One sentence for each kind of evidence. */
-export function reviewEvidence(evidence: Evidence): string[] {
-  const nodes = evidence.live().length
-  if (nodes < MIN_NODES) return []
-  const messages: string[] = []
-  const far = evidence.requests.filter((one) => one.call.reply?.['owner'] === one.owner && isFar(one))
+function localLookups({ requests }: Evidence): string | null {
+  const far = requests.filter((one) => answerOf(one) === one.owner && isFar(one))
   const local = far.filter(isLocal)
   const [example] = local
-  if (example !== undefined && far.length >= MIN_LOOKUPS && local.length >= SUSPICIOUS_SHARE * far.length)
-    messages.push(
-      `${local.length} of ${far.length} lookups of distant ids were answered correctly without a message to another node. For example, ${example.call.message.dest} knew that ${example.owner} owns ${example.id}.`
-    )
-  const broadcast = evidence.steps.find(
+  if (example === undefined || far.length < MIN_LOOKUPS || local.length < SUSPICIOUS_SHARE * far.length) return null
+  return `${local.length} of ${far.length} lookups of distant ids were answered correctly without a message to another node. For example, ${example.call.message.dest} knew that ${example.owner} owns ${example.id}.`
+}
+
+function broadcast(evidence: Evidence): string | null {
+  const live = evidence.liveIds()
+  const step = evidence.steps.find(
     ({ node, sent }) =>
-      sent.length >= nodes - 1 &&
-      new Set(sent.map(({ dest }) => dest).filter((dest) => dest !== node && evidence.isLive(dest))).size === nodes - 1
+      sent.length >= live.length - 1 && live.every((id) => id === node || sent.some(({ dest }) => dest === id))
   )
-  if (broadcast !== undefined)
-    messages.push(`In step ${broadcast.number}, ${broadcast.node} sent messages to all ${nodes - 1} other nodes.`)
-  return messages
+  return step === undefined
+    ? null
+    : `In step ${step.number}, ${step.node} sent messages to all ${live.length - 1} other nodes.`
+}
+
+function memberList(evidence: Evidence): string | null {
+  const live = evidence.liveIds()
+  const step = evidence.steps.find(({ node, received: { src, body }, trace }) => {
+    const leaves = leavesOf(body)
+    if (leaves.length < live.length - 2) return false
+    // A lookup may carry the nodes that it has visited.
+    if (new Set(trace.steps.map((one) => one.node)).size > live.length / 2) return false
+    return live.every((id) => id === node || id === src || leaves.includes(id))
+  })
+  if (step === undefined) return null
+  return `In step ${step.number}, ${step.node} got a list of all ${live.length} nodes from ${step.received.src}, in \`${step.received.body.type}\`.`
 }

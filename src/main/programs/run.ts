@@ -1,20 +1,22 @@
-/** One run of a scenario on a program, on virtual time: plays it, and finds the first wrong step. */
+/** One run of a scenario on a program, on virtual time: plays it, has `judge/` decide it, and `explain/` describe a failure. */
 import type { LevelFailure, ProgramMessage, ProgramStep } from '../../shared/api/levels'
-import type { Expectation, Scenario } from '../../shared/formats/scenario'
+import type { Scenario } from '../../shared/formats/scenario'
 import { messageOf } from '../../shared/util/errors'
 import { textHash } from '../../shared/util/text'
 import { labClient } from '../lab/lab-client'
 import { VirtualLab } from '../lab/virtual-lab'
 import { Engine } from '../scenario/engine'
-import { ProgramDriver } from './driver'
-import { cycleIn } from './explain/calls'
-import { type ClientRequest, Evidence, type Finding } from './explain/evidence'
-import { failedRequest, misdirectedKey, missingKeys, wrongRead } from './explain/keys'
-import { isWrongLookup, tooManyHops, wrongFinger, wrongLookup } from './explain/lookups'
-import { wrongPointer } from './explain/pointers'
-import { wrongStep } from './explain/steps'
-import { faultText, ownFrames } from './explain/words'
+import { HEAL_ROUNDS, ProgramDriver } from './driver'
+import { explain, latestLookups } from './explain/explain'
+import { isWrongLookup } from './explain/lookups'
+import type { Finding } from './explain/finding'
+import { ownFrames } from './explain/words'
 import { ProgramHost, type RunObserver } from './host'
+import { judgeAnswer } from './judge/answers'
+import { type ClientRequest, Evidence } from './judge/evidence'
+import { judgeCounts, judgeHandOvers } from './judge/keys'
+import { judgeStep } from './judge/steps'
+import type { Violation } from './judge/violation'
 import { type Program, usedMsOf } from './node-process'
 import { type Message, PROGRAM_SETTINGS, type ProgramFault } from './protocol'
 import { reviewEvidence } from './review'
@@ -55,13 +57,16 @@ export class ProgramRun implements RunObserver {
   readonly #startedMs = performance.now()
   readonly #maxMs: number
   #evidence!: Evidence
-  #finding: Finding | null = null
-  #fault: ProgramFault | null = null
+  readonly #judgesAnswers: boolean
+  /** The first violation, which alone decides the run, and its explanation. */
+  #failure: { violation: Violation; finding: Finding } | null = null
   #isOver = false
   /** The scenario's current step, and the requests that had ended before it. */
   #position = { step: -1, requests: 0 }
 
-  constructor(program: Program, scenario: Scenario) {
+  /** `judgesAnswers` adds the rules of `judge/answers.ts`, which a scenario file does not state. */
+  constructor(program: Program, scenario: Scenario, judgesAnswers = false) {
+    this.#judgesAnswers = judgesAnswers
     const { consistency: _, ...given } = scenario.settings
     const settings = { ...PROGRAM_SETTINGS, ...given, replicas: 1 } as Required<typeof given>
     this.#scenario = { ...scenario, settings }
@@ -80,7 +85,7 @@ export class ProgramRun implements RunObserver {
     this.#driver = new ProgramDriver(
       lab,
       () => this.#evidence,
-      (finding) => this.#fail(finding)
+      (violation) => this.#fail(violation)
     )
     this.#engine = new Engine(this.#scenario, this.#driver, ({ step }) => {
       if (step !== this.#position.step) this.#position = { step, requests: this.#evidence.requests.length }
@@ -97,19 +102,18 @@ export class ProgramRun implements RunObserver {
       const stuck = lab.time.background(MAX_VIRTUAL_MS, () => this.#overBudget('an hour of virtual time'))
       const { outcome, failures } = await lab.time.run(this.#engine.run()).finally(stuck)
       signal?.throwIfAborted()
-      if (outcome === 'failed' && this.#finding === null) this.#fail(await this.#diagnose(failures[0] ?? ''))
-      if (outcome === 'passed' && this.#checksPlacement())
-        this.#fail(missingKeys(this.#evidence) ?? misdirectedKey(this.#evidence))
+      if (outcome === 'failed' && !this.#isOver) await this.#failExpectation(failures[0] ?? '')
+      if (outcome === 'passed') await this.#judgePlacement()
       this.#isOver = true
       const { steps } = this.#evidence
       const digest = textHash(
         steps.map(({ node, received, sent }) => `${node}${received.body.type}${sent.length}`).join()
       )
-      const recording = record && this.#finding !== null ? await this.#export() : null
-      const failure = this.#finding === null ? null : this.#viewOf(this.#finding)
+      const failure = this.#failure
+      const recording = record && failure !== null ? await this.#export() : null
       return {
-        failure,
-        fault: this.#fault,
+        failure: failure === null ? null : this.#viewOf(failure.finding),
+        fault: failure?.violation.kind === 'fault' ? failure.violation.fault : null,
         steps: steps.length,
         digest,
         recording,
@@ -127,7 +131,7 @@ export class ProgramRun implements RunObserver {
     const evidence = this.#evidence
     const { length } = evidence.steps
     evidence.steps.push(step)
-    this.#fail(wrongStep(evidence, step))
+    this.#fail(judgeStep(evidence, step))
     const chars = [...evidence.ring.nodes.values()].reduce((sum, { process }) => sum + process.chars, 0)
     if (length >= MAX_STEPS) this.#overBudget(`${MAX_STEPS} steps`)
     else if (chars > MAX_OUTPUT_CHARS) this.#overBudget('200 MiB of messages')
@@ -138,81 +142,49 @@ export class ProgramRun implements RunObserver {
   onFault(step: Step, fault: ProgramFault): void {
     if (this.#isOver) return
     this.#evidence.steps.push(step)
-    this.#fault = fault
-    const found = { rule: fault.rule, hint: fault.hint, step, nodes: [step.node], text: faultText(step, fault) }
-    if (step.before.successors.length === 0 && step.call === null && this.#evidence.node(step.node).contact === null)
-      found.text += ' It is the first node and has no contact, but has not created the ring.'
-    const cycle = fault.rule === 'flood' ? cycleIn(this.#evidence, step.trace) : null
-    const { dest, body } = step.trace.root
-    const origin = step.trace.kind === 'join' ? `The join of ${dest}` : `A ${body.type} at ${dest}`
-    this.#fail(
-      cycle === null
-        ? found
-        : { ...found, ...cycle, rule: 'endless-search', text: `${origin} never ends: ${cycle.text}` }
-    )
+    this.#fail({ kind: 'fault', step, fault })
   }
 
   onRequest(call: Call): void {
     const { type, id, key = '' } = call.message.body
     const evidence = this.#evidence
-    evidence.requests.push({ call, type, id: String(id), key: String(key), owner: evidence.ownerOf(String(id)) })
+    const owner = evidence.ownerOf(String(id))
+    const request = { call, type, id: String(id), key: String(key), owner, wasIdeal: evidence.isIdeal() }
+    evidence.requests.push(request)
+    if (this.#judgesAnswers && !this.#isOver) this.#fail(judgeAnswer(evidence, request))
   }
 
-  #fail(finding: Finding | null): void {
-    if (finding === null || this.#isOver) return
+  /** Ends the run. The explanation is made at once, while the nodes' state is that of the violation. */
+  #fail(violation: Violation | null): void {
+    if (violation === null || this.#isOver) return
     this.#isOver = true
-    this.#finding = finding
+    this.#failure = { violation, finding: explain(this.#evidence, violation) }
     this.#engine.cancel()
   }
 
-  #overBudget(what: string): void {
-    const hint = 'A round of maintenance needs only a few small messages, and a step should not sleep.'
-    this.#fail({
-      rule: 'budget',
-      text: `The run took more than ${what}.`,
-      hint,
-      step: this.#evidence.steps.at(-1),
-      nodes: []
-    })
+  #overBudget(limit: string): void {
+    this.#fail({ kind: 'budget', limit })
   }
 
-  /** Whether the scenario ends by requiring all keys, on a ring where each must be at its owner. */
-  #checksPlacement(): boolean {
-    return this.#scenario.steps.at(-1)?.expect?.writes === 'kept' && this.#evidence.isCalm()
-  }
-
-  /** Finds the cause of an unmet expectation; `message` is the engine's account of it. */
-  async #diagnose(message: string): Promise<Finding> {
+  /** `message` is the engine's account of the failure. */
+  async #failExpectation(message: string): Promise<void> {
     const evidence = this.#evidence
-    const expect: Expectation = this.#scenario.steps[this.#position.step]?.expect ?? {}
+    const expect = this.#scenario.steps[this.#position.step]?.expect ?? {}
     const requests = evidence.requests.slice(expect.load === undefined ? this.#position.requests : 0)
-    const mayFail = expect.writes === 'not-lost' || expect.load !== undefined
-    const lookups = [
-      ...new Map(
-        requests.filter(({ type }) => type === 'lookup').map((one) => [`${one.call.message.dest}${one.id}`, one])
-      ).values()
-    ]
-    const ofKeys = (rule: typeof wrongRead): Finding | null => {
-      for (const request of requests) {
-        const finding = request.type === 'lookup' ? null : rule(evidence, request)
-        if (finding !== null) return finding
-      }
-      return null
-    }
-    return (
-      (mayFail ? null : wrongPointer(evidence)) ??
-      (expect.fingers === undefined ? null : wrongFinger(evidence)) ??
-      ofKeys((_, request) => wrongRead(evidence, request) ?? (mayFail ? null : failedRequest(evidence, request))) ??
-      wrongLookup(evidence, lookups, await this.#isRightAlone(lookups.find(isWrongLookup))) ??
-      tooManyHops(evidence, lookups, expect.lookups?.hopsAtMost ?? Infinity) ??
-      (expect.load === undefined ? ofKeys(failedRequest) : null) ?? {
-        rule: 'expectation',
-        text: `An expectation was not met: ${message}.`,
-        hint: 'Open the recording, and follow the requests that the expectation is about.',
-        step: undefined,
-        nodes: []
-      }
-    )
+    const violation: Violation = { kind: 'expectation', expect, message, requests }
+    this.#fail(violation)
+    if (await this.#isRightAlone(latestLookups(requests).find(isWrongLookup)))
+      this.#failure = { violation, finding: explain(evidence, violation, true) }
+  }
+
+  /** If the scenario ends by requiring all keys on a calm ring, each must also be at its owner. */
+  async #judgePlacement(): Promise<void> {
+    const evidence = this.#evidence
+    if (this.#scenario.steps.at(-1)?.expect?.writes !== 'kept' || !evidence.isCalm()) return
+    // A node may forward reads to the previous owner while it receives its keys.
+    const isDone = (): boolean => this.#isOver || judgeCounts(evidence) === null
+    await this.#lab.time.run(this.#driver.until(isDone, HEAL_ROUNDS * evidence.roundMs))
+    this.#fail(judgeCounts(evidence) ?? judgeHandOvers(evidence))
   }
 
   async #isRightAlone(lookup: ClientRequest | undefined): Promise<boolean> {

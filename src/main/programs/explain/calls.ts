@@ -1,9 +1,9 @@
 /** Explains why calls failed. */
-import type { Id } from '../../../shared/ids'
+import { between, type Id } from '../../../shared/ids'
+import { type ClientRequest, type Evidence, hasFailed, lastOf, receiverOf, senderOf } from '../judge/evidence'
 import { isReply } from '../protocol'
 import type { Call, Step, Trace } from '../ring'
-import { callError } from '../views'
-import { type Evidence, lastOf, receiverOf, senderOf } from './evidence'
+import { fate } from './finding'
 import { code, errorText, fieldsText, trigger } from './words'
 
 export interface Cause {
@@ -29,11 +29,29 @@ export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
   const lap = calls.slice(start, names.indexOf(names[start] as string, start + 1) + 1)
   const cycle = lap.filter(({ message }) => message.body.type === body.type).map(({ message }) => message.dest)
   const route = cycle.length === 2 ? `to ${dest} again and again` : `in a circle: ${cycle.join(' → ')}`
+  const alone = evidence.live().length === 1 ? ' For a node alone, that interval is the whole ring.' : ''
   return {
     text: `${code(body.type)} ${fieldsText(body)} is sent ${route}.`,
     step: senderOf(first),
-    hint: 'A search must stop at the node whose interval (node, successor] holds the id, and otherwise move closer to the id without reaching it. That interval may wrap past zero, or be the whole ring.'
+    hint: `A search must stop at the node whose interval (node, successor] holds the id, and otherwise move closer to the id without reaching it.${alone || wrapHint(lap)}`
   }
+}
+
+/** Names the wrap past zero if the search passed the node whose interval across zero holds its id. */
+function wrapHint(lap: readonly Call[]): string {
+  for (const call of lap) {
+    const { node = '', before } = receiverOf(call) ?? {}
+    const successor = before?.successors[0] ?? node
+    // A search for a node's own id can also fail at the closed end of the interval.
+    const isInside = (value: unknown): boolean =>
+      typeof value === 'string' &&
+      value.length === node.length &&
+      /^[0-9a-f]+$/.test(value) &&
+      between(node, value, successor)
+    if (successor < node && Object.values(call.message.body).some(isInside))
+      return ` The interval (${node}, ${successor}] wraps past zero.`
+  }
+  return ''
 }
 
 /** Why a call between nodes failed, following nested calls to the first failure. */
@@ -44,7 +62,7 @@ export function failureOf(evidence: Evidence, call: Call): Cause {
   const type = code(body.type)
   if (!evidence.isLive(dest))
     return {
-      text: `${src} sent ${type} to ${dest}, which ${evidence.fate(dest)}.`,
+      text: `${src} sent ${type} to ${dest}, which ${fate(evidence, dest)}.`,
       step: senderOf(call),
       hint: 'When a call fails, forget that node wherever it is listed, fingers included, and keep refreshing the fingers.'
     }
@@ -58,8 +76,6 @@ export function failureOf(evidence: Evidence, call: Call): Cause {
   const hint = 'Every request needs a reply with its msg_id as in_reply_to, on every path through its handler.'
   return { text: `${dest} got the request ${type} from ${src} and never replied.`, step, hint }
 }
-
-export const hasFailed = (call: Call): boolean => call.endedMs !== undefined && callError(call) !== null
 
 /** Why the work of a trace did not finish; null if none of its calls shows a reason. */
 export function causeIn(evidence: Evidence, trace: Trace): Cause | null {
@@ -80,9 +96,36 @@ export function requestFailure(evidence: Evidence, { trace, reply }: Call): Caus
   }
 }
 
-/** Why the recent calls of a node to a live peer fail; null if they do not. */
+/** Why the recent calls of a node to a live peer fail, with the first such failure; null if they do not. */
 export function recurringFailure(evidence: Evidence, id: Id, peer: Id): Cause | null {
-  const calls = evidence.callsOf(id, evidence.atMs() - 4 * evidence.roundMs)
-  const failed = lastOf(calls, (call) => call.message.dest === peer && hasFailed(call))
-  return failed === undefined ? null : failureOf(evidence, failed)
+  const failures = evidence.callsOf(id).filter((call) => call.message.dest === peer && hasFailed(call))
+  const last = failures.at(-1)
+  if (last === undefined || last.startedMs < evidence.atMs() - 4 * evidence.roundMs) return null
+  const { text } = failureOf(evidence, last)
+  return failureOf(evidence, failures.find((call) => failureOf(evidence, call).text === text) ?? last)
+}
+
+/** The first of the identical attempts that end with a request: the same answer by the same route. */
+export function firstAttempt({ requests }: Evidence, request: ClientRequest): ClientRequest {
+  const routeOf = ({ call }: ClientRequest): string =>
+    [
+      call.message.dest,
+      call.reply && fieldsText(call.reply),
+      ...call.trace.calls.map(({ message }) => message.dest)
+    ].join()
+  const route = routeOf(request)
+  const { type, key, id, owner } = request
+  // Only the attempts since the last write of the key count.
+  const write = lastOf(
+    requests,
+    (one) => one.type !== type && one.key === key && one.id === id && one.call.startedMs < request.call.startedMs
+  )
+  const isSame = (one: ClientRequest): boolean =>
+    one.type === type &&
+    one.key === key &&
+    one.id === id &&
+    one.owner === owner &&
+    one.call.startedMs >= (write?.call.endedMs ?? 0) &&
+    routeOf(one) === route
+  return requests.find(isSame) ?? request
 }

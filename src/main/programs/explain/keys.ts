@@ -1,33 +1,24 @@
-/** Explains failed and wrong reads and writes. The lab sees a key only in messages, and in the counts that nodes report. */
+/** Explains failed and wrong reads and writes. */
 import type { Id } from '../../../shared/ids'
 import { quoted } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
+import { type ClientRequest, type Evidence, lastOf } from '../judge/evidence'
+import { changeBefore, endOf, keysAdded, mentions, servedBy, stepsOf, valueOf } from '../judge/requests'
+import type { ViolationOf } from '../judge/violation'
 import type { Step } from '../ring'
 import { callError } from '../views'
-import { causeIn, requestFailure } from './calls'
-import { type ClientRequest, type Evidence, type Finding, lastOf } from './evidence'
-import { code, errorText, mentions, trigger } from './words'
+import { causeIn, firstAttempt, requestFailure } from './calls'
+import { ago, fate, type Finding } from './finding'
+import { code, errorText, trigger } from './words'
 
 const ROUTE_HINT = "Look up the owner of the key's id, pass the request to it, and reply when it has answered."
 const MOVE_HINT =
   'A node that joins takes over the keys in (its predecessor, itself] from its successor, which keeps the others.'
 
 const nameOf = ({ key, id }: ClientRequest): string => `${quoted(key)} (id ${id})`
-const endOf = ({ call }: ClientRequest): number => (callError(call) === null ? (call.endedMs ?? Infinity) : Infinity)
-const valueOf = ({ type, call }: ClientRequest): unknown =>
-  type === 'write' ? call.message.body['value'] : (call.reply?.['value'] ?? null)
-const keysAdded = ({ before, after }: Step): number => (after?.keys ?? 0) - (before.keys ?? 0)
-
-/** The steps of a request up to its reply. */
-const stepsOf = ({ call }: ClientRequest): Step[] => call.trace.steps.filter(({ atMs }) => atMs <= (call.endedMs ?? 0))
-const reaches = (request: ClientRequest, node: Id): boolean => stepsOf(request).some((step) => step.node === node)
-
-/** The last step that got the key in a request, which is where the request was served. */
-const servedBy = (request: ClientRequest): Step | undefined =>
-  lastOf(stepsOf(request), ({ received }) => received.body.in_reply_to == null && mentions(received.body, request.key))
 
 export function failedRequest(evidence: Evidence, request: ClientRequest): Finding | null {
-  const { call, type, key } = request
+  const { call, type, key } = firstAttempt(evidence, request)
   if (callError(call) === null && (type === 'read' || call.reply?.type !== 'error')) return null
   const cause = requestFailure(evidence, call)
   const isUnwritten = !evidence.requests.some((one) => one.type === 'write' && one.key === key)
@@ -57,13 +48,10 @@ const earlyReply = (write: ClientRequest): Finding => ({
   text: `${write.call.message.dest} acknowledged the write of ${quoted(write.key)} before its owner, ${write.owner}, had received it.`
 })
 
-/** A write that was acknowledged although its owner had not seen it. */
-export function misplacedWrite(write: ClientRequest): Finding | null {
+export function misplacedWrite(write: ClientRequest): Finding {
   const { call, owner } = write
   const served = servedBy(write)
   const stored = stepsOf(write).find((step) => keysAdded(step) > 0)
-  const isAtOwner = stepsOf(write).some((step) => step.node === owner && (stored === undefined || keysAdded(step) > 0))
-  if (isAtOwner) return null
   const origin = call.message.dest
   if (stored === undefined && isInFlight(write)) return earlyReply(write)
   const where = stored === undefined ? `went no further than ${served?.node ?? origin}` : `was stored at ${stored.node}`
@@ -84,22 +72,15 @@ const notDeleted = (read: ClientRequest): Finding => ({
   text: `Read through ${read.call.message.dest}, ${nameOf(read)} is ${quoted(valueOf(read))}, although it was deleted.`
 })
 
-/** A read whose answer no order of the writes explains. */
-export function wrongRead(evidence: Evidence, read: ClientRequest): Finding | null {
-  if (read.type !== 'read' || callError(read.call) !== null) return null
-  const writes = evidence.requests.filter(({ type, key }) => type === 'write' && key === read.key)
-  const change = lastOf(
-    evidence.requests,
-    (one) => one.type !== 'read' && one.key === read.key && endOf(one) <= read.call.startedMs
-  )
-  if (change?.type === 'delete') return valueOf(read) === null ? null : notDeleted(read)
-  const write = lastOf(writes, (one) => endOf(one) <= read.call.startedMs)
+export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
+  const write = changeBefore(evidence, read)
+  if (write?.type === 'delete') return notDeleted(read)
   const value = valueOf(read)
-  const sources = writes.filter((one) => valueOf(one) === value)
-  if (value === null ? write === undefined : sources.some((one) => endOf(one) >= (write?.call.startedMs ?? 0)))
-    return null
+  const sources = evidence.requests.filter(
+    (one) => one.type === 'write' && one.key === read.key && valueOf(one) === value
+  )
   const origin = read.call.message.dest
-  const step = servedBy(read)
+  const step = servedBy(firstAttempt(evidence, read))
   const opening = `Read through ${origin}, ${nameOf(read)} ${value === null ? 'is absent' : `is ${quoted(value)}`}`
   const found = { rule: 'wrong-read', step, nodes: [...new Set([step?.node ?? origin, read.owner])] }
   const other = evidence.requests.find((one) => one.type === 'write' && one.key !== read.key && valueOf(one) === value)
@@ -126,12 +107,16 @@ type KeyCause = Pick<Finding, 'text' | 'hint'> & Partial<Finding>
 /** `between` are the steps of maintenance between the write and the read. */
 function notHandedOver(evidence: Evidence, read: ClientRequest, holder: Id, between: readonly Step[]): KeyCause {
   const { owner, key } = read
-  const move = lastOf(between, ({ received }) => mentions(received.body, key))
   const { startedAtMs } = evidence.node(owner)
+  // An earlier move took the key to a previous owner.
+  const since = between.filter(({ atMs }) => atMs >= startedAtMs)
+  const arrival = lastOf(between, ({ atMs, received }) => atMs < startedAtMs && mentions(received.body, key))
+  const move = since.find(({ received }) => mentions(received.body, key))
   const handOff = between.find((step) => step.node === owner && keysAdded(step) > 0)
-  const loss = between.find((step) => step.node === holder && step.atMs >= startedAtMs && keysAdded(step) < 0)
+  const loss = since.find((step) => step.node === (arrival?.node ?? holder) && keysAdded(step) < 0)
   const edge = read.id === owner ? " Its id equals the new owner's." : ''
-  const fate =
+  const history = arrival === undefined ? '' : `, moved to ${arrival.node},`
+  const outcome =
     move !== undefined
       ? `${moved(move)} instead`
       : handOff === undefined
@@ -142,10 +127,20 @@ function notHandedOver(evidence: Evidence, read: ClientRequest, holder: Id, betw
   return {
     rule: 'key-not-moved',
     step,
-    nodes: [holder, owner],
+    nodes: [...new Set([arrival?.node ?? holder, owner])],
     hint: MOVE_HINT,
-    text: `It was written at ${holder} and belongs to ${owner}, which joined ${evidence.ago(startedAtMs)}, but ${fate}.${edge}`
+    text: `It was written at ${holder}${history} and belongs to ${owner}, which joined ${ago(evidence, startedAtMs)}, but ${outcome}.${edge}`
   }
+}
+
+/** The node whose message with the key had not reached the owner when a read was served. */
+function senderOfLateKey({ steps }: Evidence, read: ClientRequest): Id | undefined {
+  const served = servedBy(read)?.number ?? 0
+  const earlier = steps.filter(({ number, trace }) => number < served && trace.kind !== 'request')
+  const arrived = new Set(earlier.map(({ received }) => received.body))
+  return earlier.find(({ sent }) =>
+    sent.some(({ dest, body }) => dest === read.owner && !arrived.has(body) && mentions(body, read.key))
+  )?.node
 }
 
 /** Follows a key from its write to a read that missed it. */
@@ -161,7 +156,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
   const server = servedBy(read)?.node ?? read.call.message.dest
   if (!evidence.isLive(holder))
     return {
-      text: `It was stored at ${holder}, which ${evidence.fate(holder)}.`,
+      text: `It was stored at ${holder}, which ${fate(evidence, holder)}.`,
       hint:
         evidence.node(holder).state === 'left'
           ? 'A node gives its keys to its successor before it answers `leave`.'
@@ -173,11 +168,19 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
   )
   const moves = between.filter(({ received }) => mentions(received.body, key))
   const arrival = moves.find(({ node }) => node === owner)
-  const move = moves.at(-1)
-  if (!reaches(read, owner) || server !== owner)
+  const last = moves.at(-1)
+  const move = moves.find(({ node, received }) => node === last?.node && received.src === last.received.src)
+  if (server !== owner)
     return {
       text: `The read was served by ${server}, but the key belongs to ${owner}.`,
       hint: evidence.isCalm() ? ROUTE_HINT : 'A node should serve a key only while it knows that it owns it.'
+    }
+  const sender = senderOfLateKey(evidence, read)
+  if (sender !== undefined)
+    return {
+      rule: 'key-in-flight',
+      hint: 'A node that has joined must not answer for its keys until it has received them.',
+      text: `${sender} had sent it to its new owner, ${owner}, which answered before it arrived.`
     }
   if (holder !== owner && arrival === undefined) return notHandedOver(evidence, read, holder, between)
   if (move !== undefined && move.node !== owner)
@@ -203,42 +206,25 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
       text: `${moved(move)}, but ${owner} does not return it.`
     }
   return {
-    step: valueOf(read) === null ? servedBy(read) : servedBy(write),
+    ...(valueOf(read) === null ? {} : { step: servedBy(write) }),
     hint: 'Store each value, even an empty one, under its key, replacing any earlier value.',
-    text: `Both the write and the read reached its owner, ${owner}.`
+    text: `Both the write and the read were served by its owner, ${owner}.`
   }
 }
 
-/** An owner that reports fewer keys than it owns, although all can be read. */
-export function missingKeys(evidence: Evidence): Finding | null {
-  const live = evidence.live()
-  if (live.every(({ reported }) => !reported.keys)) return null
-  const written = new Map<string, Id>()
-  for (const one of evidence.requests)
-    if (one.type === 'delete') written.delete(one.key)
-    else if (one.type === 'write' && endOf(one) < Infinity) written.set(one.key, one.id)
-  for (const { id, reported, lastStep } of live) {
-    const owned = [...written.values()].filter((keyId) => evidence.ownerOf(keyId) === id).length
-    if (reported.keys === null || reported.keys >= owned) continue
-    const text = `${id} owns ${plural(owned, 'key')}, but reports that it stores ${reported.keys}. The keys can be read, but were not handed over.`
-    return { rule: 'key-not-moved', text, hint: MOVE_HINT, step: lastStep ?? undefined, nodes: [id] }
+export function missingKeys(evidence: Evidence, { node, owned }: ViolationOf<'missing-keys'>): Finding {
+  const steps = evidence.stepsOf(node)
+  return {
+    rule: 'key-not-moved',
+    text: `All keys can be read, but ${node} owns ${plural(owned, 'key')} and reports that it stores ${evidence.node(node).reported.keys}.`,
+    hint: MOVE_HINT,
+    step: lastOf(steps, (step) => step.trace.kind !== 'request' && keysAdded(step) !== 0),
+    nodes: [node]
   }
-  return null
 }
 
-/** A key that a node handed to a third node although its own predecessor owns it. Such a key can still arrive in time. */
-export function misdirectedKey(evidence: Evidence): Finding | null {
-  const writes = evidence.requests.filter(({ type }) => type === 'write')
-  for (const step of evidence.steps) {
-    const { node, received, trace, atMs } = step
-    if (trace.kind === 'request' || keysAdded(step) <= 0) continue
-    const owner = trace.steps.find((one) => one.node === received.src && keysAdded(one) < 0)?.before.predecessor
-    if (owner == null || trace.steps.some((one) => one.node === owner && keysAdded(one) > 0)) continue
-    const started = evidence.liveIds().filter((id) => evidence.node(id).startedAtMs <= atMs)
-    const write = writes.find(({ key, id }) => evidence.ownerOf(id, started) === owner && mentions(received.body, key))
-    if (write === undefined) continue
-    const text = `${nameOf(write)} belongs to ${owner}, the predecessor of ${received.src}, but ${moved(step)}.`
-    return { rule: 'key-misdirected', text, hint: MOVE_HINT, step, nodes: [received.src, owner, node] }
-  }
-  return null
+export function misdirectedKey({ step, write, owner }: ViolationOf<'misdirected-key'>): Finding {
+  const { src } = step.received
+  const text = `${nameOf(write)} belongs to ${owner}, the predecessor of ${src}, but ${moved(step)}.`
+  return { rule: 'key-misdirected', text, hint: MOVE_HINT, step, nodes: [src, owner, step.node] }
 }

@@ -1,12 +1,14 @@
 /** Explains a ring that did not become ideal. The rules go from causes to symptoms. */
 import { between, type Id } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
+import { type Evidence, hasFailed, lastOf } from '../judge/evidence'
+import { mentions } from '../judge/requests'
 import { isReply } from '../protocol'
 import type { ProgramNode, Step } from '../ring'
 import { isSameList } from '../views'
-import { causeIn, hasFailed, recurringFailure } from './calls'
-import { type Evidence, type Finding, lastOf } from './evidence'
-import { capitalized, code, fieldsText, listText, mentions, trigger } from './words'
+import { causeIn, recurringFailure } from './calls'
+import { ago, fate, type Finding } from './finding'
+import { capitalized, code, fieldsText, listText, trigger } from './words'
 
 const RECENT_ROUNDS = 4
 
@@ -20,18 +22,36 @@ export function wrongPointer(evidence: Evidence): Finding | null {
 
 const successorOf = ({ id, reported }: ProgramNode): Id => reported.successors[0] ?? id
 
-const recentSteps = (evidence: Evidence, id: Id): Step[] =>
-  evidence.stepsOf(id, evidence.atMs() - RECENT_ROUNDS * evidence.roundMs)
+type Pointer = 'predecessor' | 'successor'
 
-const lastTick = (evidence: Evidence, id: Id): Step | undefined =>
-  lastOf(evidence.steps, ({ node, call }) => node === id && call === null)
+const pointerIn = (state: Step['after'], kind: Pointer): Id | null =>
+  (kind === 'predecessor' ? state?.predecessor : state?.successors[0]) ?? null
+
+const changes = ({ before, after }: Step, kind: Pointer): boolean => pointerIn(before, kind) !== pointerIn(after, kind)
+
+/** The steps since two nodes that disagree last changed the pointers between them. */
+function stepsSince(evidence: Evidence, from: Id, to: Id): Step[] {
+  const { steps } = evidence
+  const last = lastOf(
+    steps,
+    (step) => (step.node === from && changes(step, 'successor')) || (step.node === to && changes(step, 'predecessor'))
+  )
+  return steps.filter(({ number }) => number > (last?.number ?? 0))
+}
+
+const firstTick = (steps: readonly Step[], id: Id): Step | undefined =>
+  steps.find(({ node, call }) => node === id && call === null)
+
+/** Of the steps that made the same change, the first since the ring's members last changed, or else the latest. */
+const firstOnFinalRing = (evidence: Evidence, steps: readonly Step[]): Step | undefined =>
+  steps.find(({ atMs }) => atMs > evidence.changedAtMs()) ?? steps.at(-1)
 
 function notJoined(evidence: Evidence): Finding | null {
   const node = evidence.live().find(({ reported }) => reported.successors.length === 0)
   if (node === undefined) return null
   const { id, contact, startedAtMs } = node
   const steps = evidence.stepsOf(id)
-  const opening = `${id} started ${evidence.ago(startedAtMs)} and still reports no successor.`
+  const opening = `${id} started ${ago(evidence, startedAtMs)} and still reports no successor.`
   const hint = 'To join, ask the contact for the owner of your own id, and make that node your successor.'
   const found = { rule: 'not-joined', nodes: contact === null ? [id] : [id, contact], hint, step: steps[0] }
   if (contact === null)
@@ -62,41 +82,56 @@ function deadNeighbor(evidence: Evidence): Finding | null {
   for (const kind of ['predecessor', 'successor'] as const)
     for (const node of evidence.live()) {
       const { id } = node
-      const pointerIn = (state: Step['after']): Id | null | undefined =>
-        kind === 'predecessor' ? state?.predecessor : state?.successors[0]
-      const dead = pointerIn(node.reported)
-      if (dead == null || evidence.isLive(dead)) continue
+      const dead = pointerIn(node.reported, kind)
+      if (dead === null || evidence.isLive(dead)) continue
       const { sinceMs } = evidence.node(dead)
       const steps = evidence.stepsOf(id, sinceMs)
       const { predecessor, successors } = evidence.ideal(id)
       const expected = kind === 'predecessor' ? predecessor : (successors[0] as Id)
       const found = { rule: `dead-${kind}`, nodes: [id, dead], pointer: { kind, actual: dead, expected } }
-      const opening = `${id} still names ${dead} as its ${kind}, which ${evidence.fate(dead)}.`
-      const back = lastOf(steps, ({ before, after }) => pointerIn(before) !== dead && pointerIn(after) === dead)
-      if (back !== undefined && back.atMs > evidence.atMs() - RECENT_ROUNDS * evidence.roundMs) {
+      const opening = `${id} still names ${dead} as its ${kind}, which ${fate(evidence, dead)}.`
+      const returns = steps.filter((step) => changes(step, kind) && pointerIn(step.after, kind) === dead)
+      const [back] = returns
+      if (back !== undefined && returns.some(({ atMs }) => atMs > evidence.atMs() - RECENT_ROUNDS * evidence.roundMs)) {
         const hint = 'A node that has failed must not come back from an old copy: your own, or that of a peer.'
-        return { ...found, step: back, hint, text: `${opening} It keeps returning to it, last ${trigger(back)}.` }
+        return { ...found, step: back, hint, text: `${opening} It keeps returning to it, first ${trigger(back)}.` }
       }
-      const failed = steps.filter(({ call, received }) => received.src === dead && call !== null && hasFailed(call))
+      const sinceReturn = steps.filter(({ number }) => number > (returns.at(-1)?.number ?? 0))
+      const failed = sinceReturn.filter(
+        ({ call, received }) => received.src === dead && call !== null && hasFailed(call)
+      )
       const hint =
         kind === 'predecessor'
           ? 'Call the predecessor in every round, and forget it when the call fails.'
-          : 'When a call to the successor fails, continue with the next entry of the successor list.'
+          : 'When a call to the successor fails, continue with the next entry of the successor list. If none is left, the node is its own successor.'
       const evidenceText =
         failed.length > 0
           ? `${plural(failed.length, 'request')} to it timed out, and changed nothing.`
-          : 'It has sent it no request since, so it cannot notice.'
-      const step = failed.find(({ before }) => pointerIn(before) === dead) ?? lastTick(evidence, id)
+          : `It has sent it no request since${back === undefined ? '' : ' it took it'}, so it cannot notice.`
+      const step = failed[0] ?? firstTick(sinceReturn, id)
       return { ...found, step, hint, text: `${opening} ${evidenceText}` }
     }
   return null
 }
 
-/** Adds that only intervals across zero are affected, if that is so. */
-function wrapNote(intervals: readonly (readonly [Id, Id])[]): string {
-  const [[from, to] = ['', '']] = intervals
+/** An open interval, and a node in it that was not taken. */
+type Ignored = readonly [from: Id, node: Id, to: Id]
+
+/** Names the wrap past zero if the program takes closer nodes in other intervals, but never in one like these. */
+function wrapNote({ steps }: Evidence, kind: Pointer, ignored: readonly Ignored[]): string {
+  const [[from, closer, to] = ['', '', '']] = ignored
   if (from === to) return ` The interval (${from}, ${to}) is the whole ring.`
-  return intervals.every(([a, b]) => a >= b) ? ` The interval (${from}, ${to}) wraps past zero.` : ''
+  const taken = steps.flatMap((step): Ignored[] => {
+    const [old, next] = [pointerIn(step.before, kind), pointerIn(step.after, kind)]
+    if (old === null || next === null || old === step.node) return []
+    const [a, b] = kind === 'successor' ? [step.node, old] : [old, step.node]
+    return between(a, next, b) ? [[a, next, b]] : []
+  })
+  const isCause =
+    ignored.every(([a, , b]) => a >= b) &&
+    taken.some(([a, , b]) => a < b) &&
+    !taken.some(([a, node, b]) => a > b && node > a === closer > from)
+  return isCause ? ` The interval (${from}, ${to}) wraps past zero.` : ''
 }
 
 function ignoredSuccessor(evidence: Evidence): Finding | null {
@@ -113,30 +148,31 @@ function ignoredSuccessor(evidence: Evidence): Finding | null {
     pointer: { kind: 'successor' as const, actual: successor, expected: closer },
     hint: 'Stabilize in every round: ask the successor for its predecessor, and take that node if it lies between you and the successor. This also applies to a node that is its own successor.'
   }
-  const note = wrapNote(cases.map((one) => [one.id, one.successor]))
+  const note = wrapNote(
+    evidence,
+    'successor',
+    cases.map((one) => [one.id, one.closer, one.successor])
+  )
   const opening =
     successor === id
       ? `${id} is still its own successor, although it knows ${closer} as its predecessor.`
       : `${id} keeps ${successor} as its successor, although ${successor}'s predecessor ${closer} lies between them.`
-  const step = lastOf(
-    recentSteps(evidence, id),
-    ({ received }) => received.src === successor && mentions(received.body, closer)
-  )
+  const steps = stepsSince(evidence, id, successor).filter(({ node }) => node === id)
+  const step = steps.find(({ received }) => received.src === successor && mentions(received.body, closer))
   if (step !== undefined)
     return { ...found, step, text: `${opening} It learned of ${closer} ${trigger(step)}, and did not take it.${note}` }
   const cause = recurringFailure(evidence, id, successor)
   if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
-  const tick = lastTick(evidence, id)
-  const calls = tick?.trace.calls.filter(({ message }) => message.src === id && message.dest === successor) ?? []
-  const reply = lastOf(
-    tick?.trace.steps ?? [],
-    (one) => one.node === id && one.call === calls[0] && isReply(one.received)
+  const tick = firstTick(steps, id)
+  const reply = steps.find(
+    ({ received, trace }) =>
+      received.src === successor && isReply(received) && trace.root.dest === id && trace.kind === 'maintenance'
   )
   if (successor === id) return { ...found, step: tick, text: `${opening} Its ticks do not change that.${note}` }
   const detail =
     reply === undefined
       ? `On a tick, it does not ask ${successor} for anything.`
-      : `${successor} does not name ${closer}: it answers ${code(calls[0]?.message.body.type ?? '')} with ${fieldsText(reply.received.body)}.`
+      : `${successor} does not name ${closer}: it answers ${code(reply.call?.message.body.type ?? '')} with ${fieldsText(reply.received.body)}.`
   return { ...found, step: reply ?? tick, text: `${opening} ${detail}` }
 }
 
@@ -156,21 +192,31 @@ function ignoredPredecessor(evidence: Evidence): Finding | null {
   }
   const has = actual === null ? 'has no predecessor' : `keeps ${actual === id ? 'itself' : actual} as its predecessor`
   const opening = `${id} ${has}, although ${closer} ${actual === null ? '' : 'is closer and '}has it as its successor.`
-  const received = recentSteps(evidence, id).filter((step) => step.received.src === closer && !isReply(step.received))
+  const steps = stepsSince(evidence, closer, id)
+  const received = steps.filter((step) => step.node === id && step.received.src === closer && !isReply(step.received))
   const types = [...new Set(received.map((step) => code(step.received.body.type)))]
   const cause = recurringFailure(evidence, closer, id)
   if (cause !== null) return { ...found, ...cause, text: `${opening} ${cause.text}` }
   if (types.length === 0)
-    return { ...found, step: lastTick(evidence, closer), text: `${opening} On a tick, ${closer} sends it nothing.` }
+    return { ...found, step: firstTick(steps, closer), text: `${opening} On a tick, ${closer} sends it nothing.` }
   // A notification is the message that has set a predecessor elsewhere, or else one that needs no answer.
-  const setters = evidence.steps.filter(({ before, after }) => before.predecessor !== after?.predecessor)
-  const isNotice = ({ received: { body } }: Step): boolean =>
-    setters.some((one) => one.received.body.type === body.type)
-  const step = lastOf(received, isNotice) ?? lastOf(received, (one) => one.received.body.msg_id == null)
-  const note = actual === null ? '' : wrapNote(cases.map((one) => [one.actual ?? one.id, one.id]))
+  const setters = new Set(
+    evidence.steps.filter((one) => changes(one, 'predecessor')).map((one) => one.received.body.type)
+  )
+  const step =
+    received.find((one) => setters.has(one.received.body.type)) ??
+    received.find((one) => one.received.body.msg_id == null)
+  const note =
+    actual === null
+      ? ''
+      : wrapNote(
+          evidence,
+          'predecessor',
+          cases.map((one) => [one.actual ?? one.id, one.closer, one.id])
+        )
   if (step !== undefined) return { ...found, step, text: `${opening} It changed nothing ${trigger(step)}.${note}` }
   const text = `${opening} ${closer} sends it only ${types.join(' and ')}, and none of that changes its predecessor.`
-  return { ...found, step: received.at(-1), text }
+  return { ...found, step: received[0], text }
 }
 
 /** Every node agrees with its neighbors, but the successors do not form one ordered ring. */
@@ -180,7 +226,10 @@ function splitRing(evidence: Evidence): Finding | null {
   if (node === undefined) return null
   const { id, contact } = node
   const [actual, expected] = [successorOf(node), evidence.ideal(id).successors[0] as Id]
-  const step = lastOf(evidence.stepsOf(id), ({ before, after }) => before.successors[0] !== after?.successors[0])
+  const step = firstOnFinalRing(
+    evidence,
+    evidence.stepsOf(id).filter((one) => changes(one, 'successor') && pointerIn(one.after, 'successor') === actual)
+  )
   const when = step === undefined ? '' : ` ${trigger(step)}`
   const [call] = evidence.callsOf(id)
   const cause = call === undefined || actual !== id ? null : causeIn(evidence, call.trace)
@@ -210,14 +259,19 @@ function wrongList(evidence: Evidence): Finding | null {
   const { id, actual, expected, at } = list
   const entry = actual[at]
   const steps = evidence.stepsOf(id)
-  const change = lastOf(steps, ({ before, after }) => !isSameList(before.successors, after?.successors ?? []))
+  const change = firstOnFinalRing(
+    evidence,
+    steps.filter(
+      ({ before, after }) => !isSameList(before.successors, actual) && isSameList(after?.successors ?? [], actual)
+    )
+  )
   const source = change === undefined ? '' : `, ${trigger(change)}: ${fieldsText(change.received.body)}`
   const detail =
     entry === undefined
       ? `\`init\` asked for ${plural(evidence.ring.settings.successors, 'entry', 'entries')}, and it lists only ${plural(actual.length, 'distinct node')}.`
       : evidence.isLive(entry)
-        ? `It made that list ${evidence.ago(change?.atMs ?? 0)}${source}.`
-        : `${entry} ${evidence.fate(entry)}.`
+        ? `It made that list ${ago(evidence, change?.atMs ?? 0)}${source}.`
+        : `${entry} ${fate(evidence, entry)}.`
   return {
     rule: entry === undefined ? 'short-list' : 'wrong-list',
     text: `${id}'s successor list is ${listText(actual)}, but should be ${listText(expected)}. ${detail}`,

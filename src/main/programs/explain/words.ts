@@ -35,9 +35,6 @@ export function fieldsText({ type: _type, msg_id: _id, in_reply_to: _to, ...fiel
   return quoted(fields, 100)
 }
 
-/** Whether a body holds this string anywhere. */
-export const mentions = (body: Body, text: string): boolean => JSON.stringify(body).includes(JSON.stringify(text))
-
 /** A frame of a Python traceback in the standard library or a package, with its source lines. */
 const LIBRARY_FRAME = /^ {2}File "[^"]*[\\/]lib[\\/][^"]*".*\r?\n(?: {4}.*\r?\n)*/gim
 

@@ -1,12 +1,11 @@
 /** What the rules know about a run: every step, the clients' requests, and the true ring. */
-import type { LevelFailure } from '../../../shared/api/levels'
 import { idealNeighbours } from '../../../shared/ideal-ring'
 import { fingerStart, type Id, ownerOf } from '../../../shared/ids'
-import { plural } from '../../../shared/util/words'
 import { type Call, isUp, type ProgramNode, type ProgramRing, type Step } from '../ring'
-import { isSameList } from '../views'
+import { callError, isSameList } from '../views'
 
-export type Finding = Omit<LevelFailure, 'step' | 'earlier'> & { step: Step | undefined }
+/** For how many rounds a failed call justifies treating its node as crashed. */
+const SUSPICION_ROUNDS = 10
 
 /** A client's request that has ended. */
 export interface ClientRequest {
@@ -16,6 +15,15 @@ export interface ClientRequest {
   readonly key: string
   /** The true owner of `id` at that time. */
   readonly owner: Id
+  /** Whether the ring was ideal at that time. */
+  readonly wasIdeal: boolean
+}
+
+export interface WrongFinger {
+  readonly id: Id
+  readonly i: number
+  readonly actual: Id | null
+  readonly ideal: readonly Id[]
 }
 
 export function lastOf<T>(items: readonly T[], fits: (item: T) => boolean): T | undefined {
@@ -70,6 +78,15 @@ export class Evidence {
     return Array.from({ length: space.bits }, (_, i) => this.ownerOf(fingerStart(space, id, i), live))
   }
 
+  wrongFingers(): WrongFinger[] {
+    return this.live().flatMap(({ id, reported }) => {
+      const ideal = this.idealFingers(id)
+      return ideal.flatMap((owner, i) =>
+        reported.fingers[i] === owner ? [] : [{ id, i, actual: reported.fingers[i] ?? null, ideal }]
+      )
+    })
+  }
+
   isIdeal(): boolean {
     const live = this.liveIds()
     return this.live().every(({ id, reported }) => {
@@ -83,16 +100,20 @@ export class Evidence {
     return this.ring.faults.quiet && this.live().length === this.ring.nodes.size && this.isIdeal()
   }
 
-  /** "3 rounds ago". */
-  ago(atMs: number): string {
-    const rounds = Math.round((this.atMs() - atMs) / this.roundMs)
-    return rounds === 0 ? 'in this round' : `${plural(rounds, 'round')} ago`
+  /** Whether a recent call from a node to a peer has failed, so that the node may take the peer for crashed. */
+  suspects(id: Id, peer: Id): boolean {
+    const sinceMs = this.atMs() - SUSPICION_ROUNDS * this.roundMs
+    const { steps } = this
+    for (let i = steps.length - 1; i >= 0 && (steps[i] as Step).atMs >= sinceMs; i--) {
+      const { call } = steps[i] as Step
+      if (call?.message.src === id && call.message.dest === peer && hasFailed(call)) return true
+    }
+    return false
   }
 
-  /** "crashed 60 rounds ago", of a node that is not live. */
-  fate(id: Id): string {
-    const { state, sinceMs } = this.node(id)
-    return `${state === 'hung' || state === 'left' ? state : 'crashed'} ${this.ago(sinceMs)}`
+  /** The lab time at which a node last started, joined or stopped. */
+  changedAtMs(): number {
+    return Math.max(...[...this.ring.nodes.values()].map(({ sinceMs }) => sinceMs))
   }
 
   /** The steps of a node, from a lab time on. */
@@ -106,6 +127,8 @@ export class Evidence {
     return [...traces].flatMap(({ calls }) => calls).filter((one) => one.message.src === id && one.startedMs >= sinceMs)
   }
 }
+
+export const hasFailed = (call: Call): boolean => call.endedMs !== undefined && callError(call) !== null
 
 /** The step in which a call was sent. */
 export const senderOf = (call: Call): Step | undefined =>

@@ -1,0 +1,52 @@
+/** The rules for answers while a ring recovers from crashes. Any request may fail then, and stale pointers may mislead it. */
+import { between, fingerStart, inArc } from '../../../shared/ids'
+import type { Step } from '../ring'
+import { callError } from '../views'
+import { type ClientRequest, type Evidence, hasFailed } from './evidence'
+import { answerOf, changeBefore, reaches, servedBy, stepsOf, valueOf } from './requests'
+import type { Violation } from './violation'
+
+/** Judges a request that has just ended. */
+export function judgeAnswer(evidence: Evidence, request: ClientRequest): Violation | null {
+  if (callError(request.call) !== null) return null
+  const steps = stepsOf(request)
+  if (steps.some(({ node }) => !evidence.isLive(node))) return null
+  const isLost = request.type === 'read' && valueOf(request) === null && isStoredAtOwner(evidence, request)
+  const failed = request.call.trace.calls.find((call) => hasFailed(call) && !evidence.isLive(call.message.dest))
+  if (failed === undefined)
+    return isLost && servedBy(request)?.node === request.owner ? { kind: 'wrong-read', read: request } : null
+  const isWrong =
+    isLost || namesWrongNode(evidence, request) || (request.type === 'write' && !reaches(request, request.owner))
+  if (!isWrong || steps.some((step) => isMisled(evidence, step, request))) return null
+  return { kind: 'hidden-failure', request, failed }
+}
+
+/** Whether the key of a read was written at its present owner, and has had no reason to move since. */
+function isStoredAtOwner(evidence: Evidence, read: ClientRequest): boolean {
+  const write = changeBefore(evidence, read)
+  return (
+    write?.type === 'write' &&
+    write.wasIdeal &&
+    write.owner === read.owner &&
+    reaches(write, read.owner) &&
+    [...evidence.ring.nodes.values()].every(({ startedAtMs }) => startedAtMs < write.call.startedMs)
+  )
+}
+
+/** A crashed node is a stale answer, not a wrong one. */
+function namesWrongNode(evidence: Evidence, request: ClientRequest): boolean {
+  const answer = answerOf(request)
+  return request.type === 'lookup' && answer !== request.owner && evidence.isLive(String(answer))
+}
+
+/** Whether the node of a step had a reason to take another live node for the owner. */
+function isMisled(evidence: Evidence, { node, before, after }: Step, { id, owner }: ClientRequest): boolean {
+  if (node === owner) return false
+  const { predecessor, successors, fingers } = after ?? before
+  const skipsOwner = !successors.includes(owner) && successors.some((one) => between(node, owner, one))
+  const hasWrongFinger = fingers.some((finger, i) => {
+    const start = fingerStart(evidence.ring.space, node, i)
+    return finger !== null && finger !== start && (owner === start || between(start, owner, finger)) && finger !== owner
+  })
+  return inArc(predecessor ?? node, id, node) || skipsOwner || hasWrongFinger || evidence.suspects(node, owner)
+}

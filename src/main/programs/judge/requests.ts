@@ -1,0 +1,35 @@
+/** Reads a client's request from its trace. The lab sees a key only in messages, and in the counts that nodes report. */
+import type { Body } from '../protocol'
+import type { Step } from '../ring'
+import { callError } from '../views'
+import { type ClientRequest, type Evidence, lastOf } from './evidence'
+
+/** Whether a body holds this string anywhere. */
+export const mentions = (body: Body, text: string): boolean => JSON.stringify(body).includes(JSON.stringify(text))
+
+/** When a request succeeded. One that failed may still take effect at any time. */
+export const endOf = ({ call }: ClientRequest): number =>
+  callError(call) === null ? (call.endedMs ?? Infinity) : Infinity
+
+/** The value that was written or read; null if the key was absent. */
+export const valueOf = ({ type, call }: ClientRequest): unknown =>
+  type === 'write' ? call.message.body['value'] : (call.reply?.['value'] ?? null)
+
+export const answerOf = ({ call }: ClientRequest): unknown => call.reply?.['owner']
+
+export const keysAdded = ({ before, after }: Step): number => (after?.keys ?? 0) - (before.keys ?? 0)
+
+/** The steps of a request up to its reply. */
+export const stepsOf = ({ call }: ClientRequest): Step[] =>
+  call.trace.steps.filter(({ atMs }) => atMs <= (call.endedMs ?? 0))
+
+export const reaches = (request: ClientRequest, node: string): boolean =>
+  stepsOf(request).some((step) => step.node === node)
+
+/** The last step that got the key in a request, which is where the request was served. */
+export const servedBy = (request: ClientRequest): Step | undefined =>
+  lastOf(stepsOf(request), ({ received }) => received.body.in_reply_to == null && mentions(received.body, request.key))
+
+/** The last write or delete of a key that succeeded before a read of it began. */
+export const changeBefore = ({ requests }: Evidence, read: ClientRequest): ClientRequest | undefined =>
+  lastOf(requests, (one) => one.type !== 'read' && one.key === read.key && endOf(one) <= read.call.startedMs)

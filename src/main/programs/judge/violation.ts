@@ -1,0 +1,28 @@
+/** The reasons for which a run fails. They hold facts only; `explain/` puts them into words. */
+import type { Expectation } from '../../../shared/formats/scenario'
+import type { Id } from '../../../shared/ids'
+import type { ProgramFault } from '../protocol'
+import type { Call, Step } from '../ring'
+import type { ClientRequest } from './evidence'
+
+export type Violation =
+  /** The process broke the protocol or a limit. */
+  | { kind: 'fault'; step: Step; fault: ProgramFault }
+  | { kind: 'budget'; limit: string }
+  /** `message` is the scenario engine's account, and `requests` are those of the scenario's step. */
+  | { kind: 'expectation'; expect: Expectation; message: string; requests: readonly ClientRequest[] }
+  | { kind: 'empty-list'; step: Step }
+  /** The step replaced a live neighbor with a node that is farther away, or with none. */
+  | { kind: 'dropped-neighbor'; step: Step; pointer: 'successor' | 'predecessor'; old: Id; next: Id | null }
+  /** A write was acknowledged although its owner had not stored it. */
+  | { kind: 'misplaced-write'; write: ClientRequest }
+  /** No order of the writes explains the answer to a read. */
+  | { kind: 'wrong-read'; read: ClientRequest }
+  /** A call to a crashed node failed, and the request got a wrong answer instead of an error. */
+  | { kind: 'hidden-failure'; request: ClientRequest; failed: Call }
+  /** A node reports fewer keys than it owns. */
+  | { kind: 'missing-keys'; node: Id; owned: number }
+  /** The step received a key that belongs to `owner`, the predecessor of its sender. */
+  | { kind: 'misdirected-key'; step: Step; write: ClientRequest; owner: Id }
+
+export type ViolationOf<K extends Violation['kind']> = Extract<Violation, { kind: K }>
