@@ -2,7 +2,7 @@
 export const EXPECTED: Record<string, [level: number, says: RegExp]> = {
   'no-wraparound': [2, /never ends: `next_hop` .* is sent in a circle/],
   'wraparound-misses-low-ids': [2, /only ids in \(\w+, \w+\] go wrong, the interval that wraps past zero/],
-  'full-circle-is-empty': [1, /never ends: `next_hop` .* again and again/],
+  'full-circle-is-empty': [1, /`next_hop` .* again and again\. .* a node alone owns every id/],
   'owner-interval-open': [2, /only lookups of a node's own id go wrong/],
   'owner-interval-wrong-end': [2, /named its successor, although \w+ is not in .* only lookups of a node's own id/],
   'ids-parsed-as-decimal': [1, /ValueError: invalid literal for int\(\) with base 10/],
@@ -39,7 +39,7 @@ export const EXPECTED: Record<string, [level: number, says: RegExp]> = {
   'hand-over-mutates-while-iterating': [3, /RuntimeError: dictionary changed size during iteration/],
   'hand-over-loses-id': [3, /moved to 9b1c, and belongs to 9000, .* but it was not handed over/],
   'hand-over-skips-empty-values': [3, /"blank" .* was not among the \d+ keys handed over/],
-  'reads-share-one-variable': [3, /^Read through \w+, "load:/],
+  'reads-share-one-variable': [3, /For that read, \w+ asked \w+ for "load:/],
 
   'fingers-never-refreshed': [4, /It was set \d+ rounds ago, .* and has not changed since/],
   'finger-start-off-by-one': [4, /Every wrong finger i is the owner of id \+ 2\^\(i \+ 1\)/],

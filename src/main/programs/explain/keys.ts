@@ -2,7 +2,7 @@
 import type { Id } from '../../../shared/ids'
 import { quoted } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
-import { type ClientRequest, type Evidence, lastOf } from '../judge/evidence'
+import { type ClientRequest, type Evidence, lastOf, senderOf } from '../judge/evidence'
 import { changeBefore, endOf, keysAdded, mentions, servedBy, stepsOf, valueOf } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
 import type { Step } from '../ring'
@@ -133,6 +133,22 @@ function notHandedOver(evidence: Evidence, read: ClientRequest, holder: Id, betw
   }
 }
 
+/** A read whose messages name another key, and never its own. */
+function otherKeyIn({ requests }: Evidence, read: ClientRequest): KeyCause | null {
+  const { calls } = read.call.trace
+  if (calls.some(({ message }) => mentions(message.body, read.key))) return null
+  for (const call of calls) {
+    const other = requests.find(({ type, key }) => type !== 'lookup' && Object.values(call.message.body).includes(key))
+    if (other !== undefined)
+      return {
+        step: senderOf(call),
+        text: `For that read, ${call.message.src} asked ${call.message.dest} for ${quoted(other.key)}.`,
+        hint: 'A node serves several requests at once. Keep the state of each apart.'
+      }
+  }
+  return null
+}
+
 /** The node whose message with the key had not reached the owner when a read was served. */
 function senderOfLateKey({ steps }: Evidence, read: ClientRequest): Id | undefined {
   const served = servedBy(read)?.number ?? 0
@@ -152,6 +168,8 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
       ...failure,
       hint: 'A call that failed says nothing about the key. Reply with code 20 only if the owner lacks it.'
     }
+  const mixUp = otherKeyIn(evidence, read)
+  if (mixUp !== null) return mixUp
   const holder = servedBy(write)?.node ?? write.owner
   const server = servedBy(read)?.node ?? read.call.message.dest
   if (!evidence.isLive(holder))
