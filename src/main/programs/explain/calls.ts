@@ -29,7 +29,7 @@ export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
   const lap = calls.slice(start, names.indexOf(names[start] as string, start + 1) + 1)
   const cycle = lap.filter(({ message }) => message.body.type === body.type).map(({ message }) => message.dest)
   const route = cycle.length === 2 ? `to ${dest} again and again` : `in a circle: ${cycle.join(' → ')}`
-  const alone = evidence.live().length === 1 ? ' For a node alone, that interval is the whole ring.' : ''
+  const alone = evidence.ring.nodes.size === 1 ? ' For a node alone, that interval is the whole ring.' : ''
   return {
     text: `${code(body.type)} ${fieldsText(body)} is sent ${route}.`,
     step: senderOf(first),
