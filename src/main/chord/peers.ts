@@ -17,7 +17,7 @@ import type { Incarnation } from './incarnation'
 import { AdaptiveTimeout } from './adaptive-timeout'
 import { type Activity, type CallEvent, callEvent, type CallTrace, Tracing } from './tracing'
 import type { Clock, Transport } from './ports'
-import { insist } from './timers'
+import { detach, insist } from './timers'
 
 /** How long a peer counts as down without being probed again, in real time. */
 const DOWN_MS = 1000
@@ -76,7 +76,9 @@ export class Peers {
     this.#book = new AddressBook(self, (ref) => deps.isGenuine?.(ref) ?? true)
     this.#timeout = new AdaptiveTimeout(deps.timeoutMs)
     transport.onLateAnswer((peer, tookMs) => this.#answeredLate(peer.id, tookMs))
-    transport.onLinkLost((peer) => void this.suspect(peer.id, new ChordError('unavailable', 'link ended')))
+    transport.onLinkLost((peer) =>
+      detach(this.#clock, this.suspect(peer.id, new ChordError('unavailable', 'link ended')))
+    )
   }
 
   /** The current RPC timeout. It exceeds `leastTimeoutMs` when replies are slow. */
@@ -323,7 +325,7 @@ export class Peers {
 
   /** Probes a peer that another node's request suggests is down. */
   check(id: Id): void {
-    if (this.isKnown(id)) void this.suspect(id, new ChordError('timeout', 'reported as silent'))
+    if (this.isKnown(id)) detach(this.#clock, this.suspect(id, new ChordError('timeout', 'reported as silent')))
   }
 
   /** Probes a peer after a failed call, and resolves to whether it is down. Concurrent callers share one verdict. */

@@ -9,6 +9,7 @@ import type { Cancel } from './ports'
 import type { Pace } from './ring/maintenance'
 import { FixFingers } from './routing/fix-fingers'
 import type { Activity } from './tracing'
+import { detach } from './timers'
 
 /** Interval between sweeps for expired records, in protocol time. */
 const SWEEP_INTERVAL_MS = 30_000
@@ -70,7 +71,7 @@ export class Rounds {
       const tookMs = clock.now() - startedMs
       tracing.within(activity, () => {
         emit({ type: 'stabilized', node: self.id, successor: ring.head, changed, tookMs })
-        void fingerInvalidation.spread()
+        detach(clock, fingerInvalidation.spread())
         if (changed || pace === 'hurried') this.#fingers.unsettle()
         else tracing.start('fingers', () => this.#fingers.check(pace, tookMs > BUSY_MS))
       })

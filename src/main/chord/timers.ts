@@ -67,3 +67,15 @@ export function deferred<T = void>(): Deferred<T> {
   })
   return { promise, resolve, reject }
 }
+
+/**
+ * Runs work that no caller awaits. If it fails, the exception is thrown again from a timer of the node's clock, so that
+ * the host can see which node it came from. An unhandled rejection would not show that.
+ */
+export function detach(clock: Timer, work: Promise<unknown>): void {
+  work.catch((cause: unknown) =>
+    clock.deadline(0, () => {
+      throw cause
+    })
+  )
+}

@@ -16,7 +16,7 @@ import type { DataReply, ReplacedWrite, RequestOf, StoredRecord, ViewAnswer, Wri
 import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
-import { deferred, withTimeout, pause } from '../timers'
+import { detach, deferred, withTimeout, pause } from '../timers'
 import type { CeilingNotices } from './ceiling-notices'
 import { CommitTracker, type CommitOutcome } from './commit-tracker'
 import { ReplicationQueue } from './replication-queue'
@@ -202,7 +202,7 @@ export class Coordinator {
 
   /** Raises the ceiling before it is reached, so that writes need not wait for it. */
   #raiseCeilingEarly(): void {
-    if (this.#nextCeilingMs() > this.#confirmedCeilingMs + CEILING_LEAD_MS / 2) void this.confirm()
+    if (this.#nextCeilingMs() > this.#confirmedCeilingMs + CEILING_LEAD_MS / 2) detach(this.#deps.clock, this.confirm())
   }
 
   #createQueue(member: ViewMember, index: number): ReplicationQueue {
@@ -212,7 +212,7 @@ export class Coordinator {
       onReplicated: (record) => this.#commits.onReplicated(index, record),
       isRecent: (write) => this.#deps.storage.recent.replaced.remembers(write),
       pause: (ms) => pause(clock, ms),
-      soon: (task) => void Promise.resolve().then(task)
+      soon: (task) => detach(this.#deps.clock, Promise.resolve().then(task))
     })
   }
 
@@ -255,7 +255,7 @@ export class Coordinator {
       const error = ChordError.from(cause)
       if (error.code === 'cancelled') return null
       this.#unreachableMembers.add(member.id)
-      void peers.suspect(member.id, error)
+      detach(this.#deps.clock, peers.suspect(member.id, error))
       return null
     }
   }
@@ -281,21 +281,24 @@ export class Coordinator {
     const { promise: outcome, resolve: end } = deferred<CommitOutcome>()
     this.#openRounds.add(end)
     for (const one of this.#others) {
-      void this.#callMember(one, 'confirm', request).then((answer) => {
-        pending--
-        if (answer?.verdict === 'granted') granted++
-        if (granted === this.#majority && answer?.verdict === 'granted') {
-          this.#confirmedCeilingMs = Math.max(this.#confirmedCeilingMs, ceilingMs)
-          end('enough')
-        }
-        if (pending === 0) end('unreachable')
-      })
+      detach(
+        this.#deps.clock,
+        this.#callMember(one, 'confirm', request).then((answer) => {
+          pending--
+          if (answer?.verdict === 'granted') granted++
+          if (granted === this.#majority && answer?.verdict === 'granted') {
+            this.#confirmedCeilingMs = Math.max(this.#confirmedCeilingMs, ceilingMs)
+            end('enough')
+          }
+          if (pending === 0) end('unreachable')
+        })
+      )
     }
     const clear = (): void => {
       this.#openRounds.delete(end)
       if (this.#confirmRound === outcome) this.#confirmRound = null
     }
-    void outcome.then(clear)
+    detach(this.#deps.clock, outcome.then(clear))
     return outcome
   }
 

@@ -17,6 +17,7 @@ import type { RequestRouter } from './request-router'
 import type { Orphans } from './orphans'
 import type { Replica } from './replica'
 import { coordinatorOf, textOf, type ViewMember, type View } from './view'
+import { detach } from '../timers'
 
 /** Options for a leave. */
 export interface LeaveOptions {
@@ -167,7 +168,7 @@ export class Decommission {
     }
     reconciler.check(false)
     takeover.check()
-    if (replica.state.acceptors.length === 0) void orphans.handOff()
+    if (replica.state.acceptors.length === 0) detach(this.#deps.clock, orphans.handOff())
   }
 
   /**

@@ -11,6 +11,7 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Held, AntiEntropy } from './anti-entropy'
 import type { ViewMember } from './view'
+import { detach } from '../timers'
 
 /** A learner that lacks at most this many ids is ready. The view change transfers them while writes wait. */
 const READY_IDS = 64
@@ -70,7 +71,7 @@ export class Learners {
     if (this.#learners.some((one) => one.id === id && one.arc.start === arc.start && one.arc.end === arc.end)) return
     const learner: Learner = { arc, id, member: null, untilMs: Number.POSITIVE_INFINITY }
     this.#learners.push(learner)
-    void this.#catchUp(learner, cause, brings)
+    detach(this.#deps.clock, this.#catchUp(learner, cause, brings))
   }
 
   close(): void {

@@ -9,6 +9,7 @@ import { probeLiveness } from '../failure-evidence'
 import type { Peers } from '../peers'
 import type { Clock, Transport } from '../ports'
 import type { ViewMember } from './view'
+import { detach } from '../timers'
 
 /** The minimum interval between probes of a member. */
 const PAUSE_MS = 200
@@ -67,7 +68,10 @@ export class MemberLiveness {
   #recheck(member: ViewMember): void {
     if (this.#probed.get(member.life) === Number.POSITIVE_INFINITY) return
     this.#probed.set(member.life, Number.POSITIVE_INFINITY)
-    void this.#ping(member).finally(() => this.#probed.set(member.life, this.#deps.clock.now()))
+    detach(
+      this.#deps.clock,
+      this.#ping(member).finally(() => this.#probed.set(member.life, this.#deps.clock.now()))
+    )
   }
 
   /** Whether a probe is in flight. */
@@ -84,7 +88,10 @@ export class MemberLiveness {
       if (isWaited || member.id === incarnation.id || this.isDead(member)) continue
       this.#probed.set(member.life, Number.POSITIVE_INFINITY)
       keepNewest(this.#probed, MAX_PROBED)
-      void this.#probe(member).finally(() => this.#probed.set(member.life, clock.now()))
+      detach(
+        this.#deps.clock,
+        this.#probe(member).finally(() => this.#probed.set(member.life, clock.now()))
+      )
     }
   }
 

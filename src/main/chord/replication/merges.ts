@@ -11,6 +11,7 @@ import type { ViewChange } from './view-change'
 import { TIE_ROUND, MERGE_EPOCHS } from './acceptor-steps'
 import type { Replica } from './replica'
 import { isMember, nameOf, type View } from './view'
+import { detach } from '../timers'
 
 /** A node merges views when it coordinates more than this. Merges stall requests, so a few views are tolerated. */
 export const MAX_VIEWS = 4
@@ -72,11 +73,18 @@ export class Merges {
     const other = coordinated.find((one) => one.view !== view && fits(one.view) && isReady(one.view))?.view
     if (other === undefined || !isReady(view)) return false
     const [first, second] = isBefore(other, view) ? [other, view] : [view, other]
-    if (other.forgottenMs === view.forgottenMs) void this.#run(first, () => this.#merge(first, second))
+    if (other.forgottenMs === view.forgottenMs)
+      detach(
+        this.#deps.clock,
+        this.#run(first, () => this.#merge(first, second))
+      )
     else {
       // Only views with the same tombstone horizon can merge, so this one catches up first.
       const next = { ...view, epoch: view.epoch + 1, forgottenMs: other.forgottenMs }
-      void this.#run(view, () => this.#deps.viewChange.change(view, [next]))
+      detach(
+        this.#deps.clock,
+        this.#run(view, () => this.#deps.viewChange.change(view, [next]))
+      )
     }
     return true
   }

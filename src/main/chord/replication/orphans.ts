@@ -13,6 +13,7 @@ import { find, type LookupDeps } from '../routing/lookup'
 import type { Replica } from './replica'
 import type { AntiEntropy } from './anti-entropy'
 import { coordinatorOf, type View } from './view'
+import { detach } from '../timers'
 
 /** The number of ranges handed off concurrently. */
 const CONCURRENCY = 8
@@ -140,7 +141,7 @@ export class Orphans {
     try {
       return await this.#handOver(arc, to)
     } catch (cause) {
-      void peers.suspect(to, ChordError.from(cause))
+      detach(this.#deps.clock, peers.suspect(to, ChordError.from(cause)))
       return false
     }
   }

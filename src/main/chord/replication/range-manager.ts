@@ -35,6 +35,7 @@ import { AntiEntropy } from './anti-entropy'
 import { RequestRouter } from './request-router'
 import { Tombstones } from './tombstones'
 import { coordinatorOf, type ViewMember, NO_PAST, unknownPast, type View } from './view'
+import { detach } from '../timers'
 
 /** How many successors beyond the members are notified of new views, in case all members die at once. */
 const AUDIENCE = 2
@@ -183,7 +184,7 @@ export class RangeManager {
     this.#reconciler.check(calm)
     this.#takeover.check()
     this.#notices.check()
-    if (calm) void this.#orphans.handOff()
+    if (calm) detach(this.#deps.clock, this.#orphans.handOff())
   }
 
   /** Called when there are signs that a process of this peer has exited. */
@@ -307,7 +308,7 @@ export class RangeManager {
     const gaveAway = before.acceptors.some(
       (one) => this.replica.coordinates(one) && acceptorOf(this.replica.state, one.view) === undefined
     )
-    if (gaveAway && !this.#decommission.leaves) void this.#orphans.handOff()
+    if (gaveAway && !this.#decommission.leaves) detach(this.#deps.clock, this.#orphans.handOff())
     wake()
   }
 
@@ -316,7 +317,10 @@ export class RangeManager {
     const isNewLoss = (view: View): boolean => view.lossy && before.known.every((one) => one.view !== view)
     if (this.#decommission.leaves || !this.replica.state.known.some(({ view }) => isNewLoss(view))) return
     // A hand-off already in progress may still be trying the dead coordinator.
-    void this.#orphans.handOff().then((isDone) => isDone || this.#closed || this.#orphans.handOff())
+    detach(
+      this.#deps.clock,
+      this.#orphans.handOff().then((isDone) => isDone || this.#closed || this.#orphans.handOff())
+    )
   }
 
   #reportIfServing(): void {

@@ -24,6 +24,7 @@ import type { Replica } from './replica'
 import type { AntiEntropy } from './anti-entropy'
 import type { Tombstones } from './tombstones'
 import { type ViewMember, textOf, type View, type ViewName } from './view'
+import { detach } from '../timers'
 
 /** Bounds of the random backoff after a failed view change, which stops proposers from duelling forever. */
 const BACKOFF_MS = 60
@@ -176,9 +177,12 @@ export class ViewReconciler {
     const members = enough(view, living, this.#planInput(view))
     // The parts that no newer view covers.
     const left = unknownAfter(view, replica.state.known)
-    void this.#change(
-      view,
-      left.map(({ start, end }) => ({ ...view, start, end, epoch: view.epoch + 1, members }))
+    detach(
+      this.#deps.clock,
+      this.#change(
+        view,
+        left.map(({ start, end }) => ({ ...view, start, end, epoch: view.epoch + 1, members }))
+      )
     )
   }
 
@@ -210,7 +214,7 @@ export class ViewReconciler {
       const arc = { ...plan.arc, epoch, forgottenMs: view.forgottenMs }
       for (const id of plan.who) learners.catchUp(id, arc, cause, id === plan.owner ? 'ownership' : 'copies')
     }
-    if (next !== null) void this.#change(view, next)
+    if (next !== null) detach(this.#deps.clock, this.#change(view, next))
   }
 
   /** Replaces a view that an unfinished view change has fenced, since it can never serve again. */
@@ -227,7 +231,7 @@ export class ViewReconciler {
     const plan = planOf(view, input)
     const living = view.members.filter((one) => !this.#isDown(one))
     const same = { ...view, epoch: view.epoch + 1, members: enough(view, living, input) }
-    void this.#change(view, plan.do === 'change' ? plan.next : [same])
+    detach(this.#deps.clock, this.#change(view, plan.do === 'change' ? plan.next : [same]))
   }
 
   async #change(view: View, wanted: readonly View[]): Promise<void> {
@@ -318,7 +322,7 @@ export class ViewReconciler {
     const isDue = probedMs === undefined ? hasSigns : clock.now() - probedMs >= (hasSigns ? SUSPECT_MS : IDLE_PROBE_MS)
     if (isDue || probedMs === undefined) this.#lastContactMs.set(name, clock.now())
     if (!isDue) return
-    void this.#probeEarlierMembers(view, before)
+    detach(this.#deps.clock, this.#probeEarlierMembers(view, before))
   }
 
   async #probeEarlierMembers(view: View, before: readonly ViewMember[]): Promise<void> {
@@ -351,16 +355,19 @@ export class ViewReconciler {
     const inSyncAtMs = this.#inSyncAtMs.get(name)
     if (inSyncAtMs !== undefined && (!calm || this.#deps.clock.now() < inSyncAtMs + COMPARE_MS)) return
     this.#comparing.set(name, Number.POSITIVE_INFINITY)
-    void this.#syncMembers(view, coordinator)
-      .then(
-        (found) => {
-          if (found === 'same') this.#inSyncAtMs.set(name, this.#deps.clock.now())
-          // Do not insist on `same`: under steady writes something always differs.
-          if (found !== 'unreached') this.#collectOrMerge(view, this.#comparing.get(name) ?? 0)
-        },
-        () => {}
-      )
-      .finally(() => this.#comparing.delete(name))
+    detach(
+      this.#deps.clock,
+      this.#syncMembers(view, coordinator)
+        .then(
+          (found) => {
+            if (found === 'same') this.#inSyncAtMs.set(name, this.#deps.clock.now())
+            // Do not insist on `same`: under steady writes something always differs.
+            if (found !== 'unreached') this.#collectOrMerge(view, this.#comparing.get(name) ?? 0)
+          },
+          () => {}
+        )
+        .finally(() => this.#comparing.delete(name))
+    )
   }
 
   /** All members hold the same old records, so the next view may collect old tombstones, or merge with a neighbour. */
@@ -371,7 +378,8 @@ export class ViewReconciler {
       return
     const forgettableMs = tombstones.forgettableMs(view, inSyncUpToMs)
     const forgottenMs = tombstones.horizon(view, forgettableMs)
-    if (forgottenMs !== null) void this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }])
+    if (forgottenMs !== null)
+      detach(this.#deps.clock, this.#change(view, [{ ...view, epoch: view.epoch + 1, forgottenMs }]))
     else this.#merges.consider(view, forgettableMs)
   }
 

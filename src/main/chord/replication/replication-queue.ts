@@ -20,7 +20,7 @@ export interface ReplicationQueueDeps {
   /** Whether a client may still retry this write. */
   isRecent(write: ReplacedWrite): boolean
   pause(ms: number): Promise<void>
-  soon(task: () => void): void
+  soon(task: () => Promise<void>): void
 }
 
 /** The queued data for one key. */
@@ -56,7 +56,7 @@ export class ReplicationQueue {
     if (this.#isSending || this.#closed) return
     this.#isSending = true
     // Writes made in the same tick share a message.
-    this.#deps.soon(() => void this.#run())
+    this.#deps.soon(() => this.#run())
   }
 
   close(): void {

@@ -98,7 +98,10 @@ export class RequestRouter {
     const deadlineMs = clock.now() + timeoutMs
     const storeOrphan = async (record: StoredRecord, i: number): Promise<void> => {
       const coordinator = await this.#awaitCoordinator(record.keyId, deadlineMs)
-      if (coordinator === null || isMember(coordinator.view, from)) return void refused.push(i)
+      if (coordinator === null || isMember(coordinator.view, from)) {
+        refused.push(i)
+        return
+      }
       const held = storage.store.get(record.keyId, record.key)
       if (held !== undefined || !isForgotten(record, coordinator.view)) storage.storeOrphan(record)
       const newest = storage.store.get(record.keyId, record.key)

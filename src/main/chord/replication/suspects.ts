@@ -9,6 +9,7 @@ import type { Clock, Transport } from '../ports'
 import type { Membership } from '../ring/membership'
 import { type LookupDeps, resolve } from '../routing/lookup'
 import type { View } from './view'
+import { detach } from '../timers'
 
 /** How long to skip a peer that has answered or is dead. */
 const SETTLED_MS = 10_000
@@ -38,7 +39,7 @@ export class Suspects {
   probe(): boolean {
     const { membership, peers, clock } = this.#deps
     const open = membership.silent.filter((id) => !peers.gone.has(id) && (this.#settled.get(id) ?? 0) <= clock.now())
-    for (const id of open) void this.#query(id)
+    for (const id of open) detach(this.#deps.clock, this.#query(id))
     return open.length > 0
   }
 

@@ -17,6 +17,7 @@ import { acceptorOf, type Known } from './acceptor-steps'
 import type { Suspects } from './suspects'
 import type { Replica } from './replica'
 import { coordinatorOf, epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
+import { detach } from '../timers'
 
 /** The minimum interval between queries. */
 const PAUSE_MS = 100
@@ -71,13 +72,16 @@ export class Takeover {
     this.#isQuerying = true
     this.#queriedAtMs = clock.now()
     const isNew = clock.now() < this.#unknownSinceMs + NEAR_MS && this.#abandoned().length === 0
-    void (isNew ? this.#queryNeighbours() : this.#queryAndClaim())
-      .catch(() => {})
-      .finally(() => {
-        this.#isQuerying = false
-        // The pointers may still be changing, so check again shortly.
-        if (this.#abandoned().length > 0) clock.deadline(PAUSE_MS, () => this.check())
-      })
+    detach(
+      this.#deps.clock,
+      (isNew ? this.#queryNeighbours() : this.#queryAndClaim())
+        .catch(() => {})
+        .finally(() => {
+          this.#isQuerying = false
+          // The pointers may still be changing, so check again shortly.
+          if (this.#abandoned().length > 0) clock.deadline(PAUSE_MS, () => this.check())
+        })
+    )
   }
 
   /** Probes the members of views that should have handed part of this node's range over, since they may be dead. */
@@ -100,7 +104,11 @@ export class Takeover {
     }
     // This node may have missed a newer view that includes it. The members of the older view would know it.
     const members = others.flatMap(({ view }) => view.members.map(({ id }) => id))
-    if (others.length > 0) void this.#queryNeighbours(members).catch(() => {})
+    if (others.length > 0)
+      detach(
+        this.#deps.clock,
+        this.#queryNeighbours(members).catch(() => {})
+      )
   }
 
   get #ownRange(): Arc {

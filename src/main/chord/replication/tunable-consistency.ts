@@ -11,6 +11,7 @@ import { WAIT_SHARE } from '../adaptive-timeout'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { ViewMember, View } from './view'
+import { detach } from '../timers'
 
 /** How many of the newest replaced writes travel with a record. A hot key has thousands. */
 const MAX_PAST = 64
@@ -83,15 +84,18 @@ export class TunableConsistency {
       }
       for (const one of others) {
         const answered = peers.isDown(one.id) ? Promise.reject(new Error('dead')) : call(one, timeoutMs * WAIT_SHARE)
-        void answered
-          .then(
-            () => void reached++,
-            () => {}
-          )
-          .then(() => {
-            left--
-            check()
-          })
+        detach(
+          this.#deps.clock,
+          answered
+            .then(
+              () => reached++,
+              () => {}
+            )
+            .then(() => {
+              left--
+              check()
+            })
+        )
       }
       check()
     })

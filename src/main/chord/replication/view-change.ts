@@ -4,7 +4,7 @@ import { covered } from '../arcs'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'
 import type { Clock } from '../ports'
-import { withTimeout, pause } from '../timers'
+import { detach, withTimeout, pause } from '../timers'
 import {
   begin,
   type ViewChangeState,
@@ -141,7 +141,7 @@ class Run {
     if (!this.#checkGranted(own.answer)) return false
     this.#apply({ type: 'promised', from: replica.incarnation, accepted: own.accepted, ceilingMs: own.ceilingMs })
     this.checkDeadMembers()
-    for (const one of this.#others) void this.#prepare(one)
+    for (const one of this.#others) detach(this.#deps.clock, this.#prepare(one))
     return this.#result
   }
 
@@ -156,7 +156,8 @@ class Run {
   checkDeadMembers(): void {
     const dead = this.#others.filter((one) => this.#deps.liveness.isDead(one))
     // The survivors will decide without a majority, so they may have missed an earlier decision by the dead members.
-    if (lacksMajority(this.#view, dead) && this.#discovery !== 'done') return void this.#discoverBeforeDeciding()
+    if (lacksMajority(this.#view, dead) && this.#discovery !== 'done')
+      return detach(this.#deps.clock, this.#discoverBeforeDeciding())
     for (const one of dead) this.#apply({ type: 'dead', incarnation: one })
   }
 
@@ -186,7 +187,7 @@ class Run {
     this.isUnanswered = true
     // Too few members answered. One may be wrongly marked dead, so probe the dead again.
     const { liveness, suspects } = this.#deps
-    void liveness.areDead(this.#others)
+    detach(this.#deps.clock, liveness.areDead(this.#others))
     // Or a member has restarted at another address, too far away on the ring for its neighbours to report it.
     for (const one of this.#others) if (!liveness.isDead(one)) suspects.findElsewhere(one.id).catch(() => {})
     this.#finish(false)
@@ -213,9 +214,9 @@ class Run {
   #perform(effect: ChangeEffect): void {
     switch (effect.do) {
       case 'collect':
-        return void this.#collect(effect.from.id)
+        return detach(this.#deps.clock, this.#collect(effect.from.id))
       case 'push':
-        return void this.#push(effect.to)
+        return detach(this.#deps.clock, this.#push(effect.to))
       case 'accept':
         return this.#accept(effect.next)
       case 'install':
@@ -325,9 +326,13 @@ class Run {
     this.#apply({ type: 'accepted', from: replica.incarnation })
     for (const one of this.#others) {
       const isWanted = (): boolean => this.#state.phase === 'accepting'
-      void this.#callUntilAnswered(one, 'accept', request, isWanted).then((answer) => {
-        if (answer !== null && !this.#isOver && this.#checkGranted(answer)) this.#apply({ type: 'accepted', from: one })
-      })
+      detach(
+        this.#deps.clock,
+        this.#callUntilAnswered(one, 'accept', request, isWanted).then((answer) => {
+          if (answer !== null && !this.#isOver && this.#checkGranted(answer))
+            this.#apply({ type: 'accepted', from: one })
+        })
+      )
     }
   }
 
@@ -342,7 +347,11 @@ class Run {
     recipients.delete(replica.incarnation.id)
     for (const id of recipients) {
       if (!coordinators.has(id)) peers.send(id, 'install', { views: next })
-      else void peers.callUntilDead(id, 'install', { views: next }).catch(() => null)
+      else
+        detach(
+          this.#deps.clock,
+          peers.callUntilDead(id, 'install', { views: next }).catch(() => null)
+        )
     }
     this.#finish(true)
   }

@@ -4,6 +4,7 @@
  */
 import type { Cancel, Clock, Random } from '../ports'
 import { type Activity, Tracing } from '../tracing'
+import { detach } from '../timers'
 
 /** First pause after a change, in protocol time. */
 const FIRST_PAUSE_MS = 20
@@ -110,7 +111,7 @@ export class Maintenance {
     this.#waiting = soon
     this.#cancel = this.#clock.schedule(delayMs, () => {
       this.#waiting = false
-      if (this.#running === null) void this.#run()
+      if (this.#running === null) detach(this.#clock, this.#run())
     })
   }
 

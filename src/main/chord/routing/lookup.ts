@@ -11,6 +11,7 @@ import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
 import type { Activity } from '../tracing'
+import { detach } from '../timers'
 
 /** Number of next hops that a node returns, best first. */
 const CANDIDATES = 3
@@ -247,7 +248,7 @@ class Search {
       this.#timeouts++
       this.#avoid.push(hop.to)
       // The failure detector runs in the background while the lookup tries the next candidate.
-      void peers.suspect(hop.to, error, this.#activity)
+      detach(this.#deps.clock, peers.suspect(hop.to, error, this.#activity))
       return null
     }
   }

@@ -7,7 +7,7 @@ import { between, type Id, arcLabel, keyLabel, nodeLabel } from '../../../shared
 import type { Hop, NodeRef } from '../../../shared/model'
 import { ChordError, endOf, Unsent } from '../errors'
 import type { Activity } from '../tracing'
-import { pause } from '../timers'
+import { detach, pause } from '../timers'
 import { find, type Found, type LookupDeps } from './lookup'
 import { ticketIn } from '../records/tickets'
 import type { DataReply, StoredRecord, Version } from '../messages'
@@ -280,7 +280,10 @@ class Attempts {
     return new Promise((resolve, reject) => {
       const checkDeadline = (): void => {
         const leftMs = untilMs + peers.heldMs(this.#activity) - clock.now()
-        if (leftMs > 0) return void (cancel = clock.deadline(leftMs, checkDeadline))
+        if (leftMs > 0) {
+          cancel = clock.deadline(leftMs, checkDeadline)
+          return
+        }
         this.#watchLateReply(owner, pending)
         reject(new ChordError('timeout', `no answer in ${ms} ms: ${nodeLabel(owner)}`))
       }
@@ -294,7 +297,7 @@ class Attempts {
   #watchLateReply(owner: Id, pending: Promise<DataReply>): void {
     const before = this.#lateOutcome
     this.#lateOutcome = new Promise((resolve) => {
-      void before?.then(resolve)
+      if (before !== null) detach(this.#deps.clock, before.then(resolve))
       const onReply = (reply: DataReply): void => {
         if (reply.kind === 'found' || reply.kind === 'written') resolve(this.#outcome(owner, reply, null))
         else if (reply.kind === 'unreachable') this.#lastUnreachable = reply
@@ -338,10 +341,13 @@ class Attempts {
     const owner = hop.to
     const suspects = (this.#suspects ??= new Map())
     suspects.set(owner, 'probing')
-    void this.#deps.peers.suspect(owner, error, this.#activity).then((isDown) => {
-      if (isDown) suspects.set(owner, 'down')
-      else suspects.delete(owner)
-    })
+    detach(
+      this.#deps.clock,
+      this.#deps.peers.suspect(owner, error, this.#activity).then((isDown) => {
+        if (isDown) suspects.set(owner, 'down')
+        else suspects.delete(owner)
+      })
+    )
   }
 }
 

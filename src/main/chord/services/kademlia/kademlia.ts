@@ -16,6 +16,7 @@ import { found, type Query, QUERY_STEPS, type PendingRpc } from './query'
 import { type Ended, search } from './search'
 import { BUCKET_SIZE, Table, TABLE_STEPS } from './buckets'
 import { xor } from './xor'
+import { detach } from '../../timers'
 
 export const KADEMLIA_STEPS = { ...TABLE_STEPS, ...QUERY_STEPS }
 
@@ -133,10 +134,13 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     await new Promise<void>((resolve) => {
       // Do not wait for dead nodes.
       const cancel = clock.deadline(this.#slowMs, resolve)
-      void Promise.all([...queried, ...probed]).then(() => {
-        cancel()
-        resolve()
-      })
+      detach(
+        this.#context.clock,
+        Promise.all([...queried, ...probed]).then(() => {
+          cancel()
+          resolve()
+        })
+      )
     })
     const hasChanged = before !== this.#changes
     this.#roundsToSettle = hasChanged ? Math.max(0, this.#roundsToSettle - 1) : 0
@@ -178,7 +182,7 @@ export class Kademlia implements Service<KademliaMethods, KademliaView, OrderOf<
     for (const node of nodes) {
       if (node.address === '') continue
       this.#table.named(node)
-      if (this.#table.isReplacement(node.id)) void this.#probe(node)
+      if (this.#table.isReplacement(node.id)) detach(this.#context.clock, this.#probe(node))
     }
   }
 

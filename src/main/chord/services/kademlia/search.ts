@@ -3,6 +3,7 @@ import type { Id } from '../../../../shared/ids'
 import type { NodeRef } from '../../../../shared/model'
 import type { Clock } from '../../ports'
 import { withPending, expired, type Query, type QuerySteps, type PendingRpc } from './query'
+import { detach } from '../../timers'
 
 /** The outcome of one request. */
 export type Ended = Pick<PendingRpc, 'answer' | 'tookMs'> & { readonly nodes: readonly NodeRef[] }
@@ -36,10 +37,13 @@ export function search(
     }
     const begin = ({ node }: PendingRpc): void => {
       const isSlow = clock.deadline(slowMs(), () => end(node.id, { answer: 'slow', tookMs: null, nodes: [] }))
-      void call(node).then((ended) => {
-        isSlow()
-        end(node.id, ended)
-      })
+      detach(
+        clock,
+        call(node).then((ended) => {
+          isSlow()
+          end(node.id, ended)
+        })
+      )
     }
     const advance = (): void => {
       for (let one = steps.next(query); one !== null; one = steps.next(query)) {

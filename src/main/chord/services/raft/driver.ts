@@ -15,6 +15,7 @@ import { Sender } from './sender'
 import { applied, type Registry } from './state-machine'
 import { mayStand, type PersistentState, type Raft, restart, votersOf } from './state'
 import { isSeen } from './status'
+import { detach } from '../../timers'
 
 export type RaftContext = ServiceContext<RaftMethods, PersistentState>
 
@@ -293,9 +294,12 @@ export class Driver {
       if (member.cell === raft.cell) continue
       const isForced = raft.role === 'candidate' && raft.term === this.#forcedTerm
       const request = voteRequest(raft, member.cell, isForced)
-      void this.#call((timeoutMs) => this.context.call(member, 'raftVote', request, timeoutMs)).then((answer) => {
-        if (answer !== null) this.#step((now) => countVote(now, request, answer))
-      })
+      detach(
+        this.context.clock,
+        this.#call((timeoutMs) => this.context.call(member, 'raftVote', request, timeoutMs)).then((answer) => {
+          if (answer !== null) this.#step((now) => countVote(now, request, answer))
+        })
+      )
     }
   }
 
@@ -309,7 +313,7 @@ export class Driver {
   }
 
   #replicateToAll(): void {
-    for (const { member } of this.#raft?.others ?? []) void this.#replicateTo(member)
+    for (const { member } of this.#raft?.others ?? []) detach(this.context.clock, this.#replicateTo(member))
   }
 
   /** Sends one message at a time until the member is up to date. If a call fails, the next heartbeat retries. */

@@ -44,7 +44,9 @@ export function remember({ leaders, committed }: RaftHistory, views: Views): Raf
 /** The properties that these views violate. The history must include them; `before` holds the previous views. */
 export function brokenBy({ leaders, committed }: RaftHistory, views: Views, before: Views): BrokenPredicate[] {
   const broken: BrokenPredicate[] = []
-  const found = (predicate: string, ...nodes: Id[]): void => void broken.push({ predicate, nodes })
+  const found = (predicate: string, ...nodes: Id[]): void => {
+    broken.push({ predicate, nodes })
+  }
   const all = [...views]
   for (const [i, [id, view]] of all.entries()) {
     const { role, term, commit, entries } = view

@@ -8,6 +8,7 @@ import type { Cancel } from '../../ports'
 import type { ServiceContext, Service } from '../service'
 import type { Reading, TimeMethods } from './messages'
 import { type Goal, meanOf, quickest, type OffsetSample, sampleOf, withinAt, withSample } from './samples'
+import { detach } from '../../timers'
 
 type TimeCommand = PlacedOrder<OrderOf<'time'>>
 
@@ -118,7 +119,10 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
     this.#cancel()
     if (this.#task === null) return
     this.#cancel = this.#context.clock.schedule(PERIOD_MS, () => {
-      void this.#compare().finally(() => this.#wait())
+      detach(
+        this.#context.clock,
+        this.#compare().finally(() => this.#wait())
+      )
     })
   }
 
