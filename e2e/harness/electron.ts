@@ -8,7 +8,7 @@ import { type ElectronApplication, type Page, _electron, test as base, expect } 
 import type {} from '../../src/renderer/app/connection'
 import type { LabState } from '../../src/shared/model'
 import type { HarnessOptions } from './options'
-import { ROOT } from './process'
+import { ROOT, STRICT } from './process'
 
 /** The Electron to test: the one of `ELECTRON_OVERRIDE_DIST_PATH`, or the installed one. */
 export function electronPath(): string {
@@ -47,7 +47,7 @@ export async function launchDesktop(
       `--sample-keys=${sampleKeys}`,
       ...more
     ],
-    env: { ...(process.env as Record<string, string>), TORUS_LAB_DOWNLOADS: downloads }
+    env: { ...(process.env as Record<string, string>), ...STRICT, TORUS_LAB_DOWNLOADS: downloads }
   })
   const ended = new Promise<number | null>((resolve) => app.process().once('exit', resolve))
   try {

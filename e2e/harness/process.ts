@@ -7,6 +7,9 @@ import { join, resolve } from 'node:path'
 const CONFIG_HOME = mkdtempSync(join(tmpdir(), 'torus-lab-config-'))
 process.once('exit', () => rmSync(CONFIG_HOME, { recursive: true, force: true }))
 
+/** An unexpected exception ends the program and so fails its test, instead of being logged. */
+export const STRICT = { TORUS_LAB_STRICT: '1' }
+
 export const ROOT = resolve(import.meta.dirname, '..', '..')
 
 /** A program under test and its output so far. */
@@ -28,7 +31,7 @@ export function startProgram(
 ): Running {
   const child = spawn(command, args, {
     cwd,
-    env: { ...process.env, XDG_CONFIG_HOME: CONFIG_HOME, ...env },
+    env: { ...process.env, ...STRICT, XDG_CONFIG_HOME: CONFIG_HOME, ...env },
     // The IPC channel lets the program notice when the tests exit without stopping it.
     stdio: command === process.execPath ? ['ignore', 'pipe', 'pipe', 'ipc'] : ['ignore', 'pipe', 'pipe'],
     detached: process.platform !== 'win32'

@@ -2,6 +2,9 @@
 import fc from 'fast-check'
 import { vi } from 'vitest'
 
+// An unexpected exception fails the run, instead of crashing one node (src/main/host/containment.ts).
+process.env['TORUS_LAB_STRICT'] = '1'
+
 /** A fixed seed by default; `npm run nightly` uses others. */
 fc.configureGlobal({ seed: Number(process.env['FUZZ_SEED'] ?? 1) })
 

@@ -76,9 +76,11 @@ export type NodeEvent =
    * Calls were refused for their credentials; the last came `from` this address. `method` is empty for a connection.
    */
   | { type: 'call-refused'; node: Id; from: string; method: string; reason: string; count: number }
+  /** A node of another ring is at `address`. If this node dialled it, it expected `peer` there, which counts as dead. */
+  | { type: 'other-ring'; node: Id; peer: Id; address: string; isDialled: boolean }
   /** A service did something; `facts` has the details. */
   | { type: 'service'; node: Id; service: ServiceName; what: string; facts: EventFields }
-  /** A bug: maintenance hit an error that no peer or network failure explains. The node keeps running. */
+  /** A disk problem, or a bug: an error that no peer or network failure explains. */
   | { type: 'node-error'; node: Id; text: string }
   /**
    * A call ended. `rpc` is its number, `parent` the call during which it was made (0 for none), and `trace` and `kind`

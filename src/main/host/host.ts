@@ -6,6 +6,7 @@ import type { NodeEvent } from '../../shared/events'
 import { type Id, idSpace } from '../../shared/ids'
 import { MAX_TRAFFIC_PER_BATCH } from '../../shared/limits'
 import { prepareProcessFolder } from './data/process-folder'
+import { describeException } from './containment'
 import { LabFailure, failureOf } from './failure'
 import { keyAnswers } from './keys/queries'
 import { KeyIndex } from './keys/key-index'
@@ -157,6 +158,11 @@ export class Host {
     return this.#lifecycle.starts.resume(ring)
   }
 
+  /** Logs an unexpected exception that cannot be traced to a node. */
+  reportError(cause: unknown): void {
+    this.#reporter.batcher.emit({ type: 'error', text: describeException(cause), nodes: [] })
+  }
+
   /** How many live keys a node holds. */
   heldBy(node: Id): number {
     return this.#index.heldBy(node)
@@ -255,12 +261,17 @@ export class Host {
   }
 
   /** The operations that a pool of threads calls. */
-  #poolTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found'> {
+  #poolTable(): Pick<Handlers, 'feed' | 'sync' | 'note' | 'found' | 'ringId'> {
     const factory = this.#factory
     const index = this.#index
     const atMs = this.#atMs
     return {
       found: async (request) => ({ founders: await this.#lifecycle.starts.found(request) }),
+      ringId: async ({ id }) => {
+        await factory.dataFolder()
+        if (id !== undefined) factory.ring.id = id
+        return { id: factory.ring.id }
+      },
       feed: ({ threads }) => {
         this.#lifecycle.starts.threads = threads
         this.#reporter.batcher.maxTraffic = Math.ceil(MAX_TRAFFIC_PER_BATCH / threads)

@@ -337,11 +337,17 @@ export class Lifecycle {
     )
     const store = await queues.run.unlessOver(opening, (late) => void late?.end())
     const { durableState, machine } = entry
-    const running = factory.assemble(server, entry.ref, {
+    const running: RunningNode = factory.assemble(server, entry.ref, {
       store,
       durableState,
       credentials: server.credentials,
-      machine
+      machine,
+      ring: factory.ring.forNode(),
+      onFatal: (reason) => {
+        if (entry.running !== running) return
+        this.#end(entry, running, 'crashed', reason)
+        this.#deps.reporter.enter(entry, 'crashed', reason)
+      }
     })
     entry.savedKeys = factory.data === null ? undefined : 0
     this.#running.add(running)

@@ -17,6 +17,7 @@ import type { Enrollment } from './remote/enrollment'
 import { failureOf, LabFailure } from './failure'
 import { hasherOf, machineDigits } from '../rpc/wire/hash'
 import type { HttpPorts, RingCredentials } from './protocol'
+import { HostRing } from './host-ring'
 import type { KeyIndex } from './keys/key-index'
 import { type NodeDeps, RunningNode } from './running-node'
 import { processNumbers } from './trace-ids'
@@ -52,11 +53,15 @@ export interface NodeFactoryDeps {
 }
 
 /** The dependencies that nodes do not share. */
-export type PerNodeDeps = Pick<NodeDeps, 'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine'>
+export type PerNodeDeps = Pick<
+  NodeDeps,
+  'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine' | 'ring' | 'onFatal'
+>
 
 export class NodeFactory {
   readonly clock: SystemClock
   readonly faults: FaultTable
+  readonly ring: HostRing
   readonly #numbers: Numbers
   readonly #deps: NodeFactoryDeps
   settings: LabSettings
@@ -73,6 +78,7 @@ export class NodeFactory {
     this.#numbers = processNumbers(deps.platform.random)
     this.clock = deps.clock
     this.faults = new FaultTable(deps.clock)
+    this.ring = new HostRing({ newId: () => deps.platform.network.newNonce(), data: () => this.data, emit: deps.emit })
     this.settings = deps.settings
     this.#inMemory = deps.inMemory === true
     this.#space = idSpace(deps.settings.bits)
@@ -96,6 +102,7 @@ export class NodeFactory {
   setRing(others: readonly NodeRef[], credentials: RingCredentials | undefined): void {
     const nodes = others.map(({ address }) => address)
     const { enroll } = this.#deps.platform
+    this.ring.isAttached = credentials !== undefined
     this.#enrollment =
       credentials === undefined || enroll === undefined ? null : enroll(nodes, credentials, this.#enrollment)
   }
@@ -169,7 +176,8 @@ export class NodeFactory {
     const numbers = this.#numbers
     const { index, emit, moved, servicesChanged, torusToken, isOurs: isObserved } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
-    const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf }
+    const onOtherRing = this.ring.onOtherRing.bind(this.ring)
+    const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf, onOtherRing }
     const shared = { space, hash, settings, clock, platform, numbers, faults, index, ...outside }
     const machine = machineDigits(deps.startedAt, perNode.machine)
     return new RunningNode({ ...shared, ...perNode, machine }, server, self)
@@ -208,6 +216,7 @@ export class NodeFactory {
     this.#space = idSpace(settings.bits)
     this.#hasher = hasherOf(this.#space)
     this.data?.setSettings(settings)
+    this.ring.reset()
     this.faults.clear()
     this.clock.setRate(1, false)
   }

@@ -290,6 +290,8 @@ interface PoolOps {
   }
   /** Sets the live nodes of other hosts, as contacts to join through. `ports` of dead ones stay reserved. */
   others: { request: Others; response: Record<string, never> }
+  /** Returns the identity of the ring, which is created on first use. With `id`, sets it first. */
+  ringId: { request: { id?: string | undefined }; response: { id: string } }
   /** One step of a static bootstrap across threads. `founders`: the nodes that are bound or, at the end, serving. */
   found: { request: BootstrapStep; response: { founders: ViewMember[] } }
   /** Public. Reports all current replicas and then every change to them, for an index that spans `threads` threads. */

@@ -16,9 +16,11 @@ import type { FaultTable } from '../faults/table'
 import type { Credentials } from '../rpc/security/credentials'
 import { LinkTransport } from '../rpc/link/link-transport'
 import type { NodeServer } from '../rpc/link/network'
+import type { OtherRing, RingIdentity } from '../rpc/link/ring-identity'
 import { statusOf } from '../rpc/wire/status'
 import type { ManagedStore } from '../store/managed-store'
 import { MemoryStore } from '../store/memory-store'
+import { Containment } from './containment'
 import { guardHandlers } from './handler-guards'
 import { hashId } from '../rpc/wire/hash'
 import type { KeyIndex } from './keys/key-index'
@@ -49,6 +51,12 @@ export interface NodeDeps {
   httpPortOf?: (node: Id) => number
   /** The credentials that the node and its server present to peers; none by default. */
   credentials?: Credentials | undefined
+  /** The identity of its ring; none by default. */
+  ring?: RingIdentity | undefined
+  /** The node has met a node of another ring. */
+  onOtherRing?: (node: Id, met: OtherRing) => void
+  /** Crashes the node after an unexpected exception. By default its owner is not notified. */
+  onFatal?: (reason: string) => void
   /** Counts bytes sent to another node. */
   moved?: (bytes: number) => void
   /** Accept only peers whose id is the hash of their address. */
@@ -90,8 +98,10 @@ export class RunningNode {
 
   /** Assembles a node on a bound server, which starts serving. The node has not joined a ring yet. */
   constructor(deps: NodeDeps, server: NodeServer, self: NodeRef) {
-    const { space, settings, clock, platform, faults } = deps
-    const { network, random, budget } = platform
+    const { space, settings, platform, faults, onFatal = (reason) => this.crash(reason) } = deps
+    const { network, random, budget, isStrict } = platform
+    const containment = new Containment({ node: self.id, isStrict, emit: deps.emit, onFatal })
+    const clock = containment.guard(deps.clock)
     const hash = deps.hash ?? ((text: string) => hashId(space, text))
     // Ignore events that a node emits after it has stopped.
     const emit = (event: NodeEvent, trace?: CallTrace): void => {
@@ -110,13 +120,14 @@ export class RunningNode {
       space,
       clock,
       network,
+      ring: deps.ring,
+      onError: containment.onError,
       credentials: deps.credentials,
       tick: () => this.node.tick(),
       onBytes: deps.moved ?? (() => undefined)
     })
-    const { index, store = new MemoryStore() } = deps
+    const { index, torusToken, credentials, store = new MemoryStore() } = deps
     this.records = new StoreListener(store, self.id, index, budget, (keyId) => this.#onSentToRemote(keyId))
-    const { torusToken, credentials } = deps
     const foreign = platform.foreignAdapter?.({
       self,
       settings,
@@ -133,7 +144,7 @@ export class RunningNode {
     this.node = new ChordNode(optionsOf(deps, self), {
       transport: this.#transport,
       // The network keeps real time; the node keeps its own.
-      clock: new FaultyClock(clock, faults, self.id),
+      clock: containment.guard(new FaultyClock(deps.clock, faults, self.id)),
       random,
       store,
       hash,
@@ -146,9 +157,7 @@ export class RunningNode {
       ...(foreign?.giveAhead === undefined ? {} : { giveAhead: foreign.giveAhead }),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })
-    server.onRefused = refused
-    this.#links.onOtherRelease = ({ code, message, address }) =>
-      refused({ code: statusOf(code), details: message, path: '', peer: address })
+    this.#reportFailures(refused, containment, deps)
     this.#direct = { call: this.#links.call.bind(this.#links), handle: this.node.handle.bind(this.node) }
     this.#faulty = { call: this.#transport.call, handle: faultyHandler(this.node, self.id, faults, clock).handle }
     this.#handler = { handle: this.#direct.handle }
@@ -158,6 +167,14 @@ export class RunningNode {
     const httpPort = (): number => deps.httpPortOf?.(self.id) ?? 0
     const served = { node: this.node, handler: this.#handler, store: this.records.store, index, httpPort }
     if (foreign !== undefined) server.serveTorus?.(foreign.torusMethods(served))
+  }
+
+  #reportFailures(refused: NodeServer['onRefused'], { onError }: Containment, { onOtherRing }: NodeDeps): void {
+    this.#server.onError = onError
+    this.#server.onRefused = refused
+    this.#links.onOtherRelease = ({ code, message, address }) =>
+      refused({ code: statusOf(code), details: message, path: '', peer: address })
+    this.#links.onOtherRing = (met) => onOtherRing?.(this.id, met)
   }
 
   /** The foreign nodes among `ids`. */

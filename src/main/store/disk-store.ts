@@ -20,6 +20,8 @@ export const RECORDS = 'r'
 export const DAMAGED = 'x'
 /** Key of `Store.forgotten`. */
 export const FORGOTTEN = 'forgotten'
+/** Key of the identity of the node's ring. */
+const RING_ID = 'member-of'
 /** Key prefix of the services' durable state, and the entry that holds its disk id. */
 const DURABLE_STATE = 'cell/'
 const NAME = ''
@@ -38,18 +40,26 @@ export interface DiskStoreOptions {
   later?: Clock['deadline']
 }
 
-/** Opens the store in a node's folder, and returns it with the id of that node. Throws DiskError. */
+export interface OpenedStore {
+  readonly store: DiskStore
+  /** The node that the folder belongs to; null if that is not known yet. */
+  readonly node: Id | null
+  /** Whether no node has used the folder before. */
+  readonly isNew: boolean
+}
+
+/** Opens the store in a node's folder. Throws DiskError. */
 export async function openDiskStore(
   folder: string,
   node: Id | undefined,
   options: DiskStoreOptions
-): Promise<{ store: DiskStore; node: Id | null }> {
+): Promise<OpenedStore> {
   const { disk, identity } = await openDisk(folder, KIND, node, options.onError)
   try {
     const open = await unsealed(disk, options.passphrase, [RECORDS, DAMAGED, DURABLE_STATE], folder)
     const store = await loadStore(open, options)
     checkClock(folder, store, Date.now())
-    return { store, node: identity?.of ?? node ?? null }
+    return { store, node: identity?.of ?? node ?? null, isNew: identity === null && store.size === 0 }
   } catch (cause) {
     await disk.close()
     throw diskError(folder, cause)
@@ -86,6 +96,8 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
   if (disk.sum !== sum && (!isWhole || store.size > 0)) await disk.write(moves, sum)
   for await (const [rest, bytes] of disk.entries(FORGOTTEN))
     if (rest === '') store.restoreForgotten(decodeJson(FORGOTTEN, bytes) ?? [])
+  for await (const [rest, bytes] of disk.entries(RING_ID))
+    if (rest === '') store.restoreRingId(decodeJson(RING_ID, bytes) ?? '')
   await store.restoreDurableState()
   return store
 }
@@ -129,6 +141,7 @@ export class DiskStore extends MemoryStore {
   #cancelRetry: Cancel = () => {}
   #ended: Promise<void> | null = null
   #isReleased = false
+  #ringId = ''
   #durableState = new MemoryDurableState(randomUUID(), undefined, (slot, text) => this.#saveState(slot, text))
 
   constructor(disk: Disk, { onError, later = inRealTime }: DiskStoreOptions) {
@@ -145,6 +158,21 @@ export class DiskStore extends MemoryStore {
 
   restoreForgotten(all: readonly Forgotten[]): void {
     super.forgotten = all
+  }
+
+  restoreRingId(id: string): void {
+    this.#ringId = id
+  }
+
+  /** The identity of the ring that the node was last on; empty if it had none, or the entry is damaged. */
+  get ringId(): string {
+    return this.#ringId
+  }
+
+  set ringId(id: string) {
+    if (id === this.#ringId) return
+    this.#ringId = id
+    this.#enqueue({ type: 'put', key: RING_ID, value: encodeJson(RING_ID, id) })
   }
 
   /** Loads the services' state. If any part is missing or damaged, all of it is discarded and the disk id changes. */

@@ -7,7 +7,7 @@ import type { Id } from '../../shared/ids'
 import { isVisible } from '../chord/records/records'
 import { type Disk, openDisk } from './disk'
 import { DiskError, reasonOf } from './disk-error'
-import { DAMAGED, type DiskStore, type DiskStoreOptions, KIND, openDiskStore, RECORDS } from './disk-store'
+import { DAMAGED, type DiskStoreOptions, KIND, openDiskStore, type OpenedStore, RECORDS } from './disk-store'
 import { decodeRecord } from './record-codec'
 import { isBlank, unsealed } from './encrypted-disk'
 
@@ -24,7 +24,7 @@ export async function openOrRecover(
   folder: string,
   node: Id | undefined,
   options: FolderOptions
-): Promise<{ store: DiskStore; node: Id | null }> {
+): Promise<OpenedStore> {
   // Put the copy next to the real folder, even if that is given as `ring/`, `.` or a symlink.
   const real = existsSync(folder) ? realpathSync(folder) : resolve(folder)
   const copy = `${real}.mended`

@@ -6,7 +6,8 @@ import { OptionError } from '../../startup/options'
 import { allowNetworkOf, isLoopback, parseAddress } from '../../rpc/security/address'
 import { RingClient } from '../../rpc/client/client'
 import { Credentials } from '../../rpc/security/credentials'
-import { objectionOf } from '../../rpc/link/link-proof'
+import { greetingOf } from '../../rpc/link/link-proof'
+import { RingIdentity } from '../../rpc/link/ring-identity'
 import { isAboutReleases } from '../../rpc/link/version-check'
 import { type LocalRoute, routeTo } from '../../rpc/client/local-address'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
@@ -28,12 +29,14 @@ export interface Contacts {
   readonly refs: NodeRef[]
   /** The replication factor of their ring; null if none of them is in one. */
   readonly copies: number | null
+  /** The identity of their ring; empty if none of them has one, and undefined without contacts. */
+  readonly ringId: string | undefined
 }
 
 /**
  * Finds the nodes at `addresses`. Throws an OptionError that names the address if it is this node's own, if something
  * other than a node of this ring answers there, or if no address answers. A silent address is only a warning as long as
- * another one answers.
+ * another one answers, and so is a node that is on another ring than an earlier one.
  */
 export async function findContacts(
   addresses: readonly string[],
@@ -47,42 +50,53 @@ export async function findContacts(
   // The user named these addresses, so their networks are trusted.
   for (const address of addresses) allowNetworkOf(hostOf(address))
   const found = await Promise.all(addresses.map((address) => contactAt(address, space, credentials, torusToken)))
-  for (const contact of found) if ('ref' in contact) await checkReached({ self, space, credentials }, contact.ref)
   const refs: NodeRef[] = []
-  const silent: string[] = []
+  const skipped: string[] = []
   let copies: number | null = null
+  const ring = new RingIdentity()
   for (const contact of found) {
-    if ('ref' in contact) {
-      refs.push(contact.ref)
-      copies ??= contact.copies
-    } else silent.push(contact.silent)
+    if ('silent' in contact) {
+      skipped.push(contact.silent)
+      continue
+    }
+    const theirs = await ringOf({ self, space, credentials }, contact.ref)
+    if (ring.differsFrom(theirs)) {
+      skipped.push(`join address is on another ring than the ones before it: ${contact.ref.address}`)
+      continue
+    }
+    ring.learn(theirs)
+    refs.push(contact.ref)
+    copies ??= contact.copies
   }
-  if (refs.length === 0 && silent[0] !== undefined) throw new OptionError(silent[0])
-  for (const message of silent) remark(message)
-  return { refs, copies }
+  if (refs.length === 0 && skipped[0] !== undefined) throw new OptionError(skipped[0])
+  for (const message of skipped) remark(message)
+  return { refs, copies, ringId: refs.length === 0 ? undefined : ring.id }
 }
 
 /**
- * Throws OptionError if the contact's ring cannot reach this node, which would then get a position but never a range.
+ * The identity of the contact's ring; empty if it has none. Throws OptionError if that ring cannot reach this node,
+ * which would then get a position but never a range.
  */
-async function checkReached(
+async function ringOf(
   {
     self,
     space,
     credentials = Credentials.none
   }: { self: NodeRef; space: IdSpace; credentials?: Credentials | undefined },
   ref: NodeRef
-): Promise<void> {
-  const objection = await objectionOf({ self, space, credentials, network: GRPC_NETWORK }, ref)
-  // This message already names both sides.
-  if (objection !== null && isAboutReleases(objection)) throw new OptionError(objection)
-  if (objection !== null)
+): Promise<string> {
+  const greeting = await greetingOf({ self, space, credentials, network: GRPC_NETWORK }, ref)
+  if (greeting !== null && 'objection' in greeting) {
+    const { objection } = greeting
+    // This message already names both sides.
+    if (isAboutReleases(objection)) throw new OptionError(objection)
     throw new OptionError(`join address does not accept a node at ${self.address}: ${ref.address}: ${objection}`)
-  if (!isLoopback(self.address)) return
+  }
   // If the contact has gone since it answered, the join will report it.
-  const route = await routeTo(ref.address, ANSWER_MS).catch(() => null)
+  const route = isLoopback(self.address) ? await routeTo(ref.address, ANSWER_MS).catch(() => null) : null
   const why = route === null ? null : whyOutOfReach(self.address, ref.address, route)
   if (why !== null) throw new OptionError(why)
+  return greeting?.ring ?? ''
 }
 
 /** Why the ring of `contact`, reached over `route`, cannot reach the loopback address `self`; null if it can. */

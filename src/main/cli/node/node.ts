@@ -18,7 +18,9 @@ import { addressOf, allowNetwork } from '../../rpc/security/address'
 import { RingServer } from '../../rpc/server/server'
 import { DiskError } from '../../store/disk-error'
 import { openOrRecover } from '../../store/recovery'
-import type { ManagedStore } from '../../store/managed-store'
+import type { DiskStore } from '../../store/disk-store'
+import type { RingIdentity } from '../../rpc/link/ring-identity'
+import { identityOf } from './ring-identity'
 import { version } from '../../../../package.json'
 import { NODE_API_OPTIONS, readApi } from '../api-flags'
 import { parseAddress, parseDuration, parseListen } from '../address'
@@ -62,10 +64,6 @@ type Flags = Values<typeof OPTIONS>
 export const nodeCommand = defineCommand({ options: OPTIONS, run: runNode })
 
 async function runNode(flags: Flags): Promise<number> {
-  if (flags.observers !== undefined && flags['ring-secret'] !== undefined)
-    throw new OptionError('--observers cannot be combined with --ring-secret, which also covers observers')
-  if (flags['hashed-ids'] === true && flags.id !== undefined)
-    throw new OptionError('--hashed-ids cannot be combined with --id')
   const options = read(flags)
   allowPeers(flags.peers ?? [])
   const api = readApi(flags)
@@ -79,13 +77,16 @@ async function runNode(flags: Flags): Promise<number> {
   let self: NodeRef
   let contacts: NodeRef[]
   let replicas: number
-  let store: ManagedStore | undefined
+  let store: DiskStore | undefined
+  let ring: RingIdentity
   try {
     const saved = await openData(flags, options, server.address, observation?.passphrase)
     store = saved?.store
     self = { id: saved?.id ?? options.id ?? hashId(options.space, server.address), address: server.address }
     const found = await findContacts(options.join, self, options.space, credentials, torusToken)
     contacts = found.refs
+    const joined = observation?.ringId ?? found.ringId
+    ring = identityOf({ joined, saved, fixedAddress: options.listen.port === 0 ? undefined : server.address })
     replicas = options.replicas ?? found.copies ?? DEFAULT_REPLICAS
   } catch (cause) {
     server.crash()
@@ -101,6 +102,7 @@ async function runNode(flags: Flags): Promise<number> {
       credentials,
       replicas,
       store,
+      ring,
       observers,
       enroll: enrollOf(flags, credentials),
       hashedIds: flags['hashed-ids']
@@ -115,7 +117,11 @@ async function runNode(flags: Flags): Promise<number> {
     if (observers !== undefined) report({ event: 'listening', ...self })
     const over = Promise.race([stopRequested, process.ended])
     const joined = await Promise.race([process.start(contacts), over.then(() => 'over' as const)])
-    if (joined !== 'over') await over
+    if (joined !== 'over') {
+      // After a failed join, the folder still belongs to its previous ring.
+      if (store !== undefined) store.ringId = ring.id
+      await over
+    }
     return await process.stop(options.leaveMs)
   } catch (cause) {
     await process.abandon()
@@ -149,7 +155,7 @@ async function openData(
   { id, space }: Options,
   address: string,
   parentPassphrase: string | undefined
-): Promise<{ store: ManagedStore; id: Id } | null> {
+): Promise<{ store: DiskStore; id: Id; isNew: boolean } | null> {
   if (folder === undefined) {
     if (passphraseFile === undefined) return null
     throw new OptionError(`--passphrase-file needs a data folder: --data (${passphraseFile})`)
@@ -172,7 +178,7 @@ async function openData(
       throw new OptionError(`data folder holds keys of a ring whose --bits is not ${space.bits}: ${folder}`)
     }
     await saved.store.claim(nodeId)
-    return { store: saved.store, id: nodeId }
+    return { ...saved, id: nodeId }
   } catch (cause) {
     throw cause instanceof DiskError ? new OptionError(cause.message) : cause
   }
@@ -204,6 +210,10 @@ interface Options {
 }
 
 function read(flags: Flags): Options {
+  if (flags.observers !== undefined && flags['ring-secret'] !== undefined)
+    throw new OptionError('--observers cannot be combined with --ring-secret, which also covers observers')
+  if (flags['hashed-ids'] === true && flags.id !== undefined)
+    throw new OptionError('--hashed-ids cannot be combined with --id')
   const space = idSpace(wholeNumber('bits', flags.bits, { least: 3, most: 160, fallback: 160 }))
   const stabilizeMs = parseDuration('--stabilize', flags.stabilize, MAX_PERIOD_MS)
   if (stabilizeMs < MIN_PERIOD_MS) {

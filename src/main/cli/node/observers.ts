@@ -27,8 +27,8 @@ export async function readObservers(file: string): Promise<FromParent> {
   input.on('close', () => process.exit(0))
   input.resume()
   if (!line.startsWith('{')) return { observers: Credentials.ofRing(line) }
-  const { secret, ring, passphrase } = JSON.parse(line) as ChildSecrets & { secret: string }
-  return { observers: Credentials.ofRing(secret), ring, passphrase }
+  const { secret, ...rest } = JSON.parse(line) as ChildSecrets & { secret: string }
+  return { observers: Credentials.ofRing(secret), ...rest }
 }
 
 function firstLine(input: Readable): Promise<string> {

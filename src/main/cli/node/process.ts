@@ -4,6 +4,7 @@ import type { NodeEvent } from '../../../shared/events'
 import type { Id, IdSpace } from '../../../shared/ids'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/limits'
 import type { LabSettings, NodeRef } from '../../../shared/model'
+import { otherRingText } from '../../../shared/other-ring'
 import { plural } from '../../../shared/util/words'
 import { ChordError } from '../../chord/errors'
 import { MAX_LEAVE_MS } from '../../chord/replication/decommission'
@@ -17,6 +18,7 @@ import type { HostRequest, HostResponse } from '../../host/protocol'
 import type { RunningNode } from '../../host/running-node'
 import type { ManagedStore } from '../../store/managed-store'
 import type { Credentials } from '../../rpc/security/credentials'
+import { RingIdentity } from '../../rpc/link/ring-identity'
 import type { RingServer } from '../../rpc/server/server'
 import { EXIT } from '../../startup/exit-codes'
 import { ProgressLine, remark } from '../terminal'
@@ -39,6 +41,8 @@ export interface NodeProcessOptions {
   readonly store?: ManagedStore | undefined
   /** The credentials that the node presents to peers. */
   readonly credentials?: Credentials | undefined
+  /** The identity of the node's ring. Default: none. */
+  readonly ring?: RingIdentity
   /** Accept only peers whose id is the hash of their address. */
   readonly hashedIds?: boolean | undefined
   /** The credentials required of observers. If absent, the node cannot be observed. */
@@ -66,7 +70,7 @@ export type NodeNotice =
 export class NodeProcess {
   /** The node as the REST API sees it. */
   readonly source: NodeSource
-  /** Resolves when an observer has crashed the node or made it leave. */
+  /** Resolves when the node has crashed, or an observer has made it leave. */
   readonly ended: Promise<'crashed' | 'left'>
   readonly #host: Host
   readonly #running: RunningNode
@@ -82,7 +86,7 @@ export class NodeProcess {
   #handedOver = 0
 
   constructor(server: RingServer, self: NodeRef, options: NodeProcessOptions, notify: (notice: NodeNotice) => void) {
-    const { space, store, credentials, hashedIds, observers, torusToken } = options
+    const { space, store, credentials, hashedIds, observers, torusToken, ring = new RingIdentity() } = options
     this.#isOnDisk = store !== undefined
     this.#waitsMs = options.waitsMs ?? WAITS_MS
     this.#notify = notify
@@ -104,7 +108,7 @@ export class NodeProcess {
       },
       (event) => this.#onEvent(event)
     )
-    this.#running = this.#host.adopt(server, self, { store, credentials, hashedIds })
+    this.#running = this.#host.adopt(server, self, { store, credentials, hashedIds, ring, onFatal: () => this.#exit() })
     this.source = new NodeSource({
       running: this.#running,
       bits: space.bits,
@@ -203,11 +207,15 @@ export class NodeProcess {
     return lost === 0 ? EXIT.done : EXIT.failed
   }
 
+  #exit(): void {
+    void this.abandon().then(() => this.#end('crashed'))
+  }
+
   #crash(): HostResponse<'crash'> {
     const [node] = this.#host.whole().nodes
     if (node === undefined) throw new ChordError('internal', 'node is not on its own list')
     // Send the reply first.
-    setImmediate(() => void this.abandon().then(() => this.#end('crashed')))
+    setImmediate(() => this.#exit())
     return { node: { ...node, state: 'crashed' }, keysLost: node.keys }
   }
 
@@ -242,7 +250,8 @@ export class NodeProcess {
       const now = event.after[0] ?? event.node
       if (now !== this.#successor) this.#notify({ event: 'successor', id: event.node, now })
       this.#successor = now
-    } else if (event.type === 'node-error') remark(`torus-lab node: ${event.text}`)
+    } else if (event.type === 'other-ring') remark(`torus-lab node: ${otherRingText(event)}`)
+    else if (event.type === 'node-error') remark(`torus-lab node: ${event.text}`)
   }
 }
 

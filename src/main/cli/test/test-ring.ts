@@ -1,7 +1,9 @@
 /** A small ring of real nodes in the test's own process, for commands to talk to. */
+import { randomUUID } from 'node:crypto'
 import { type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
 import { hashId } from '../../rpc/wire/hash'
 import type { Credentials } from '../../rpc/security/credentials'
+import { RingIdentity } from '../../rpc/link/ring-identity'
 import { RingServer } from '../../rpc/server/server'
 import { NodeProcess } from '../node/process'
 import { enrollOf, type RingFlags, ringCredentials } from '../commands/token'
@@ -24,12 +26,13 @@ export async function cliRing(
   flags: RingFlags = {}
 ): Promise<CliRing> {
   const nodes: { id: Id; address: string; process: NodeProcess }[] = []
+  const ringId = randomUUID()
   for (let i = 0; i < count; i++) {
     const credentials = ringCredentials(flags)
     const server = await RingServer.bind({ space, port: 0, credentials })
     const self = { id: hashId(space, server.address), address: server.address }
     const security = { credentials, observers: observers[i] ?? credentials, enroll: enrollOf(flags, credentials) }
-    const options = { space, successors: 8, stabilizeMs: 200, ...security }
+    const options = { space, successors: 8, stabilizeMs: 200, ring: new RingIdentity({ id: ringId }), ...security }
     const process = new NodeProcess(server, self, options, () => undefined)
     await process.start(nodes.map(({ id, address }) => ({ id, address })))
     nodes.push({ ...self, process })

@@ -95,6 +95,15 @@ export class DataFolder {
     return this.#manifest?.session ?? null
   }
 
+  /** The identity of the listed ring; undefined if no node is listed, or an older release saved them. */
+  get ringId(): string | undefined {
+    return this.#manifest?.ringId
+  }
+
+  setRingId(id: string): void {
+    if (!this.#isClosed) this.#manifest?.setRingId(id)
+  }
+
   /** Whether the node has a folder. */
   has(node: Id): boolean {
     return existsSync(this.folderOf(node))

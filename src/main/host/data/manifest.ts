@@ -33,6 +33,8 @@ const manifestSchema = z.object({
     stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
     ...ringVariantFields
   }),
+  /** The identity of the ring. Release 0.3.0 and earlier saved none. */
+  ringId: z.string().optional(),
   nodes: z
     .array(
       z.object({
@@ -61,6 +63,7 @@ export class Manifest {
   #settings: RingSettings
   /** The settings of the next ring. A listed ring keeps its own. */
   #next: RingSettings
+  #ringId: string | undefined
   #before: ManifestData | null = null
   #replaced: readonly Id[] | null = null
   #saving: Promise<void> = Promise.resolve()
@@ -97,7 +100,22 @@ export class Manifest {
   get session(): ManifestData {
     // The period is a lab setting, which the user may have changed since the ring started.
     const { stabilizeIntervalMs } = this.#next
-    return { settings: { ...this.#settings, stabilizeIntervalMs }, nodes: [...this.#nodes.values()] }
+    return {
+      settings: { ...this.#settings, stabilizeIntervalMs },
+      ringId: this.#ringId,
+      nodes: [...this.#nodes.values()]
+    }
+  }
+
+  /** An empty manifest does not determine the identity of the next ring. */
+  get ringId(): string | undefined {
+    return this.#nodes.size === 0 ? undefined : this.#ringId
+  }
+
+  setRingId(id: string): void {
+    if (id === this.#ringId) return
+    this.#ringId = id
+    if (this.#nodes.size > 0) void this.#save()
   }
 
   /** The ring that is being replaced, or was when the program exited. */
@@ -123,7 +141,11 @@ export class Manifest {
 
   /** Adds nodes that have a folder but were missing from the manifest. */
   async add(nodes: readonly ManifestNode[], bits: number): Promise<void> {
-    const session = { settings: { ...this.#settings, bits }, nodes: [...this.#nodes.values(), ...nodes] }
+    const session = {
+      ringId: this.#ringId,
+      settings: { ...this.#settings, bits },
+      nodes: [...this.#nodes.values(), ...nodes]
+    }
     await this.#write({ type: 'put', key: SESSION, value: bytesOf(session) })
     this.#take(session)
   }
@@ -180,7 +202,8 @@ export class Manifest {
     await this.#disk.close()
   }
 
-  #take({ settings, nodes }: ManifestData): void {
+  #take({ settings, ringId, nodes }: ManifestData): void {
+    this.#ringId = ringId
     // An empty manifest does not determine the settings of the next ring.
     if (nodes.length > 0) this.#settings = settings
     this.#nodes = new Map(nodes.map((node) => [node.id, node]))

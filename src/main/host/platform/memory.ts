@@ -4,6 +4,7 @@ import type { Random } from '../../chord/ports'
 import { SeededRandom } from '../../faults/seeded-random'
 import { PipeNetwork } from '../../rpc/link/pipe-network'
 import { REAL_TIME, type Timers } from '../../util/timers'
+import { IS_STRICT } from '../containment'
 import { StoreBudget } from '../keys/store-budget'
 import type { Platform } from './platform'
 
@@ -18,7 +19,7 @@ export function memoryPlatform(maxNodes = MAX_NODES): Platform {
   let lastMs = 0
   // Moments of a recording are named by their time, and a browser's clock advances in steps of up to 1 ms.
   const timers = { ...REAL_TIME, now: () => (lastMs = Math.max(REAL_TIME.now(), lastMs + STEP_MS)) }
-  return { ...platformOf(timers, { next: Math.random }, new PipeNetwork(timers)), maxNodes }
+  return { ...platformOf(timers, { next: Math.random }, new PipeNetwork(timers)), maxNodes, isStrict: IS_STRICT }
 }
 
 /** A platform on the virtual `timers`. Everything that happens on it follows from the seed. */
@@ -35,6 +36,7 @@ function platformOf(timers: Timers, random: Random, network: PipeNetwork): Platf
     network,
     budget: new StoreBudget(),
     maxNodes: MAX_NODES,
+    isStrict: true,
     labTime:
       ({ startedTick = 0 }) =>
       () =>

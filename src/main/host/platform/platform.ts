@@ -25,6 +25,8 @@ export interface Platform {
   readonly budget: StoreBudget
   /** The maximum number of listed nodes. */
   readonly maxNodes: number
+  /** Whether an unexpected exception fails the whole run, instead of one call or one node (containment.ts). */
+  readonly isStrict: boolean
   /** Returns the clock of a lab that started at this time, in ms. */
   labTime(start: Pick<HostOptions, 'startedAt' | 'startedTick'>): () => number
   /** Absent if nodes cannot be saved. */

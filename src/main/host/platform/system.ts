@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { MAX_NODES } from '../../../shared/limits'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 import { REAL_TIME } from '../../util/timers'
+import { IS_STRICT } from '../containment'
 import { DataFolder } from '../data/data-folder'
 import { STORED } from '../keys/store-budget'
 import { labTime } from '../lab-time'
@@ -21,6 +22,7 @@ export const SYSTEM: Platform = {
   network: GRPC_NETWORK,
   budget: STORED,
   maxNodes: MAX_NODES,
+  isStrict: IS_STRICT,
   labTime,
   disk: DataFolder,
   foreignAdapter,

@@ -22,7 +22,7 @@ const IDS_TRIED = 16
 
 export interface ProcessesDeps {
   readonly config: PoolConfig
-  readonly threads: Pick<Threads, 'open'>
+  readonly threads: Pick<Threads, 'open' | 'ringId'>
   /** The directory and the stream are built from the processes, so they exist only after the constructor. */
   directory(): {
     readonly nodes: NodeView[]
@@ -151,7 +151,7 @@ export class Processes {
   /** Starts a host's process, with a folder if it belongs to the lab and the lab saves its nodes. */
   async #start(host: RemoteHost, id: Id | null, port: number): Promise<NodeView> {
     const { config, threads, directory } = this.#deps
-    if (!config.isPersistent || !this.#own.has(host)) return host.start(this.#specOf(id, port))
+    if (!config.isPersistent || !this.#own.has(host)) return host.start(await this.#specOf(id, port))
     const { host: first } = await threads.open(0)
     // One at a time, so that each sees the id and port of the one before.
     const prepared = this.#preparing.then(async () => {
@@ -164,7 +164,7 @@ export class Processes {
     this.#preparing = prepared.catch(() => undefined)
     const folder = await prepared
     try {
-      return await host.start({ ...this.#specOf(folder.id, folder.port), folder })
+      return await host.start({ ...(await this.#specOf(folder.id, folder.port)), folder })
     } catch (cause) {
       // The node never appeared in the lab, so the next run must not start it.
       if (host.view === null) await first.call('unlist', { nodes: [folder.id], erase: false }).catch(() => undefined)
@@ -234,11 +234,12 @@ export class Processes {
     await Promise.all(ending.map((host) => host.close()))
   }
 
-  #specOf(id: Id | null, port: number): NodeSpec {
+  async #specOf(id: Id | null, port: number): Promise<NodeSpec> {
+    const ringId = this.#attachment === null ? await this.#deps.threads.ringId() : undefined
     const { live } = this.#deps.directory()
     const contacts = live.filter((node) => node.state !== 'leaving' && node.id !== id).map(({ address }) => address)
     const vouching = [...(this.#attachment?.nodes.values() ?? [])].map(({ ref }) => ref.address)
     const ring = this.credentials === undefined ? undefined : { ...this.credentials, nodes: vouching }
-    return { id, port, contacts: contacts.slice(0, CONTACTS), ring }
+    return { id, port, contacts: contacts.slice(0, CONTACTS), ring, ringId }
   }
 }

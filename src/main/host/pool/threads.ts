@@ -127,6 +127,7 @@ export class Threads {
     const { clock, faults, httpPorts } = config.latest
     const dead = this.at(thread)
     await host.call('feed', { threads: this.all.length })
+    await host.call('ringId', { id: await this.ringId() })
     if (dead.length > 0) await host.call('recall', { nodes: dead })
     if (clock !== undefined) await host.call('clock', clock)
     if (faults !== undefined) await host.call('faults', faults)
@@ -136,6 +137,11 @@ export class Threads {
     thread.isUp = true
     if (index === 0) onFirstRestarted()
     return thread
+  }
+
+  /** The identity of the ring, which all running threads share; undefined if none runs. */
+  async ringId(): Promise<string | undefined> {
+    return (await this.up[0]?.host.call('ringId', {}))?.id
   }
 
   /** Resolves when no thread is starting. */

@@ -27,6 +27,8 @@ export interface ChildSecrets {
   ring?: RingToEnter | undefined
   /** The passphrase of its data folder. */
   passphrase?: string | undefined
+  /** The identity of the parent's ring. Without it, the node takes that of its contacts. */
+  ringId?: string | undefined
 }
 
 export interface Listening {
@@ -55,7 +57,7 @@ export class NodeChild {
     program: NodeProgram,
     args: readonly string[],
     secret = randomBytes(32).toString('base64url'),
-    { ring, passphrase }: ChildSecrets = {}
+    secrets: ChildSecrets = {}
   ) {
     this.token = mintToken(secret, 'admin')
     this.#child = spawn(program.command, [...program.args, 'node', '--json', '--observers', '-', ...args], {
@@ -67,8 +69,8 @@ export class NodeChild {
     guard(pid)
     // The child reads the secret from stdin, and treats the end of that pipe as its parent's exit.
     stdin?.on('error', () => undefined)
-    const isPlain = ring === undefined && passphrase === undefined
-    stdin?.write(`${isPlain ? secret : JSON.stringify({ secret, ring, passphrase })}\n`)
+    const isPlain = Object.values(secrets).every((value) => value === undefined)
+    stdin?.write(`${isPlain ? secret : JSON.stringify({ secret, ...secrets })}\n`)
     eachLine(stderr, (line) => this.#keep(line))
     this.ended = new Promise((resolve) => {
       this.#child.on('error', (cause) => {

@@ -51,6 +51,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     const { options } = this
     const child = new NodeChild(options.program, argsOf(spec, options.known().settings), undefined, {
       ring: spec.ring,
+      ringId: spec.ringId,
       passphrase: spec.folder?.passphrase
     })
     this.isLeaveCommanded = false

@@ -147,6 +147,8 @@ export interface NodeSpec {
   contacts: readonly string[]
   /** Present if the ring authenticates its nodes. */
   ring?: RingToEnter | undefined
+  /** The identity of the lab's own ring; absent for an attached one. */
+  ringId?: string | undefined
   /** Present if the node saves its records. */
   folder?: Pick<ProcessFolder, 'path' | 'passphrase'>
 }

@@ -142,8 +142,10 @@ transportContract('LinkTransport with decorators', async (handlers) => {
   const faults = new FaultTable(clock)
   // Faults elsewhere force the slow path, which must change nothing here.
   faults.set([...delays([C.id, C.id, 5]), { fault: 'slow', what: { kind: 'slow', nodes: C.id, ms: 5 }, flap: null }])
-  const a = await testNode(A.id, handlers.a, { clock })
-  const b = await testNode(B.id, handlers.b, { clock })
+  // The contract makes a handler throw on purpose.
+  const options = { clock, onError: () => undefined }
+  const a = await testNode(A.id, handlers.a, options)
+  const b = await testNode(B.id, handlers.b, options)
   const decorate = (node: TestNode): Transport => {
     const emit = (): void => undefined
     return faultyTransport(node.links, { self: node.ref, faults, clock, emit })

@@ -1,6 +1,7 @@
 /** The entry point of a host's worker thread: serves a Host over the message port. */
 import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
+import { LOGGED_FRAMES } from '../containment'
 import { failureOf } from '../failure'
 import { Host } from '../host'
 import { ChunkedPort } from '../../util/chunked-port'
@@ -20,14 +21,15 @@ function main(): void {
   // A ring starts faster than V8 can find the hot functions, so compile all of them on their first call. This halves
   // the time until a ring of 16 or 64 nodes is correct.
   setFlagsFromString('--always-sparkplug')
-  // Only the code and message of an error leave this thread. Each link and each failed call creates several errors, and
-  // their stack traces would take a twentieth of the time in which a ring grows.
-  Error.stackTraceLimit = 0
+  // Each link and each failed call creates several errors, so capture only the frames that the log shows.
+  Error.stackTraceLimit = LOGGED_FRAMES
   const port = parentPort
   if (port === null) throw new Error('host thread has no parent: it is started by the lab')
   const options = workerData as HostThreadData
   // Batches bypass the chunked port, so they never wait behind a long reply.
   const host = new Host(SYSTEM, options, (batch) => port.postMessage({ t: 'batch', batch } satisfies FromHost))
+  // Unhandled rejections arrive here too. They name no node, and ending the thread would lose the keys of all.
+  if (!SYSTEM.isStrict) process.on('uncaughtException', (cause) => host.reportError(cause))
   const answering = new Set<Promise<void>>()
 
   const onMessage = (message: ToHost): void => {

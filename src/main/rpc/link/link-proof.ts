@@ -16,7 +16,7 @@ import { READ_TIMEOUT_MS } from '../../../shared/limits'
 const PROOF_TIMEOUT_MS = 2000
 
 /** The calling node and its credentials. */
-interface Caller {
+export interface Caller {
   readonly self: NodeRef
   readonly space: IdSpace
   readonly credentials: Credentials | undefined
@@ -36,17 +36,25 @@ export function confirmDialer(
   )
 }
 
+/** A peer's answer to a hello: the identity of its ring (empty if it has none), or why it rejects the caller. */
+export type Greeting = { readonly ring: string } | { readonly objection: string }
+
 /**
- * Returns why `peer` would reject a link from the caller, such as an address that it may not dial. Null if it would
- * accept or does not answer. Leaves no state at either end.
+ * Finds out how `peer` would answer a link from the caller. Null if it does not answer or has no links. Leaves no state
+ * at either end.
  */
-export async function objectionOf(caller: Caller, peer: NodeRef): Promise<string | null> {
+export async function greetingOf(
+  caller: Caller,
+  peer: NodeRef,
+  clock: Pick<Clock, 'deadline'> = REAL_TIME
+): Promise<Greeting | null> {
   try {
-    checkRelease(caller.self, await greet(caller, peer, caller.network.newNonce(), REAL_TIME), false)
-    return null
+    const hello = await greet(caller, peer, caller.network.newNonce(), clock)
+    checkRelease(caller.self, hello, false)
+    return { ring: hello.ring }
   } catch (cause) {
     const { code, message } = ChordError.from(cause)
-    return code === 'invalid' || code === 'refused' ? message : null
+    return code === 'invalid' || code === 'refused' ? { objection: message } : null
   }
 }
 

@@ -5,8 +5,10 @@ import type { MakePair } from '../test/transport-contract'
 
 const makePair: MakePair = async (handlers) => {
   const clock = new SystemClock()
-  const a = await testNode('1'.repeat(40), handlers.a, { clock })
-  const b = await testNode('9'.repeat(40), handlers.b, { clock })
+  // The contract makes a handler throw on purpose.
+  const options = { clock, onError: () => undefined }
+  const a = await testNode('1'.repeat(40), handlers.a, options)
+  const b = await testNode('9'.repeat(40), handlers.b, options)
   return {
     a: { ref: a.ref, transport: a.links, crash: () => a.crash() },
     b: { ref: b.ref, transport: b.links, crash: () => b.crash() },

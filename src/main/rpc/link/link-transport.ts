@@ -13,6 +13,9 @@ import { Link } from './link'
 import type { LinkOwner } from './link'
 import { errorOfEnd, lost } from './link-ends'
 import { confirmDialer } from './link-proof'
+import { ReplacedPeers } from './replaced-peers'
+import { isAboutRings, type OtherRing, RingIdentity } from './ring-identity'
+import { guarded, type OnError, rethrow } from '../../util/guarded'
 import { ForeignPeerKinds, NoLinks } from './foreign-peers'
 import { VersionMismatch } from './version-check'
 import type { AcceptedPipe, DialListener, LinkAcceptor, Network, ProbeResult } from './network'
@@ -22,6 +25,10 @@ export interface LinkTransportOptions {
   space: IdSpace
   clock: Clock
   network: Network
+  /** The identity of the node's ring. Default: none. */
+  ring?: RingIdentity | undefined
+  /** Receives an unexpected exception after its call or link has failed. By default it is thrown again. */
+  onError?: OnError
   /** The maximum number of open links, exceeded only while more are in use. Default: 64. */
   maxLinks?: number
   /** A link is closed after this long without calls. Default: 60,000. */
@@ -52,6 +59,8 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
   readonly self: NodeRef
   readonly space: IdSpace
   readonly network: Network
+  readonly ring: RingIdentity
+  readonly onError: OnError
   handler: Handler | null = null
 
   readonly sent: (bytes: number) => void
@@ -73,19 +82,25 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
   /** Every link, with a function that aborts it. */
   readonly #all = new Map<Link, (error: ChordError) => void>()
   readonly #deadlines: CallDeadlines
+  readonly #replaced: ReplacedPeers
   readonly #lostListeners: ((peer: NodeRef) => void)[] = []
   readonly #lateListeners: ((peer: NodeRef, tookMs: number) => void)[] = []
   #cancelIdleSweep: Cancel | null = null
   #closed = false
   /** Called for each peer with a different protocol version, whichever end dialled. */
   onOtherRelease: (met: VersionMismatch) => void = () => undefined
+  /** Called for each link with a node of another ring, whichever end dialled. */
+  onOtherRing: (met: OtherRing) => void = () => undefined
   #onEmpty: () => void = () => undefined
 
   constructor(options: LinkTransportOptions) {
     this.self = options.self
     this.space = options.space
     this.network = options.network
+    this.ring = options.ring ?? new RingIdentity()
+    this.onError = options.onError ?? rethrow
     this.credentials = options.credentials
+    this.#replaced = new ReplacedPeers(this, options.clock)
     this.#clock = options.clock
     this.#deadlines = new CallDeadlines(options.clock, () => this.#all.keys())
     this.#maxLinks = options.maxLinks ?? 64
@@ -133,7 +148,7 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
   async probe(to: NodeRef, timeoutMs: number): Promise<ProbeResult> {
     const found = await this.network.probe(to.address, timeoutMs, this.#clock)
     if (found === 'refused') this.others.forget(to.address)
-    return found
+    return found === 'alive' && this.#replaced.has(to) ? this.#replaced.probe(to, timeoutMs) : found
   }
 
   onLinkLost(listener: (peer: NodeRef) => void): void {
@@ -175,15 +190,16 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
       ended(error)
       pipe.abort(error)
     })
+    const abort: OnError = (cause) => this.abort(link, cause)
     pipe.listen({
-      message: (message) => this.#receive(link, message),
-      drained: () => link.drained(),
-      closed: (end) => ended(errorOfEnd(link, end)),
-      finished: () => {
+      message: guarded((message) => link.receive(message), abort),
+      drained: guarded(() => link.drained(), abort),
+      closed: guarded((end) => ended(errorOfEnd(link, end)), abort),
+      finished: guarded(() => {
         link.flush()
         pipe.end()
         ended(lost(link))
-      }
+      }, abort)
     })
     this.#keepTidy()
   }
@@ -302,11 +318,15 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
   }
 
   #dial(to: NodeRef): Link {
+    const abort: OnError = (cause) => this.abort(link, cause)
     const listener: DialListener = {
-      message: (message) => this.#receive(link, message),
-      drained: () => link.drained(),
-      closed: (end) => this.#ended(link, errorOfEnd(link, end)),
-      stalled: () => this.#all.get(link)?.(new ChordError('unavailable', `peer does not read: ${to.address}`))
+      message: guarded((message) => link.receive(message), abort),
+      drained: guarded(() => link.drained(), abort),
+      closed: guarded((end) => {
+        if (isAboutRings(end.details)) this.onOtherRing({ isDialled: true, peer: to })
+        this.#ended(link, errorOfEnd(link, end))
+      }, abort),
+      stalled: () => abort(new ChordError('unavailable', `peer does not read: ${to.address}`))
     }
     const pipe = this.network.dial(to.address, listener, { credentials: this.credentials, readMs: this.#readMs })
     const link = new Link(this, pipe, { id: to.id, address: to.address }, this.network.newNonce())
@@ -319,19 +339,17 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
     return link
   }
 
-  /** Aborts the link if the peer violates the protocol. */
-  #receive(link: Link, message: Buffer): void {
-    try {
-      link.receive(message)
-    } catch (cause) {
-      if (cause instanceof VersionMismatch) this.onOtherRelease(cause)
-      this.#all.get(link)?.(ChordError.from(cause))
-    }
+  /** Aborts a link. A ChordError is the peer's fault, and any other exception is a bug. */
+  abort(link: Link, cause: unknown): void {
+    if (cause instanceof VersionMismatch) this.onOtherRelease(cause)
+    this.#all.get(link)?.(ChordError.from(cause))
+    if (!(cause instanceof ChordError)) this.onError(cause)
   }
 
   #ended(link: Link, error: ChordError): void {
     if (!this.#all.delete(link)) return
     this.retired(link)
+    if (link.dialled && error.code === 'off-ring') this.#replaced.add(link.peer!)
     const isLost = link.open && !link.agreed && !this.#closed
     link.fail(this.#closed ? this.#stopping() : error)
     if (isLost) for (const listener of this.#lostListeners) listener(link.peer!)

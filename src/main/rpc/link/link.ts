@@ -9,8 +9,9 @@ import type { CallTrace, Served } from '../../chord/tracing'
 import type { Network, Pipe } from './network'
 import { FrameReader, FrameWriter, KIND } from '../wire/frames'
 import type { FrameHead } from '../wire/frames'
-import { MEMBERS_ONLY, METHOD_BY_NUMBER, METHODS } from '../wire/messages'
+import { type Hello, MEMBERS_ONLY, METHOD_BY_NUMBER, METHODS } from '../wire/messages'
 import { PendingCalls } from './pending-calls'
+import { type OtherRing, type RingIdentity, RingMismatch } from './ring-identity'
 import { checkRelease } from './version-check'
 import { errorOf, statusObject, statusOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
@@ -21,6 +22,7 @@ export interface LinkOwner {
   readonly space: IdSpace
   readonly self: NodeRef
   readonly network: Network
+  readonly ring: RingIdentity
   /** Null until the node starts serving. */
   readonly handler: Handler | null
   now(): number
@@ -40,6 +42,12 @@ export interface LinkOwner {
   prove(link: Link): Promise<boolean>
   /** Reports a reply that arrived after its deadline. */
   late(peer: NodeRef, tookMs: number): void
+  /** Reports a peer that is on another ring. */
+  onOtherRing(met: OtherRing): void
+  /** Reports an exception that is not a ChordError. */
+  onError(cause: unknown): void
+  /** Ends the link because of an exception. */
+  abort(link: Link, cause: unknown): void
 }
 
 /** An incoming request in progress. */
@@ -168,7 +176,12 @@ export class Link {
 
   /** Writes the frames of this tick as one message. Frames keep accumulating while the peer does not read. */
   flush(): void {
-    if (this.#writer.length > 0 && !this.ended && !this.#blocked) this.#push()
+    try {
+      if (this.#writer.length > 0 && !this.ended && !this.#blocked) this.#push()
+    } catch (cause) {
+      // The links of all nodes are flushed in one loop.
+      this.#owner.abort(this, cause)
+    }
   }
 
   /** Called when the pipe accepts writes again. */
@@ -217,8 +230,8 @@ export class Link {
     return this.#queuedBytes + this.#writer.length > MAX_LINK_BUFFER_BYTES || waitingBytes > MAX_LINK_BUFFERS_BYTES
   }
 
-  #sendHello(to: string, proof: { nonce?: string; vouched?: boolean } = {}): void {
-    this.#writer.hello(this.#owner.self, to, proof)
+  #sendHello(to: string, fields: Partial<Pick<Hello, 'nonce' | 'vouched' | 'ring'>> = {}): void {
+    this.#writer.hello(this.#owner.self, to, { ring: this.#owner.ring.id, ...fields })
     this.#wrote()
   }
 
@@ -268,11 +281,12 @@ export class Link {
 
   #onHello({ hello }: FrameHead): void {
     if (hello === null) throw new ChordError('invalid', 'hello without a node')
-    const { self } = this.#owner
+    const { self, ring } = this.#owner
     if (this.dialled) {
       if (hello.node.id !== this.peer!.id)
         throw new ChordError('off-ring', `node is not ${this.peer!.id}: ${hello.node.id}`)
       checkRelease(self, hello, true)
+      this.#checkRing(hello)
     } else {
       if (this.certified !== undefined && this.certified !== hello.node.address)
         throw new ChordError('invalid', `certificate is for ${this.certified}, hello from ${hello.node.address}`)
@@ -280,16 +294,24 @@ export class Link {
       checkRelease(self, hello, false)
       if (hello.vouch !== '') {
         this.isQuestion = true
-        this.#sendHello(hello.node.id, { vouched: this.#owner.vouches(hello.node, hello.vouch) })
+        this.#sendHello(hello.node.id, { vouched: this.#owner.vouches(hello.node, hello.vouch), ring: ring.forJoiners })
         return
       }
       if (this.open) throw new ChordError('invalid', `second hello: ${hello.node.id}`)
+      this.#checkRing(hello)
       this.peer = hello.node
       this.nonce = hello.nonce
       this.#sendHello(hello.node.id)
     }
     this.open = true
     this.#owner.opened(this)
+  }
+
+  #checkRing({ node: peer, ring: theirs }: Hello): void {
+    const { self, ring } = this.#owner
+    if (!ring.differsFrom(theirs)) return ring.learn(theirs)
+    this.#owner.onOtherRing({ isDialled: this.dialled, peer, ring: theirs })
+    throw new RingMismatch(self, peer, this.dialled)
   }
 
   #onReply(head: FrameHead): void {
@@ -386,5 +408,6 @@ export class Link {
     const { code, details } = statusObject(cause)
     this.#writer.error(id, code, details, served)
     this.#wrote()
+    if (!(cause instanceof ChordError)) this.#owner.onError(cause)
   }
 }

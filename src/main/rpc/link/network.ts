@@ -9,6 +9,7 @@ import type { Credentials } from '../security/credentials'
 import type { Named } from '../security/ring-tls'
 import type { Refused } from '../server/admission'
 import type { TorusMethods } from '../server/torus-service'
+import type { OnError } from '../../util/guarded'
 import type { Flushable } from './flush-soon'
 
 /** The maximum size of a message, in either direction. */
@@ -72,6 +73,8 @@ export interface NodeServer {
   readonly credentials: Credentials | undefined
   /** Called for each call or connection that is refused because of its credentials. */
   onRefused: (refused: Refused) => void
+  /** Receives an unexpected exception after its call or connection has failed. By default it is thrown again. */
+  onError: OnError
   /** A hung server accepts connections, and holds new links until it resumes. */
   set hung(hung: boolean)
   serve(handler: Handler, links: LinkAcceptor): void

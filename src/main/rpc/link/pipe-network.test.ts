@@ -23,7 +23,9 @@ type Handlers = { a: Handler; b: Handler }
 async function nodeOn({ network, timers }: Platform, id: string, handler: Handler) {
   const server = await network.listen({ space: SPACE_160, port: 0 })
   const ref = { id, address: server.address }
-  const transport = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock(timers), network })
+  // The contract makes a handler throw on purpose.
+  const onError = (): void => undefined
+  const transport = new LinkTransport({ self: ref, space: SPACE_160, clock: new SystemClock(timers), network, onError })
   server.serve(handler, transport)
   const crash = (): void => {
     server.crash()

@@ -1,6 +1,7 @@
 /** A network in memory, for a browser tab and for virtual time. Its addresses look like loopback addresses. */
 import { ChordError } from '../../chord/errors'
 import type { Clock, Handler } from '../../chord/ports'
+import { rethrow } from '../../util/guarded'
 import type { Timers } from '../../util/timers'
 import { status, statusObject } from '../wire/status'
 import { flusher } from './flush-soon'
@@ -105,6 +106,7 @@ class PipeServer implements NodeServer {
   readonly port: number
   readonly credentials = undefined
   onRefused: NodeServer['onRefused'] = () => undefined
+  onError = rethrow
   readonly connections = new Set<Connection>()
   #unbind: (() => void) | null
   #links: LinkAcceptor | null = null

@@ -19,7 +19,9 @@ async function member(id: string, credentials: Credentials | undefined, refused:
   const handler = pingHandler(() => self.ref)
   const self: TestNode = await testNode(id, handler, {
     ...(credentials === undefined ? {} : { credentials }),
-    onRefused: (one) => refused.push(one)
+    onRefused: (one) => refused.push(one),
+    // The handler's empty reply to a delete cannot be encoded.
+    onError: () => undefined
   })
   closing.push(() => self.close())
   return self

@@ -3,9 +3,11 @@
  * queue and several ticks, which takes about a third of the CPU time of a put. It still gets every call that is
  * compressed, has malformed headers, or is not admitted.
  */
+import { constants } from 'node:http2'
 import type { Http2Server, IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2'
 import { Metadata, type Server } from '@grpc/grpc-js'
 import type { Backpressure } from '../../../shared/util/backpressure'
+import { guarded, type OnError } from '../../util/guarded'
 import { MAX_MESSAGE_BYTES } from '../link/network'
 import { status } from '../wire/status'
 import { TRACE_KEY } from '../wire/trace-metadata'
@@ -60,14 +62,20 @@ const REPLY_OPTIONS = { waitForTrailers: true, sendDate: false }
 const peers = new WeakMap<object, string>()
 const ignore = (): void => undefined
 
-/** Takes the calls of `handlers`, by path, from a server whose connection injector already exists. */
-export function serveDirectly(server: Server, admission: Admission, handlers: ReadonlyMap<string, UnaryHandler>): void {
+/**
+ * Takes the calls of `handlers`, by path, from a server whose connection injector already exists. An exception while a
+ * call is read, on either path, resets its stream and goes to `onError`.
+ */
+export function serveDirectly(
+  server: Server,
+  admission: Admission,
+  handlers: ReadonlyMap<string, UnaryHandler>,
+  onError: OnError
+): void {
   const internals = server as unknown as ServerInternals
   for (const http2 of internals.http2Servers.keys()) {
     const [fallback] = http2.listeners('stream') as [StreamListener]
-    http2.off('stream', fallback).on('stream', (stream, headers) => {
-      // Node emits a stream one tick after reading its headers, so a reset in the same read has already ended it.
-      if (stream.closed || stream.destroyed) return void stream.on('error', ignore)
+    const serve = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders, abort: OnError): void => {
       const path = headers[':path'] ?? ''
       const handler = handlers.get(path)
       if (handler === undefined || !isPlain(headers)) return fallback(stream, headers)
@@ -77,7 +85,18 @@ export function serveDirectly(server: Server, admission: Admission, handlers: Re
       const metadata = needsMetadata ? Metadata.fromHttp2Headers(headers) : NO_METADATA
       if (timeoutMs === null || !admission.admits(path, metadata, peer)) return fallback(stream, headers)
       internals.onStreamOpened(stream)
-      new DirectCall(stream, { path, peer, metadata, timeoutMs }, admission).read(handler)
+      new DirectCall(stream, { path, peer, metadata, timeoutMs }, admission).read(handler, abort)
+    }
+    http2.off('stream', fallback).on('stream', (stream, headers) => {
+      // Every error is followed by `close`.
+      stream.on('error', ignore)
+      // Node emits a stream one tick after reading its headers, so a reset in the same read has already ended it.
+      if (stream.closed || stream.destroyed) return
+      const abort: OnError = (cause) => {
+        stream.close(constants.NGHTTP2_INTERNAL_ERROR)
+        onError(cause)
+      }
+      guarded(serve, abort)(stream, headers, abort)
     })
   }
 }
@@ -153,15 +172,19 @@ class DirectCall implements UnaryCall {
   }
 
   /** Reads the request and passes it to `handler`. */
-  read(handler: UnaryHandler): void {
-    // Every error is followed by `close`.
-    this.#stream.on('error', ignore)
+  read(handler: UnaryHandler, abort: OnError): void {
     this.#stream.on('close', () => {
       clearTimeout(this.#timer)
       this.#unread?.end()
     })
-    this.#stream.on('data', (chunk: Buffer) => this.#onData(chunk))
-    this.#stream.on('end', () => this.#onEnd(handler))
+    this.#stream.on(
+      'data',
+      guarded((chunk: Buffer) => this.#onData(chunk), abort)
+    )
+    this.#stream.on(
+      'end',
+      guarded(() => this.#onEnd(handler), abort)
+    )
     const firstMs = Math.min(this.#head.timeoutMs, this.#admission.halfMessageMs)
     this.#timer = setTimeout(() => this.#onTimer(this.#head.timeoutMs - firstMs), firstMs)
   }

@@ -8,6 +8,7 @@ import { ChordError } from '../../chord/errors'
 import type { Method } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import { MAX_STREAMS_PER_CONNECTION } from '../../../shared/limits'
+import { type OnError, rethrow } from '../../util/guarded'
 import { addressOf, allowNetworkOf } from '../security/address'
 import { Admission, type Refused } from './admission'
 import { decode, encode } from '../wire/codec'
@@ -77,6 +78,9 @@ export class RingServer implements NodeServer {
   /** Called for each call or connection that is refused because of its credentials. */
   onRefused: (refused: Refused) => void = () => undefined
 
+  /** Receives an unexpected exception after its call or connection has failed. */
+  onError: OnError = rethrow
+
   /** Binds a server. Throws ChordError 'refused' if the port is in use or the address is not local. */
   static async bind(options: RingServerOptions): Promise<RingServer> {
     const { port, host = LOOPBACK, timeouts = {} } = options
@@ -123,8 +127,16 @@ export class RingServer implements NodeServer {
     this.port = connections.port
     this.address = addressOf({ host, port: this.port })
     const injector = server.createConnectionInjector(ServerCredentials.createInsecure())
-    serveDirectly(server, this.#admission, new Map(DIRECT_METHODS.map((spec) => [spec.path, this.#unaryMethod(spec)])))
-    this.#inject = (socket) => injector.injectConnection(socket)
+    const direct = new Map(DIRECT_METHODS.map((spec) => [spec.path, this.#unaryMethod(spec)]))
+    serveDirectly(server, this.#admission, direct, (cause) => this.onError(cause))
+    this.#inject = (socket) => {
+      try {
+        injector.injectConnection(socket)
+      } catch (cause) {
+        socket.destroy()
+        this.onError(cause)
+      }
+    }
     connections.handTo(this.#inject)
     this.#health = new HealthImplementation(
       Object.fromEntries([...HEALTH_NAMES, READY].map((name) => [name, 'NOT_SERVING']))
@@ -214,7 +226,7 @@ export class RingServer implements NodeServer {
   }
 
   #unaryMethod(spec: MethodSpec): UnaryHandler {
-    return (call, callback) => void this.#unary(spec, call, callback)
+    return (call, callback) => void this.#unary(spec, call, callback).catch(this.onError)
   }
 
   async #unary(spec: MethodSpec, call: UnaryCall, callback: Parameters<UnaryHandler>[1]): Promise<void> {
@@ -228,6 +240,7 @@ export class RingServer implements NodeServer {
       if (!this.#crashed) callback(null, encode(this.#space, spec.response, reply))
     } catch (cause) {
       if (!this.#crashed) callback(statusObject(cause))
+      if (!(cause instanceof ChordError)) throw cause
     }
   }
 

@@ -10,6 +10,7 @@ import type { LinkTransportOptions } from '../link/link-transport'
 import type { ServerTimeouts } from '../server/connections'
 import { RingServer } from '../server/server'
 import { GRPC_NETWORK } from '../link/grpc-network'
+import { greetingOf } from '../link/link-proof'
 
 /** A server, its links, and how to end both. */
 export interface TestNode {
@@ -38,6 +39,7 @@ export async function testNode(
     credentials: options.credentials
   })
   server.onRefused = options.onRefused ?? server.onRefused
+  server.onError = options.onError ?? server.onError
   const ref = { id, address: server.address }
   const links = new LinkTransport({ clock: new SystemClock(), network: GRPC_NETWORK, ...options, self: ref, space })
   server.serve(handler, links)
@@ -68,4 +70,12 @@ export async function deadNode(id: Id): Promise<NodeRef> {
   const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   server.crash()
   return { id, address: server.address }
+}
+
+/** The ring identity that a node gives to a node that joins through it. */
+export async function ringIdAt(node: NodeRef): Promise<string> {
+  const self = { id: '0'.repeat(40), address: '127.0.0.1:1' }
+  const greeting = await greetingOf({ self, space: SPACE_160, credentials: undefined, network: GRPC_NETWORK }, node)
+  if (greeting === null || 'objection' in greeting) throw new Error(`no hello from ${node.address}`)
+  return greeting.ring
 }

@@ -119,6 +119,7 @@ export class FrameWriter {
       vouch: '',
       vouched: false,
       release: PROTOCOL_VERSION,
+      ring: '',
       ...proof
     })
     this.#wire.end(start)

@@ -125,6 +125,8 @@ export interface Hello {
   vouched: boolean
   /** The sender's `PROTOCOL_VERSION`; empty from releases that had none. */
   release: string
+  /** The identity of the sender's ring (link/ring-identity.ts); empty if it has none. */
+  ring: string
 }
 
 /** The first frame of each direction of a link. */
@@ -134,7 +136,8 @@ export const helloMessage = message<Hello>({
   nonce: text(3),
   vouch: text(4),
   vouched: bool(5),
-  release: text(6)
+  release: text(6),
+  ring: text(7)
 })
 
 const nothing = empty<Record<string, never>>()
