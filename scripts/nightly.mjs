@@ -5,6 +5,7 @@ import { inRoot, run, runScript, print } from './lib/project.mjs'
 
 // A fresh seed each night; a test that fails with it prints it.
 process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
+process.env.FUZZ_CALLS ??= '5000'
 process.env.TORUS_LAB_CHURNS ??= '50'
 process.env.TORUS_LAB_PROGRAM_SEEDS ??= '100'
 
@@ -46,6 +47,7 @@ const SEARCHES = [
   // These parts start child processes, which a change of the bundling can break.
   [inRoot('scripts/bench.mjs'), '--quick', '--only', 'unary,idle'],
   [app, 'torture'],
+  [app, 'torture', '--seed', process.env.FUZZ_SEED, '--hangs', '30', '--cancels', '600'],
   [app, 'machines'],
   [inRoot('scripts/test.mjs'), '--only', 'browser']
 ]

@@ -12,6 +12,7 @@ import { FrameWriter } from '../../src/main/rpc/wire/frames'
 import { METHODS } from '../../src/main/rpc/wire/messages'
 import { asIs, LINK_PATH } from '../../src/main/rpc/wire/protos'
 import { idWidth } from '../../src/main/rpc/wire/protobuf'
+import { interruptCalls } from '../../src/main/verify/torture/interrupted-calls'
 import { type Chance, below, mutate, oneOf, rubbish } from './mutate'
 import type { MethodSpec } from '../../src/main/rpc/wire/method-spec'
 
@@ -32,6 +33,8 @@ const AT_ONCE = 128
 const TIMEOUT_MS = 500
 /** One in this many attempts sends raw bytes. */
 const RAW_SHARE = 20
+/** One in this many attempts interrupts well-formed calls. */
+const INTERRUPTED_SHARE = 40
 /** One in this many attempts uses a link. */
 const LINK_SHARE = 8
 
@@ -49,6 +52,11 @@ export async function attack(target: Target, seed: number, messages: number): Pr
       if (raw) {
         count('raw bytes')
         await sendRaw(chance, target)
+        continue
+      }
+      if (below(chance, INTERRUPTED_SHARE) === 0) {
+        count('interrupted calls')
+        await interruptCalls(portOf(oneOf(chance, target.nodes)), { next: chance })
         continue
       }
       const name = oneOf(chance, NAMES)
@@ -72,6 +80,8 @@ export async function attack(target: Target, seed: number, messages: number): Pr
   }
   return counts
 }
+
+const portOf = ({ address }: NodeRef): number => Number(address.split(':')[1])
 
 function samplesOf(seed: number): Map<Method, unknown[]> {
   return new Map(
@@ -146,7 +156,7 @@ const TARGETS = [
 /** Writes raw bytes to a socket: intact, truncated or corrupted. */
 function sendRaw(chance: Chance, { nodes, httpPorts }: Target): Promise<void> {
   const toHttp = chance() < 0.5
-  const port = toHttp ? oneOf(chance, httpPorts) : Number(oneOf(chance, nodes).address.split(':')[1])
+  const port = toHttp ? oneOf(chance, httpPorts) : portOf(oneOf(chance, nodes))
   const bytes = toHttp ? httpBytes(chance, port) : Buffer.concat([PREFACE, SETTINGS, frame(chance), frame(chance)])
   const sent = chance() < 0.3 ? mutate(chance, bytes) : chance() < 0.2 ? rubbish(chance, 2000) : bytes
   return new Promise((resolve) => {

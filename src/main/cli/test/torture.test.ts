@@ -35,12 +35,13 @@ test('the summary has the counts, and a ring that does not settle has failed', (
     acknowledged: 1,
     direct: { retries: 3, errors: [] }
   }
-  const counts = { kills: 1, joins: 0, leaves: 0, unfinished: 0, hangs: 0, freezes: 2, cuts: 0 }
+  const counts = { kills: 1, joins: 0, leaves: 0, unfinished: 0, hangs: 0, freezes: 2, cuts: 0, cancelledCalls: 8 }
   const outcome = {
     clients,
     churn: { counts, errors: [], excused: 0 },
     keys: [judgeKey('k', [...history, { kind: 'read', value: '1', startMs: 2, endMs: 3 }], true)],
     rest: { tookMs: 1500, missing: null },
+    exceptions: [],
     verdicts: { calls: 20_000, wrong: 1, excused: 4 },
     losses: new Map()
   }
@@ -52,6 +53,8 @@ test('the summary has the counts, and a ring that does not settle has failed', (
     '1 acknowledged, 0 lost, 0 stale, 0 non-linearizable, 0.0 s unavailable'
   ])
   expect(report({ ...outcome, clients: { ...clients, acknowledged: 0 } }).failed).toBe(true)
+  const buggy = report({ ...outcome, exceptions: ['unexpected exception: oops'] })
+  expect([buggy.failed, buggy.lines[0]]).toEqual([true, 'unexpected exception: oops'])
   const restless = report({ ...outcome, rest: { tookMs: 60_000, missing: '1 nodes behind' } })
   expect(restless.failed).toBe(true)
   expect(restless.lines.at(-2)).toBe('not at rest 60.0 s after the last fault: 1 nodes behind')
@@ -66,7 +69,7 @@ test('options are read, and a bad one is named', () => {
     clients: 8,
     keys: 400,
     replicas: DEFAULT_REPLICAS,
-    rates: { kills: 30, joins: 10, leaves: 10, hangs: 5, freezes: 5, cuts: 2 },
+    rates: { kills: 30, joins: 10, leaves: 10, hangs: 5, freezes: 5, cuts: 2, cancels: 300 },
     links: { delayMs: 100, lossPercent: 5 }
   })
   expect(read(['--minutes', '0.5', '--hangs=30', '--kills=0'])).toMatchObject({

@@ -13,6 +13,7 @@ export const TORTURE_OPTIONS = {
   hangs: valued('N', 'nodes hung per minute, for 0.2 to 6 s (default: 5)'),
   freezes: valued('N', 'nodes paused per minute, for 0.2 to 6 s; they then process their backlog (default: 5)'),
   cuts: valued('N', 'nodes cut off from all others per minute, for 1 to 4 s (default: 2)'),
+  cancels: valued('N', 'connections per minute whose four calls are cancelled, half sent or dropped (default: 300)'),
   delay: valued('MS', 'one-way delay between nodes, 0 to 1000 (default: 100)'),
   loss: valued('N', 'percentage of messages between nodes that are lost, 0 to 50 (default: 5)'),
   clients: valued('N', 'clients, each with one request at a time (default: 8)'),
@@ -28,8 +29,8 @@ a minute of the last fault; acknowledged writes; keys that lost their newest
 acknowledged write; stale reads; keys whose history is not linearizable; and how
 long a key was unavailable. Data that only a killed node held (with one copy,
 all of its data) is counted separately and is not a failure.
-Exit codes: 0 nothing lost, all histories linearizable and the ring settled,
-1 otherwise, 2 bad option.`
+Exit codes: 0 nothing lost, all histories linearizable, no unexpected exception
+and the ring settled, 1 otherwise, 2 bad option.`
 
 export interface TortureOptions {
   readonly minutes: number
@@ -65,7 +66,8 @@ export function readTorture(values: Values<typeof TORTURE_OPTIONS>): TortureOpti
       leaves: rate('leaves', 10),
       hangs: rate('hangs', 5),
       freezes: rate('freezes', 5),
-      cuts: rate('cuts', 2)
+      cuts: rate('cuts', 2),
+      cancels: rate('cancels', 300)
     },
     links: {
       delayMs: wholeNumber('delay', values.delay, { least: 0, most: 1000, fallback: 100 }),

@@ -9,6 +9,7 @@ import { EXIT } from '../../startup/exit-codes'
 import { defineCommand } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { hashId } from '../../rpc/wire/hash'
+import { UNEXPECTED } from '../../host/containment'
 import { threadedHost } from '../../host/thread/worker-host'
 import { SimRandom } from '../../sim/random'
 import { printLine } from '../terminal'
@@ -47,7 +48,12 @@ async function run(options: TortureOptions): Promise<number> {
 async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<typeof report>> {
   const random = (of: string): SimRandom => new SimRandom(`${options.seed}/torture/${of}`)
   const verdicts = new Verdicts()
-  const stopCounting = lab.subscribe((update) => verdicts.take(update))
+  const exceptions: string[] = []
+  const stopCounting = lab.subscribe((update) => {
+    verdicts.take(update)
+    for (const event of update.kind === 'batch' ? update.events : [])
+      if ('text' in event && event.text.startsWith(UNEXPECTED)) exceptions.push(event.text)
+  })
   const started = await labClient(lab).call('lab.start', { count: options.nodes })
   if (!started.ok) throw new Error(started.error.message)
   const clients = new Clients(lab, random('clients'), options.keys)
@@ -69,7 +75,7 @@ async function torture(lab: Lab, options: TortureOptions): Promise<ReturnType<ty
   }
   ledger.stop()
   stopCounting()
-  return report({ clients, churn, keys, rest, verdicts: verdicts.count(), losses: ledger.losses })
+  return report({ clients, churn, keys, rest, exceptions, verdicts: verdicts.count(), losses: ledger.losses })
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Injects the faults of a torture run: kills, joins, leaves, hangs, pauses and cuts at given rates, over bad links. */
+/** Injects the faults of a torture run: kills, joins, leaves, hangs, pauses, cuts and cancelled calls. */
 import { performance } from 'node:perf_hooks'
 import type { CommandName, Failure, Request, Responses } from '../../../shared/api/contract'
 import type { FaultInput } from '../../../shared/api/fault'
@@ -7,6 +7,7 @@ import { messageOf } from '../../../shared/util/errors'
 import type { Lab } from '../../lab/lab'
 import type { SimRandom } from '../../sim/random'
 import { labClient } from '../../lab/lab-client'
+import { interruptCalls } from './interrupted-calls'
 
 export interface Rates {
   readonly kills: number
@@ -15,6 +16,8 @@ export interface Rates {
   readonly hangs: number
   readonly freezes: number
   readonly cuts: number
+  /** Connections whose calls are all interrupted. */
+  readonly cancels: number
 }
 
 /** The conditions that apply to every message between nodes. */
@@ -38,6 +41,7 @@ export interface ChurnCounts {
   hangs: number
   freezes: number
   cuts: number
+  cancelledCalls: number
 }
 
 type OnLoss = (key: string, startMs: number, endMs: number) => void
@@ -50,7 +54,16 @@ export class Churn {
   readonly #timers = new Set<NodeJS.Timeout>()
   readonly #undo = new Set<() => void>()
   readonly #working = new Set<Promise<void>>()
-  readonly counts: ChurnCounts = { kills: 0, joins: 0, leaves: 0, unfinished: 0, hangs: 0, freezes: 0, cuts: 0 }
+  readonly counts: ChurnCounts = {
+    kills: 0,
+    joins: 0,
+    leaves: 0,
+    unfinished: 0,
+    hangs: 0,
+    freezes: 0,
+    cuts: 0,
+    cancelledCalls: 0
+  }
   /** Keys whose only replica was lost with a killed node. */
   excused = 0
   /** Commands that failed for a reason that the churn does not explain. */
@@ -78,6 +91,7 @@ export class Churn {
     this.#repeat(rates.hangs, () => this.#hang())
     this.#repeat(rates.freezes, () => this.#pause())
     this.#repeat(rates.cuts, () => this.#cut())
+    this.#repeat(rates.cancels, () => this.#cancel())
   }
 
   /**
@@ -214,6 +228,15 @@ export class Churn {
     this.counts.freezes++
     const faults = [{ kind: 'pause' as const, nodes: node.id }]
     await this.#call('fault.set', { faults, title: 'paused', forMs: 200 + 5800 * this.#random.next() })
+  }
+
+  /** Prefers hung nodes, which read a call together with its cancellation when they resume. */
+  async #cancel(): Promise<void> {
+    const hung = [...this.#lab.model.nodes.values()].filter((node) => node.state === 'hung')
+    const nodes = hung.length > 0 && this.#random.chance(0.5) ? hung : this.#running()
+    if (nodes.length === 0) return
+    const calls = await interruptCalls(this.#random.pick(nodes).port, this.#random)
+    this.counts.cancelledCalls += calls
   }
 
   async #cut(): Promise<void> {

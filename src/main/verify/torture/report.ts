@@ -24,6 +24,8 @@ export interface TortureOutcome {
   readonly churn: Pick<Churn, 'counts' | 'errors' | 'excused'>
   readonly keys: readonly KeyVerdict[]
   readonly rest: QuietPhase
+  /** The unexpected exceptions that the lab logged. */
+  readonly exceptions: readonly string[]
   readonly verdicts: VerdictCounts
   /** The lab's own account of each key that it ever counted as lost, oldest first. */
   readonly losses: ReadonlyMap<string, ReadonlySet<string>>
@@ -31,7 +33,7 @@ export interface TortureOutcome {
 
 /** The lines to print, with the summary last, and whether a guarantee was violated. */
 export function report(outcome: TortureOutcome): { lines: readonly string[]; failed: boolean } {
-  const { clients, churn, keys, rest } = outcome
+  const { clients, churn, keys, rest, exceptions } = outcome
   const count = (is: (one: KeyVerdict) => boolean): number => keys.filter(is).length
   const ends = (end: KeyVerdict['end']): number => count((one) => one.end === end)
   const lost = count(({ end }) => end !== 'right' && end !== 'resurrected')
@@ -45,6 +47,7 @@ export function report(outcome: TortureOutcome): { lines: readonly string[]; fai
   const lines = [
     ...keyLines(outcome),
     ...errors.slice(0, MAX_PRINTED).map((error) => `command failed: ${error}`),
+    ...exceptions.slice(0, MAX_PRINTED),
     countsOf(churn.counts),
     `${clients.answered} requests answered, ${clients.failed} failed; p50 ${at(0.5)} ms, p99 ${at(0.99)} ms; ${clients.direct.retries} writes resent`,
     `${churn.excused} keys lost with killed nodes that held the only copy`,
@@ -56,7 +59,7 @@ export function report(outcome: TortureOutcome): { lines: readonly string[]; fai
     `${clients.acknowledged} acknowledged, ${lost} lost, ${stale} stale, ${broken} non-linearizable, ${(awayMs / 1000).toFixed(1)} s unavailable`
   ]
   const isLinearizable = clients.acknowledged > 0 && keys.every(({ linearizable }) => linearizable)
-  return { lines, failed: !isLinearizable || lost + errors.length > 0 || rest.missing !== null }
+  return { lines, failed: !isLinearizable || lost + errors.length + exceptions.length > 0 || rest.missing !== null }
 }
 
 function keyLines({ keys, losses }: TortureOutcome): string[] {
@@ -70,8 +73,8 @@ function keyLines({ keys, losses }: TortureOutcome): string[] {
   ]
 }
 
-function countsOf({ kills, joins, leaves, unfinished, hangs, freezes, cuts }: Churn['counts']): string {
-  return `${kills} kills, ${joins} joins, ${leaves} leaves, ${unfinished} leaves not finished, ${hangs} hangs, ${freezes} pauses, ${cuts} cuts`
+function countsOf({ kills, joins, leaves, unfinished, hangs, freezes, cuts, cancelledCalls }: Churn['counts']): string {
+  return `${kills} kills, ${joins} joins, ${leaves} leaves, ${unfinished} leaves not finished, ${hangs} hangs, ${freezes} pauses, ${cuts} cuts, ${cancelledCalls} cancelled calls`
 }
 
 function verdictLine({ wrong, excused, calls }: VerdictCounts): string {
