@@ -1,7 +1,9 @@
 /** Lessons: predictions on a live ring, the final quiz, exported results, and the return of the previous ring. */
 import { readFile } from 'node:fs/promises'
+import type { Locator } from '@playwright/test'
+import type { Question } from '../../src/shared/formats/lesson'
 import { expectClean } from '../window/axe'
-import { pointOn, turnOf } from '../window/lab-window'
+import { type LabWindow, pointOn, turnOf } from '../window/lab-window'
 import { NO_RING, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -155,6 +157,118 @@ test('a step opens the view of its subject, and the next step starts with a clea
   await expect(lesson).toContainText('How many rounds')
   await expect(comparison).toBeHidden()
 })
+
+test(
+  'one Next leads through a step with a walkthrough, and the end offers the next lesson',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    const { page } = win
+    await page.emulateMedia({ reducedMotion: 'reduce' })
+    await win.command('Joining and stabilization')
+    await win.button('Begin').click()
+    const lesson = page.getByRole('region', { name: /^Lesson:/ })
+    const next = win.button('Next')
+    await lesson.getByLabel('8f22').check()
+    await win.button('Answer').click()
+    await next.click()
+    await lesson.getByLabel('user:0009').check()
+    await win.button('Add 7000').click()
+    await next.click()
+    await lesson.getByLabel('Only 47d0').check()
+    await expect(win.inspector).toBeHidden()
+    await win.button('Replay the join').click()
+    await expect(lesson).toContainText('Right: Only 47d0')
+    await expect(next).toHaveCount(1)
+    const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')
+    await expect(steps.last()).toContainText('Summary')
+    const onward = win.button('Continue the lesson')
+    await expect(onward).not.toHaveClass(/primary/)
+    // The predecessor finds the new node by asking, as the lesson says.
+    const messages: string[] = []
+    for (const step of await steps.all()) {
+      await step.click()
+      messages.push(...(await page.getByRole('region', { name: 'Recorded messages' }).allTextContents()))
+    }
+    expect(messages.join()).toContain('47d0 → 8f22 neighbours')
+    await expect(onward).toHaveClass(/primary/)
+    await onward.click()
+    await lesson.getByLabel('Number of keys').fill('0')
+    await win.button('Let 7000 leave').click()
+    await onward.click()
+    await lesson.getByLabel('Stabilization: each asks').check()
+    await lesson.getByLabel('No: a node answers').check()
+    await win.button('Check').click()
+    const offer = win.button('Next lesson: Crashes and successor lists')
+    await expect(offer).toBeInViewport({ ratio: 1 })
+    await offer.click()
+    await expect(lesson).toContainText(/Crashes and successor lists.*Step 1 of 5.*Answer first/)
+    await win.button('Close the lesson').click()
+    await expect(win.messages).toContainText('Your ring is back: 8 nodes')
+    expect((await lab.call('lab.state', {})).settings.periodicOnly).toBeUndefined()
+  }
+)
+
+test('no step of any lesson marks its answer beforehand, or shows two Next buttons', async ({ win, lab }) => {
+  test.slow()
+  const { page } = win
+  const { lessons } = await lab.call('lesson.list', {})
+  const panel = page.getByRole('region', { name: /^Lesson:/ })
+  const foot = panel.locator('.lesson-foot').getByRole('button')
+  await win.command('Hashing on a circle')
+  await win.button('Begin').click()
+  for (const [index, { frames, check }] of lessons.entries()) {
+    for (const { title, ask, act, verb } of frames) {
+      await expect(panel.getByRole('heading', { name: title, exact: true })).toBeVisible()
+      let marked: string[] = []
+      if (ask !== undefined) {
+        await expect(panel).toContainText('Answer first')
+        await expect(page.locator('[data-right], [data-answer=truth], [data-lit], .caption, .player')).toHaveCount(0)
+        marked = await markedNodes(win)
+        await guess(panel, ask)
+      }
+      if (ask !== undefined || act.length > 0) await foot.filter({ hasText: act.length > 0 ? verb : 'Answer' }).click()
+      await expect(foot).toHaveText(/^(Next|Continue.*)$/)
+      if (ask !== undefined) {
+        const truth = (await panel.locator('.lesson-verdict').innerText()).replace(/.*the answer is/, '')
+        expect
+          .soft(
+            marked.filter((node) => truth.includes(node)),
+            title
+          )
+          .toEqual([])
+      }
+      expect.soft(await win.button('Next').count(), title).toBeLessThan(2)
+      await foot.click()
+    }
+    for (const { ask } of check) await panel.getByRole('radiogroup', { name: ask }).getByRole('radio').first().check()
+    await expect(panel.locator('[data-right]')).toHaveCount(0)
+    await win.button('Check').click()
+    const next = lessons[index + 1]
+    if (next !== undefined) await win.button(`Next lesson: ${next.title}`).click()
+  }
+  await expect(foot).toHaveText(['Close', 'Start over'])
+})
+
+/** The labels of the nodes that are selected, on a route, or marked as serving a crashed node's range. */
+async function markedNodes(win: LabWindow): Promise<string[]> {
+  const texts = [
+    ...(await win.nodeList.getByRole('option', { selected: true }).allTextContents()),
+    ...(await win.ring
+      .locator('[data-label]')
+      .filter({ hasText: /owner|serves/ })
+      .allTextContents())
+  ]
+  return texts.map((text) => text.slice(0, 4))
+}
+
+/** Gives any answer. */
+async function guess(panel: Locator, { kind }: Question): Promise<void> {
+  const question = panel.getByRole('group', { name: 'Question' })
+  if (kind === 'choice' || kind === 'keys') return question.locator('input').first().check()
+  if (kind !== 'node') return question.getByRole('textbox').fill('1')
+  await question.getByRole('combobox').click()
+  await panel.page().locator('.menu').getByRole('option').first().click()
+}
 
 test.describe('an empty lab', () => {
   test.use({ seed: NO_RING })

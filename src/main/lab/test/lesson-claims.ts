@@ -138,7 +138,12 @@ const fingers: Steps = [
 const joining: Steps = [
   ({ is }) => ({
     answer: is.at('7000'),
-    phrases: ['7000 wants to join', `${is.at('7000')} is the first node at or after 7000`]
+    phrases: [
+      '7000 wants to join',
+      `${is.at('7000')} is the first node at or after 7000`,
+      'before 7000',
+      'so 7000 sets'
+    ]
   }),
   (step) => {
     const among = ['user:0009', 'user:0012', 'user:0033', 'user:0046']
@@ -154,6 +159,7 @@ const joining: Steps = [
   ({ is }) => ({
     answer: `Only ${is.where(({ successors }) => nodeLabel(successors[0] ?? '') === '7000').join()}`,
     phrases: [
+      '7000 notified only its successor',
       'because 7000 joined',
       'just before 7000',
       `${is.where(({ predecessor }) => nodeLabel(predecessor) === '7000').join()} changes its predecessor`

@@ -2,8 +2,9 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import type { Lesson, LessonFrame, Question } from '../../../shared/formats/lesson'
 import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-answers'
-import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
+import { type LessonIo, type Measured, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
 import { termsIn } from '../../../shared/glossary'
+import { nodeLabel } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
 import { shippedLessons } from '../lessons/shipped'
 import { VirtualLab } from '../virtual-lab'
@@ -46,6 +47,13 @@ function unchecked(text: string, phrases: readonly string[], { before, act }: Le
   return rest.replace(/\b[IDL]\d\b/g, '').match(/\S*\d\S*|\{\w+\}/g) ?? []
 }
 
+/** The nodes that the window highlights after these acts: the selection, a selected key's owner, and a route. */
+function highlighted({ show, lookup }: Measured, ring: Moment): string[] {
+  const selected = show === null ? [] : ['node' in show ? nodeLabel(show.node) : ring.owner(show.key)]
+  const route = lookup === null ? [] : [lookup.origin, ...lookup.path.map(({ to }) => to), lookup.owner ?? []].flat()
+  return [...selected, ...route.map(nodeLabel)]
+}
+
 /** Plays a lesson and checks each step. Resolves to the number of steps. */
 async function play(lesson: Lesson, seed: number): Promise<number> {
   // Like a new user's lab. A lesson brings its own ring settings.
@@ -65,7 +73,7 @@ async function play(lesson: Lesson, seed: number): Promise<number> {
     const { title, ask } = frame
     over.model.flush()
     lookups.length = 0
-    await runActs(io, frame.before, course)
+    const prepared = await runActs(io, frame.before, course)
     await read()
     const was = await moment()
     const measured = await runActs(io, frame.act, course)
@@ -74,6 +82,8 @@ async function play(lesson: Lesson, seed: number): Promise<number> {
     const truth = ask === undefined ? undefined : (await judge(io, ask, anyGuess(ask), measured)).truth
     const text = joined(frame.text, ask?.ask, whyOf(frame), frame.verb, filledIn(joined(frame.after), measured))
     expect.soft(truth, title).toBe(answer)
+    const revealed = highlighted(prepared, was).filter((node) => truth?.includes(node))
+    expect.soft(revealed, `${title}: highlighted before the answer`).toEqual([])
     for (const phrase of phrases) expect.soft(text, title).toContain(phrase)
     for (const [fact, isTrue] of Object.entries(holds)) expect.soft(isTrue, `${title}: ${fact}`).toBe(true)
     expect.soft(unchecked(text, phrases, frame), title).toEqual([])
@@ -114,6 +124,13 @@ it.each(['clocks', 'kademlia', 'raft'])('every step of the lesson %s opens its v
   const frames = shippedLessons().find((lesson) => lesson.id === id)?.frames ?? []
   expect(frames).not.toEqual([])
   for (const { before, act } of frames) expect([...before, ...act]).toContainEqual({ do: 'view', view: id })
+})
+
+it.each(['joining', 'crash', 'invariants'])('the lesson %s repairs its ring by stabilization alone', async (id) => {
+  const over = (lab = new VirtualLab())
+  const io: LessonIo = { call: (command, request) => send(over, command, request), sleep: (ms) => over.time.pass(ms) }
+  await startLessonRing(io, shippedLessons().find((lesson) => lesson.id === id) as Lesson)
+  expect(over.model.settings.periodicOnly).toBe(true)
 })
 
 it('reports every error of a lesson file, of whatever kind', async () => {

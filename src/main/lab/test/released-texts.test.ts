@@ -1,12 +1,13 @@
 /** The scenario and lesson files of each release still play, unedited. A file that two releases share is stored once. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { lessonSchema, type Question } from '../../../shared/formats/lesson'
+import { type Lesson, lessonSchema, type Question } from '../../../shared/formats/lesson'
 import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-answers'
 import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
 import { playSimulated } from '../../cli/commands/scenario-run'
 import { readScenario } from '../../scenario/read'
 import { readBySchema } from '../../util/commented-json'
+import { shippedLessons } from '../lessons/shipped'
 import { VirtualLab } from '../virtual-lab'
 import { send } from './testing'
 
@@ -51,3 +52,18 @@ test.each(filesOf('lessons'))('%s runs to its end, and each question has an answ
     for (const text of [after].flat()) expect(filledIn(text, measured), title).not.toMatch(/\{[a-z]+\}/)
   }
 })
+
+/** What a stored answer refers to: the step by its title, and the question without its explanation. */
+const questionsOf = ({ frames, check }: Lesson) => [
+  ...frames.map(({ title, ask }) => ({ title, ...ask, why: null })),
+  ...check.map((question) => ({ ...question, why: null }))
+]
+
+test.each(filesOf('lessons').filter((file) => file.includes('31e42405')))(
+  'the stored results of %s still answer the same questions',
+  (file) => {
+    const released = readBySchema(lessonSchema, textOf(file))
+    const current = shippedLessons().filter(({ id }) => id === released.id)
+    expect(current.map(questionsOf)).toEqual([questionsOf(released)])
+  }
+)

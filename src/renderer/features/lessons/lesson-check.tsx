@@ -1,10 +1,11 @@
+import { useEffect, useRef } from 'react'
+import { lessonAfter, useBuiltInLessons } from './built-in'
 import { Options, VerdictLine } from './question-form'
-import { chooseInCheck, closeLesson, finishCheck, type LessonRun, startOver } from './lesson-store'
+import { chooseInCheck, closeLesson, finishCheck, type LessonRun, switchToLesson, useProgress } from './lesson-store'
 
 /** The final quiz. The correct answers appear after all questions are answered. */
 export function LessonCheck({ run }: { run: LessonRun }) {
   const { lesson, check, isChecked } = run
-  const right = lesson.check.filter(({ answer }, i) => check[i] === answer).length
   return (
     <>
       {lesson.check.length === 0 ? <p>End of the lesson.</p> : null}
@@ -33,25 +34,46 @@ export function LessonCheck({ run }: { run: LessonRun }) {
           </div>
         )
       })}
-      <footer className="lesson-foot">
-        {isChecked ? (
-          <>
-            <button type="button" className="button primary" onClick={() => void closeLesson()}>
-              Close
-            </button>
-            <button type="button" className="button" onClick={startOver}>
-              Start over
-            </button>
-            <span className="hint" role="status">
-              {lesson.check.length === 0 ? '' : `${right} of ${lesson.check.length} right`}
-            </span>
-          </>
-        ) : (
+      {isChecked ? (
+        <End run={run} />
+      ) : (
+        <footer className="lesson-foot">
           <button type="button" className="button primary" disabled={check.includes(null)} onClick={finishCheck}>
             Check
           </button>
-        )}
-      </footer>
+        </footer>
+      )}
     </>
+  )
+}
+
+/** The score of the quiz, and the ways to go on. */
+function End({ run: { lesson, check } }: { run: LessonRun }) {
+  const next = lessonAfter(lesson.id, useBuiltInLessons().lessons, useProgress())
+  const right = lesson.check.filter(({ answer }, i) => check[i] === answer).length
+  const foot = useRef<HTMLElement>(null)
+  // The explanations push the buttons below the visible part of the panel.
+  useEffect(() => void foot.current?.scrollIntoView({ block: 'nearest' }), [next])
+  return (
+    <footer className="lesson-foot lesson-end" ref={foot}>
+      {next === undefined ? null : (
+        <button type="button" className="button primary next-lesson" onClick={() => switchToLesson(next)}>
+          {`Next lesson: ${next.title}`}
+        </button>
+      )}
+      <button
+        type="button"
+        className={next === undefined ? 'button primary' : 'button'}
+        onClick={() => void closeLesson()}
+      >
+        Close
+      </button>
+      <button type="button" className="button" onClick={() => switchToLesson(lesson)}>
+        Start over
+      </button>
+      <span className="hint" role="status">
+        {lesson.check.length === 0 ? '' : `${right} of ${lesson.check.length} right`}
+      </span>
+    </footer>
   )
 }

@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'react'
 import { filledIn } from '../../../shared/formats/lesson-answers'
 import { PanelHead } from '../../ui/panel-head'
 import { WithTerms } from '../../ui/term'
+import { indexOf, usePlayer } from '../../actions/player'
 import { confirmFirst } from '../../actions/window'
 import { Figure } from './figures'
 import { LessonCheck } from './lesson-check'
@@ -100,6 +101,7 @@ function Frame({ run }: { run: LessonRun }) {
 function Foot({ run }: { run: LessonRun }) {
   const { lesson, at, phase, guess } = run
   const foot = useRef<HTMLElement>(null)
+  const player = usePlayer()
   // In a short window the result appears below the visible part of the frame.
   useEffect(() => {
     if (phase === 'told') foot.current?.scrollIntoView({ block: 'nearest' })
@@ -109,15 +111,18 @@ function Foot({ run }: { run: LessonRun }) {
   const unanswered = frame.ask !== undefined && guess === null
   const doing = isBusy(run)
   const acts = hasAct(frame) && phase !== 'told'
+  // While a walkthrough is open, its own button is the only Next, and leads until its last step.
+  const isWatching = !acts && player !== null && indexOf(player) < player.walkthrough.steps.length - 1
+  const onward = player !== null ? 'Continue the lesson' : at + 1 < lesson.frames.length ? 'Next' : 'Continue'
   return (
     <footer className="lesson-foot" ref={foot}>
       <button
         type="button"
-        className="button primary"
+        className={isWatching ? 'button' : 'button primary'}
         disabled={doing || (acts && unanswered)}
         onClick={() => void (acts ? proceed() : nextFrame())}
       >
-        {acts ? (frame.act.length === 0 ? 'Answer' : frame.verb) : at + 1 < lesson.frames.length ? 'Next' : 'Continue'}
+        {acts ? (frame.act.length === 0 ? 'Answer' : frame.verb) : onward}
       </button>
       <span className="hint" role="status">
         {phase === 'preparing'

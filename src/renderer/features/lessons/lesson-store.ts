@@ -318,10 +318,9 @@ function finish(): void {
   patch({ isChecked: true })
 }
 
-/** Restarts the running lesson. */
-export function startOver(): void {
-  const run = store.get().run
-  if (run !== null) void begin(run.lesson)
+/** Replaces the running lesson with another, or restarts it. The user's ring stays parked. */
+export function switchToLesson(lesson: Lesson): void {
+  if (currentRun() !== null) void begin(lesson)
 }
 
 function endLesson(): void {

@@ -1,13 +1,12 @@
 import { Check } from 'lucide-react'
-import { useEffect, useState } from 'react'
+import { useState } from 'react'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { plural } from '../../../shared/util/words'
 import { IS_IN_TAB } from '../../ui/runtime'
 import { PanelHead } from '../../ui/panel-head'
 import { copyStartLink } from '../../actions/links'
-import { sendRequest } from '../../state/session'
-import { failureMessage } from '../../actions/lab'
 import { showAtLeft } from '../../actions/window'
+import { firstUnfinished, useBuiltInLessons } from './built-in'
 import { openLessonFile, saveResults, useRefusedFile } from './lesson-files'
 import { setLearner, startLesson, useProgress } from './lesson-store'
 import { type Progress, standing } from './progress'
@@ -15,19 +14,11 @@ import './lessons.css'
 
 /** The built-in lessons, the learner's progress, and a button to open other lessons. */
 export function LessonsPanel() {
-  const [lessons, setLessons] = useState<readonly Lesson[] | null>(null)
-  const [problem, setProblem] = useState<string | null>(null)
+  const { lessons: all, problem } = useBuiltInLessons()
   const [open, setOpen] = useState<string | null>(null)
   const progress = useProgress()
-  useEffect(() => {
-    void sendRequest('lesson.list', {}).then((answer) => {
-      if (answer.ok) setLessons(answer.value.lessons)
-      else setProblem(failureMessage(answer.error))
-    })
-  }, [])
-  const all = lessons ?? []
   const done = all.filter(({ id }) => standing(progress, id).isDone).length
-  const next = all.find(({ id }) => !standing(progress, id).isDone)?.id ?? null
+  const next = firstUnfinished(all, progress)?.id
   return (
     <>
       <PanelHead title="Lessons" what="the lessons" onClose={() => showAtLeft('')} />
