@@ -3,18 +3,12 @@ import { readFile } from 'node:fs/promises'
 import { expectClean } from '../window/axe'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
+import { startPaperRing } from './paper-ring'
 
 test.beforeEach(async ({ page }) => {
   // These tests look at the live ring, which a walkthrough would replace.
   await page.addInitScript(() => localStorage.setItem('torus-lab.preferences', '{"callout":7,"explain":false}'))
 })
-
-async function startPaperRing(win: LabWindow): Promise<void> {
-  await win.chooseFromMenu('More', 'New ring…')
-  await expect(win.dialog('New ring')).toContainText('The current ring is deleted, with its 8 live nodes')
-  await win.button('Start the Chord paper’s ring').click()
-  await expect(win.health).toContainText('10 nodes · ring ideal · 5 keys')
-}
 
 async function lookUp54(win: LabWindow): Promise<void> {
   await win.click('08')

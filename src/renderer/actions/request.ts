@@ -1,5 +1,6 @@
 /** Validates and sends the put, get or delete of the request form, and shows the response. */
 import type { Failure } from '../../shared/api/contract'
+import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/limits'
 import { keyOf, keyText } from '../../shared/key-text'
@@ -8,10 +9,12 @@ import { bytes } from '../state/text/format'
 import { sendRequest } from '../state/session'
 import { readOnlyReason, windowStore } from '../state/lab'
 import { exampleOrigin } from '../state/use-example-key'
-import { failureMessage } from './lab'
+import { failureMessage, requestOrToast } from './lab'
+import { choiceFor, labelChoice, type Meaning } from './label-choice'
+import { labelIn } from '../state/typed-label'
 import { hidePath } from '../state/scene'
 import { subscribeTraffic } from '../state/traffic'
-import { openSheet, selectLookup } from './window'
+import { openSheet, selectLookup, selectNode } from './window'
 import type { RequestForm, RequestOp, ShownRequest } from '../state/window-state'
 
 /** Changes fields of the form. */
@@ -67,7 +70,7 @@ function valueOf(form: RequestForm): { encoding: 'utf8' | 'base64'; data: string
 
 let lastRequest = 0
 
-/** Sends the form's request and shows its route. */
+/** Sends the form's request and shows its route. If the key is a label of the ring, first asks what it means. */
 export async function runRequest(): Promise<void> {
   const state = windowStore.get()
   const blocked = readOnlyReason(state)
@@ -76,6 +79,11 @@ export async function runRequest(): Promise<void> {
   if (problem !== null) return refuse(problem)
   const number = ++lastRequest
   leaveRequest()
+  if (labelIn(state.request.key, state.live.settings.bits) !== null) {
+    const choice = await choiceFor(state.request)
+    if (number !== lastRequest) return
+    if (choice !== null) return labelChoice.update(() => choice)
+  }
   settle({ state: 'running', startedAtMs: performance.now() })
   const unsubscribe = showFailure(state.request, () => number === lastRequest)
   const answer = await send(state.request)
@@ -90,6 +98,25 @@ export async function runRequest(): Promise<void> {
   selectLookup(answer.lookup)
 }
 
+/** Continues a request with the meaning that the user chose for its label. */
+export async function runMeaning(meaning: Meaning): Promise<void> {
+  if (meaning.kind === 'key') {
+    editRequest({ key: meaning.text })
+    return runRequest()
+  }
+  if (meaning.kind === 'node') return selectNode(meaning.id)
+  await lookUpId(meaning.id)
+}
+
+/** Finds the owner of an id and shows the route, from the form's node or else the selected one. */
+export async function lookUpId(id: Id): Promise<void> {
+  const { request, selection, live } = windowStore.get()
+  const isRunning = selection?.kind === 'node' && live.byId.get(selection.id)?.state === 'running'
+  const from = request.from ?? (isRunning ? selection.id : null)
+  const lookup = await requestOrToast('key.lookup', from === null ? { id } : { id, from })
+  if (lookup !== null) selectLookup(lookup)
+}
+
 let unsubscribeLast = (): void => undefined
 
 /** Shows how far a failed request got. Its route comes as an event, before or after the response. */
@@ -97,7 +124,8 @@ function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => v
   unsubscribeLast()
   unsubscribeLast = subscribeTraffic(({ events }) => {
     const failed = events.find(
-      (event) => event.type === 'lookup' && !event.lookup.ok && event.lookup.op === op && event.lookup.key === key
+      (event) =>
+        event.type === 'lookup' && !event.lookup.ok && event.lookup.op === op && event.lookup.key === keyOf(key)
     )
     if (failed?.type !== 'lookup') return
     unsubscribeLast()

@@ -14,13 +14,14 @@ const FILE_COMMANDS: readonly Command[] = [
   {
     id: 'lab.share',
     title: 'Share this ring…',
-    keywords: 'viewers class phones link QR code',
+    keywords: 'viewers class phones link QR code invite students broadcast',
     group: 'Files',
     run: () => openSheet('share')
   },
   {
     id: 'file.export',
     title: 'Export JSON snapshot',
+    keywords: 'save download backup ring state',
     group: 'Files',
     keys: ['ctrl+e'],
     run: () => void exportSnapshot()
@@ -28,18 +29,21 @@ const FILE_COMMANDS: readonly Command[] = [
   {
     id: 'file.svg',
     title: 'Export picture as SVG',
+    keywords: 'save download image screenshot vector',
     group: 'Files',
     run: () => void exportRingPicture('svg', exportPicture)
   },
   {
     id: 'file.png',
     title: 'Export picture as PNG',
+    keywords: 'save download image screenshot',
     group: 'Files',
     run: () => void exportRingPicture('png', exportPicture)
   },
   {
     id: 'file.open',
     title: 'Open snapshot…',
+    keywords: 'load import upload file ring',
     group: 'Files',
     keys: ['ctrl+o'],
     run: () => chooseFile('.json,application/json', (file) => void openSnapshotFile(file))
@@ -47,12 +51,14 @@ const FILE_COMMANDS: readonly Command[] = [
   {
     id: 'file.records',
     title: 'Recordings: export a span, earlier runs, compare…',
+    keywords: 'video movie record history',
     group: 'Files',
     run: () => openSheet('records')
   },
   {
     id: 'file.restore',
     title: 'Restore snapshot as live ring…',
+    keywords: 'load backup',
     group: 'Files',
     run: restoreSnapshot,
     blocked: noSnapshot
@@ -60,25 +66,40 @@ const FILE_COMMANDS: readonly Command[] = [
 ]
 
 const HELP_COMMANDS: readonly Command[] = [
-  { id: 'help.keys', title: 'Keyboard shortcuts', group: 'Help', keys: ['?'], run: () => openSheet('keys-help') },
+  {
+    id: 'help.keys',
+    title: 'Keyboard shortcuts',
+    keywords: 'hotkeys keys bindings',
+    group: 'Help',
+    keys: ['?'],
+    run: () => openSheet('keys-help')
+  },
   {
     id: 'help.callouts',
     title: 'Show the first steps again',
+    keywords: 'tour intro tutorial getting started',
     group: 'Help',
     run: () => prefer({ callout: 0 }),
     blocked: noNodes
   },
-  { id: 'help.reset', title: 'Reset theme, layers and panel sizes', group: 'Help', run: resetPreferences },
+  {
+    id: 'help.reset',
+    title: 'Reset theme, layers and panel sizes',
+    keywords: 'default layout',
+    group: 'Help',
+    run: resetPreferences
+  },
   {
     id: 'help.single',
     title: 'Turn single-key shortcuts on or off',
+    keywords: 'disable hotkeys keyboard',
     group: 'Help',
     run: (state) => prefer({ singleKeys: !state.preferences.singleKeys })
   },
   {
     id: 'help.build',
     title: 'Build Chord',
-    keywords: 'levels program student starter',
+    keywords: 'levels program student starter implement code write own assignment homework python',
     group: 'Help',
     run: () => showAtLeft(BUILD_PANEL)
   }

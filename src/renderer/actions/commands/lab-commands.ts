@@ -12,7 +12,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.put',
     title: 'Put a key',
-    keywords: 'write store set insert',
+    keywords: 'write store set insert add new create save update value data',
     group: 'Requests',
     keys: ['p'],
     run: () => beginRequest('put'),
@@ -21,7 +21,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.get',
     title: 'Get a key',
-    keywords: 'read lookup find',
+    keywords: 'read lookup find fetch retrieve search query look up value data',
     group: 'Requests',
     keys: ['g'],
     run: () => beginRequest('get'),
@@ -30,7 +30,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.delete',
     title: 'Delete a key',
-    keywords: 'remove',
+    keywords: 'remove erase value data',
     group: 'Requests',
     keys: ['d'],
     run: () => beginRequest('delete'),
@@ -39,6 +39,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'request.run',
     title: 'Run the request',
+    keywords: 'send submit execute',
     group: 'Requests',
     keys: ['ctrl+enter'],
     run: () => void runRequest(),
@@ -47,6 +48,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'losses.acknowledge',
     title: 'Acknowledge lost keys',
+    keywords: 'dismiss clear warning data loss',
     group: 'Requests',
     keys: ['k'],
     run: () => void acknowledgeLosses(),
@@ -55,7 +57,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'key.generate',
     title: 'Generate keys…',
-    keywords: 'load bulk',
+    keywords: 'load bulk add insert many random sample fill populate data',
     group: 'Requests',
     run: () => openSheet('generate'),
     blocked: noNodes
@@ -63,7 +65,7 @@ export const REQUEST_COMMANDS: readonly Command[] = [
   {
     id: 'key.import',
     title: 'Import keys from a file…',
-    keywords: 'load bulk csv',
+    keywords: 'load bulk csv upload json data',
     group: 'Requests',
     run: () => openSheet('import'),
     blocked: noNodes
@@ -74,7 +76,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'clock.pause',
     title: 'Pause or resume maintenance; in the past: play or stop',
-    keywords: 'stabilize stabilization',
+    keywords: 'stabilize stabilization freeze continue unpause simulation',
     group: 'Clock',
     keys: ['space'],
     run: (state) => void (state.rewound === null ? togglePause() : togglePlay()),
@@ -83,7 +85,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'clock.step',
     title: 'Step one stabilization round',
-    keywords: 'stabilize stabilise maintenance',
+    keywords: 'stabilize stabilise maintenance tick fix fingers',
     group: 'Clock',
     keys: ['>'],
     run: () => void stepRound(),
@@ -92,7 +94,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'clock.stepThrough',
     title: 'Step through, one change at a time',
-    keywords: 'slow watch debug hold messages',
+    keywords: 'slow watch debug hold messages debugger single',
     group: 'Clock',
     keys: ['.'],
     run: () => void stepThrough(),
@@ -101,7 +103,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   ...SPEEDS.map(({ rate, label }): Command => ({
     id: `clock.rate.${label}`,
     title: `Speed ${label}`,
-    keywords: rate === 1 ? 'fast normal' : 'slow motion',
+    keywords: rate === 1 ? 'faster normal up' : 'slower motion down',
     group: 'Clock',
     run: () => void setRate(rate),
     blocked: readOnlyReason
@@ -109,13 +111,14 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'faults.matrix',
     title: 'Faults: matrix, active faults, held messages',
+    keywords: 'network inject block drop',
     group: 'Clock',
     run: () => showInDrawer('faults')
   },
   {
     id: 'faults.clear',
     title: 'Undo all faults',
-    keywords: 'heal partition split',
+    keywords: 'heal partition split clear fix repair reconnect network',
     group: 'Clock',
     keys: ['shift+m'],
     run: () => void clearAllFaults(),
@@ -124,6 +127,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'held.deliver',
     title: 'Deliver the oldest held message',
+    keywords: 'release send',
     group: 'Clock',
     run: (state) =>
       void decide(
@@ -135,7 +139,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
   {
     id: 'latency',
     title: 'Delay messages…',
-    keywords: 'slow latency lag',
+    keywords: 'slow latency lag network',
     group: 'Clock',
     run: () => openSheet('latency'),
     blocked: readOnlyReason

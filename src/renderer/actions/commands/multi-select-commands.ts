@@ -14,6 +14,7 @@ export const CHOICE_COMMANDS: readonly Command[] = [
   {
     id: 'choose.lasso',
     title: 'Choose nodes: draw around them',
+    keywords: 'select multiple several lasso',
     group: 'Nodes',
     keys: ['o'],
     run: () => armLasso(true),
@@ -22,23 +23,41 @@ export const CHOICE_COMMANDS: readonly Command[] = [
   {
     id: 'choose.dialog',
     title: 'Choose nodes by number or arc…',
+    keywords: 'select multiple several range random',
     group: 'Nodes',
     keys: ['shift+o'],
     run: () => openSheet('choose'),
     blocked: tooFew
   },
-  { id: 'choose.all', title: 'Choose all nodes', group: 'Nodes', keys: ['ctrl+a'], run: chooseAll, blocked: tooFew },
+  {
+    id: 'choose.all',
+    title: 'Choose all nodes',
+    keywords: 'select',
+    group: 'Nodes',
+    keys: ['ctrl+a'],
+    run: chooseAll,
+    blocked: tooFew
+  },
   {
     id: 'choose.third',
     title: 'Choose every third node',
+    keywords: 'select',
     group: 'Nodes',
     run: (state) => choose(everyNth(ringIds(state), 3, state.selection?.kind === 'node' ? state.selection.id : null)),
     blocked: tooFew
   },
-  { id: 'choose.others', title: 'Choose the other nodes instead', group: 'Nodes', run: chooseOthers, blocked: tooFew },
+  {
+    id: 'choose.others',
+    title: 'Choose the other nodes instead',
+    keywords: 'select invert selection',
+    group: 'Nodes',
+    run: chooseOthers,
+    blocked: tooFew
+  },
   {
     id: 'choose.none',
     title: 'Deselect the chosen nodes',
+    keywords: 'clear selection unselect',
     group: 'Nodes',
     run: clearChoice,
     blocked: (state) => (state.chosen.size === 0 ? 'No nodes are chosen.' : null)

@@ -24,6 +24,7 @@ const PROCESS_COMMANDS: readonly Command[] = [
   {
     id: 'node.addProcess',
     title: 'Add node in a separate process',
+    keywords: 'new real pid',
     group: 'Nodes',
     run: () => void addNode({ process: true }),
     blocked: readOnlyReason
@@ -31,6 +32,7 @@ const PROCESS_COMMANDS: readonly Command[] = [
   {
     id: 'ring.attach',
     title: 'Attach to a ring of other processes…',
+    keywords: 'connect remote existing cluster',
     group: 'Nodes',
     run: () => openSheet('attach'),
     blocked: readOnlyReason
@@ -49,7 +51,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.add',
     title: 'Add node',
-    keywords: 'join migration migrate',
+    keywords: 'join migration migrate new create spawn peer server',
     group: 'Nodes',
     keys: ['n'],
     run: () => void addNode(),
@@ -58,7 +60,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.addMany',
     title: 'Add many nodes…',
-    keywords: 'join virtual nodes vnodes machines',
+    keywords: 'join virtual nodes vnodes machines new create multiple several more grow',
     group: 'Nodes',
     keys: ['shift+n'],
     run: () => openSheet('add-many'),
@@ -67,6 +69,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.addAt',
     title: 'Add node at a chosen id…',
+    keywords: 'new join specific position',
     group: 'Nodes',
     run: () => openAddAt(),
     blocked: readOnlyReason
@@ -74,6 +77,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.place',
     title: 'Place a node on the ring…',
+    keywords: 'add click position',
     group: 'Nodes',
     run: () => setPlacing(true),
     blocked: readOnlyReason
@@ -81,6 +85,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'lab.start',
     title: 'Start the ring defined in Settings',
+    keywords: 'default run launch',
     group: 'Nodes',
     run: () => void startUsualRing(),
     blocked: readOnlyReason
@@ -88,6 +93,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'lab.new',
     title: 'New ring…',
+    keywords: 'create small paper example bits textbook',
     group: 'Nodes',
     run: () => openSheet('new-ring'),
     blocked: readOnlyReason
@@ -95,6 +101,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'lab.fingersOnly',
     title: 'Route by fingers only, on or off',
+    keywords: 'routing paper',
     group: 'Nodes',
     run: () => void toggleFingersOnly(),
     blocked: readOnlyReason
@@ -102,6 +109,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'key.lookupId',
     title: 'Look up an id…',
+    keywords: 'lookup find successor owner route',
     group: 'Nodes',
     run: () => openSheet('look-up'),
     blocked: readOnlyReason
@@ -110,6 +118,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.next',
     title: 'Next node in ring order',
+    keywords: 'select successor clockwise',
     group: 'Nodes',
     keys: ['arrowdown'],
     run: () => selectNeighbour(1)
@@ -117,6 +126,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.previous',
     title: 'Previous node in ring order',
+    keywords: 'select predecessor counterclockwise',
     group: 'Nodes',
     keys: ['arrowup'],
     run: () => selectNeighbour(-1)
@@ -124,7 +134,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.crash',
     title: 'Crash selected node',
-    keywords: 'kill stop fail remove',
+    keywords: 'kill stop fail remove delete destroy terminate failure',
     group: 'Nodes',
     keys: ['x'],
     run: withNodes('crash', crashNode),
@@ -133,7 +143,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.leave',
     title: 'Leave: hand keys over and stop',
-    keywords: 'migration migrate graceful remove',
+    keywords: 'migration migrate graceful remove node exit quit shutdown shut down depart',
     group: 'Nodes',
     keys: ['v'],
     run: withNodes('leave', leaveNode),
@@ -142,7 +152,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.restart',
     title: 'Restart selected node',
-    keywords: 'revive recover',
+    keywords: 'revive recover reboot rejoin bring back',
     group: 'Nodes',
     keys: ['r'],
     run: withNodes('restart', restartNode),
@@ -151,7 +161,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.hang',
     title: 'Hang or resume selected node',
-    keywords: 'freeze unresponsive',
+    keywords: 'freeze unresponsive pause suspend unfreeze',
     group: 'Nodes',
     keys: ['h'],
     run: (state) => (isHung(state) ? withNodes('resume', resumeNode)(state) : withNodes('hang', hangNode)(state)),
@@ -160,6 +170,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.declareGone',
     title: 'Declare selected node gone…',
+    keywords: 'dead evict',
     group: 'Nodes',
     run: withNode(declareGone),
     blocked: onNode('hung')
@@ -167,6 +178,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'node.forget',
     title: 'Forget selected node',
+    keywords: 'delete remove dead crashed',
     group: 'Nodes',
     run: withNode(forgetNode),
     blocked: onNode('gone')
@@ -174,6 +186,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'lab.return',
     title: 'Return to your ring',
+    keywords: 'exit quit close lesson back',
     group: 'Nodes',
     run: () => void returnToParkedRing(),
     blocked: noReturn
@@ -181,7 +194,7 @@ export const NODE_COMMANDS: readonly Command[] = [
   {
     id: 'lab.reset',
     title: 'Reset the lab…',
-    keywords: 'clear',
+    keywords: 'clear wipe erase delete everything all ring start over',
     group: 'Nodes',
     run: resetLab,
     blocked: readOnlyReason

@@ -33,14 +33,29 @@ export const TIME_COMMANDS: readonly Command[] = [
     id: 'walkthrough.explain',
     title: 'Explain joins, crashes and requests: on or off',
     group: 'Time',
-    keywords: 'walkthrough replay',
+    keywords: 'walkthrough replay disable stop animation',
     run: ({ preferences }) => prefer({ explain: !preferences.explain })
   },
-  { id: 'event.previous', title: 'Previous event', group: 'Time', keys: ['['], run: () => void stepEvent(-1) },
-  { id: 'event.next', title: 'Next event', group: 'Time', keys: [']'], run: () => void stepEvent(1) },
+  {
+    id: 'event.previous',
+    title: 'Previous event',
+    keywords: 'back',
+    group: 'Time',
+    keys: ['['],
+    run: () => void stepEvent(-1)
+  },
+  {
+    id: 'event.next',
+    title: 'Next event',
+    keywords: 'forward',
+    group: 'Time',
+    keys: [']'],
+    run: () => void stepEvent(1)
+  },
   {
     id: 'trace.previous',
     title: 'Previous trace',
+    keywords: 'back message',
     group: 'Time',
     keys: ['{'],
     run: () => void stepTrace(-1),
@@ -49,6 +64,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'trace.next',
     title: 'Next trace',
+    keywords: 'forward message',
     group: 'Time',
     keys: ['}'],
     run: () => void stepTrace(1),
@@ -57,6 +73,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.back',
     title: 'Back 0.1 s',
+    keywords: 'rewind',
     group: 'Time',
     keys: ['arrowleft'],
     run: () => scrubBy(-STEP_MS),
@@ -65,6 +82,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.forward',
     title: 'Forward 0.1 s',
+    keywords: 'advance',
     group: 'Time',
     keys: ['arrowright'],
     run: () => scrubBy(STEP_MS),
@@ -73,6 +91,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.farBack',
     title: 'Back 1 s',
+    keywords: 'rewind undo past',
     group: 'Time',
     keys: ['shift+arrowleft'],
     run: () => scrubBy(-STRIDE_MS),
@@ -81,6 +100,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.farForward',
     title: 'Forward 1 s',
+    keywords: 'advance skip',
     group: 'Time',
     keys: ['shift+arrowright'],
     run: () => scrubBy(STRIDE_MS),
@@ -96,6 +116,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.bookmark',
     title: 'Bookmark this moment',
+    keywords: 'mark save',
     group: 'Time',
     keys: ['b'],
     run: bookmark,
@@ -104,6 +125,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.link',
     title: 'Copy link to this moment',
+    keywords: 'url share',
     group: 'Time',
     run: () => void copyMomentLink(),
     blocked: noRecording
@@ -111,6 +133,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.fork',
     title: 'What if… from this moment',
+    keywords: 'fork branch simulate alternative',
     group: 'Time',
     keys: ['f'],
     run: (state) => (state.fork === null ? openFork() : closeFork()),
@@ -119,6 +142,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.restore',
     title: 'Start from here…',
+    keywords: 'restore revert rollback roll back',
     group: 'Time',
     run: startFromHere,
     blocked: (state) => (isPast(state) ? noRecording(state) : noPast(state))
@@ -126,6 +150,7 @@ export const TIME_COMMANDS: readonly Command[] = [
   {
     id: 'time.live',
     title: 'Return to live',
+    keywords: 'now present back',
     group: 'Time',
     keys: ['l'],
     run: () => {

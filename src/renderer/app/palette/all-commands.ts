@@ -3,6 +3,21 @@ import { openPanel, PANELS } from '../panels'
 import type { Command } from '../../actions/commands/command'
 import { COMMANDS } from '../../actions/commands/commands'
 
+/** What users call each panel, or look for in it. */
+const PANEL_KEYWORDS: Readonly<Partial<Record<string, string>>> = {
+  lessons: 'tutorial learn course quiz exercise teach',
+  experiments: 'chaos break failure try',
+  timeline: 'history rewind past',
+  nodes: 'table list all peers servers members',
+  keys: 'table list all data values records browse',
+  events: 'table list log console',
+  traces: 'table list messages calls rpc spans',
+  statistics: 'stats metrics chart graph hops balance distribution',
+  faults: 'network failure links',
+  scenarios: 'script demo example',
+  load: 'benchmark throughput stress traffic test performance'
+}
+
 export const ALL_COMMANDS: readonly Command[] = [
   ...COMMANDS,
   ...PANELS.flatMap((panel): Command[] =>
@@ -12,6 +27,7 @@ export const ALL_COMMANDS: readonly Command[] = [
           {
             id: `panel.${panel.id}`,
             title: `Show ${panel.label.toLowerCase()}`,
+            keywords: PANEL_KEYWORDS[panel.id] ?? '',
             group: 'View',
             keys: [panel.shortcut],
             run: () => openPanel(panel)

@@ -2,19 +2,23 @@
 import type { Lesson } from '../../../shared/formats/lesson'
 import type { ShippedScenario } from '../../../shared/formats/scenario'
 import { GLOSSARY } from '../../../shared/glossary'
-import type { Id } from '../../../shared/ids'
+import { type Id, idLabel } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import { setFaults } from '../../actions/fault'
 import { playScenario } from '../../actions/scenario'
 import { toast } from '../../actions/window'
 import { experimentsFor } from '../../features/faults/experiments'
 import { startLesson } from '../../features/lessons/lesson-store'
+import { lookUpId } from '../../actions/request'
 import { readOnlyReason } from '../../state/lab'
-import type { Command } from '../../actions/commands/command'
+import { isOffered } from '../../state/offered'
+import { labelIn } from '../../state/typed-label'
+import type { WindowState } from '../../state/window-state'
+import { type Command, noNodes } from '../../actions/commands/command'
 
 /** What users call each kind of fault. */
 const FAULT_KEYWORDS: Readonly<Partial<Record<string, string>>> = {
-  cut: 'split brain netsplit cut',
+  cut: 'split brain netsplit cut disconnect isolate',
   drop: 'drop loss packet',
   delay: 'delay latency lag',
   hold: 'pause intercept',
@@ -36,6 +40,14 @@ export function experimentCommands(nodes: readonly NodeView[], selected: Id | nu
       blocked: (state) =>
         readOnlyReason(state) ?? (state.live.faults.some(({ title }) => title === summary) ? 'It is active.' : null)
     }))
+}
+
+/** The lookup of a label such as K54 on a small ring; none for other text. */
+export function labelCommands(text: string, state: WindowState): Command[] {
+  const label = labelIn(text, state.live.settings.bits)
+  if (label === null || !isOffered('key.lookupId', state)) return []
+  const title = `Look up id ${idLabel(label.id)}`
+  return [{ id: 'key.lookupId', title, group: 'Requests', run: () => void lookUpId(label.id), blocked: noNodes }]
 }
 
 /** Starts a lesson. */

@@ -5,7 +5,7 @@ import type { KeyRow } from '../../../shared/api/responses'
 import { nodeLabel, matchesLabel } from '../../../shared/ids'
 import { keyOf, keyText } from '../../../shared/key-text'
 import type { Command } from '../../actions/commands/command'
-import { experimentCommands, lessonCommand, scenarioCommand, TERM_COMMANDS } from './catalog'
+import { experimentCommands, labelCommands, lessonCommand, scenarioCommand, TERM_COMMANDS } from './catalog'
 import { ALL_COMMANDS } from './all-commands'
 import { comboLabel } from '../../actions/commands/keys'
 import { runCommand } from '../../actions/commands/command'
@@ -19,7 +19,7 @@ import { linkWords, parseLink } from '../../actions/links'
 import { openLink } from '../open-link'
 import { openSheet, selectKey, selectNode } from '../../actions/window'
 import { behindById, statusOf } from '../../state/text/node-status'
-import { rank } from './rank'
+import { findCommands } from './rank'
 import { isOffered } from '../../state/offered'
 
 const close = () => openSheet(null)
@@ -116,7 +116,8 @@ function useFoundCommands(text: string): readonly Command[] {
     const all = [...ALL_COMMANDS, ...experimentCommands(nodes, selected), ...builtIn].filter(({ id }) =>
       isOffered(id, windowStore.get())
     )
-    return [...findCommands(all, text), ...(text.trim() === '' ? [] : findCommands(TERM_COMMANDS, text))]
+    const terms = text.trim() === '' ? [] : findCommands(TERM_COMMANDS, text)
+    return [...labelCommands(text, windowStore.get()), ...findCommands(all, text), ...terms]
   }, [text, nodes, selected, builtIn])
 }
 
@@ -133,14 +134,6 @@ function useBuiltIn(): readonly Command[] {
   }, [])
   return commands
 }
-
-const findCommands = (commands: readonly Command[], text: string): Command[] =>
-  rank(
-    commands,
-    text,
-    ({ title, group }) => `${title} ${group}`,
-    ({ keywords }) => keywords
-  )
 
 function CommandItem({ entry }: { entry: Command }) {
   const reason = entry.blocked?.(windowStore.get()) ?? null

@@ -5,6 +5,7 @@ import { editRequest, leaveRequest, openRequestOptions, requestForm, runRequest 
 import { useExampleKey } from '../../state/use-example-key'
 import { openSheet } from '../../actions/window'
 import type { RequestOp } from '../../state/window-state'
+import { LabelDialog } from './label-dialog'
 import { RequestDetails } from './request-details'
 
 /** Why no request can be sent, or null. */
@@ -26,7 +27,7 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
     event.preventDefault()
     leaveRequest()
   }
-  return (
+  const form = (
     <form
       ref={requestForm}
       className="request"
@@ -64,6 +65,12 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
       </button>
       {isOpen && off === null ? <RequestDetails /> : null}
     </form>
+  )
+  return (
+    <>
+      {form}
+      <LabelDialog />
+    </>
   )
 }
 
