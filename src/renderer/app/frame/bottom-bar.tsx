@@ -9,6 +9,7 @@ import { shallowEqual, useLab, useReadOnlyReason, useWindow } from '../../state/
 import { openSheet, prefer, showAtLeft } from '../../actions/window'
 import type { WindowState } from '../../state/window-state'
 import { SessionStrip } from '../../features/timeline/session-strip'
+import { PresenterControls, useIsPresented } from '../../features/walkthrough/walkthrough-stage'
 import { InMemoryNote } from './in-memory'
 import { groupsOf, offeredPanels, openPanel, type Panel, panelAt } from '../panels'
 import { showPane, useFrontPane } from './panes'
@@ -19,6 +20,8 @@ import { usePlayer } from '../../actions/player'
 /** The fixed bottom bar: panel buttons, protocol speed, and a strip that covers the whole session. */
 export function BottomBar() {
   const groups = useWindow(groupsOf, shallowEqual)
+  const player = usePlayer()
+  const isPresented = useIsPresented()
   return (
     <footer className="bottom">
       <nav className="bar-panels" aria-label="Panels">
@@ -26,9 +29,15 @@ export function BottomBar() {
           <GroupButton key={group} group={group} />
         ))}
       </nav>
-      <ClockControls />
-      <SessionStrip />
-      <LabTime />
+      {isPresented && player !== null ? (
+        <PresenterControls player={player} />
+      ) : (
+        <>
+          <ClockControls />
+          <SessionStrip />
+          <LabTime />
+        </>
+      )}
       <LivePill />
       {IS_IN_TAB ? <InMemoryNote /> : null}
     </footer>

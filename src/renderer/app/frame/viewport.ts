@@ -22,8 +22,11 @@ export interface Viewport {
   scale: number
 }
 
-/** The smallest stage that presentation mode lays out. It magnifies text of 11 px to 24 px at 1440 × 900. */
-const PRESENTED = { width: 654, height: 330 }
+/**
+ * The smallest stage that presentation mode lays out. It magnifies text of 11 px to 24 px at 1440 × 900, and in
+ * proportion on other screens.
+ */
+const PRESENTED = { width: 654, height: 360 }
 /** The height of the top and bottom bars, px. */
 const BARS_PX = 84
 /** Text in the panels grows by this share of the stage's growth. */

@@ -6,6 +6,7 @@ import { WithTerms } from '../../ui/term'
 import { CAPTION_PX, type Covered, ringFrame } from '../../picture/geometry/frame'
 import type { Size } from '../../state/use-media'
 import { isPast, useWindow } from '../../state/lab'
+import { usePresenting } from '../../state/presentation'
 import {
   closeWalkthrough,
   durationOf,
@@ -43,7 +44,8 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
   const { left, right } = covered
   const layout = useLayout()
   const isSplit = layout === 'beside' || (layout === 'stacked' && size.width < SPLIT_BELOW_PX)
-  const height = size.height - FOOT_PX
+  const isPresented = useIsPresented()
+  const height = size.height - (isPresented ? CAPTION_PX : FOOT_PX)
   const frame = useMemo(
     () => ringFrame(size.width, height + CAPTION_PX, step.nodes.length, { covered: { left, right }, isCentred }),
     [size.width, height, step.nodes.length, left, right, isCentred]
@@ -70,8 +72,23 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
         onKeyDown={(event) => onKey(event, player)}
       >
         <StepCaption step={step} isProgramText={player.level !== undefined} />
-        <Controls player={player} />
+        {isPresented ? null : <Controls player={player} />}
       </div>
+    </div>
+  )
+}
+
+/** Whether the stage is magnified for an audience. The ring then needs the room of the player's controls. */
+export function useIsPresented(): boolean {
+  const layout = useLayout()
+  return usePresenting() && layout === 'desktop'
+}
+
+/** The player's controls, for the bottom bar while the stage is presented. */
+export function PresenterControls({ player }: { player: Player }) {
+  return (
+    <div className="presenter-controls" role="group" aria-label="Player" onKeyDown={(event) => onKey(event, player)}>
+      <Controls player={player} />
     </div>
   )
 }

@@ -40,6 +40,8 @@ export function lookupFigure(ring: PlacedRing<LookupInput>): Shape[] {
 
 const HEAD = 12
 const PILL_HEIGHT = 22
+/** In a smaller ring, pills with times would cover the route, so hops show only their numbers. */
+const MIN_RADIUS_FOR_TIMES_PX = 160
 
 /** The hops of the displayed lookup, in order, except those from or to a node that is no longer on the ring. */
 export function hopFigures(ring: PlacedRing<Marked | 'lookup'>): HopFigure[] {
@@ -50,7 +52,7 @@ export function hopFigures(ring: PlacedRing<Marked | 'lookup'>): HopFigure[] {
     return chord === null ? [] : [{ hop, chord, number: index + 1 }]
   })
   // A computed route has no times to show.
-  const small = drawn.length > 12 || isComputed(lookup)
+  const small = drawn.length > 12 || ring.frame.radius < MIN_RADIUS_FOR_TIMES_PX || isComputed(lookup)
   const points = placeOnChords(
     drawn.map((entry) => entry.chord),
     (index) => ({ width: small ? 20 : pillWidth(drawn[index]?.hop), height: PILL_HEIGHT })
