@@ -10,7 +10,7 @@ import { ringFigure } from './figure/ring-figure'
 import type { RingModel } from './figure/ring-model'
 import { ringNodes } from './figure/ring-node'
 import { type Caption, type Palette, standaloneSheet, standaloneSvg } from './figure/standalone'
-import { ringFrame } from './geometry/frame'
+import { type RingFrame, ringFrame } from './geometry/frame'
 import { stageScale } from './geometry/stage-scale'
 
 /** The size of a video's frames. */
@@ -20,10 +20,16 @@ const HEIGHT = 760
 const TITLE_PX = 68
 const PNG_SCALE = 2
 
-let present: (() => { model: RingModel; palette: Palette }) | null = null
+interface Picture {
+  model: RingModel
+  frame: RingFrame
+  palette: Palette
+}
+
+let present: (() => Picture) | null = null
 
 /** Registers the mounted stage as the source of exports. The returned function unregisters it. */
-export function registerPicture(read: () => { model: RingModel; palette: Palette }): () => void {
+export function registerPicture(read: () => Picture): () => void {
   present = read
   return () => {
     if (present === read) present = null
@@ -37,7 +43,7 @@ export async function exportPicture(kind: 'svg' | 'png'): Promise<Blob> {
   return kind === 'svg' ? svgBlob(await withFonts(svg)) : pngOf(svg)
 }
 
-/** The part of the stage that no panel covers, with every layer and caption, as a standalone SVG. */
+/** The stage without the panels that cover it, with every layer and caption, as a standalone SVG. */
 export function stageSvg(caption: Caption = captionOf(shownLab(windowStore.get()))): string {
   const stage = document.querySelector<HTMLElement>('.ring-stage')
   if (stage === null) throw new Error('no ring on screen to export')
@@ -45,17 +51,28 @@ export function stageSvg(caption: Caption = captionOf(shownLab(windowStore.get()
   for (const animation of stage.getAnimations({ subtree: true }))
     if (animation.effect?.getComputedTiming().endTime !== Infinity) animation.finish()
   const scale = stageScale()
-  const covered = (side: string): number => Number.parseFloat(stage.style.getPropertyValue(`--free-${side}`)) * scale
+  const { frame, palette } = onScreen()
   const box = stage.getBoundingClientRect()
   // A service shows half of its state, such as Raft's log, in the inspector.
   const { pinned } = windowStore.get()
   const panel = pinned?.kind === 'service' ? document.querySelector('.side.inspector') : null
-  const width = Math.round(box.width - covered('left') - (panel === null ? covered('right') : 0))
+  const [from, to] =
+    panel === null ? centredSpan(frame, stage.hasAttribute('data-walkthrough')) : [frame.from, frame.width]
+  const width = Math.round((to - from) * scale)
   const height = Math.round(box.height)
   const markup = svgOfElement(stage) + (panel === null ? '' : svgOfElement(panel))
-  const view = [box.left + covered('left'), box.top, width, height].join(' ')
+  const view = [box.left + from * scale, box.top, width, height].join(' ')
   const body = `<svg y="${TITLE_PX}" width="${width}" height="${height}" viewBox="${view}">${markup}</svg>`
-  return standaloneSheet(body, { width, height: height + TITLE_PX, palette: onScreen().palette, caption })
+  return standaloneSheet(body, { width, height: height + TITLE_PX, palette, caption })
+}
+
+/**
+ * The left and right edges of a picture with the ring in its middle. On a wide stage the ring stays put when a panel
+ * opens, so the uncovered part is lopsided. The live ring keeps its corners for the legend; a walkthrough has none.
+ */
+function centredSpan({ from, middle, to }: RingFrame, isWalkthrough: boolean): [number, number] {
+  const half = (isWalkthrough ? Math.min : Math.max)(middle - from, to - middle)
+  return [middle - half, middle + half]
 }
 
 /** Rasterizes a standalone SVG at twice its size, with the window's fonts. */
@@ -70,7 +87,7 @@ export async function pngOf(svg: string): Promise<Blob> {
   )
 }
 
-function onScreen(): { model: RingModel; palette: Palette } {
+function onScreen(): Picture {
   if (present === null) throw new Error('no ring on screen to export')
   return present()
 }

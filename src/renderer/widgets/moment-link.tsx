@@ -6,7 +6,8 @@ import { clockTime } from '../state/text/format'
 export function MomentLink({ atMs, seq, className = '' }: { atMs: number; seq?: number; className?: string }) {
   const isAlone = useWindow(isOneMoment)
   const time = clockTime(atMs)
-  if (isAlone) return <span className={className}>{time}</span>
+  // Unlike a button, plain text runs into what follows when it is copied or read aloud.
+  if (isAlone) return <span className={className}>{`${time} `}</span>
   return (
     <button
       type="button"

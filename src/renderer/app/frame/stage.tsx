@@ -36,7 +36,7 @@ export function Stage({ covered = NOTHING, isCentred = false }: { covered?: Cove
           left={covered.left}
           right={covered.right}
           isCentred={isCentred}
-          hasCaption={!hasOpenQuestion}
+          hasOpenQuestion={hasOpenQuestion}
           Layer={ServiceLayer}
           Overlay={FirstSteps}
         />

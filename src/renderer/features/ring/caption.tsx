@@ -1,4 +1,5 @@
 import type { Caption as Sentences } from '../../../shared/caption'
+import { keyOf } from '../../../shared/key-text'
 import type { Narrative } from '../../../shared/narrative'
 import { WithTerms } from '../../ui/term'
 import { useWaitedMs } from '../../state/use-now'
@@ -18,8 +19,10 @@ const LEGEND_PX = 100
 const EDGE_PX = 12
 const LETTER_PX = 6.3
 const TIME_PX = 60
+/** The width of Replay with its label, and as an icon. */
 const REPLAY_PX = 84
-const MIN_TEXT_PX = 80
+const REPLAY_ICON_PX = 38
+const MIN_TEXT_PX = 160
 /** Two lines hold less than twice as much as one, because they break at words. */
 const TWO_LINES = 1.8
 const MOST_CELLS = 40
@@ -34,8 +37,9 @@ export function Caption({ frame }: { frame: RingFrame }) {
   const legendPx = useIsProgram() ? LEGEND_PX + 32 : LEGEND_PX
   if (caption === null && refused === null && waiting === null) return null
   const free = 2 * Math.min(frame.middle - frame.from - legendPx / stageScale(), frame.to - frame.middle - EDGE_PX)
-  // Between two panels of a narrow window, the text needs the whole width.
-  const hasReplay = free >= REPLAY_PX + TIME_PX + MIN_TEXT_PX
+  // On a phone, or between two panels of a narrow window, the text needs the room of Replay's label.
+  const isNarrow = free < REPLAY_PX + TIME_PX + MIN_TEXT_PX
+  const textPx = free - (isNarrow ? REPLAY_ICON_PX : REPLAY_PX)
   return (
     <div
       className="caption"
@@ -54,8 +58,8 @@ export function Caption({ frame }: { frame: RingFrame }) {
         </p>
       ) : caption === null ? null : (
         <>
-          <Words caption={caption} space={(free - (hasReplay ? REPLAY_PX : 0)) * (frame.tiny ? TWO_LINES : 1)} />
-          {hasReplay ? <ReplayButton seq={caption.seq} /> : null}
+          <Words caption={caption} space={textPx * (frame.tiny ? TWO_LINES : 1)} />
+          <ReplayButton seq={caption.seq} isIcon={isNarrow} />
         </>
       )}
       {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
@@ -85,7 +89,7 @@ function useWaiting(): string | null {
 function refusalOf({ outcome, request }: WindowState, narrative: Narrative | null) {
   if (outcome.state !== 'failed') return null
   if (narrative === null || outcome.isInDoubt === true) return outcome
-  const isNarrated = narrative.kind === 'request' && !narrative.lookup.ok && narrative.lookup.key === request.key
+  const isNarrated = narrative.kind === 'request' && !narrative.lookup.ok && narrative.lookup.key === keyOf(request.key)
   return isNarrated || narrative.seq > outcome.afterSeq ? null : outcome
 }
 
@@ -98,7 +102,7 @@ function Words({ caption, space }: { caption: Sentences; space: number }) {
   const rest = `${hasWhy && why !== '' ? ` ${why}` : ''}${hasMore && follows !== '' ? ` ${follows}` : ''}`
   return (
     <p title={hasMore ? undefined : [what, why, follows].filter(Boolean).join(' ')}>
-      <MomentLink atMs={atMs} seq={seq} className="mono" />
+      <MomentLink atMs={atMs} seq={seq} className="mono caption-time" />
       <b>{what}</b>
       {hasMore ? <WithTerms text={rest} /> : rest}
     </p>

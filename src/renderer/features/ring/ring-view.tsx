@@ -52,7 +52,8 @@ interface FreeSpace {
 type RingAddition = ComponentType<{ ring: PlacedRing }>
 
 interface RingViewProps extends FreeSpace {
-  hasCaption: boolean
+  /** A lesson awaits an answer, which the caption or the lit range of a crashed node's successor could reveal. */
+  hasOpenQuestion: boolean
   /** Drawn inside the ring's SVG. */
   Layer: RingAddition
   /** Shown above the ring, among its controls. */
@@ -60,10 +61,11 @@ interface RingViewProps extends FreeSpace {
 }
 
 /** The ring with its controls, for a stage of a known size. */
-export function RingView({ hasCaption, Layer, Overlay, ...space }: RingViewProps) {
+export function RingView({ hasOpenQuestion, Layer, Overlay, ...space }: RingViewProps) {
   const { size } = space
   useNarratives()
-  const data = useRingData()
+  const all = useRingData()
+  const data = hasOpenQuestion ? { ...all, heir: null } : all
   const still = useReducedMotion()
   const moves = useMoves(still)
   const palette = usePalette()
@@ -75,7 +77,7 @@ export function RingView({ hasCaption, Layer, Overlay, ...space }: RingViewProps
   const meter = useMotion(motion, { ring, palette, still }, moves.board)
   const pointer = usePointer(svg, ring)
   useStageHandle(zoom, ring)
-  useEffect(() => registerPicture(() => ({ model: ring.model, palette })), [ring.model, palette])
+  useEffect(() => registerPicture(() => ({ model: ring.model, frame: ring.frame, palette })), [ring, palette])
   const pointOf = useCallback(
     (id: Id) => {
       const point = ring.byId.get(id)?.point ?? { x: 0, y: 0 }
@@ -112,7 +114,7 @@ export function RingView({ hasCaption, Layer, Overlay, ...space }: RingViewProps
       {empty ? null : <RingList ring={ring} active={focused} onActive={setFocused} pointOf={pointOf} />}
       {empty && data.loaded ? <EmptyStage /> : null}
       {empty ? null : <Around ring={ring} meter={meter} Overlay={Overlay} />}
-      {empty || !hasCaption ? null : <Caption frame={ring.frame} />}
+      {empty || hasOpenQuestion ? null : <Caption frame={ring.frame} />}
       <PlacingNote />
     </>
   )
