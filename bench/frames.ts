@@ -87,20 +87,20 @@ export class Client {
   }
 }
 
-/** Gets of keys at a steady rate until stopped. */
+/** Gets of keys at a steady rate until stopped, through the node `from` or else through any. */
 export class Load {
   readonly #timer: NodeJS.Timeout
   readonly #startMs = performance.now()
   #sent = 0
   answered = 0
 
-  constructor(client: Client, perSecond: number, keys: number) {
+  constructor(client: Client, perSecond: number, keys: number, from?: string) {
     const digits = Math.max(4, String(keys).length)
     this.#timer = setInterval(() => {
       const due = ((performance.now() - this.#startMs) / 1000) * perSecond
       for (; this.#sent < due && this.#sent - this.answered < MOST_IN_FLIGHT; this.#sent++) {
         const key = `user:${String((this.#sent % keys) + 1).padStart(digits, '0')}`
-        void client.call('key.get', { key }).then(() => this.answered++)
+        void client.call('key.get', { key, from }).then(() => this.answered++)
       }
     }, 5)
   }

@@ -9,6 +9,7 @@ import { Client, firstRing, inBrowser, Load, metrics, openPage } from './frames'
 import { ServedLab } from './served-lab'
 
 const NODES = 64
+/** The keys need not exist: a get sends the same messages either way. */
 const KEYS = 200
 const GETS_PER_SECOND = 100
 const CLICKS = 20
@@ -20,7 +21,7 @@ const CALM_MS = 6000
 /** Adds the three figures, each the median of `runs` samples. */
 export async function pageFigures(report: Report, app: string, runs: number): Promise<void> {
   await inBrowser('page', async (browser) => {
-    const lab = await ServedLab.start({ app, nodes: NODES, sampleKeys: KEYS })
+    const lab = await ServedLab.start({ app, nodes: NODES })
     try {
       const { page, session } = await openPage(browser, lab)
       const client = await Client.open(lab.origin, session)
@@ -37,7 +38,8 @@ export async function pageFigures(report: Report, app: string, runs: number): Pr
 
       await sleep(CALM_MS)
       await add('idle', 'an idle second while the window is awake', () => awakeSecond(page, thread))
-      const load = new Load(client, GETS_PER_SECOND, KEYS)
+      // Through one node, or the lab would spend its time opening links between all pairs.
+      const load = new Load(client, GETS_PER_SECOND, KEYS, (await lab.call('lab.state', {})).nodes[0]?.id)
       await add('traffic', `a second with ${GETS_PER_SECOND} gets`, () => awakeSecond(page, thread))
       load.stop()
       // A machine too busy to serve the load gives the page less to draw.
