@@ -8,6 +8,8 @@ import { useClocks } from './use-clocks'
 const WIDEST = 0.035
 const LANE_PX = 16
 const FIRST_PX = 28
+/** In a smaller ring the text would cover the marks. The panel has the same figures. */
+const TEXT_RADIUS_PX = 150
 
 /** Draws each node's clock offset and error bound. Clockwise means ahead. */
 export function ClocksLayer({ ring }: { ring: PlacedRing }) {
@@ -40,12 +42,16 @@ export function ClocksLayer({ ring }: { ring: PlacedRing }) {
           </g>
         )
       })}
-      <text className="middle" x={px(centre.x)} y={px(centre.y)}>
-        {clocksSummary(rows)}
-      </text>
-      <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
-        ahead is clockwise, behind is anticlockwise
-      </text>
+      {radius < TEXT_RADIUS_PX ? null : (
+        <>
+          <text className="middle" x={px(centre.x)} y={px(centre.y)}>
+            {clocksSummary(rows)}
+          </text>
+          <text className="below" x={px(centre.x)} y={px(centre.y + 24)}>
+            ahead is clockwise, behind is anticlockwise
+          </text>
+        </>
+      )}
     </g>
   )
 }

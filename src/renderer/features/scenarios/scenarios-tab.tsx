@@ -130,7 +130,7 @@ function Outline() {
   return (
     <div className="scenario-outline scroll" tabIndex={0} role="group" aria-label="Outline">
       {outline === null ? (
-        <p className="hint">Choose a scenario on the left, open a file, or record what you do.</p>
+        <p className="hint">Choose a scenario in the list, open a file, or record what you do.</p>
       ) : (
         <>
           <h3>{name}</h3>
@@ -165,7 +165,7 @@ function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
         aria-describedby="scenario-flaws"
         spellCheck={false}
         wrap="off"
-        placeholder="Choose a scenario on the left, open a file, or record what you do."
+        placeholder="Choose a scenario in the list, open a file, or record what you do."
         value={text}
         onChange={(event) => editScenario(event.target.value)}
         onFocus={() => showScenarioText(true)}

@@ -9,12 +9,16 @@ import { useLab, useWindow } from '../../state/lab'
 import { selectEvent, toast } from '../../actions/window'
 import { clockTime } from '../../state/text/format'
 import { EVENT_KINDS, eventMatches, eventWords } from '../../state/text/events'
+import { useMedia } from '../../state/use-media'
 
 const COLUMNS: readonly Column<Recorded>[] = [
   { id: 'time', head: 'time', track: '72px', cell: (event) => <span className="hint">{clockTime(event.atMs)}</span> },
   { id: 'kind', head: 'what', track: '132px', cell: (event) => <Kind event={event} /> },
   { id: 'text', head: 'event', track: 'minmax(0, 1fr)', cell: (event) => eventWords(event).text }
 ]
+
+/** On a phone, the event's text needs the width. */
+const NARROW_COLUMNS = COLUMNS.filter(({ id }) => id !== 'kind')
 
 function Kind({ event }: { event: Recorded }) {
   const { kind, tone } = eventWords(event)
@@ -31,6 +35,7 @@ interface Filter {
 export function EventsTab() {
   const [filter, setFilter] = useState<Filter>({ kind: '', search: '', traffic: false })
   const rows = useRows(filter)
+  const isNarrow = useMedia('(max-width: 599px), (max-height: 499px) and (pointer: coarse)')
   const selected = useWindow(({ selection }) =>
     selection?.kind === 'event'
       ? String(selection.event.seq)
@@ -44,7 +49,7 @@ export function EventsTab() {
       <EventTools filter={filter} onFilter={(change) => setFilter({ ...filter, ...change })} rows={rows} />
       <DataTable
         label="Events"
-        columns={COLUMNS}
+        columns={isNarrow ? NARROW_COLUMNS : COLUMNS}
         count={rows.length}
         rowAt={(index) => rows[index] ?? null}
         keyOf={(event) => (event.type === 'lookup' ? `lookup ${event.lookup.lookup}` : String(event.seq))}

@@ -2,10 +2,11 @@
 import { nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
+import { pointAt } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
 import { GLYPH_TONES } from './glyphs'
 import { keyTurn, keyWords, pathNodes } from './lookup'
-import { clearance, memoized, type MovingArc, type PlacedNode, type PlacedRing } from './ring-model'
+import { clearance, memoized, type MovingArc, type PlacedNode, type PlacedRing, type Placement } from './ring-model'
 import { type Shape, stroked, text, type Token } from './shape'
 import { sideTones } from './sides'
 
@@ -45,6 +46,7 @@ export type LabelInput = (typeof LABEL_INPUTS)[number]
 export const KEY_LABEL = 'key'
 const AGE_SHOWN_MS = 60_000
 const RECENT_MS = 5_000
+const NOTE_LETTER_PX = 6
 
 /** The ring's labels, placed so that none touches another label or an obstacle. */
 export const ringLabels = memoized(LABEL_INPUTS, placeAll)
@@ -116,6 +118,7 @@ function nodeWords(
   const { id } = placed.node
   const selected = (model.selected ?? model.hovered) === id
   const role = roleOf(ring, placed)
+  const note = noteOf(placed, ring)
   const tone = labelTone(placed, selected || onPath, side ?? (model.lookup === null ? null : 'fg-3'))
   const interest = interestOf(placed, {
     selected,
@@ -128,7 +131,7 @@ function nodeWords(
     id,
     name: nodeLabel(id),
     role,
-    note: noteOf(placed, ring),
+    note: note !== null && fitsBeside(ring, placed.turn, note.length * NOTE_LETTER_PX) ? note : null,
     tone,
     noteTone: tone,
     bold: selected || onPath,
@@ -137,6 +140,12 @@ function nodeWords(
     interest,
     leaderStart: Math.max(placed.distance, ring.frame.radius) + clearance(ring, placed)
   }
+}
+
+/** On the narrowest stages, the edge would push a wider text onto the key band. The node's glyph says the same. */
+function fitsBeside({ frame }: Placement, turn: number, width: number): boolean {
+  const { x } = pointAt(frame.centre, frame.labelLine, turn)
+  return !frame.tiny || frame.zoom > 1 || width + 4 <= Math.min(x - frame.from, frame.to - x)
 }
 
 /** `usual` is the colour for an unremarkable node; null means the colour of its glyph. */
@@ -209,7 +218,7 @@ const ageText = (ageMs: number): string =>
 function requestOf(label: Words): LabelRequest {
   const mono = (value: string): number => Math.max(30, value.length * 7.3)
   // The key's note is in the wider, monospaced font.
-  const letter = label.id === KEY_LABEL ? 6.7 : 6
+  const letter = label.id === KEY_LABEL ? 6.7 : NOTE_LETTER_PX
   const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * letter))
   return {
     id: label.id,
