@@ -69,7 +69,8 @@ test('a lesson is finished in a sandboxed frame that is reloaded on the way', { 
 
 test('forms work in a sandboxed frame, and a reload returns to the paper’s ring', async ({ page }) => {
   const frame = await embed(page, '#/ring/paper')
-  await expect(frame.getByTestId('health')).toContainText('10 nodes · ideal')
+  // The paper's keys are stored after the ring is ideal, and would replace the caption of the put.
+  await expect(frame.getByTestId('caption')).toContainText('5 keys were stored')
   await frame.getByRole('textbox', { name: 'Key' }).fill('colour')
   await button(frame, 'Put').tap()
   await frame.locator('.request-details button[type=submit]').tap()
