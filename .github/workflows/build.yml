@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           # Unit tests run the main process's code, so they use the Node that Electron embeds.
-          node-version: ${{ matrix.suite == 'unit' && 24 || 22 }}
+          node-version: ${{ matrix.suite == 'unit' && 24 || '20.19' }}
           cache: npm
       - run: npm ci
       # The tests install missing tools only as root.
@@ -89,6 +89,9 @@ jobs:
       - run: npm ci
       - run: npm run test:unit -- --project=pure --project=searches
       - run: npm run package -- --dir
+      - run: node e2e/platforms/command-line/tests.mjs
+        env:
+          PYTHON: python
       - name: the packed app accepts an argument after one that looks like a URL
         env:
           PROGRAM: ${{ matrix.program }}
