@@ -8,13 +8,14 @@ import { endsStep } from '../stepping'
 import { plural } from '../util/words'
 import { columnOf, keyName, pointerScene, successorList } from './close-ups'
 import { copyListStep } from './membership'
-import { fallBackStep, notifyStep, stabilizeStep } from './pointer-steps'
+import { fallBackStep, notifyStep } from './pointer-steps'
 import { programStep } from './program'
 import { code } from './pseudocode'
 import { replayed } from './replay'
 import { answerStep } from './request'
 import { Script } from './script'
-import type { Call, EventOf, Step } from './types'
+import { stabilizePhases } from './stabilize-steps'
+import type { Arrow, Call, Code, EventOf, Step } from './types'
 import { listed, nodesListed, verb } from './words'
 
 type KeyEvent = EventOf<'record-written' | 'record-dropped'>
@@ -106,7 +107,8 @@ function listStep(script: Script, event: EventOf<'successors-changed'>): void {
   const { node, before, after, cause } = event
   const [old = node, head = node] = [before[0], after[0]]
   if (old !== head && (cause === 'dead' || cause === 'leave')) return fallBackStep(script, event, old)
-  if (old !== head && cause === 'stabilize' && between(node, head, old)) return stabilizeStep(script, event, head)
+  if (old !== head && cause === 'stabilize' && between(node, head, old))
+    return script.inOrder(...stabilizePhases(script, event, head))
   script.apply([event])
   const calls = script.causeOf(event)
   const added = after.filter((id) => !before.includes(id) && script.ring.has(id))
@@ -152,7 +154,7 @@ function fingerStep(script: Script, event: EventOf<'fingers-changed'>): void {
     what: `${nodeLabel(node)} updates its finger table${added.length === 0 ? '' : `, which now points to ${nodesListed(added.map((span) => span.node))}`}.`,
     why: 'Fingers are shortcuts. A stale one only costs hops.',
     scene: { marked: [node], fingers: { node, chosen: added[0]?.to ?? null } },
-    code: code('catchUp', node, ['fingers']),
+    code: code('periodicCatchUp', node, ['fingers']),
     calls: script.causeOf(event)
   })
 }
@@ -170,10 +172,10 @@ function viewStep(script: Script, event: EventOf<'view-changed'>): void {
       : 'The old replicas agreed on this, so the range never has two owners.',
     scene: {
       marked: members,
-      arc: [start, members.at(-1) as Id],
+      ranges: [[start, end]],
       closeUp: { heading: `Keys in ${arcLabel(start, end)}`, columns, arrows: [] }
     },
-    code: code('handOff', null, ['switch']),
+    code: code('agree', null, ['install']),
     calls: script.causeOf(event)
   })
 }
@@ -183,7 +185,8 @@ function keyStep(script: Script, events: readonly KeyEvent[]): void {
   const { node } = first
   const names = events.map(({ key, keyId }) => keyName({ key, id: keyId }))
   const calls = script.causeOf(first)
-  const sender = calls[0]?.to === node ? calls[0].from : undefined
+  const call = calls.find(({ to }) => to === node)
+  const sender = call?.from
   const isDropped = first.type === 'record-dropped'
   const isRequest = first.cause === 'put' || first.cause === 'delete'
   const state = isDropped ? 'dropped' : 'arriving'
@@ -193,6 +196,13 @@ function keyStep(script: Script, events: readonly KeyEvent[]): void {
     isOptional: false
   }
   const senders = sender === undefined || isDropped ? [] : [columnOf(script, sender, null, 'sender')]
+  const arrows = senders.map((): Arrow => ({
+    from: 0,
+    to: 1,
+    label: call?.method ?? '',
+    side: 'above',
+    state: 'message'
+  }))
   const keys = listed(names.slice(0, 2), names.length)
   script.add({
     id: 'keys',
@@ -213,11 +223,17 @@ function keyStep(script: Script, events: readonly KeyEvent[]): void {
       closeUp: {
         heading: plural(names.length, 'key'),
         columns: [...senders, own],
-        arrows: [],
+        arrows,
         moreChips: Math.max(0, names.length - MAX_CHIPS)
       }
     },
-    code: isDropped ? null : isRequest ? code('write', node, ['store']) : code('reconcile', sender ?? null, ['copy']),
+    code: isDropped ? null : isRequest ? code('write', node, ['store']) : copyCode(call),
     calls
   })
+}
+
+/** The pseudocode that sent a record; null if its call was not recorded. */
+function copyCode(call: Call | undefined): Code | null {
+  if (call === undefined) return null
+  return call.method === 'replicate' ? code('write', call.from, ['replicate']) : code('reconcile', call.from, ['copy'])
 }

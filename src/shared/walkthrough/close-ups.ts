@@ -2,7 +2,7 @@
 import type { Recorded } from '../events'
 import { clockwiseFrom, type Id, keyLabel, isDecimal, nodeLabel } from '../ids'
 import { keyText } from '../key-text'
-import type { Script } from './script'
+import type { Script, Sides } from './script'
 import type { SampleKey } from './span'
 import type { Arrow, Call, Chip, Column, IdList, Message, Scene } from './types'
 
@@ -31,26 +31,39 @@ interface PointerOptions {
 /** Successors above the nodes, predecessors below them, and the step's message in between. */
 export function pointerScene(script: Script, options: PointerOptions): Scene {
   const { nodes, subject, changes = [], message, exchange = [], list } = options
-  const lanes = exchange.map(({ from, to, label }, lane): Arrow => ({
+  const lanes = exchange.map(({ from, to, label, kind }, lane): Arrow => ({
     from: nodes.indexOf(from),
     to: nodes.indexOf(to),
     label,
     side: 'between',
-    state: 'message',
+    state: kind === 'request' ? 'message' : kind,
     lane
   }))
-  const arrows = nodes.flatMap((_, from) => [
-    ...pointerArrows(script, nodes, from, 'successor', changes),
-    ...pointerArrows(script, nodes, from, 'predecessor', changes)
-  ])
-  const columns = nodes.map((node) => columnOf(script, node, subject))
+  const columns = nodes.map((node): Column => {
+    const column = columnOf(script, node, subject)
+    if (subject === null || !script.areApart(subject, node)) return column
+    return { ...column, role: 'other side', style: script.partition?.isCut === true ? 'down' : column.style }
+  })
+  const arrows = columns.flatMap(({ style }, from) =>
+    style === 'down'
+      ? []
+      : [
+          ...pointerArrows(script, nodes, from, 'successor', changes),
+          ...pointerArrows(script, nodes, from, 'predecessor', changes)
+        ]
+  )
   const closeUp = { heading: '', columns, arrows: [...arrows, ...messageArrow(nodes, message), ...lanes] }
   return {
     marked: nodes,
-    arc: [nodes[0] as Id, nodes.at(-1) as Id],
+    ...(script.partition === null ? { arc: [nodes[0] as Id, nodes.at(-1) as Id] } : sidesScene(script.partition.sides)),
     closeUp: list === undefined ? closeUp : { ...closeUp, list }
   }
 }
+
+/** The sides of a partition, for the ring. */
+export const sidesScene = (sides: Sides): Pick<Scene, 'sides'> => ({
+  sides: sides.map((nodes) => ({ nodes: [...nodes] }))
+})
 
 function pointerArrows(
   script: Script,
@@ -61,7 +74,7 @@ function pointerArrows(
 ): Arrow[] {
   const id = nodes[from] as Id
   const node = script.ring.get(id)
-  if (node === undefined || node.state === 'starting' || !script.isUp(id)) return []
+  if (node === undefined || node.state === 'starting') return []
   const isSuccessor = pointer === 'successor'
   const arrow = (target: Id | undefined, state: Arrow['state'], label: string): Arrow[] => {
     const to = isSuccessor ? nodes.indexOf(target ?? '', from + 1) : nodes.slice(0, from).lastIndexOf(target ?? '')
@@ -99,10 +112,22 @@ export const requestOf = ({ from, to, method, ok }: Call): Message => ({
 /** The reply to a call, labelled with what it said. */
 export const replyTo = ({ from, to }: Call, label: string): Message => ({ from: to, to: from, label, kind: 'reply' })
 
+/** The requests and replies of an iterative lookup, whose last reply said `answer`. */
+export const lookupMessages = (calls: readonly Call[], answer: string): Message[] =>
+  calls.flatMap((call, index) => {
+    const next = calls[index + 1]
+    const reply = replyTo(call, next === undefined ? answer : `ask ${nodeLabel(next.to)}`)
+    return call.ok ? [requestOf(call), reply] : [requestOf(call)]
+  })
+
+/** How many dropped entries a successor list shows. */
+const MAX_DROPPED = 3
+
 /** A node's successor list, showing how it differs from `before`. Padding entries are not nodes, so they are omitted. */
 export function successorList(script: Script, node: Id, before: readonly Id[]): IdList {
   const after = script.ring.get(node)?.successors ?? []
-  const dropped = before.slice(0, 1).filter((id) => !after.includes(id) && id !== node)
+  const skipped = before.slice(0, Math.max(1, Math.min(MAX_DROPPED, before.indexOf(after[0] ?? node))))
+  const dropped = skipped.filter((id) => !after.includes(id) && id !== node && (script.ring.has(id) || script.isUp(id)))
   const entries = after
     .filter((id) => script.ring.has(id) || script.isUp(id))
     .map((id, i) => ({ node: id, state: id !== before[0] && i === 0 ? ('new' as const) : ('steady' as const) }))
@@ -120,7 +145,7 @@ export function holdsAt({ holders, changes }: SampleKey, node: Id, atMs: number)
   return last === undefined ? holders.includes(node) : last.did !== 'dropped'
 }
 
-interface KeyOptions {
+export interface KeyOptions {
   readonly heading: string
   readonly subject: Id | null
   /** The node that serves the keys at this step. */
@@ -167,14 +192,5 @@ export function keyScene(
       ? []
       : [{ from: nodes.indexOf(call.from), to, label: call.method, side: 'above', state: 'message' }]
   })
-  const flights = [...(total === 0 ? [] : (senders ?? []))].map(([to, from]) => ({ from, to, keys: total }))
-  return {
-    marked: nodes,
-    // The sample of a request ends at its key, which is no range of the ring.
-    ...(script.keys !== null && script.ring.has(script.keys.end) && total > 0
-      ? { range: [start, script.keys.end] as const }
-      : {}),
-    flights,
-    closeUp: { heading, columns, arrows, moreChips: total - keys.length }
-  }
+  return { marked: nodes, closeUp: { heading, columns, arrows, moreChips: total - keys.length } }
 }

@@ -1,11 +1,11 @@
 /** Steps in which keys are copied or change owner. Each function adds its step only if the recording has the event. */
 import { arcLabel, type Id, inArc, nodeLabel } from '../ids'
 import { count, plural } from '../util/words'
-import { holdsAt, keyScene } from './close-ups'
+import { holdsAt, type KeyOptions, keyScene } from './close-ups'
 import { code } from './pseudocode'
 import type { Script } from './script'
-import type { Call, Code, EventOf } from './types'
-import { nodesListed, unique, verb } from './words'
+import type { Call, Code, EventOf, Scene } from './types'
+import { listed, nodesListed, unique, verb } from './words'
 
 type Transfer = EventOf<'transfer'>
 type ViewChange = EventOf<'view-changed'>
@@ -19,6 +19,28 @@ export const movedBy = (events: readonly Transfer[]): number => events.reduce((s
 /** The calls that compared and copied the records of these transfers. */
 export const transferCalls = (script: Script, events: readonly Transfer[]): Call[] =>
   script.calls(['branches', 'fetch', 'push'], (call) => events.some(({ by }) => by?.trace === call.trace))
+
+type Flight = NonNullable<Scene['flights']>[number]
+
+/** More transfers than this would crowd the ring. */
+const MAX_FLIGHTS = 4
+
+/** The keys that each node sent to each other node, most first. */
+function flightsOf(events: readonly Transfer[]): Flight[] {
+  const flights = new Map<string, Flight>()
+  for (const { from, to, moved } of events)
+    if (moved > 0) flights.set(from + to, { from, to, keys: moved + (flights.get(from + to)?.keys ?? 0) })
+  return [...flights.values()].sort((a, b) => b.keys - a.keys)
+}
+
+/** The largest transfers on the ring: the keys in flight, and exactly the ranges that they belong to. */
+export function transferScene(events: readonly Transfer[]): Required<Pick<Scene, 'flights' | 'ranges'>> {
+  const flights = flightsOf(events).slice(0, MAX_FLIGHTS)
+  const drawn = events.filter(
+    ({ from, to, moved }) => moved > 0 && flights.some((one) => one.from === from && one.to === to)
+  )
+  return { flights, ranges: [...new Map(drawn.map(({ start, end }) => [start + end, [start, end] as const])).values()] }
+}
 
 /** The first view in which a node that satisfies `fits` serves the position `id`. */
 export const viewOver = (script: Script, id: Id, fits: (node: Id) => boolean): ViewChange | undefined =>
@@ -34,8 +56,17 @@ function rolesOf(...groups: (readonly [readonly Id[], string])[]): Map<Id, strin
   return roles
 }
 
-const rangeOf = (script: Script, { start, end }: { start: Id; end: Id }): string =>
-  arcLabel(script.keys?.start ?? start, script.keys?.end ?? end)
+/** The subject's range. A view can be wider, because it merges that range with the new owner's. */
+const rangeOf = (script: Script, { start, end }: { start: Id; end: Id }): [Id, Id] => [
+  script.keys?.start ?? start,
+  script.keys?.end ?? end
+]
+
+/** The close-up of a range's keys, with that range marked on the ring. */
+const rangeScene = (script: Script, range: [Id, Id], options: Omit<KeyOptions, 'heading'>): Scene => ({
+  ...keyScene(script, { ...options, heading: `Keys in ${arcLabel(...range)}` }),
+  ranges: [range]
+})
 
 /** The owner of the subject's range copies it to the nodes that will hold it. */
 export function migrateStep(script: Script, subject: Id, events: readonly Transfer[]): void {
@@ -46,7 +77,7 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
   const moved = movedBy(events.filter(({ to }) => to === first.to))
   const total = events.filter(({ to }) => to === first.to).reduce((sum, event) => sum + event.total, 0)
   const [from, to] = [nodeLabel(first.from), nodeLabel(first.to)]
-  const range = rangeOf(script, first)
+  const range = arcLabel(first.start, first.end)
   const isCopy = isLeave && first.brings === 'copies'
   const roles = rolesOf([[first.to], 'receiving'], [[first.from], 'owner, for now'], [holdersOf(script), 'replica'])
   const atMs = Math.max(...events.map((event) => event.atMs))
@@ -67,7 +98,10 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
     why: isCopy
       ? `Its successor is already a replica, so the new copies go to ${to}.`
       : `${from} keeps serving the range until the copy is complete.`,
-    scene: keyScene(script, { heading, subject, owner: first.from, roles, atMs, senders, calls: pushes }),
+    scene: {
+      ...keyScene(script, { heading, subject, owner: first.from, roles, atMs, senders, calls: pushes }),
+      ...(movedBy(events) === 0 ? { ranges: [[first.start, first.end]] } : transferScene(events))
+    },
     code: isLeave
       ? code('leave', first.from, ['copy'])
       : code('handOff', first.from, ['copy'], shareNote(script, total)),
@@ -107,10 +141,13 @@ function applyView(script: Script, view: ViewChange, subject: Id): void {
 export function switchStep(script: Script, subject: Id, view: ViewChange | undefined, previous: Id): void {
   if (view === undefined) return
   applyView(script, view, subject)
+  // A node that returns from a hang may propose the view itself.
+  const proposer = script.causeOf(view)[0]?.from ?? previous
   const members = view.members.filter((node) => node !== previous || previous !== subject)
   const others = members.slice(1)
   const former = unique([previous, ...holdersOf(script)]).filter((node) => !members.includes(node))
-  const range = rangeOf(script, view)
+  const ends = rangeOf(script, view)
+  const range = arcLabel(...ends)
   const roles = rolesOf(
     [[view.node], 'owner'],
     [others.includes(previous) ? [previous] : [], 'replica'],
@@ -127,9 +164,12 @@ export function switchStep(script: Script, subject: Id, view: ViewChange | undef
         ? 'The switch is one atomic decision, so the range never has two owners.'
         : `The replicas agreed on it, so the range never has two owners. ${nodesListed(others)} ${verb(others.length, 'hold')} copies.`,
     // A former replica drops its copies a moment after the switch.
-    scene: keyScene(script, { heading: `Keys in ${range}`, subject, owner: view.node, roles, atMs: script.last.atMs }),
-    code: previous === subject ? code('leave', previous, ['switch']) : code('handOff', previous, ['switch']),
-    calls: agreementCalls(script, view, previous)
+    scene: rangeScene(script, ends, { subject, owner: view.node, roles, atMs: script.last.atMs }),
+    code:
+      proposer === previous
+        ? code(previous === subject ? 'leave' : 'handOff', previous, ['switch'])
+        : code('agree', proposer, ['install']),
+    calls: agreementCalls(script, view, proposer)
   })
 }
 
@@ -138,7 +178,8 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
   const lost = script.all('keys-lost', ({ node }) => node === subject).reduce((sum, event) => sum + event.keys, 0)
   if (view === undefined) return script.span.isComplete ? waitStep(script, subject, lost) : undefined
   applyView(script, view, subject)
-  const [heir, range] = [nodeLabel(view.node), rangeOf(script, view)]
+  const ends = rangeOf(script, view)
+  const [heir, range] = [nodeLabel(view.node), arcLabel(...ends)]
   const keys = script.keys?.keys ?? []
   const isEmpty = view.lossy && !keys.some((key) => holdsAt(key, view.node, view.atMs))
   const total = script.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
@@ -164,13 +205,7 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
       : lost > 0
         ? `The newest writes of ${plural(lost, 'key')} were only on ${nodeLabel(subject)}.`
         : 'It was already a replica, so it does not wait for any data.',
-    scene: keyScene(script, {
-      heading: `Keys in ${range}`,
-      subject,
-      owner: view.node,
-      roles,
-      atMs: takeOverMs(script, view)
-    }),
+    scene: rangeScene(script, ends, { subject, owner: view.node, roles, atMs: takeOverMs(script, view) }),
     code: routine,
     calls: agreementCalls(script, view, view.node)
   })
@@ -182,7 +217,8 @@ const takeOverMs = (script: Script, view: ViewChange): number =>
 
 function waitStep(script: Script, subject: Id, lost: number): void {
   if (script.ring.get(subject)?.state !== 'hung' || script.keys === null || script.all('peer-dead').length === 0) return
-  const range = rangeOf(script, script.keys)
+  const ends = rangeOf(script, script.keys)
+  const range = arcLabel(...ends)
   const roles = rolesOf(
     [[subject], ''],
     [holdersOf(script), 'replica'],
@@ -194,14 +230,13 @@ function waitStep(script: Script, subject: Id, lost: number): void {
     tally: plural(script.keys.total, 'key'),
     what: `No node has taken over ${range}${lost > 0 ? `, so ${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach` : ''}.`,
     why: `${nodeLabel(subject)} may still be alive, and a takeover needs a majority of the range's replicas.`,
-    scene: keyScene(script, { heading: `Keys in ${range}`, subject, owner: null, roles, atMs: script.last.atMs }),
+    scene: rangeScene(script, ends, { subject, owner: null, roles, atMs: script.last.atMs }),
     code: code('takeOver', null, ['wait'])
   })
 }
 
 /** Owners replace the replicas that were on a node that is down. */
-export function restoreStep(script: Script, subject: Id): void {
-  const events = transfers(script, ({ moved, from }) => moved > 0 && from !== subject)
+export function restoreStep(script: Script, subject: Id, events: readonly Transfer[]): void {
   if (events.length === 0) return
   script.apply(events)
   const own = events.filter(({ start, end }) => inArc(start, subject, end))
@@ -214,34 +249,37 @@ export function restoreStep(script: Script, subject: Id): void {
   )
   const atMs = Math.max(...events.map((event) => event.atMs))
   const copies = plural(movedBy(events), 'new copy', 'new copies')
-  const owners = unique(events.map(({ from }) => from))
+  const flights = flightsOf(events)
+  const copyings = flights.map(
+    ({ from, to, keys }) => `${nodeLabel(from)} copies ${plural(keys, 'key')} to ${nodeLabel(to)}`
+  )
   const [sample] = own
   script.add({
     id: 'restore',
     title: 'Copies are restored',
     tally: plural(movedBy(events), 'copy', 'copies'),
-    what: `${nodesListed(owners)} ${verb(owners.length, 'make')} ${copies}.`,
-    why: `Every range that had a replica on ${nodeLabel(subject)} gets one on another node, before the next failure.`,
-    scene:
-      sample === undefined
+    what: flights.length > 3 ? `Owners make ${copies}.` : `${listed(copyings)}.`,
+    why: `Every range that had a replica on ${nodeLabel(subject)} gets one on another node.`,
+    scene: {
+      ...(sample === undefined
         ? { marked: events.flatMap(({ from, to }) => [from, to]), text: [copies, ...transferLines(events)] }
-        : keyScene(script, {
-            heading: `Keys in ${rangeOf(script, sample)}`,
+        : rangeScene(script, rangeOf(script, sample), {
             subject: null,
             owner,
             roles,
             atMs,
             senders,
             calls: transferCalls(script, own).filter(({ method }) => method === 'push')
-          }),
-    code: code('replicate', sample?.from ?? null, ['copy']),
+          })),
+      ...transferScene(events)
+    },
+    code: code('replicate', flights.length === 1 ? (flights[0]?.from ?? null) : null, ['copy']),
     calls: transferCalls(script, events)
   })
 }
 
 /** One line for each of the largest transfers. */
 export const transferLines = (events: readonly Transfer[]): string[] =>
-  [...events]
-    .sort((a, b) => b.moved - a.moved)
-    .slice(0, 4)
-    .map(({ from, to, moved }) => `${nodeLabel(from)} → ${nodeLabel(to)}: ${plural(moved, 'key')}`)
+  transferScene(events).flights.map(
+    ({ from, to, keys }) => `${nodeLabel(from)} → ${nodeLabel(to)}: ${plural(keys, 'key')}`
+  )

@@ -2,7 +2,7 @@
 import { episodeTitle } from '../episodes'
 import type { Id } from '../ids'
 import { plural } from '../util/words'
-import { movedBy, transferCalls, transferLines, transfers } from './key-steps'
+import { movedBy, transferCalls, transferLines, transfers, transferScene } from './key-steps'
 import { catchUpStep, headChanges, pointerChange } from './pointer-steps'
 import { code } from './pseudocode'
 import type { Script } from './script'
@@ -76,7 +76,9 @@ function pointerStep(script: Script): void {
     code: code(
       'stabilize',
       null,
-      unique(changes.map(({ cause }) => (cause === 'dead' || cause === 'leave' ? 'drop' : 'adopt')))
+      headChanges(script, ({ cause }) => cause !== 'join').map(({ cause }) =>
+        cause === 'stabilize' ? 'adopt' : 'drop'
+      )
     ),
     calls: unique(changes.flatMap((event) => script.causeOf(event)))
   })
@@ -102,9 +104,13 @@ function keyStep(script: Script): void {
         : 'No key is lost: each always had a copy on a live node.',
     scene: {
       marked: copied.flatMap(({ from, to }) => [from, to]),
-      text: [copied.length === 0 ? loss : `${copies} sent`, ...transferLines(copied)]
+      text: [copied.length === 0 ? loss : `${copies} sent`, ...transferLines(copied)],
+      ...transferScene(copied)
     },
-    code: copied.length === 0 ? code('takeOver', null, ['empty', 'wait']) : code('replicate', null, ['copy']),
+    code:
+      copied.length === 0
+        ? code('takeOver', null, [script.all('view-changed').some(({ lossy }) => lossy) ? 'empty' : 'wait'])
+        : code(copied.every(({ cause }) => cause === 'join') ? 'handOff' : 'replicate', null, ['copy']),
     calls: transferCalls(script, copied)
   })
 }

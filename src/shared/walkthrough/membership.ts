@@ -1,19 +1,13 @@
 /** The steps of a join, a crash, a leave, a hang and a resume. */
+import type { Recorded } from '../events'
 import { arcLabel, type Id, idLabel, inArc, nodeLabel } from '../ids'
 import { plural } from '../util/words'
-import { pointerScene, replyTo, requestOf, successorList } from './close-ups'
+import { lookupMessages, pointerScene, successorList } from './close-ups'
 import { migrateStep, restoreStep, switchStep, takeOverStep, transfers, viewOver } from './key-steps'
-import {
-  catchUpStep,
-  detectStep,
-  fallBackStep,
-  headChanges,
-  notifyStep,
-  stabilizeStep,
-  summaryStep
-} from './pointer-steps'
+import { catchUpStep, detectStep, fallBackStep, headChanges, notifyStep, summaryStep } from './pointer-steps'
 import { code } from './pseudocode'
-import type { Script } from './script'
+import type { Phase, Script } from './script'
+import { stabilizePhases } from './stabilize-steps'
 import type { EventOf, NodeSubject } from './types'
 import { nodesListed } from './words'
 
@@ -35,13 +29,13 @@ function joinSteps(script: Script, node: Id): void {
   const range = arcLabel(pred.after, list.after[0] as Id)
   const lookups = script.calls(['route'], (call) => call.from === node && call.startedMs <= list.atMs)
   const last = lookups.at(-1)
-  const messages = last === undefined ? [] : [...lookups.map(requestOf), replyTo(last, range)]
+  const messages = lookupMessages(lookups, range)
   const isLocal = lookups.length <= 1 && lookups.every(({ to }) => nodes.includes(to))
   script.add({
     id: 'find',
     title: 'Find the position',
-    what: `${me} looks up its own id, and learns that it is in ${range}.`,
-    why: `As in the paper, the owner, ${after}, will be its successor. Here the lookup also names its predecessor, ${before}.`,
+    what: `${me} looks up its own id, and finds its successor ${after}.`,
+    why: `Unlike in the paper, the answer also names its predecessor, ${before}.`,
     ...(last === undefined ? {} : { atMs: last.atMs }),
     scene: isLocal
       ? pointerScene(script, { nodes, subject: node, exchange: messages })
@@ -86,7 +80,7 @@ export function copyListStep(
       list: successorList(script, node, list.before)
     }),
     code: code('join', node, ['copy']),
-    calls
+    calls: [...calls, ...script.calls(['nudge'], ({ from }) => from === node)]
   })
 }
 
@@ -123,11 +117,15 @@ function arrivalSteps(script: Script, node: Id, own: EventOf<'successors-changed
   )
   const view = viewOver(script, node, (owner) => owner === node)
   const previous = handOffs[0]?.from ?? ownerBefore(script, node)
+  const pointers = stabilizePhases(script, adopted, node)
+  const keys: Phase[] = [
+    [handOffs[0]?.atMs, () => migrateStep(script, node, handOffs)],
+    [view?.atMs, () => (previous === undefined ? undefined : switchStep(script, node, view, previous))]
+  ]
   script.inOrder(
-    [notified, () => notifyStep(script, notified, node)],
-    [adopted, () => stabilizeStep(script, adopted, node)],
-    [handOffs[0], () => migrateStep(script, node, handOffs)],
-    [view, () => (previous === undefined ? undefined : switchStep(script, node, view, previous))]
+    [notified?.atMs, () => notifyStep(script, notified, node)],
+    // Without an announcement, the predecessor waits for its timer, whereas the keys move at once.
+    ...(script.last.settings.periodicOnly === true ? [...keys, ...pointers] : [...pointers, ...keys])
   )
   catchUpStep(script, node)
   summaryStep(script, node, [...own, notified, adopted], previous === undefined ? null : (view?.node ?? null))
@@ -155,37 +153,47 @@ function failureSteps(script: Script, node: Id, kind: 'crash' | 'hang'): void {
     code: null
   })
   detectStep(script, node)
-  const [dropped, notified] = linkUpSteps(script, node)
+  const { changes, phases } = linkUp(script, node)
   const view = viewOver(script, node, (owner) => owner !== node)
-  takeOverStep(script, node, view)
-  restoreStep(script, node)
+  const copied = transfers(script, ({ moved, from }) => moved > 0 && from !== node)
+  script.inOrder(
+    ...phases,
+    [view?.atMs, () => takeOverStep(script, node, view)],
+    // The picture of the new copies shows the new owner.
+    [view && Math.max(view.atMs, copied.at(-1)?.atMs ?? 0), () => restoreStep(script, node, copied)]
+  )
   catchUpStep(script, null)
-  summaryStep(script, node, [dropped, notified], view?.node ?? null)
+  summaryStep(script, node, changes, view?.node ?? null)
 }
 
-/** The neighbours of a node that is gone point to each other. Returns the two events. */
-function linkUpSteps(script: Script, node: Id): (EventOf<'successors-changed' | 'predecessor-changed'> | undefined)[] {
+/** The two changes by which the neighbours of a node that is gone point to each other, and their steps. */
+function linkUp(script: Script, node: Id): { changes: (Recorded | undefined)[]; phases: Phase[] } {
   const [dropped] = headChanges(
     script,
     (event) => event.before[0] === node && !event.after.includes(node) && script.isUp(event.node)
   )
   const notified = script.all('predecessor-changed', (event) => event.before === node && event.cause === 'notify')[0]
-  fallBackStep(script, dropped, node)
-  notifyStep(script, notified, node)
-  return [dropped, notified]
+  return {
+    changes: [dropped, notified],
+    phases: [
+      [dropped?.atMs, () => fallBackStep(script, dropped, node)],
+      [notified?.atMs, () => notifyStep(script, notified, node)]
+    ]
+  }
 }
 
 function leaveSteps(script: Script, node: Id): void {
   const [before, after] = script.neighboursOf(node)
   const keys = script.keys?.total ?? script.ring.get(node)?.keys ?? 0
+  const calls = script.calls(['retire'], ({ from }) => from === node)
   script.add({
     id: 'leave',
     title: 'The node prepares to leave',
     what: `${nodeLabel(node)} is about to leave. It owns ${plural(keys, 'key')}.`,
     why: 'Unlike a node that crashes, it hands over its range first, and then tells its neighbours.',
     scene: pointerScene(script, { nodes: before === node ? [node] : [before, node, after], subject: node }),
-    code: code('leave', node, []),
-    calls: script.calls(['retire'], ({ from }) => from === node)
+    code: code('leave', node, calls.length === 0 ? [] : ['retire']),
+    calls
   })
   migrateStep(
     script,
@@ -195,7 +203,8 @@ function leaveSteps(script: Script, node: Id): void {
   const view = viewOver(script, node, (owner) => owner !== node)
   switchStep(script, node, view, node)
   script.apply(script.all('node-state', (event) => event.node === node && event.before === 'leaving'))
-  const [dropped, notified] = linkUpSteps(script, node)
+  const { changes, phases } = linkUp(script, node)
+  script.inOrder(...phases)
   catchUpStep(script, null)
-  summaryStep(script, node, [dropped, notified], view?.node ?? null)
+  summaryStep(script, node, changes, view?.node ?? null)
 }

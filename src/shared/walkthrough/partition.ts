@@ -1,50 +1,81 @@
 /** The steps of a partition, and of its healing. */
-import { type Id, nodeLabel } from '../ids'
+import type { Recorded } from '../events'
+import { between, type Id, nodeLabel } from '../ids'
 import { count, plural, shortTime } from '../util/words'
-import { movedBy, transferCalls, transferLines, transfers } from './key-steps'
-import { catchUpStep, headChanges } from './pointer-steps'
+import { sidesScene } from './close-ups'
+import { movedBy, transferCalls, transferLines, transfers, transferScene } from './key-steps'
+import { catchUpStep, fallBackStep, type HeadChange, headChanges, notifyStep, verdictParts } from './pointer-steps'
 import { code } from './pseudocode'
 import { replayed, type Ring } from './replay'
-import type { Script } from './script'
+import type { Script, Sides } from './script'
 import { isClosed } from './span'
+import { isMerge, mergePhase, stabilizePhases } from './stabilize-steps'
 import { nodesListed, unique, verb } from './words'
-
-type Sides = readonly (readonly Id[])[]
 
 const MAX_LINES = 4
 
-const sideViews = (sides: Sides): { nodes: Id[] }[] => sides.map((nodes) => ({ nodes: [...nodes] }))
-const sideOf = (sides: Sides, node: Id): number => sides.findIndex((side) => side.includes(node))
-const sizes = (sides: Sides): string => sides.map(({ length }) => count(length)).join(' and ')
+/** "7 and 3 nodes", or "9 nodes and 1 node". */
+const sizes = (sides: Sides): string =>
+  sides.some(({ length }) => length === 1)
+    ? sides.map(({ length }) => plural(length, 'node')).join(' and ')
+    : `${sides.map(({ length }) => count(length)).join(' and ')} nodes`
+
+const pendingPointers = (script: Script, beforeSeq = Infinity): Recorded[] =>
+  script.pending.filter(
+    ({ type, seq }) => seq < beforeSeq && (type === 'successors-changed' || type === 'predecessor-changed')
+  )
 
 /** Adds the steps of a partition that began at `fromMs`. */
 export function partitionSteps(script: Script, sides: Sides, fromMs: number): void {
-  const scene = { marked: sides.flat(), sides: sideViews(sides) }
+  script.partition = { sides, isCut: true }
   script.add({
     id: 'cut',
     title: 'The network is cut',
-    what: `The network splits into sides of ${sizes(sides)} nodes.`,
+    what: `The network splits into sides of ${sizes(sides)}.`,
     why: 'Messages between the sides are lost. No node has crashed, and none knows yet.',
-    scene,
+    scene: { marked: sides.flat(), ...sidesScene(sides) },
     code: null
   })
-  const crosses = (a: Id, b: Id): boolean => sideOf(sides, b) >= 0 && sideOf(sides, a) !== sideOf(sides, b)
-  const verdicts = script.all('peer-dead', ({ node, peer }) => crosses(node, peer))
-  const [first] = verdicts
-  if (first === undefined) return
-  script.apply([first])
-  const pairs = unique(verdicts.map(({ node, peer }) => `${nodeLabel(node)} gives up on ${nodeLabel(peer)}`))
+  // The close-ups follow one cut: a node of the largest side whose successor is on another side.
+  const node = sides.flat().find((id) => script.areApart(id, script.ring.get(id)?.successors[0] ?? id))
+  if (node !== undefined) cutSteps(script, node, fromMs)
+  if (ringsStep(script, sides) && script.span.isComplete) writesStep(script)
+}
+
+/** `node` gives up on its successor, and links up with the next node on its own side. */
+function cutSteps(script: Script, node: Id, fromMs: number): void {
+  const before = [...(script.ring.get(node)?.successors ?? [])]
+  const [lost = node] = before
+  const [, next] = script.neighboursOf(node)
+  const verdicts = script.all('peer-dead', (event) => script.areApart(event.node, event.peer))
+  const verdict = verdicts.find((event) => event.node === node && event.peer === lost)
+  if (verdict === undefined) return
+  script.apply([verdict])
   script.add({
     id: 'detect',
-    title: 'Who lost whom',
-    tally: plural(unique(verdicts.map(({ node }) => node)).length, 'node'),
-    what: `After ${shortTime(first.atMs - fromMs)}, ${pairs[0]}.`,
+    title: 'Calls across the cut fail',
+    tally: plural(unique(verdicts.map((event) => event.node)).length, 'node'),
+    what: `After ${shortTime(verdict.atMs - fromMs)}, ${nodeLabel(node)} gives up on ${nodeLabel(lost)}, its successor.`,
     why: 'A node cannot tell a partition from a failure, so each side treats the other as down.',
-    scene: { ...scene, text: ['Calls time out', ...pairs.slice(0, MAX_LINES)] },
-    code: code('detect', first.node, ['silent']),
-    calls: script.span.calls.filter(({ from, to, ok, atMs }) => !ok && atMs <= first.atMs && crosses(from, to))
+    ...verdictParts(script, verdict, next === node ? [node, lost] : [node, lost, next], node)
   })
-  if (ringsStep(script, sides) && script.span.isComplete) writesStep(script)
+  const [linked] = headChanges(script, (event) => event.node === node && event.after[0] === next)
+  if (linked === undefined || next === node) return
+  script.apply(pendingPointers(script, linked.seq + 1))
+  // The node may have tried several successors in turn. The close-up shows the net change.
+  fallBackStep(script, { ...linked, before }, node)
+  notifiedStep(script, linked)
+}
+
+/** After a node has changed its successor, that successor accepts it as its predecessor. */
+function notifiedStep(script: Script, { node, after, seq }: HeadChange): void {
+  const [notified] = script.all(
+    'predecessor-changed',
+    (event) => event.seq > seq && event.node === after[0] && event.after === node && event.cause === 'notify'
+  )
+  if (notified === undefined) return
+  script.apply(pendingPointers(script, notified.seq))
+  notifyStep(script, notified, node)
 }
 
 /** One line for each of `nodes` whose successor differs between two rings. */
@@ -58,14 +89,13 @@ function newSuccessors(before: Ring, after: Ring, nodes: readonly Id[]): string[
 
 /** Returns whether any side has become a ring. */
 function ringsStep(script: Script, sides: Sides): boolean {
-  const changes = script.pending.filter(({ type }) => type === 'successors-changed' || type === 'predecessor-changed')
+  const changes = pendingPointers(script)
   const end = replayed(script.ring, changes)
   const closed = sides.filter((side) => side.length > 1 && isClosed(end, side))
   const isSettled = closed.length === sides.filter(({ length }) => length > 1).length
   if (closed.length === 0 || !(isSettled || script.span.isComplete)) return false
-  const before = script.ring
   script.apply(changes)
-  const links = newSuccessors(before, script.ring, closed.flat())
+  const links = newSuccessors(script.span.ring, script.ring, closed.flat())
   script.add({
     id: 'rings',
     title: closed.length === 1 ? 'The ring closes' : `${closed.length === 2 ? 'Two' : closed.length} rings`,
@@ -73,9 +103,9 @@ function ringsStep(script: Script, sides: Sides): boolean {
     what:
       closed.length === sides.length
         ? 'Each side closes into a ring of its own.'
-        : `The ${verb(closed.length, 'sides', 'side')} of ${sizes(closed)} nodes ${verb(closed.length, 'close')} into a ring.`,
-    why: 'Nodes skip the successors that they cannot reach, just as they do after a crash.',
-    scene: { marked: sides.flat(), sides: sideViews(sides), text: ['New successors', ...links.slice(0, MAX_LINES)] },
+        : `The ${verb(closed.length, 'sides', 'side')} of ${sizes(closed)} ${verb(closed.length, 'close')} into a ring.`,
+    why: 'The same happens at every cut. Each ring looks complete to its own nodes.',
+    scene: { marked: sides.flat(), ...sidesScene(sides), text: ['New successors', ...links.slice(0, MAX_LINES)] },
     code: code('stabilize', null, ['drop'])
   })
   return true
@@ -112,59 +142,83 @@ function writesStep(script: Script): void {
 
 /** Adds the steps that follow the end of a partition. */
 export function healSteps(script: Script, sides: Sides): void {
+  script.partition = { sides, isCut: false }
   const rings = sides.filter((side) => side.length > 1 && isClosed(script.ring, side)).length
   script.add({
     id: 'heal',
     title: 'The network heals',
-    what: `Messages pass between the sides of ${sizes(sides)} nodes again.`,
+    what: `Messages pass between the sides of ${sizes(sides)} again.`,
     why:
       rings > 1
         ? 'The rings are still separate, and stabilization alone would never join them.'
         : 'No node is told. Each finds out when a call succeeds.',
-    scene: { marked: sides.flat(), sides: sideViews(sides) },
-    code: code('merge', null, ['probe'])
+    scene: { marked: sides.flat(), ...sidesScene(sides) },
+    code: null
   })
+  mergeSteps(script, sides)
+  reconcileStep(script)
+  catchUpStep(script, null)
+}
+
+/** The first cut to close, in close-ups, and then all of them. */
+function mergeSteps(script: Script, sides: Sides): void {
   const crossings = headChanges(
     script,
-    ({ node, after }) => sideOf(sides, node) !== sideOf(sides, after[0] ?? node) && script.isUp(after[0] ?? '')
+    ({ node, after: [next = node] }) => script.areApart(node, next) && script.isUp(next)
   )
-  const [first] = crossings
-  if (first !== undefined) {
-    const before = script.ring
-    script.apply([...headChanges(script, () => true), ...script.all('predecessor-changed')])
-    const links = newSuccessors(before, script.ring, sides.flat())
-    const nodes = unique(crossings.map(({ node }) => node))
-    script.add({
-      id: 'merge',
-      title: 'The rings merge',
-      tally: plural(nodes.length, 'node'),
-      what: `${nodesListed(nodes)} ${verb(nodes.length, 'find')} a successor on the other side.`,
-      why: 'Each node keeps probing the peers that it gave up on, so the rings rejoin at every cut.',
-      scene: {
-        marked: nodes,
-        text: ['New successors', ...links.slice(0, MAX_LINES)]
-      },
-      code: code('merge', first.node, ['merge']),
-      calls: unique(crossings.flatMap((event) => script.causeOf(event)))
-    })
-  }
+  const adoptions = crossings.filter(
+    ({ node, before, after, cause }) => cause === 'stabilize' && between(node, after[0] ?? node, before[0] ?? node)
+  )
+  const [first] = adoptions
+  if (first === undefined) return
+  if (!isMerge(script, first)) contactSteps(script, first.seq)
+  script.apply(pendingPointers(script, first.seq))
+  script.inOrder(...stabilizePhases(script, first, first.node))
+  notifiedStep(script, first)
+  script.apply([...headChanges(script, () => true), ...script.all('predecessor-changed')])
+  const links = newSuccessors(script.span.ring, script.ring, sides.flat())
+  const nodes = unique(crossings.map(({ node }) => node))
+  script.add({
+    id: 'merge',
+    title: 'The rings merge',
+    tally: plural(nodes.length, 'node'),
+    what: `${nodesListed(nodes)} ${verb(nodes.length, 'find')} a successor on the other side.`,
+    why: 'Lookups and stabilization close the other cuts too, until there is one ring.',
+    scene: { marked: nodes, text: ['New successors', ...links.slice(0, MAX_LINES)] },
+    code: code(adoptions.every((event) => isMerge(script, event)) ? 'merge' : 'stabilize', null, ['adopt']),
+    calls: unique(crossings.flatMap((event) => script.causeOf(event)))
+  })
+}
+
+/** The rings first touch when a node notifies a node of the other ring, even one that is not a closer successor. */
+function contactSteps(script: Script, beforeSeq: number): void {
+  const [event] = script.all(
+    'predecessor-changed',
+    (one) => one.seq < beforeSeq && script.areApart(one.node, one.after) && one.cause === 'notify'
+  )
+  if (event === undefined) return
+  const round = { ...event, node: event.after }
+  if (isMerge(script, round)) script.inOrder(mergePhase(script, round, event.node))
+  notifyStep(script, event, event.after, 'contact')
+}
+
+function reconcileStep(script: Script): void {
   const compared = transfers(script)
-  if (compared.length > 0) {
-    script.apply(compared)
-    const copied = compared.filter(({ moved }) => moved > 0)
-    script.add({
-      id: 'reconcile',
-      title: 'Copies are reconciled',
-      tally: plural(movedBy(copied), 'copy', 'copies'),
-      what: `Owners make ${plural(compared.length, 'comparison')} with returning replicas, and send ${plural(movedBy(copied), 'key')}.`,
-      why: 'Only the records that differ are sent, and the newer version wins.',
-      scene: {
-        marked: compared.flatMap(({ from, to }) => [from, to]),
-        text: [`${plural(movedBy(copied), 'key')} sent`, ...transferLines(copied)]
-      },
-      code: code('reconcile', null, copied.length > 0 ? ['compare', 'copy'] : ['compare']),
-      calls: transferCalls(script, compared)
-    })
-  }
-  catchUpStep(script, null)
+  if (compared.length === 0) return
+  script.apply(compared)
+  const moved = movedBy(compared)
+  script.add({
+    id: 'reconcile',
+    title: 'Copies are reconciled',
+    tally: plural(moved, 'copy', 'copies'),
+    what: `Owners make ${plural(compared.length, 'comparison')} with returning replicas, and send ${plural(moved, 'key')}.`,
+    why: 'Only the records that differ are sent, and the newer version wins.',
+    scene: {
+      marked: compared.flatMap(({ from, to }) => [from, to]),
+      text: [`${plural(moved, 'key')} sent`, ...transferLines(compared)],
+      ...transferScene(compared)
+    },
+    code: code('reconcile', null, moved > 0 ? ['compare', 'copy'] : ['compare']),
+    calls: transferCalls(script, compared)
+  })
 }

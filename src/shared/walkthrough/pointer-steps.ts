@@ -2,111 +2,59 @@
 import type { Recorded } from '../events'
 import { between, type Id, nodeLabel } from '../ids'
 import { plural, shortTime } from '../util/words'
-import { keyName, pointerScene, replyTo, requestOf, successorList } from './close-ups'
+import { keyName, pointerScene, successorList } from './close-ups'
 import { code } from './pseudocode'
 import type { Script } from './script'
-import type { Call, EventOf } from './types'
+import type { Call, EventOf, Step } from './types'
 import { listed, nodesListed, unique, verb } from './words'
 
-type HeadChange = EventOf<'successors-changed'>
+export type HeadChange = EventOf<'successors-changed'>
 
 /** The changes of a node's first successor. */
 export const headChanges = (script: Script, fits: (event: HeadChange) => boolean): HeadChange[] =>
   script.all('successors-changed', (event) => event.before[0] !== event.after[0] && fits(event))
 
+export const inStartOrder = (calls: readonly Call[]): Call[] => unique(calls).sort((a, b) => a.startedMs - b.startedMs)
+
 /** A node accepts a new predecessor, on notify. */
-export function notifyStep(script: Script, event: EventOf<'predecessor-changed'> | undefined, subject: Id): void {
+export function notifyStep(
+  script: Script,
+  event: EventOf<'predecessor-changed'> | undefined,
+  subject: Id,
+  id = 'notify'
+): void {
   if (event === undefined) return
   script.apply([event])
   const { node, before, after } = event
   const [me, old, sender] = [node, before, after].map(nodeLabel)
   const isCloser = between(before, after, node)
-  const calls = script.causeOf(event)
+  const [cause] = script.causeOf(event)
   // The message arrived, even if its sender had stopped waiting for the reply.
-  const message = calls[0] === undefined ? undefined : { ...calls[0], ok: true }
+  const message = cause === undefined ? undefined : { ...cause, ok: true }
+  // The sender's query before the notification, and the receiver's check of its old predecessor.
+  const queries = script.calls(
+    ['neighbours'],
+    (call) =>
+      call.trace === event.by?.trace &&
+      (call.from === node || (call.from === after && call.to === node)) &&
+      !script.isListed(call)
+  )
   const isUnaware = script.isUp(before) && script.ring.get(before)?.successors[0] === node && before !== node
   const wraps = isCloser && before > node ? ' The interval wraps past zero.' : ''
   const reason = isCloser ? `${sender} is between ${old} and ${me}.${wraps}` : `${me} has found ${old} down.`
   const nodes = isCloser ? [before, after, node] : [after, before, node]
   script.add({
-    id: 'notify',
+    id,
     title: isCloser ? 'Notify the successor' : 'Notify the new successor',
     what: `${sender} notifies ${me}, and ${me} accepts it as its predecessor.`,
     why: !isCloser
-      ? `Both sides now skip ${old}, so the ring is closed again.`
+      ? `Both nodes now skip ${old}, so ${script.partition === null ? 'the ring is closed again' : 'this gap is closed'}.`
       : isUnaware
         ? `${old} does not know yet: its successor is still ${me}.`
         : `A node always accepts a closer predecessor.`,
     scene: pointerScene(script, { nodes, subject, changes: [event], message }),
     code: code('notify', node, [isCloser ? 'closer' : 'down'], before === node ? `${me} was alone.` : reason),
-    calls
-  })
-}
-
-/** A node learns of a closer successor, and adopts it. */
-export function stabilizeStep(script: Script, event: HeadChange | undefined, subject: Id): void {
-  if (event === undefined) return
-  const { node, by } = event
-  const [old = node, next = node] = [event.before[0], event.after[0]]
-  const round = script.calls(
-    ['neighbours'],
-    (call) => call.from === node && call.trace === by?.trace && call.startedMs <= event.atMs
-  )
-  if (old !== node) learnStep(script, [node, next, old], round, subject)
-  script.apply([event])
-  const [me, source, found] = [node, old, next].map(nodeLabel)
-  const calls = round.filter(({ to }) => to === next)
-  script.add({
-    id: 'stabilize',
-    title: 'The predecessor stabilizes',
-    what: `${me} asks ${found} for its successor list, and makes it its successor.`,
-    why: 'A node adopts a closer successor only after that node has answered.',
-    scene: pointerScene(script, { nodes: [node, next, old], subject, changes: [event], message: calls[0] }),
-    code: code(
-      'stabilize',
-      node,
-      ['adopt'],
-      old === node ? `${me} was alone.` : `${found} is between ${me} and ${source}.`
-    ),
-    calls
-  })
-}
-
-/** How `node` heard of `next` from its successor `old`: by a query in `round`, or else by an announcement. */
-function learnStep(script: Script, nodes: readonly [Id, Id, Id], round: readonly Call[], subject: Id): void {
-  const [node, , old] = nodes
-  const [me, found, source] = nodes.map(nodeLabel)
-  const query = round.find(({ to }) => to === old)
-  if (query !== undefined) {
-    const hints = script.calls(['changed', 'nudge'], ({ to, rpc }) => to === node && rpc === query.parent)
-    return script.add({
-      id: 'ask',
-      title: 'Ask the successor',
-      what: `${me} asks ${source} for its predecessor, and ${source} replies ${found}.`,
-      why:
-        hints.length === 0
-          ? 'This is stabilization: every node asks its successor periodically.'
-          : 'A message prompted this round; in the paper, it would wait for its timer.',
-      atMs: query.atMs,
-      scene: pointerScene(script, { nodes, subject, exchange: [requestOf(query), replyTo(query, `pred = ${found}`)] }),
-      code: code('stabilize', node, ['query']),
-      calls: [...hints, query]
-    })
-  }
-  const roundMs = round[0]?.startedMs ?? -1
-  const announced = script
-    .calls(['changed'], (call) => call.from === old && call.to === node && call.startedMs <= roundMs)
-    .at(-1)
-  if (announced === undefined) return
-  script.add({
-    id: 'announce',
-    title: 'The successor announces it',
-    what: `${source} announces to ${me} that its predecessor is now ${found}.`,
-    why: `In the paper, ${me} finds out later, by asking in its next stabilization round.`,
-    atMs: announced.startedMs,
-    scene: pointerScene(script, { nodes, subject, exchange: [requestOf(announced)] }),
-    code: code('announce', old, ['announce']),
-    calls: [announced]
+    calls: inStartOrder([...queries, ...script.causeOf(event)])
   })
 }
 
@@ -118,7 +66,9 @@ export function fallBackStep(script: Script, event: HeadChange | undefined, subj
   const hasLeft = event.cause === 'leave'
   script.apply([event])
   const [me, dropped] = [node, old].map(nodeLabel)
-  const calls = script.causeOf(event)
+  const calls = hasLeft
+    ? unique([...script.causeOf(event), ...script.calls(['leaving'], ({ from }) => from === old)])
+    : script.causeOf(event).filter(({ to }) => to === old || to === next)
   const size = script.last.settings.successors
   const isNode = script.ring.has(next) || script.isUp(next)
   const change =
@@ -129,12 +79,14 @@ export function fallBackStep(script: Script, event: HeadChange | undefined, subj
     what: hasLeft ? `${dropped} says that it is leaving, so ${me} ${change}.` : `${me} drops ${dropped} and ${change}.`,
     why: hasLeft
       ? 'No node has to wait for a timeout.'
-      : 'This is why a node keeps a successor list, not a single successor.',
+      : script.partition === null
+        ? 'This is why a node keeps a successor list, not a single successor.'
+        : 'It skips every node that it cannot reach, just as it would after a crash.',
     scene: pointerScene(script, {
       nodes: isNode ? [node, old, next] : [node, old],
       subject,
       changes: [event],
-      message: hasLeft ? calls[0] : undefined,
+      message: hasLeft ? calls.find(({ to }) => to === node) : undefined,
       list: successorList(script, node, before)
     }),
     code: hasLeft
@@ -145,7 +97,7 @@ export function fallBackStep(script: Script, event: HeadChange | undefined, subj
           ['drop'],
           `A list of ${size} survives ${plural(size - 1, 'adjacent crash', 'adjacent crashes')}.`
         ),
-    calls: hasLeft ? script.calls(['leaving'], ({ from }) => from === old) : calls
+    calls
   })
 }
 
@@ -158,10 +110,8 @@ export function detectStep(script: Script, node: Id): void {
   script.apply([first])
   const witnesses = unique(verdicts.map((event) => event.node))
   const isRefused = first.evidence === 'refused'
-  const failed = script.span.calls.filter(({ to, ok }) => to === node && !ok)
   const afterMs = first.atMs - (script.ring.get(node)?.sinceMs ?? first.atMs)
   const nodes = first.node === before || first.node === after ? [before, node, after] : [first.node, node]
-  const message = { from: first.node, to: node, method: isRefused ? 'refused' : 'timeout', ok: false }
   script.add({
     id: 'detect',
     title: isRefused ? 'Connections are refused' : 'Calls time out',
@@ -170,10 +120,39 @@ export function detectStep(script: Script, node: Id): void {
     why: isRefused
       ? 'A refusal proves that the process is gone. Each node finds out for itself.'
       : 'Silence proves nothing: the node may be slow or cut off, and may return.',
-    scene: pointerScene(script, { nodes, subject: node, message }),
-    code: code('detect', first.node, [isRefused ? 'refused' : 'silent']),
-    calls: failed
+    ...verdictParts(script, first, nodes, node)
   })
+}
+
+/** The picture, the pseudocode and the failed calls by which a node found a peer down. */
+export function verdictParts(
+  script: Script,
+  { node: from, peer: to, evidence, seq, atMs }: EventOf<'peer-dead'>,
+  nodes: readonly Id[],
+  subject: Id
+): Pick<Step, 'scene' | 'code' | 'calls'> {
+  const isRefused = evidence === 'refused'
+  const failed = script.span.calls.filter(
+    (call) => call.from === from && call.to === to && !call.ok && call.startedMs <= atMs
+  )
+  // A probe only opens a connection, so the recording has its verdict but no call.
+  const probe: Call = {
+    type: 'rpc',
+    seq,
+    atMs,
+    from,
+    to,
+    method: 'probe',
+    startedMs: atMs,
+    tookMs: 0,
+    ok: false,
+    error: evidence
+  }
+  return {
+    scene: pointerScene(script, { nodes, subject, message: { ...probe, method: evidence } }),
+    code: code('detect', from, [isRefused ? 'refused' : 'silent']),
+    calls: isRefused || failed.length === 0 ? [...failed, probe] : failed
+  }
 }
 
 /** All remaining changes to successor lists and fingers, as one wave. */
@@ -200,10 +179,10 @@ export function catchUpStep(script: Script, subject: Id | null): void {
     title: 'Lists and fingers catch up',
     tally: plural(marked.length, 'node'),
     what: `${counts.join(' and ')} ${verb(listNodes.length + fingerNodes.length, 'catch', 'catches')} up.`,
-    why: 'Each list is copied from the next node, so changes travel backwards. A stale finger only costs hops.',
+    why: 'Each list is copied from the next node, so changes travel backwards. Stale fingers cost hops.',
     atMs: Math.max(...[...lists, ...fingers].map(({ atMs }) => atMs)),
     scene: { marked: subject === null ? marked : [...marked, subject], wave, text: ['Updated', ...counts] },
-    code: code(script.last.settings.periodicOnly === true ? 'periodicCatchUp' : 'catchUp', null, [
+    code: code(calls.some(({ method }) => method === 'changed') ? 'catchUp' : 'periodicCatchUp', null, [
       ...(lists.length > 0 ? ['list'] : []),
       ...(fingers.length > 0 ? ['fingers'] : [])
     ]),

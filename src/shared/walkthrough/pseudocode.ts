@@ -60,10 +60,10 @@ fix_fingers():
   copy the range to n #copy
   agree on a replica set with n`,
   leave: `leave():
-  ask other owners to replace me #copy
+  ask other owners to replace me #retire
   copy my keys to the next replicas #copy
   agree on a replica set without me #switch
-  send leaving to my neighbours #announce
+  send leaving to the nodes I know #announce
   stop`,
   route: `route(id):
   if id is in (pred, me]: return me #self
@@ -71,12 +71,20 @@ fix_fingers():
     return successor #owner
   n = my closest known node before id #closer
   return "ask n" #closer`,
+  lookup: `lookup(id):
+  n = me #start
+  reply = n.route(id) #route
+  if it is "ask m": n = m, and repeat
+  if n fails: try the next best node #retry
+  if no node is left: fail #fail
+  return the owner that n names #reply`,
   request: `request(key):
   id = hash(key) #hash
   owner = from my own pointers, #known
     or else by calling route(id) #route
   reply = send the request to owner #send
   if it redirects or fails: try again #retry
+  if no attempt succeeds: fail #fail
   return reply #reply`,
   write: `on write(key, value):
   if I do not serve key: redirect
@@ -89,6 +97,14 @@ fix_fingers():
   check with the other replicas #confirm
     that I still own it #confirm
   return my record #reply`,
+  readReplica: `on read(key), by replica count:
+  if I am no replica of key: redirect
+  fetch it from enough other replicas #fetch
+  return the newest version #reply`,
+  agree: `to change a replica set:
+  get promises from a majority
+  have them accept the next set
+  install the set on its members #install`,
   quorum: `on write(key, value):
   send it to the key's replicas
   if enough of them answer: #count
@@ -97,9 +113,9 @@ fix_fingers():
   merge: `every few rounds:
   probe the nodes that I gave up on #probe
   if one answers but my ring lacks it:
-    s = owner of my id in its ring #merge
-    adopt s if it is closer #merge
-    notify s #merge`,
+    s = owner of my id in its ring #find
+    adopt s if it is closer #adopt
+    notify s`,
   reconcile: `before a node joins a replica set:
   compare hash trees with it #compare
   copy the records that differ #copy

@@ -5,7 +5,7 @@ import type { RaftView } from '../services/raft'
 import { plural } from '../util/words'
 import { columnOf } from './close-ups'
 import { code } from './pseudocode'
-import type { Draft, Script } from './script'
+import { type Draft, type Script, SIMULTANEOUS_MS } from './script'
 import type { Arrow, Call, Chip, EventOf, RaftSubject, Scene } from './types'
 import { nodesListed, unique, verb } from './words'
 
@@ -91,7 +91,7 @@ class Group {
     changes: readonly RaftEvent[] = []
   ): Scene {
     const at = this.members.indexOf(this.leader)
-    const isReply = message?.state === 'new'
+    const isReply = message?.state === 'reply'
     const arrows = unique(peers)
       .filter((id) => id !== this.leader && this.members.includes(id))
       .flatMap((id): Arrow[] => {
@@ -145,6 +145,20 @@ export function raftSteps(script: Script, subject: RaftSubject): void {
   if (index !== undefined) commitSteps(group, index, subject)
 }
 
+/** The RequestVote calls of the election that the leader `won`. */
+function voteRequests(group: Group, votes: readonly RaftEvent[], won: RaftEvent): Call[] {
+  const { leader } = group
+  const [sent] = group.events('vote-requested', ({ node, seq }) => node === leader && seq <= won.seq).slice(-1)
+  // Pre-votes use the same method. A request that is still unanswered is not in the recording.
+  return unique([
+    ...group.calls('raftVote', votes),
+    ...group.script.calls(
+      ['raftVote'],
+      ({ from, startedMs }) => from === leader && startedMs >= (sent?.atMs ?? Infinity) && startedMs <= won.atMs
+    )
+  ])
+}
+
 function electionSteps(group: Group, won: RaftEvent): void {
   const { leader, term, members } = group
   const me = nodeLabel(leader)
@@ -168,15 +182,12 @@ function electionSteps(group: Group, won: RaftEvent): void {
     title: 'Pre-vote',
     what: `${nodesListed(backers)} would vote for ${me} in term ${term}.`,
     why: 'A pre-vote changes no term, so a member that cannot win does not disrupt the group.',
-    scene: group.scene({ label: 'pre-vote', state: 'new' }, backers),
+    scene: group.scene({ label: 'pre-vote', state: 'reply' }, backers),
     code: code('election', leader, ['pre-vote']),
     calls: group.calls('raftVote', promises)
   }))
   const votes = group.events('vote', (event) => isFor(event) && event.node !== leader)
-  const requested = group
-    .events('vote-requested', isOwn)
-    .slice(-1)
-    .flatMap((event) => nodesOf(event, 'to'))
+  const requests = voteRequests(group, votes, won)
   group.step(
     group.events(
       'role',
@@ -187,9 +198,12 @@ function electionSteps(group: Group, won: RaftEvent): void {
       title: 'RequestVote',
       what: `${me} becomes a candidate in term ${term}, and asks for votes.`,
       why: 'A member votes once per term, and only for a log that is at least as up to date as its own.',
-      scene: group.scene({ label: 'RequestVote', state: 'message' }, requested),
+      scene: group.scene(
+        { label: 'RequestVote', state: 'message' },
+        requests.map(({ to }) => to)
+      ),
       code: code('election', leader, ['request']),
-      calls: group.calls('raftVote', votes)
+      calls: requests
     })
   )
   const voters = unique([
@@ -204,8 +218,9 @@ function electionSteps(group: Group, won: RaftEvent): void {
     tally: plural(voters.length, 'vote'),
     what: `${me} is the leader of term ${term}, with ${voters.length} of ${plural(members.length, 'vote')}.`,
     why: 'Any two majorities share a member, so a term cannot have two leaders.',
-    scene: group.scene({ label: 'vote', state: 'new' }, voters),
-    code: code('election', leader, ['leader'])
+    scene: group.scene({ label: 'vote', state: 'reply' }, voters),
+    code: code('election', leader, ['leader']),
+    calls: group.calls('raftVote', votes).filter(({ to }) => voters.includes(to))
   }))
 }
 
@@ -228,8 +243,39 @@ function commitSteps(group: Group, index: number, subject: RaftSubject): void {
     code: code('append', leader, ['append'])
   }))
   const conflicts = group.events('overwritten', (event) => isInTerm(event) && numberOf(event, 'first') <= index)
+  const stored = group.events('stored', covers)
+  const advanced = group.events('commit-index', covers).slice(0, 1)
+  // A slow or isolated follower gets the entry only after the commit.
+  const isLate = ({ atMs }: RaftEvent): boolean => atMs > (advanced[0]?.atMs ?? Infinity) + SIMULTANEOUS_MS
+  const followed = [...conflicts, ...stored]
+  followerSteps(
+    group,
+    index,
+    followed.filter((event) => !isLate(event)),
+    ''
+  )
+  group.step(advanced.length === 0 && subject.kind === 'commit' ? [subject.event] : advanced, (first) => {
+    const holders = nodesOf(first, 'holders')
+    const voters = nodesOf(first, 'voters').length || members.length
+    return {
+      id: 'commit',
+      title: 'The commit index advances',
+      what: `${me} commits entry ${index}${holders.length < 2 ? '' : `, knowing that ${holders.length} of ${voters} members have it`}.`,
+      why: `A majority is ${majorityOf(voters)}. Every later leader will have this entry.`,
+      scene: group.scene({ label: 'stored', state: 'reply' }, holders),
+      code: code('append', leader, ['commit']),
+      calls: group.calls('raftAppend', stored).filter(({ to }) => holders.includes(to))
+    }
+  })
+  followerSteps(group, index, followed.filter(isLate), 'late-')
+}
+
+/** Followers discard the entries that conflict with entry `index`, and store it. */
+function followerSteps(group: Group, index: number, events: readonly RaftEvent[], idPrefix: string): void {
+  const me = nodeLabel(group.leader)
+  const conflicts = events.filter(({ what }) => what === 'overwritten')
   group.step(conflicts, (first) => ({
-    id: 'overwrite',
+    id: `${idPrefix}overwrite`,
     title: 'A conflict is overwritten',
     what: `${nodeLabel(first.node)} discards entry ${numberOf(first, 'first')} of term ${numberOf(first, 'entryTerm')}, which conflicts with the log of ${me}.`,
     why: 'That entry was never committed, so no client was told that it succeeded.',
@@ -241,10 +287,10 @@ function commitSteps(group: Group, index: number, subject: RaftSubject): void {
     code: code('follow', first.node, ['conflict']),
     calls: group.calls('raftAppend', conflicts)
   }))
-  const stored = group.events('stored', covers)
+  const stored = events.filter(({ what }) => what === 'stored')
   const followers = unique(stored.map(({ node }) => node))
   group.step(stored, (first) => ({
-    id: 'replicate',
+    id: `${idPrefix}replicate`,
     title: 'AppendEntries',
     what: `${nodesListed(followers)} ${verb(followers.length, 'store')} entry ${index}.`,
     why: 'A follower accepts an entry only if its log matches the leader’s up to there.',
@@ -252,17 +298,4 @@ function commitSteps(group: Group, index: number, subject: RaftSubject): void {
     code: code('follow', first.node, ['store']),
     calls: group.calls('raftAppend', stored)
   }))
-  const advanced = group.events('commit-index', covers).slice(0, 1)
-  group.step(advanced.length === 0 && subject.kind === 'commit' ? [subject.event] : advanced, (first) => {
-    const holders = nodesOf(first, 'holders')
-    const voters = nodesOf(first, 'voters').length || members.length
-    return {
-      id: 'commit',
-      title: 'The commit index advances',
-      what: `${me} commits entry ${index}${holders.length === 0 ? '' : `, knowing that ${holders.length} of ${voters} members have it`}.`,
-      why: `A majority is ${majorityOf(voters)}. Every later leader will have this entry.`,
-      scene: group.scene({ label: 'stored', state: 'new' }, holders),
-      code: code('append', leader, ['commit'])
-    }
-  })
 }

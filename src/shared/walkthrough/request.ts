@@ -1,16 +1,20 @@
 /** The steps of a get, a put, a delete or a lookup: the hash, one step per hop, the replicas, and the answer. */
-import { arcLabel, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ids'
+import { arcLabel, between, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ids'
 import { keyText } from '../key-text'
 import type { Hop, LookupView } from '../model'
 import { plural, shortTime } from '../util/words'
-import { keyScene, replyTo, requestOf } from './close-ups'
+import { replyTo, requestOf } from './close-ups'
 import { code } from './pseudocode'
+import { replicaStep } from './replica-step'
 import type { Draft, Script } from './script'
-import type { Call, Message, Scene } from './types'
-import { nodesListed, unique, verb } from './words'
+import type { Call, Code, Message, Scene } from './types'
 
 /** A request that is retried while the ring heals can have dozens of hops. */
 const MAX_HOP_STEPS = 8
+/** The methods by which the origin makes a hop. */
+const HOP_METHODS = ['route', 'read', 'write', 'ping']
+
+const POINTER_EVENTS = ['successors-changed', 'predecessor-changed', 'fingers-changed']
 
 /** The request in a few words: "N8 looks up K54". */
 export function requestTitle({ op, origin, key, target }: LookupView): string {
@@ -31,44 +35,88 @@ export function requestSteps(script: Script, lookup: LookupView): void {
         : `${nodeLabel(origin)} hashes ${keyText(key)} to position ${idLabel(target)}.`,
     why: 'The owner is the first node at or after that position, clockwise.',
     scene: routeScene(lookup, []),
-    code: code('request', origin, [key === null ? 'route' : 'hash'])
+    code: originCode(lookup, lookup.op === 'lookup' ? 'start' : 'hash')
   })
-  const unused = calls.filter(({ from }) => from === origin)
-  /** The latest answered call to each node. */
+  const answered = hopSteps(script, lookup, calls)
+  const { owner, predecessor: start } = lookup
+  const last = path.at(-1)
+  if (lookup.op === 'lookup' && owner !== null && last?.via !== 'owner') {
+    const by = last?.ok === true ? last.to : origin
+    ownerStep(script, lookup, { id: 'owner', by, owner, start }, answered.get(by))
+  } else if (path.length === 0 && owner === origin && start !== null)
+    ownerStep(script, lookup, { id: 'owner', by: origin, owner, start }, undefined)
+  if (lookup.ok && owner !== null && lookup.op !== 'lookup') replicaStep(script, lookup, owner, calls)
+  answerStep(script, lookup)
+}
+
+/** The origin's routine, with the lines of one label marked. */
+const originCode = ({ op, origin }: LookupView, label: string): Code =>
+  code(op === 'lookup' ? 'lookup' : 'request', origin, [label])
+
+const isRouting = ({ via }: Hop): boolean => via === 'finger' || via === 'successor'
+
+/** Adds a step for each of the first hops. Returns the latest answered call to each node. */
+function hopSteps(script: Script, lookup: LookupView, calls: readonly Call[]): ReadonlyMap<Id, Call> {
+  const { origin, path } = lookup
+  const unused = calls.filter(({ from, method }) => from === origin && HOP_METHODS.includes(method))
   const answered = new Map<Id, Call>()
-  path.slice(0, MAX_HOP_STEPS).forEach((hop, index) => {
+  let nextMs = lookup.atMs
+  path.forEach((hop, index) => {
+    const at = unused.findIndex(({ to, method }) => to === hop.to && (method === 'route') === isRouting(hop))
+    const [recorded] = at < 0 ? [] : unused.splice(at, 1)
+    const startedMs = recorded?.startedMs ?? nextMs
+    nextMs = startedMs + hop.tookMs
+    const call = hop.ok || recorded?.ok === false ? recorded : abandonedCall(lookup, hop, index, startedMs)
+    const isRepeat = isRouting(hop) && answered.get(hop.to)?.method === 'route'
+    const earlier = isRepeat ? undefined : answered.get(hop.from)
+    if (call?.ok === true) answered.set(hop.to, call)
+    if (index >= MAX_HOP_STEPS) return
+    // Pointers can change while a request is retried.
+    script.apply(script.pending.filter(({ type, atMs }) => POINTER_EVENTS.includes(type) && atMs <= startedMs))
     if (hop.via === 'owner') {
       const start = index === path.length - 1 ? lookup.predecessor : null
-      ownerStep(
-        script,
-        lookup,
-        { id: `owner-${index + 1}`, by: hop.from, owner: hop.to, start },
-        answered.get(hop.from)
-      )
+      const failed = path.slice(0, index).flatMap(({ to, ok }) => (ok ? [] : [to]))
+      ownerStep(script, lookup, { id: `owner-${index + 1}`, by: hop.from, owner: hop.to, start, failed }, earlier)
     }
-    const at = unused.findIndex(({ to }) => to === hop.to)
-    const [call] = at < 0 ? [] : unused.splice(at, 1)
-    const isRouting = hop.via === 'finger' || hop.via === 'successor'
-    const earlier = hop.ok && hop.via !== 'owner' ? answered.get(hop.from) : undefined
-    const replies = earlier === undefined ? [] : [replyTo(earlier, `ask ${nodeLabel(hop.to)}`)]
-    const messages = [...replies, ...(call === undefined ? [] : [requestOf(call)])]
+    const label = `${isRouting(hop) ? 'ask' : 'moved to'} ${nodeLabel(hop.to)}`
+    const reply = hop.via === 'owner' ? undefined : earlier
+    const messages = [
+      ...(reply === undefined ? [] : [replyTo(reply, label)]),
+      ...(call === undefined ? [] : [requestOf(call)])
+    ]
     const choice = { fingers: { node: hop.from, chosen: hop.exponent ?? null }, pointer: [hop.from, hop.to] as const }
     script.add({
       id: `hop-${index + 1}`,
-      ...hopWords(script, lookup, hop, index),
+      ...(isRepeat && hop.ok ? repeatWords(lookup, hop, index) : hopWords(script, lookup, hop, index)),
       ...(call === undefined ? {} : { atMs: call.startedMs }),
-      scene: { ...routeScene(lookup, messages, hop.via === 'owner' ? hop.to : null), ...(isRouting ? choice : {}) },
-      calls: [earlier, call].filter((one) => one !== undefined)
+      scene: {
+        ...routeScene(lookup, messages, hop.via === 'owner' ? hop.to : null),
+        ...(isRouting(hop) && !isRepeat ? choice : {})
+      },
+      calls: [reply, call].filter((one) => one !== undefined)
     })
-    if (call?.ok === true) answered.set(hop.to, call)
   })
-  const last = path.at(-1)
-  if (lookup.op === 'lookup' && lookup.owner !== null && last?.via !== 'owner') {
-    const by = last?.ok === true ? last.to : origin
-    ownerStep(script, lookup, { id: 'owner', by, owner: lookup.owner, start: lookup.predecessor }, answered.get(by))
-  }
-  if (lookup.ok && lookup.owner !== null && lookup.op !== 'lookup') replicaStep(script, lookup, lookup.owner, calls)
-  answerStep(script, lookup)
+  return answered
+}
+
+/** The call of a failed hop. The origin stops waiting for an owner long before that call ends and is recorded. */
+function abandonedCall({ op, origin, trace }: LookupView, hop: Hop, index: number, startedMs: number): Call {
+  const method = isRouting(hop) ? 'route' : { lookup: 'ping', get: 'read', put: 'write', delete: 'write' }[op]
+  const { to, tookMs } = hop
+  const error = hop.end === 'gone' ? 'unavailable' : 'timeout'
+  const call = {
+    type: 'rpc',
+    seq: -1 - index,
+    atMs: startedMs + tookMs,
+    from: origin,
+    to,
+    method,
+    startedMs,
+    tookMs,
+    ok: false,
+    error
+  } as const
+  return trace === undefined ? call : { ...call, trace }
 }
 
 /** The outcome of a request, with its whole path. */
@@ -93,29 +141,36 @@ interface Naming {
   readonly by: Id
   readonly owner: Id
   readonly start: Id | null
+  /** The nodes that have failed this request so far. */
+  readonly failed?: readonly Id[]
 }
 
-function ownerStep(script: Script, lookup: LookupView, { id, by, owner, start }: Naming, call: Call | undefined): void {
+function ownerStep(
+  script: Script,
+  lookup: LookupView,
+  { id, by, owner, start, failed = [] }: Naming,
+  call: Call | undefined
+): void {
   const [me, name] = [nodeLabel(by), nodeLabel(owner)]
   const isOrigin = by === lookup.origin
   const reason =
     start === null
       ? `${name} owns ${keyLabel(lookup.target)}`
       : `${idLabel(lookup.target)} is in ${arcLabel(start, owner)}`
-  const isListed = isOrigin && lookup.op !== 'lookup'
+  const skipsFailed = by !== owner && failed.some((node) => between(by, node, owner))
+  const isListed = isOrigin && lookup.op !== 'lookup' && !skipsFailed
+  const isSuccessor = script.ring.get(by)?.successors[0] === owner
+  const relation = isSuccessor ? 'its successor' : isListed ? 'in its successor list' : 'its first live successor'
   script.add({
     id,
     title: 'The owner is found',
     what: isOrigin ? `${me} sees that ${reason}.` : `${me} sees that ${reason}, and replies ${name}.`,
-    why:
-      by === owner
-        ? `That is its own range.`
-        : `${name} is ${isListed ? 'in its successor list' : 'its successor'}, so the lookup ends here.`,
+    why: by === owner ? `That is its own range.` : `${name} is ${relation}, so the lookup ends here.`,
     ...(call === undefined ? {} : { atMs: call.atMs }),
     scene: {
       ...routeScene(lookup, call === undefined ? [] : [replyTo(call, `owner ${name}`)], owner),
       pointer: [by, owner],
-      ...(start === null ? {} : { range: [start, owner] as const })
+      ...(start === null ? {} : { ranges: [[start, owner]] })
     },
     code: isListed ? code('request', by, ['known']) : code('route', by, [by === owner ? 'self' : 'owner']),
     calls: call === undefined ? [] : [call]
@@ -123,6 +178,15 @@ function ownerStep(script: Script, lookup: LookupView, { id, by, owner, start }:
 }
 
 type Words = Pick<Draft, 'title' | 'what' | 'why' | 'code'>
+
+function repeatWords(lookup: LookupView, { to }: Hop, index: number): Words {
+  return {
+    title: `Hop ${index + 1}: ${nodeLabel(to)}`,
+    what: `${nodeLabel(lookup.origin)} asks ${nodeLabel(to)} again.`,
+    why: 'Its earlier answer did not lead to the owner. The request names the nodes to avoid.',
+    code: originCode(lookup, 'route')
+  }
+}
 
 function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): Words {
   const { origin, target, op } = lookup
@@ -132,12 +196,15 @@ function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): 
       title: `${to} does not answer`,
       what: `${me} calls ${to}, ${hop.end === 'gone' ? 'but cannot connect' : `but gets no answer in ${shortTime(hop.tookMs)}`}.`,
       why: `The pointer of ${from} leads nowhere for now, so the request needs another route.`,
-      code: code('request', origin, ['retry'])
+      code: originCode(lookup, 'retry')
     }
   if (hop.via === 'predecessor')
     return {
       title: `Redirect to ${to}`,
-      what: `${from} does not serve ${id}, and redirects ${me} to ${to}.`,
+      what:
+        hop.from === origin
+          ? `${me} does not serve ${id} itself, so ${me} sends the ${op} to ${to}.`
+          : `${from} does not serve ${id}, and redirects ${me} to ${to}.`,
       why: 'Pointers can lag behind ownership. A redirect costs a hop, but never gives a wrong answer.',
       code: code('request', origin, ['retry'])
     }
@@ -151,12 +218,14 @@ function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): 
             ? `${me} asks ${to} whether it is alive.`
             : `${me} sends the ${op} to ${to}.`,
       why: 'The request goes straight to the owner, not along the path of the lookup.',
-      code: code('request', origin, ['send'])
+      code: originCode(lookup, 'send')
     }
   const space = idSpace(script.last.settings.bits)
   const [left, after] = [distance(space, hop.from, target), distance(space, hop.to, target)]
   const share = (steps: bigint): string => `${(Number((steps * 1000n) / space.size) / 10).toFixed(1)} %`
-  const pointer = hop.via === 'finger' ? 'its last finger' : 'the last entry of its successor list'
+  // After a failure, a node falls back to its next best pointer.
+  const last = lookup.path.slice(0, index).every(({ ok }) => ok) ? 'last' : 'last usable'
+  const pointer = hop.via === 'finger' ? `its ${last} finger` : `the ${last} entry of its successor list`
   return {
     title: `Hop ${index + 1}: ${to}`,
     what:
@@ -175,74 +244,15 @@ function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): 
   }
 }
 
-function replicaStep(script: Script, lookup: LookupView, owner: Id, traced: readonly Call[]): void {
-  const { op, copies } = lookup
-  const [key] = script.keys?.keys ?? []
-  const endMs = lookup.atMs + lookup.tookMs
-  const written = (key?.changes ?? []).filter(({ did, atMs }) => did !== 'dropped' && atMs >= lookup.atMs)
-  const version = written.find(({ atMs }) => atMs <= endMs)?.version
-  const writers = op === 'get' ? [] : unique(written.filter((one) => one.version === version).map(({ node }) => node))
-  const replicas = unique([...writers, ...(key?.holders ?? [])]).filter((node) => node !== owner)
-  const sent =
-    op === 'get'
-      ? []
-      : script.calls(
-          ['replicate'],
-          ({ from, to, startedMs }) => from === owner && replicas.includes(to) && startedMs <= endMs
-        )
-  const calls = unique([...traced.filter(({ from, method }) => from === owner && method === 'confirm'), ...sent])
-  const me = nodeLabel(owner)
-  const roles = new Map([[owner, 'owner'], ...replicas.map((node) => [node, 'replica'] as const)])
-  const senders = new Map(writers.filter((node) => node !== owner).map((node) => [node, owner]))
-  const atMs =
-    op === 'get'
-      ? lookup.atMs
-      : Math.max(endMs, ...written.filter((one) => one.version === version).map((one) => one.atMs))
-  const heading = op === 'delete' ? 'A tombstone replaces the value' : ''
-  const scene = keyScene(script, { heading, subject: owner, owner, roles, atMs, senders, calls })
-  const common = {
-    id: 'replicas',
-    title: replicas.length === 0 ? 'At the owner' : 'The owner and its replicas',
-    atMs: endMs,
-    scene,
-    calls
-  }
-  if (op === 'get') {
-    const checked = unique(calls.map(({ to }) => to))
-    return script.add({
-      ...common,
-      what:
-        checked.length === 0
-          ? `${me} reads the key from its own store.`
-          : `${me} checks with ${nodesListed(checked)} that it still owns the key, and reads it.`,
-      why:
-        checked.length === 0
-          ? 'Every write goes through the owner, so the owner has the newest value.'
-          : 'An owner that has been replaced could otherwise return an old value.',
-      code: code('read', owner, checked.length === 0 ? ['reply'] : ['confirm', 'reply'])
-    })
-  }
-  const stored = `${me} stores ${op === 'put' ? 'the value' : 'a tombstone'}`
-  script.add({
-    ...common,
-    what: senders.size === 0 ? `${stored}.` : `${stored}, and copies it to ${nodesListed(senders.keys())}.`,
-    why:
-      copies === undefined
-        ? 'This ring keeps one copy of each key, so a crash of the owner loses it.'
-        : `It acknowledges the write when ${copies.held} of ${copies.of} replicas ${verb(copies.held, 'have', 'has')} it.`,
-    code: code('write', owner, copies === undefined ? ['store'] : ['store', 'replicate'])
-  })
-}
-
 function answerWords(lookup: LookupView): Words {
   const { origin, owner, op, ok, result, path, stopped, tookMs, target } = lookup
-  const cost = `${plural(path.length, 'call')} by ${nodeLabel(origin)} and ${shortTime(tookMs)}`
+  const cost = `${plural(path.filter(({ to }) => to !== origin).length, 'call')} by ${nodeLabel(origin)} and ${shortTime(tookMs)}`
   if (!ok || owner === null)
     return {
       title: 'The request fails',
       what: `The ${op} fails after ${cost}.`,
       why: stopped?.why ?? result,
-      code: code('request', origin, ['retry'])
+      code: originCode(lookup, 'fail')
     }
   const outcome =
     op === 'lookup'
@@ -255,6 +265,6 @@ function answerWords(lookup: LookupView): Words {
       path.length === 0
         ? `${nodeLabel(origin)} knew that without calling another node.`
         : `The arrows show the pointers that led there. That took ${cost}.`,
-    code: code('request', origin, ['reply'])
+    code: originCode(lookup, 'reply')
   }
 }

@@ -12,12 +12,22 @@ import type { Call, EventOf, Step } from './types'
 /** A step as its author gives it. The tally defaults to the number of calls. */
 export type Draft = Omit<Step, 'nodes' | 'atMs' | 'tally' | 'calls'> & Partial<Pick<Step, 'atMs' | 'tally' | 'calls'>>
 
+/** A step that is yet to be added, with the lab time of its event; undefined if it has none. */
+export type Phase = readonly [atMs: number | undefined, add: () => void]
+
+export type Sides = readonly (readonly Id[])[]
+
+/** Events this close together count as simultaneous, so that jitter does not reorder the steps from run to run. */
+export const SIMULTANEOUS_MS = 100
+
 export class Script {
   readonly span: Span
   readonly keys: KeySample | null
   readonly steps: Step[] = []
   /** The ring after the events applied so far. */
   ring: Ring
+  /** The sides of the partition that the steps are about. While it `isCut`, each side is a ring of its own. */
+  partition: { readonly sides: Sides; readonly isCut: boolean } | null = null
   readonly #applied = new Set<Recorded>()
   readonly #subjects: ReadonlySet<Id>
   #atMs: number
@@ -51,6 +61,11 @@ export class Script {
     return by === undefined || by.rpc === 0 ? [] : this.span.calls.filter(({ rpc }) => rpc === by.rpc)
   }
 
+  /** Whether an earlier step lists the call. */
+  isListed(call: Call): boolean {
+    return this.steps.some(({ calls }) => calls.includes(call))
+  }
+
   /** The events that no step has applied yet. */
   get pending(): Recorded[] {
     return this.span.events.filter((event) => !this.#applied.has(event))
@@ -78,10 +93,14 @@ export class Script {
     this.steps.push({ tally, calls, ...draft, atMs, nodes: inRingOrder(this.ring.values()) })
   }
 
-  /** Adds concurrent steps in the order of the events that complete them. Those without an event come last. */
-  inOrder(...phases: readonly (readonly [Recorded | undefined, () => void])[]): void {
-    const seqOf = (event: Recorded | undefined): number => event?.seq ?? Number.MAX_SAFE_INTEGER
-    for (const [, add] of [...phases].sort(([a], [b]) => seqOf(a) - seqOf(b))) add()
+  /** Adds steps in the order of their times. Simultaneous ones keep the given order, and those without a time come last. */
+  inOrder(...phases: readonly Phase[]): void {
+    const left = [...phases]
+    while (left.length > 0) {
+      const times = left.map(([atMs]) => atMs ?? Infinity)
+      const next = times.findIndex((atMs) => atMs <= Math.min(...times) + SIMULTANEOUS_MS)
+      for (const [, add] of left.splice(next, 1)) add()
+    }
   }
 
   /** Whether a node answers at this step. The lab does not know the state of a foreign node. */
@@ -101,9 +120,16 @@ export class Script {
     return [...nodes.map(({ id }) => id), ...this.#foreign].sort()
   }
 
-  /** The live nodes on either side of a position. */
+  /** Whether the partition has two nodes on different sides. */
+  areApart(a: Id, b: Id): boolean {
+    const [first, second] = [a, b].map((id) => this.partition?.sides.find((side) => side.includes(id)))
+    return first !== undefined && second !== undefined && first !== second
+  }
+
+  /** The live nodes on either side of a position, among those that it can reach. */
   neighboursOf(id: Id): [Id, Id] {
-    const { predecessor, successors } = idealNeighbours(this.live, id, 1)
+    const reachable = this.live.filter((other) => this.partition?.isCut !== true || !this.areApart(id, other))
+    const { predecessor, successors } = idealNeighbours(reachable, id, 1)
     return [predecessor, successors[0] ?? id]
   }
 }

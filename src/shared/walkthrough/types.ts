@@ -50,7 +50,7 @@ export interface Arrow {
   readonly to: number
   readonly label: string
   readonly side: 'above' | 'below' | 'between'
-  readonly state: 'steady' | 'new' | 'old' | 'stale' | 'message' | 'failed' | 'wrong' | 'right'
+  readonly state: 'steady' | 'new' | 'old' | 'stale' | 'message' | 'reply' | 'failed' | 'wrong' | 'right'
   /** The row of a message that is drawn under the nodes, from 0. */
   readonly lane?: number
 }
@@ -85,8 +85,8 @@ export interface Scene {
   readonly marked: readonly Id[]
   /** The shaded arc, clockwise from the first id to the second. */
   readonly arc?: readonly [Id, Id]
-  /** The ids (first, second] that the step is about, marked exactly. */
-  readonly range?: readonly [Id, Id]
+  /** The ranges of ids (first, second] that the step is about, marked exactly. */
+  readonly ranges?: readonly (readonly [Id, Id])[]
   /** Keys that travel along the ring. */
   readonly flights?: readonly { readonly from: Id; readonly to: Id; readonly keys: number }[]
   /** Messages that are drawn across the ring. */
@@ -128,7 +128,10 @@ export interface Step {
   readonly nodes: readonly NodeView[]
   readonly scene: Scene
   readonly code: Code | null
+  /** The calls that the step is about. */
   readonly calls: readonly Call[]
+  /** The first of the `total` other calls that began since the previous step. */
+  readonly otherCalls?: { readonly first: readonly Call[]; readonly total: number }
 }
 
 export interface Walkthrough {

@@ -13,8 +13,11 @@ import { requestSteps, requestTitle } from './request'
 import { Script } from './script'
 import { type Excerpt, partsOf, type Span, spanOf } from './span'
 import { isNodeSubject, kindOf } from './subjects'
-import type { NodeSubject, Subject, Walkthrough } from './types'
-import { listed, unique } from './words'
+import type { Call, NodeSubject, Step, Subject, Walkthrough } from './types'
+import { listed } from './words'
+
+/** Under load, thousands of calls can pass between two steps. */
+const MAX_OTHER_CALLS = 300
 
 const PRESENT: Readonly<Record<NodeSubject['kind'], string>> = {
   join: 'joins',
@@ -55,18 +58,31 @@ export function walkthroughOf(subject: Subject, excerpt: Excerpt): Walkthrough {
   const during = span.calls.filter(
     ({ startedMs, trace }) => startedMs >= subject.atMs && startedMs <= toMs && isOwn(trace)
   )
+  const listedCalls = new Set(steps.flatMap(({ calls }) => calls))
+  const others = during.filter((call) => !listedCalls.has(call))
   return {
     title: titleOf(subject),
-    steps,
+    steps: withOtherCalls(steps, others),
     fromMs: subject.atMs,
     tookMs: toMs - subject.atMs,
-    calls: unique([...during, ...steps.flatMap(({ calls }) => calls)]).length,
+    calls: others.length + span.calls.filter((call) => listedCalls.has(call)).length,
     bits: span.states[0].settings.bits,
     density: span.states[0].density,
     isComplete: span.isComplete,
     notes: [...interference(subject, span, toMs), ...gaps(span)],
     parts: subject.kind === 'many' ? subject.parts : []
   }
+}
+
+/** Lists each of `calls` with the first step that follows its start, so that the walkthrough hides none. */
+function withOtherCalls(steps: readonly Step[], calls: readonly Call[]): Step[] {
+  return steps.map((step, index) => {
+    const afterMs = steps[index - 1]?.atMs ?? -Infinity
+    const own = calls.filter(({ startedMs }) => afterMs < startedMs && startedMs <= step.atMs)
+    return own.length === 0
+      ? step
+      : { ...step, otherCalls: { first: own.slice(0, MAX_OTHER_CALLS), total: own.length } }
+  })
 }
 
 /** Describes the other membership changes and the faults that began before the last step. */

@@ -1,12 +1,16 @@
 /** Reads walkthroughs from a lab on virtual time, and checks what they say against the lab itself. */
 import { expect, onTestFinished } from 'vitest'
-import { type Id, nodeLabel } from '../../../shared/ids'
+import type { Recorded } from '../../../shared/events'
+import { arcLabel, type Id, nodeLabel } from '../../../shared/ids'
 import type { LabSettings } from '../../../shared/model'
 import { WalkthroughReader } from '../../../shared/walkthrough/reader'
+import { SIMULTANEOUS_MS } from '../../../shared/walkthrough/script'
 import { subjectsIn } from '../../../shared/walkthrough/subjects'
 import type { Step, Subject, Walkthrough } from '../../../shared/walkthrough/types'
 import { VirtualLab } from '../virtual-lab'
 import { ok } from './testing'
+import { branchErrors } from './walkthrough-branches'
+import { messageErrors } from './walkthrough-messages'
 
 /** A ring at rest with 100 keys. `ids` are prefixes, or a number of hashed ids. */
 export async function ringAtRest(ids: string[] | number, settings: Partial<LabSettings> = {}, seed = 1) {
@@ -49,26 +53,39 @@ export const stepOf = ({ steps }: Walkthrough, id: string): Step => {
   return steps.find((step) => step.id === id)!
 }
 
-/** A caption that names a message: its sender, and its receiver. */
-const NAMED = /(\w+) (?:asks|notifies|announces to|sends the \w+ to|copies \d+ keys? to) (N\d+|[0-9a-f]{4})\b/g
+/** How a step's caption, picture, calls and pseudocode disagree with each other, or with the recording's `events`. */
+export const stepErrors = (step: Step, events: readonly Recorded[]): string[] =>
+  [...messageErrors(step), ...branchErrors(step, events), ...rangeErrors(step, events)].map(
+    (error) => `${step.id} (${step.what}) ${error}`
+  )
 
-/** Every message that the caption names is drawn from its sender, and listed. */
-function expectMessagesAgree({ id, what, scene, calls }: Step): void {
-  const { columns = [], arrows = [] } = scene.closeUp ?? {}
-  const ends = ({ from, to }: { from: Id; to: Id }) => `${nodeLabel(from)} ${nodeLabel(to)}`
-  const drawn = arrows
-    .filter(({ state }) => state === 'message')
-    .map(({ from, to }) => ({ from: columns[from]!.node, to: columns[to]!.node }))
-  for (const [, from, to] of what.matchAll(NAMED)) {
-    expect([...drawn, ...(scene.messages ?? [])].map(ends), `${id}: ${what}`).toContain(`${from} ${to}`)
-    expect(calls.map(ends), `${id}: ${what}`).toContain(`${from} ${to}`)
-  }
+/** Keys in flight need a transfer between their ends, and the marked ranges must be those of these transfers. */
+function rangeErrors({ id, scene: { flights = [], ranges = [] } }: Step, events: readonly Recorded[]): string[] {
+  if (flights.length === 0 || id === 'replicas') return []
+  const moved = events.flatMap((event) =>
+    event.type === 'transfer' &&
+    event.phase === 'committed' &&
+    flights.some(({ from, to }) => from === event.from && to === event.to)
+      ? [arcLabel(event.start, event.end)]
+      : []
+  )
+  const wrong = ranges.map((range) => arcLabel(...range)).filter((range) => !moved.includes(range))
+  return ranges.length === 0 ? ['keys move, but no range is marked'] : wrong.map((range) => `did not move: ${range}`)
 }
+
+/** Steps whose calls had all ended well before the previous step. Summaries of many nodes overlap the other steps. */
+const lateSteps = (steps: readonly Step[]): string[] =>
+  steps
+    .filter(({ calls, code }, index) => {
+      const previousMs = steps[index - 1]?.atMs ?? 0
+      return code?.actor != null && calls.length > 0 && calls.every(({ atMs }) => atMs < previousMs - SIMULTANEOUS_MS)
+    })
+    .map(({ id }) => id)
 
 /** What must hold of every walkthrough, whatever its subject. */
 function checked(lab: VirtualLab, walkthrough: Walkthrough): Walkthrough {
   const events = eventsOf(lab)
-  const calls = new Set(events.filter(({ type }) => type === 'rpc').map(({ seq }) => seq))
+  const calls = new Set(events.filter(({ type }) => type === 'rpc' || type === 'peer-dead').map(({ seq }) => seq))
   const everHad = (node: Id, pointer: string, target: Id) =>
     events.some((event) =>
       pointer === 'successor'
@@ -80,12 +97,20 @@ function checked(lab: VirtualLab, walkthrough: Walkthrough): Walkthrough {
   expect(new Set(walkthrough.steps.map(({ id }) => id)).size).toBe(walkthrough.steps.length)
   const times = walkthrough.steps.map(({ atMs }) => atMs)
   expect(times).toEqual([...times].sort((a, b) => a - b))
+  expect(lateSteps(walkthrough.steps), walkthrough.title).toEqual([])
+  const since = events.filter(({ atMs }) => atMs >= walkthrough.fromMs)
+  const errors = walkthrough.steps.flatMap((step) => stepErrors(step, since))
+  // The recording of a busy ring omits calls, and the walkthrough says so.
+  const lacksCalls = walkthrough.notes.some((note) => note.endsWith('cannot be listed.'))
+  expect(
+    errors.filter((error) => !(lacksCalls && error.includes('not listed'))),
+    walkthrough.title
+  ).toEqual([])
   for (const step of walkthrough.steps) {
     const text = [step.title, step.what, step.why, step.tally, step.code?.note, ...(step.scene.text ?? [])].join(' ')
     expect(text).not.toMatch(/undefined|NaN|null|\b1 \w+s\b(?<!hangs|was|is|has)| \.|\(, /)
-    expect(step.calls.filter(({ seq }) => !calls.has(seq))).toEqual([])
+    expect(step.calls.filter(({ seq, ok }) => !calls.has(seq) && (ok || seq >= 0))).toEqual([])
     const { columns = [], arrows = [] } = step.scene.closeUp ?? {}
-    expectMessagesAgree(step)
     for (const { from, to, label, state } of arrows) {
       const pointer = /successor|predecessor/.exec(label)?.[0]
       if (pointer === undefined) continue

@@ -28,13 +28,11 @@ test('a join shows each pointer change in causal order, then the keys that moved
   const moving = await keysIn(lab, full('40'), full('50'))
   await ok(lab, 'node.add', { id: full('50') })
   const join = await latest(lab, 'join')
-  expect(ids(join)).toMatch(
-    /^find copy-list notify (announce stabilize migrate|migrate announce stabilize) switch catch-up summary$/
-  )
+  expect(ids(join)).toBe('find copy-list notify announce stabilize migrate switch catch-up summary')
   expect(['find', 'copy-list', 'notify'].map((id) => methods(join, id))).toEqual([
     ['route'],
-    ['neighbours'],
-    ['notify']
+    ['neighbours', 'nudge'],
+    ['neighbours', 'notify']
   ])
   expect(methods(join, 'migrate')).toContain('push')
   expect(stepOf(join, 'notify').why).toBe('4000 does not know yet: its successor is still 5800.')
@@ -152,7 +150,7 @@ test('a partition forms two rings, which merge when it heals', async () => {
   const { lab, nodes } = await ringAtRest(TEN)
   await ok(lab, 'fault.preset', { preset: 'split-brain', nodes: nodes.slice(0, 3) })
   const partition = await latest(lab, 'partition')
-  expect(ids(partition)).toBe('cut detect rings writes')
+  expect(ids(partition)).toBe('cut detect fall-back notify rings writes')
   expect(stepOf(partition, 'rings').scene.text!.slice(1)).toEqual([
     'successor of e800: 1000 → 5800',
     'successor of 4000: 5800 → 1000'
@@ -166,7 +164,9 @@ test('a partition forms two rings, which merge when it heals', async () => {
     `the side of 3 can write ${puts.filter((put) => put.ok).length} keys`
   )
   await ok(lab, 'fault.clear', {})
-  expect(ids(await latest(lab, 'heal'))).toBe('heal merge reconcile catch-up')
+  expect(ids(await latest(lab, 'heal'))).toMatch(
+    /^heal (find-ring|(find-ring )?contact (ask|announce)) stabilize notify merge reconcile catch-up$/
+  )
 })
 
 test('Raft: an election, a commit, and an entry that is overwritten', async () => {
@@ -196,11 +196,13 @@ test('Raft: an election, a commit, and an entry that is overwritten', async () =
   const election = await latest(lab, 'election')
   await lost
   const second = lab.model.nodes.get(leader()[0]!)!
-  expect(ids(election)).toBe('timeout pre-vote request-vote majority append overwrite replicate commit')
+  expect(ids(election)).toBe(
+    'timeout pre-vote request-vote majority append replicate commit late-overwrite late-replicate'
+  )
   expect(stepOf(election, 'majority').what).toBe(
     `${nodeLabel(second.id)} is the leader of term ${second.services!.raft!.term}, with 2 of 3 votes.`
   )
-  expect(stepOf(election, 'overwrite').what).toContain(`${nodeLabel(first)} discards entry`)
+  expect(stepOf(election, 'late-overwrite').what).toContain(`${nodeLabel(first)} discards entry`)
 })
 
 test('many crashes give one summary, and each still has its own walkthrough', async () => {

@@ -30,6 +30,7 @@ const ARROWS: Readonly<Record<Arrow['state'], { tone: Token; width: number; dash
   old: { tone: 'fg-3', width: 1, dash: '2 5' },
   stale: { tone: 'warn', width: 1.5, dash: '5 4' },
   message: { tone: 'accent', width: 2 },
+  reply: { tone: 'accent', width: 2, dash: '5 4' },
   failed: { tone: 'bad', width: 2, dash: '5 4' },
   wrong: { tone: 'bad', width: 2.5 },
   right: { tone: 'ok', width: 1.5, dash: '5 4' }
@@ -42,6 +43,9 @@ const CHIPS: Readonly<Record<Chip['state'], { line: Token; tone: Token; fill?: T
   dropped: { line: 'line-2', tone: 'fg-3', dash: '3 3' },
   absent: { line: 'line-2', tone: 'fg-3', dash: '3 3' }
 }
+
+const dashed = (dash: string | undefined): Record<string, string> =>
+  dash === undefined ? {} : { 'stroke-dasharray': dash }
 
 export function closeUpFigure(closeUp: CloseUp, space: Space): Figure {
   const layout = layoutOf(closeUp, space)
@@ -81,10 +85,7 @@ function addArrow(figure: Figure, arrow: Arrow, hasLabel: boolean, layout: Layou
   // A message that passes a node bends around it, under the pointer that has the same ends.
   const rise = isMessage ? (span === 1 ? 0 : layout.apex(1)) : layout.apex(span) * (arrow.side === 'above' ? 1 : -1)
   const { line, head } = (span > 1 && !isMessage ? bridge : bow)({ from, to, y, r, rise }, 6 + width * 1.6)
-  const shapes = [
-    stroked(line, tone, width, dash === undefined ? {} : { 'stroke-dasharray': dash }),
-    filled(head, tone)
-  ]
+  const shapes = [stroked(line, tone, width, dashed(dash)), filled(head, tone)]
   const middle = { x: (from + to) / 2, y: y - rise }
   if (arrow.state === 'old') shapes.push(stroked(`M${px(middle.x - 4)},${px(middle.y - 4)}l8,8m-8,0l8,-8`, 'fg-2', 1.5))
   const labelY = arrow.side === 'below' ? middle.y + font + 5 : middle.y - 7
@@ -100,13 +101,19 @@ function addArrow(figure: Figure, arrow: Arrow, hasLabel: boolean, layout: Layou
 }
 
 /** A message under the nodes, as in a sequence diagram. */
-function addLane(figure: Figure, { label, lane = 0 }: Arrow, [from, to]: [number, number], layout: Layout): void {
+function addLane(
+  figure: Figure,
+  { label, state, lane = 0 }: Arrow,
+  [from, to]: [number, number],
+  layout: Layout
+): void {
   const y = layout.y + layout.apex(1) + layout.font + 24 + lane * 24
   const middle = { x: (from + to) / 2, y }
   const { line, head } = arrowChord({ from: { x: from, y }, control: middle, to: { x: to, y } }, 9)
   const lifelines = [from, to].map((x) => stroked(`M${px(x)},${px(y - 14)}v24`, 'line-3', 1))
-  figure.still.push(...lifelines, stroked(line, 'accent', 2), filled(head, 'accent'))
-  figure.entering.push({ shapes: pill(middle, label, 'accent', layout.font), dx: (to - from) / 4, order: 4 * lane })
+  const { tone, width, dash } = ARROWS[state]
+  figure.still.push(...lifelines, stroked(line, tone, width, dashed(dash)), filled(head, tone))
+  figure.entering.push({ shapes: pill(middle, label, tone, layout.font), dx: (to - from) / 4, order: 4 * lane })
 }
 
 /** An arrow between two nodes of radius `r` in the row `y`, whose middle is `rise` above the row. */

@@ -1,31 +1,36 @@
 /** What a step draws on the ring itself: a range of ids, keys in flight, and messages. */
-import type { Id } from '../../../shared/ids'
+import { type Id, idSpace, turnOf } from '../../../shared/ids'
 import type { Scene } from '../../../shared/walkthrough/types'
 import { clearance, type PlacedRing } from '../../picture/figure/ring-model'
 import { circle, filled, type Shape, stroked } from '../../picture/figure/shape'
 import { arcArrow, sectorPath } from '../../picture/geometry/arcs'
 import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
 import { clockwise, pointAt, shortestTurn } from '../../picture/geometry/polar'
+import { shownTurn } from '../../picture/geometry/spacing'
 import { type Entering, pill } from './close-up-figure'
 
 const MAX_DOTS = 5
 
-/** Shades exactly the step's range. */
-export function rangeFigure(ring: PlacedRing, { range }: Scene): Shape[] {
-  const [from, to] = (range ?? []).map((id) => ring.byId.get(id)?.turn)
-  if (from === undefined || to === undefined) return []
+/** The display position of an id, whether or not a node is drawn there. */
+export const turnOn = ({ model }: PlacedRing, id: Id): number =>
+  shownTurn(model.spacing, turnOf(idSpace(model.bits), id))
+
+/** Shades exactly the step's ranges. */
+export function rangeFigure(ring: PlacedRing, { ranges = [] }: Scene): Shape[] {
   const { centre, radius } = ring.frame
-  const sector = { from, to: from + (clockwise(from, to) || 0.9999) }
-  return [filled(sectorPath(centre, radius - 11, radius + 11, sector), 'move', 0.3)]
+  return ranges.map(([start, end]) => {
+    const from = turnOn(ring, start)
+    const sector = { from, to: from + (clockwise(from, turnOn(ring, end)) || 0.9999) }
+    return filled(sectorPath(centre, radius - 11, radius + 11, sector), 'move', 0.3)
+  })
 }
 
 /** An arrow along the ring for each transfer, and dots that follow it. */
 export function flightFigure(ring: PlacedRing, { flights = [] }: Scene): Entering[] {
   const { centre } = ring.frame
   return flights.flatMap(({ from, to, keys }, lane) => {
-    const [start, end] = [from, to].map((id) => ring.byId.get(id)?.turn)
-    if (start === undefined || end === undefined) return []
-    const radius = ring.frame.radius - 18 - 10 * lane
+    const [start, end] = [turnOn(ring, from), turnOn(ring, to)]
+    const radius = ring.frame.radius - 18 - 9 * lane
     const sweep = shortestTurn(start, end)
     const arrow = arcArrow(centre, radius, start, end, { atStart: 0, atEnd: 5, head: 8, sweep })
     const track = arrow === null ? [] : [stroked(arrow.line, 'move', 1.5), filled(arrow.head, 'move')]

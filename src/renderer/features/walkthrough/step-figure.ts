@@ -9,17 +9,23 @@ import { arcArrow, circlePath, sectorPath } from '../../picture/geometry/arcs'
 import { arrowChord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
 import type { RingFrame } from '../../picture/geometry/frame'
 import { clockwise, pointAt, px } from '../../picture/geometry/polar'
-import { TRUE_SPACING } from '../../picture/geometry/spacing'
+import { evenSpacing, TRUE_SPACING } from '../../picture/geometry/spacing'
 import { isOnRing } from '../../state/members'
-import { DEFAULT_PREFERENCES } from '../../state/preferences'
+import { DEFAULT_PREFERENCES, type Spacing } from '../../state/preferences'
 import { closeUpFigure, type Entering, type Figure } from './close-up-figure'
 import { fits, type Space } from './close-up-layout'
-import { flightFigure, messageFigure, rangeFigure } from './ring-marks'
+import { flightFigure, messageFigure, rangeFigure, turnOn } from './ring-marks'
 
 /** In a smaller ring, nothing is legible. The close-up then takes the whole stage, beside a thumbnail of the ring. */
-const MIN_RADIUS_PX = 140
+export const MIN_CLOSE_UP_RADIUS_PX = 140
 const THUMBNAIL_PX = 24
 const LAYERS = { ...DEFAULT_PREFERENCES.layers, fingers: false, successors: false, predecessors: false, arcs: false }
+
+/** What a step's ring takes from the live one: the keys that get a label, and the user's spacing. */
+export interface LiveStyle {
+  keyIds: readonly Id[]
+  spacing: Spacing
+}
 
 /** The figure of a step, and the ring in it; null if only a thumbnail is drawn. `height` is the space above the caption. */
 export function stepFigure(
@@ -27,15 +33,14 @@ export function stepFigure(
   step: Step,
   frame: RingFrame,
   height: number,
-  keyIds: readonly Id[]
+  style: LiveStyle
 ): Figure & { ring: PlacedRing | null } {
   const { scene } = step
-  const model = { ...modelOf(walkthrough, step), keyIds }
-  const ring = placeRing(model, frame)
+  const ring = placeRing(modelOf(walkthrough, step, style), frame)
   const { centre, radius } = frame
   const inside: Space = { centre, halfWidth: radius * 0.8, halfHeight: radius * 0.6, reach: radius - 16 }
   const hasMiddle = hasCloseUp(scene)
-  if (hasMiddle && (radius < MIN_RADIUS_PX || (scene.closeUp !== undefined && !fits(scene.closeUp, inside)))) {
+  if (hasMiddle && (radius < MIN_CLOSE_UP_RADIUS_PX || (scene.closeUp !== undefined && !fits(scene.closeUp, inside)))) {
     const halfWidth = Math.min(300, (frame.to - frame.from) / 2 - 12)
     const space = {
       centre: { x: frame.middle, y: height / 2 + 8 },
@@ -48,7 +53,14 @@ export function stepFigure(
   }
   const middle = middleFigure(scene, inside)
   const around = sceneOnRing(ring, scene, hasMiddle)
-  return { ring, still: [...around.still, ...middle.still], entering: [...around.entering, ...middle.entering] }
+  // The backdrop hides the line between the sides of a partition.
+  const backdrop =
+    scene.sides !== undefined && scene.closeUp !== undefined ? [circle(centre, radius - 12, { fill: 'bg' })] : []
+  return {
+    ring,
+    still: [...around.still, ...backdrop, ...middle.still],
+    entering: [...around.entering, ...middle.entering]
+  }
 }
 
 /** The ring of a step without its close-up, for a stage that shows the two apart. */
@@ -56,9 +68,9 @@ export function stepRingFigure(
   walkthrough: Walkthrough,
   step: Step,
   frame: RingFrame,
-  keyIds: readonly Id[]
+  style: LiveStyle
 ): Figure & { ring: PlacedRing } {
-  const ring = placeRing({ ...modelOf(walkthrough, step), keyIds }, frame)
+  const ring = placeRing(modelOf(walkthrough, step, style), frame)
   return { ring, ...sceneOnRing(ring, step.scene, hasCloseUp(step.scene)) }
 }
 
@@ -83,13 +95,19 @@ function sceneOnRing(ring: PlacedRing, scene: Scene, hasMiddle: boolean): Figure
   return { still, entering: [...waveFigure(ring, scene), ...flightFigure(ring, scene)] }
 }
 
-function modelOf({ bits, density }: Walkthrough, { nodes, atMs, scene }: Step): RingModel {
+function modelOf(
+  { bits, density }: Walkthrough,
+  { nodes, atMs, scene }: Step,
+  { keyIds, spacing }: LiveStyle
+): RingModel {
+  const members = ringNodes(
+    nodes.filter((node) => isOnRing(node, atMs)),
+    bits,
+    []
+  )
   return {
-    nodes: ringNodes(
-      nodes.filter((node) => isOnRing(node, atMs)),
-      bits,
-      []
-    ),
+    nodes: members,
+    keyIds,
     behind: new Map(),
     selected: null,
     hovered: null,
@@ -97,7 +115,7 @@ function modelOf({ bits, density }: Walkthrough, { nodes, atMs, scene }: Step): 
     moves: [],
     sides: scene.sides ?? [],
     layers: LAYERS,
-    spacing: TRUE_SPACING,
+    spacing: spacing === 'even' ? evenSpacing(members.map(({ turn }) => turn)) : TRUE_SPACING,
     density,
     atMs,
     bits
@@ -130,8 +148,8 @@ function middleFigure({ closeUp, text: lines }: Scene, space: Space): Figure {
   return { still: [{ tag: 'rect', fill: 'bg', attrs }, ...rows], entering: [] }
 }
 
-function arcOf(ring: PlacedRing, { range, arc = range }: Scene): { from: number; length: number } | null {
-  const [from, to] = (arc ?? []).map((id) => ring.byId.get(id)?.turn)
+function arcOf(ring: PlacedRing, { ranges, arc = ranges?.[0] }: Scene): { from: number; length: number } | null {
+  const [from, to] = (arc ?? []).map((id) => turnOn(ring, id))
   if (from === undefined || to === undefined) return null
   return { from, length: clockwise(from, to) || 0.9999 }
 }
@@ -146,8 +164,8 @@ function shadedArc(ring: PlacedRing, scene: Scene): Shape[] {
   return [filled(sectorPath(centre, radius - 11, radius + 11, shaded), 'accent', 0.2)]
 }
 
-function marks(ring: PlacedRing, { marked, route, sides }: Scene): Shape[] {
-  if ((route?.path.length ?? 0) > 0 || sides !== undefined) return []
+function marks(ring: PlacedRing, { marked, route, sides, closeUp }: Scene): Shape[] {
+  if ((route?.path.length ?? 0) > 0 || (sides !== undefined && closeUp === undefined)) return []
   return [...new Set(marked)].flatMap((id) => {
     const placed = ring.byId.get(id)
     return placed?.glyph === 'running' ? [circle(placed.point, placed.r + 1, { fill: 'fg' })] : []

@@ -6,23 +6,30 @@ import { openContextMenu, selectNode } from '../../actions/window'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import { CAPTION_PX, type RingFrame, ringFrame } from '../../picture/geometry/frame'
 import { Shapes } from '../../picture/shapes'
+import { usePreference } from '../../state/lab'
 import { useKeyIds } from '../../state/use-key-ids'
 import { type Size, useSize } from '../../state/use-media'
 import type { Figure } from './close-up-figure'
-import { hasCloseUp, stepCloseUpFigure, stepFigure, stepRingFigure } from './step-figure'
+import { hasCloseUp, type LiveStyle, stepCloseUpFigure, stepFigure, stepRingFigure } from './step-figure'
 
 interface StepProps {
   walkthrough: Walkthrough
   step: Step
 }
 
+function useLiveStyle(): LiveStyle {
+  const keyIds = useKeyIds()
+  const spacing = usePreference('spacing')
+  return useMemo(() => ({ keyIds, spacing }), [keyIds, spacing])
+}
+
 /** The ring with the close-up inside it. `height` is the space above the caption. */
 export function WholePicture(props: StepProps & { frame: RingFrame; size: Size; height: number }) {
   const { walkthrough, step, frame, size, height } = props
-  const keyIds = useKeyIds()
+  const style = useLiveStyle()
   const figure = useMemo(
-    () => stepFigure(walkthrough, step, frame, height, keyIds),
-    [walkthrough, step, frame, height, keyIds]
+    () => stepFigure(walkthrough, step, frame, height, style),
+    [walkthrough, step, frame, height, style]
   )
   return (
     <Drawing walkthrough={walkthrough} step={step} figure={figure} size={size} testId="close-up">
@@ -44,12 +51,12 @@ export function SplitPicture(props: StepProps) {
 function RingBox({ walkthrough, step }: StepProps) {
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
-  const keyIds = useKeyIds()
+  const style = useLiveStyle()
   const figure = useMemo(() => {
     if (size === null || size.height === 0) return null
     const frame = ringFrame(size.width, size.height + CAPTION_PX, step.nodes.length)
-    return stepRingFigure(walkthrough, step, frame, keyIds)
-  }, [walkthrough, step, size, keyIds])
+    return stepRingFigure(walkthrough, step, frame, style)
+  }, [walkthrough, step, size, style])
   return (
     <div ref={box} className="step-ring">
       {size === null || figure === null ? null : (

@@ -1,6 +1,6 @@
 /** The side panel of a walkthrough: its steps, and the current step's pseudocode and messages. */
 import { Check } from 'lucide-react'
-import { useEffect } from 'react'
+import { type SyntheticEvent, useEffect, useState } from 'react'
 import { fingerStart, idLabel, idSpace, isDecimal, nodeLabel } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
 import { count, plural, shortTime } from '../../../shared/util/words'
@@ -54,7 +54,7 @@ export function WalkthroughPanel({ player }: { player: Player }) {
       <StepList player={player} />
       <FingerTable step={step} bits={walkthrough.bits} />
       {step.code === null ? null : <Pseudocode code={step.code} />}
-      {step.calls.length === 0 ? null : <Messages calls={step.calls} />}
+      <Messages key={step.id} step={step} />
       {walkthrough.parts.length === 0 ? null : <Parts parts={walkthrough.parts} />}
       <footer onFocus={() => setPlaying(false)}>
         {isProgram ? null : (
@@ -190,33 +190,62 @@ function Pseudocode({ code: { actor, lines, marked, note } }: { code: Code }) {
   )
 }
 
-function Messages({ calls }: { calls: readonly Call[] }) {
+/** The step's first calls. The rest of them, and the calls that the ring made meanwhile, are one click away. */
+function Messages({ step: { calls, otherCalls } }: { step: Step }) {
+  const more = calls.slice(MAX_CALLS)
+  if (calls.length === 0 && otherCalls === undefined) return null
+  return (
+    <section aria-label="Recorded messages">
+      <h3>{calls.length === 1 && otherCalls === undefined ? 'Message' : 'Messages'}</h3>
+      {calls.length === 0 ? null : <CallList calls={calls.slice(0, MAX_CALLS)} />}
+      {more.length === 0 ? null : <FoldedCalls title={`${count(more.length)} more`} calls={more} />}
+      {otherCalls === undefined ? null : (
+        <FoldedCalls
+          title={`Meanwhile: ${plural(otherCalls.total, 'other call')}`}
+          calls={otherCalls.first}
+          omitted={otherCalls.total - otherCalls.first.length}
+        />
+      )}
+    </section>
+  )
+}
+
+function FoldedCalls({ title, calls, omitted = 0 }: { title: string; calls: readonly Call[]; omitted?: number }) {
+  const [isOpen, setOpen] = useState(false)
+  const onToggle = ({ currentTarget }: SyntheticEvent<HTMLDetailsElement>): void => {
+    setPlaying(false)
+    setOpen(currentTarget.open)
+  }
+  return (
+    <details onToggle={onToggle}>
+      <summary>{title}</summary>
+      {isOpen ? <CallList calls={calls} /> : null}
+      {omitted === 0 ? null : <p className="hint">and {count(omitted)} more</p>}
+    </details>
+  )
+}
+
+function CallList({ calls }: { calls: readonly Call[] }) {
   const open = (trace: number): void => {
     setPlaying(false)
     showTrace(trace)
   }
   return (
-    <section aria-label="Recorded messages">
-      <h3>{calls.length === 1 ? 'Message' : 'Messages'}</h3>
-      <ul className="message-list">
-        {calls.slice(0, MAX_CALLS).map(({ seq, from, to, method, tookMs, ok, error, trace }) => (
-          <li key={seq}>
-            <button
-              type="button"
-              title="Show its trace"
-              disabled={trace === undefined}
-              onClick={() => open(trace ?? 0)}
-            >
-              <span className="cut">
-                {nodeLabel(from)} → {nodeLabel(to)} {method}
-              </span>
-              <span className="tally">{seq === 0 ? 'delivered' : ok ? shortTime(tookMs) : (error ?? 'failed')} ›</span>
-            </button>
-          </li>
-        ))}
-      </ul>
-      {calls.length > MAX_CALLS ? <p className="hint">and {count(calls.length - MAX_CALLS)} more</p> : null}
-    </section>
+    <ul className="message-list">
+      {calls.map(({ seq, from, to, method, tookMs, ok, error, trace }) => (
+        <li key={seq}>
+          <button type="button" title="Show its trace" disabled={trace === undefined} onClick={() => open(trace ?? 0)}>
+            <span className="cut">
+              {nodeLabel(from)} → {nodeLabel(to)} {method}
+            </span>
+            <span className="tally">
+              {seq === 0 ? 'delivered' : ok ? shortTime(tookMs) : (error ?? 'failed')}
+              {trace === undefined ? '' : ' ›'}
+            </span>
+          </button>
+        </li>
+      ))}
+    </ul>
   )
 }
 

@@ -1,0 +1,94 @@
+/** The step in which a node serves a get, a put or a delete, together with the key's other replicas. */
+import { type Id, inArc, nodeLabel } from '../ids'
+import type { LookupView } from '../model'
+import { keyScene } from './close-ups'
+import { code } from './pseudocode'
+import type { Draft, Script } from './script'
+import type { Call } from './types'
+import { nodesListed, unique, verb } from './words'
+
+type Words = Pick<Draft, 'what' | 'why' | 'code'>
+
+/** The methods by which a write and a read reach the other replicas. The second of each serves a replica count. */
+const COPYING = ['replicate', 'push']
+const CHECKING = ['confirm', 'fetch']
+
+/** `server` is the owner or, for a request with a replica count, any replica. `traced` are the request's calls. */
+export function replicaStep(script: Script, lookup: LookupView, server: Id, traced: readonly Call[]): void {
+  const { op, target } = lookup
+  const isRead = op === 'get'
+  const [key] = script.keys?.keys ?? []
+  const endMs = lookup.atMs + lookup.tookMs
+  const changes = (key?.changes ?? []).filter(({ did, atMs }) => did !== 'dropped' && atMs >= lookup.atMs)
+  const version = changes.find(({ atMs }) => atMs <= endMs)?.version
+  const written = isRead ? [] : changes.filter((one) => one.version === version)
+  const holders = unique([...written.map(({ node }) => node), ...(key?.holders ?? [])])
+  // An owner sends its writes in batches, which have traces of their own.
+  const batches = script.calls(
+    isRead ? [] : ['replicate'],
+    ({ to, startedMs }) => holders.includes(to) && startedMs <= endMs
+  )
+  const calls = unique([...traced, ...batches]).filter(
+    ({ from, method }) => from === server && [...COPYING, ...CHECKING].includes(method)
+  )
+  const drawn = calls.filter(({ method, ok }) => ok && (isRead ? CHECKING : COPYING).includes(method))
+  const peers = unique(drawn.map(({ to }) => to))
+  const replicas = unique([...peers, ...holders]).filter((node) => node !== server)
+  const serves = (node: Id): boolean => {
+    const start = script.ring.get(node)?.servedFrom ?? null
+    return start !== null && inArc(start, target, node)
+  }
+  const owner = [server, ...replicas].find(serves) ?? server
+  const scene = keyScene(script, {
+    heading: op === 'delete' ? 'A tombstone replaces the value' : '',
+    subject: server,
+    owner,
+    roles: new Map([server, ...replicas].map((node) => [node, node === owner ? 'owner' : 'replica'])),
+    atMs: isRead ? lookup.atMs : Math.max(endMs, ...written.map(({ atMs }) => atMs)),
+    senders: new Map(isRead ? [] : peers.map((node) => [node, server])),
+    calls: drawn
+  })
+  script.add({
+    id: 'replicas',
+    title: replicas.length === 0 ? 'At the owner' : 'The owner and its replicas',
+    ...(isRead ? readWords(server, drawn, replicas.length > 0) : writeWords(lookup, server, peers)),
+    atMs: endMs,
+    scene: { ...scene, flights: isRead ? [] : peers.map((to) => ({ from: server, to, keys: 1 })) },
+    calls
+  })
+}
+
+function readWords(server: Id, calls: readonly Call[], hasReplicas: boolean): Words {
+  const [me, peers] = [nodeLabel(server), nodesListed(calls.map(({ to }) => to))]
+  if (calls.length === 0)
+    return {
+      what: `${me} reads the key from its own store.`,
+      why: hasReplicas
+        ? 'Without an answer from another replica, it could miss a newer write.'
+        : 'Every write goes through the owner, so the owner has the newest value.',
+      code: code(hasReplicas ? 'readReplica' : 'read', server, ['reply'])
+    }
+  if (calls.some(({ method }) => method === 'fetch'))
+    return {
+      what: `${me} fetches the key from ${peers}, and returns the newest version.`,
+      why: 'The request names how many replicas must answer, so any replica can serve it.',
+      code: code('readReplica', server, ['fetch', 'reply'])
+    }
+  return {
+    what: `${me} checks with ${peers} that it still owns the key, and reads it.`,
+    why: 'An owner that has been replaced could otherwise return an old value.',
+    code: code('read', server, ['confirm', 'reply'])
+  }
+}
+
+function writeWords({ op, copies }: LookupView, server: Id, peers: readonly Id[]): Words {
+  const stored = `${nodeLabel(server)} stores ${op === 'put' ? 'the value' : 'a tombstone'}`
+  return {
+    what: peers.length === 0 ? `${stored}.` : `${stored}, and copies it to ${nodesListed(peers)}.`,
+    why:
+      copies === undefined
+        ? 'This ring keeps one copy of each key, so a crash of the owner loses it.'
+        : `It acknowledges the write when ${copies.held} of ${copies.of} replicas ${verb(copies.held, 'have', 'has')} it.`,
+    code: code('write', server, peers.length === 0 ? ['store'] : ['store', 'replicate'])
+  }
+}
