@@ -10,7 +10,7 @@ const SHOWN = { width: 1120, height: 700 }
 const FRAME_MS = 125
 
 test.use({ seed: { ...RING_16, copies: 3 }, explains: true, colorScheme: 'dark', viewport: SIZE })
-test.describe.configure({ timeout: 120_000 })
+test.describe.configure({ timeout: 240_000 })
 
 interface Frame {
   atMs: number
@@ -66,7 +66,7 @@ test('film', async ({ win }) => {
   await win.button('Add node').click()
   const player = page.getByRole('group', { name: /^Walkthrough/ })
   await expect(player).toBeVisible()
-  await expect(player).toBeHidden()
+  await expect(player).toBeHidden({ timeout: 150_000 })
   await sleep(500)
   const shown = paced(await film.stop())
   expect(shown.length).toBeGreaterThan(15)

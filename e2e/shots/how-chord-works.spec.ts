@@ -74,7 +74,7 @@ test('how Chord works', async ({ win, page, lab }) => {
 
   await win.chooseFromMenu('More ways to add nodes', 'At a chosen id…')
   await enterId(win, '26')
-  await saveSteps(win, { notify: 'N26 notifies N32', stabilize: 'N21 learns from N32 about N26' })
+  await saveSteps(win, { notify: 'N26 notifies N32', stabilize: 'N21 asks N26 for its successor list' })
 
   await win.click('20')
   await page.keyboard.press('x')
