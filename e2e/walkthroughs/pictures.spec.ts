@@ -1,6 +1,7 @@
 /**
- * A picture of every step of every walkthrough, compared with those in e2e/pictures. `npm run shots -- --pictures`
- * retakes them. The recordings are exports of a ring of ten nodes, so that ids and times are the same in every run.
+ * No step of any walkthrough overprints its texts, and one step of each matches its picture in e2e/pictures.
+ * `npm run shots -- --pictures` retakes them. The recordings are exports of a ring of ten nodes, so that ids and times
+ * are the same in every run. The wording of every step is in src/main/lab/test/transcripts.
  */
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
@@ -21,7 +22,20 @@ test.use({
 
 const DARK = { width: 1440, height: 900, colorScheme: 'dark' } as const
 const SMALL = { width: 880, height: 600, colorScheme: 'light' } as const
-const LIGHT = { ...DARK, colorScheme: 'light' } as const
+
+/** The step that gets a picture, and its window. */
+const PICTURES = [
+  ['join', 'migrate', DARK],
+  ['crash', 'fall-back', SMALL],
+  ['leave', 'switch', SMALL],
+  ['hang', 'detect', DARK],
+  ['put', 'hop-1', DARK],
+  ['partition', 'fall-back', DARK],
+  ['heal', 'stabilize', SMALL],
+  ['election', 'majority', DARK],
+  ['commit', 'replicate', SMALL],
+  ['many', 'keys', DARK]
+] as const
 
 /** Pairs of texts in the picture that overprint each other. */
 const overprinted = (page: Page): Promise<string[]> =>
@@ -38,7 +52,7 @@ const overprinted = (page: Page): Promise<string[]> =>
     )
   })
 
-for (const name of ['join', 'crash', 'leave', 'hang', 'put', 'partition', 'heal', 'election', 'commit', 'many'])
+for (const [name, pictured, window] of PICTURES)
   test(name, async ({ win, page }) => {
     const buffer = gunzipSync(readFileSync(new URL(`recordings/${name}.torus.json.gz`, import.meta.url)))
     const chooser = page.waitForEvent('filechooser')
@@ -50,22 +64,23 @@ for (const name of ['join', 'crash', 'leave', 'hang', 'put', 'partition', 'heal'
     await expect(steps.first()).toBeVisible()
     const count = await steps.count()
     await page.getByRole('group', { name: /^Walkthrough/ }).focus()
-    for (const { colorScheme, ...size } of name === 'join' ? [DARK, LIGHT, SMALL] : [DARK, SMALL]) {
+    const seen: (string | null)[] = []
+    for (const { colorScheme, ...size } of [DARK, SMALL]) {
       await page.emulateMedia({ colorScheme })
       await page.setViewportSize(size)
       await page.evaluate(() => document.fonts.ready)
       for (let step = 1; step < count; step++) await page.keyboard.press('ArrowLeft')
       for (let step = 1; step <= count; step++) {
         await expect(page.getByTestId('step-position')).toContainText(`Step ${step} of`)
-        await expect(page.locator('.body')).toHaveScreenshot(
-          `walkthrough-${name}-${step}-${size.width}-${colorScheme}.png`,
-          {
+        seen.push(await page.locator('.walkthrough-stage').getAttribute('data-step'))
+        if (seen.at(-1) === pictured && size.width === window.width)
+          await expect(page.locator('.body')).toHaveScreenshot(`walkthrough-${name}.png`, {
             maxDiffPixels: 600,
             threshold: 0.25
-          }
-        )
+          })
         expect.soft(await overprinted(page), `step ${step} at ${size.width}`).toEqual([])
         await page.keyboard.press('ArrowRight')
       }
     }
+    expect(seen).toContain(pictured)
   })

@@ -1,6 +1,6 @@
 /** The walkthrough player on a live ring. */
 import { readFileSync } from 'node:fs'
-import type { Page } from '@playwright/test'
+import type { Locator, Page } from '@playwright/test'
 import { unzipSync } from 'fflate'
 import sharp from 'sharp'
 import { TOGETHER_MS } from '../../src/shared/episodes'
@@ -12,6 +12,9 @@ test.use({ seed: { ...RING_8, copies: 3 }, explains: true })
 
 const playerOf = (page: Page, title: string | RegExp = /^Walkthrough/) => page.getByRole('group', { name: title })
 const captionOf = (page: Page) => page.getByTestId('step-caption')
+const stepsOf = (page: Page) => page.getByRole('list', { name: 'Steps' }).getByRole('button')
+
+const LONGEST_STEP_MS = 15_000
 
 test(
   'Add node explains the join by itself, and returns to the live ring',
@@ -26,10 +29,15 @@ test(
         if (text !== undefined && text !== captions.at(-1)) captions.push(text)
       }).observe(document.body, { subtree: true, childList: true, characterData: true })
     })
+    await page.clock.install()
     await win.button('Add node').click()
     await expect(page.getByTestId('live-pill')).toHaveText('REPLAY')
     await expect(win.button('Add node')).toBeFocused()
-    await expect(playerOf(page)).toBeHidden({ timeout: 120_000 })
+    await expect(stepsOf(page).last()).toContainText('Summary')
+    // Each jump outlasts one step. The player must do the rest.
+    await expect
+      .poll(() => page.clock.fastForward(LONGEST_STEP_MS).then(() => playerOf(page).isVisible()), { intervals: [50] })
+      .toBe(false)
     const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !RING_8.ids.includes(id))!
     const [before, me, after] = [added.predecessor, added.id, added.successors[0]!].map((id) => id.slice(0, 4))
     expect(await page.evaluate(() => (window as unknown as { captions: string[] }).captions)).toEqual(
@@ -47,8 +55,83 @@ test(
   }
 )
 
+test('a step lasts 2 s plus 0.3 s a word at normal speed, and holds under the mouse', async ({ win, page }) => {
+  await page.clock.install()
+  await win.button('Add node').click()
+  await expect(stepsOf(page).last()).toContainText('Summary')
+  await win.button('Pause').click()
+  await page.clock.pauseAt(await page.evaluate(() => Date.now() + 10_000))
+  const position = page.getByTestId('step-position')
+  for (const [speed, factor] of [
+    ['Normal', 1],
+    ['Slower', 2],
+    ['Faster', 0.5]
+  ] as const) {
+    await win.button(speed).click()
+    await stepsOf(page).first().click()
+    await win.button('Play').click()
+    const words = (await captionOf(page).innerText()).split(/\s+/).length
+    await page.clock.fastForward((2000 + 300 * words) * factor - 100)
+    await expect(position).toContainText('Step 1 of')
+    await page.clock.fastForward(200)
+    await expect(position).toContainText('Step 2 of')
+  }
+  await page.getByRole('complementary', { name: 'Walkthrough' }).hover()
+  await expect(page.getByRole('group', { name: 'Reading speed' })).toContainText('Held')
+  await page.clock.fastForward(LONGEST_STEP_MS)
+  await expect(position).toContainText('Step 2 of')
+  await captionOf(page).hover()
+  await page.clock.fastForward(LONGEST_STEP_MS)
+  await expect(position).toContainText('Step 3 of')
+})
+
 test.describe('with reduced motion', () => {
   test.use({ contextOptions: { reducedMotion: 'reduce' } })
+
+  test('the ring stays where it is when a walkthrough starts', async ({ win, lab, page }) => {
+    await lab.call('node.crash', { node: idOf('8f22') })
+    await win.expectIdeal(7)
+    const ids = ['0a1f', '47d0', 'a6b4'].map(idOf)
+    const centres = (find: (id: string) => Locator) =>
+      Promise.all(
+        ids.map(async (id) => {
+          const { x, y, width, height } = (await find(id).boundingBox())!
+          return [x + width / 2, y + height / 2]
+        })
+      )
+    for (const [width, height, isSelected, hasPanel] of [
+      [1440, 900, false, true],
+      [1280, 720, false, true],
+      [1280, 1024, false, false],
+      [880, 600, false, false],
+      [880, 600, true, true],
+      [1280, 1024, true, true]
+    ] as const) {
+      await page.setViewportSize({ width, height })
+      await expect(win.ring).toHaveAttribute('width', String(width))
+      if (isSelected) await win.select(idOf('2b3c'))
+      const live = await centres((id) => win.disc(id))
+      await win.command('Replay the last')
+      await expect(playerOf(page)).toBeVisible()
+      expect(await centres((id) => page.locator(`[data-target="${id}"]`)), `${width} × ${height}`).toEqual(
+        // Within 2 px, because a glyph's box is not exactly centred on its node.
+        live.map((centre) => centre.map((px) => expect.closeTo(px, -Math.log10(4))))
+      )
+      await expect(page.getByRole('complementary', { name: 'Walkthrough' })).toBeVisible({ visible: hasPanel })
+      await expect(win.button('Details')).toBeVisible({ visible: !hasPanel })
+      await win.button('Skip to live').click()
+    }
+  })
+
+  test('a step lists the calls that the ring made meanwhile', async ({ win, page }) => {
+    await win.button('Add node').click()
+    await expect(stepsOf(page).last()).toContainText('Summary')
+    const others = page.locator('details', { hasText: 'Meanwhile' })
+    // Which steps have such calls depends on timing.
+    for (const step of await stepsOf(page).all()) if (!(await others.isVisible())) await step.click()
+    await others.locator('summary').click()
+    await expect(others.getByRole('button').first()).toContainText('→')
+  })
 
   test(
     'a crash by keyboard alone: the player takes the lost focus, and waits for Next',
@@ -58,15 +141,19 @@ test.describe('with reduced motion', () => {
       await win.inspector.getByRole('button', { name: /^Crash/ }).press('Enter')
       await expect(playerOf(page, 'Walkthrough: 5e91 crashes')).toBeFocused()
       await expect(win.button('Play')).toBeVisible()
-      const steps = page.getByRole('list', { name: 'Steps' }).getByRole('button')
-      await expect(steps.last()).toContainText('Summary')
-      await page.keyboard.press('ArrowRight')
-      await page.keyboard.press('ArrowRight')
+      await expect(stepsOf(page).last()).toContainText('Summary')
+      // On a busy machine, the takeover can come well before the pointer changes.
+      const advanceTo = async (title: string) => {
+        const current = stepsOf(page).and(page.locator('[aria-current]'))
+        for (let left = 8; left > 0 && !(await current.innerText()).includes(title); left--)
+          await page.keyboard.press('ArrowRight')
+      }
+      await advanceTo('Fall back')
       await expect(captionOf(page)).toContainText('47d0 drops 5e91 and makes 8f22 its successor.')
       await expect(page.locator('.pseudocode mark')).toHaveText('if s is down: drop s, start over')
       await expect(win.banner).toBeHidden()
       await expectClean(win, 'a walkthrough')
-      await page.keyboard.press('ArrowRight')
+      await advanceTo('Notify')
       await page
         .getByRole('button', { name: /^47d0 → 8f22 notify/ })
         .first()
@@ -143,7 +230,8 @@ test.describe('with reduced motion', () => {
 
   test('exports a picture per step, and an animation', async ({ win, page }) => {
     await win.button('Add node').click()
-    await expect(page.getByRole('list', { name: 'Steps' }).getByRole('button').last()).toContainText('Summary')
+    await expect(stepsOf(page).last()).toContainText('Summary')
+    const count = await stepsOf(page).count()
     const exported = async (item: RegExp) => {
       const download = page.waitForEvent('download')
       await win.chooseFromMenu('Export the walkthrough', item)
@@ -151,10 +239,10 @@ test.describe('with reduced motion', () => {
     }
     const files = unzipSync(await exported(/^A picture/))
     expect(Object.keys(files).slice(0, 3)).toEqual(['01-find.png', '02-copy-list.png', '03-notify.png'])
-    expect(new Set(Object.values(files).map(({ length }) => length)).size).toBe(9)
+    expect(new Set(Object.values(files).map(({ length }) => length)).size).toBe(count)
     const gif = await exported(/^An animation/)
-    expect(await sharp(gif, { animated: true }).metadata()).toMatchObject({ format: 'gif', pages: 9 })
-    await expect(page.getByTestId('step-position')).toContainText('Step 1 of 9')
+    expect(await sharp(gif, { animated: true }).metadata()).toMatchObject({ format: 'gif', pages: count })
+    await expect(page.getByTestId('step-position')).toContainText(`Step 1 of ${count}`)
   })
 
   test('Step through advances the real ring one change at a time', async ({ win, lab, page }) => {

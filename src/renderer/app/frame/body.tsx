@@ -1,4 +1,4 @@
-import type { CSSProperties } from 'react'
+import { type CSSProperties, useRef } from 'react'
 import { Inspector } from '../../features/inspector/inspector'
 import { LessonPanel } from '../../features/lessons/lesson-panel'
 import { useLessonRun } from '../../features/lessons/lesson-store'
@@ -10,10 +10,17 @@ import { useWindow } from '../../state/lab'
 import { ErrorBoundary } from './error-boundary'
 import { panelAt } from '../panels'
 import { ServicePanel } from '../services'
+import { sidePanels, type Wanted } from './side-panels'
+import { useSize } from '../../state/use-media'
 import type { Viewport } from './viewport'
-import { usePlayer } from '../../actions/player'
+import { type Player, usePlayer } from '../../actions/player'
 import { WalkthroughPanel } from '../../features/walkthrough/walkthrough-panel'
 import { FailurePanel } from '../../features/programs/failure-panel'
+
+function modeOf(player: Player | null): Wanted['walkthrough'] {
+  if (player === null) return null
+  return player.isUnfolded ? 'unfolded' : player.level === undefined ? 'open' : 'failure'
+}
 
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
@@ -27,16 +34,20 @@ export function Body({ viewport }: { viewport: Viewport }) {
   const isSelected = useWindow(
     (state) => state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
   )
-  const { isWide, layout } = viewport
   const player = usePlayer()
-  // A narrow window needs all its width for the close-up.
-  const hasRight = player === null ? isSelected : viewport.width !== 'narrow' || player.isUnfolded
-  const hasLeft =
-    lesson !== null || guided !== null || (panel !== null && (isWide || !hasRight || layout !== 'desktop'))
-  const side = hasLeft && hasRight ? viewport.sideOfTwo : viewport.side
-  const covered = { left: hasLeft ? side : 0, right: hasRight ? side : 0 }
+  const body = useRef<HTMLDivElement>(null)
+  const { hasLeft, hasRight, side, covered, isFoldable } = sidePanels(viewport, useSize(body), {
+    left: lesson !== null || guided !== null ? 'guide' : panel === null ? null : 'panel',
+    isSelected,
+    walkthrough: modeOf(player)
+  })
   return (
-    <div className="body" style={{ '--side': `${Math.round(side * viewport.scale)}px` } as CSSProperties}>
+    <div
+      ref={body}
+      className="body"
+      data-foldable={isFoldable || undefined}
+      style={{ '--side': `${Math.round(side * viewport.scale)}px` } as CSSProperties}
+    >
       {hasLeft ? (
         <aside
           className="side left"
@@ -59,7 +70,7 @@ export function Body({ viewport }: { viewport: Viewport }) {
       ) : null}
       <main className="stage" id="stage" aria-label="Ring" tabIndex={-1}>
         <ErrorBoundary name="The ring">
-          <Stage covered={covered} isCentred={isWide} />
+          <Stage covered={covered} isCentred={viewport.isWide} />
         </ErrorBoundary>
       </main>
       {!hasRight ? null : player !== null ? (

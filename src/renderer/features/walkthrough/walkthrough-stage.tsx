@@ -1,5 +1,13 @@
 /** The stage during a walkthrough: the step's picture, its caption and the player's controls. */
-import { type KeyboardEvent, type RefObject, useEffect, useLayoutEffect, useMemo, useRef } from 'react'
+import {
+  type CSSProperties,
+  type KeyboardEvent,
+  type RefObject,
+  useEffect,
+  useLayoutEffect,
+  useMemo,
+  useRef
+} from 'react'
 import { count, shortTime } from '../../../shared/util/words'
 import type { Step } from '../../../shared/walkthrough/types'
 import { WithTerms } from '../../ui/term'
@@ -26,8 +34,6 @@ import { useStore } from '../../ui/store'
 import './walkthrough.css'
 import './split-stage.css'
 
-/** The height of the caption and the controls. On a narrow stage the caption may take three lines. */
-const FOOT_PX = 108
 /** On a narrower stage, a close-up does not fit inside the ring. */
 const SPLIT_BELOW_PX = 600
 
@@ -41,14 +47,15 @@ interface Props {
 export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
   const { walkthrough } = player
   const step = stepOf(player)
-  const { left, right } = covered
+  const { left, right, overlaid = 0 } = covered
   const layout = useLayout()
   const isSplit = layout === 'beside' || (layout === 'stacked' && size.width < SPLIT_BELOW_PX)
   const isPresented = useIsPresented()
-  const height = size.height - (isPresented ? CAPTION_PX : FOOT_PX)
+  const height = size.height - CAPTION_PX
+  // The live ring has the same frame, so a click that is aimed at a node still hits it.
   const frame = useMemo(
-    () => ringFrame(size.width, height + CAPTION_PX, step.nodes.length, { covered: { left, right }, isCentred }),
-    [size.width, height, step.nodes.length, left, right, isCentred]
+    () => ringFrame(size.width, size.height, step.nodes.length, { covered: { left, right, overlaid }, isCentred }),
+    [size.width, size.height, step.nodes.length, left, right, overlaid, isCentred]
   )
   const group = useRef<HTMLDivElement>(null)
   useAdvance(player)
@@ -67,7 +74,11 @@ export function WalkthroughStage({ player, size, covered, isCentred }: Props) {
         role="group"
         aria-label={`Walkthrough: ${walkthrough.title}`}
         tabIndex={-1}
-        style={isSplit ? undefined : { left: frame.middle, width }}
+        style={
+          isSplit
+            ? undefined
+            : ({ left: frame.middle, '--width': `${width}px`, '--stage-height': `${size.height}px` } as CSSProperties)
+        }
         data-narrow={isSplit || width < 720 || undefined}
         onKeyDown={(event) => onKey(event, player)}
       >
@@ -158,7 +169,7 @@ function Controls({ player }: { player: Player }) {
       >
         Details
       </button>
-      <button type="button" className="button" aria-keyshortcuts="Escape" title="Esc" onClick={closeWalkthrough}>
+      <button type="button" className="button close" aria-keyshortcuts="Escape" title="Esc" onClick={closeWalkthrough}>
         {isLive && !isStepping ? 'Skip to live' : 'Close'}
       </button>
     </div>

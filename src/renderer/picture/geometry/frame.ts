@@ -15,6 +15,8 @@ export const NO_ZOOM: ZoomState = { k: 1, x: 0, y: 0 }
 export interface Covered {
   left: number
   right: number
+  /** The width of a panel on the right for which the ring does not move. Default: 0. */
+  overlaid?: number
 }
 
 export interface RingFrame {
@@ -86,7 +88,7 @@ export function ringFrame(width: number, height: number, count: number, options:
     width,
     height,
     from,
-    to,
+    to: to - (covered.overlaid ?? 0),
     small,
     tiny,
     zoom: zoom.k,
