@@ -31,6 +31,9 @@ export function folderWith(name: string, file: string, text: string): string {
 
 export const reference = (file: string): string => readFileSync(join(ROOT, 'e2e/programs/reference', file), 'utf8')
 
+/** Ids, counts and times depend on details of the lab that the tutorial need not follow. */
+export const shapeOf = (text: string): string => text.replaceAll(/\b[0-9a-f]{4}\b|\d+([,.]\d+)*/g, '#')
+
 const bin = folderWith('bin', 'torus-lab', `#!/bin/sh\nexec "${process.execPath}" "${ROOT}/out/main/cli.cjs" "$@"\n`)
 process.env['PATH'] = `${bin}${delimiter}${process.env['PATH']}`
 // A level starts up to 16 processes. A version manager's shim and the site packages would take most of its time.

@@ -2,7 +2,7 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { lacks, reference, ROOT, scratch, shell } from './testing'
+import { lacks, reference, ROOT, scratch, shapeOf, shell } from './testing'
 import { MISTAKES, writeMistake } from './wrong/mistakes'
 
 const PAGE = readFileSync(join(ROOT, 'docs/learn/build-your-own-chord.md'), 'utf8')
@@ -11,8 +11,6 @@ const blocks = (language: string): string[] =>
 const [starter = '', cd = '', watch = '', ...checks] = blocks('sh').flatMap((block) => block.split('\n'))
 const folder = join(scratch, cd.replace('cd ', ''))
 
-/** Ids, counts and times depend on details of the lab that the page need not follow. */
-const shapeOf = (text: string): string => text.replaceAll(/\b[0-9a-f]{4}\b|\d+([,.]\d+)*/g, '#')
 const shown = (start: string): string => shapeOf(blocks('text').find((block) => block.startsWith(start))!)
 
 const TYPICAL = ['never-notifies', 'no-hand-over', 'fingers-unused', 'dead-predecessor-kept']
@@ -20,7 +18,7 @@ const TYPICAL = ['never-notifies', 'no-hand-over', 'fingers-unused', 'dead-prede
 describe.skipIf(lacks('python3'))('the tutorial', () => {
   test('writes the starter, which fails level 1', async () => {
     expect(await shell(starter).ended).toMatchObject({ code: 0 })
-    expect(checks).toHaveLength(5)
+    expect(checks.filter((check) => /--level \d/.test(check))).toHaveLength(5)
     const { code, output } = await shell(checks[0]!, folder).ended
     expect(shapeOf(output)).toContain(shown('Level 1 failed'))
     expect(code).toBe(1)

@@ -6,15 +6,20 @@ import type { VirtualNode } from '../../shared/machines'
 import type { RingFacts } from '../faults/conditions'
 import { labClient } from '../lab/lab-client'
 import type { VirtualLab } from '../lab/virtual-lab'
+import type { NodeAct } from '../scenario/driver'
 import { LabDriver } from '../scenario/lab-driver'
+import { judgeCopies } from './judge/copies'
 import type { ClientRequest, Evidence } from './judge/evidence'
 import { judgeRead, judgeWrite } from './judge/keys'
+import { judgeLeave, leaveOf } from './judge/leave'
 import type { Violation } from './judge/violation'
 import { PROGRAM_SETTINGS } from './protocol'
 
 /** The deadline for a ring to become ideal, and for its keys to reach their owners. */
 export const HEAL_ROUNDS = 60
 const SETTLE_ROUNDS = 4
+/** Time for the one-way messages of a node that has left to arrive, and for those that they cause. */
+const IN_FLIGHT_MS = 50
 
 export class ProgramDriver extends LabDriver {
   readonly #lab: VirtualLab
@@ -58,6 +63,31 @@ export class ProgramDriver extends LabDriver {
 
   override wrongFingers(): number {
     return this.#evidence().wrongFingers().length
+  }
+
+  hasCopiesAtMost(limit: number): boolean {
+    const violation = judgeCopies(this.#evidence(), limit)
+    if (violation !== null) this.#fail(violation)
+    return violation === null
+  }
+
+  /** On an ideal ring without faults, also checks what a leave did to the node's neighbors. */
+  override async act(act: NodeAct, node: Id): Promise<void> {
+    if (act !== 'leave') return super.act(act, node)
+    const evidence = this.#evidence()
+    const wasIdeal = evidence.ring.faults.quiet && evidence.isIdeal()
+    const others = evidence.liveIds().filter((id) => id !== node)
+    await super.act(act, node).catch((cause: unknown) => {
+      const leave = leaveOf(evidence, node)
+      if (leave !== null && leave.reply?.type !== 'leave_ok') this.#fail({ kind: 'failed-leave', leave })
+      throw cause
+    })
+    await this.until(() => false, IN_FLIGHT_MS)
+    const leave = leaveOf(evidence, node)
+    // A neighbor that stops at the same time cannot be updated.
+    const isAlone = others.every((id) => evidence.node(id).state === 'running')
+    const violation = wasIdeal && isAlone && leave !== null ? judgeLeave(evidence, leave) : null
+    if (violation !== null) this.#fail(violation)
   }
 
   /** On a calm ring, also checks that the owner got the write, and reads it back through another node. */

@@ -78,6 +78,11 @@ async function requestErrors(expect: Expectation, engine: RunState, driver: Scen
     const error = await readError(driver, key, value)
     if (error !== null) errors.push(error.words)
   }
+  const { copiesAtMost: limit } = expect
+  if (limit !== undefined && driver.hasCopiesAtMost?.(limit) !== true)
+    errors.push(
+      `at most ${limit} copies expected: ${driver.hasCopiesAtMost === undefined ? 'needs --program' : 'more'}`
+    )
   if (expect.lookups !== undefined) errors.push(...(await lookupErrors(expect.lookups, ring.live(), driver)))
   if (expect.writes !== undefined || expect.writesLost !== undefined)
     errors.push(...(await writeErrors(expect, written, driver)))

@@ -69,6 +69,8 @@ const expectSchema = z.strictObject({
   lookups: z.strictObject({ hopsAtMost: z.number().min(0).optional() }).optional(),
   /** Every finger of every live node is correct. */
   fingers: z.literal('ideal').optional(),
+  /** No written value has reached more nodes than this. Only for the nodes of a student's program. */
+  copiesAtMost: z.int().min(1).optional(),
   /** Bounds on the number of writes acknowledged in this run that cannot be read back. */
   writesLost: z.strictObject({ atLeast: z.int().min(0).optional(), atMost: z.int().min(0).optional() }).optional(),
   /** An upper bound on the 99th-percentile latency of this run's requests. */

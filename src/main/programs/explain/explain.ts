@@ -3,8 +3,10 @@ import type { ClientRequest, Evidence } from '../judge/evidence'
 import { judgeRead } from '../judge/keys'
 import type { Violation, ViolationOf } from '../judge/violation'
 import { hiddenFailure } from './answers'
+import { tooManyCopies, tooManyKeys } from './copies'
 import { wrongFinger } from './fingers'
 import { failedRequest, misdirectedKey, misplacedWrite, missingKeys, wrongRead } from './keys'
+import { failedLeave, keysLeftBehind, staleNeighbor } from './leave'
 import { tooManyHops, wrongLookup } from './lookups'
 import { wrongPointer } from './pointers'
 import { droppedNeighbor, emptyList, processFault } from './steps'
@@ -39,6 +41,16 @@ export function explain(evidence: Evidence, violation: Violation, isRightAlone =
       return missingKeys(evidence, violation)
     case 'misdirected-key':
       return misdirectedKey(violation)
+    case 'failed-leave':
+      return failedLeave(evidence, violation)
+    case 'stale-neighbor':
+      return staleNeighbor(violation)
+    case 'keys-left-behind':
+      return keysLeftBehind(evidence, violation)
+    case 'too-many-copies':
+      return tooManyCopies(evidence, violation)
+    case 'too-many-keys':
+      return tooManyKeys(evidence, violation)
   }
 }
 

@@ -3,12 +3,13 @@ import type { Id } from '../../../shared/ids'
 import { quoted } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
 import { type ClientRequest, type Evidence, lastOf, senderOf } from '../judge/evidence'
-import { changeBefore, endOf, keysAdded, mentions, servedBy, stepsOf, valueOf } from '../judge/requests'
+import { changeBefore, endOf, keysAdded, mentions, reaches, servedBy, stepsOf, valueOf } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
 import type { Step } from '../ring'
 import { callError } from '../views'
 import { causeIn, firstAttempt, requestFailure } from './calls'
-import { ago, fate, type Finding } from './finding'
+import { lostWithOwner } from './copies'
+import { ago, type Finding } from './finding'
 import { code, errorText, trigger } from './words'
 
 const ROUTE_HINT = "Look up the owner of the key's id, pass the request to it, and reply when it has answered."
@@ -21,7 +22,7 @@ export function failedRequest(evidence: Evidence, request: ClientRequest): Findi
   const { call, type, key } = firstAttempt(evidence, request)
   if (callError(call) === null && (type === 'read' || call.reply?.type !== 'error')) return null
   const cause = requestFailure(evidence, call)
-  const isUnwritten = !evidence.requests.some((one) => one.type === 'write' && one.key === key)
+  const isUnwritten = type === 'read' && !evidence.requests.some((one) => one.type === 'write' && one.key === key)
   const absent = isUnwritten ? 'The key was never written, so the answer must be an error with code 20.' : ''
   return {
     rule: `failed-${type}`,
@@ -64,17 +65,33 @@ export function misplacedWrite(write: ClientRequest): Finding {
   }
 }
 
-const notDeleted = (read: ClientRequest): Finding => ({
-  rule: 'key-not-deleted',
-  hint: 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
-  nodes: [...new Set([servedBy(read)?.node ?? read.owner, read.owner])],
-  step: servedBy(read),
-  text: `Read through ${read.call.message.dest}, ${nameOf(read)} is ${quoted(valueOf(read))}, although it was deleted.`
-})
+function notDeleted({ steps }: Evidence, read: ClientRequest, deletion: ClientRequest): Finding {
+  const { key, owner } = read
+  const server = servedBy(read)?.node ?? owner
+  const opening = `Read through ${read.call.message.dest}, ${nameOf(read)} is ${quoted(valueOf(read))}, although it was deleted.`
+  const found = { rule: 'key-not-deleted', nodes: [...new Set([server, owner])] }
+  if (!reaches(deletion, deletion.owner))
+    return {
+      ...found,
+      step: stepsOf(deletion).at(-1),
+      hint: ROUTE_HINT,
+      text: `${opening} ${deletion.call.message.dest} acknowledged the delete, which had not reached its owner, ${deletion.owner}.`
+    }
+  const back = steps.find(
+    ({ node, atMs, trace, received }) =>
+      node === server && atMs >= endOf(deletion) && trace.kind !== 'request' && mentions(received.body, key)
+  )
+  return {
+    ...found,
+    step: back ?? servedBy(deletion),
+    hint: 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
+    text: `${opening} ${back === undefined ? `The delete reached ${deletion.owner}, and the read was served by ${server}` : `After the delete, ${moved(back)}`}.`
+  }
+}
 
 export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
   const write = changeBefore(evidence, read)
-  if (write?.type === 'delete') return notDeleted(read)
+  if (write?.type === 'delete') return notDeleted(evidence, read, write)
   const value = valueOf(read)
   const sources = evidence.requests.filter(
     (one) => one.type === 'write' && one.key === read.key && valueOf(one) === value
@@ -168,18 +185,18 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest):
       ...failure,
       hint: 'A call that failed says nothing about the key. Reply with code 20 only if the owner lacks it.'
     }
+  const deletion = lastOf(evidence.requests, ({ type, id }) => type === 'delete' && id === read.id)
+  if (deletion !== undefined && deletion.key !== key && endOf(deletion) > endOf(write) && valueOf(read) === null)
+    return {
+      step: servedBy(deletion),
+      hint: 'Different keys can have the same id, so delete by key.',
+      text: `Since then, ${quoted(deletion.key)} was deleted, which has the same id.`
+    }
   const mixUp = otherKeyIn(evidence, read)
   if (mixUp !== null) return mixUp
   const holder = servedBy(write)?.node ?? write.owner
   const server = servedBy(read)?.node ?? read.call.message.dest
-  if (!evidence.isLive(holder))
-    return {
-      text: `It was stored at ${holder}, which ${fate(evidence, holder)}.`,
-      hint:
-        evidence.node(holder).state === 'left'
-          ? 'A node gives its keys to its successor before it answers `leave`.'
-          : 'Only a replica survives a crash. Copy each key to the next two successors, and again when they change.'
-    }
+  if (!evidence.isLive(write.owner)) return lostWithOwner(evidence, read, write)
   if (isInFlight(write) && !stepsOf(write).some((step) => keysAdded(step) > 0)) return earlyReply(write)
   const between = evidence.steps.filter(
     ({ atMs, trace }) => atMs >= endOf(write) && atMs <= endOf(read) && trace.kind !== 'request'

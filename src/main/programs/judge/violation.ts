@@ -24,5 +24,15 @@ export type Violation =
   | { kind: 'missing-keys'; node: Id; owned: number }
   /** The step received a key that belongs to `owner`, the predecessor of its sender. */
   | { kind: 'misdirected-key'; step: Step; write: ClientRequest; owner: Id }
+  /** A node did not answer `leave` with `leave_ok`. */
+  | { kind: 'failed-leave'; leave: Call }
+  /** No step that `leave` caused made the neighbor replace this pointer. */
+  | { kind: 'stale-neighbor'; leave: Call; neighbor: Id; pointer: 'successor' | 'predecessor' }
+  /** After a leave, the successor reports fewer keys than it owns. */
+  | { kind: 'keys-left-behind'; leave: Call; successor: Id; owned: number }
+  /** `copies` are the steps in which other nodes than the owner first received the value, in order. */
+  | { kind: 'too-many-copies'; write: ClientRequest; copies: readonly Step[]; limit: number }
+  /** The nodes together report more than `limit` times the written keys. */
+  | { kind: 'too-many-keys'; stored: number; written: number; limit: number }
 
 export type ViolationOf<K extends Violation['kind']> = Extract<Violation, { kind: K }>

@@ -1,0 +1,50 @@
+/** Explains the mistakes of a node that leaves. */
+import { plural } from '../../../shared/util/words'
+import { type Evidence, lastOf } from '../judge/evidence'
+import type { ViolationOf } from '../judge/violation'
+import type { Call, Step } from '../ring'
+import { requestFailure } from './calls'
+import type { Finding } from './finding'
+import { code, errorText } from './words'
+
+export const LEAVE_HINT =
+  'Before it answers `leave`, a node gives its keys and its predecessor to its successor, and its successor list to its predecessor.'
+
+const lastStepAt = ({ trace }: Call, id: string): Step | undefined => lastOf(trace.steps, ({ node }) => node === id)
+
+export function failedLeave(evidence: Evidence, { leave }: ViolationOf<'failed-leave'>): Finding {
+  const { dest } = leave.message
+  const cause = requestFailure(evidence, leave)
+  const text = `Asked to leave, node ${dest} ${errorText(leave)}. ${cause.text}`.trim()
+  return { rule: 'failed-leave', hint: LEAVE_HINT, nodes: [dest], ...cause, text }
+}
+
+export function staleNeighbor({ leave, neighbor, pointer }: ViolationOf<'stale-neighbor'>): Finding {
+  const { dest } = leave.message
+  const role = pointer === 'successor' ? 'predecessor' : 'successor'
+  const step = lastStepAt(leave, neighbor)
+  const outcome =
+    step === undefined
+      ? `, but no message reached its ${role}, ${neighbor}`
+      : `. Its ${role}, ${neighbor}, got ${code(step.received.body.type)}, but kept ${dest} as its ${pointer}`
+  return {
+    rule: 'stale-neighbor',
+    text: `${dest} left${outcome}.`,
+    hint: LEAVE_HINT,
+    step: step ?? lastStepAt(leave, dest),
+    nodes: step === undefined ? [dest, neighbor] : [neighbor, dest]
+  }
+}
+
+export function keysLeftBehind(evidence: Evidence, violation: ViolationOf<'keys-left-behind'>): Finding {
+  const { leave, successor, owned } = violation
+  const { dest } = leave.message
+  const { keys } = evidence.node(successor).reported
+  return {
+    rule: 'key-not-moved',
+    text: `${dest} left. Its successor, ${successor}, now owns ${plural(owned, 'key')}, but reports that it stores ${keys}.`,
+    hint: LEAVE_HINT,
+    step: lastStepAt(leave, successor),
+    nodes: [successor, dest]
+  }
+}

@@ -1,0 +1,33 @@
+/** The rules for a node that leaves. They read only what its `leave` caused, because timeouts would repair the ring too. */
+import type { Id } from '../../../shared/ids'
+import type { Call, Step } from '../ring'
+import { type Evidence, lastOf } from './evidence'
+import { judgeCounts } from './keys'
+import type { Violation } from './violation'
+
+/** The client's `leave` that a node received last. */
+export const leaveOf = ({ steps }: Evidence, node: Id): Call | null =>
+  lastOf(
+    steps,
+    ({ trace, received }) => received === trace.root && received.dest === node && received.body.type === 'leave'
+  )?.call ?? null
+
+/** Requires that both neighbors dropped the node, and that its keys reached its successor. */
+export function judgeLeave(evidence: Evidence, leave: Call): Violation | null {
+  const node = leave.message.dest
+  if (evidence.liveIds().length === 0) return null
+  const { predecessor, successors } = evidence.ideal(node)
+  const neighbors = [
+    { pointer: 'predecessor', neighbor: successors[0] as Id },
+    { pointer: 'successor', neighbor: predecessor }
+  ] as const
+  for (const { pointer, neighbor } of neighbors) {
+    const hasDropped = ({ node: at, after }: Step): boolean =>
+      at === neighbor && (pointer === 'successor' ? after?.successors[0] : after?.predecessor) !== node
+    if (!leave.trace.steps.some(hasDropped)) return { kind: 'stale-neighbor', leave, neighbor, pointer }
+  }
+  const counts = judgeCounts(evidence)
+  return counts?.kind === 'missing-keys' && counts.node === successors[0]
+    ? { kind: 'keys-left-behind', leave, successor: counts.node, owned: counts.owned }
+    : null
+}
