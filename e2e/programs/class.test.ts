@@ -65,7 +65,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
     expect(links.filter((path) => !existsSync(join(scratch, 'canvas', path)))).toEqual([])
     const page = read('canvas/hoppergrace_1010/index.html')
     expect(page).toContain('File &quot;node.py&quot;')
-    expect(page).toContain('File &quot;…/decoder.py&quot;')
+    expect(page).not.toMatch(/File &quot;(?!node\.py)/)
     expect(page + read('canvas/hoppergrace_1010/level-1.torus.json')).not.toContain('torus-grade-')
   })
 

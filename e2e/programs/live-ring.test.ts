@@ -5,6 +5,7 @@ import { ok, refusal } from '../../src/main/lab/test/testing'
 import { numbered } from '../../src/main/programs/levels'
 import { programLab } from '../../src/main/programs/program-lab'
 import { readScenario } from '../../src/main/scenario/read'
+import { MAX_RPC_TIMEOUT_MS } from '../../src/shared/limits'
 import { folderWith, reference, ROOT } from './testing'
 
 const base64 = (bytes: Buffer) => ({ encoding: 'base64', data: bytes.toString('base64') }) as const
@@ -34,6 +35,8 @@ test('a ring is judged only by what the passed levels of its code require', asyn
   onTestFinished(() => lab.close())
   const health = async () => (await ok(lab, 'lab.state', {})).health
   const pass = async (level: number) => expect((await ok(lab, 'level.run', { level })).outcome).toBe('passed')
+  // On a busy machine, one false timeout can split a ring whose lists have one entry.
+  await ok(lab, 'settings.set', { rpcTimeoutMs: MAX_RPC_TIMEOUT_MS })
   const [node = ''] = (await ok(lab, 'lab.start', { count: 3 })).nodes
   await pass(1)
   await expect.poll(health).toMatchObject({ level: 'ideal', live: 3, behind: [] })

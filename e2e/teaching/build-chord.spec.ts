@@ -78,8 +78,8 @@ test(
 
 test("the window plays a teacher's level and an optional one, and judges the live ring by them", async ({ page }) => {
   const folder = newFolder()
-  // Like a program of level 2, it keeps one successor and reports no fingers.
-  const source = REFERENCE.replace('listLength: body.successors', 'listLength: 1').replace('fingers, keys', 'keys')
+  // Like a program of level 2, it reports one successor and no fingers.
+  const source = REFERENCE.replace('successors, fingers, keys', 'successors: successors.slice(0, 1), keys')
   writeFileSync(join(folder, 'node.mjs'), source)
   const pair = { name: 'A pair', settings: { successors: 1 }, nodes: 2, steps: [{ expect: { lookups: {} } }] }
   writeFileSync(join(folder, 'pair.jsonc'), JSON.stringify(pair))
