@@ -3,17 +3,19 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { diskError, reasonOf } from './disk-error'
+import { lacksManifest } from './leveldb-repair'
 
 test('a missing manifest is damage, in whichever language the system reports it', () => {
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-disk-error-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
+  const classify = (error: Error) => diskError(folder, error, lacksManifest(folder))
   writeFileSync(join(folder, 'CURRENT'), 'MANIFEST-000002\n')
   const error = new Error('IO error: MANIFEST-000002: Das System kann die angegebene Datei nicht finden.')
-  expect(diskError(folder, error).why).toBe('damaged')
-  expect(diskError(folder, Object.assign(new Error('IO error: LockFile'), { code: 'LEVEL_LOCKED' })).why).toBe('in-use')
+  expect(classify(error).why).toBe('damaged')
+  expect(classify(Object.assign(new Error('IO error: LockFile'), { code: 'LEVEL_LOCKED' })).why).toBe('in-use')
 
   writeFileSync(join(folder, 'MANIFEST-000002'), '')
-  expect(diskError(folder, new Error('IO error: 000003.log: Zugriff verweigert')).why).toBe('trouble')
+  expect(classify(new Error('IO error: 000003.log: Zugriff verweigert')).why).toBe('trouble')
 })
 
 test.each([

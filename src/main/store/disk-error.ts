@@ -4,7 +4,6 @@
  */
 import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
-import { lacksManifest } from './leveldb-repair'
 
 export type DiskErrorReason =
   /** Another program has it open. */
@@ -55,8 +54,11 @@ const causeOf = (error: unknown): unknown => (error instanceof Error && error.ca
 /** A missing file is corruption: neither waiting nor free space will fix it. */
 const GONE = /no such file|ENOENT/i
 
-/** Classifies an error from LevelDB or the system. */
-export function diskError(folder: string, error: unknown): DiskError {
+/**
+ * Classifies an error from LevelDB or the system. Windows words its errors in the user's language, so the caller says
+ * whether it found that a file is missing.
+ */
+export function diskError(folder: string, error: unknown, lacksFile = false): DiskError {
   if (error instanceof DiskError) return error
   const cause = causeOf(error)
   const { code } = cause as { code?: string }
@@ -64,8 +66,7 @@ export function diskError(folder: string, error: unknown): DiskError {
   // LevelDB reports every lock failure this way, even on a file system that has no locks.
   if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(message))
     return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })
-  // Windows words its errors in the user's language, so the folder has to show that the manifest is missing.
-  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksManifest(folder))
+  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksFile)
     return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
   return new DiskError('trouble', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
     cause

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { crcOf } from './crc32c'
 import { DiskError, diskError, reasonOf } from './disk-error'
-import { contentOf, repairFiles } from './leveldb-repair'
+import { contentOf, lacksManifest, repairFiles } from './leveldb-repair'
 
 /** Key of the folder's kind, version and owner. */
 const IDENTITY = 'identity'
@@ -74,7 +74,7 @@ export async function openDisk(
     return { disk, identity }
   } catch (cause) {
     await level.close()
-    throw diskError(folder, cause)
+    throw diskError(folder, cause, lacksManifest(folder))
   }
 }
 
