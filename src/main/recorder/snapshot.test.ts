@@ -52,6 +52,14 @@ test('a document comes back as it was written', () => {
   expect(read(JSON.parse(JSON.stringify(snapshot())))).toEqual(snapshot())
 })
 
+test('ids and enum values may be in upper case, while keys and values keep theirs', () => {
+  const original = snapshot()
+  Object.assign(original.keys[0]!, { key: 'ABC', id: hashId(SPACE_160, 'ABC'), value: 'RUNNING' })
+  const text = JSON.stringify(original).replace(/[0-9a-f]{40}|"(running|utf8)"/g, (word) => word.toUpperCase())
+  expect(text).toContain('"UTF8"')
+  expect(read(JSON.parse(text))).toEqual(original)
+})
+
 type Fields = Record<string, unknown>
 
 /** A document in which any field may be corrupted. */

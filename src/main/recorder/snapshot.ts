@@ -14,6 +14,7 @@ import {
 } from '../../shared/formats/snapshot'
 import { quoted, shortened } from '../../shared/util/text'
 import { variantOf } from '../../shared/ring-variant'
+import { parseInAnyCase, valueAt } from '../util/any-case'
 
 /** The text is not a snapshot that this lab can open. The message names the field and the value. */
 export class SnapshotError extends Error {
@@ -75,12 +76,13 @@ export type HashOfKey = (space: IdSpace, key: string) => Id
 /** Reads a parsed document of this version or an older one. Throws SnapshotError. */
 export function readSnapshot(document: unknown, hash: HashOfKey): Snapshot {
   const migrated = migrate(document)
-  const parsed = snapshotSchema.safeParse(migrated)
+  const parsed = parseInAnyCase(snapshotSchema, migrated)
   if (!parsed.success) {
     const issue = parsed.error.issues[0]
     const path = issue?.path ?? []
     // The message for an invalid key or value already quotes it.
-    const found = issue?.code === 'custom' && issue.path.length > 2 ? '' : shown(valueAt(migrated, path))
+    const isQuoted = issue?.code === 'custom' && path.length > 2
+    const found = isQuoted || path.length === 0 ? '' : shown(valueAt(migrated, path))
     throw new SnapshotError(
       `snapshot ${path.join('.') || 'malformed'}: ${shortened(issue?.message ?? 'malformed')}${found}`
     )
@@ -160,13 +162,6 @@ function checkKeys({ keys }: Snapshot, nodes: ReadonlySet<Id>, hash: (key: strin
     if (new Set(holders).size < holders.length)
       throw new SnapshotError(`snapshot keys.${i}.holders: duplicate node: ${quoted(holders)}`)
   })
-}
-
-function valueAt(document: unknown, path: readonly PropertyKey[]): unknown {
-  let value = document
-  for (const step of path)
-    value = typeof value === 'object' && value !== null ? (value as Record<PropertyKey, unknown>)[step] : undefined
-  return path.length === 0 ? undefined : value
 }
 
 function shown(value: unknown): string {

@@ -23,7 +23,7 @@ const text = z.union([
   z.array(z.string().min(1).max(MAX_TEXT_CHARS)).min(1).max(8)
 ])
 const name = z.string().min(1).max(300)
-const idStart = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id begins with 1 to 40 lower-case hex digits')
+const idStart = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id begins with 1 to 40 hex digits')
 /** A node, by id prefix or by its role in the last act. */
 const node = z.union([idStart, z.enum(['$owner', '$next', '$origin', '$picked', '$newest', '$gone', '$leader'])])
 const key = z.string().min(1).max(MAX_KEY_BYTES)
