@@ -119,14 +119,10 @@ export class Host {
     const replicas = (): number => this.#factory.settings.replicas ?? 1
     const counts = { nodeTable, index, meter, linkStats, replicas }
     this.#reporter = new Reporter({ ...counts, timers, atMs, clockAtMs, takeTasks, takeHeld, send })
-    this.#lifecycle = new Lifecycle({
-      platform,
-      nodeTable,
-      factory: this.#factory,
-      reporter: this.#reporter,
-      index,
-      atMs
-    })
+    const [factory, reporter] = [this.#factory, this.#reporter]
+    clock.rest = () =>
+      reporter.isAtRest ? { periodMs: factory.settings.stabilizeIntervalMs, nodes: nodeTable.size } : null
+    this.#lifecycle = new Lifecycle({ platform, nodeTable, factory, reporter, index, atMs })
     this.#requests = new UserRequests({
       hash: (key) => this.#factory.hash(key),
       atMs,

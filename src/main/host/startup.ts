@@ -66,9 +66,6 @@ export class Startup {
 
   constructor(deps: StartupDeps) {
     this.#deps = deps
-    const { factory, reporter, nodeTable } = deps
-    factory.clock.rest = () =>
-      reporter.isAtRest ? { periodMs: factory.settings.stabilizeIntervalMs, nodes: nodeTable.size } : null
   }
 
   /** Starts nodes; the first get `ids`, and `ports` if free. Resolves when all that came up are serving. */
