@@ -1,7 +1,7 @@
 /** Tests each row of docs/run/torus.md on our ring: what loses keys in Torus, and what happens to them here. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { Lab } from '../lab'
-import { inlineLab, ok, send, settled } from './testing'
+import { inlineLab, ok, send, settled, waitFor } from './testing'
 
 let lab: Lab
 beforeEach(() => {
@@ -10,9 +10,13 @@ beforeEach(() => {
 afterEach(() => lab.close())
 
 const ids = (): string[] => [...lab.model.nodes.keys()].sort()
-const put = (key: string, data: string, ttlSeconds?: number) =>
-  ok(lab, 'key.put', { key, value: { encoding: 'utf8', data }, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) })
-const get = async (key: string): Promise<string | null> => (await ok(lab, 'key.get', { key })).value?.data ?? null
+// A request can miss its deadline on a busy machine, and is then repeated. An answer that a key is missing is final.
+const put = (key: string, data: string, ttlSeconds?: number) => {
+  const request = { key, value: { encoding: 'utf8', data } as const, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) }
+  return waitFor(lab, () => ok(lab, 'key.put', request))
+}
+const get = async (key: string): Promise<string | null> =>
+  (await waitFor(lab, () => ok(lab, 'key.get', { key }))).value?.data ?? null
 
 /** Fifty at a time: on a busy machine the last of hundreds at once would wait past its deadline. */
 async function requestAll<T>(keys: readonly string[], request: (key: string) => Promise<T>): Promise<T[]> {
