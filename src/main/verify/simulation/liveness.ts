@@ -72,7 +72,11 @@ export class LivenessBound {
   }
 
   #everyArcServed(): boolean {
-    return this.#world.isStuck() || this.#world.up().every((slot) => unserved(slot) === null)
+    const up = this.#world.up()
+    // A vanished host excuses ranges that are not served, but not a node that is still looking for the ring. Reads would
+    // miss the records on its disk.
+    if (this.#world.isStuck()) return up.length === this.#world.members().length
+    return up.every((slot) => unserved(slot) === null)
   }
 
   #beginRound(): void {

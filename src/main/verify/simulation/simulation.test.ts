@@ -35,6 +35,10 @@ describe('a run', () => {
     expect(failureOf(await simulate(seed, options))).toBeNull()
   })
 
+  test('waits for a node whose only contact has vanished before it reads the keys', async () => {
+    expect(failureOf(await simulate(343, { events: 2000, places: 4, periodicOnly: true }))).toBeNull()
+  })
+
   test('draws every kind of fault', () => {
     const clean: readonly PlannedKind[] = [...CLEAN_KINDS, 'crash-in-handoff', ...DISK_KINDS]
     const profiles = SEEDS.flatMap((seed) => [
