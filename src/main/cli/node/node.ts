@@ -103,6 +103,7 @@ async function runNode(flags: Flags): Promise<number> {
       replicas,
       store,
       ring,
+      variant: observation?.variant,
       observers,
       enroll: enrollOf(flags, credentials),
       hashedIds: flags['hashed-ids']

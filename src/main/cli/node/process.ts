@@ -5,6 +5,7 @@ import type { Id, IdSpace } from '../../../shared/ids'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/limits'
 import type { LabSettings, NodeRef } from '../../../shared/model'
 import { otherRingText } from '../../../shared/other-ring'
+import type { RingVariant } from '../../../shared/ring-variant'
 import { plural } from '../../../shared/util/words'
 import { ChordError } from '../../chord/errors'
 import { MAX_LEAVE_MS } from '../../chord/replication/decommission'
@@ -37,6 +38,7 @@ export interface NodeProcessOptions {
   readonly stabilizeMs: number
   readonly rpcTimeoutMs?: number
   readonly replicas?: number
+  readonly variant?: RingVariant | undefined
   /** The disk store, if any. Records that cannot be handed over stay in it. */
   readonly store?: ManagedStore | undefined
   /** The credentials that the node presents to peers. */
@@ -255,8 +257,10 @@ export class NodeProcess {
   }
 }
 
-function settingsOf({ space, successors, stabilizeMs, rpcTimeoutMs, replicas }: NodeProcessOptions): LabSettings {
+function settingsOf(options: NodeProcessOptions): LabSettings {
+  const { space, successors, stabilizeMs, rpcTimeoutMs, replicas, variant } = options
   return {
+    ...variant,
     bits: space.bits,
     successors,
     stabilizeIntervalMs: stabilizeMs,

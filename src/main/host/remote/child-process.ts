@@ -1,6 +1,7 @@
 /** A child process that runs one node and ends with its parent. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
+import type { RingVariant } from '../../../shared/ring-variant'
 import type { Id } from '../../../shared/ids'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import { mintToken } from '../../rpc/security/ring-token'
@@ -21,7 +22,7 @@ export interface RingToEnter {
   tls?: TlsMaterial | undefined
 }
 
-/** What a child gets through its standard input, because other users can read its command line. */
+/** What a child gets through its standard input, because it is secret or has no command-line option. */
 export interface ChildSecrets {
   /** How to enroll in a ring that requires it. */
   ring?: RingToEnter | undefined
@@ -29,6 +30,8 @@ export interface ChildSecrets {
   passphrase?: string | undefined
   /** The identity of the parent's ring. Without it, the node takes that of its contacts. */
   ringId?: string | undefined
+  /** The ring's variant, which must apply from the node's first message. */
+  variant?: RingVariant | undefined
 }
 
 export interface Listening {

@@ -4,6 +4,7 @@
  */
 import { type Id, exactLabel } from '../../../shared/ids'
 import type { ClockView, LabSettings, NodeView } from '../../../shared/model'
+import { variantOf } from '../../../shared/ring-variant'
 import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
 import { LabFailure } from '../failure'
@@ -49,9 +50,11 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     if (this.isClosed) throw new LabFailure('cancelled', 'lab was reset')
     if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${spec.id}`)
     const { options } = this
-    const child = new NodeChild(options.program, argsOf(spec, options.known().settings), undefined, {
+    const { settings } = options.known()
+    const child = new NodeChild(options.program, argsOf(spec, settings), undefined, {
       ring: spec.ring,
       ringId: spec.ringId,
+      variant: variantOf(settings),
       passphrase: spec.folder?.passphrase
     })
     this.isLeaveCommanded = false

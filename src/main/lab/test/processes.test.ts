@@ -3,8 +3,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { OpenedRecording } from '../../../shared/recording/types'
+import { ChordNode } from '../../chord/node'
 import { InlineHost } from '../../host/inline-host'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
@@ -58,6 +59,23 @@ test('a process cannot be paused on Windows, and the refusal gives that reason',
   const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
   const refused = await refusal(lab, 'node.hang', { node: node.id }).finally(() => platform.mockRestore())
   expect(JSON.stringify(refused)).toContain('process cannot be paused on Windows')
+})
+
+test('a process announces nothing in a ring that stabilizes periodically only, even while it joins', async () => {
+  lab = processLab()
+  const handle = vi.spyOn(ChordNode.prototype, 'handle')
+  const announcements = () => handle.mock.calls.filter(([method]) => method === 'changed' || method === 'nudge')
+  onTestFinished(() => handle.mockRestore())
+  await ok(lab, 'lab.reset', { confirm: true, periodicOnly: true })
+  await ok(lab, 'lab.start', { count: 2 })
+  const { node } = await ok(lab, 'node.add', { process: true })
+  await settled(lab, 3)
+  expect(handle.mock.calls.map(([method]) => method)).toContain('notify')
+  expect(announcements()).toEqual([])
+  await ok(lab, 'node.leave', { node: node.id })
+  await ok(lab, 'lab.routing', { periodicOnly: false })
+  await ok(lab, 'node.add', { process: true })
+  await expect.poll(announcements).not.toEqual([])
 })
 
 test('a process joins the ring, takes its keys, is paused, is killed, comes back, and leaves', async () => {
