@@ -10,7 +10,7 @@ const cores = availableParallelism()
  * runs a command in its own process is named `*.isolated.test.ts` and gets a process to itself.
  */
 const ISOLATED = ['{src,e2e}/**/*.isolated.test.ts']
-const PURE_MODULES = '{api,chord,desktop,faults,recorder,scenario,startup,store,util}'
+const PURE_MODULES = '{api,chord,desktop,faults,recorder,scenario,startup,store,util,web}'
 /** Tests that compute and hardly wait. */
 const PURE = ['src/{renderer,shared}/**/*.test.{ts,tsx}', `src/main/${PURE_MODULES}/**/*.test.ts`, 'bench/**/*.test.ts']
 /** Tests that search thousands of histories, seeds or states. */

@@ -1,4 +1,5 @@
 /** The workflow must run every suite, and on macOS and Windows only the tests that can pass there. */
+import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { expect, test } from 'vitest'
@@ -37,4 +38,12 @@ test('a test that runs outside Linux uses POSIX features only behind a check of 
   expect(files).not.toEqual([])
   const usesPosix = /SIGSTOP|mkfifo|chmodSync|'\/(proc|dev)\/|\('(ba)?sh'/
   expect(files.filter((file) => usesPosix.test(read(file)) && !read(file).includes('process.platform'))).toEqual([])
+})
+
+test('every test file belongs to a project', async () => {
+  const vitest = await createVitest('test', { root: ROOT, watch: false })
+  const included = (await vitest.globTestSpecifications()).map(({ moduleId }) => relative(ROOT, moduleId))
+  await vitest.close()
+  const files = execFileSync('git', ['ls-files', '*.test.ts', '*.test.tsx'], { cwd: ROOT, encoding: 'utf8' })
+  expect(included).toEqual(expect.arrayContaining(files.trim().split('\n')))
 })
