@@ -12,7 +12,11 @@ afterEach(() => lab.close())
 const ids = (): string[] => [...lab.model.nodes.keys()].sort()
 // A request can miss its deadline on a busy machine, and is then repeated. An answer that a key is missing is final.
 const put = (key: string, data: string, ttlSeconds?: number) => {
-  const request = { key, value: { encoding: 'utf8', data } as const, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) }
+  const request = {
+    key,
+    value: { encoding: 'utf8', data } as const,
+    ...(ttlSeconds === undefined ? {} : { ttlSeconds })
+  }
   return waitFor(lab, () => ok(lab, 'key.put', request))
 }
 const get = async (key: string): Promise<string | null> =>
