@@ -38,6 +38,9 @@ for (const name of LESSONS)
     const skip = page.getByRole('button', { name: 'Skip to live' })
     // A walkthrough takes the lesson's place on a phone, at a moment that depends on the ring.
     await page.addLocatorHandler(skip, () => skip.tap())
+    // So does the inspector, when a step selects a node.
+    const tab = page.getByRole('tab', { name: 'Lesson', selected: false })
+    await page.addLocatorHandler(tab, () => tab.tap())
 
     const steps = Number(/of (\d+)/.exec(await lesson.locator('.lesson-count span').first().innerText())![1])
     for (let step = 1; step < steps; step++) {
