@@ -104,6 +104,33 @@ describe.skipIf(lacks('python3'))('needs review', () => {
     expect(code).toBe(0)
   })
 
+  test('a node that queues its lookups is not marked', async () => {
+    const queue = `async def queued_lookup(src, body):
+    queue.append((src, body))
+    if len(queue) == 1:
+        while queue:
+            src, body = queue[0]
+            send(src, "lookup_ok", in_reply_to=body["msg_id"], owner=await find_owner(body["id"]))
+            queue.pop(0)
+
+
+queue = []
+
+
+def main():
+`
+    const folder = variant(
+      'queue',
+      ['def main():\n', queue],
+      [
+        '        elif body["type"] in HANDLERS:',
+        '        elif src == "client":\n            resume(queued_lookup(src, body))\n        elif body["type"] in HANDLERS:'
+      ]
+    )
+    const { failure, review } = await play(folder, 4)
+    expect([failure?.text, review]).toEqual([undefined, undefined])
+  })
+
   test('`grade` marks nodes that share their keys in files, keeps their score, and marks no right program', async () => {
     variant('class/right')
     variant(

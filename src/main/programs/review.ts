@@ -7,6 +7,7 @@ import { leavesOf, type Unsupplied, unsuppliedIn } from './provenance'
 
 /** On a smaller ring, a successor list and the fingers can hold every node. */
 const MIN_NODES = 12
+const NODES_PER_SUCCESSOR = 4
 const MIN_LOOKUPS = 20
 /** A cache of earlier answers explains some lookups without messages, but not this share. */
 const SUSPICIOUS_SHARE = 0.8
@@ -15,7 +16,7 @@ const MIN_POINTERS = 3
 
 /** One sentence for each kind of evidence. */
 export function reviewEvidence(evidence: Evidence): string[] {
-  const isLarge = evidence.live().length >= MIN_NODES
+  const isLarge = evidence.live().length >= Math.max(MIN_NODES, NODES_PER_SUCCESSOR * evidence.ring.settings.successors)
   const wholeRing = isLarge ? [localLookups(evidence), broadcast(evidence), memberList(evidence)] : []
   return [...sideChannels(evidence), ...wholeRing].filter((text) => text !== null)
 }
@@ -44,8 +45,10 @@ function isFar({ call, id }: ClientRequest): boolean {
   return !inArc(predecessor ?? dest, id, dest) && !inArc(dest, id, successors.at(-1) ?? dest)
 }
 
-const isLocal = ({ call }: ClientRequest): boolean =>
-  call.trace.calls.every(({ message }) => message.dest === call.message.dest)
+/** A request that waits in a node's queue is served in the traces of others, so the reply must be in its own. */
+const isLocal = ({ call: { trace, message, reply } }: ClientRequest): boolean =>
+  trace.steps.some(({ sent }) => sent.some(({ body }) => body === reply)) &&
+  trace.calls.every((one) => one.message.dest === message.dest)
 
 function localLookups({ requests }: Evidence): string | null {
   const far = requests.filter((one) => answerOf(one) === one.owner && isFar(one))

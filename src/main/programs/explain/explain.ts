@@ -7,7 +7,7 @@ import { tooManyCopies, tooManyKeys } from './copies'
 import { wrongFinger } from './fingers'
 import { failedRequest, misdirectedKey, misplacedWrite, missingKeys, wrongRead } from './keys'
 import { failedLeave, keysLeftBehind, staleNeighbor } from './leave'
-import { tooManyHops, wrongLookup } from './lookups'
+import { isWrongLookup, tooManyHops, wrongLookup } from './lookups'
 import { wrongPointer } from './pointers'
 import { droppedNeighbor, emptyList, processFault } from './steps'
 import type { Finding } from './finding'
@@ -66,7 +66,8 @@ function unmetExpectation(evidence: Evidence, violation: ViolationOf<'expectatio
   const { expect, message, requests } = violation
   const mayFail = expect.writes === 'not-lost' || (expect.load !== undefined && expect.load.failedAtMost === undefined)
   const lookups = latestLookups(requests)
-  const ofKeys = requests.filter(({ type }) => type !== 'lookup')
+  // An earlier load may still be running, so wrong lookups take precedence over reads and writes.
+  const ofKeys = lookups.some(isWrongLookup) ? [] : requests.filter(({ type }) => type !== 'lookup')
   // An expectation is retried until its deadline, and only the last attempt at each key counts. A load is not retried.
   const counted = expect.load === undefined ? [...new Map(ofKeys.map((one) => [one.key, one])).values()] : ofKeys
   const first = (find: (request: ClientRequest) => Finding | null): Finding | null =>
