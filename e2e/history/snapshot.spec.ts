@@ -85,8 +85,8 @@ test('the picture is exported as SVG and PNG', { tag: '@ci' }, async ({ win, lab
     const bitmap = await createImageBitmap(blob)
     return { width: bitmap.width, height: bitmap.height }
   }, png.toString('base64'))
-  // Twice the part of the stage that the inspector leaves free, and the title above it.
-  expect(size).toEqual({ width: 2 * (1440 - 320), height: 2 * (900 - 84 + 68) })
+  // Twice the stage, with the ring in its middle although the inspector covers one side, and the title above it.
+  expect(size).toEqual({ width: 2 * 1440, height: 2 * (900 - 84 + 68) })
 })
 
 test('the picture of a lookup is well-formed and drawn, whatever its key is made of', async ({ win, lab }) => {
