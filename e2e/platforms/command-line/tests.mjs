@@ -3,7 +3,7 @@
  * because Vitest does not load under Wine. `PYTHON` names a Python for the tests that need one.
  */
 import assert from 'node:assert/strict'
-import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, afterEach, test } from 'node:test'
@@ -57,7 +57,10 @@ test('a key survives the node through which it was put', async () => {
   await becomesIdeal(first.at)
   await cli(['put', 'city', 'Bern', ...second.at])
   await second.kill()
-  await until('the value', async () => (await start(['get', 'city', ...third.at]).ended).text.trim() === 'Bern')
+  await until(
+    'the value',
+    async () => (await start(['get', 'city', ...third.at]).ended).bytes.toString().trim() === 'Bern'
+  )
   await cli(['get', 'absent', ...third.at], { code: 1 })
 })
 
@@ -125,14 +128,14 @@ test('the starter fails its levels, a solution passes one, and a mistyped progra
   const cwd = 'élèves/groupe é'
   await cli(['starter', 'javascript', cwd])
   await cli(['levels', '--program', 'node node.mjs', '--level', '1'], { cwd, code: 1 })
-  cpSync(reference('iterative.mjs'), join(cwd, 'node.mjs'))
+  copyFileSync(reference('iterative.mjs'), join(cwd, 'node.mjs'))
   await cli(['levels', '--program', `"${process.execPath}" node.mjs`, '--level', '1'], { cwd })
   const { text } = await cli(['levels', '--program', 'pyhton node.py', '--level', '1'], { code: 2 })
   assert.match(text, /pyhton/)
 })
 
 test('a node in Python keeps accents', { skip: PYTHON === undefined && 'PYTHON is not set' }, async () => {
-  cpSync(reference('iterative.py'), 'chord.py')
+  copyFileSync(reference('iterative.py'), 'chord.py')
   const { at } = await serve('--nodes', '1', '--sample-keys', '0', '--program', `${PYTHON} chord.py`)
   await cli(['put', 'city', 'Zürich', ...at])
   assert.equal(await valueOf('city', at), 'Zürich')
