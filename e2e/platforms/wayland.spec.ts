@@ -21,7 +21,8 @@ test('the main job on Wayland', async () => {
     await expect.poll(() => existsSync(join(runtime, SOCKET)) || weston.output()).toBe(true)
     delete process.env['DISPLAY']
     Object.assign(process.env, { XDG_RUNTIME_DIR: runtime, XDG_SESSION_TYPE: 'wayland', WAYLAND_DISPLAY: SOCKET })
-    const desktop = await launchDesktop({ nodes: 16, sampleKeys: 200 }, ['--ozone-platform=wayland'])
+    // Weston draws in software here, and Electron's GPU process may then never deliver a frame.
+    const desktop = await launchDesktop({ nodes: 16, sampleKeys: 200 }, ['--ozone-platform=wayland', '--disable-gpu'])
     const { app } = desktop
     try {
       await expect
