@@ -31,6 +31,7 @@ export interface Player {
 
 /** How often to read the recording again while the ring is still working. */
 const POLL_MS = 400
+const MAX_FAILED_READS = 10
 
 export const playerStore = createStore<Player | null>(null)
 export const usePlayer = (): Player | null => useStore(playerStore, (player) => player)
@@ -82,15 +83,21 @@ export async function playSubject(subject: Subject): Promise<void> {
   if (!walkthrough.isComplete) void follow(reader, generation)
 }
 
-/** Extends the open walkthrough until it is complete. */
+/** Extends the open walkthrough until it is complete, or until several reads in a row have failed. */
 async function follow(reader: Pick<WalkthroughReader, 'read'>, mine: number): Promise<void> {
-  for (let isComplete = false; !isComplete;) {
+  for (let failures = 0; ;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS))
     if (mine !== generation) return
-    const next = await reader.read().catch(() => null)
+    const next = await reader.read().catch(messageOf)
     if (mine !== generation) return
-    isComplete = next?.isComplete ?? true
-    change(({ walkthrough }) => ({ walkthrough: next ?? { ...walkthrough, isComplete: true } }))
+    if (typeof next !== 'string') {
+      failures = 0
+      change(() => ({ walkthrough: next }))
+      if (next.isComplete) return
+    } else if (++failures === MAX_FAILED_READS) {
+      change(({ walkthrough }) => ({ walkthrough: { ...walkthrough, isComplete: true } }))
+      return toast('warn', `The rest of this walkthrough cannot be read: ${next}`)
+    }
   }
 }
 
