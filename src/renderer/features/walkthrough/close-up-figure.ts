@@ -107,7 +107,7 @@ function addLane(
   [from, to]: [number, number],
   layout: Layout
 ): void {
-  const y = layout.y + layout.apex(1) + layout.font + 24 + lane * 24
+  const y = layout.y + layout.apex(2) + layout.font + 24 + lane * 24
   const middle = { x: (from + to) / 2, y }
   const { line, head } = arrowChord({ from: { x: from, y }, control: middle, to: { x: to, y } }, 9)
   const lifelines = [from, to].map((x) => stroked(`M${px(x)},${px(y - 14)}v24`, 'line-3', 1))
