@@ -1,17 +1,8 @@
 /** The header, captions, walkthroughs, the timeline and dialogs count the same nodes. */
-import { TOGETHER_MS } from '../../src/shared/episodes'
-import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 
 test.use({ explains: true })
-
-/** Waits until a new join no longer belongs to the episode that started the ring. */
-async function pause(lab: SocketClient) {
-  const labMs = async () => (await lab.call('lab.state', {})).atMs
-  const setUpMs = await labMs()
-  await expect.poll(labMs).toBeGreaterThan(setUpMs + TOGETHER_MS)
-}
 
 async function expectJoined(win: LabWindow, count: number) {
   const title = `${count} nodes joined`
@@ -23,8 +14,7 @@ async function expectJoined(win: LabWindow, count: number) {
   await expect(win.page.getByTestId('lanes').locator('title').last()).toHaveText(title)
 }
 
-test('five quick joins have one count', async ({ win, lab }) => {
-  await pause(lab)
+test('five quick joins have one count', async ({ win }) => {
   // From within the page, because a busy test runner can take seconds between two keys.
   await win.page.evaluate(async () => {
     for (let i = 0; i < 5; i++) {
@@ -35,8 +25,7 @@ test('five quick joins have one count', async ({ win, lab }) => {
   await expectJoined(win, 5)
 })
 
-test('adding 50 nodes is one episode', async ({ win, lab }) => {
-  await pause(lab)
+test('adding 50 nodes is one episode', async ({ win }) => {
   await win.command('Add many')
   await win.page.getByRole('dialog').locator('input').first().fill('50')
   await win.page.keyboard.press('Enter')

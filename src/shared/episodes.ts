@@ -24,13 +24,16 @@ export interface Episode {
   /** The time of the last change, which may be a completion. */
   readonly lastMs: number
   readonly members: readonly EpisodeMember[]
-  /** The ring has been replaced since, so nothing extends the episode. */
+  /** It includes nodes that started the ring instead of joining it. */
+  readonly hasFounders: boolean
+  /** Nothing extends the episode: the ring has been replaced, or the user has added to the ring that it founded. */
   readonly isClosed: boolean
 }
 
 /** Changes of one kind that follow each other within this time are one episode. */
 export const TOGETHER_MS = 2000
 const MAX_EPISODES = 2000
+const ADDING_ACTIONS = ['node.add', 'node.addMany', 'node.restart']
 
 const PAST: Readonly<Record<EpisodeKind, string>> = {
   join: 'joined',
@@ -60,7 +63,10 @@ export function kindOf({ before, after }: StateChange): EpisodeKind | null {
 /** Folds further events into the episodes, oldest first. Other events return the same array. */
 export function episodesAfter(before: readonly Episode[], events: readonly Recorded[]): readonly Episode[] {
   return events.reduce((all, event) => {
-    if (isReset(event)) return all.map((one) => (one.isClosed ? one : { ...one, isClosed: true }))
+    if (isReset(event)) return closed(all, () => true)
+    // A node that the user adds is not part of the ring's start, however soon it follows.
+    if (event.type === 'user' && ADDING_ACTIONS.includes(event.action))
+      return closed(all, (one) => one.hasFounders && !isUnderway(one))
     return event.type === 'node-state' ? withChange(all, event) : all
   }, before)
 }
@@ -75,6 +81,11 @@ const includes = ({ members }: Episode, node: Id): boolean => members.some((memb
 
 const newest = (all: readonly Episode[], fits: (one: Episode) => boolean): Episode | undefined =>
   all.filter(fits).at(-1)
+
+function closed(all: readonly Episode[], fits: (one: Episode) => boolean): readonly Episode[] {
+  const closes = (one: Episode): boolean => !one.isClosed && fits(one)
+  return all.some(closes) ? all.map((one) => (closes(one) ? { ...one, isClosed: true } : one)) : all
+}
 
 function withChange(before: readonly Episode[], event: StateChange): readonly Episode[] {
   const all = withOutcome(withOutcome(before, 'join', event), 'leave', event)
@@ -103,9 +114,18 @@ function withMember(
   state: EpisodeMember['state']
 ): readonly Episode[] {
   const member = { node, seq, state }
+  const hasFounders = kind === 'join' && state === 'done'
   const last = newest(all, (one) => one.kind === kind && !one.isClosed)
   const isOpen = last !== undefined && (isUnderway(last) || (last === all.at(-1) && atMs - last.lastMs < TOGETHER_MS))
   if (!isOpen || includes(last, node))
-    return [...all, { kind, seq, atMs, lastMs: atMs, members: [member], isClosed: false }].slice(-MAX_EPISODES)
-  return all.map((one) => (one === last ? { ...last, members: [...last.members, member], lastMs: atMs } : one))
+    return [...all, { kind, seq, atMs, lastMs: atMs, members: [member], hasFounders, isClosed: false }].slice(
+      -MAX_EPISODES
+    )
+  const extended = {
+    ...last,
+    members: [...last.members, member],
+    lastMs: atMs,
+    hasFounders: last.hasFounders || hasFounders
+  }
+  return all.map((one) => (one === last ? extended : one))
 }

@@ -86,10 +86,12 @@ export function subjectAt(events: readonly Recorded[], seq: number): Subject | n
 export function withEpisodes(events: readonly Recorded[], some: readonly NodeSubject[]): NodeSubject[] {
   if (some.length === 0) return []
   const subjects = subjectsIn(events).filter(isNodeSubject).reverse()
+  // A founder is a member without a subject. An earlier join of the same id must not stand in for it.
+  const kinds = new Map(events.flatMap((event) => (event.type === 'node-state' ? [[event.seq, kindOf(event)]] : [])))
   const parts = episodesAfter([], events).flatMap(({ kind, members }) => {
     const found = members.flatMap(({ node, seq, state }) => {
       const subject = subjects.find((one) => one.kind === kind && one.node === node && one.seq <= seq)
-      return subject === undefined ? [] : [{ subject, state }]
+      return subject === undefined || kinds.get(seq) !== kind ? [] : [{ subject, state }]
     })
     if (!found.some(({ subject }) => some.some(({ seq }) => seq === subject.seq))) return []
     return found.filter(({ state }) => state !== 'failed').map(({ subject }) => subject)

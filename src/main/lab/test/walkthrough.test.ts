@@ -1,6 +1,7 @@
 /** The steps of every walkthrough, from recordings of a whole lab. */
 import { expect, test } from 'vitest'
 import { type Id, inArc, nodeLabel } from '../../../shared/ids'
+import { NO_NARRATIVES, narrativesAfter } from '../../../shared/narrative'
 import { PSEUDOCODE, code } from '../../../shared/walkthrough/pseudocode'
 import { subjectAt, subjectsIn } from '../../../shared/walkthrough/subjects'
 import type { Walkthrough } from '../../../shared/walkthrough/types'
@@ -288,4 +289,19 @@ test('every routine fits the panel', () => {
       lines.length
     ])
   }
+})
+
+test('a join right after a restore is told alone, although a restored node joined an earlier ring', async () => {
+  const { lab } = await ringAtRest(TEN)
+  await ok(lab, 'node.add', { id: full('60') })
+  await lab.time.pass(4000)
+  const text = JSON.stringify(await ok(lab, 'snapshot.export', {}))
+  await ok(lab, 'snapshot.restore', { text, confirm: true })
+  await ok(lab, 'node.add', { id: full('50') })
+  await lab.time.pass(100)
+  const events = eventsOf(lab)
+  const added = events.filter((event) => event.type === 'user' && event.action === 'node.add').at(-1)!
+  expect(subjectAt(events, added.seq)).toMatchObject({ kind: 'join', node: full('50') })
+  const joins = narrativesAfter(NO_NARRATIVES, events).episodes.map(({ members }) => members.length)
+  expect(joins).toEqual([11, 1])
 })
