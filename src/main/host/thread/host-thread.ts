@@ -2,8 +2,8 @@
 import { Worker } from 'node:worker_threads'
 import type { HostThreadData } from './messages'
 
-/** Large enough for messages to die young. Half of it costs throughput; more costs memory and longer GC pauses. */
-const YOUNG_GENERATION_MB = 24
+/** Large enough for a round's data to die young in an idle ring of 256 nodes. Twice as much saves no more time. */
+const YOUNG_GENERATION_MB = 48
 /** With a higher limit, V8 lets the old generation grow fourfold between collections instead of twofold. */
 const OLD_GENERATION_MB = 2000
 const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB, maxOldGenerationSizeMb: OLD_GENERATION_MB }
