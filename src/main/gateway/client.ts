@@ -174,9 +174,11 @@ class Client {
 
   #write(text: string, fin: boolean): Promise<void> {
     if (!this.#isOpen) return Promise.resolve()
+    // A socket would keep a string beside its encoded copy, and count only its characters.
+    const bytes = Buffer.from(text)
     return new Promise((resolve) => {
       this.#backpressure.sent()
-      this.#socket.send(text, { fin }, () => {
+      this.#socket.send(bytes, { fin, binary: false }, () => {
         this.#backpressure.taken()
         this.#subscription.drained()
         this.#notifyDrained()

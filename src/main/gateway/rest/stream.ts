@@ -13,6 +13,7 @@ const KEEP_ALIVE_MS = 15_000
 /** The destination of a stream, and how long it may go without reading. */
 interface Reader {
   readonly readMs: number
+  /** Writes bytes, because a socket would keep a string beside its encoded copy. */
   write(message: NumberedUpdate, onFlushed: () => void): void
   bufferedBytes(): number
   disconnect(): void
@@ -26,10 +27,12 @@ function streamTo(lab: LabApi, reader: Reader): () => void {
   const backpressure = new Backpressure(reader.readMs, () => reader.disconnect())
   const subscription: Subscription = new Subscription(lab, {
     send: (message) => {
+      // The callback must not retain the update.
+      const { n } = message
       backpressure.sent()
       reader.write(message, () => {
         backpressure.taken()
-        subscription.acknowledge(message.n)
+        subscription.acknowledge(n)
       })
     },
     isCongested: () => reader.bufferedBytes() > MAX_SOCKET_BUFFER_BYTES
@@ -57,7 +60,10 @@ export function streamEvents(
     readMs,
     // JSON has no line breaks, so one data line is enough.
     write: ({ n, update }, onFlushed) =>
-      void response.write(`id: ${n}\nevent: ${update.kind}\ndata: ${JSON.stringify(update)}\n\n`, onFlushed),
+      void response.write(
+        Buffer.from(`id: ${n}\nevent: ${update.kind}\ndata: ${JSON.stringify(update)}\n\n`),
+        onFlushed
+      ),
     bufferedBytes: () => response.writableLength,
     disconnect: () => response.destroy()
   })
@@ -78,7 +84,8 @@ export function streamToSocket(socket: WebSocket, lab: LabApi, readMs: number): 
   const stop = streamTo(lab, {
     readMs,
     write: ({ update }, onFlushed) => {
-      if (socket.readyState === socket.OPEN) socket.send(JSON.stringify(update), onFlushed)
+      if (socket.readyState === socket.OPEN)
+        socket.send(Buffer.from(JSON.stringify(update)), { binary: false }, onFlushed)
     },
     bufferedBytes: () => socket.bufferedAmount,
     disconnect: () => socket.terminate()

@@ -3,9 +3,6 @@
  * compares the memory after a collection with the limit.
  */
 import { randomBytes } from 'node:crypto'
-import { setImmediate } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { expect, test, vi } from 'vitest'
 import type { Batch } from '../../../shared/api/stream'
 import { SPACE_160 } from '../../../shared/ids'
@@ -21,6 +18,7 @@ import { decode, encode } from '../../rpc/wire/codec'
 import { hashId } from '../../rpc/wire/hash'
 import { record as recordMessage } from '../../rpc/wire/messages'
 import { MemoryStore } from '../../store/memory-store'
+import { MIB, usedBytes } from '../../util/test/memory'
 import { ok, send, settled, virtualLab } from './testing'
 
 // Through this variable, `npm run nightly` also fills the real limits (`full`), and runs a lab for hours (`churn`).
@@ -36,25 +34,11 @@ vi.mock('../../../shared/limits', async (original) => {
 })
 
 const { MAX_KEY_BYTES, MAX_VALUE_BYTES } = limits
-const MIB = 1024 * 1024
 /** The memory of a replica beyond what the budget counts, as the limits page states it. */
 const REPLICA_BYTES = 1024
 /** Compiled code and the test runner's own objects. */
 const NOISE_BYTES = MIB / 2
 const NODES = ['4', '8', 'c'].map((digit) => digit.repeat(40))
-
-setFlagsFromString('--expose-gc')
-const collect = runInNewContext('gc') as () => void
-
-async function usedBytes(): Promise<number> {
-  // Buffers are freed after the collection that finds them unreachable.
-  for (let i = 0; i < 2; i++) {
-    await setImmediate()
-    collect()
-  }
-  const { heapUsed, arrayBuffers } = process.memoryUsage()
-  return heapUsed + arrayBuffers
-}
 
 /** Checks that what `fill` returns holds at most `limit`, and does not waste much of it. */
 async function expectWithin(limit: number, fill: () => object | Promise<object>): Promise<void> {

@@ -1,7 +1,7 @@
 /** A link: a pipe between two peers that multiplexes calls in both directions. */
 import type { IdSpace } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import { MAX_CALLS_PER_LINK, MAX_LINK_BUFFERS_BYTES, MAX_LINK_BUFFER_BYTES } from '../../../shared/limits'
+import { MAX_CALLS_PER_LINK } from '../../../shared/limits'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
@@ -12,6 +12,7 @@ import type { FrameHead } from '../wire/frames'
 import { type Hello, MEMBERS_ONLY, METHOD_BY_NUMBER, METHODS } from '../wire/messages'
 import { PendingCalls } from './pending-calls'
 import { type OtherRing, type RingIdentity, RingMismatch } from './ring-identity'
+import { SendBuffer } from './send-buffer'
 import { checkRelease } from './version-check'
 import { errorOf, statusObject, statusOf } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
@@ -62,8 +63,6 @@ interface Serving {
 
 /** A batch of frames above this size is written at once, not at the end of the tick. */
 const FLUSH_BYTES = 256 * 1024
-/** Bytes waiting to be sent, over all links of this process. */
-let waitingBytes = 0
 
 /** Exchanges the frames of proto/ring.proto over a pipe. The transport decides when to dial and end the pipe. */
 export class Link {
@@ -91,14 +90,12 @@ export class Link {
   readonly #pipe: Pipe
   readonly #writer: FrameWriter
   readonly #reader: FrameReader
+  readonly #buffer = new SendBuffer()
   readonly #calls = new PendingCalls()
   /** The ids of incoming requests in progress. A cancelled request is removed and gets no reply. */
   readonly #serving = new Set<number>()
   readonly #visit = (head: FrameHead): void => this.#onFrame(head)
   #gotGoodbye = false
-  #blocked = false
-  #queuedBytes = 0
-  #accountedBytes = 0
 
   /** `peer` and `nonce` are given for a dialled link. An accepted link learns them from the hello. */
   constructor(owner: LinkOwner, pipe: Pipe, peer: NodeRef | null, nonce = '') {
@@ -132,7 +129,7 @@ export class Link {
     trace?: CallTrace
   ): Promise<ResponseOf<M>> {
     return new Promise((resolve, reject) => {
-      if (this.#isFull) {
+      if (this.#buffer.isFull) {
         reject(new ChordError('unavailable', `peer does not read: ${this.peer?.address}`))
         return
       }
@@ -177,7 +174,7 @@ export class Link {
   /** Writes the frames of this tick as one message. Frames keep accumulating while the peer does not read. */
   flush(): void {
     try {
-      if (this.#writer.length > 0 && !this.ended && !this.#blocked) this.#push()
+      if (this.#writer.length > 0 && !this.ended && !this.#buffer.isBlocked) this.#push()
     } catch (cause) {
       // The links of all nodes are flushed in one loop.
       this.#owner.abort(this, cause)
@@ -186,9 +183,7 @@ export class Link {
 
   /** Called when the pipe accepts writes again. */
   drained(): void {
-    this.#blocked = false
-    this.#queuedBytes = 0
-    this.#account()
+    this.#buffer.clear()
     this.flush()
     this.#finish()
   }
@@ -220,14 +215,9 @@ export class Link {
   fail(error: ChordError): void {
     this.ended = true
     this.open = false
-    this.#account()
+    this.#buffer.clear()
     this.#serving.clear()
     this.#calls.fail(error)
-  }
-
-  /** Whether too many bytes are waiting for this peer, or for all peers together. */
-  get #isFull(): boolean {
-    return this.#queuedBytes + this.#writer.length > MAX_LINK_BUFFER_BYTES || waitingBytes > MAX_LINK_BUFFERS_BYTES
   }
 
   #sendHello(to: string, fields: Partial<Pick<Hello, 'nonce' | 'vouched' | 'ring'>> = {}): void {
@@ -236,7 +226,7 @@ export class Link {
   }
 
   #wrote(): void {
-    if (this.#blocked) this.#account()
+    if (this.#buffer.isBlocked) this.#buffer.holds(this.#writer.length)
     if (this.ended) this.#writer.take()
     else if (this.#writer.length > FLUSH_BYTES) this.#push()
     else this.#owner.network.flushSoon(this)
@@ -245,23 +235,14 @@ export class Link {
   #push(): void {
     const message = this.#writer.take()
     this.#owner.sent(message.length)
-    if (!this.#pipe.write(message)) this.#blocked = true
-    if (!this.#blocked) return
-    this.#queuedBytes += message.length
-    this.#account()
-  }
-
-  /** Updates the process-wide count of waiting bytes. */
-  #account(): void {
-    const waiting = this.ended || !this.#blocked ? 0 : this.#queuedBytes + this.#writer.length
-    waitingBytes += waiting - this.#accountedBytes
-    this.#accountedBytes = waiting
+    const takesMore = this.#pipe.write(message)
+    if (!this.ended) this.#buffer.wrote(message.length, takesMore)
   }
 
   #finish(): void {
     if (!this.agreed || !this.idle || !this.dialled || this.ended) return
     this.flush()
-    if (!this.#blocked) this.#pipe.end()
+    if (!this.#buffer.isBlocked) this.#pipe.end()
   }
 
   #onFrame(head: FrameHead): void {
@@ -393,7 +374,8 @@ export class Link {
 
   #answer(serving: Serving, reply: ResponseOf<Method>): void {
     const { id, spec } = serving
-    if (this.#isFull) return this.#answerError(id, new ChordError('unavailable', 'peer does not read its answers'))
+    if (this.#buffer.isFull)
+      return this.#answerError(id, new ChordError('unavailable', 'peer does not read its answers'))
     try {
       this.#writer.reply(id, spec.response, reply, this.#served(serving))
     } catch (cause) {
@@ -406,8 +388,11 @@ export class Link {
 
   #answerError(id: number, cause: unknown, served?: Served): void {
     const { code, details } = statusObject(cause)
-    this.#writer.error(id, code, details, served)
-    this.#wrote()
+    // A peer that keeps asking without reading gets no more replies, so its calls time out.
+    if (this.#buffer.admitsError()) {
+      this.#writer.error(id, code, details, served)
+      this.#wrote()
+    }
     if (!(cause instanceof ChordError)) this.#owner.onError(cause)
   }
 }
