@@ -176,6 +176,34 @@ test.describe('with reduced motion', () => {
     await expect(playerOf(page)).toBeHidden()
   })
 
+  test('inspecting a key starts none, although the inspector reads the key', async ({ win, page, calls }) => {
+    await win.showTab('Keys')
+    await win.rows('Keys').first().click()
+    await expect(win.inspector.getByRole('region', { name: 'Path' })).toBeVisible()
+    await expect(win.outcome).toContainText('user:0001 was found')
+    // This reply follows those of all commands that the caption's event caused.
+    await win.rows('Keys').nth(1).click()
+    await expect(win.outcome).toContainText('user:0002 was found')
+    expect(calls.map(({ command }) => command)).not.toContain('record.batches')
+    await expect(playerOf(page)).toBeHidden()
+  })
+
+  test('Step through keeps its first step open right after a crash', async ({ win, page }) => {
+    await page.keyboard.press('.')
+    await expect(win.banner).toContainText('Stepping')
+    await win.select(idOf('5e91'))
+    await page.clock.install()
+    await page.clock.pauseAt(await page.evaluate(() => Date.now() + 10_000))
+    await page.keyboard.press('x')
+    await expect(win.banner).toContainText('held')
+    await page.keyboard.press('.')
+    await expect(playerOf(page, 'Walkthrough: Step through')).toBeVisible()
+    await page.clock.runFor(2000)
+    await expect(playerOf(page, 'Walkthrough: Step through')).toBeVisible()
+    await win.banner.getByRole('button', { name: 'Resume' }).click()
+    await page.clock.resume()
+  })
+
   test('several nodes get one summary, and each has its own walkthrough', async ({ win, page }) => {
     await win.select(idOf('2b3c'))
     await win.click(idOf('a6b4'), { modifiers: ['Control'] })

@@ -112,12 +112,19 @@ export function subscribeCommands(listener: CommandListener): () => void {
   return () => void commandListeners.delete(listener)
 }
 
-/** Sends a command. A connection error is returned as a failure, not thrown. */
-export async function sendRequest<C extends CommandName>(command: C, request: Request<C>): Promise<Answer<C>> {
+/**
+ * Sends a command. A connection error is returned as a failure, not thrown. A command that `isSilent` is not the user's
+ * own action, so no listener hears of it.
+ */
+export async function sendRequest<C extends CommandName>(
+  command: C,
+  request: Request<C>,
+  { isSilent = false } = {}
+): Promise<Answer<C>> {
   if (connection === null) return { ok: false, error: { code: 'unavailable', message: 'the lab is not connected' } }
   try {
     const reply = connection.call(command, request)
-    for (const listener of commandListeners)
+    for (const listener of isSilent ? [] : commandListeners)
       listener(
         command,
         reply.catch(() => undefined)

@@ -89,3 +89,16 @@ test('a reset ends stepping', async () => {
   expect((await ok(lab, 'key.put', { key: 'a', value: { encoding: 'utf8', data: 'b' } })).ok).toBe(true)
   expect(lab.model.clock).toEqual({ rate: 1, paused: false })
 })
+
+test.each([
+  ['expired', 'has expired'],
+  ['collected', 'is collected'],
+  ['handed-off', 'no longer a replica']
+])('a record that is dropped as %s is explained so', async (cause, reason) => {
+  const { lab } = await ringAtRest(FIVE)
+  const state = await ok(lab, 'lab.state', {})
+  const { seq, atMs } = state
+  const event = { type: 'record-dropped', node: full('40'), key: 'a', keyId: full('30'), cause, seq: seq + 1, atMs }
+  const [step] = changeSteps(state, [{ events: [event] } as never], [])
+  expect(step?.why).toContain(reason)
+})

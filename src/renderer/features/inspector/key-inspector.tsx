@@ -166,7 +166,8 @@ function useReading(name: string, id: Id): Reading {
         setReading((before) => ({ ...before, lookup }))
         return lookup === null ? undefined : showPath(name, lookup)
       }
-      void sendRequest('key.get', { key: name }).then((answer) => {
+      // A walkthrough of this get would replace the inspector.
+      void sendRequest('key.get', { key: name }, { isSilent: true }).then((answer) => {
         if (!current) return
         if (!answer.ok) return setReading((before) => ({ ...before, error: failureMessage(answer.error), done: true }))
         const { value, ...lookup } = answer.value
