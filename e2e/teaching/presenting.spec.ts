@@ -14,7 +14,7 @@ async function diameterOf(nodes: Locator): Promise<number> {
   return Math.hypot(p.x - q.x, p.y - q.y)
 }
 
-/** Goes through the open walkthrough, and checks that each step's highlighted lines are in view. */
+/** Goes through the open walkthrough, and checks that each step's picture and highlighted lines are in view. */
 async function expectCodeInView(win: LabWindow): Promise<void> {
   const next = win.button('Next')
   let marks = 0
@@ -23,6 +23,11 @@ async function expectCodeInView(win: LabWindow): Promise<void> {
       await expect(mark).toBeInViewport({ ratio: 0.99 })
       marks++
     }
+    const panel = (await win.page.getByRole('complementary', { name: 'Walkthrough' }).boundingBox())!
+    const rights = await win.page
+      .locator('[data-testid=close-up] text')
+      .evaluateAll((all) => all.map((text) => text.getBoundingClientRect().right))
+    expect(Math.max(...rights), 'the right edge of the picture').toBeLessThan(panel.x)
     if ((await next.getAttribute('aria-disabled')) === 'true') break
     await next.click()
   }
@@ -48,5 +53,12 @@ test('presenting at 1280 × 720 shows a large, clear ring, and each step’s pse
   await page.getByRole('dialog').getByLabel('Id', { exact: true }).fill('26')
   await page.keyboard.press('Enter')
   await expect(page.locator('.step-list li').last()).toContainText('Summary')
+  await expectCodeInView(win)
+
+  // Without the inspector, the walkthrough's panel overlays the stage.
+  await page.keyboard.press('Escape')
+  await expect(win.inspector).toBeHidden()
+  await win.command('Replay the last')
+  await expect(page.getByTestId('step-caption')).toBeVisible()
   await expectCodeInView(win)
 })

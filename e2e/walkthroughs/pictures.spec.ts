@@ -37,7 +37,7 @@ const PICTURES = [
   ['many', 'keys', DARK]
 ] as const
 
-/** Pairs of texts in the picture that overprint each other. */
+/** Pairs of texts in the picture that overprint each other, and buttons that cover a text or a node. */
 const overprinted = (page: Page): Promise<string[]> =>
   page.getByTestId('close-up').evaluate((svg) => {
     const texts = [...svg.querySelectorAll('text')].map((text) => ({
@@ -47,9 +47,13 @@ const overprinted = (page: Page): Promise<string[]> =>
     // A text's box includes the space for accents and descenders.
     const overlap = (a: DOMRect, b: DOMRect) =>
       a.left < b.right && b.left < a.right && a.top + 3 < b.bottom && b.top + 3 < a.bottom
-    return texts.flatMap((a, i) =>
-      texts.slice(0, i).flatMap((b) => (overlap(a.box, b.box) ? [`${a.name} / ${b.name}`] : []))
+    const marks = [...svg.querySelectorAll('text, circle[r]:not(.target)')].map((mark) => mark.getBoundingClientRect())
+    const covering = [...document.querySelectorAll('.ring-stage button')].filter((button) =>
+      marks.some((box) => box.width < 100 && overlap(button.getBoundingClientRect(), box))
     )
+    return texts
+      .flatMap((a, i) => texts.slice(0, i).flatMap((b) => (overlap(a.box, b.box) ? [`${a.name} / ${b.name}`] : [])))
+      .concat(covering.map((button) => `the button ${button.textContent}`))
   })
 
 for (const [name, pictured, window] of PICTURES)

@@ -32,6 +32,8 @@ export interface Layout {
 const MIN_CHIP_PX = 78
 const MAX_CHIP_PX = 104
 const MAX_SPACING_PX = 170
+/** The margin between a space and the edge of its box. */
+const EDGE_PX = 12
 
 export const hasChips = ({ columns }: CloseUp): boolean => columns.some(({ chips }) => chips.length > 0)
 
@@ -70,8 +72,9 @@ export function layoutOf(closeUp: CloseUp, { centre, halfWidth, halfHeight, reac
   const chips = Math.max(0, ...closeUp.columns.map((column) => column.chips.length))
   const fixed = heading + above + r + font + 14
   const chipRows = Math.min(chips, Math.max(1, Math.floor((2 * halfHeight - fixed - font - 4) / chipPitch)))
-  const height = isPointers ? 2 * above + 3 * font : fixed + chipRows * chipPitch + font
-  const top = centre.y - height / 2
+  // Under the pointers lie a successor list or two messages, which must stay inside a small ring.
+  const height = isPointers ? 2 * above + 68 : fixed + chipRows * chipPitch + font
+  const top = centre.y - Math.min(height / 2, halfHeight + EDGE_PX)
   const y = top + heading + above
   return {
     xs,

@@ -43,7 +43,8 @@ export function stepFigure(
   if (hasMiddle && (radius < MIN_CLOSE_UP_RADIUS_PX || (scene.closeUp !== undefined && !fits(scene.closeUp, inside)))) {
     const halfWidth = Math.min(300, (frame.to - frame.from) / 2 - 12)
     const space = {
-      centre: { x: frame.middle, y: height / 2 + 8 },
+      // Not the ring's centre, which stays put when a panel overlays the stage.
+      centre: { x: (frame.from + frame.to) / 2, y: height / 2 + 8 },
       halfWidth,
       halfHeight: height / 2 - 12,
       reach: halfWidth - 48
@@ -202,7 +203,8 @@ function waveFigure(ring: PlacedRing, { wave = [] }: Scene): Entering[] {
 }
 
 function thumbnail(ring: PlacedRing, scene: Scene): Shape[] {
-  const centre = { x: ring.frame.to - THUMBNAIL_PX - 16, y: THUMBNAIL_PX + 16 }
+  // Under Add node. The player's buttons take the other corner.
+  const centre = { x: ring.frame.from + THUMBNAIL_PX + 16, y: THUMBNAIL_PX + 60 }
   const arc = arcOf(ring, scene)
   const shade =
     arc === null
