@@ -72,11 +72,23 @@ const V8_FLAGS = [
   '--no-flush-bytecode'
 ]
 
+/** `npm run coverage` names the folder in which the tests' child processes and threads leave their measurements. */
+const dumps = process.env['TORUS_LAB_COVERAGE']
+
 export default defineConfig({
-  plugins: [plainExports],
+  // The code that the plugin appends has no source map.
+  plugins: dumps === undefined ? [plainExports] : [],
   test: {
     execArgv: V8_FLAGS,
     environment: 'node',
+    env: dumps === undefined ? {} : { NODE_V8_COVERAGE: dumps },
+    coverage: {
+      include: ['src/{main,shared}/**/*.ts'],
+      // Only the tests and their helpers.
+      exclude: ['**/*.test.ts', '**/test/**'],
+      reporter: ['json'],
+      reportOnFailure: true
+    },
     setupFiles: ['scripts/lib/patient-tests.ts'],
     globalSetup: ['scripts/lib/own-folder.mjs'],
     // Real rings and real sockets on a busy machine: bounds against hanging, not measures of speed.
