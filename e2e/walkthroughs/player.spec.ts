@@ -176,6 +176,15 @@ test.describe('with reduced motion', () => {
     await expect(playerOf(page)).toBeHidden()
   })
 
+  test('the focused player leaves Shift ← to the timeline', async ({ win, page }) => {
+    await win.select(idOf('5e91'))
+    await page.keyboard.press('x')
+    await playerOf(page).focus()
+    await page.keyboard.press('Shift+ArrowLeft')
+    await expect(page.getByTestId('live-pill')).toHaveText('PAST')
+    await expect(playerOf(page)).toBeHidden()
+  })
+
   test('inspecting a key starts none, although the inspector reads the key', async ({ win, page, calls }) => {
     await win.showTab('Keys')
     await win.rows('Keys').first().click()

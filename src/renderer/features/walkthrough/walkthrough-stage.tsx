@@ -184,6 +184,8 @@ function togglePlaying(player: Player): void {
 }
 
 function onKey(event: KeyboardEvent, player: Player): void {
+  // With a modifier, the key is a shortcut of the window or the browser.
+  if (event.shiftKey || event.altKey || event.ctrlKey || event.metaKey) return
   const isOnButton = event.target instanceof HTMLButtonElement
   if (event.key === 'ArrowLeft' || event.key === 'ArrowRight') stepBy(event.key === 'ArrowLeft' ? -1 : 1)
   else if (event.key === ' ' && !isOnButton && (player.advance ?? player.level) === undefined) togglePlaying(player)
