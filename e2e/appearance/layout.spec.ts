@@ -64,7 +64,7 @@ test('key density shows as bars that grow', async ({ win, lab }) => {
   await expect.poll(ink).toBeGreaterThan(before * 1.2)
 })
 
-test('canvases follow the pixel ratio of the screen that the window moves to', async ({ win }) => {
+test('canvases follow the pixel ratio of the screen that the window moves to', async ({ win, lab }) => {
   const { page } = win
   // A headless browser changes its pixel ratio without firing the media query's event.
   await page.addInitScript(() => {
@@ -81,10 +81,13 @@ test('canvases follow the pixel ratio of the screen that the window moves to', a
     const size = { width: 1440, height: 900, mobile: false }
     await screen.send('Emulation.setDeviceMetricsOverride', { ...size, deviceScaleFactor })
     await page.evaluate(() => dispatchEvent(new Event('another-screen')))
-    const ratios = () =>
-      page
+    const ratios = async () => {
+      // The motion canvas is resized only when it has something to draw.
+      await lab.call('key.get', { key: 'user:0001' })
+      return page
         .locator('canvas')
         .evaluateAll((all) => all.map((one) => (one as HTMLCanvasElement).width / one.getBoundingClientRect().width))
+    }
     await expect
       .poll(async () => (await ratios()).map((ratio) => ratio.toFixed(1)))
       .toEqual(Array.from({ length: 3 }, () => deviceScaleFactor.toFixed(1)))
