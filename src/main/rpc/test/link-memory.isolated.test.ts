@@ -17,7 +17,7 @@ const REQUESTS_PER_MESSAGE = 1000
 const SLACK_PER_LINK_BYTES = 2 * MIB
 
 /** Sends gets over a plain HTTP/2 stream, which unlike a gRPC client buffers no replies in this process. */
-function ask(target: TestNode, peer: number, requests: number): void {
+function requestValues(target: TestNode, peer: number, requests: number): void {
   const session = connect(`http://${target.ref.address}`).on('error', () => undefined)
   onTestFinished(() => session.destroy())
   const stream = session.request({ ':method': 'POST', ':path': LINK_PATH, 'content-type': 'application/grpc' })
@@ -52,7 +52,7 @@ test.each([
   const target = await testNode(ID, { handle }, { timeouts: { readMs: 600_000 } })
   onTestFinished(() => target.crash())
   const before = await usedBytes()
-  for (let peer = 0; peer < links; peer++) ask(target, peer, requests)
+  for (let peer = 0; peer < links; peer++) requestValues(target, peer, requests)
   await vi.waitFor(() => expect(handled).toBe(links * requests), { timeout: 60_000 })
   const held = (await usedBytes()) - before
   const limit = Math.min(links * MAX_LINK_BUFFER_BYTES, MAX_LINK_BUFFERS_BYTES)
