@@ -52,7 +52,9 @@ class Evidence {
       this.any('lookup', ({ lookup }) => lookup.path.some(({ to, ok }) => to === id && !ok)) ||
       this.any('peer-dead', ({ peer }) => peer === id)
     const { id, successors } = this.view
-    const candidates = successors.slice(0, successors.findIndex((one) => !hasFailed(one)) + 1)
+    // In a partition, every successor may have failed for some node.
+    const sound = successors.findIndex((one) => !hasFailed(one))
+    const candidates = sound < 0 ? successors : successors.slice(0, sound + 1)
     return candidates.map((successor) => inArc(id, this.lookup.target, successor))
   }
 
