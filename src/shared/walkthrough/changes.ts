@@ -79,9 +79,11 @@ function groupsOf(events: readonly Recorded[]): Recorded[][] {
 function unfinishedCause(event: Recorded, recorded: readonly Call[], delivered: readonly HeldView[]): Call[] {
   const { by, atMs } = event
   if (by === undefined || by.rpc === 0 || !('node' in event) || recorded.some(({ rpc }) => rpc === by.rpc)) return []
-  const message = delivered
-    .filter(({ to, isAnswer, trace }) => to === event.node && !isAnswer && trace?.trace === by.trace)
-    .at(-1)
+  // A slow notification may have been delivered in an earlier step, but its event names the sender.
+  const isNotified = event.type === 'predecessor-changed' && event.cause === 'notify'
+  const message = isNotified
+    ? { from: event.after, to: event.node, method: 'notify' }
+    : delivered.filter(({ to, isAnswer, trace }) => to === event.node && !isAnswer && trace?.trace === by.trace).at(-1)
   if (message === undefined) return []
   const { from, to, method } = message
   return [

@@ -57,14 +57,18 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
   const isOn = (): boolean => !changed && lab.clock.stepping === true
   const waiting = (): HeldView[] => model.held.filter(({ caughtBy }) => caughtBy === STEPPING)
   const startedMs = timers.now()
+  /** When a client's request last made progress. A delayed message of it is under way, but not waiting. */
+  let activeMs = startedMs
   const isOver = (): boolean =>
-    timers.now() - startedMs > (waiting().length === 0 && isAtRest(lab) ? AT_REST_MS : MAX_STEP_MS)
+    timers.now() - startedMs > MAX_STEP_MS ||
+    (timers.now() - activeMs > AT_REST_MS && waiting().length === 0 && isAtRest(lab))
   try {
     await host.call('clock', { rate: 1, paused: false, stepping: true })
     for (await poll(); isOn() && !isOver();) {
       const [oldest] = waiting()
       if (oldest !== undefined) {
         delivered.push(oldest)
+        if (oldest.trace?.kind === 'request') activeMs = timers.now()
         await host.call('decide', { held: [oldest.held], decision: 'deliver', ms: 0 })
       }
       const [before, untilMs] = [new Set(model.held.map(({ held }) => held)), timers.now() + REPLY_MS]
