@@ -39,7 +39,7 @@ for (const name of LESSONS)
     // A walkthrough takes the lesson's place on a phone, at a moment that depends on the ring.
     await page.addLocatorHandler(skip, () => skip.tap())
     // So does the inspector, when a step selects a node.
-    const tab = page.getByRole('tab', { name: 'Lesson', selected: false })
+    const tab = page.locator('.pane-tab[aria-current=false]', { hasText: 'Lesson' })
     await page.addLocatorHandler(tab, () => tab.tap())
 
     const steps = Number(/of (\d+)/.exec(await lesson.locator('.lesson-count span').first().innerText())![1])

@@ -49,6 +49,11 @@ describe('the order of panes', () => {
     expect(orderPanes(['inspector', 'left'], [lesson, node], [lesson])).toEqual(['left'])
   })
 
+  it('returns to the lesson after its walkthrough, although the inspector reappears', () => {
+    const idle = { ...lesson, holdsFront: false }
+    expect(orderPanes(['walkthrough', 'left'], [idle, walkthrough], [idle, node])).toEqual(['left', 'inspector'])
+  })
+
   it('keeps a busy lesson in front of what it selects, but not of its walkthrough', () => {
     const busy = { ...lesson, holdsFront: true }
     expect(orderPanes(['left'], [busy], [busy, node])).toEqual(['left', 'inspector'])

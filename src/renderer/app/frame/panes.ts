@@ -9,7 +9,7 @@ export interface Pane {
   label: string
   /** What the pane shows. When this changes, the pane comes to the front. */
   content: string
-  /** While it is in front, only the user or a walkthrough replaces it. */
+  /** Set for a lesson or scenario. While true and in front, only the user or a walkthrough replaces it. */
   holdsFront?: boolean
 }
 
@@ -17,7 +17,11 @@ export interface Pane {
 export function orderPanes(order: readonly PaneId[], before: readonly Pane[], open: readonly Pane[]): PaneId[] {
   const remaining = order.filter((id) => open.some((pane) => pane.id === id))
   const changed = open.filter(({ id, content }) => before.find((pane) => pane.id === id)?.content !== content)
-  const holder = open.find(({ id, holdsFront }) => id === remaining[0] && holdsFront === true)
+  // The inspector reappears when a walkthrough ends, but the user returns to the lesson that started it.
+  const hasEnded = order[0] === 'walkthrough' && remaining[0] !== 'walkthrough'
+  const holder = open.find(
+    ({ id, holdsFront }) => id === remaining[0] && (hasEnded ? holdsFront !== undefined : holdsFront === true)
+  )
   const opened = changed.filter(({ id }) => id === 'walkthrough')
   return [
     ...new Set([...opened, ...(holder === undefined ? [] : [holder]), ...changed].map(({ id }) => id).concat(remaining))

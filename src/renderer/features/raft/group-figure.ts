@@ -80,7 +80,7 @@ export function votesSummary({ first, votes, members, majority }: GroupFigure): 
   if (first === null) return 'waiting for a leader'
   const voters = members.filter((one) => !one.isLearner).length
   // The founding member elects itself before the others join.
-  if (first.raft?.role === 'leader' && votes.length < majority) return 'elected before the others joined'
+  if (first.raft?.role === 'leader' && votes.length < majority) return 'elected as the founder'
   return `${votes.length} of ${voters} votes${first.raft?.role === 'leader' ? ': elected' : ' so far'}`
 }
 

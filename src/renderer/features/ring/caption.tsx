@@ -11,11 +11,16 @@ import { seconds } from '../../state/text/format'
 import { ReplayButton } from '../../widgets/replay-button'
 import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
 import { stageScale } from '../../picture/geometry/stage-scale'
+import { useMedia } from '../../state/use-media'
 import { useIsProgram } from '../../state/offered'
 import { hasCaption, programCaption } from '../../../shared/program-caption'
 
 /** Space for the legend's last row beside the caption, px. */
 const LEGEND_PX = 100
+/** The same for the legend's icon, which it becomes on a phone. */
+const LEGEND_ICON_PX = 52
+/** Where compact.css reduces the legend to that icon. */
+const NARROW_STAGE = '(max-width: 599px), (max-height: 499px)'
 const EDGE_PX = 12
 const LETTER_PX = 6.3
 const TIME_PX = 60
@@ -34,7 +39,8 @@ export function Caption({ frame }: { frame: RingFrame }) {
   const refused = useWindow((state) => refusalOf(state, latest?.narrative ?? null))
   const waiting = useWaiting()
   // A program's fault fills the line, next to the legend's longest row.
-  const legendPx = useIsProgram() ? LEGEND_PX + 32 : LEGEND_PX
+  const listPx = useIsProgram() ? LEGEND_PX + 32 : LEGEND_PX
+  const legendPx = useMedia(NARROW_STAGE) && frame.tiny ? LEGEND_ICON_PX : listPx
   if (caption === null && refused === null && waiting === null) return null
   const free = 2 * Math.min(frame.middle - frame.from - legendPx / stageScale(), frame.to - frame.middle - EDGE_PX)
   // On a phone, or between two panels of a narrow window, the text needs the room of Replay's label.
