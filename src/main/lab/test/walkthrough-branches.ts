@@ -53,8 +53,8 @@ class Evidence {
       this.any('peer-dead', ({ peer }) => peer === id)
     const { id, successors } = this.view
     // In a partition, every successor may have failed for some node.
-    const sound = successors.findIndex((one) => !hasFailed(one))
-    const candidates = sound < 0 ? successors : successors.slice(0, sound + 1)
+    const firstUp = successors.findIndex((one) => !hasFailed(one))
+    const candidates = firstUp < 0 ? successors : successors.slice(0, firstUp + 1)
     return candidates.map((successor) => inArc(id, this.lookup.target, successor))
   }
 
@@ -155,7 +155,10 @@ const BRANCHES: [string[], (e: Evidence) => boolean][] = [
   [['if enough of them answer:'], (e) => e.step.scene.sides!.every(({ writes }) => writes !== undefined)],
 
   [['if id is in (pred, me]: return me'], (e) => e.isInOwnRange],
-  [['if id is in (me, successor]:', 'return successor'], (e) => !e.isInOwnRange && e.isBeforeSuccessor.includes(true)],
+  [
+    ['if id is in (me, successor]:', 'return successor'],
+    (e) => !e.isInOwnRange && e.isBeforeSuccessor[e.view.successors.indexOf(e.lookup.owner!)] === true
+  ],
   [
     ['n = my closest known node before id', 'return "ask n"'],
     (e) => !e.isInOwnRange && e.isBeforeSuccessor[0] !== true
