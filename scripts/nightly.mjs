@@ -18,7 +18,8 @@ const memory = (mode) => [
   `TORUS_LAB_MEMORY=${mode}`,
   inRoot('node_modules/vitest/vitest.mjs'),
   'run',
-  'src/main/lab/test/memory-limits.isolated.test.ts'
+  'src/main/lab/test/memory-limits.isolated.test.ts',
+  ...(mode === 'full' ? ['link-memory', 'stream-memory'] : [])
 ]
 /** Each search is the arguments of `node`, after any environment variables that it needs. */
 const SEARCHES = [
