@@ -1,4 +1,5 @@
 /** Exports a walkthrough for slides: a picture per step, or an animated GIF. Both show the steps as the stage does. */
+import { zipSync } from 'fflate'
 import { flushSync } from 'react-dom'
 import { messageOf } from '../../../shared/util/errors'
 import type { Step } from '../../../shared/walkthrough/types'
@@ -39,7 +40,6 @@ function drawSteps(): { step: Step; svg: string }[] {
 }
 
 async function archiveOf(frames: readonly Frame[]): Promise<Blob> {
-  const { zipSync } = await import('fflate')
   const files = await Promise.all(
     frames.map(
       async ({ step, png }, index) =>
