@@ -27,7 +27,7 @@ const chromium = {
 
 /**
  * The window specs that run against the HTML file instead of a served lab. Their tests tagged `@first` run against
- * both. Those tagged `@served` need a process, a disk, a port, or a lab that outlives a reload.
+ * both. Those tagged `@served` need a process, a disk or a port.
  */
 const ON_WEB = ['history/fork', 'keys/keys', 'nodes/faults', 'services/raft', 'teaching/lessons'].map(
   (name) => `${name}.spec.ts`
@@ -61,7 +61,7 @@ export default defineConfig<HarnessOptions, Target>({
       testIgnore: ['**/electron/**', '**/packaged/**', '**/shots/**', '**/e2e/web/**', '**/e2e/platforms/**'],
       grepInvert: ONLY_ON_WEB,
       // A reused page keeps its compiled scripts. Playwright resets its storage, routes and emulation between tests.
-      use: { ...chromium, reuseContext: true }
+      use: { ...chromium, reuseContext: true, target: 'virtual' }
     },
     {
       name: 'web',

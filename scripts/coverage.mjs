@@ -11,7 +11,8 @@ const PROJECTS = ['pure', 'searches', 'ring', 'rings', 'programs']
 
 /** Runs the tests, and returns whether they passed. Their child processes and threads write into `dumps`. */
 async function runTests(dumps, more) {
-  const env = { ...process.env, TORUS_LAB_COVERAGE: dumps }
+  // V8 counts less precisely in functions that come from the compile cache.
+  const env = { ...process.env, TORUS_LAB_COVERAGE: dumps, NODE_DISABLE_COMPILE_CACHE: '1' }
   const args = ['run', '--coverage', ...PROJECTS.map((name) => `--project=${name}`), ...more]
   const unit = await runTool('vitest/vitest.mjs', args, { env })
   if (more.length > 0) return unit.code === 0

@@ -2,7 +2,7 @@
 // (e2e/shots/*.spec.ts).
 // With `-- --pictures`, captures the baselines of each pictures.spec.ts. Other arguments go to Playwright.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { ensureBuilt } from './lib/build.mjs'
+import { buildVirtualLab, ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { inRoot, runScript, runTool, print } from './lib/project.mjs'
 import { setUpChromium } from './lib/setup.mjs'
@@ -18,6 +18,7 @@ const SETS = {
 await runScript(async () => {
   await ensureInstalled()
   await ensureBuilt()
+  await buildVirtualLab()
   const { path, missing } = await setUpChromium()
   if (missing !== undefined) throw new Error(missing)
   const given = process.argv.slice(2)

@@ -6,7 +6,7 @@
 // `--only unit|simulator|e2e|browser|web|firefox|electron|packaged|platforms` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
-import { ensureBuilt } from './lib/build.mjs'
+import { buildVirtualLab, ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
@@ -135,6 +135,7 @@ async function inChromium(projects, part, more) {
   const { path, missing } = await setUpChromium()
   if (missing !== undefined) return withoutTools('browser', missing)
   const env = path === undefined ? {} : { CHROMIUM_PATH: path }
+  await buildVirtualLab()
   return addResults(await buildPage(), await playwright(projects, { env }, part, more))
 }
 

@@ -18,13 +18,21 @@ export interface ServedLab {
 }
 
 /** Starts a lab with `serve` and waits until its ring is running. */
-export async function serveLab(
+export function serveLab(
   { nodes, sampleKeys }: HarnessOptions,
   more: string[] = [],
   env: Record<string, string> = {}
 ): Promise<ServedLab> {
   const args = ['out/main/cli.cjs', 'serve', '--no-open', '--port=0', `--nodes=${nodes}`, `--sample-keys=${sampleKeys}`]
-  const program = startProgram(process.execPath, [...args, ...more], env)
+  return untilServed(startProgram(process.execPath, [...args, ...more], env))
+}
+
+/** Starts an empty lab on virtual time (`virtual-lab.ts`). */
+export function serveVirtualLab(): Promise<ServedLab> {
+  return untilServed(startProgram(process.execPath, ['out/e2e/virtual-lab.cjs']))
+}
+
+async function untilServed(program: Running): Promise<ServedLab> {
   const [link = '', origin = '', port = ''] = await program.prints(/(http:\/\/127\.0\.0\.1:(\d+))\/\?token=\S+/)
   await program.prints(/running with \d+ sample keys?\.|The lab is empty|did not start/)
   let stopped: Promise<number | NodeJS.Signals> | undefined

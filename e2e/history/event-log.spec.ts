@@ -53,7 +53,7 @@ test('joins, crashes, pointer changes, moves, lookups and actions are logged', {
   for (const row of await win.rows('Events').allTextContents()) expect(row).toMatch(/(get|put|delete|lookup) /)
 })
 
-test('an error is an event', async ({ win, lab }) => {
+test('an error is an event', { tag: '@served' }, async ({ win, lab }) => {
   const server = createServer()
   const port = await new Promise<number>((resolve) =>
     server.listen(0, '127.0.0.1', () => resolve((server.address() as AddressInfo).port))

@@ -12,7 +12,7 @@ const touch = (a: Box, b: Box): boolean =>
 
 const card = (win: LabWindow, name: string) => win.page.getByRole('region', { name, exact: true })
 
-test('bytes, requests and lag match the lab', async ({ win, lab }) => {
+test('bytes, requests and lag match the lab', { tag: '@served' }, async ({ win, lab }) => {
   await win.showTab('Statistics')
   const before = (await lab.call('lab.state', {})).load
   const data = 'x'.repeat(20_000)

@@ -11,7 +11,7 @@ async function expectJoined(win: LabWindow, count: number) {
   await win.button('Skip to live').click()
   await expect(win.outcome).toContainText(title)
   await win.showTab('Timeline')
-  await expect(win.page.getByTestId('lanes').locator('title').last()).toHaveText(title)
+  await expect(win.page.getByTestId('lanes').locator('[data-mark] > title').last()).toHaveText(title)
 }
 
 test('five quick joins have one count', async ({ win }) => {

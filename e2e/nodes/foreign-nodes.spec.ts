@@ -7,7 +7,7 @@ import { expect, test } from '../window/test'
 /** The id right before another one. */
 const before = (id: string): string => (BigInt(`0x${id}`) - 1n).toString(16).padStart(40, '0')
 
-test('a custom node is shown as foreign, with its current violations', async ({ win, lab }) => {
+test('a custom node is shown as foreign, with its current violations', { tag: '@served' }, async ({ win, lab }) => {
   const [contact] = (await lab.call('lab.state', {})).nodes
   const custom = await startChanged([['pred = node\n', 'pred = before\n']], contact?.address)
   try {

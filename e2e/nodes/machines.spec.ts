@@ -8,7 +8,7 @@ test(
     const { page } = win
     await lab.call('lab.reset', { confirm: true, replicas: 3 })
     await lab.call('lab.start', { count: 3, places: 3, sampleKeys: 60 })
-    await expect(win.health).toContainText('9 nodes · ring ideal', { timeout: 30_000 })
+    await win.expectIdeal(9)
     await page.keyboard.press('Shift+N')
     const dialog = win.dialog('Add many nodes')
     await dialog.getByLabel('Virtual nodes each').fill('3')
@@ -18,7 +18,7 @@ test(
     await expect(dialog).toContainText('Weight is not from 0.1 to 100: 1000')
     await dialog.getByLabel('Weight').fill('1')
     await dialog.getByRole('button', { name: 'Add', exact: true }).click()
-    await expect(win.health).toContainText('12 nodes · ring ideal', { timeout: 30_000 })
+    await win.expectIdeal(12)
 
     const { nodes } = await lab.call('lab.state', {})
     const vnodes = nodes.filter(({ machine }) => machine === 'm2')
@@ -32,7 +32,7 @@ test(
 
     await win.inspector.getByRole('button', { name: 'Stop the machine' }).click()
     await page.getByRole('alertdialog').getByRole('button', { name: 'Crash 3 nodes' }).click()
-    await expect(win.health).toContainText('9 nodes · ring ideal', { timeout: 30_000 })
+    await win.expectIdeal(9)
     await expect(win.health).not.toContainText('lost')
   }
 )

@@ -16,22 +16,26 @@ function answers(port: number): Promise<boolean> {
   })
 }
 
-test('a node is added by button, key and menu, each at the hash of its address', async ({ win, lab }) => {
-  await win.button('Add node').click()
-  await expect(win.nodeList.getByRole('option')).toHaveCount(9)
-  await win.page.keyboard.press('n')
-  await expect(win.nodeList.getByRole('option')).toHaveCount(10)
-  await win.chooseFromMenu('More ways to add nodes', /^One, at its hashed id/)
-  await win.expectIdeal(11)
-  const added = (await lab.call('lab.state', {})).nodes.filter(({ id }) => !IDS.includes(id))
-  expect(added).toHaveLength(3)
-  for (const node of added) {
-    expect(node.id).toBe(hashId(node.address))
-    expect(await answers(node.port)).toBe(true)
-    await expect(win.row(node.id)).toHaveAccessibleName(new RegExp(`port ${node.port} ?, running`))
-    await expect(win.disc(node.id)).toHaveAttribute('data-state', 'running')
+test(
+  'a node is added by button, key and menu, each at the hash of its address',
+  { tag: '@served' },
+  async ({ win, lab }) => {
+    await win.button('Add node').click()
+    await expect(win.nodeList.getByRole('option')).toHaveCount(9)
+    await win.page.keyboard.press('n')
+    await expect(win.nodeList.getByRole('option')).toHaveCount(10)
+    await win.chooseFromMenu('More ways to add nodes', /^One, at its hashed id/)
+    await win.expectIdeal(11)
+    const added = (await lab.call('lab.state', {})).nodes.filter(({ id }) => !IDS.includes(id))
+    expect(added).toHaveLength(3)
+    for (const node of added) {
+      expect(node.id).toBe(hashId(node.address))
+      expect(await answers(node.port)).toBe(true)
+      await expect(win.row(node.id)).toHaveAccessibleName(new RegExp(`port ${node.port} ?, running`))
+      await expect(win.disc(node.id)).toHaveAttribute('data-state', 'running')
+    }
   }
-})
+)
 
 test('a click on the ring puts a node there', async ({ win, lab }) => {
   const circle = await win.circle(A, IDS[4] ?? '')
@@ -73,28 +77,32 @@ test('several nodes are added at once', { tag: '@first' }, async ({ win }) => {
   await expect(win.nodeList.getByRole('option')).toHaveCount(13)
 })
 
-test('a crashed node stops answering at once, loses its keys, and the ring heals around it', async ({ win, lab }) => {
-  const lost = keysOf(RING_8, B).length
-  const port = (await lab.call('node.detail', { node: B })).view.port
-  expect(await answers(port)).toBe(true)
-  await win.select(B)
-  await win.inspector.getByRole('button', { name: 'Crash' }).click()
-  await expect(win.outcome).toContainText(`${B.slice(0, 4)} crashed.`)
-  await expect(win.outcome).toContainText(`${lost} keys are lost`)
-  expect(await answers(port)).toBe(false)
-  await win.expectState(B, 'crashed')
-  await expect(win.inspector).toContainText('lost its memory')
-  // The loss is announced for a while, then shown only as a count.
-  await expect(win.health).toContainText(new RegExp(`\\b${lost} (keys )?lost`))
-  await expect
-    .poll(async () => {
-      const { nodes, health } = await lab.call('lab.state', {})
-      const live = nodes.filter(({ state }) => state === 'running')
-      return { named: live.filter(({ successors }) => successors.includes(B)).length, behind: health.behind.length }
-    })
-    .toEqual({ named: 0, behind: 0 })
-  expect((await lab.call('lab.state', {})).keys).toBe(60 - lost)
-})
+test(
+  'a crashed node stops answering at once, loses its keys, and the ring heals around it',
+  { tag: '@served' },
+  async ({ win, lab }) => {
+    const lost = keysOf(RING_8, B).length
+    const port = (await lab.call('node.detail', { node: B })).view.port
+    expect(await answers(port)).toBe(true)
+    await win.select(B)
+    await win.inspector.getByRole('button', { name: 'Crash' }).click()
+    await expect(win.outcome).toContainText(`${B.slice(0, 4)} crashed.`)
+    await expect(win.outcome).toContainText(`${lost} keys are lost`)
+    expect(await answers(port)).toBe(false)
+    await win.expectState(B, 'crashed')
+    await expect(win.inspector).toContainText('lost its memory')
+    // The loss is announced for a while, then shown only as a count.
+    await expect(win.health).toContainText(new RegExp(`\\b${lost} (keys )?lost`))
+    await expect
+      .poll(async () => {
+        const { nodes, health } = await lab.call('lab.state', {})
+        const live = nodes.filter(({ state }) => state === 'running')
+        return { named: live.filter(({ successors }) => successors.includes(B)).length, behind: health.behind.length }
+      })
+      .toEqual({ named: 0, behind: 0 })
+    expect((await lab.call('lab.state', {})).keys).toBe(60 - lost)
+  }
+)
 
 test('crash by key and by menu', { tag: '@first' }, async ({ win }) => {
   await win.select(B)
@@ -185,7 +193,7 @@ test('leave and restart from the menu of a node', async ({ win }) => {
   await win.expectIdeal(8)
 })
 
-test('a crashed node is restarted on its port and gets its range back', async ({ win, lab }) => {
+test('a crashed node is restarted on its port and gets its range back', { tag: '@served' }, async ({ win, lab }) => {
   const before = (await lab.call('node.detail', { node: B })).view
   await win.select(B)
   await win.page.keyboard.press('x')

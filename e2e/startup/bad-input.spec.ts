@@ -32,7 +32,7 @@ test('a duplicate id and a port in use are named', async ({ win, lab }) => {
   expect(await fingerprint(lab)).toEqual(before)
 })
 
-test('a port that another program has is named', async ({ win, lab }) => {
+test('a port that another program has is named', { tag: '@served' }, async ({ win, lab }) => {
   const server = createServer()
   const port = await new Promise<number>((resolve) =>
     server.listen(0, '127.0.0.1', () => resolve((server.address() as { port: number }).port))
@@ -192,12 +192,13 @@ test.describe('without a ring', () => {
 test.describe('a foreign page', () => {
   test.use({ seed: RING_2 })
 
-  test('a wrong token opens nothing', async ({ win, shared, browser }) => {
+  test('a wrong token opens nothing', async ({ win, startShared, browser }) => {
+    const { origin } = (await startShared()).served
     await win.expectIdeal(2)
     const outsider = await browser.newPage()
-    expect((await outsider.goto(`${shared.served.origin}/?token=wrong`))?.status()).toBe(401)
+    expect((await outsider.goto(`${origin}/?token=wrong`))?.status()).toBe(401)
     await expect(outsider.getByText('wrong token')).toBeVisible()
-    expect((await outsider.goto(shared.served.origin))?.status()).toBe(401)
+    expect((await outsider.goto(origin))?.status()).toBe(401)
     await outsider.close()
     await win.expectIdeal(2)
   })

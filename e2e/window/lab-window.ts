@@ -71,12 +71,13 @@ export class LabWindow {
   }
 
   async expectIdeal(nodes: number): Promise<void> {
-    await expect(this.health).toContainText(`${nodes} nodes · ring ideal`)
+    const ideal = this.page.locator(`[data-level=ideal][data-live="${nodes}"]:not([data-sides])`)
+    await expect(this.health.and(ideal)).toBeVisible()
   }
 
   /** Acknowledges lost keys. Until then, the health summary reports the loss ahead of anything else. */
   async acknowledgeLosses(): Promise<void> {
-    await expect(this.health).toContainText('lost')
+    await expect(this.health).toHaveAttribute('data-level', 'lost')
     await this.page.keyboard.press('k')
   }
 

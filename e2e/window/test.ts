@@ -1,14 +1,15 @@
 /**
- * Fixtures for window tests on a ring with fixed ids. One served lab is shared by all tests of a worker. Each test
- * starts with its own ring and fresh servers, but the recording continues, so the log still holds events of earlier
- * tests. In the project `web`, each test opens the HTML file instead, and its lab ends with its page.
+ * Fixtures for window tests on a ring with fixed ids. The tests of a worker share a seeded lab on virtual time, and
+ * those tagged `@served` or `@first` share a real `torus-lab serve`. Each test starts with its own ring, but the recording
+ * continues, so the log still holds events of earlier tests. In the project `web`, each test opens the HTML file
+ * instead, and its lab ends with its page.
  */
 import { test as base, expect } from '@playwright/test'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
-import { type ServedLab, serveLab } from '../harness/lab'
+import { type ServedLab, serveLab, serveVirtualLab } from '../harness/lab'
 import { tapLab, WEB_URL } from '../harness/web'
 import { type Call, SocketClient, type LabSession, enterLab } from './client'
 import { LabWindow } from './lab-window'
@@ -21,7 +22,11 @@ interface SharedLab {
   session: LabSession
 }
 
+type LabKind = 'virtual' | 'served'
+
 interface Fixtures {
+  /** Starts the lab that this test needs, unless it runs already. */
+  startShared: () => Promise<SharedLab>
   /** The ring that the test begins with. */
   seed: RingSeed
   /** A connection to the lab that bypasses the window. */
@@ -37,14 +42,13 @@ interface Fixtures {
 }
 
 export interface Target {
-  /** Where the lab runs: in `torus-lab serve`, or in the HTML file. */
-  target: 'served' | 'web'
+  /** Where the lab runs: on virtual time, in `torus-lab serve`, or in the HTML file. */
+  target: 'virtual' | 'served' | 'web'
 }
 
 interface Workers extends Target {
-  /** Starts the served lab on first use. */
-  startShared: () => Promise<SharedLab>
-  shared: SharedLab
+  /** Starts the worker's real or virtual lab on first use. */
+  startLab: (kind: LabKind) => Promise<SharedLab>
   labOf: string
   /** Whether the lab saves nodes and keys to disk. */
   keeps: boolean
@@ -54,21 +58,23 @@ export const test = base.extend<Fixtures, Workers>({
   labOf: ['everybody', { option: true, scope: 'worker' }],
   keeps: [false, { option: true, scope: 'worker' }],
   target: ['served', { option: true, scope: 'worker' }],
-  startShared: [
+  startLab: [
     async ({ labOf: _labOf, keeps }, use) => {
       const folder = keeps ? mkdtempSync(join(tmpdir(), 'torus-lab-data-')) : null
-      let started: Promise<SharedLab> | undefined
-      await use(() => (started ??= serveShared(folder)))
-      if (started !== undefined) {
-        const { client, served } = await started
+      const started: Partial<Record<LabKind, Promise<SharedLab>>> = {}
+      await use((kind) => (started[kind] ??= serveShared(kind, folder)))
+      for (const { client, served } of await Promise.all(Object.values(started))) {
         client.close()
-        expect(await served.stop(), 'exit code of the lab').toBe(0)
+        expect(await served.stop(), `exit code of the lab, which printed:\n${served.program.output()}`).toBe(0)
       }
       if (folder !== null) rmSync(folder, { recursive: true, force: true })
     },
     { scope: 'worker', timeout: 60_000 }
   ],
-  shared: [async ({ startShared }, use) => use(await startShared()), { scope: 'worker' }],
+  startShared: ({ startLab, target, keeps }, use, { tags }) => {
+    const isServed = target === 'served' || keeps || tags.includes('@served') || tags.includes('@first')
+    return use(() => startLab(isServed ? 'served' : 'virtual'))
+  },
   seed: [RING_8, { option: true }],
   firstRun: [false, { option: true }],
   explains: [false, { option: true }],
@@ -122,19 +128,17 @@ export const test = base.extend<Fixtures, Workers>({
       await page.goto(served.origin)
     }
     const win = new LabWindow(page)
-    await expect(win.health).toContainText(startOfHealth(seed.ids.length))
+    await expect(win.health).toHaveAttribute('data-live', String(seed.ids.length))
     await use(win)
   }
 })
 
-async function serveShared(folder: string | null): Promise<SharedLab> {
-  const served = await serveLab({ nodes: 0, sampleKeys: 0 }, folder === null ? [] : [`--data=${folder}`])
+async function serveShared(kind: LabKind, folder: string | null): Promise<SharedLab> {
+  const data = folder === null ? [] : [`--data=${folder}`]
+  const served = await (kind === 'virtual' ? serveVirtualLab() : serveLab({ nodes: 0, sampleKeys: 0 }, data))
   const session = await enterLab(served.link, served.origin)
   return { served, session, client: await SocketClient.open(served.origin, session) }
 }
-
-const startOfHealth = (nodes: number): string =>
-  nodes === 0 ? 'No nodes running' : nodes === 1 ? '1 node' : `${nodes} nodes`
 
 /** Replaces the lab's ring with the seed's and waits until it has converged. */
 export async function seedLab(client: SocketClient, seed: RingSeed): Promise<void> {
@@ -151,7 +155,7 @@ export async function seedLab(client: SocketClient, seed: RingSeed): Promise<voi
       // Every test waits here, and most rings converge within half a second.
       intervals: [50]
     })
-    .toMatchObject({ sentence: expect.stringContaining('ring ideal'), behind: [] })
+    .toMatchObject({ level: 'ideal', live: seed.ids.length, joining: 0, behind: [] })
 }
 
 /** The state that a refused command must not change. */

@@ -69,6 +69,13 @@ export async function ensureBuilt({ force = false, quiet = true } = {}) {
   }
 }
 
+/** Bundles the lab on virtual time that most window tests use. */
+export async function buildVirtualLab() {
+  const args = ['build', '--config', 'e2e/harness/vite.config.ts', '--logLevel', 'warn']
+  const { code, output } = await runTool('vite/bin/vite.js', args, { quiet: true })
+  if (code !== 0) throw new Error(`the tests' lab cannot be built:\n${output}`)
+}
+
 function replaceOut(next) {
   const old = inRoot(`out.old-${process.pid}`)
   if (existsSync(inRoot('out'))) renameSync(inRoot('out'), old)

@@ -39,6 +39,8 @@ export function Health({ short }: { short: boolean }) {
           className="health-button"
           data-testid="health"
           data-level={health.level}
+          data-live={health.live}
+          data-sides={health.sides?.length}
           title={title}
           aria-keyshortcuts="I"
         >
