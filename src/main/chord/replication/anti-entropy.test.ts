@@ -19,3 +19,18 @@ test('anti-entropy does not fetch replaced writes merely because new writes are 
   expect(calls).toContain('fetch')
   expect(calls).not.toContain('replacedWrites')
 })
+
+test('anti-entropy in an idle ring compares the replicas, but sends no empty replication requests', async () => {
+  const ring = new MemoryRing({ replicas: 3 })
+  await ring.start(5)
+  void ownerOf(ring, 'key').put('key', bytes('value'), 0)
+  await ring.clock.run(30_000)
+  const calls = new Set<string>()
+  ring.network.lose = (method) => {
+    calls.add(method)
+    return false
+  }
+  await ring.clock.run(60_000)
+  expect(calls).toContain('branches')
+  expect(calls).not.toContain('replicate')
+})

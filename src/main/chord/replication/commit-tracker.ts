@@ -88,6 +88,11 @@ export class CommitTracker {
     this.#prune(key, progress)
   }
 
+  /** Whether a member is known to hold every inherited record. */
+  isInSync(member: Id): boolean {
+    return this.#inSync.has(member)
+  }
+
   /** Records that a member holds every inherited record. */
   noteInSync(member: Id): void {
     const wasCommitted = this.#isInheritedCommitted

@@ -188,9 +188,10 @@ export class Coordinator {
   /**
    * Called after anti-entropy has synchronized a member. That counts only if the member is not fenced, which an empty
    * `replicate` verifies. Once a majority has passed this check, the records inherited from earlier views are
-   * committed.
+   * committed. A member needs to pass it only once in a view.
    */
   async noteInSync(member: ViewMember): Promise<void> {
+    if (this.#commits.isInSync(member.id)) return
     if ((await this.#sendRecords(member, [], []))?.verdict === 'granted') this.#commits.noteInSync(member.id)
   }
 

@@ -118,8 +118,10 @@ export class Takeover {
 
   /** The parts of this node's range with no known view. */
   #unknown(): Arc[] {
-    let left: Arc[] = [this.#ownRange]
-    for (const one of this.#deps.replica.state.known) left = left.flatMap((arc) => without(arc, one))
+    const own = this.#ownRange
+    let left: Arc[] = [own]
+    for (const one of this.#deps.replica.state.known)
+      if (overlaps(one, own)) left = left.flatMap((arc) => without(arc, one))
     return left
   }
 

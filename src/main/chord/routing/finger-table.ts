@@ -23,6 +23,8 @@ export class FingerTable {
   #far: ReadonlySet<Id> = new Set()
   #spans: FingerSpan[]
   #routes: Route[] = []
+  /** Every calm round needs `firstFar`, which changes only with the table. */
+  #firstFar: number | null = null
   /** The tracing context of the current check. */
   #activity: Activity | null = null
   /** Where `fixNext` continues. */
@@ -112,6 +114,10 @@ export class FingerTable {
 
   /** The first exponent whose start lies beyond the successor list. The list determines all lower fingers. */
   firstFar(): number {
+    return (this.#firstFar ??= this.#findFirstFar())
+  }
+
+  #findFirstFar(): number {
     const last = this.#successors[this.#successors.length - 1]
     if (last === undefined || last === this.#self) return this.#space.bits
     let exponent = 0
@@ -183,6 +189,7 @@ export class FingerTable {
     const used = new Set(spans.map((span) => span.node))
     this.#far = new Set([...far].filter((id) => used.has(id) && id !== this.#self))
     this.#spans = spans
+    this.#firstFar = null
     this.#routes = routesOf(this.#self, spans, this.#successors)
     if (!sameFingers(before, spans)) {
       this.#emit({ type: 'fingers-changed', node: this.#self, before, after: spans })
