@@ -36,8 +36,11 @@ async function restFigures(report: Report, app: string): Promise<void> {
     const lab = await ServedLab.start({ app, ...DEFAULT_RING, nodes })
     try {
       await sleep(2 * CALM_MS)
-      const share = (await processorShare(lab.processId, 2 * REST_MS)) ?? Number.NaN
-      report.add({ name: `rest_cpu_pct/${nodes}`, value: share, unit: '% of a core' })
+      // A large ring checks its fingers at the usual rate for about a minute.
+      for (const name of nodes === GROWN ? ['early_rest', 'rest'] : ['rest']) {
+        const share = (await processorShare(lab.processId, 2 * REST_MS)) ?? Number.NaN
+        report.add({ name: `${name}_cpu_pct/${nodes}`, value: share, unit: '% of a core' })
+      }
     } finally {
       await lab.stop()
     }

@@ -10,6 +10,7 @@ import { etcdFigures } from './etcd'
 import { exportFigures } from './exports'
 import { faultFigures } from './faults'
 import { Report } from './figures'
+import { calmFigures } from './calm'
 import { growFigures, launchFigures } from './growth'
 import { holdFigures } from './holds'
 import { idle, runIdle } from './idle'
@@ -25,7 +26,7 @@ const HELP = `npm run bench -- [options]: measures the lab on this machine and p
   --json FILE    writes the figures into a file, too
   --against REF  measures this build and that of another commit alternately, and prints the ratios
   --pairs N      against: runs of each build (3)
-  --app FOLDER   launch, grow, window, crowd, frames, clicks, page: measures the build of this checkout instead
+  --app FOLDER   launch, calm, grow, window, crowd, frames, clicks, page: measures the build of this checkout instead
   --minutes N    frames: watches the window's memory for N minutes (1)
   --keys N       frames: keys in the crowded ring (100,000)
 
@@ -95,6 +96,7 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
   observe: async (report) => (await beyond()).observerFigures(report, Math.min(runs, 3), options.quick ? 4000 : 20_000),
   viewers: async (report) => (await import('./viewers')).viewerFigures(report, options.quick ? 3 : 12),
   launch: (report) => launchFigures(report, app, runs),
+  calm: (report) => calmFigures(report, app),
   grow: (report) => growFigures(report, app),
   window: async (report) => (await import('./window')).windowFigures(report, app, Math.min(runs, 3)),
   crowd: async (report) => (await import('./window')).crowdedWindow(report, app),

@@ -11,7 +11,7 @@ import { ROOT, inRoot, run, runTool, print } from './project.mjs'
 
 const OPTIONS = { against: { type: 'string' }, pairs: { type: 'string', default: '3' }, only: { type: 'string' } }
 
-const OUTSIDE = ['launch', 'grow', 'window', 'crowd', 'frames', 'clicks', 'page']
+const OUTSIDE = ['launch', 'calm', 'grow', 'window', 'crowd', 'frames', 'clicks', 'page']
 
 /** Bundles the benchmark of a built checkout, and returns its path. */
 export async function buildBench(root = ROOT) {
