@@ -47,6 +47,8 @@ export interface NodeEnvironment {
   readonly durableState?: DurableState | undefined
   /** Called when the status of a service changes. */
   servicesChanged?(): void
+  /** When the ring last changed, if it has been at rest since, and the host runs all of `peers`; otherwise null. */
+  restingSinceMs?(peers: readonly Id[]): number | null
   /** Middleware: lets the host wrap the node's RPC handlers. */
   gate?(answers: RpcHandlers, tracing: Tracing): RpcHandlers
   /** Called before querying a peer's records of an arc, so that data held outside the store is sent first. */

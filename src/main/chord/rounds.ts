@@ -25,7 +25,9 @@ export class Rounds {
   constructor(parts: NodeParts) {
     this.#parts = parts
     const neighbour = (): Id | null => (parts.ring.isAlone ? null : parts.ring.head)
-    this.#fingers = new FixFingers(parts.fingers, neighbour, (cause) => this.#failed(cause))
+    const restingSinceMs = (): number | null =>
+      parts.environment.restingSinceMs?.(parts.fingers.spans.map(({ node }) => node)) ?? null
+    this.#fingers = new FixFingers(parts.fingers, neighbour, (cause) => this.#failed(cause), restingSinceMs)
   }
 
   /** Starts the background work; with `calm`, at the slow period. */

@@ -83,6 +83,10 @@ export class Batcher {
     this.#due(BATCH_INTERVAL_MS)
   }
 
+  get activeAtMs(): number {
+    return this.#activeAtMs
+  }
+
   /** Whether nothing but routine maintenance has happened for a while. */
   get isCalm(): boolean {
     return this.#options.atMs() - this.#activeAtMs > CALM_AFTER_MS

@@ -103,6 +103,7 @@ export class Host {
       emit,
       moved: meter.moved,
       servicesChanged: (node) => this.#reporter.servicesChanged(node),
+      restingSinceMs: (peers) => this.#reporter.restingSinceMs(peers),
       isOurs: (address) => nodeTable.knew(address),
       dataDir: options.dataDir,
       passphrase: options.passphrase,

@@ -39,6 +39,7 @@ export interface NodeFactoryDeps {
   moved: (bytes: number) => void
   /** The view of a node's services has changed. */
   servicesChanged: (node: Id) => void
+  restingSinceMs?: (peers: readonly Id[]) => number | null
   /** Whether this host has, or had, a node at the address. */
   isOurs: (address: string) => boolean
   /** The folder for the nodes' records and the manifest; null to use memory. */
@@ -174,10 +175,10 @@ export class NodeFactory {
     const hash = this.#hasher
     const { platform } = deps
     const numbers = this.#numbers
-    const { index, emit, moved, servicesChanged, torusToken, isOurs: isObserved } = deps
+    const { index, emit, moved, servicesChanged, restingSinceMs, torusToken, isOurs: isObserved } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
     const onOtherRing = this.ring.onOtherRing.bind(this.ring)
-    const outside = { emit, moved, servicesChanged, isObserved, torusToken, httpPortOf, onOtherRing }
+    const outside = { emit, moved, servicesChanged, restingSinceMs, isObserved, torusToken, httpPortOf, onOtherRing }
     const shared = { space, hash, settings, clock, platform, numbers, faults, index, ...outside }
     const machine = machineDigits(deps.startedAt, perNode.machine)
     return new RunningNode({ ...shared, ...perNode, machine }, server, self)

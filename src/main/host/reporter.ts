@@ -67,6 +67,12 @@ export class Reporter {
     return this.#deps.timers === REAL_TIME && this.#withServices.size === 0 && this.batcher.isCalm
   }
 
+  /** When the current rest began. Null unless all `peers` run here, since changes on other hosts are not seen. */
+  restingSinceMs(peers: readonly Id[]): number | null {
+    const isLocal = (id: Id): boolean => this.#deps.nodeTable.find(id) !== undefined
+    return this.isAtRest && peers.every(isLocal) ? this.batcher.activeAtMs : null
+  }
+
   /** The entry as the lab sees it. */
   view(entry: NodeEntry): NodeView {
     const { index } = this.#deps

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { FixFingers } from './fix-fingers'
 
 /** A table of four far fingers that logs its calls, and is correct or not according to `right`. */
-function fixture(right: () => boolean = () => true) {
+function fixture(right: () => boolean = () => true, restingSinceMs?: () => number | null) {
   const calls: string[] = []
   const failures: unknown[] = []
   let gate = Promise.resolve()
@@ -20,7 +20,8 @@ function fixture(right: () => boolean = () => true) {
   const fixFingers = new FixFingers(
     table,
     () => 'n8',
-    (cause) => failures.push(cause)
+    (cause) => failures.push(cause),
+    restingSinceMs
   )
   const runCheck = async (pace: 'thorough' | 'calm', busy = false): Promise<string[]> => {
     calls.length = 0
@@ -45,6 +46,22 @@ describe('when fingers are checked', () => {
     expect(await runCheck('calm')).toEqual(['all'])
     for (let round = 0; round < 3; round++) expect(await runCheck('calm')).toEqual([])
     expect(await runCheck('calm')).toEqual(['next'])
+  })
+
+  test('at rest, less often once each was found correct, and at the usual rate again after any change', async () => {
+    let sinceMs: number | null = 1
+    const { fixFingers, runCheck } = fixture(undefined, () => sinceMs)
+    fixFingers.settle()
+    const checksIn = async (rounds: number): Promise<number> => {
+      let checks = 0
+      for (let round = 0; round < rounds; round++) checks += (await runCheck('calm')).length
+      return checks
+    }
+    expect([await checksIn(16), await checksIn(32)]).toEqual([4, 2])
+    sinceMs = 2
+    expect([await checksIn(16), await checksIn(32)]).toEqual([4, 2])
+    sinceMs = null
+    expect(await checksIn(32)).toBe(8)
   })
 
   test('as long as any is wrong, all of them again', async () => {

@@ -10,6 +10,8 @@ import type { Pace } from '../ring/maintenance'
 const CHECKS = 3
 /** Maximum consecutive rounds that skip the check because the ring is busy. */
 const MAX_POSTPONED = 4
+/** How many times less often a finger is checked once all were found correct in a ring at rest. */
+const REST_FACTOR = 4
 
 type Fingers = Pick<FingerTable, 'farCount' | 'copy' | 'fixAll' | 'fixNext'>
 
@@ -18,6 +20,9 @@ export class FixFingers {
   /** The node whose table to copy initially; null while this node is alone. */
   readonly #neighbour: () => Id | null
   readonly #onFailure: (cause: unknown) => void
+  readonly #restingSinceMs: () => number | null
+  /** The start of the current rest, and the number of single checks during it. */
+  #rest: { sinceMs: number | null; checks: number } = { sinceMs: null, checks: 0 }
   #checks = CHECKS
   #postponed = 0
   #changes = 0
@@ -26,7 +31,13 @@ export class FixFingers {
   #rested = 0
   #running: Promise<void> | null = null
 
-  constructor(fingers: Fingers, neighbour: () => Id | null, onFailure: (cause: unknown) => void) {
+  constructor(
+    fingers: Fingers,
+    neighbour: () => Id | null,
+    onFailure: (cause: unknown) => void,
+    restingSinceMs: () => number | null = () => null
+  ) {
+    this.#restingSinceMs = restingSinceMs
     this.#fingers = fingers
     this.#neighbour = neighbour
     this.#onFailure = onFailure
@@ -61,7 +72,17 @@ export class FixFingers {
   #isDue(pace: Pace, busy: boolean): boolean {
     if (pace === 'thorough') return this.#checks > 1 && (!busy || this.#postponed++ >= MAX_POSTPONED)
     // Check less often with more fingers: a wrong one costs less, and a larger ring has more nodes that check.
-    return this.#checks > 0 || this.#rested++ >= this.#fingers.farCount - 1
+    if (this.#checks > 0) return true
+    const { farCount } = this.#fingers
+    if (++this.#rested < farCount) return false
+    return !this.#isVerifiedAtRest(farCount) || this.#rested >= REST_FACTOR * farCount
+  }
+
+  /** Whether every far finger was checked since the ring came to rest. Any change in the ring starts the count again. */
+  #isVerifiedAtRest(farCount: number): boolean {
+    const sinceMs = this.#restingSinceMs()
+    if (sinceMs !== this.#rest.sinceMs) this.#rest = { sinceMs, checks: 0 }
+    return sinceMs !== null && this.#rest.checks >= farCount
   }
 
   async #fixAll(): Promise<void> {
@@ -78,6 +99,7 @@ export class FixFingers {
   /** One wrong finger indicates a distant change, so it triggers a check of all. */
   async #fixNext(): Promise<void> {
     this.#rested = 0
+    this.#rest.checks++
     if (!(await this.#fingers.fixNext())) this.#checks = 1
   }
 }
