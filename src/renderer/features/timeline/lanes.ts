@@ -62,25 +62,37 @@ const STATUS_OF: Record<EpisodeKind, readonly [NodeStatus, NodeStatus]> = {
   resume: ['running', 'running']
 }
 
-/** Marks of the Membership lane: one per episode, without its failed members. Marks that would touch are merged. */
+interface MemberGroup {
+  key: number
+  x: number
+  nodes: Set<Id>
+  status: NodeStatus
+  done: EpisodeKind | null
+  hasFounders: boolean
+}
+
+/**
+ * Marks of the Membership lane: one per episode, without its failed members. Marks that would touch are merged, except
+ * a join with the ring's start, whose nodes the captions do not count as joined.
+ */
 export function memberMarks(episodes: readonly Episode[], scale: Scale): PlacedMark[] {
-  const groups: { key: number; x: number; nodes: Set<Id>; status: NodeStatus; done: EpisodeKind | null }[] = []
+  const groups: MemberGroup[] = []
   for (const episode of inside(episodes, scale)) {
-    const { kind, seq, atMs, members } = episode
+    const { kind, seq, atMs, members, hasFounders } = episode
     const changed = members.filter(({ state }) => state !== 'failed')
     const nodes = (changed.length > 0 ? changed : members).map(({ node }) => node)
     const done = isUnderway(episode) || changed.length === 0 ? null : kind
     const status = changed.length === 0 && kind === 'join' ? 'crashed' : STATUS_OF[kind][done === null ? 0 : 1]
     const x = atMs * scale.pxPerMs
     const last = groups.at(-1)
-    if (last?.status === status && last.done === done && x - last.x < MARK_PX)
+    if (last?.status === status && last.done === done && last.hasFounders === hasFounders && x - last.x < MARK_PX)
       for (const node of nodes) last.nodes.add(node)
-    else groups.push({ key: seq, x, nodes: new Set(nodes), status, done })
+    else groups.push({ key: seq, x, nodes: new Set(nodes), status, done, hasFounders })
   }
   return labelled(
-    groups.map(({ nodes, done, ...mark }) => {
+    groups.map(({ nodes, done, key, x, status }) => {
       const label = nodes.size === 1 ? nodeLabel([...nodes][0] ?? '') : plural(nodes.size, 'node')
-      return { ...mark, label, ...(done === null ? {} : { title: episodeTitle(done, label) }) }
+      return { key, x, status, label, ...(done === null ? {} : { title: episodeTitle(done, label) }) }
     }),
     scale
   )
