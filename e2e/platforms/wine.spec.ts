@@ -56,6 +56,8 @@ test('the command line passes its tests on Windows’ Node', async () => {
     })
     console.log(output)
     expect(output).toMatch(/ pass [1-9]/)
+    // Node's runner exits with 0 after a failed `after` hook.
+    expect(output).not.toContain('failing tests')
   } finally {
     spawnSync('wineserver', ['--kill'], { env, stdio: 'ignore' })
     rmSync(folder, { recursive: true, force: true, maxRetries: 5 })

@@ -29,10 +29,21 @@ const valueOf = async (key, at) => (await cli(['get', key, ...at])).bytes.toStri
 const folder = mkdtempSync(join(tmpdir(), 'travaux dirigés '))
 process.chdir(folder)
 afterEach(killAll)
-after(() => {
+after(async () => {
   process.chdir(tmpdir())
-  rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
+  await until('the end of the programs that run in the folder', removeFolder)
 })
+
+/** Windows keeps a process's current folder, and the programs of a killed lab end a moment after it. */
+function removeFolder() {
+  try {
+    rmSync(folder, { recursive: true, force: true })
+    return true
+  } catch (error) {
+    if (['EBUSY', 'EPERM'].includes(error.code)) return false
+    throw error
+  }
+}
 
 test('a served lab keeps text and bytes unchanged, imports a spreadsheet and exports a snapshot', async () => {
   const { at, url } = await serve('--nodes', '4')
