@@ -164,8 +164,9 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
       await settled(lab, 4)
       for (let i = 1; i < KEYS; i++) expect((await ours.get(`key ${i}`)).found).toBe(true)
       expect((await ours.get(`own ${n}`)).found).toBe(true)
-      expect(lab.model.state().health).toMatchObject({ level: 'ideal', lostKeys: 0 })
-      expect(lab.model.state().health.strangers).toBeUndefined()
+      // It stays in the successor lists of farther nodes until they have stabilized.
+      await expect.poll(() => lab?.model.state().health.strangers, WAIT).toBeUndefined()
+      await expect.poll(() => lab?.model.state().health, WAIT).toMatchObject({ level: 'ideal', lostKeys: 0 })
     })
 
     it('takes over from a neighbour that dies, and is alone again', async () => {
