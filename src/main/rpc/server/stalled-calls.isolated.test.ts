@@ -23,9 +23,12 @@ afterEach(async () => {
 })
 
 /** A node that returns a new 1 MiB value for every request. */
-async function giver(): Promise<TestNode> {
+async function giver(onRequest: () => void): Promise<TestNode> {
   const owner = { id: HIGH, address: '127.0.0.1:1' }
-  const value = (): Uint8Array => new Uint8Array(MIB)
+  const value = (): Uint8Array => {
+    onRequest()
+    return new Uint8Array(MIB)
+  }
   const handler: Handler = {
     handle: () => ({ found: true, value: value(), expiresAtMs: 0, owner, path: [] }) as never
   }
@@ -70,11 +73,13 @@ const bytesInUse = (): number => {
 }
 
 test.each([5, 60])('a link whose peer leaves %i values unread ends, and gives their memory back', async (values) => {
-  const node = await giver()
+  // The link may last only READ_MS, which a poll could miss.
+  let mostLinks = 0
+  const node: TestNode = await giver(() => (mostLinks = Math.max(mostLinks, node.links.linkCount)))
   const before = bytesInUse()
   const { over } = deaf(node, LINK_PATH, calling(values))
-  await expect.poll(() => node.links.linkCount).toBe(1)
   await expect.poll(over).toBe(true)
+  expect(mostLinks).toBe(1)
   expect(node.links.linkCount).toBe(0)
   await expect.poll(() => bytesInUse() - before).toBeLessThan(4 * MIB)
 })
