@@ -46,7 +46,7 @@ export class ServedLab {
       child.stdout?.on('data', (data: Buffer) => {
         output += String(data)
         if (/sample keys?\.|The lab is empty/.test(output)) started()
-        const problem = /[^\n]*did not start[^\n]*/.exec(output)?.[0]
+        const problem = /[^\n]*(did not start|are incomplete)[^\n]*/.exec(output)?.[0]
         if (problem !== undefined) failed(new Error(problem))
       })
       child.once('error', failed).once('exit', () => failed(new Error(`lab ended: ${output}`)))

@@ -34,7 +34,7 @@ export function serveVirtualLab(): Promise<ServedLab> {
 
 async function untilServed(program: Running): Promise<ServedLab> {
   const [link = '', origin = '', port = ''] = await program.prints(/(http:\/\/127\.0\.0\.1:(\d+))\/\?token=\S+/)
-  await program.prints(/running with \d+ sample keys?\.|The lab is empty|did not start/)
+  await program.prints(/running with \d+ sample keys?\.|The lab is empty|did not start|are incomplete/)
   let stopped: Promise<number | NodeJS.Signals> | undefined
   const stop = () => (stopped ??= stopProgram(program))
   return { origin, port: Number(port), link, program, stop }

@@ -69,9 +69,9 @@ test('window and ring come up', async () => {
   const program = start()
   const [window, ring] = await Promise.all([
     program.prints(/The window is open\./).then(took),
-    program.prints(/16 nodes are running with 200 sample keys\.|did not start/).then(took)
+    program.prints(/16 nodes are running with 200 sample keys\.|did not start|are incomplete/).then(took)
   ])
-  expect(program.output()).not.toContain('did not start')
+  expect(program.output()).not.toMatch(/did not start|are incomplete/)
   console.log(`window painted after ${window} ms, 16 nodes and 200 keys after ${ring} ms`)
   expect(await stopProgram(program)).toBe(0)
 })

@@ -1,5 +1,6 @@
 import { defaultCount } from '../../shared/ids'
 import { MAX_BITS } from '../../shared/limits'
+import type { NodeView } from '../../shared/model'
 import type { LabApi } from './lab-api'
 import { beginOpening } from './opening'
 import { OptionError, type RingFlags } from '../startup/options'
@@ -52,11 +53,21 @@ async function begin(lab: LabApi, options: Ring, onOpened: () => void): Promise<
   const pending = lab.handle('lab.start', { count: nodes, places, weight: 1, ids: [], sampleKeys })
   onOpened()
   const reply = await pending
-  if (!reply.ok) return `${warning}The ring did not start: ${reply.error.message}`
+  if (!reply.ok) return `${warning}${await failureSummary(lab)}: ${reply.error.message}`
   const keys = sampleKeys === 1 ? '1 sample key' : `${sampleKeys} sample keys`
-  const { length } = reply.value.nodes
-  return `${warning}${length === 1 ? '1 node is running with' : `${length} nodes are running with`} ${keys}.`
+  return `${warning}${running(reply.value.nodes.length)} with ${keys}.`
 }
+
+/** Names the step of `lab.start` that failed. The sample keys' task exists only once the nodes are running. */
+async function failureSummary(lab: LabApi): Promise<string> {
+  const state = await lab.handle('lab.state', {})
+  const live = state.ok && state.value.tasks.length > 0 ? state.value.nodes.filter(isRunning).length : 0
+  return live === 0 ? 'The ring did not start' : `${running(live)}, but the sample keys are incomplete`
+}
+
+const isRunning = ({ state }: NodeView): boolean => state === 'running'
+
+const running = (nodes: number): string => (nodes === 1 ? '1 node is running' : `${nodes} nodes are running`)
 
 /** Describes the nodes restored from disk. */
 function restoredSummary(up: number, down: number): string {
