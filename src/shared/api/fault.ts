@@ -70,6 +70,9 @@ export function namesOf(names: FaultEnd): readonly string[] {
   return typeof names === 'string' ? [names] : names
 }
 
+/** Whether an end includes a node. */
+export const covers = (end: FaultEnd, node: string): boolean => end === null || namesOf(end).includes(node)
+
 /** Every node that a fault names. */
 export function nodesOf(fault: Fault): readonly string[] {
   return isLinkFault(fault) ? [...namesOf(fault.from), ...namesOf(fault.to)] : namesOf(fault.nodes)

@@ -1,6 +1,8 @@
 /** Commands that step through the ring, one change at a time. */
 import type { Responses } from '../../../shared/api/contract'
+import { covers, isLinkFault } from '../../../shared/api/fault'
 import type { HeldView } from '../../../shared/api/held-messages'
+import type { FaultView } from '../../../shared/api/schemas/faults'
 import { LIVE_STATES } from '../../../shared/model'
 import { endsStep, STEPPING } from '../../../shared/stepping'
 import { LabFailure } from '../../host/failure'
@@ -10,8 +12,10 @@ import type { CommandTable } from './types'
 
 /** A step ends without a change after this long. That is enough for a hung node to be found down. */
 const MAX_STEP_MS = 5000
-/** The same for a ring on which nothing is wrong or under way. */
+/** The same for a ring on which nothing is wrong or under way, plus its links' delay. */
 const AT_REST_MS = 300
+/** An exponential delay exceeds this many times its jitter in less than 1 % of messages. */
+const JITTERS = 5
 /** How long to wait for the reply to a delivered request, before the next message is delivered. */
 const REPLY_MS = 100
 const POLL_MS = 1
@@ -59,9 +63,10 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
   const startedMs = timers.now()
   /** When a client's request last made progress. A delayed message of it is under way, but not waiting. */
   let activeMs = startedMs
+  const quietMs = model.faults.reduce((sum, fault) => sum + maxDelayMs(fault), AT_REST_MS)
   const isOver = (): boolean =>
     timers.now() - startedMs > MAX_STEP_MS ||
-    (timers.now() - activeMs > AT_REST_MS && waiting().length === 0 && isAtRest(lab))
+    (timers.now() - activeMs > quietMs && waiting().length === 0 && isAtRest(lab))
   try {
     await host.call('clock', { rate: 1, paused: false, stepping: true })
     for (await poll(); isOn() && !isOver();) {
@@ -72,8 +77,9 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
         await host.call('decide', { held: [oldest.held], decision: 'deliver', ms: 0 })
       }
       const [before, untilMs] = [new Set(model.held.map(({ held }) => held)), timers.now() + REPLY_MS]
-      const awaitsReply = (): boolean =>
-        oldest?.isAnswer === false && timers.now() < untilMs && !hasEffect(oldest, before, model.held)
+      // Waiting for a delayed request would hold up the other messages until their deadlines pass.
+      const isPrompt = oldest?.isAnswer === false && !model.faults.some((fault) => delays(fault, oldest))
+      const awaitsReply = (): boolean => isPrompt && timers.now() < untilMs && !hasEffect(oldest, before, model.held)
       do await poll()
       while (isOn() && awaitsReply())
     }
@@ -88,6 +94,19 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
 /** Whether the receiver of a request has sent anything since. */
 const hasEffect = ({ to }: HeldView, before: ReadonlySet<string>, now: readonly HeldView[]): boolean =>
   now.some(({ held, from }) => from === to && !before.has(held))
+
+/** How long a fault can keep a message under way. */
+function maxDelayMs({ state, what }: FaultView): number {
+  if (state !== 'on') return 0
+  if (what.kind === 'delay') return what.ms + JITTERS * what.jitterMs
+  if (what.kind === 'reorder') return what.ms
+  return what.kind === 'bandwidth' ? MAX_STEP_MS : 0
+}
+
+function delays(fault: FaultView, { from, to }: HeldView): boolean {
+  const { what } = fault
+  return maxDelayMs(fault) > 0 && isLinkFault(what) && covers(what.from, from) && covers(what.to, to)
+}
 
 function isAtRest({ model }: LabContext): boolean {
   const { health, copies } = model.state()

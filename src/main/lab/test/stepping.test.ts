@@ -103,12 +103,13 @@ test.each([
   expect(step?.why).toContain(reason)
 })
 
-test('a step follows a put through slow links, until its owner stores it', async () => {
+test.each([100, 200, 400])('steps follow a put through a delay of %i ms, and no node seems dead', async (ms) => {
   const { lab } = await ringAtRest(FIVE, { fingersOnly: true })
-  await ok(lab, 'fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 100 }] })
+  await ok(lab, 'fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms }] })
   await ok(lab, 'held.stepThrough', {})
   void send(lab, 'key.put', { key: 'a', value: { encoding: 'utf8', data: 'b' }, from: full('10') })
   await lab.time.pass(100)
   const titles = (await stepsToRest(lab)).flat().map(({ title }) => title)
   expect(titles).toEqual(expect.arrayContaining(['The owner stores a write', 'The answer']))
+  expect(eventsOf(lab).filter(({ type }) => type === 'peer-dead')).toEqual([])
 })

@@ -1,5 +1,13 @@
 /** Descriptions of faults for the fault lists and the link matrix. */
-import { type Fault, type FaultEnd, type FaultKind, isLinkFault, namesOf, type Preset } from '../../../shared/api/fault'
+import {
+  covers,
+  type Fault,
+  type FaultEnd,
+  type FaultKind,
+  isLinkFault,
+  namesOf,
+  type Preset
+} from '../../../shared/api/fault'
 import { nodeLabel, type Id } from '../../../shared/ids'
 import type { TraceKind } from '../../../shared/recording/trace'
 import { keyText } from '../../../shared/key-text'
@@ -116,8 +124,6 @@ const LETTERS: readonly [FaultKind, string][] = [
 /** The character of the most severe of `faults`. */
 export const cellLetter = (faults: readonly Fault[]): string =>
   LETTERS.find(([kind]) => faults.some((one) => one.kind === kind))?.[1] ?? ''
-
-const covers = (end: FaultEnd, id: Id): boolean => end === null || namesOf(end).includes(id)
 
 /** The faults on the link from one node to another. */
 export const faultsBetween = (faults: readonly Fault[], from: Id, to: Id): Fault[] =>
