@@ -33,19 +33,45 @@ describe('SystemClock', () => {
   ])('at rest, %i nodes with a period of %i ms wake up %i times per period, and keep it', (nodes, periodMs, phases) => {
     const clock = new SystemClock()
     clock.rest = () => ({ periodMs, nodes })
-    const wakeUps = new Set<number>()
+    let wakeUps = 0
+    let lastMs = -Infinity
     let rounds = 0
     const pause = (): void => {
       clock.schedule(periodMs * (0.8 + 0.4 * ((rounds++ * 0.618) % 1)), () => {
-        wakeUps.add(Math.round(clock.now() / 10))
+        // With fake timers, a turn of the event loop takes 1 ms.
+        if (clock.now() - lastMs > 1) wakeUps++
+        lastMs = clock.now()
         pause()
       })
     }
     for (let i = 0; i < nodes; i++) pause()
     vi.advanceTimersByTime(100 * periodMs)
-    expect(wakeUps.size).toBeLessThanOrEqual(100 * phases + 1)
-    expect(wakeUps.size).toBeGreaterThan(80 * phases)
+    expect(wakeUps).toBeLessThanOrEqual(100 * phases + 1)
+    expect(wakeUps).toBeGreaterThan(80 * phases)
     expect(Math.abs(rounds / nodes - 100.5)).toBeLessThan(1.5)
+  })
+
+  test.each([
+    ['at rest', { periodMs: 2000, nodes: 64 }, 8],
+    ['once the rest has ended', null, 1]
+  ])('a phase lets other work run between its tasks %s', (_, rest, perTurn) => {
+    const clock = new SystemClock()
+    clock.rest = () => ({ periodMs: 2000, nodes: 64 })
+    const ran: number[] = []
+    let ranBeforeOther = 0
+    const cancels = Array.from({ length: 64 }, (_, i) =>
+      clock.schedule(2000, () => {
+        ran.push(i)
+        if (i > 0) return
+        cancels[63]!()
+        setImmediate(() => (ranBeforeOther = ran.length))
+      })
+    )
+    clock.rest = () => rest
+    vi.runAllTimers()
+    // The next turn was queued before the other work.
+    expect(ranBeforeOther).toBe(2 * perTurn)
+    expect(ran).toEqual([...Array(63).keys()])
   })
 
   test('forgets a cancelled task, and a second cancel does nothing', () => {

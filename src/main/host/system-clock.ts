@@ -28,6 +28,8 @@ const MIN_STEPS = 8
 
 /** At rest, the period is divided into as many phases as it takes to run about this many nodes' rounds at once. */
 const NODES_PER_PHASE = 64
+/** How many of a phase's tasks run in one turn of the event loop. Once a request has ended the rest, only one does. */
+const TASKS_PER_TURN = 8
 /** A delay of at least this share of the period is a pause at the slow period, with its jitter. */
 const SLOW_SHARE = 0.75
 
@@ -53,6 +55,8 @@ export class SystemClock implements Clock {
   readonly #tasks = new Set<Task>()
   /** The slots by their due time, in ms. */
   readonly #slots = new Map<number, Slot>()
+  /** The tasks of a phase that wait for their turn. */
+  readonly #queued = new Set<() => void>()
   #currentRate = 1
   #isPaused = false
   /** The reading at which the clock stands, or null while it runs. */
@@ -149,10 +153,28 @@ export class SystemClock implements Clock {
     const rest = this.#currentRate === 1 ? this.rest() : null
     if (rest !== null && task.leftMs >= SLOW_SHARE * rest.periodMs) {
       const gridMs = rest.periodMs / Math.max(1, Math.ceil(rest.nodes / NODES_PER_PHASE))
-      task.disarm = this.#onGrid(Math.round((this.#timers.now() + task.leftMs) / gridMs) * gridMs, run)
+      const atMs = Math.round((this.#timers.now() + task.leftMs) / gridMs) * gridMs
+      task.disarm = this.#onGrid(atMs, () => (task.disarm = this.#inTurn(run)))
       return
     }
     task.disarm = this.#after(Math.max(TICK_MS, task.leftMs) / this.#currentRate, run)
+  }
+
+  /** Spreads a phase over turns of the event loop. A request would otherwise wait for all of its rounds. */
+  #inTurn(task: () => void): Cancel {
+    if (this.#queued.size === 0) this.#timers.soon(() => this.#takeTurn())
+    this.#queued.add(task)
+    return () => void this.#queued.delete(task)
+  }
+
+  #takeTurn(): void {
+    let left = this.rest() === null ? 1 : TASKS_PER_TURN
+    if (this.#queued.size > left) this.#timers.soon(() => this.#takeTurn())
+    for (const task of this.#queued) {
+      if (left-- === 0) return
+      this.#queued.delete(task)
+      task()
+    }
   }
 
   #after(delayMs: number, task: () => void): Cancel {
