@@ -6,7 +6,7 @@
 import type { Id } from '../../../shared/ids'
 import type { NodeEvent } from '../../../shared/events'
 import type { NodeRef, RangeView } from '../../../shared/model'
-import { coveredFrom, overlaps } from '../arcs'
+import { type Arc, coveredFrom, overlaps } from '../arcs'
 import type { NodeEnvironment } from '../environment'
 import type { Incarnation } from '../incarnation'
 import { RETRY_MS } from '../records/dedup-log'
@@ -117,7 +117,8 @@ export class RangeManager {
     }
     this.#viewChange = new ViewChange({ ...shared, suspects, audience: () => this.#audience })
     this.#learners = new Learners({ ...shared, self: self.id })
-    this.#orphans = new Orphans({ ...deps.lookup, storage, replica, sync, incoming: () => this.foreignImport.incoming })
+    const incoming = (): Arc[] => this.foreignImport.incoming
+    this.#orphans = new Orphans({ ...deps.lookup, storage, replica, sync, incoming })
     this.#reconciler = new ViewReconciler({
       ...shared,
       viewChange: this.#viewChange,
@@ -126,7 +127,7 @@ export class RangeManager {
       leavesWith: (id) => this.#decommission.leavesWith(id),
       recheck: () => this.recheck()
     })
-    this.#takeover = new Takeover({ ...shared, suspects, mayClaim: () => this.#mayClaim })
+    this.#takeover = new Takeover({ ...shared, suspects, incoming, mayClaim: () => this.#mayClaim })
     this.router = new RequestRouter(shared)
     this.foreignImport = new ForeignImport({
       ...shared,

@@ -1,7 +1,7 @@
 /**
- * Takes over abandoned ranges: either all members of the view are proven dead, or no nearby node knows a view and no
- * unresponsive peer might. The range's owner according to the ring pointers starts a new view, and marks it `lossy`
- * because records may be missing.
+ * Takes over abandoned ranges: either all members of the view are proven dead, or no nearby node knows a current view
+ * and no unresponsive peer might. The range's owner according to the ring pointers starts a new view, and marks it
+ * `lossy` because records may be missing.
  */
 import { between, type Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
@@ -14,6 +14,7 @@ import type { Clock } from '../ports'
 import type { Ring } from '../ring/ring'
 import type { MemberLiveness } from './member-liveness'
 import { acceptorOf, type Known } from './acceptor-steps'
+import { OutdatedViews, reportOf, servesPartOf } from './foreign-reports'
 import type { Suspects } from './suspects'
 import type { Replica } from './replica'
 import { coordinatorOf, epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
@@ -40,10 +41,13 @@ export interface TakeoverDeps {
   readonly clock: Clock
   /** Whether this node may take over ranges. */
   mayClaim(): boolean
+  /** Ranges that a foreign node is transferring to this node. */
+  incoming(): readonly Arc[]
 }
 
 export class Takeover {
   readonly #deps: TakeoverDeps
+  readonly #outdated = new OutdatedViews()
   #isQuerying = false
   #queriedAtMs = Number.NEGATIVE_INFINITY
   #unknownSinceMs = Number.POSITIVE_INFINITY
@@ -116,12 +120,17 @@ export class Takeover {
     return { start: ring.state.pred, end: self.id }
   }
 
-  /** The parts of this node's range with no known view. */
+  /** The known views that are not out of date. A foreign node may stop reporting a range while it transfers it. */
+  get #current(): Known[] {
+    const { replica, incoming } = this.#deps
+    return replica.state.known.filter((one) => !this.#outdated.has(one) || incoming().some((arc) => overlaps(arc, one)))
+  }
+
+  /** The parts of this node's range with no current view. */
   #unknown(): Arc[] {
     const own = this.#ownRange
     let left: Arc[] = [own]
-    for (const one of this.#deps.replica.state.known)
-      if (overlaps(one, own)) left = left.flatMap((arc) => without(arc, one))
+    for (const one of this.#current) if (overlaps(one, own)) left = left.flatMap((arc) => without(arc, one))
     return left
   }
 
@@ -151,13 +160,18 @@ export class Takeover {
     const answers = await Promise.all(
       [...ids].map((id) => peers.callUntilDead(id, 'viewsOf', this.#ownRange).catch(() => null))
     )
-    for (const answer of answers) if (answer !== null) this.#learn(answer)
+    for (const [i, id] of [...ids].entries()) this.#learn(id, answers[i])
   }
 
-  #learn({ views, ceilingMs }: ResponseOf<'viewsOf'>): void {
+  /** Installs the views in a peer's reply. If the peer is a foreign node, returns the range that it serves. */
+  #learn(id: Id, answer: ResponseOf<'viewsOf'> | null | undefined): Arc | undefined {
+    if (!answer) return undefined
     const { replica } = this.#deps
-    replica.install(views)
-    replica.noteCeiling(ceilingMs)
+    replica.install(answer.views)
+    replica.noteCeiling(answer.ceilingMs)
+    const report = reportOf(id, answer.views)
+    if (report !== undefined) this.#outdated.update(report, replica.state.known, this.#ownRange)
+    return report
   }
 
   async #queryAndClaim(): Promise<void> {
@@ -170,7 +184,7 @@ export class Takeover {
     const answers = await Promise.all(
       [...around].map((id) => peers.callUntilDead(id, 'viewsOf', queried).catch(() => undefined))
     )
-    for (const answer of answers) if (answer) this.#learn(answer)
+    const reports = [...around].map((id, i) => this.#learn(id, answers[i]))
     // An unresponsive neighbour may know a newer view.
     const isDead = (id: Id): boolean => isProof(peers.evidenceOf(id)) || peers.gone.has(id)
     const isSure = [...around].every((id, i) => answers[i] !== undefined && (answers[i] !== null || isDead(id)))
@@ -179,10 +193,11 @@ export class Takeover {
       if (!(await liveness.areDead(one.view.members))) continue
       await this.#queryNextHolders(one)
       if (!(await this.#isNext()) || !this.#abandoned().includes(one)) continue
-      // A foreign node has taken over the range by its own rules, and will hand it over once it learns of this node.
-      if (answers.some((answer) => answer?.views.some((view) => view.epoch === 0 && overlaps(view, one)))) continue
       // Claim only the part in this node's range. The rest would have to be passed from node to node around the ring.
-      for (const arc of common(one, this.#ownRange)) this.#claim(arc, one.view)
+      const arcs = common(one, this.#ownRange)
+      // A foreign node has taken over the range by its own rules, and will hand it over once it learns of this node.
+      if (reports.some((report) => servesPartOf(report, arcs))) continue
+      for (const arc of arcs) this.#claim(arc, one.view)
     }
     // An unresponsive peer may be the one that serves the range.
     if (suspects.probe() || answers.some((answer) => answer?.hasSilent === true)) return
@@ -203,7 +218,7 @@ export class Takeover {
     for (let id = this.#holderAfter(end); !queried.has(id); id = this.#holderAfter(end)) {
       queried.add(id)
       const answer = await peers.callUntilDead(id, 'viewsOf', { start: self.id, end: self.id }).catch(() => null)
-      if (answer !== null) this.#learn(answer)
+      this.#learn(id, answer)
     }
   }
 
@@ -259,7 +274,7 @@ export class Takeover {
     if (answers === null) return false
     const [known, around] = answers
     if (known === null || around === null) return null
-    this.#learn(known)
+    if (servesPartOf(this.#learn(id, known), this.#unknown())) return false
     return !known.hasSilent && !this.#namesNodeIn(around, own) && around
   }
 
@@ -299,7 +314,7 @@ export class Takeover {
 
   /** The members of the views on either side of the gaps in the known views. */
   #borderingMembers(): ViewMember[] {
-    const { known } = this.#deps.replica.state
+    const known = this.#current
     const [first] = known
     if (first === undefined) return []
     let gaps: Arc[] = [{ start: first.end, end: first.end }]

@@ -1,104 +1,26 @@
 /** The Torus service on real nodes, and mixed rings of lab and Torus nodes: values, TTLs and deletes move both ways. */
-import { afterEach, describe, expect, test, vi } from 'vitest'
-import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
+import { describe, expect, test, vi } from 'vitest'
+import { type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
-import { FaultTable } from '../../faults/table'
-import { SystemClock } from '../system-clock'
-import { RingServer } from '../../rpc/server/server'
 import { TorusClient } from '../../interop/torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
 import { UnnamedValueStore } from '../../interop/torus/unnamed-values'
-import { TestPeer, torusHash } from '../../interop/torus/test/test-peer'
-import { hashId } from '../../rpc/wire/hash'
-import { KeyIndex } from '../keys/key-index'
-import { RunningNode } from '../running-node'
-import { SYSTEM } from '../platform/system'
-
-const TIMEOUT_MS = 5000
-const WAIT = { interval: 20 }
-const client = new TorusClient('')
-const cleanups: (() => unknown)[] = []
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
-})
-
-interface Node {
-  readonly running: RunningNode
-  readonly ref: NodeRef
-}
-
-async function node(contacts: readonly NodeRef[], torusToken = ''): Promise<Node> {
-  const clock = new SystemClock()
-  const server = await RingServer.bind({ space: SPACE_160, port: 0, torusToken })
-  const ref = { id: hashId(SPACE_160, server.address), address: server.address }
-  const running = new RunningNode(
-    {
-      space: SPACE_160,
-      settings: { bits: 160, successors: 8, stabilizeIntervalMs: 200 },
-      clock,
-      platform: SYSTEM,
-      faults: new FaultTable(clock),
-      index: new KeyIndex({ space: SPACE_160, wall: () => clock.wall(), atMs: () => clock.now() }),
-      emit: () => undefined,
-      torusToken
-    },
-    server,
-    ref
-  )
-  cleanups.push(() => running.close(50))
-  if (contacts.length === 0) running.node.bootstrap()
-  else await running.node.join(contacts)
-  await running.node.ready()
-  return { running, ref }
-}
-
-/** Starts `count` lab nodes. */
-async function ours(count: number): Promise<[Node, ...Node[]]> {
-  const nodes: [Node, ...Node[]] = [await node([])]
-  while (nodes.length < count) nodes.push(await node(nodes.map(({ ref }) => ref)))
-  return nodes
-}
-
-async function torus(): Promise<TestPeer> {
-  const peer = await TestPeer.start()
-  cleanups.push(() => peer.crash())
-  return peer
-}
-
-const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
-const text = (value: Uint8Array | undefined): string | undefined => value && new TextDecoder().decode(value)
-const get = async ({ running }: Node, key: string): Promise<string | undefined> =>
-  text((await running.node.get(key)).record?.value)
-const torusGet = async (address: string, key: string): Promise<string | null> => {
-  const { found, value } = await client.call(address, 'Get', { key }, TIMEOUT_MS)
-  return found ? value.toString() : null
-}
-
-/** Waits until every node, of either kind, has the correct successor and predecessor. */
-async function closed(nodes: readonly Node[], peers: readonly TestPeer[]): Promise<void> {
-  const positions = (): { id: Id; before: Id | undefined; after: Id | undefined }[] =>
-    [
-      ...nodes.map(({ ref, running }) => {
-        const { predecessor, successors } = running.node.beliefs()
-        return { id: ref.id, before: predecessor, after: successors[0] }
-      }),
-      ...peers.map(({ self, predecessor, successor }) => ({
-        id: self.id,
-        before: predecessor?.id,
-        after: successor.id
-      }))
-    ].sort((a, b) => (a.id < b.id ? -1 : 1))
-  await expect
-    .poll(() => positions().map(({ before, after }) => [before, after]), WAIT)
-    .toEqual(positions().map((_, i, all) => [all.at(i - 1)?.id, all[(i + 1) % all.length]?.id]))
-}
-
-/** Keys, `count` of which are in (start, end]. */
-function keysIn(start: Id, end: Id, count: number): string[] {
-  const found: string[] = []
-  for (let i = 0; found.length < count; i++) if (inArc(start, torusHash(`key${i}`), end)) found.push(`key${i}`)
-  return found
-}
+import { type TestPeer, torusHash } from '../../interop/torus/test/test-peer'
+import {
+  bytes,
+  cleanups,
+  client,
+  closed,
+  get,
+  keysIn,
+  type Node,
+  node,
+  ours,
+  TIMEOUT_MS,
+  torus,
+  torusGet,
+  WAIT
+} from './mixed-ring'
 
 describe('the service of one node', () => {
   test('answers as Torus does', async () => {
@@ -218,7 +140,7 @@ describe('the service of one node', () => {
   })
 
   test('requires the token if there is one', async () => {
-    const { ref } = await node([], 'secret')
+    const { ref } = await node([], { torusToken: 'secret' })
     await expect(client.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('missing auth token')
     const wrong = new TorusClient('wrong')
     await expect(wrong.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('invalid auth token')
@@ -381,7 +303,7 @@ describe('our nodes on a ring of Torus', () => {
     expect(await get(heir, key)).toBe('v')
   })
 
-  test('keep what a node of Torus hands over when it leaves, and its copies when it dies', async () => {
+  test('keep what a node of Torus hands over when it leaves', async () => {
     const { peers, keys } = await torusRing(60)
     const nodes = [await node([peers[0].self])]
     nodes.push(await node([nodes[0]?.ref as NodeRef]))

@@ -178,7 +178,7 @@ export class TorusAdapter implements ForeignPeers {
     const predecessor = await peer.predecessor(to.address, timeoutMs)
     if (predecessor === null || inArc(predecessor.id, keyId, to.id)) return null
     // This node may still be importing its range from there.
-    if (predecessor.id === self.id && !taking.hasTakenFrom(to)) return null
+    if (predecessor.id === self.id && taking.isPendingFrom(to)) return null
     return { kind: 'moved', hint: predecessor }
   }
 
@@ -190,7 +190,7 @@ export class TorusAdapter implements ForeignPeers {
     const isAlone = position.predecessor === null && successors.every(({ id }) => id === to.id)
     let servedFrom: Id | null = isAlone ? to.id : (position.predecessor?.id ?? null)
     // Torus adopts this node on the first notify, before this node has fetched its range.
-    if (servedFrom === self.id && !taking.hasTakenFrom(to)) servedFrom = taking.startBefore(to)
+    if (servedFrom === self.id && taking.isPendingFrom(to)) servedFrom = taking.startBefore(to)
     const life = lifeOf(to.address)
     return { node: to, predecessor, successors, life, servedFrom, serial: ++this.#serial, copies: 0, copiesChanges: 0 }
   }

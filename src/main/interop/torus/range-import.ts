@@ -66,8 +66,13 @@ export class RangeImport {
     this.#deps = deps
   }
 
-  hasTakenFrom({ address }: NodeRef): boolean {
-    return this.#taken.has(address)
+  /**
+   * Whether this node's range is still to come from its Torus successor. A node that serves its range may never import
+   * from a new successor: it sends no notify if a leaving node has already introduced it.
+   */
+  isPendingFrom({ address }: NodeRef): boolean {
+    const { self, serves } = this.#deps
+    return !this.#taken.has(address) && (this.#running.has(address) || !serves(self.id))
   }
 
   /** The start of the range that a Torus node still holds when it has only just learned of this node. */

@@ -1,0 +1,63 @@
+/** A lab node takes over the range of a crashed Torus node, whatever it has heard about that range before. */
+import { expect, test } from 'vitest'
+import { addToId, clockwiseFrom, type Id, SPACE_160 } from '../../../shared/ids'
+import type { TestPeer } from '../../interop/torus/test/test-peer'
+import { type Node, node, settled, torus } from './mixed-ring'
+
+/** Tests place lab nodes next to Torus nodes, whose ids follow from their ports. */
+const beside = ({ self }: TestPeer, offset: number): { id: Id } => ({ id: addToId(SPACE_160, self.id, BigInt(offset)) })
+
+/**
+ * A lab node and two Torus nodes, in ring order. The lab node gave its range up to `far` to that node, and has no view
+ * of the part that `near` then took from `far`.
+ */
+async function splitAmongTorus(): Promise<{ lab: Node; near: TestPeer; far: TestPeer }> {
+  const lab = await node([])
+  const order = clockwiseFrom(lab.ref.id)
+  const peers = [await torus(), await torus()].sort((a, b) => order(a.self.id, b.self.id))
+  const [near, far] = peers as [TestPeer, TestPeer]
+  await far.join(lab.ref.address)
+  await settled([lab], [far])
+  await near.join(lab.ref.address)
+  await settled([lab], peers)
+  return { lab, near, far }
+}
+
+test('a neighbour still relays the view of the crashed node', async () => {
+  const peer = await torus()
+  const first = await node([peer.self], beside(peer, 1))
+  await settled([first], [peer])
+  const second = await node([peer.self], beside(peer, 2))
+  await settled([first, second], [peer])
+  peer.crash()
+  await settled([first, second], [])
+})
+
+test('another Torus node serves the rest of the crashed node’s view', async () => {
+  const { lab, near, far } = await splitAmongTorus()
+  far.crash()
+  await settled([lab], [near])
+})
+
+test('the known view names a live Torus node that gave the range to the crashed one', async () => {
+  const { lab, near, far } = await splitAmongTorus()
+  const heir = await node([lab.ref], beside(near, 1))
+  await settled([lab, heir], [near, far])
+  near.crash()
+  await settled([lab, heir], [far])
+})
+
+test('the successor is a Torus node that a leaving node introduced', async () => {
+  const [successor, predecessor] = [await torus(), await torus()]
+  const leaver = await node([successor.self], beside(successor, -1))
+  await settled([leaver], [successor])
+  const lab = await node([leaver.ref], beside(successor, -2))
+  await settled([lab, leaver], [successor])
+  await predecessor.join(lab.ref.address)
+  await settled([lab, leaver], [successor, predecessor])
+  expect(await leaver.running.node.leave(5000)).toMatchObject({ stays: false })
+  await leaver.running.close(50)
+  await settled([lab], [successor, predecessor])
+  predecessor.crash()
+  await settled([lab], [successor])
+})
