@@ -20,6 +20,11 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
 
+/** Also releases the channel, whose back-off would fail calls to a later node on the same port. */
+function stopLater({ address }: NodeRef, stop: () => unknown): void {
+  cleanups.push(stop, () => client.forget(address))
+}
+
 export interface Node {
   readonly running: RunningNode
   readonly ref: NodeRef
@@ -47,7 +52,7 @@ export async function node(
     server,
     ref
   )
-  cleanups.push(() => running.close(50))
+  stopLater(ref, () => running.close(50))
   if (contacts.length === 0) running.node.bootstrap()
   else await running.node.join(contacts)
   await running.node.ready()
@@ -63,7 +68,7 @@ export async function ours(count: number): Promise<[Node, ...Node[]]> {
 
 export async function torus(): Promise<TestPeer> {
   const peer = await TestPeer.start()
-  cleanups.push(() => peer.crash())
+  stopLater(peer.self, () => peer.crash())
   return peer
 }
 

@@ -11,6 +11,7 @@ export class TorusClient {
   readonly #clients = new Map<string, SharedClient>()
   readonly #metadata = new Metadata()
   readonly #credentials: Credentials
+  #closed = false
 
   /** `token`, unless empty, is sent with every call. Lab nodes also require the ring's `credentials`. */
   constructor(token: string, credentials = Credentials.none) {
@@ -24,6 +25,8 @@ export class TorusClient {
     request: TorusRequest<M>,
     timeoutMs: number
   ): Promise<TorusAnswer<M>> {
+    // Nothing would release a new channel, and it would keep dialling its peer.
+    if (this.#closed) throw new ChordError('cancelled', `client is closed: ${method} at ${address}`)
     const shared = this.#clients.get(address) ?? sharedClientTo(address, this.#credentials)
     this.#clients.set(address, shared)
     const { path, requestSerialize, responseDeserialize } = torusDefinition()[method]
@@ -50,6 +53,7 @@ export class TorusClient {
   }
 
   close(): void {
+    this.#closed = true
     for (const address of [...this.#clients.keys()]) this.forget(address)
   }
 }

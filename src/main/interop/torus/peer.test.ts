@@ -22,6 +22,15 @@ test('a forbidden address fails only that call', async () => {
   await expect(position).rejects.toThrow(`address is outside the networks of this ring: ${address}`)
 })
 
+test('a closed client opens no new channel', async () => {
+  const there = await TestPeer.start()
+  onTestFinished(() => there.crash())
+  const client = new TorusClient('')
+  client.close()
+  await expect(client.call(there.self.address, 'Ping', {}, 1000)).rejects.toMatchObject({ code: 'cancelled' })
+  expect(there.calls).toEqual([])
+})
+
 test('a range that is too large for one message is fetched in parts', async () => {
   const there = await TestPeer.start()
   const client = new TorusClient('')
