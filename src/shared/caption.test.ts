@@ -50,6 +50,11 @@ test.each([
   expect(captionAfter(eventsOf(name))).toBe(expected)
 })
 
+test('a node that noticed a crash and took over is named once', () => {
+  const events = eventsOf('crash 3').filter((event) => event.type !== 'peer-dead' || event.node.startsWith('aaa4'))
+  expect(captionAfter(events)).toBe('97ff crashed. aaa4 noticed in 0.1 s and took over its 14 keys. No keys were lost.')
+})
+
 test('a partition heals, and ends when all nodes form one ring', () => {
   const partitioned = narrativesAfter(NO_NARRATIVES, eventsOf('split 3'))
   const healing = eventsOf('heal 3')

@@ -151,8 +151,14 @@ function crash({ node, sinceMs, wasJoining, keys, noticed, isBypassed, heir, los
     const open = isBypassed ? 'no node has taken over its range yet' : 'the ring has not closed the gap yet'
     return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
   }
-  const taken = `${nodeLabel(heir)} took over ${keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)}.`
-  return withLoss(what, lossOf(lost), first === '' ? taken : `${first}, and ${taken}`, keys === 0 ? '' : NONE_LOST)
+  const taken = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
+  return withLoss(what, lossOf(lost), `${tookOver(first, noticed, heir)} ${taken}.`, keys === 0 ? '' : NONE_LOST)
+}
+
+/** Continues the clause about the node that noticed, and names the heir only if it is another node. */
+function tookOver(first: string, noticed: Departure['noticed'], heir: Id): string {
+  if (noticed === null) return `${nodeLabel(heir)} took over`
+  return noticed.by === heir ? `${first} and took over` : `${first}, and ${nodeLabel(heir)} took over`
 }
 
 function crashes(all: readonly Departure[]): Phrases {
@@ -185,10 +191,9 @@ function unreachable(keys: number, until: string): string {
 }
 
 function hang({ node, sinceMs, noticed, heir, lost }: Departure): Phrases {
-  const taken = heir === null ? '' : `${nodeLabel(heir)} took over its range`
   const gaveUp =
     noticed === null ? '' : `${nodeLabel(noticed.by)} gave up on it after ${seconds(noticed.atMs - sinceMs)}`
-  const reaction = [gaveUp, taken].filter((part) => part !== '').join(', and ')
+  const reaction = heir === null ? gaveUp : `${tookOver(gaveUp, noticed, heir)} its range`
   const silence = reaction === '' ? 'It accepts calls but never answers; no node has noticed.' : `${reaction}.`
   return withLoss(`${nodeLabel(node)} hung.`, unreachable(lost, 'it resumes'), silence)
 }

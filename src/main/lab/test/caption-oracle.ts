@@ -245,7 +245,9 @@ const RULES = [...DEPARTURES, ...JOINS, ...REQUESTS, ...PARTITIONS].map(
 /** The clauses of a caption that are false, or that no rule can judge. */
 export function falseClauses(caption: string, scene: Scene): string[] {
   const facts = new Facts(scene)
-  const clauses = caption.split(/\.(?: |$)|; |, (?:and|but) /).filter((clause) => clause !== '')
+  // Two predicates with one subject are judged as two clauses.
+  const expanded = caption.replace(/([0-9a-f]{4})( (?:noticed|gave up) [^,]*?) and took over/, '$1$2, and $1 took over')
+  const clauses = expanded.split(/\.(?: |$)|; |, (?:and|but) /).filter((clause) => clause !== '')
   return clauses.filter(
     (clause) =>
       !RULES.some(([pattern, holds]) => {
