@@ -73,6 +73,10 @@ export function namesOf(names: FaultEnd): readonly string[] {
 /** Whether an end includes a node. */
 export const covers = (end: FaultEnd, node: string): boolean => end === null || namesOf(end).includes(node)
 
+/** Whether a fault applies to the messages from one node to another. */
+export const isOnLink = (fault: Fault, from: string, to: string): boolean =>
+  from !== to && isLinkFault(fault) && covers(fault.from, from) && covers(fault.to, to)
+
 /** Every node that a fault names. */
 export function nodesOf(fault: Fault): readonly string[] {
   return isLinkFault(fault) ? [...namesOf(fault.from), ...namesOf(fault.to)] : namesOf(fault.nodes)

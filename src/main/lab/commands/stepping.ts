@@ -1,6 +1,6 @@
 /** Commands that step through the ring, one change at a time. */
 import type { Responses } from '../../../shared/api/contract'
-import { covers, isLinkFault } from '../../../shared/api/fault'
+import { isOnLink } from '../../../shared/api/fault'
 import type { HeldView } from '../../../shared/api/held-messages'
 import type { FaultView } from '../../../shared/api/schemas/faults'
 import { LIVE_STATES } from '../../../shared/model'
@@ -103,10 +103,8 @@ function maxDelayMs({ state, what }: FaultView): number {
   return what.kind === 'bandwidth' ? MAX_STEP_MS : 0
 }
 
-function delays(fault: FaultView, { from, to }: HeldView): boolean {
-  const { what } = fault
-  return maxDelayMs(fault) > 0 && isLinkFault(what) && covers(what.from, from) && covers(what.to, to)
-}
+const delays = (fault: FaultView, { from, to }: HeldView): boolean =>
+  maxDelayMs(fault) > 0 && isOnLink(fault.what, from, to)
 
 function isAtRest({ model }: LabContext): boolean {
   const { health, copies } = model.state()

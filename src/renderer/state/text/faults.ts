@@ -5,6 +5,7 @@ import {
   type FaultEnd,
   type FaultKind,
   isLinkFault,
+  isOnLink,
   namesOf,
   type Preset
 } from '../../../shared/api/fault'
@@ -127,7 +128,7 @@ export const cellLetter = (faults: readonly Fault[]): string =>
 
 /** The faults on the link from one node to another. */
 export const faultsBetween = (faults: readonly Fault[], from: Id, to: Id): Fault[] =>
-  from === to ? [] : faults.filter((one) => isLinkFault(one) && covers(one.from, from) && covers(one.to, to))
+  faults.filter((one) => isOnLink(one, from, to))
 
 /** The faults on a node, excluding those on its links. */
 export const faultsOfNode = (faults: readonly Fault[], id: Id): Fault[] =>
