@@ -1,6 +1,6 @@
 /** The Torus service on real nodes, and mixed rings of lab and Torus nodes: values, TTLs and deletes move both ways. */
 import { describe, expect, test, vi } from 'vitest'
-import { type Id, inArc } from '../../../shared/ids'
+import { clockwiseFrom, type Id, inArc } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import { TorusClient } from '../../interop/torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
@@ -16,6 +16,7 @@ import {
   type Node,
   node,
   ours,
+  settled,
   TIMEOUT_MS,
   torus,
   torusGet,
@@ -302,6 +303,28 @@ describe('our nodes on a ring of Torus', () => {
     expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
     expect(await get(heir, key)).toBe('v')
   })
+
+  test.each(['an import', 'a replica'])(
+    'do not pass on a stale value from %s in place of their record',
+    async (how) => {
+      const lab = await node([])
+      const order = clockwiseFrom(lab.ref.id)
+      const peers = [await torus(), await torus()].sort((a, b) => order(a.self.id, b.self.id))
+      const [successor, joiner] = peers as [TestPeer, TestPeer]
+      const [key] = keysIn(successor.self.id, joiner.self.id, 1) as [string]
+      await lab.running.node.put(key, bytes('new'), 0)
+      // Torus keeps its copy of an imported range if the importing node crashes before it has deleted the copy.
+      const value = Buffer.from('stale')
+      if (how === 'an import') successor.keys.set(torusHash(key), value)
+      else await client.call(lab.ref.address, 'SetReplica', { key: hexOf(torusHash(key)), value }, TIMEOUT_MS)
+      await successor.join(lab.ref.address)
+      await settled([lab], [successor])
+      await expect.poll(() => successor.calls, WAIT).toContain('TransferKeys')
+      await joiner.join(lab.ref.address)
+      await settled([lab], peers)
+      expect(await get(lab, key)).toBe('new')
+    }
+  )
 
   test('keep what a node of Torus hands over when it leaves', async () => {
     const { peers, keys } = await torusRing(60)

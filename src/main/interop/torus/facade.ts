@@ -103,8 +103,10 @@ export class TorusFacade {
     // A node that is only a replica would send them back seconds later, overwriting newer writes and deletes.
     if (to.id !== end && this.#attached().copies() > 1 && !this.#attached().leaves()) return
     await this.#rangeImport.stopTaking(to)
+    // A Torus node keeps whichever value arrives last, so a replica from Torus must not follow this node's record.
+    const isServed = (keyId: Id): boolean => this.#serves(keyId) && this.#recordOf(keyId) === undefined
     const items = this.#unnamedValues.where(
-      ({ keyId, owned }) => inArc(start, keyId, end) && (owned || this.#serves(keyId))
+      ({ keyId, owned }) => inArc(start, keyId, end) && (owned || isServed(keyId))
     )
     try {
       await this.#peer.storeItems(to.address, items, TORUS_TIMEOUT_MS, onAnswer)

@@ -109,9 +109,7 @@ function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTr
       let error = ''
       for (const [key, value] of Object.entries(items)) {
         try {
-          const keyId = storedKey(key)
-          // A local write or delete is newer than a value that has no version.
-          if (!isKnown(deps, keyId)) taking.shelve({ keyId, value: new Uint8Array(value), ttlSeconds: 0 })
+          taking.shelve({ keyId: storedKey(key), value: new Uint8Array(value), ttlSeconds: 0 })
           count++
         } catch (cause) {
           if (error === '') error = ChordError.from(cause).message
@@ -130,11 +128,6 @@ async function held({ self, handler, store, wall }: FacadeDeps, start: Id, end: 
   return [...store.range(start, end)].filter(
     (record) => isVisible(record, now) && inArc(servedFrom, record.keyId, self.id)
   )
-}
-
-function isKnown({ store }: FacadeDeps, keyId: Id): boolean {
-  for (const _ of store.range(idBefore(keyId), keyId)) return true
-  return false
 }
 
 function liveAt({ store, wall }: FacadeDeps, keyId: Id): StoredRecord | undefined {

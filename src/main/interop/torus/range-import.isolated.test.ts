@@ -47,7 +47,7 @@ function scene() {
   })
   const take = (): void => taking.takeFrom({ id: '9'.repeat(40), address: '127.0.0.1:2' })
   const read = (keyId: Id): string | undefined => (here.get(keyId) ?? unnamedValues.get(keyId))?.value.toString()
-  return { there, hooks, write, take, read }
+  return { there, hooks, write, take, read, taking }
 }
 
 test('a write that reaches the old owner right after a poll is not lost', async () => {
@@ -61,6 +61,14 @@ test('a write that reaches the old owner right after a poll is not lost', async 
 test('the first fetch does not replace later local writes', async () => {
   const { hooks, write, take, read } = scene()
   hooks.onServed = () => write(KEY, 'new')
+  take()
+  await vi.advanceTimersByTimeAsync(10_000)
+  expect(read(KEY)).toBe('new')
+})
+
+test('a leftover at a later successor does not replace an unnamed value that this node serves', async () => {
+  const { taking, take, read } = scene()
+  taking.shelve({ keyId: KEY, value: Buffer.from('new'), ttlSeconds: 0 })
   take()
   await vi.advanceTimersByTimeAsync(10_000)
   expect(read(KEY)).toBe('new')

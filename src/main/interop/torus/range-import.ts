@@ -97,7 +97,7 @@ export class RangeImport {
   }
 
   async #take(to: NodeRef): Promise<void> {
-    const { self, peer, handler, wall } = this.#deps
+    const { self, peer, handler, wall, serves, unnamedValues } = this.#deps
     const start = this.startBefore(to)
     // Delete nothing there while writes still arrive: a write between a poll and the deletion would be lost.
     const seen = new Map<Id, Uint8Array>()
@@ -119,7 +119,8 @@ export class RangeImport {
       return written.length + deleted.length
     }
     for (const item of await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)) {
-      this.shelve(item)
+      // A later successor may hold leftovers from before this node served the range.
+      if (!serves(item.keyId) || unnamedValues.get(item.keyId) === null) this.shelve(item)
       seen.set(item.keyId, item.value)
     }
     const from = { id: to.id, life: lifeOf(to.address) }
@@ -163,7 +164,9 @@ export class RangeImport {
 
   /** Stores an unnamed value, with its expiry if that is known. */
   shelve({ keyId, value, ttlSeconds }: StoredItem): void {
-    const { unnamedValues, wall } = this.#deps
+    const { unnamedValues, wall, held } = this.#deps
+    // A local write or delete is newer than a value that has no version.
+    if (held(keyId) !== undefined) return
     const known = this.#knownAs(keyId, value)
     const expiresAtMs = ttlSeconds > 0 ? wall() + ttlSeconds * 1000 : (known?.expiresAtMs ?? 0)
     if (expiresAtMs !== 0 && expiresAtMs <= wall()) return
