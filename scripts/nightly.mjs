@@ -41,6 +41,7 @@ const SEARCHES = [
     '--project=full'
   ],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/api/custom-node-churn.test.ts'],
+  [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'src/main/host/test/torus-churn.isolated.test.ts'],
   [inRoot('node_modules/vitest/vitest.mjs'), 'run', 'e2e/programs'],
   memory('full'),
   memory('churn'),

@@ -2,10 +2,18 @@
 import { expect, test } from 'vitest'
 import { addToId, clockwiseFrom, type Id, SPACE_160 } from '../../../shared/ids'
 import type { TestPeer } from '../../interop/torus/test/test-peer'
-import { type Node, node, settled, torus } from './mixed-ring'
+import { client, get, keysIn, type Node, node, settled, TIMEOUT_MS, torus } from './mixed-ring'
 
 /** Tests place lab nodes next to Torus nodes, whose ids follow from their ports. */
 const beside = ({ self }: TestPeer, offset: number): { id: Id } => ({ id: addToId(SPACE_160, self.id, BigInt(offset)) })
+
+/** Stores a key at a Torus node, which copies it to its successor, and crashes that node. Returns the key. */
+async function crashWithKey(peer: TestPeer): Promise<string> {
+  const [key] = keysIn(peer.predecessor?.id as Id, peer.self.id, 1) as [string]
+  await client.call(peer.self.address, 'Set', { key, value: Buffer.from('kept') }, TIMEOUT_MS)
+  peer.crash()
+  return key
+}
 
 /**
  * A lab node and two Torus nodes, in ring order. The lab node gave its range up to `far` to that node, and has no view
@@ -29,22 +37,25 @@ test('a neighbour still relays the view of the crashed node', async () => {
   await settled([first], [peer])
   const second = await node([peer.self], beside(peer, 2))
   await settled([first, second], [peer])
-  peer.crash()
+  const key = await crashWithKey(peer)
   await settled([first, second], [])
+  expect(await get(first, key)).toBe('kept')
 })
 
 test('another Torus node serves the rest of the crashed node’s view', async () => {
   const { lab, near, far } = await splitAmongTorus()
-  far.crash()
+  const key = await crashWithKey(far)
   await settled([lab], [near])
+  expect(await get(lab, key)).toBe('kept')
 })
 
 test('the known view names a live Torus node that gave the range to the crashed one', async () => {
   const { lab, near, far } = await splitAmongTorus()
   const heir = await node([lab.ref], beside(near, 1))
   await settled([lab, heir], [near, far])
-  near.crash()
+  const key = await crashWithKey(near)
   await settled([lab, heir], [far])
+  expect(await get(heir, key)).toBe('kept')
 })
 
 test('the successor is a Torus node that a leaving node introduced', async () => {
@@ -58,6 +69,7 @@ test('the successor is a Torus node that a leaving node introduced', async () =>
   expect(await leaver.running.node.leave(5000)).toMatchObject({ stays: false })
   await leaver.running.close(50)
   await settled([lab], [successor, predecessor])
-  predecessor.crash()
+  const key = await crashWithKey(predecessor)
   await settled([lab], [successor])
+  expect(await get(lab, key)).toBe('kept')
 })
