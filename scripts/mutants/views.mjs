@@ -126,7 +126,7 @@ export const VIEWS = [
   ...rowsOf('replication/takeover.ts', [
     [
       'a node that restarts a lost range claims arcs of other owners',
-      'for (const arc of common(one, this.#ownRange)) this.#claim(arc, one.view)',
+      'for (const arc of arcs) this.#claim(arc, one.view)',
       'this.#claim(one, one.view)',
       'test/replication/versions'
     ],
