@@ -27,8 +27,8 @@ export default defineConfig({
       rollupOptions: {
         input: {
           index: 'src/main/index.ts',
-          host: 'src/main/host/thread/worker.ts',
-          'spare-host': 'src/main/host/thread/spare-worker.ts',
+          host: 'src/main/cluster/thread/worker.ts',
+          'spare-host': 'src/main/cluster/thread/spare-worker.ts',
           'compile-cache': 'src/main/startup/compile-cache.ts',
           reader: 'src/main/lab/import/worker.ts',
           unpacker: 'src/main/programs/grading/worker.ts',

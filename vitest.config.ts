@@ -21,7 +21,7 @@ const SEARCHES = [
 const API_TESTS = 'e2e/{api,fuzz,released}/!(*.isolated).test.ts'
 /** Tests of rings on real sockets. */
 const RINGS = [
-  'src/main/{cli,gateway,host,interop,lab,rpc}/**/*.test.ts',
+  'src/main/{cli,cluster,gateway,host,interop,lab,rpc}/**/*.test.ts',
   'src/main/verify/torture/*.test.ts',
   API_TESTS
 ]

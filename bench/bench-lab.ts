@@ -7,8 +7,8 @@ import { foldFingers, sameFingers } from '../src/main/chord/routing/fingers'
 import { sameList } from '../src/main/chord/ring/steps'
 import { Lab } from '../src/main/lab/lab'
 import { DEFAULT_SETTINGS } from '../src/main/lab/settings-store'
-import type { HostConnection } from '../src/main/host/protocol'
-import { WorkerHost } from '../src/main/host/thread/worker-host'
+import type { HostConnection } from '../src/main/host/protocol/connection'
+import { WorkerHost } from '../src/main/cluster/thread/worker-host'
 import { REAL_TIME } from '../src/main/util/timers'
 
 export const PROTO_DIR = join(__dirname, '..', '..', 'proto')

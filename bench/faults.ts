@@ -6,7 +6,7 @@ import type { NodeRef } from '../src/shared/model'
 import type { Transport } from '../src/main/chord/ports'
 import { faultyTransport } from '../src/main/faults/faulty-transport'
 import { FaultTable } from '../src/main/faults/table'
-import { SystemClock } from '../src/main/host/system-clock'
+import { SystemClock } from '../src/main/host/time/system-clock'
 import { median, type Report } from './figures'
 import { startedRing } from './ring'
 

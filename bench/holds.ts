@@ -6,7 +6,7 @@ import { type CommandName, parseRequest, type Request, type Responses } from '..
 import { createLab } from '../src/main/lab/create-lab'
 import type { Lab } from '../src/main/lab/lab'
 import { threadedReader } from '../src/main/lab/import/reader'
-import { threadedHost } from '../src/main/host/thread/worker-host'
+import { threadedHost } from '../src/main/cluster/thread/worker-host'
 import { HOST_ENTRY, PROTO_DIR } from './bench-lab'
 import { median, type Report } from './figures'
 

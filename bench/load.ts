@@ -1,7 +1,7 @@
 /** put and get: inside the lab, and from another process by unary gRPC. */
 import { fork } from 'node:child_process'
 import { performance } from 'node:perf_hooks'
-import type { WorkloadResult } from '../src/main/host/protocol'
+import type { WorkloadResult } from '../src/main/host/protocol/operations'
 import { RingClient } from '../src/main/rpc/client/client'
 import { median, quantile, type Report } from './figures'
 import { echoNode } from './links'

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
-import { FEATURE_IMPORTS, MODULES, WINDOW_LAYERS } from './lint/layers.mjs'
+import { FEATURE_IMPORTS, FOLDER_LAYERS, MODULES, WINDOW_LAYERS } from './lint/layers.mjs'
 
 // Lints violating texts in a tree of their own with the project's rules: a rule that stops biting fails here.
 const root = resolve(import.meta.dirname, '..')
@@ -72,6 +72,12 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/main/chord/x.ts', "import '../util/json'", 'imports point down only'],
   ['src/main/util/x.ts', "import '../recorder/snapshot'", 'imports point down only'],
   ['src/main/util/x.ts', "import '../host/failure'", 'imports point down only'],
+  ['src/main/host/x.ts', "import '../cluster/pool/host-pool'", 'imports point down only'],
+  ['src/main/host/keys/x.ts', "import '../nodes/node-table'", 'keys may not import nodes'],
+  ['src/main/host/nodes/x.ts', "import '../host'", 'nodes may not import host'],
+  ['src/main/host/misc/x.ts', "import '../keys/write'", 'unknown layer of src/main/host: misc'],
+  ['src/main/cluster/remote/x.ts', "import '../pool/totals'", 'remote may not import pool'],
+  ['src/renderer/state/model/x.ts', "import '../window/lab'", 'model may not import window'],
   ['src/main/host/x.ts', "import '../lab/lab'", 'imports point down only'],
   ['src/main/sim/x.ts', "import '../host/slot'", 'imports point down only'],
   ['src/main/recorder/x.ts', "import '../lab/lab'", 'imports point down only'],
@@ -170,6 +176,11 @@ it('keeps the arrows that ARCHITECTURE.md draws', () => {
   const more = Object.entries(MODULES).filter(([, { imports }]) => imports.length > 1)
   expect(drawn).toEqual(more.map(([module, { imports }]) => [module, imports.join(', ')]))
   for (const module of Object.keys(MODULES)) expect(text).toMatch(new RegExp(`^(  |src/)${module}/ +\\w`, 'm'))
+})
+
+it('keeps the order of subfolders that ARCHITECTURE.md lists', () => {
+  const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
+  for (const layers of Object.values(FOLDER_LAYERS)) expect(text).toContain(` ${layers.join(' ')}\n`)
 })
 
 it('keeps the layers of the window that ARCHITECTURE.md lists', () => {

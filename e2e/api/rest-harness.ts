@@ -8,7 +8,7 @@ import type { LabApi } from '../../src/main/api/lab-api'
 import { labRest, type LabRestOptions } from '../../src/main/gateway/rest/lab-rest'
 import type { Rest } from '../../src/main/gateway/rest/rest'
 import { InlineHost } from '../../src/main/host/inline-host'
-import type { HostOptions } from '../../src/main/host/protocol'
+import type { HostOptions } from '../../src/main/host/protocol/connection'
 
 export const TOKEN = 'a-token-for-the-tests-of-the-api'
 export const BEARER = { authorization: `Bearer ${TOKEN}` }

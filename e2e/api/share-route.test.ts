@@ -1,7 +1,7 @@
 /** A viewer's computed route against the nodes' real lookups. */
 import { expect, it, onTestFinished } from 'vitest'
 import { ok, settled, virtualLab } from '../../src/main/lab/test/testing'
-import { idOfKey, routeOf } from '../../src/renderer/state/route'
+import { idOfKey, routeOf } from '../../src/renderer/state/model/route'
 import type { LookupView } from '../../src/shared/model'
 
 const shapeOf = ({ target, owner, predecessor, hops, path }: LookupView) => ({

@@ -3,9 +3,9 @@
  * to disk the same way. `JsonFields` lists every field and string value of these types.
  */
 import type { PersistentState } from '../../src/main/chord/services/raft/state'
-import type { ManifestData } from '../../src/main/host/data/manifest'
-import type { ProcessOps } from '../../src/main/host/observer/commands'
-import type { HostBatch } from '../../src/main/host/protocol'
+import type { ManifestData } from '../../src/main/host/protocol/manifest-data'
+import type { ProcessOps } from '../../src/main/cluster/observer/commands'
+import type { HostBatch } from '../../src/main/host/protocol/batch'
 
 /** Every field path of `T`, and `path=value` for each string literal. `Depth` bounds recursive types. */
 type Fields<T, Path extends string, Depth extends unknown[] = []> = Depth['length'] extends 6

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { vi } from 'vitest'
 
-// An unexpected exception fails the run, instead of crashing one node (src/main/host/containment.ts).
+// An unexpected exception fails the run, instead of crashing one node (src/main/host/platform/containment.ts).
 process.env['TORUS_LAB_STRICT'] = '1'
 
 /** A fixed seed by default; `npm run nightly` uses others. */

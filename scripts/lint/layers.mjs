@@ -31,7 +31,8 @@ export const MODULES = {
   recorder: inMain('util'),
   scenario: inMain('util chord faults rpc invariants model-check recorder'),
   host: inMain('util chord store faults rpc interop recorder'),
-  lab: inMain('util chord store faults rpc sim invariants interop recorder scenario host'),
+  cluster: inMain('util chord rpc recorder host'),
+  lab: inMain('util chord store faults rpc sim invariants interop recorder scenario host cluster'),
   verify: inMain('util chord store faults rpc sim invariants scenario lab'),
   programs: inMain('util chord faults rpc recorder scenario host lab'),
   startup: inMain('util'),
@@ -40,7 +41,7 @@ export const MODULES = {
   desktop: { ...inMain('util startup api'), bans: [NEW_NODE] },
   web: { ...inMain('util host lab programs api'), bans: [NOT_IN_BROWSER] },
   cli: inMain(
-    'util chord store rpc sim invariants model-check interop scenario host lab verify programs startup api gateway'
+    'util chord store rpc sim invariants model-check interop scenario host cluster lab verify programs startup api gateway'
   )
 }
 
@@ -50,6 +51,25 @@ function inMain(imports) {
 
 /** The layers of src/renderer, lowest first. A layer may import only those before it. */
 export const WINDOW_LAYERS = ['ui', 'state', 'picture', 'actions', 'widgets', 'features', 'app']
+
+/** The folders that are layered inside, lowest first. The files beside a folder's layers are on top of them all. */
+export const FOLDER_LAYERS = {
+  'src/main/host': 'protocol time metrics keys data load platform nodes reporting lifecycle'.split(' '),
+  'src/main/cluster': ['thread', 'observer', 'remote', 'pool'],
+  'src/renderer/state': ['model', 'text', 'window', 'queries', 'stage']
+}
+
+/** What is wrong with an import between two layers of one folder; null when nothing is. */
+function layerObjection(path, target) {
+  for (const [folder, layers] of Object.entries(FOLDER_LAYERS)) {
+    const [own, other] = [path, target].map((file) => relative(folder, file).split(sep))
+    if (own[0] === '..' || other[0] === '..' || own.length === 1) continue
+    if (!layers.includes(own[0])) return `unknown layer of ${folder}: ${own[0]} (one of ${layers.join(', ')})`
+    if (other.length === 1 || layers.indexOf(other[0]) > layers.indexOf(own[0]))
+      return `imports point down only: ${own[0]} may not import ${other[0]}. Take what is needed as an argument.`
+  }
+  return null
+}
 
 /** The features that build on other features. All others are independent, and `app` combines them. */
 export const FEATURE_IMPORTS = {
@@ -99,6 +119,8 @@ function objection(path, source) {
   const target = relative('.', resolve(dirname(path), source))
   if (!target.startsWith(`src${sep}`)) return null
   if (target.split(sep).includes('test')) return 'product code does not import test support.'
+  const misplaced = layerObjection(path, target)
+  if (misplaced !== null) return misplaced
   if (own === 'renderer' && moduleOf(target) === own) return windowObjection(path, target)
   if (VERDICTS.test(path) && WORDING.test(target))
     return 'a verdict does not depend on its wording: return a Violation.'

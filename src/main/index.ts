@@ -9,7 +9,7 @@ import { shareableLab } from './gateway/share/shareable-lab'
 import type { LabStart } from './startup/lab-options'
 import { nodeProgram } from './startup/node-program'
 import { BUNDLE } from './startup/paths'
-import { threadedHost } from './host/thread/worker-host'
+import { threadedHost } from './cluster/thread/worker-host'
 import { MAX_FORK_TOOK_MS } from '../shared/limits'
 import { runProgram } from './desktop/program'
 

@@ -2,7 +2,7 @@ import { listenToMenu } from './app/palette/native-menu'
 import { openConnection } from './app/connection'
 import { throttledConnection } from './app/connection/throttled'
 import { mount } from './app/mount'
-import { connect } from './state/session'
+import { connect } from './state/queries/session'
 import { openSystemFile } from './actions/file'
 import { openSystemLink } from './app/open-link'
 

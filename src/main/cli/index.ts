@@ -1,5 +1,5 @@
 /** Entry point of the command line without Electron. */
-import { startSpareThread } from '../host/thread/host-thread'
+import { startSpareThread } from '../cluster/thread/host-thread'
 import { BUNDLE } from '../startup/paths'
 
 const args = process.argv.slice(2)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { VirtualTime } from '../sim/virtual-time'
 import { virtualPlatform } from './platform/memory'
-import { PlatformHost } from './platform/platform-host'
+import { PlatformHost } from './platform-host'
 
 test.each([
   [false, ['record-written', 'rpc']],

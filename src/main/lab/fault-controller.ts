@@ -6,15 +6,9 @@ import { nodeLabel } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
 import { type RingFacts, holds } from '../faults/conditions'
 import { type FaultRequest, FaultSchedule } from '../faults/schedule'
-import { failureOf } from '../host/failure'
-import {
-  DEAD_STATES,
-  type FaultsRequest,
-  type HostBatch,
-  type Touched,
-  type WatchHit,
-  type WatchRequest
-} from '../host/protocol'
+import { failureOf } from '../host/protocol/failure'
+import { DEAD_STATES, type FaultsRequest, type WatchRequest } from '../host/protocol/operations'
+import type { HostBatch, Touched, WatchHit } from '../host/protocol/batch'
 import type { HostClient } from './host-client'
 import type { LabModel } from './state/model'
 

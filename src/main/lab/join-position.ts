@@ -1,8 +1,8 @@
 /** Chooses ports for new nodes, so that their hashes are apart in the picture and a join is worth watching. */
 import { type Id, type IdSpace, idSpace, turnOf } from '../../shared/ids'
 import type { Random } from '../chord/ports'
-import { failureOf } from '../host/failure'
-import type { HostResponse } from '../host/protocol'
+import { failureOf } from '../host/protocol/failure'
+import type { HostResponse } from '../host/protocol/operations'
 import { hashId } from '../rpc/wire/hash'
 import type { LabContext } from './lab-context'
 

@@ -4,8 +4,8 @@ import type { LabSettings, NodeView } from '../../shared/model'
 import { machineNumber } from '../../shared/machines'
 import { nodeNamed } from '../../shared/node-names'
 import { messageOf } from '../../shared/util/errors'
-import { DEAD_STATES } from '../host/protocol'
-import { LabFailure } from '../host/failure'
+import { DEAD_STATES } from '../host/protocol/operations'
+import { LabFailure } from '../host/protocol/failure'
 
 /** The node that `text` names. Throws LabFailure if none or several match. */
 export function findNode(nodes: ReadonlyMap<string, NodeView>, text: string): NodeView {

@@ -5,7 +5,7 @@
 import type { Id } from '../../shared/ids'
 import type { LabSettings } from '../../shared/model'
 import { plural } from '../../shared/util/words'
-import { failureOf, LabFailure } from '../host/failure'
+import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { LabContext } from './lab-context'
 import { ringNow } from './history/moments'
 import { machinesOf } from './virtual-nodes'

@@ -10,8 +10,8 @@ import {
   type SnapshotRecord
 } from '../../shared/formats/snapshot'
 import { quoted } from '../../shared/util/text'
-import { LabFailure } from '../host/failure'
-import { type BulkEntry, DEAD_STATES } from '../host/protocol'
+import { LabFailure } from '../host/protocol/failure'
+import { type BulkEntry, DEAD_STATES } from '../host/protocol/operations'
 
 /** A ring as it was when it stopped. */
 export interface StoppedRing {

@@ -13,7 +13,7 @@ import { wholeText } from '../../shared/util/text'
 import { readBySchema } from '../util/commented-json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
-import { LabFailure } from '../host/failure'
+import { LabFailure } from '../host/protocol/failure'
 import { readSettings } from './read-settings'
 import { type SettingsFile, SettingsStore } from './settings-store'
 

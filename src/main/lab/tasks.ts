@@ -1,6 +1,6 @@
 /** Long-running tasks of the lab itself. Windows watch and cancel them like the host's tasks. */
 import type { TaskView } from '../../shared/model'
-import { failureOf, LabFailure } from '../host/failure'
+import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { LabContext } from './lab-context'
 
 /** Abort controllers of each lab's running tasks, by task name. */

@@ -1,9 +1,9 @@
 /** The lab on virtual time: the same seed and the same commands give the same run. */
 import type { Accepted, Caller, CommandName, Reply } from '../../shared/api/contract'
-import { failureOf, LabFailure } from '../host/failure'
+import { failureOf, LabFailure } from '../host/protocol/failure'
 import { virtualPlatform } from '../host/platform/memory'
 import type { Platform } from '../host/platform/platform'
-import type { HostOp, HostRequest, HostResponse } from '../host/protocol'
+import type { HostOp, HostRequest, HostResponse } from '../host/protocol/operations'
 import { VirtualTime } from '../sim/virtual-time'
 import { sleep } from '../util/timers'
 import { Lab } from './lab'

@@ -2,8 +2,8 @@
 import { type Id, idSpace } from '../../shared/ids'
 import { drawVirtualNodes, isWeightLost, newMachines, type VirtualNode, weightedCount } from '../../shared/machines'
 import { plural } from '../../shared/util/words'
-import { LabFailure } from '../host/failure'
-import type { HostRequest } from '../host/protocol'
+import { LabFailure } from '../host/protocol/failure'
+import type { HostRequest } from '../host/protocol/operations'
 import type { Random } from '../chord/ports'
 import type { LabModel } from './state/model'
 

@@ -1,5 +1,5 @@
 /** The level commands of the lab of `--program`. They keep the latest run of each level. */
-import { LabFailure } from '../host/failure'
+import { LabFailure } from '../host/protocol/failure'
 import type { Commands } from '../lab/commands/types'
 import { type Level, OPTIONAL_NAMES, type PlayedLevel, playLevel, withOptional } from './levels'
 import type { Program } from './node-process'

@@ -2,7 +2,7 @@
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../shared/api/settings'
 import { MAX_TAB_NODES } from '../../shared/limits'
 import { messageOf } from '../../shared/util/errors'
-import { LabFailure } from '../host/failure'
+import { LabFailure } from '../host/protocol/failure'
 import { readSettings } from '../lab/read-settings'
 import { type SettingsFile, SettingsStore } from '../lab/settings-store'
 

@@ -6,10 +6,10 @@ import type { Id } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { PRESET_WORDS } from '../state/text/faults'
 import { chosenNodes } from './multi-select'
-import { shownLab } from '../state/lab'
+import { shownLab } from '../state/window/lab'
 import { clearFaults, requestOrToast } from './lab'
 import { toast } from './window'
-import type { WindowState } from '../state/window-state'
+import type { WindowState } from '../state/window/window-state'
 
 /** The targets of a fault: the multi-selection, or else the selected node. */
 export function targetNodes(state: WindowState): readonly Id[] {

@@ -2,10 +2,10 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { LabConnection, Reply } from '../../shared/api/contract'
 import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
-import { connect } from '../state/session'
+import { connect } from '../state/queries/session'
 import { openSnapshotFile, restoreSnapshot } from './file'
-import { windowStore } from '../state/lab'
-import { initialWindow } from '../state/window-state'
+import { windowStore } from '../state/window/lab'
+import { initialWindow } from '../state/window/window-state'
 
 let disconnect = (): void => undefined
 let text = ''

@@ -1,6 +1,6 @@
 /** Detects that a host thread has exited and taken its nodes down, and restarts them. */
 import { HOST_ENDED, LIVE_STATES, type NodeView } from '../../shared/model'
-import { windowStore } from '../state/lab'
+import { windowStore } from '../state/window/lab'
 import { requestOrToast } from './lab'
 
 export interface HostEnd {

@@ -4,9 +4,9 @@ import { LIVE_STATES, type LookupView } from '../../shared/model'
 import type { SearchView } from '../../shared/services/kademlia'
 import { contacts } from '../state/text/lookups'
 import { requestOrToast } from './lab'
-import { windowStore } from '../state/lab'
+import { windowStore } from '../state/window/lab'
 import { showService } from './service'
-import { keyPage } from '../state/sources'
+import { keyPage } from '../state/queries/sources'
 
 /** Repeats a lookup with Kademlia from the same origin, and shows both routes. */
 export async function repeatWithKademlia(lookup: LookupView): Promise<void> {

@@ -1,10 +1,10 @@
 /** Asks what the user means by a label such as K54 in the key field, since hashing that text gives another id. */
 import { type Id, idLabel, keyLabel, nodeLabel } from '../../shared/ids'
 import { keyText } from '../../shared/key-text'
-import { windowStore } from '../state/lab'
-import { idOfKey } from '../state/route'
-import { keysAt, labelIn, nameFor } from '../state/typed-label'
-import type { RequestForm } from '../state/window-state'
+import { windowStore } from '../state/window/lab'
+import { idOfKey } from '../state/model/route'
+import { keysAt, labelIn, nameFor } from '../state/queries/typed-label'
+import type { RequestForm } from '../state/window/window-state'
 import { createStore } from '../ui/store'
 
 /** One reading of a label. For `key`, `text` is what to type for that key. */

@@ -2,15 +2,15 @@
 import { nodeLabel } from '../../shared/ids'
 import { LINK_SCHEME } from '../../shared/limits'
 import { keyText } from '../../shared/key-text'
-import { IS_VIEWER } from '../state/viewer'
+import { IS_VIEWER } from '../state/window/viewer'
 import { IS_IN_TAB } from '../ui/runtime'
 import { copyText } from '../ui/clipboard'
 import { clockTime } from '../state/text/format'
-import { labNowMs, shownLab, windowStore } from '../state/lab'
-import type { LabView } from '../state/lab-view'
+import { labNowMs, shownLab, windowStore } from '../state/window/lab'
+import type { LabView } from '../state/model/lab-view'
 import { parseStartPath, startPath, type StartTarget } from './start-links'
 import { toast } from './window'
-import type { Selection } from '../state/window-state'
+import type { Selection } from '../state/window/window-state'
 
 /** A link's target. Lookups, events and moments belong to one run of the lab, identified by `run`. */
 export type ShownTarget =

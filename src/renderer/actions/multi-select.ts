@@ -1,12 +1,12 @@
 /** Selection of several nodes, called the "chosen" nodes. Nothing here calls the lab. */
 import type { Id } from '../../shared/ids'
 import type { NodeView } from '../../shared/model'
-import { pickOnRing, wantedOnRing } from '../state/quiz-pick'
-import { between, choiceOf, clockwiseThrough, NO_CHOICE, toggled } from '../state/multi-select'
-import { labNowMs, shownLab, windowStore } from '../state/lab'
-import { isOnRing } from '../state/members'
+import { pickOnRing, wantedOnRing } from '../state/stage/quiz-pick'
+import { between, choiceOf, clockwiseThrough, NO_CHOICE, toggled } from '../state/model/multi-select'
+import { labNowMs, shownLab, windowStore } from '../state/window/lab'
+import { isOnRing } from '../state/model/members'
 import { select, selectNode } from './window'
-import type { WindowState } from '../state/window-state'
+import type { WindowState } from '../state/window/window-state'
 
 /** The chosen nodes that are still listed, in ring order. Empty if there are fewer than two. */
 export function chosenNodes(state: WindowState): readonly NodeView[] {

@@ -2,7 +2,7 @@
 import type { Request } from '../../shared/api/contract'
 import { PAPER_RING } from '../../shared/paper-ring'
 import type { RingVariant } from '../../shared/ring-variant'
-import { windowStore } from '../state/lab'
+import { windowStore } from '../state/window/lab'
 import { requestOrToast } from './lab'
 import { select } from './window'
 

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { FixtureConnection } from '../test/fixture-connection'
 import { picturedRing } from '../test/fixture-ring'
-import { connect } from '../state/session'
-import { windowStore } from '../state/lab'
+import { connect } from '../state/queries/session'
+import { windowStore } from '../state/window/lab'
 import { forgetNode } from './lab'
 import { noReturn, resetLab, returnToParkedRing } from './parked-ring'
-import { initialWindow } from '../state/window-state'
+import { initialWindow } from '../state/window/window-state'
 
 let disconnect = (): void => undefined
 let connection: FixtureConnection

@@ -1,10 +1,10 @@
 /** Resets the user's ring, or restores it after a temporary ring has replaced it. */
 import { backWords, deletedWords } from '../state/text/parked-ring'
-import { sendRequest } from '../state/session'
-import { readOnlyReason, windowStore } from '../state/lab'
+import { sendRequest } from '../state/queries/session'
+import { readOnlyReason, windowStore } from '../state/window/lab'
 import { failureMessage, requestOrToast } from './lab'
 import { confirmFirst, select, toast } from './window'
-import type { WindowState } from '../state/window-state'
+import type { WindowState } from '../state/window/window-state'
 
 export const BRING_BACK = 'Bring it back'
 

@@ -6,10 +6,10 @@ import { type CallLab, WalkthroughReader } from '../../shared/walkthrough/reader
 import { subjectAt, subjectsIn } from '../../shared/walkthrough/subjects'
 import type { Step, Subject, Walkthrough } from '../../shared/walkthrough/types'
 import { SharedWalkthroughReader } from './shared-walkthrough'
-import { IS_VIEWER } from '../state/viewer'
+import { IS_VIEWER } from '../state/window/viewer'
 import { toast } from './window'
-import { recordShown, sessionLab, windowStore } from '../state/lab'
-import { sendRequest } from '../state/session'
+import { recordShown, sessionLab, windowStore } from '../state/window/lab'
+import { sendRequest } from '../state/queries/session'
 import { createStore, useStore } from '../ui/store'
 
 export interface Player {

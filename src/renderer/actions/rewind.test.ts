@@ -2,11 +2,11 @@ import { expect, test, vi } from 'vitest'
 import type { LabConnection, Responses } from '../../shared/api/contract'
 import type { LabState, NodeView } from '../../shared/model'
 import type { LabEvent, Recorded } from '../../shared/events'
-import { keepBookmarks, MAX_BOOKMARKS, readBookmarks } from '../state/bookmarks'
-import { presentMs, windowStore } from '../state/lab'
-import { EMPTY_LAB } from '../state/lab-view'
-import { momentView } from '../state/moment-view'
-import type { WindowState } from '../state/window-state'
+import { keepBookmarks, MAX_BOOKMARKS, readBookmarks } from '../state/window/bookmarks'
+import { presentMs, windowStore } from '../state/window/lab'
+import { EMPTY_LAB } from '../state/model/lab-view'
+import { momentView } from '../state/model/moment-view'
+import type { WindowState } from '../state/window/window-state'
 
 const event = (seq: number, atMs: number): Recorded<LabEvent> => ({
   type: 'user',
@@ -40,8 +40,8 @@ test('a moment that arrives after the return to the present is not shown', async
   // Tests in other files may have left a confirmation or a snapshot open.
   vi.resetModules()
   const [{ connect }, { windowStore: store }, { goTo, returnToPresent }] = await Promise.all([
-    import('../state/session'),
-    import('../state/lab'),
+    import('../state/queries/session'),
+    import('../state/window/lab'),
     import('./rewind')
   ])
   const disconnect = connect(connection as unknown as LabConnection)

@@ -2,14 +2,14 @@
 import type { Responses } from '../../shared/api/contract'
 import type { Batch } from '../../shared/api/stream'
 import { seconds } from '../state/text/format'
-import { sendRequest } from '../state/session'
-import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from '../state/lab'
-import { applyUpdate } from '../state/lab-view'
-import { momentView } from '../state/moment-view'
-import { publishTraffic } from '../state/traffic'
-import { readBookmarks, keepBookmarks } from '../state/bookmarks'
+import { sendRequest } from '../state/queries/session'
+import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from '../state/window/lab'
+import { applyUpdate } from '../state/model/lab-view'
+import { momentView } from '../state/model/moment-view'
+import { publishTraffic } from '../state/queries/traffic'
+import { readBookmarks, keepBookmarks } from '../state/window/bookmarks'
 import { selectEvent, toast } from './window'
-import type { Rewound } from '../state/window-state'
+import type { Rewound } from '../state/window/window-state'
 
 /** How many events to fetch with a moment, for the calls in inspectors and traces. The log goes further back. */
 const EVENTS = 500

@@ -1,9 +1,9 @@
 /** A viewer's lookup, which never leaves the viewer's window. */
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
-import { shownLab, windowStore } from '../state/lab'
-import { routeOf } from '../state/route'
-import { farthestOrigin } from '../state/use-example-key'
+import { shownLab, windowStore } from '../state/window/lab'
+import { routeOf } from '../state/model/route'
+import { farthestOrigin } from '../state/queries/use-example-key'
 
 /**
  * The route to an id on the displayed ring; null if no node is running. It starts at the selected node, or else as far

@@ -1,9 +1,9 @@
 /** Sets the stage for a step of a lesson or a guided scenario. */
 import type { ServiceName } from '../../shared/services'
 import type { Subject } from '../../shared/walkthrough/types'
-import { windowStore } from '../state/lab'
-import { clearCaptions } from '../state/narrative'
-import { stage } from '../state/stage-handle'
+import { windowStore } from '../state/window/lab'
+import { clearCaptions } from '../state/stage/narrative'
+import { stage } from '../state/stage/stage-handle'
 import { closeWalkthrough, replayLatest } from './player'
 import { select } from './window'
 

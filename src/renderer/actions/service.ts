@@ -3,7 +3,7 @@ import { type Id, nodeLabel } from '../../shared/ids'
 import type { Order, ServiceName } from '../../shared/services'
 import { majorityWarning } from '../../shared/services/raft-members'
 import { requestOrToast } from './lab'
-import { windowStore } from '../state/lab'
+import { windowStore } from '../state/window/lab'
 import { confirmFirst, select } from './window'
 
 /** Sends the same command to each node. Every refusal shows a toast. */

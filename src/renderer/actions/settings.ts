@@ -3,12 +3,12 @@ import { defaultCount } from '../../shared/ids'
 import type { Request } from '../../shared/api/contract'
 import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/limits'
 import type { SettingsView } from '../../shared/api/settings'
-import { sendRequest } from '../state/session'
+import { sendRequest } from '../state/queries/session'
 import { failureMessage, startLab } from './lab'
-import { windowStore } from '../state/lab'
-import { DEFAULT_PREFERENCES } from '../state/preferences'
+import { windowStore } from '../state/window/lab'
+import { DEFAULT_PREFERENCES } from '../state/window/preferences'
 import { prefer, toast } from './window'
-import type { WindowState } from '../state/window-state'
+import type { WindowState } from '../state/window/window-state'
 
 let reportedProblem: string | null = null
 /** Resolves when the lab has answered all pending changes. */

@@ -7,7 +7,7 @@ import {
   type WalkthroughRequest
 } from '../../shared/api/viewer'
 import type { Subject, Walkthrough } from '../../shared/walkthrough/types'
-import { sendRequest } from '../state/session'
+import { sendRequest } from '../state/queries/session'
 
 export class SharedWalkthroughReader {
   readonly #subject: Subject

@@ -1,10 +1,10 @@
 /** Slows the ring before the user's own action, so that the action plays out live. */
 import type { CommandName, Request } from '../../shared/api/contract'
 import { MAX_SLOW_NODES } from '../../shared/slow-motion'
-import { windowStore } from '../state/lab'
-import type { LabView } from '../state/lab-view'
-import { sendRequest } from '../state/session'
-import { slowMotionBlocker } from '../state/slow-motion'
+import { windowStore } from '../state/window/lab'
+import type { LabView } from '../state/model/lab-view'
+import { sendRequest } from '../state/queries/session'
+import { slowMotionBlocker } from '../state/stage/slow-motion'
 
 const isStructural = ({ kind }: { kind: string }): boolean => ['crash', 'hang', 'cut'].includes(kind)
 const always = (): boolean => true

@@ -1,8 +1,8 @@
 /** Steps from trace to trace, as `[` and `]` step from event to event. */
-import { sendRequest } from '../state/session'
-import { labNowMs, recordShown, sessionLab, shownLab, windowStore } from '../state/lab'
+import { sendRequest } from '../state/queries/session'
+import { labNowMs, recordShown, sessionLab, shownLab, windowStore } from '../state/window/lab'
 import { goToEvent } from './rewind'
-import { nextTrace, type TraceEnd } from '../state/trace-list'
+import { nextTrace, type TraceEnd } from '../state/model/trace-list'
 
 /** How far ahead to search for the next trace, ms. */
 const AHEAD_MS = 10_000

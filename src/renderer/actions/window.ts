@@ -2,9 +2,9 @@
 import type { Recorded } from '../../shared/events'
 import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
-import { NO_CHOICE } from '../state/multi-select'
-import { labNowMs, shownLab, windowStore } from '../state/lab'
-import { isOnRing, membersOf } from '../state/members'
+import { NO_CHOICE } from '../state/model/multi-select'
+import { labNowMs, shownLab, windowStore } from '../state/window/lab'
+import { isOnRing, membersOf } from '../state/model/members'
 import {
   DEFAULT_PREFERENCES,
   type Layers,
@@ -12,9 +12,9 @@ import {
   savePreferences,
   type Spacing,
   type Theme
-} from '../state/preferences'
-import { stage } from '../state/stage-handle'
-import { type Toast, withToast } from '../state/toasts'
+} from '../state/window/preferences'
+import { stage } from '../state/stage/stage-handle'
+import { type Toast, withToast } from '../state/window/toasts'
 import type {
   Confirmation,
   ContextMenu,
@@ -23,7 +23,7 @@ import type {
   Selection,
   Sheet,
   WindowState
-} from '../state/window-state'
+} from '../state/window/window-state'
 
 const patch = (change: Partial<WindowState>) => windowStore.update((state) => ({ ...state, ...change }))
 

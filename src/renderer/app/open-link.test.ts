@@ -2,12 +2,12 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { LabConnection, Request } from '../../shared/api/contract'
 import type { LabEvent, Recorded } from '../../shared/events'
 import type { LookupView } from '../../shared/model'
-import { connect } from '../state/session'
-import { windowStore } from '../state/lab'
-import { EMPTY_LAB } from '../state/lab-view'
+import { connect } from '../state/queries/session'
+import { windowStore } from '../state/window/lab'
+import { EMPTY_LAB } from '../state/model/lab-view'
 import { linkTo, linkToMoment, linkWords, parseLink } from '../actions/links'
 import { openLink } from './open-link'
-import { initialWindow, type Selection, type WindowState } from '../state/window-state'
+import { initialWindow, type Selection, type WindowState } from '../state/window/window-state'
 
 const lab = { startedAt: 1_766_000_000_123.4 }
 const ID = '8f22'.repeat(10)

@@ -23,15 +23,15 @@ import { LoadTab } from '../features/load/load-tab'
 import { NodesTab } from '../features/tables/nodes-tab'
 import { ScenariosTab } from '../features/scenarios/scenarios-tab'
 import { showAtLeft, showInDrawer } from '../actions/window'
-import type { WindowState } from '../state/window-state'
+import type { WindowState } from '../state/window/window-state'
 import { TimelineDrawer } from '../features/timeline/timeline'
 import { TracesTab } from '../features/traces/traces-tab'
 import { ExperimentsPanel } from '../features/faults/experiments-panel'
 import { BuildPanel } from '../features/programs/build-panel'
-import { BUILD_PANEL } from '../state/preferences'
+import { BUILD_PANEL } from '../state/window/preferences'
 import { useLayout } from '../ui/layout'
 import { EDITOR } from './editor'
-import { isOffered } from '../state/offered'
+import { isOffered } from '../state/window/offered'
 
 export interface Panel {
   id: string

@@ -8,7 +8,7 @@ import { KademliaPanel } from '../features/kademlia/kademlia-panel'
 import { GroupLayer } from '../features/raft/group-layer'
 import { GroupPanel } from '../features/raft/group-panel'
 import type { PlacedRing } from '../picture/figure/ring-model'
-import { useWindow } from '../state/lab'
+import { useWindow } from '../state/window/lab'
 
 interface ServicePart {
   readonly Panel: ComponentType

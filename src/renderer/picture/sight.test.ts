@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { inArc } from '../../shared/ids'
 import type { TransferView } from '../../shared/model'
-import { DEFAULT_PREFERENCES } from '../state/preferences'
+import { DEFAULT_PREFERENCES } from '../state/window/preferences'
 import { placeRing, type RingModel } from './figure/ring-model'
 import { ringFrame } from './geometry/frame'
 import { TRUE_SPACING } from './geometry/spacing'

@@ -20,7 +20,7 @@ import {
   type TransferView
 } from '../../shared/model'
 import type { Update, Batch } from '../../shared/api/stream'
-import { detailFrom } from '../state/truth'
+import { detailFrom } from '../state/model/truth'
 import { keyPage, recentRpcs, snapshotOf } from './fixture-answers'
 import { BITS, hashId, type FixtureKey, type FixtureNode, FixtureRing } from './fixture-ring'
 

@@ -8,7 +8,7 @@ import {
   type NodeState,
   type NodeView
 } from '../../shared/model'
-import { successorOf, trueFingers } from '../state/truth'
+import { successorOf, trueFingers } from '../state/model/truth'
 
 export const BITS = 160
 const SPACE = idSpace(BITS)

@@ -1,5 +1,5 @@
 import { type Consistency, consistencyOf, majorityOf, promise, reach } from '../../shared/consistency'
-import type { Consistencies } from '../state/window-state'
+import type { Consistencies } from '../state/window/window-state'
 import { Segmented, type Choice } from '../ui/segmented'
 import { Select } from '../ui/select'
 import { WithTerms } from '../ui/term'

@@ -4,7 +4,7 @@ import { nodeLabel, type Id } from '../../shared/ids'
 import { plural } from '../../shared/util/words'
 import { Select } from '../ui/select'
 import { chosenNodes } from '../actions/multi-select'
-import { shallowEqual, useLab, useWindow } from '../state/lab'
+import { shallowEqual, useLab, useWindow } from '../state/window/lab'
 
 const ANY = ''
 const CHOSEN = 'chosen'

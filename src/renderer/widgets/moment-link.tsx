@@ -1,4 +1,4 @@
-import { isOneMoment, useWindow } from '../state/lab'
+import { isOneMoment, useWindow } from '../state/window/lab'
 import { goTo, goToEvent } from '../actions/rewind'
 import { clockTime } from '../state/text/format'
 

@@ -1,5 +1,5 @@
 import { nodeLabel, type Id, exactLabel, idLabel } from '../../shared/ids'
-import { useLab } from '../state/lab'
+import { useLab } from '../state/window/lab'
 import { hover, openContextMenu, selectNode } from '../actions/window'
 
 /** A short node id that selects the node. An unknown id, such as a placeholder after a crash, is plain text. */

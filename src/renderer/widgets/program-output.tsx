@@ -1,8 +1,8 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import type { NodeView } from '../../shared/model'
-import { isPast, useWindow } from '../state/lab'
-import { IS_VIEWER } from '../state/viewer'
-import { sendRequest } from '../state/session'
+import { isPast, useWindow } from '../state/window/lab'
+import { IS_VIEWER } from '../state/window/viewer'
+import { sendRequest } from '../state/queries/session'
 import { WithCode } from '../ui/with-code'
 
 const POLL_MS = 500

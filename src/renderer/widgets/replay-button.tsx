@@ -1,6 +1,6 @@
 import { RotateCcw } from 'lucide-react'
 import { useMemo } from 'react'
-import { isOneMoment, useWindow } from '../state/lab'
+import { isOneMoment, useWindow } from '../state/window/lab'
 import { replay, subjectOfEvent } from '../actions/player'
 
 const LABELS = { icon: null, short: 'Replay', long: 'Replay step by step' } as const

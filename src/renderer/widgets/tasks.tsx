@@ -1,6 +1,6 @@
 import type { TaskView } from '../../shared/model'
 import { count } from '../../shared/util/words'
-import { shallowEqual, useLab, useWindow } from '../state/lab'
+import { shallowEqual, useLab, useWindow } from '../state/window/lab'
 import { cancelTask } from '../actions/lab'
 
 /** Long-running tasks, each with its progress and a Cancel button. */

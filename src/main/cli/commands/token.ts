@@ -1,8 +1,8 @@
 /** `token`: creates a token for a ring that requires one. Also builds a node's own credentials. */
 import { fileToken } from '../../startup/api-options'
 import { defineCommand, flag, oneOf, valued, type Values } from '../../startup/options'
-import { LabFailure } from '../../host/failure'
-import type { Enroll } from '../../host/observer/observed-host'
+import { LabFailure } from '../../host/protocol/failure'
+import type { Enroll } from '../../cluster/observer/observed-host'
 import { parseAddress as parseHostPort } from '../../rpc/security/address'
 import { Credentials } from '../../rpc/security/credentials'
 import { mintToken, ringName } from '../../rpc/security/ring-token'

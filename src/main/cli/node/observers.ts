@@ -2,7 +2,7 @@
 import type { Readable } from 'node:stream'
 import { fileToken } from '../../startup/api-options'
 import { OptionError } from '../../startup/options'
-import type { ChildSecrets } from '../../host/remote/child-process'
+import type { ChildSecrets } from '../../cluster/remote/child-process'
 import { Credentials } from '../../rpc/security/credentials'
 import { standardInput } from '../input'
 

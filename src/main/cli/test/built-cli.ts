@@ -21,8 +21,8 @@ export async function buildCli(): Promise<string> {
       rollupOptions: {
         input: {
           cli: 'src/main/cli/index.ts',
-          host: 'src/main/host/thread/worker.ts',
-          'spare-host': 'src/main/host/thread/spare-worker.ts'
+          host: 'src/main/cluster/thread/worker.ts',
+          'spare-host': 'src/main/cluster/thread/spare-worker.ts'
         },
         output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' }
       }

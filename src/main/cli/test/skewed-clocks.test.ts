@@ -7,7 +7,7 @@ import type { Recorded } from '../../../shared/events'
 import { createLab } from '../../lab/create-lab'
 import { Listener, nodeOf, ok, PROTO_DIR, settled } from '../../lab/test/testing'
 import { InlineHost } from '../../host/inline-host'
-import { NodeChild } from '../../host/remote/child-process'
+import { NodeChild } from '../../cluster/remote/child-process'
 import { mintToken } from '../../rpc/security/ring-token'
 import { buildCli } from './built-cli'
 

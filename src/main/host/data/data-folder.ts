@@ -19,9 +19,10 @@ import {
   openOrRecover
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
-import { FolderFailure, LabFailure } from '../failure'
+import { FolderFailure, LabFailure } from '../protocol/failure'
 import { unlistedNodes, foreignFilesIn } from './unlisted-nodes'
-import { Manifest, type ManifestData, type ManifestNode } from './manifest'
+import { Manifest } from './manifest'
+import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
 import { inParallel } from '../../util/parallel'
 
 /** How many folders are inspected concurrently. */

@@ -5,18 +5,12 @@
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { Id } from '../../../shared/ids'
-import { MAX_BITS, MAX_NODES, MAX_PERIOD_MS, MAX_SUCCESSORS, MIN_PERIOD_MS } from '../../../shared/limits'
 import type { LabSettings } from '../../../shared/model'
-import {
-  isSameVariant,
-  type RingVariant,
-  ringVariantFields,
-  variantOf,
-  withVariant
-} from '../../../shared/ring-variant'
+import { isSameVariant, type RingVariant, variantOf, withVariant } from '../../../shared/ring-variant'
 import { type Disk, type DiskWrite, openDisk } from '../../store/disk'
 import { DiskError } from '../../store/disk-error'
 import { RETRY_MS } from '../../store/disk-store'
+import { type ManifestData, type ManifestNode, manifestSchema } from '../protocol/manifest-data'
 
 const KIND = 'torus-lab session'
 /** The nodes and the settings of their ring. */
@@ -26,33 +20,6 @@ const BEFORE = 'before'
 /** The nodes of a replaced ring whose folders have yet to be deleted. */
 const REPLACED = 'replaced'
 
-const manifestSchema = z.object({
-  settings: z.object({
-    bits: z.int().min(1).max(MAX_BITS),
-    successors: z.int().min(1).max(MAX_SUCCESSORS),
-    stabilizeIntervalMs: z.int().min(MIN_PERIOD_MS).max(MAX_PERIOD_MS),
-    ...ringVariantFields
-  }),
-  /** The identity of the ring. Release 0.3.0 and earlier saved none. */
-  ringId: z.string().optional(),
-  nodes: z
-    .array(
-      z.object({
-        id: z.string().regex(/^[0-9a-f]{1,40}$/),
-        address: z.string(),
-        port: z.int().min(1).max(65_535),
-        /** The last known state. Closing the lab does not change it. */
-        state: z.enum(['up', 'crashed', 'left', 'failed']),
-        /** Its machine, if that has several virtual nodes. */
-        machine: z.string().optional()
-      })
-    )
-    .max(MAX_NODES)
-})
-
-/** A lab's nodes and the settings of their ring. */
-export type ManifestData = z.output<typeof manifestSchema>
-export type ManifestNode = ManifestData['nodes'][number]
 type RingSettings = ManifestData['settings']
 
 export class Manifest {

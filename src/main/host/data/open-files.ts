@@ -1,6 +1,6 @@
 /** Checks that the open file limit is high enough for a ring, because Node.js crashes when it runs out. */
 import { readdirSync } from 'node:fs'
-import { LabFailure } from '../failure'
+import { LabFailure } from '../protocol/failure'
 
 /** The minimum descriptors per node: its port and both ends of a link, plus the files of its folder. */
 const OF_NODE = 3

@@ -5,7 +5,7 @@ import { type Id, idSpace, isId } from '../../../shared/ids'
 import { MAX_BITS, MAX_NODES } from '../../../shared/limits'
 import { firstDiskKeyIn, holdsRecords } from '../../store/recovery'
 import { hashId } from '../../rpc/wire/hash'
-import type { ManifestData, ManifestNode } from './manifest'
+import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
 
 /** Names that a lab or the operating system creates there. */
 const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+|lost\+found|\.DS_Store)$/

@@ -6,7 +6,7 @@ import { MemoryStore } from '../../store/memory-store'
 import { keyAnswers } from './queries'
 import { KeyIndex } from './key-index'
 import { StoreListener } from './store-listener'
-import type { KeyQuery } from '../protocol'
+import type { KeyQuery } from '../protocol/operations'
 import { recordWith } from '../../chord/test/testing'
 
 const space = idSpace(16)

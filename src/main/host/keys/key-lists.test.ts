@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { idSpace, toId } from '../../../shared/ids'
 import type { StoredRecord } from '../../chord/messages'
 import { recordWith } from '../../chord/test/testing'
-import type { KeyQuery } from '../protocol'
+import type { KeyQuery } from '../protocol/operations'
 import { KeyIndex } from './key-index'
 import { keyAnswers } from './queries'
 

@@ -4,7 +4,7 @@ import { firstAbove, type Id, inArc, ownerOf, keyLabel } from '../../../shared/i
 import type { LossCause } from '../../../shared/model'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { compareVersions } from '../../chord/records/records'
-import type { KeyPage, KeyQuery } from '../protocol'
+import type { KeyPage, KeyQuery } from '../protocol/operations'
 import { type Order, SortedEntries } from './sorted-entries'
 
 /** One key as the observer sees it. */

@@ -5,11 +5,11 @@ import { eachPaced } from '../../util/pace'
 import { formatVersion } from '../../chord/records/records'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
 import type { StoredRecord } from '../../chord/messages'
-import { LabFailure } from '../failure'
+import { LabFailure } from '../protocol/failure'
 import type { HeldKey, KeyHistory } from './key-history'
 import { textOf } from './values'
 import type { Write } from './write'
-import type { SpanQuery } from '../protocol'
+import type { SpanQuery } from '../protocol/operations'
 
 /** The replica changes in (fromMs, toMs]. `now` returns the current replicas. */
 export async function keySpanOf(

@@ -5,11 +5,11 @@ import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { eachPaced } from '../../util/pace'
 import { compareVersions, formatVersion } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
-import { LabFailure } from '../failure'
+import { LabFailure } from '../protocol/failure'
 import type { HeldKey, KeyHistory, ThenKeys } from './key-history'
 import { type KeyEntry, rowOf } from './key-lists'
 import { keySpanOf } from './key-span'
-import type { KeyQuery, PastTime, SpanQuery } from '../protocol'
+import type { KeyQuery, PastTime, SpanQuery } from '../protocol/operations'
 import { textOf } from './values'
 
 export class PastKeys {

@@ -2,7 +2,7 @@
 import type { Id } from '../../../shared/ids'
 import type { KeyIndex } from './key-index'
 import { PastKeys } from './past-keys'
-import type { HostRequest, HostResponse, PastTime } from '../protocol'
+import type { HostRequest, HostResponse, PastTime } from '../protocol/operations'
 
 const NOW: PastTime = { atMs: Infinity, wallMs: 0, live: [] }
 

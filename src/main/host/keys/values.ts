@@ -2,8 +2,8 @@
 import type { ValueView } from '../../../shared/api/responses'
 import { quoted } from '../../../shared/util/text'
 import { keyError, valueError } from '../../../shared/values'
-import { LabFailure } from '../failure'
-import type { Bytes } from '../protocol'
+import { LabFailure } from '../protocol/failure'
+import type { Bytes } from '../protocol/operations'
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 

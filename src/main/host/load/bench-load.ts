@@ -1,7 +1,7 @@
 /** Benchmark load: a closed loop of puts or gets with a fixed number in flight. */
 import { quantile } from '../../../shared/util/quantile'
-import { LabFailure } from '../failure'
-import type { WorkloadRequest, WorkloadResult } from '../protocol'
+import { LabFailure } from '../protocol/failure'
+import type { WorkloadRequest, WorkloadResult } from '../protocol/operations'
 import type { Random } from '../../chord/ports'
 
 export interface WorkloadDeps {

@@ -3,14 +3,7 @@ import { quantile } from '../../../shared/util/quantile'
 import type { LagView, LoadView } from '../../../shared/model'
 import type { Timers } from '../../util/timers'
 import { LagSampler } from './lag-sampler'
-
-/** What a host counted since its last batch. */
-export interface HostLoad {
-  bytes: number
-  requests: number
-  /** The lag during the last second; omitted if there is no new measurement. */
-  lag?: LagView
-}
+import type { HostLoad } from '../protocol/batch'
 
 /** Adds a host's latest counts to the totals. */
 export function sumOf(load: LoadView, { bytes, requests, lag }: HostLoad): LoadView {

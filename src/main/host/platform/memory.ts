@@ -4,7 +4,7 @@ import type { Random } from '../../chord/ports'
 import { SeededRandom } from '../../faults/seeded-random'
 import { PipeNetwork } from '../../rpc/link/pipe-network'
 import { REAL_TIME, type Timers } from '../../util/timers'
-import { IS_STRICT } from '../containment'
+import { IS_STRICT } from './containment'
 import { StoreBudget } from '../keys/store-budget'
 import type { Platform } from './platform'
 

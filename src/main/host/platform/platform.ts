@@ -14,8 +14,9 @@ import type { Timers } from '../../util/timers'
 import type { DataFolder } from '../data/data-folder'
 import type { KeyIndex } from '../keys/key-index'
 import type { StoreBudget } from '../keys/store-budget'
-import type { HostOptions, RingCredentials } from '../protocol'
-import type { Enrollment } from '../remote/enrollment'
+import type { RingCredentials } from '../protocol/operations'
+import type { HostOptions } from '../protocol/connection'
+import type { Enrollment } from './enrollment'
 
 export interface Platform {
   readonly timers: Timers

@@ -1,7 +1,7 @@
 /** The command that attaches the lab to a ring of other processes. */
 import { plural } from '../../../shared/util/words'
 import { messageOf } from '../../../shared/util/errors'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'

@@ -1,7 +1,7 @@
 /** Commands on the nodes' clock: its rate, pauses and slow motion. */
 import { nodeLabel } from '../../../shared/ids'
 import type { ClockView } from '../../../shared/model'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import type { LabContext } from '../lab-context'
 import type { Commands } from './types'
 

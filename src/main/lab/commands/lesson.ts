@@ -3,7 +3,7 @@ import { lessonSchema } from '../../../shared/formats/lesson'
 import { TextError } from '../../../shared/util/text'
 import { describeIssue, readBySchema, ValidationError } from '../../util/commented-json'
 import { plural } from '../../../shared/util/words'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import type { Commands } from './types'
 import { shippedLessons } from '../lessons/shipped'
 

@@ -1,5 +1,5 @@
 /** The level commands of a lab that runs its own nodes. A lab of a student's program replaces them (programs/). */
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import type { Commands } from './types'
 
 export function levelCommands(): Commands<'level'> {

@@ -2,7 +2,7 @@
 import type { Consistency } from '../../../shared/consistency'
 import type { RaftAnswer } from '../../../shared/services/raft'
 import { plural } from '../../../shared/util/words'
-import { failureOf, LabFailure } from '../../host/failure'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { RaftLoad, groupRefusal } from '../../scenario/load/raft-load'
 import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
 import type { Commands } from './types'

@@ -6,7 +6,7 @@ import { promiseOf, type RaftAnswer } from '../../../shared/services/raft'
 import { inGroup, machinesOf, majorityWarning } from '../../../shared/services/raft-members'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
-import { failureOf, LabFailure } from '../../host/failure'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { findNode, notIn } from '../node-lookup'
 
 export function orderCommands(lab: LabContext): Pick<Commands<'node'>, 'node.order'> {

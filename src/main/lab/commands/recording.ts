@@ -2,7 +2,7 @@
 import type { Accepted } from '../../../shared/api/contract'
 import { compareRecords } from '../../../shared/recording/compare'
 import type { Moment } from '../../../shared/recording/types'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import { turn } from '../../util/pace'
 import { withSum } from '../../recorder/checksum'
 import type { Recording } from '../../recorder/recording'

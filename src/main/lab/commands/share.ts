@@ -1,5 +1,5 @@
 /** The share commands of a lab that cannot listen for viewers. gateway/share/shareable-lab.ts replaces them. */
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import type { Commands } from './types'
 
 export function shareCommands(): Commands<'share'> {

@@ -2,7 +2,7 @@
 import { WrittenJson } from '../../../shared/formats/json-parts'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
 import type { Snapshot } from '../../../shared/formats/snapshot'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import { withSum } from '../../recorder/checksum'
 import { buildSnapshot } from '../../recorder/snapshot'
 import type { Commands } from './types'

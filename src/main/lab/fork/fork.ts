@@ -4,7 +4,7 @@ import { type Id, ownerOf } from '../../../shared/ids'
 import { isForkable } from '../../../shared/api/fork'
 import type { Fault } from '../../../shared/api/fault'
 import type { LabSettings, LabState } from '../../../shared/model'
-import { DEAD_STATES } from '../../host/protocol'
+import { DEAD_STATES } from '../../host/protocol/operations'
 import { type ForkSetup, runFrom } from './fork-run'
 
 /** A key as the fork's thread receives it, without its value. */

@@ -1,7 +1,7 @@
 /** Decides which changes in the ring's health produce an event. */
 import type { Id } from '../../../shared/ids'
 import { type HealthView, isRingBehind } from '../../../shared/model'
-import type { Timed } from '../../host/protocol'
+import type { Timed } from '../../host/protocol/batch'
 
 /** Maximum number of nodes that a health event names. */
 const NAMED_NODES = 32

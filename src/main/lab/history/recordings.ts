@@ -11,7 +11,7 @@ import { Recording } from '../../recorder/recording'
 import type { ReadRecording } from '../../recorder/recording-lines'
 import type { SavedRecordings } from './saved-recordings'
 import { quoted } from '../../../shared/util/text'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 
 export type SavedRecordingStore = Pick<SavedRecordings, 'setSaving' | 'saveKeys' | 'view' | 'read'>
 

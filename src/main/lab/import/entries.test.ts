@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import { inlineReader } from './reader'
 import { parseEntries as readEntries } from './entries'
 

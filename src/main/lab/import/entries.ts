@@ -2,8 +2,8 @@
 import { MAX_BULK_KEYS, MAX_TTL_MS } from '../../../shared/limits'
 import { quoted } from '../../../shared/util/text'
 import { readJson } from '../../util/json'
-import { LabFailure } from '../../host/failure'
-import type { BulkEntry } from '../../host/protocol'
+import { LabFailure } from '../../host/protocol/failure'
+import type { BulkEntry } from '../../host/protocol/operations'
 import { bytesOf, checkKey, excerpt } from '../../host/keys/values'
 import { readTable } from './csv-table'
 

@@ -1,5 +1,5 @@
 import { TextError } from '../../../shared/util/text'
-import { failureOf, LabFailure } from '../../host/failure'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { SnapshotError } from '../../recorder/snapshot'
 
 /** Converts a parse error to a LabFailure. */

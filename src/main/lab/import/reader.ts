@@ -3,7 +3,7 @@
  * with time and memory limits, and the main thread stays responsive.
  */
 import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
-import { LabFailure } from '../../host/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import { ChunkedPort } from '../../util/chunked-port'
 import type { FromReader, Job } from './jobs'
 import type { PartListener, ReadKind, Reads } from './read'

@@ -6,7 +6,7 @@ import type { ContactedView, RequestRef, StopView } from '../../../shared/reques
 import { type Id, inArc, nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
 import { type RpcColumns, tracedRpcAt } from '../../../shared/recording/rpc-columns'
-import { processNumbers } from '../../host/trace-ids'
+import { processNumbers } from '../../host/nodes/trace-ids'
 import type { LabModel } from './model'
 import type { Random } from '../../chord/ports'
 

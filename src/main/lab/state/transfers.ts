@@ -3,7 +3,7 @@ import { exactLabel } from '../../../shared/ids'
 import type { LabEvent, Recorded } from '../../../shared/events'
 import { foldTransfers } from '../../../shared/lab-state'
 import type { TransferView } from '../../../shared/model'
-import { DEAD_STATES } from '../../host/protocol'
+import { DEAD_STATES } from '../../host/protocol/operations'
 
 type TransferEvent = Extract<LabEvent, { type: 'transfer' }>
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
-import { threadedHost, WorkerHost } from '../../host/thread/worker-host'
+import { threadedHost, WorkerHost } from '../../cluster/thread/worker-host'
 import { createLab } from '../create-lab'
 import { DEFAULT_SETTINGS } from '../settings-store'
 import { Lab } from '../lab'
@@ -25,7 +25,7 @@ beforeAll(async () => {
     configFile: false,
     logLevel: 'error',
     build: {
-      ssr: 'src/main/host/thread/worker.ts',
+      ssr: 'src/main/cluster/thread/worker.ts',
       outDir,
       target: 'node18',
       minify: false,

@@ -1,4 +1,4 @@
-import { SystemClock } from '../../host/system-clock'
+import { SystemClock } from '../../host/time/system-clock'
 import { deadNode, testNode } from '../test/test-nodes'
 import { transportContract } from '../test/transport-contract'
 import type { MakePair } from '../test/transport-contract'

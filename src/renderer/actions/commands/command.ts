@@ -2,13 +2,13 @@
 import { nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { chosenNodes } from '../multi-select'
-import { readOnlyReason, windowStore } from '../../state/lab'
+import { readOnlyReason, windowStore } from '../../state/window/lab'
 import { confirmMany } from '../bulk'
-import { hasEnded } from '../../state/members'
+import { hasEnded } from '../../state/model/members'
 import { toast } from '../window'
-import type { WindowState } from '../../state/window-state'
+import type { WindowState } from '../../state/window/window-state'
 import { canDo, type ManyAct } from '../../state/text/bulk'
-import { isOffered, NOT_OFFERED } from '../../state/offered'
+import { isOffered, NOT_OFFERED } from '../../state/window/offered'
 
 export type Group =
   | 'Nodes'

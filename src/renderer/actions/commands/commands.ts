@@ -10,7 +10,7 @@ import { TIME_COMMANDS } from './time-commands'
 import { VIEW_COMMANDS } from './view-commands'
 import { EDITOR_PATH } from '../../../shared/editor-page'
 import { IS_IN_TAB } from '../../ui/runtime'
-import { BUILD_PANEL } from '../../state/preferences'
+import { BUILD_PANEL } from '../../state/window/preferences'
 
 const FILE_COMMANDS: readonly Command[] = [
   {

@@ -1,6 +1,6 @@
 /** Commands for requests, keys, faults and the protocol clock. */
-import { readOnlyReason, shownLab } from '../../state/lab'
-import { flightsOf } from '../../state/slow-motion'
+import { readOnlyReason, shownLab } from '../../state/window/lab'
+import { flightsOf } from '../../state/stage/slow-motion'
 import {
   openNextFlight,
   setRate,

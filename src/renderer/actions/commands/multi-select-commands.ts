@@ -1,10 +1,10 @@
 /** Commands that select several nodes. */
 import { armLasso } from '../lasso'
-import { everyNth } from '../../state/multi-select'
+import { everyNth } from '../../state/model/multi-select'
 import { choose, chooseAll, chooseOthers, clearChoice, ringIds } from '../multi-select'
-import { shownLab } from '../../state/lab'
+import { shownLab } from '../../state/window/lab'
 import { openSheet } from '../window'
-import type { WindowState } from '../../state/window-state'
+import type { WindowState } from '../../state/window/window-state'
 import type { Command } from './command'
 
 const tooFew = (state: WindowState): string | null =>

@@ -1,15 +1,15 @@
 /** Commands that add, select, stop and restart nodes. */
 import { IS_IN_TAB } from '../../ui/runtime'
-import { readOnlyReason } from '../../state/lab'
+import { readOnlyReason } from '../../state/window/lab'
 import { copyStartLink } from '../links'
 import { addNode, crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../lab'
 import { noReturn, resetLab, returnToParkedRing } from '../parked-ring'
 import { toggleFingersOnly } from '../new-ring'
-import { setPlacing } from '../../state/place-mode'
+import { setPlacing } from '../../state/stage/place-mode'
 import { startUsualRing } from '../settings'
 import { openAddAt, openSheet, selectNeighbour } from '../window'
 import { chosenNodes } from '../multi-select'
-import type { WindowState } from '../../state/window-state'
+import type { WindowState } from '../../state/window/window-state'
 import { type Command, onNode, onNodes, selectedNode, withNode, withNodes } from './command'
 
 /** Whether the selected node is hung or, with several chosen, whether one is hung and none is running. */

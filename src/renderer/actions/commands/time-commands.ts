@@ -1,10 +1,10 @@
 /** Commands that move through the recording, or act on the displayed moment. */
 import { closeFork, openFork, startFromHere } from '../fork'
-import { isOneMoment, isPast } from '../../state/lab'
+import { isOneMoment, isPast } from '../../state/window/lab'
 import { returnToLive } from '../file'
 import { copyMomentLink } from '../links'
 import { bookmark, PLAY_RATES, returnToPresent, scrubBy, stepEvent, togglePlay } from '../rewind'
-import type { WindowState } from '../../state/window-state'
+import type { WindowState } from '../../state/window/window-state'
 import { stepTrace } from '../step-trace'
 import type { Command } from './command'
 import { replayLatest } from '../player'

@@ -1,7 +1,7 @@
 /** Commands that affect only the window. */
 import { copyLink } from '../links'
-import { togglePresenting } from '../../state/presentation'
-import { stage } from '../../state/stage-handle'
+import { togglePresenting } from '../../state/window/presentation'
+import { stage } from '../../state/stage/stage-handle'
 import { openSheet, prefer, setLayer, showInDrawer, showInspectorTab, toggleSpacing, toggleTheme } from '../window'
 import { SERVICE_WORDS, SERVICES, type ServiceName } from '../../../shared/services'
 import { showService } from '../service'

@@ -1,5 +1,5 @@
 import type { LabConnection } from '../../../shared/api/contract'
-import { IS_VIEWER, viewerStore } from '../../state/viewer'
+import { IS_VIEWER, viewerStore } from '../../state/window/viewer'
 import { viewerConnection } from './viewer'
 import { socketConnection } from './websocket'
 

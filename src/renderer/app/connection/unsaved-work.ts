@@ -1,7 +1,7 @@
 /** A lab in a tab ends with its page. This asks before that loses work, and says so afterwards. */
 import { withKeyboard } from '../../ui/layout'
 import { parseLink } from '../../actions/links'
-import { windowStore } from '../../state/lab'
+import { windowStore } from '../../state/window/lab'
 import { toast } from '../../actions/window'
 import { readStored, writeStored } from '../../ui/storage'
 

@@ -1,7 +1,7 @@
 import { Undo2 } from 'lucide-react'
 import { command } from '../../actions/commands/commands'
 import { runCommand } from '../../actions/commands/command'
-import { useLab, useWindow } from '../../state/lab'
+import { useLab, useWindow } from '../../state/window/lab'
 
 /** Clears all faults. Shown only while there are any. */
 export function ClearFaultsButton() {

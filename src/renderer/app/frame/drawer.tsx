@@ -1,6 +1,6 @@
 import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
-import { shallowEqual, useWindow } from '../../state/lab'
+import { shallowEqual, useWindow } from '../../state/window/lab'
 import { prefer, showInDrawer } from '../../actions/window'
 import { ErrorBoundary } from './error-boundary'
 import { offeredPanels, panelAt } from '../panels'

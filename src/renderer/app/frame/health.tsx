@@ -1,7 +1,7 @@
 import * as Ariakit from '@ariakit/react'
 import { useEffect, useState } from 'react'
 import { HealthGlyph } from '../../widgets/glyphs/health-glyph'
-import { isPast, useLab, useWindow } from '../../state/lab'
+import { isPast, useLab, useWindow } from '../../state/window/lab'
 import { seconds } from '../../state/text/format'
 import { splitSummary } from '../../state/text/summary'
 import { InvariantsAnchor } from './invariants'

@@ -3,9 +3,9 @@ import { useState } from 'react'
 import { count } from '../../../shared/util/words'
 import { setRate, toggleMaintenance } from '../../actions/clock'
 import { showInDrawer } from '../../actions/window'
-import { useLab, useWindow } from '../../state/lab'
-import { overloadMs } from '../../state/overload'
-import { IS_VIEWER } from '../../state/viewer'
+import { useLab, useWindow } from '../../state/window/lab'
+import { overloadMs } from '../../state/model/overload'
+import { IS_VIEWER } from '../../state/window/viewer'
 
 /** Shown while the host is overloaded, with a button that reduces its work. Once closed, it waits for the next overload. */
 export function OverloadNotice() {

@@ -1,7 +1,7 @@
 /** Decides which side panels are open, and how much of the stage they cover. A walkthrough must not move the ring. */
 import { MIN_CLOSE_UP_RADIUS_PX } from '../../features/walkthrough/step-figure'
 import { type Covered, ringFrame } from '../../picture/geometry/frame'
-import type { Size } from '../../state/use-media'
+import type { Size } from '../../state/window/use-media'
 import type { Viewport } from './viewport'
 
 /** What the user has open. */

@@ -9,7 +9,7 @@ import { RingView } from '../../features/ring/ring-view'
 import { LiveCaption } from '../../features/slow-motion/live-caption'
 import { SlowLayer } from '../../features/slow-motion/slow-layer'
 import type { PlacedRing } from '../../picture/figure/ring-model'
-import { useSize } from '../../state/use-media'
+import { useSize } from '../../state/window/use-media'
 import { ServiceLayer } from '../services'
 import '../../features/ring/ring.css'
 

@@ -2,10 +2,10 @@ import { Check, CircleAlert, Info, TriangleAlert, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { TaskList, useUnseenTasks } from '../../widgets/tasks'
 import { useHasOpenQuestion } from '../../features/lessons/lesson-store'
-import { useLab, useWindow } from '../../state/lab'
+import { useLab, useWindow } from '../../state/window/lab'
 import { dismissToast } from '../../actions/window'
-import { type Toast, toastWords } from '../../state/toasts'
-import { useLatestNarrative } from '../../state/narrative'
+import { type Toast, toastWords } from '../../state/window/toasts'
+import { useLatestNarrative } from '../../state/stage/narrative'
 
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const

@@ -28,13 +28,13 @@ import { Mark } from '../../widgets/glyphs/mark'
 import { RequestBar } from '../../features/request/request-bar'
 import { LookupBar } from '../../features/share/lookup-bar'
 import { ShareIndicator } from '../../features/share/share-indicator'
-import { IS_VIEWER } from '../../state/viewer'
-import { useLab, useWindow } from '../../state/lab'
-import { togglePresenting, usePresenting } from '../../state/presentation'
+import { IS_VIEWER } from '../../state/window/viewer'
+import { useLab, useWindow } from '../../state/window/lab'
+import { togglePresenting, usePresenting } from '../../state/window/presentation'
 import { openSheet } from '../../actions/window'
 import { Health } from './health'
 import type { Viewport } from './viewport'
-import { useOffers } from '../../state/offered'
+import { useOffers } from '../../state/window/offered'
 
 /** The top bar: the ring's health, the request form, and a menu of less common commands. */
 export function TopBar({ viewport }: { viewport: Viewport }) {

@@ -1,10 +1,10 @@
 /** Sets the window's size classes and the theme on <html>, for the style sheets. */
 import { useEffect, useLayoutEffect, useState } from 'react'
-import { useMedia, useReducedMotion } from '../../state/use-media'
-import { isPast, shallowEqual, usePreference, useWindow } from '../../state/lab'
+import { useMedia, useReducedMotion } from '../../state/window/use-media'
+import { isPast, shallowEqual, usePreference, useWindow } from '../../state/window/lab'
 import { type Layout, layoutOf, layoutStore } from '../../ui/layout'
 import { MIN_RING_STAGE_PX, MIN_RING_PX } from '../../picture/geometry/frame'
-import { usePresenting } from '../../state/presentation'
+import { usePresenting } from '../../state/window/presentation'
 
 export type WidthClass = 'full' | 'medium' | 'narrow'
 

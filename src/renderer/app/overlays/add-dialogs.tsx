@@ -5,11 +5,11 @@ import { count } from '../../../shared/util/words'
 import { IS_IN_TAB, NODE_LIMIT } from '../../ui/runtime'
 import { Dialog } from '../../ui/dialog'
 import { addNode, addNodes } from '../../actions/lab'
-import { useLab, useWindow } from '../../state/lab'
+import { useLab, useWindow } from '../../state/window/lab'
 import { openSheet } from '../../actions/window'
 import { idHint, idPlaceholder, idProblem, machinesProblem, portProblem } from '../../ui/checks'
 import { DialogFoot } from './dialog-foot'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 const close = () => openSheet(null)
 

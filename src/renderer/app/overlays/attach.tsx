@@ -1,7 +1,7 @@
 import { useState, type FormEvent } from 'react'
 import { Dialog } from '../../ui/dialog'
 import { attachRing } from '../../actions/lab'
-import { useWindow } from '../../state/lab'
+import { useWindow } from '../../state/window/lab'
 import { openSheet } from '../../actions/window'
 import { DialogFoot } from './dialog-foot'
 

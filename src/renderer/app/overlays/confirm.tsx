@@ -1,5 +1,5 @@
 import { Dialog } from '../../ui/dialog'
-import { useWindow } from '../../state/lab'
+import { useWindow } from '../../state/window/lab'
 import { confirmFirst } from '../../actions/window'
 
 /** The confirmation dialog for destructive actions. */

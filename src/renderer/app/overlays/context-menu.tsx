@@ -8,12 +8,12 @@ import { copyText } from '../../ui/clipboard'
 import { MenuItem, MenuLine, MenuTitle } from '../../ui/menu'
 import { actionsOf } from '../../features/inspector/node-actions'
 import { meets } from '../../actions/commands/command'
-import { sendRequest } from '../../state/session'
+import { sendRequest } from '../../state/queries/session'
 import { addNode, failureMessage } from '../../actions/lab'
-import { useLab, useReadOnlyReason, useWindow } from '../../state/lab'
+import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { beginRequest, editRequest } from '../../actions/request'
 import { openSheet, closeContextMenu, openAddAt, selectLookup, selectNode, toast } from '../../actions/window'
-import type { MenuTarget } from '../../state/window-state'
+import type { MenuTarget } from '../../state/window/window-state'
 
 /** The context menu of a node, an empty ring position or a key, shown where the user opened it. */
 export function ContextMenu() {

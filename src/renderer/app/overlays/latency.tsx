@@ -6,7 +6,7 @@ import { LIVE_STATES } from '../../../shared/model'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
 import { clearFaults, setLatency } from '../../actions/lab'
-import { shallowEqual, useLab, useWindow } from '../../state/lab'
+import { shallowEqual, useLab, useWindow } from '../../state/window/lab'
 import { openSheet } from '../../actions/window'
 import { millis } from '../../state/text/format'
 

@@ -4,7 +4,7 @@ import { requestOrToast } from '../../actions/lab'
 import { openSheet, selectLookup } from '../../actions/window'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
-import { shallowEqual, useLab, useWindow } from '../../state/lab'
+import { shallowEqual, useLab, useWindow } from '../../state/window/lab'
 import { idHint, idPlaceholder, idProblem } from '../../ui/checks'
 import { DialogFoot } from './dialog-foot'
 

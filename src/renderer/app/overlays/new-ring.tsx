@@ -8,11 +8,11 @@ import { openSheet } from '../../actions/window'
 import { NODE_LIMIT } from '../../ui/runtime'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
-import { useWindow, windowStore } from '../../state/lab'
+import { useWindow, windowStore } from '../../state/window/lab'
 import { deletedWords } from '../../state/text/parked-ring'
 import { DialogFoot } from './dialog-foot'
 import { numberProblem } from '../../ui/number-row'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 const close = () => openSheet(null)
 

@@ -4,9 +4,9 @@ import { command } from '../../actions/commands/commands'
 import { runCommand } from '../../actions/commands/command'
 import { comboLabel } from '../../actions/commands/keys'
 import { Dialog } from '../../ui/dialog'
-import { usePreference, useWindow } from '../../state/lab'
+import { usePreference, useWindow } from '../../state/window/lab'
 import { openSheet, prefer } from '../../actions/window'
-import { useOffers } from '../../state/offered'
+import { useOffers } from '../../state/window/offered'
 
 const GROUPS: readonly Group[] = ['Nodes', 'Requests', 'Clock', 'View', 'Time', 'Files', 'Help']
 

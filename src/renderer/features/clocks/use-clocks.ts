@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
-import { useNow } from '../../state/use-now'
-import { useLab } from '../../state/lab'
+import { useNow } from '../../state/window/use-now'
+import { useLab } from '../../state/window/lab'
 import { type ClockRow, clockRows } from './clock-rows'
 
 /** The clocks of the displayed ring. */

@@ -6,7 +6,7 @@ import { nodeLabel, type Id } from '../../../shared/ids'
 import { count } from '../../../shared/util/words'
 import { Select } from '../../ui/select'
 import { clearBreakpoint, setBreakpoint } from '../../actions/fault'
-import { useLab, useReadOnlyReason } from '../../state/lab'
+import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { EndSelect, usePickedEnd } from '../../widgets/end-select'
 import { MOMENTS } from './moments'
 

@@ -3,7 +3,7 @@ import type { FaultInput } from '../../../shared/api/fault'
 import type { Id } from '../../../shared/ids'
 import { nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
-import type { Preview } from '../../state/preview'
+import type { Preview } from '../../state/stage/preview'
 
 export interface Experiment {
   /** Also the title of its faults, which identifies them later. */

@@ -1,6 +1,6 @@
 import { nodeLabel } from '../../../shared/ids'
 import { plural, count } from '../../../shared/util/words'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 
 /** How many sides are listed individually. */
 const MOST = 4

@@ -1,10 +1,10 @@
 import { useState } from 'react'
 import { nodeLabel, type Id } from '../../../shared/ids'
-import { sendRequest } from '../../state/session'
-import { useReadOnlyReason } from '../../state/lab'
+import { sendRequest } from '../../state/queries/session'
+import { useReadOnlyReason } from '../../state/window/lab'
 import { failureMessage } from '../../actions/lab'
 import { millis } from '../../state/text/format'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 /** Display text for a failed ping. */
 const ERROR_WORDS: Record<string, string> = { timeout: 'no answer', unavailable: 'refused' }

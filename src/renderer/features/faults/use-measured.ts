@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import type { LinkView } from '../../../shared/api/fault'
-import { sendRequest } from '../../state/session'
-import { isPast, useWindow } from '../../state/lab'
+import { sendRequest } from '../../state/queries/session'
+import { isPast, useWindow } from '../../state/window/lab'
 
 const EVERY_MS = 1000
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { LabState } from '../../../shared/model'
 import type { Batch } from '../../../shared/api/stream'
-import { EMPTY_LAB } from '../../state/lab-view'
+import { EMPTY_LAB } from '../../state/model/lab-view'
 import { figureRows, figuresOf, stateAt } from './fork-figures'
 
 const health = (change: object) => ({ ...EMPTY_LAB.health, live: 3, short: '3 nodes', ...change })

@@ -1,7 +1,7 @@
 import type { ForeignNodeView } from '../../../shared/model'
 import { arcShare, idSpace, arcLabel, nodeLabel } from '../../../shared/ids'
 import { STATUS_TONE, NodeGlyph } from '../../widgets/glyphs/node-glyph'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import { groupId, percent } from '../../state/text/format'
 import { FOREIGN_KINDS, foreignNodeSummary } from '../../state/text/foreign-node'
 import { Fact } from './fact'

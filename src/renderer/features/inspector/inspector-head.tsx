@@ -1,7 +1,7 @@
 import { Link, Pin, PinOff, X } from 'lucide-react'
 import type { ReactNode } from 'react'
 import { WithTerms } from '../../ui/term'
-import { useWindow, windowStore } from '../../state/lab'
+import { useWindow, windowStore } from '../../state/window/lab'
 import { copyLink } from '../../actions/links'
 import { select, togglePin } from '../../actions/window'
 

@@ -4,14 +4,21 @@ import { nodeLabel, type Id } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
 import { WithTerms } from '../../ui/term'
-import { useNow } from '../../state/use-now'
-import { sendRequest } from '../../state/session'
+import { useNow } from '../../state/window/use-now'
+import { sendRequest } from '../../state/queries/session'
 import { failureMessage } from '../../actions/lab'
-import { isPast as isPastShown, labNowMs, useLab, useReadOnlyReason, useWindow, windowStore } from '../../state/lab'
+import {
+  isPast as isPastShown,
+  labNowMs,
+  useLab,
+  useReadOnlyReason,
+  useWindow,
+  windowStore
+} from '../../state/window/lab'
 import { beginRequest } from '../../actions/request'
-import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../../state/sources'
+import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../../state/queries/sources'
 import { computeRoute } from '../../actions/route'
-import { IS_VIEWER, useHidesValues } from '../../state/viewer'
+import { IS_VIEWER, useHidesValues } from '../../state/window/viewer'
 import { KeyHistory } from './explain/key-history-view'
 import { bytes, expiry, groupId } from '../../state/text/format'
 import { ownerReason, resultLine } from '../../state/text/lookups'

@@ -2,8 +2,8 @@ import { useEffect, useState } from 'react'
 import type { ContactedView } from '../../../shared/request-path'
 import type { LookupView } from '../../../shared/model'
 import { WithTerms } from '../../ui/term'
-import { useLab } from '../../state/lab'
-import { recordedLookup } from '../../state/recorded'
+import { useLab } from '../../state/window/lab'
+import { recordedLookup } from '../../state/queries/recorded'
 import { NodeLink } from '../../widgets/node-link'
 
 const ANSWERS: Record<ContactedView['answer'], readonly [words: string, tone: string]> = {

@@ -1,7 +1,7 @@
 import { plural, count } from '../../../shared/util/words'
 import { chooseMachine } from '../../actions/multi-select'
-import { useLab } from '../../state/lab'
-import { type Machine, machinesOf, machineTitle, withVirtualNodes } from '../../state/machines'
+import { useLab } from '../../state/window/lab'
+import { type Machine, machinesOf, machineTitle, withVirtualNodes } from '../../state/model/machines'
 
 /** The virtual node counts to compare. */
 const COMPARED = [1, 4, 16, 64]

@@ -2,7 +2,7 @@
 import type { NodeDetail } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
 import type { FingerSpan, NodeView } from '../../../shared/model'
-import { predecessorOf } from '../../state/program-node'
+import { predecessorOf } from '../../state/model/program-node'
 
 export interface BeliefRow {
   label: string

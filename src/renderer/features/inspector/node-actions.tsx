@@ -4,9 +4,9 @@ import type { NodeView } from '../../../shared/model'
 import { meets, type NodeNeed } from '../../actions/commands/command'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../../actions/lab'
-import { useReadOnlyReason } from '../../state/lab'
+import { useReadOnlyReason } from '../../state/window/lab'
 import { stateWord } from '../../state/text/node-status'
-import { isProgramNode } from '../../state/program-node'
+import { isProgramNode } from '../../state/model/program-node'
 
 interface Action {
   verb: string

@@ -2,7 +2,7 @@
 import { inArc, nodeLabel, type Id } from '../../../shared/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
-import { isProgramNode } from '../../state/program-node'
+import { isProgramNode } from '../../state/model/program-node'
 
 /** "3 successor lists still name it; b07c serves its range." */
 export function ringAnswer(nodes: readonly NodeView[], id: Id): string {

@@ -2,10 +2,10 @@ import { useEffect, useMemo, useRef, useState } from 'react'
 import type { NodeDetail } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
-import type { Answer } from '../../state/session'
-import { pastLab, useLab, useWindow } from '../../state/lab'
-import { nodeDetail } from '../../state/sources'
-import { detailFrom } from '../../state/truth'
+import type { Answer } from '../../state/queries/session'
+import { pastLab, useLab, useWindow } from '../../state/window/lab'
+import { nodeDetail } from '../../state/queries/sources'
+import { detailFrom } from '../../state/model/truth'
 
 export type Detail =
   | { state: 'loading' }

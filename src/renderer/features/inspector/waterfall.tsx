@@ -1,6 +1,6 @@
 import type { LookupView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
-import { isComputed } from '../../state/route'
+import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
 import { contacts, lookupTitle, ownerReason } from '../../state/text/lookups'
 import { selectLookup } from '../../actions/window'

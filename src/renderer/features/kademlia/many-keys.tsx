@@ -2,7 +2,7 @@ import { useState } from 'react'
 import { nodeLabel } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
-import { useLab, useReadOnlyReason } from '../../state/lab'
+import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { type Averages, manyKeys } from '../../actions/kademlia'
 
 /** Measures, on request, how many nodes each protocol contacts per key on average. */

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import { type Compared, comparedIn } from './compared'
 
 /** The Chord and Kademlia lookups to compare, as of the displayed moment. */

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'react'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { failureMessage } from '../../actions/lab'
-import { sendRequest } from '../../state/session'
+import { sendRequest } from '../../state/queries/session'
 import { type Progress, standing } from './progress'
 
 interface BuiltIn {

@@ -2,7 +2,7 @@
 import { decodeText } from '../../../shared/util/text'
 import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'
-import { sendRequest } from '../../state/session'
+import { sendRequest } from '../../state/queries/session'
 import { chooseFile, download } from '../../actions/file'
 import { openSheet, showAtLeft, toast } from '../../actions/window'
 import { createStore, useStore } from '../../ui/store'

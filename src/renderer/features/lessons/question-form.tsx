@@ -5,7 +5,7 @@ import type { Question } from '../../../shared/formats/lesson'
 import { idProblem } from '../../ui/checks'
 import type { Guess, Verdict } from '../../../shared/formats/lesson-answers'
 import { Select } from '../../ui/select'
-import { shallowEqual, useLab } from '../../state/lab'
+import { shallowEqual, useLab } from '../../state/window/lab'
 import { answer, guessWords } from './lesson-store'
 
 interface Props {

@@ -5,11 +5,11 @@ import type { Id } from '../../../shared/ids'
 import { Select } from '../../ui/select'
 import { EndSelect, usePickedEnd } from '../../widgets/end-select'
 import { useGroup } from '../raft/use-group'
-import { useLab, useReadOnlyReason } from '../../state/lab'
+import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { startLoad, stopLoad } from '../../actions/load'
 import { type LoadTexts, loadProblems, loadRequest, DEFAULT_LOAD } from './load-figures'
 import { LoadResults } from './load-seen'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 import './load.css'
 
 /** The load generator: the request mix, rate and origin nodes, next to the results. */

@@ -3,7 +3,7 @@ import { LIVE_STATES } from '../../../shared/model'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import { alongChord, arrowChord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
 import { px } from '../../picture/geometry/polar'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import { votesSummary } from './group-figure'
 import { useGroup } from './use-group'
 

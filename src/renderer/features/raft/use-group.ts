@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from 'react'
 import { currentGroups, type GroupState, inGroup } from '../../../shared/services/raft-members'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import { createStore, useStore } from '../../ui/store'
 import { type GroupFigure, groupFigure } from './group-figure'
 

@@ -3,9 +3,9 @@ import { foldBatch } from '../../../shared/lab-state'
 import type { LabState, LookupView } from '../../../shared/model'
 import type { Batch } from '../../../shared/api/stream'
 import { drawMoment, pictureCanvas } from '../../picture/export-picture'
-import { sendRequest } from '../../state/session'
+import { sendRequest } from '../../state/queries/session'
 import { failureMessage } from '../../actions/lab'
-import { recordShown } from '../../state/lab'
+import { recordShown } from '../../state/window/lab'
 
 /** Longer spans are sped up to fit this length, ms. */
 const MOST_MS = 20_000

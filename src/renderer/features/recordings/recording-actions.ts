@@ -1,10 +1,10 @@
 /** Actions that export and compare recordings. */
 import type { Responses } from '../../../shared/api/contract'
 import type { ExportFormat } from '../../../shared/recording/types'
-import { sendRequest, type Answer } from '../../state/session'
+import { sendRequest, type Answer } from '../../state/queries/session'
 import { download } from '../../actions/file'
 import { failureMessage } from '../../actions/lab'
-import { labNowMs, recordShown, windowStore } from '../../state/lab'
+import { labNowMs, recordShown, windowStore } from '../../state/window/lab'
 import { goTo } from '../../actions/rewind'
 import { openSheet, toast } from '../../actions/window'
 import { bytes, fileName } from '../../state/text/format'

@@ -1,10 +1,10 @@
 import { ChevronDown } from 'lucide-react'
 import { type KeyboardEvent, useEffect } from 'react'
-import { useLab, useReadOnlyReason, useWindow } from '../../state/lab'
+import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { editRequest, leaveRequest, openRequestOptions, requestForm, runRequest } from '../../actions/request'
-import { useExampleKey } from '../../state/use-example-key'
+import { useExampleKey } from '../../state/queries/use-example-key'
 import { openSheet } from '../../actions/window'
-import type { RequestOp } from '../../state/window-state'
+import type { RequestOp } from '../../state/window/window-state'
 import { LabelDialog } from './label-dialog'
 import { RequestDetails } from './request-details'
 

@@ -1,15 +1,15 @@
 import { useEffect } from 'react'
 import { nodeLabel } from '../../../shared/ids'
 import { LIVE_STATES } from '../../../shared/model'
-import type { Consistencies } from '../../state/window-state'
+import type { Consistencies } from '../../state/window/window-state'
 import { ConsistencyField, ConsistencyPromise } from '../../widgets/consistency'
 import { Kbd } from '../../ui/kbd'
 import { Select } from '../../ui/select'
-import { shallowEqual, useLab, useWindow } from '../../state/lab'
+import { shallowEqual, useLab, useWindow } from '../../state/window/lab'
 import { editRequest, requestProblem, runRequest } from '../../actions/request'
-import type { RequestOp } from '../../state/window-state'
+import type { RequestOp } from '../../state/window/window-state'
 import { ValueField } from './value-field'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 const DEFAULTS: Consistencies = { writes: 'quorum', reads: 'quorum' }
 const VERBS: Record<RequestOp, string> = { put: 'Put', get: 'Get', delete: 'Delete' }

@@ -1,12 +1,12 @@
 import { ChevronDown, X } from 'lucide-react'
 import { MenuButton, MenuChoice } from '../../ui/menu'
 import { chooseFile, readBase64 } from '../../actions/file'
-import { useWindow } from '../../state/lab'
+import { useWindow } from '../../state/window/lab'
 import { editRequest } from '../../actions/request'
 import { toast } from '../../actions/window'
-import type { RequestForm } from '../../state/window-state'
+import type { RequestForm } from '../../state/window/window-state'
 import { bytes } from '../../state/text/format'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 const PLACEHOLDERS = { text: 'any bytes', base64: 'base64', file: '' } as const
 

@@ -4,9 +4,9 @@ import { runCommand } from '../../actions/commands/command'
 import { command } from '../../actions/commands/commands'
 import { IS_IN_TAB } from '../../ui/runtime'
 import { MenuButton, MenuItem } from '../../ui/menu'
-import { useReadOnlyReason, useWindow } from '../../state/lab'
+import { useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { addNode } from '../../actions/lab'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 /** The Add node button and its menu. It is hidden while the window shows the past. */
 export const AddNode = memo(function AddNode() {

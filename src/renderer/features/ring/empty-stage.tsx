@@ -2,10 +2,10 @@ import { useEffect, useRef, useState } from 'react'
 import { plural } from '../../../shared/util/words'
 import { IS_IN_TAB } from '../../ui/runtime'
 import { Kbd } from '../../ui/kbd'
-import { useReadOnlyReason, useWindow } from '../../state/lab'
+import { useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { shallowEqual } from '../../ui/store'
 import { startUsualRing, usualRing } from '../../actions/settings'
-import { useIsProgram } from '../../state/offered'
+import { useIsProgram } from '../../state/window/offered'
 
 /** The welcome text inside the ring before the first node starts. */
 export function EmptyStage() {

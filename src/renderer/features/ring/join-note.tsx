@@ -1,4 +1,4 @@
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import { nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import { percent } from '../../state/text/format'

@@ -1,5 +1,5 @@
 import { useLassoArmed } from '../../actions/lasso'
-import { usePlacing } from '../../state/place-mode'
+import { usePlacing } from '../../state/stage/place-mode'
 import { withKeyboard } from '../../ui/layout'
 
 /** A hint for the pointer while the user places a node or draws a lasso. */

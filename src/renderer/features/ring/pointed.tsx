@@ -1,6 +1,6 @@
 import { nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import { stateSummary } from '../../state/text/node-status'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 

@@ -1,16 +1,16 @@
 import { type KeyboardEvent, memo, useEffect, useRef } from 'react'
 import { nodeLabel, type Id } from '../../../shared/ids'
-import { useNow } from '../../state/use-now'
-import { shownLab, windowStore } from '../../state/lab'
+import { useNow } from '../../state/window/use-now'
+import { shownLab, windowStore } from '../../state/window/lab'
 import { choose, clickNode } from '../../actions/multi-select'
-import { NO_CHOICE, stretched } from '../../state/multi-select'
+import { NO_CHOICE, stretched } from '../../state/model/multi-select'
 import { openContextMenu } from '../../actions/window'
 import type { BehindView } from '../../../shared/model'
 import { count } from '../../../shared/util/words'
-import { isForeign, type RingMember, membersOf } from '../../state/members'
+import { isForeign, type RingMember, membersOf } from '../../state/model/members'
 import { stateWord } from '../../state/text/node-status'
 import { isMarked, type PlacedNode, type PlacedRing } from '../../picture/figure/ring-model'
-import { isProgramNode, predecessorOf } from '../../state/program-node'
+import { isProgramNode, predecessorOf } from '../../state/model/program-node'
 
 const STEPS: Record<string, number | undefined> = { ArrowDown: 1, ArrowRight: 1, ArrowUp: -1, ArrowLeft: -1 }
 

@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useRef, useState } from 'react'
 import { idSpace, turnOf } from '../../../shared/ids'
 import type { TransferView } from '../../../shared/model'
-import { useIsRaftView } from '../../state/use-raft-view'
-import { useIsSlow } from '../../state/slow-motion'
-import { isPast as isPastShown, shallowEqual, useLab, useWindow } from '../../state/lab'
+import { useIsRaftView } from '../../state/window/use-raft-view'
+import { useIsSlow } from '../../state/stage/slow-motion'
+import { isPast as isPastShown, shallowEqual, useLab, useWindow } from '../../state/window/lab'
 import type { MovingArc } from '../../picture/figure/ring-model'
 import { type Move, MoveBoard } from './motion/move-board'
 

@@ -2,8 +2,8 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { BehindView, LookupView, SideView } from '../../../shared/model'
 import type { Id } from '../../../shared/ids'
-import { useIsRaftView } from '../../state/use-raft-view'
-import { viewOf } from '../../state/key-view'
+import { useIsRaftView } from '../../state/window/use-raft-view'
+import { viewOf } from '../../state/model/key-view'
 import {
   isPast,
   labNowMs,
@@ -13,12 +13,12 @@ import {
   useSelection,
   useShownLookup,
   useWindow
-} from '../../state/lab'
-import { hasEnded, isOnRing, membersOf } from '../../state/members'
-import type { LabView } from '../../state/lab-view'
-import { useHasLiveFocus } from '../../state/live-focus'
-import { useNarrativeFact } from '../../state/narrative'
-import type { Labels, Layers, Spacing } from '../../state/preferences'
+} from '../../state/window/lab'
+import { hasEnded, isOnRing, membersOf } from '../../state/model/members'
+import type { LabView } from '../../state/model/lab-view'
+import { useHasLiveFocus } from '../../state/stage/live-focus'
+import { useNarrativeFact } from '../../state/stage/narrative'
+import type { Labels, Layers, Spacing } from '../../state/window/preferences'
 import { farthestPath } from '../../state/text/lookups'
 import { behindById } from '../../state/text/node-status'
 import type { Heir } from '../../picture/figure/ring-model'

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'react'
-import type { Spacing as SpacingChoice } from '../../state/preferences'
+import type { Spacing as SpacingChoice } from '../../state/window/preferences'
 import type { RingNode } from '../../picture/figure/ring-node'
 import { evenSpacing, mixSpacing, type Spacing, trueAnchors } from '../../picture/geometry/spacing'
 import { easeMove, MOVE_MS } from '../../picture/ease'

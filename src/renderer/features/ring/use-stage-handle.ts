@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react'
-import { registerStage } from '../../state/stage-handle'
+import { registerStage } from '../../state/stage/stage-handle'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import type { ZoomControl } from './use-zoom'
 

@@ -7,7 +7,7 @@ import { NO_ZOOM, type ZoomState } from '../../picture/geometry/frame'
 import type { Point } from '../../picture/geometry/polar'
 import { isLassoArmed } from '../../actions/lasso'
 import { MOVE_MS } from '../../picture/ease'
-import type { Size } from '../../state/use-media'
+import type { Size } from '../../state/window/use-media'
 
 export const ZOOM_RANGE: [number, number] = [0.5, 24]
 

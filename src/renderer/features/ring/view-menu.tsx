@@ -5,10 +5,10 @@ import { runCommand } from '../../actions/commands/command'
 import { command } from '../../actions/commands/commands'
 import { SERVICE_WORDS, SERVICES } from '../../../shared/services'
 import { MenuButton, MenuChoice, MenuItem, MenuLine, MenuTitle } from '../../ui/menu'
-import { usePreference } from '../../state/lab'
-import type { Layers } from '../../state/preferences'
+import { usePreference } from '../../state/window/lab'
+import type { Layers } from '../../state/window/preferences'
 import { setLayer, setSpacing } from '../../actions/window'
-import { useOffers } from '../../state/offered'
+import { useOffers } from '../../state/window/offered'
 
 const LAYERS: readonly [keyof Layers, string][] = [
   ['fingers', 'Fingers'],

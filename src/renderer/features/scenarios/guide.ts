@@ -2,7 +2,7 @@
 import type { ScenarioView } from '../../../shared/model'
 import { requestOrToast } from '../../actions/lab'
 import { clearScene, openView } from '../../actions/scene'
-import { useWindow, windowStore } from '../../state/lab'
+import { useWindow, windowStore } from '../../state/window/lab'
 import { returnToParkedRing } from '../../actions/parked-ring'
 import { createStore, useStore } from '../../ui/store'
 

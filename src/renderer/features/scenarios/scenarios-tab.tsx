@@ -3,7 +3,7 @@ import { useEffect, useRef, useState, type RefObject } from 'react'
 import type { ScenarioIssue, ShippedScenario } from '../../../shared/formats/scenario'
 import { plural } from '../../../shared/util/words'
 import type { ScenarioView } from '../../../shared/model'
-import { useLab, useReadOnlyReason } from '../../state/lab'
+import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import {
   editScenario,
   openScenarioFile,

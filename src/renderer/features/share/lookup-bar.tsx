@@ -4,9 +4,9 @@ import { keyOf } from '../../../shared/key-text'
 import { messageOf } from '../../../shared/util/errors'
 import { computeRoute } from '../../actions/route'
 import { selectLookup, toast } from '../../actions/window'
-import { useLab } from '../../state/lab'
-import { idOfKey } from '../../state/route'
-import { useExampleKey } from '../../state/use-example-key'
+import { useLab } from '../../state/window/lab'
+import { idOfKey } from '../../state/model/route'
+import { useExampleKey } from '../../state/queries/use-example-key'
 
 /** On a small ring, the Chord paper's K54 or a plain 54 is an id. */
 const SMALL_ID = /^[KN]?\d+$/i

@@ -3,7 +3,7 @@ import type { Request } from '../../../shared/api/contract'
 import type { ShareStatus } from '../../../shared/api/share'
 import { failureMessage } from '../../actions/lab'
 import { toast } from '../../actions/window'
-import { type Answer, sendRequest } from '../../state/session'
+import { type Answer, sendRequest } from '../../state/queries/session'
 import { createStore, useStore } from '../../ui/store'
 
 /** A class arrives within seconds, and the count need not show every step. */

@@ -1,7 +1,7 @@
 import { Pause, PlugZap } from 'lucide-react'
 import { useEffect } from 'react'
-import { useWindow } from '../../state/lab'
-import { reconnect } from '../../state/session'
+import { useWindow } from '../../state/window/lab'
+import { reconnect } from '../../state/queries/session'
 import './share.css'
 
 /** Tells a viewer why the ring stands still. */

@@ -4,9 +4,9 @@ import type { NodeView } from '../../../shared/model'
 import { currentGroups } from '../../../shared/services/raft-members'
 import { FLIGHT_MS, purposeOf } from '../../../shared/slow-motion'
 import { plural } from '../../../shared/util/words'
-import { endsOf, hasEntries, rankOf, type ShownFlight } from '../../state/flights'
-import type { LabView } from '../../state/lab-view'
-import { isLive, isSettled, type LiveFocus } from '../../state/live-focus'
+import { endsOf, hasEntries, rankOf, type ShownFlight } from '../../state/stage/flights'
+import type { LabView } from '../../state/model/lab-view'
+import { isLive, isSettled, type LiveFocus } from '../../state/stage/live-focus'
 
 export interface Headline {
   readonly text: string

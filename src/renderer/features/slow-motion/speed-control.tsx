@@ -5,9 +5,16 @@ import { useEffect } from 'react'
 import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/slow-motion'
 import { returnToRealTime, setMessageMs, setSlowMotion } from '../../actions/clock'
 import { slowDown } from '../../actions/slow-down'
-import { readOnlyReason, useLab, usePreference, useReadOnlyReason, useWindow, windowStore } from '../../state/lab'
-import { slowMotionBlocker } from '../../state/slow-motion'
-import { useMedia } from '../../state/use-media'
+import {
+  readOnlyReason,
+  useLab,
+  usePreference,
+  useReadOnlyReason,
+  useWindow,
+  windowStore
+} from '../../state/window/lab'
+import { slowMotionBlocker } from '../../state/stage/slow-motion'
+import { useMedia } from '../../state/window/use-media'
 import { Segmented } from '../../ui/segmented'
 import './slow-motion.css'
 

@@ -1,8 +1,8 @@
 import { useMemo } from 'react'
-import { type ShownFlight, classifiedFlights } from '../../state/flights'
-import { useLab } from '../../state/lab'
-import { useLiveFocus } from '../../state/live-focus'
-import { useIsRaftView } from '../../state/use-raft-view'
+import { type ShownFlight, classifiedFlights } from '../../state/stage/flights'
+import { useLab } from '../../state/window/lab'
+import { useLiveFocus } from '../../state/stage/live-focus'
+import { useIsRaftView } from '../../state/window/use-raft-view'
 
 /** The messages in flight on the displayed ring, by priority. */
 export function useShownFlights(): readonly ShownFlight[] {

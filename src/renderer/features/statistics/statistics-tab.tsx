@@ -3,7 +3,7 @@ import { useState, type CSSProperties } from 'react'
 import { copyText, toCsv } from '../../ui/clipboard'
 import { Segmented } from '../../ui/segmented'
 import { toast } from '../../actions/window'
-import type { Bar } from '../../state/statistics'
+import type { Bar } from '../../state/model/statistics'
 import { useCards, type Figures } from './use-cards'
 
 type Form = 'chart' | 'table'

@@ -1,7 +1,7 @@
 /** The cards of the Statistics tab, recomputed at most once per second of lab time. */
 import { useMemo } from 'react'
 import type { CopiesView, LagView, LookupView, NodeView } from '../../../shared/model'
-import { useLab } from '../../state/lab'
+import { useLab } from '../../state/window/lab'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count, plural } from '../../../shared/util/words'
 import { bytes, millis } from '../../state/text/format'
@@ -13,7 +13,7 @@ import {
   mean,
   percentile,
   type Bar
-} from '../../state/statistics'
+} from '../../state/model/statistics'
 
 /** A card's content: rows for its table and CSV, and bars for its chart. Without bars, it is shown as a list. */
 export interface Figures {

@@ -5,11 +5,11 @@ import { plural, count } from '../../../shared/util/words'
 import { copyText, toCsv } from '../../ui/clipboard'
 import { DataTable, type Column } from '../../ui/data-table'
 import { Select } from '../../ui/select'
-import { useLab, useWindow } from '../../state/lab'
+import { useLab, useWindow } from '../../state/window/lab'
 import { selectEvent, toast } from '../../actions/window'
 import { clockTime } from '../../state/text/format'
 import { EVENT_KINDS, eventMatches, eventWords } from '../../state/text/events'
-import { useMedia } from '../../state/use-media'
+import { useMedia } from '../../state/window/use-media'
 
 const COLUMNS: readonly Column<Recorded>[] = [
   { id: 'time', head: 'time', track: '72px', cell: (event) => <span className="hint">{clockTime(event.atMs)}</span> },

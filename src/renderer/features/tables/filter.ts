@@ -1,5 +1,5 @@
 import type { BehindView } from '../../../shared/model'
-import type { RingMember } from '../../state/members'
+import type { RingMember } from '../../state/model/members'
 import { type Id, matchesLabel } from '../../../shared/ids'
 import { stateWord } from '../../state/text/node-status'
 

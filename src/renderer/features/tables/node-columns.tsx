@@ -5,7 +5,7 @@ import { type BehindView, isRingBehind } from '../../../shared/model'
 import { count } from '../../../shared/util/words'
 import type { Column } from '../../ui/data-table'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
-import { hasEnded, isForeign, type RingMember } from '../../state/members'
+import { hasEnded, isForeign, type RingMember } from '../../state/model/members'
 import { percent } from '../../state/text/format'
 import { statusOf, stateWord } from '../../state/text/node-status'
 

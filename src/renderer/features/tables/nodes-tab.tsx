@@ -5,14 +5,14 @@ import { copyText, toCsv } from '../../ui/clipboard'
 import { DataTable, type Sorting } from '../../ui/data-table'
 import { clickNode } from '../../actions/multi-select'
 import { forgetAll } from '../../actions/lab'
-import { useLab, usePreference, useReadOnlyReason, useWindow } from '../../state/lab'
-import { hasEnded, membersOf } from '../../state/members'
+import { useLab, usePreference, useReadOnlyReason, useWindow } from '../../state/window/lab'
+import { hasEnded, membersOf } from '../../state/model/members'
 import { openContextMenu, prefer, selectNode, setNodeFilter, toast } from '../../actions/window'
 import { behindById } from '../../state/text/node-status'
 import { matches } from './filter'
 import { MACHINE_COLUMN, NODE_COLUMNS, type NodeRow } from './node-columns'
-import { useIsProgram } from '../../state/offered'
-import { predecessorOf } from '../../state/program-node'
+import { useIsProgram } from '../../state/window/offered'
+import { predecessorOf } from '../../state/model/program-node'
 
 const WITHOUT_MACHINES = NODE_COLUMNS.filter((column) => column !== MACHINE_COLUMN)
 /** A student's program has no ports or copies, and does not report its range. */

@@ -4,9 +4,9 @@ import { memo, type ReactNode, useMemo } from 'react'
 import type { Episode } from '../../../shared/episodes'
 import { plural } from '../../../shared/util/words'
 import { NodeGlyphShape, STATUS_TONE } from '../../widgets/glyphs/node-glyph'
-import { useMedia } from '../../state/use-media'
-import { useSession } from '../../state/lab'
-import { RATE_BUCKET_MS } from '../../state/lab-view'
+import { useMedia } from '../../state/window/use-media'
+import { useSession } from '../../state/window/lab'
+import { RATE_BUCKET_MS } from '../../state/model/lab-view'
 import {
   downSteps,
   type FaultSpan,

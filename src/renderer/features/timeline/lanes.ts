@@ -2,7 +2,7 @@
 import { type Episode, type EpisodeKind, episodeTitle, isUnderway } from '../../../shared/episodes'
 import { type Id, nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
-import type { RateSample } from '../../state/lab-view'
+import type { RateSample } from '../../state/model/lab-view'
 import type { NodeStatus } from '../../state/text/node-status'
 import { seconds } from '../../state/text/format'
 import type { FaultSpan, HealthSpan, KeyBucket, LossMark, UserMark } from './timeline-model'

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { RecordingSpan } from '../../../shared/recording/types'
-import { sendRequest } from '../../state/session'
-import { recordShown, useSession, useWindow } from '../../state/lab'
+import { sendRequest } from '../../state/queries/session'
+import { recordShown, useSession, useWindow } from '../../state/window/lab'
 import { gapsOf, type RecordGap } from './gaps'
 
 /** How often to fetch the recording's spans, ms of lab time. A recording loses detail only slowly. */

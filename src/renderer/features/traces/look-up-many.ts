@@ -1,8 +1,8 @@
 /** Looks up many random ids from all running nodes in turn, to sample the hop distribution. */
 import { type Id, idSpace, toId } from '../../../shared/ids'
-import { sendRequest } from '../../state/session'
+import { sendRequest } from '../../state/queries/session'
 import { failureMessage } from '../../actions/lab'
-import { windowStore } from '../../state/lab'
+import { windowStore } from '../../state/window/lab'
 import { toast } from '../../actions/window'
 
 export const LOOKUPS = 1000

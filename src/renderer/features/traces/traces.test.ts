@@ -7,7 +7,7 @@ import type { Shape } from '../../picture/figure/shape'
 import { DARK, LIGHT } from '../../picture/test/palettes'
 import { hopsFigure, hopsOf } from './hops-figure'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
-import { callsOf, nextTrace, tracesOf, underRequest } from '../../state/trace-list'
+import { callsOf, nextTrace, tracesOf, underRequest } from '../../state/model/trace-list'
 import { piecesOf, spanOf, waterfallFigure, waterfallRows } from './waterfall-figure'
 
 const call = (

@@ -1,8 +1,8 @@
 /** Closes a walkthrough when the user turns to something else. */
 import { closeWalkthrough } from '../../actions/player'
-import { windowStore } from '../../state/lab'
-import { subscribeCommands } from '../../state/session'
-import type { WindowState } from '../../state/window-state'
+import { windowStore } from '../../state/window/lab'
+import { subscribeCommands } from '../../state/queries/session'
+import type { WindowState } from '../../state/window/window-state'
 
 /** The commands that act on the live ring, which the walkthrough would hide. */
 const ACTIONS = new RegExp(

@@ -12,9 +12,9 @@ import { count, shortTime } from '../../../shared/util/words'
 import type { Step } from '../../../shared/walkthrough/types'
 import { WithTerms } from '../../ui/term'
 import { CAPTION_PX, type Covered, ringFrame } from '../../picture/geometry/frame'
-import type { Size } from '../../state/use-media'
-import { isPast, useWindow } from '../../state/lab'
-import { usePresenting } from '../../state/presentation'
+import type { Size } from '../../state/window/use-media'
+import { isPast, useWindow } from '../../state/window/lab'
+import { usePresenting } from '../../state/window/presentation'
 import {
   closeWalkthrough,
   durationOf,

@@ -2,7 +2,7 @@
 import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
-import { isComputed } from '../../state/route'
+import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
 import { diamondPath, trimmedArc } from '../geometry/arcs'
 import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'

@@ -1,7 +1,7 @@
 /** The fields of a `NodeView` that the picture depends on. */
 import { idSpace, turnOf, type Id } from '../../../shared/ids'
 import { LIVE_STATES, type FingerSpan } from '../../../shared/model'
-import type { RingMember, RingMemberState } from '../../state/members'
+import type { RingMember, RingMemberState } from '../../state/model/members'
 
 export type { Id } from '../../../shared/ids'
 

@@ -5,7 +5,7 @@ import { mulberry32 } from '../../../shared/util/random'
 import { ringNodes } from '../figure/ring-node'
 import type { RingModel } from '../figure/ring-model'
 import { TRUE_SPACING } from '../geometry/spacing'
-import { DEFAULT_PREFERENCES } from '../../state/preferences'
+import { DEFAULT_PREFERENCES } from '../../state/window/preferences'
 
 /** `count` random ids, in ring order. */
 export function seededIds(count: number, seed = 7): string[] {

@@ -1,8 +1,8 @@
 /** Describes the effects of an action on several nodes before the user confirms it. Pure. */
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { plural, count } from '../../../shared/util/words'
-import { longestRow } from '../multi-select'
-import { hasEnded } from '../members'
+import { longestRow } from '../model/multi-select'
+import { hasEnded } from '../model/members'
 
 /** An action on several nodes at once. */
 export type ManyAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart' | 'cut'

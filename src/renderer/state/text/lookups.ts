@@ -4,7 +4,7 @@ import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
 import { plural } from '../../../shared/util/words'
 import { millis } from './format'
-import { isComputed } from '../route'
+import { isComputed } from '../model/route'
 
 /** The number of nodes that answered, including the owner. The window shows this as the hop count. */
 export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length

@@ -5,9 +5,9 @@
 import { nodeLabel, type Id } from '../../../shared/ids'
 import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
-import type { RingMember, RingMemberState } from '../members'
+import type { RingMember, RingMemberState } from '../model/members'
 import { seconds } from './format'
-import { isProgramNode } from '../program-node'
+import { isProgramNode } from '../model/program-node'
 
 export type NodeStatus =
   | 'running'

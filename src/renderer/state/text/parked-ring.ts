@@ -2,7 +2,7 @@
 import type { Responses } from '../../../shared/api/contract'
 import type { LabState } from '../../../shared/model'
 import { plural, count } from '../../../shared/util/words'
-import { hasEnded } from '../members'
+import { hasEnded } from '../model/members'
 
 type Ring = Pick<LabState, 'nodes' | 'keys' | 'aside'>
 type Size = NonNullable<LabState['aside']>

@@ -33,7 +33,7 @@ const MAX_BACKOFF = 4
 const BACKOFF_DECAY = 0.9
 /**
  * The maximum random delay after an election timeout on a fast network, so that one member campaigns first. It is
- * shorter than the waits that a host coalesces across its nodes (host/system-clock.ts).
+ * shorter than the waits that a host coalesces across its nodes (host/time/system-clock.ts).
  */
 const JITTER_MS = 155
 /** A group with no leader for this long may be defunct. An election takes a second or two. */

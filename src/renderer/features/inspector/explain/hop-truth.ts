@@ -1,7 +1,7 @@
 /** Compares each hop of a lookup with the ideal ring of that moment: the pointer used and the correct one. Pure. */
 import { between, nodeLabel, type Id } from '../../../../shared/ids'
 import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../../../shared/model'
-import { successorOf, trueFingers } from '../../../state/truth'
+import { successorOf, trueFingers } from '../../../state/model/truth'
 
 export interface HopTruth {
   hop: Hop

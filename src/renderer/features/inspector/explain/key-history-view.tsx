@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import type { KeyHistoryView } from '../../../../shared/api/responses'
 import { nodeLabel, type Id } from '../../../../shared/ids'
-import { useLab } from '../../../state/lab'
+import { useLab } from '../../../state/window/lab'
 import { clockTime } from '../../../state/text/format'
 import { historyOf, placementReason } from './key-history'
 import { HistoryLane, type Step, StepList } from './steps'

@@ -3,7 +3,7 @@ import type { KeyHistoryView } from '../../../../shared/api/responses'
 import type { Recorded } from '../../../../shared/events'
 import { inArc, nodeLabel, type Id } from '../../../../shared/ids'
 import type { KeyChange } from '../../../../shared/recording/types'
-import { hasEnded } from '../../../state/members'
+import { hasEnded } from '../../../state/model/members'
 
 export interface HistoryStep {
   atMs: number

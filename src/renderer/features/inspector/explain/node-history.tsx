@@ -2,7 +2,7 @@ import { useMemo } from 'react'
 import type { NodeView } from '../../../../shared/model'
 import { plural } from '../../../../shared/util/words'
 import { ScrollRegion } from '../../../ui/scroll-region'
-import { useLab } from '../../../state/lab'
+import { useLab } from '../../../state/window/lab'
 import { eventWords } from '../../../state/text/events'
 import { HistoryLane, type Step, StepList } from './steps'
 

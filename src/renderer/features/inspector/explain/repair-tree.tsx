@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import type { Recorded } from '../../../../shared/events'
 import { count } from '../../../../shared/util/words'
-import { shownLab, windowStore } from '../../../state/lab'
+import { shownLab, windowStore } from '../../../state/window/lab'
 import { selectEvent } from '../../../actions/window'
 import { eventWords } from '../../../state/text/events'
 import { seconds } from '../../../state/text/format'

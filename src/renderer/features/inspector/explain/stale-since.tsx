@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import type { NodeDetail } from '../../../../shared/api/responses'
 import type { NodeView } from '../../../../shared/model'
-import { shallowEqual, useLab } from '../../../state/lab'
+import { shallowEqual, useLab } from '../../../state/window/lab'
 import { clockTime } from '../../../state/text/format'
 import { wrongBeliefs } from './stale-beliefs'
 import { type Step, StepList } from './steps'

@@ -1,5 +1,5 @@
 import { idSpace, idLabel, turnOf, type Id } from '../../../../shared/ids'
-import { useAnswering } from '../../../state/quiz-pick'
+import { useAnswering } from '../../../state/stage/quiz-pick'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { diamondPath } from '../../../picture/geometry/arcs'
 import { pointAt } from '../../../picture/geometry/polar'

@@ -1,5 +1,5 @@
 import { idLabel } from '../../../../shared/ids'
-import { useWindow } from '../../../state/lab'
+import { useWindow } from '../../../state/window/lab'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { type Point, pointAt, turnAt } from '../../../picture/geometry/polar'
 import { fromWindow } from '../../../picture/geometry/stage-scale'

@@ -6,7 +6,7 @@ import { type InputOf, RING_LAYERS } from '../../../picture/figure/ring-layers'
 import { hasSameInputs, type PlacedRing } from '../../../picture/figure/ring-model'
 import { type Palette, shapesMarkup } from '../../../picture/figure/standalone'
 import { keyMarks } from '../../../picture/sight'
-import { usePixelRatio } from '../../../state/use-media'
+import { usePixelRatio } from '../../../state/window/use-media'
 
 const { inputs, figure } = RING_LAYERS.bars
 

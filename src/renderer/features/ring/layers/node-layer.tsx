@@ -1,5 +1,5 @@
 import { memo } from 'react'
-import type { RingMemberState } from '../../../state/members'
+import type { RingMemberState } from '../../../state/model/members'
 import { nodeFigure, type NodeInput, type NodeMark, nodeMarks } from '../../../picture/figure/nodes'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { Shapes } from '../../../picture/shapes'

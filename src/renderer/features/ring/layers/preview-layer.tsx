@@ -1,5 +1,5 @@
 import { nodeLabel } from '../../../../shared/ids'
-import { usePreview } from '../../../state/preview'
+import { usePreview } from '../../../state/stage/preview'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 
 /** Highlights the nodes that a hovered experiment would affect. */

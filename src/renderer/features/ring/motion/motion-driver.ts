@@ -1,5 +1,5 @@
 /** Feeds events to the motion canvas, limits and counts them, and runs frames only while something moves. */
-import type { Traffic } from '../../../state/traffic'
+import type { Traffic } from '../../../state/queries/traffic'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import type { Palette } from '../../../picture/figure/standalone'
 import { clearedRing } from '../../../picture/canvas'

@@ -1,6 +1,6 @@
 import { keyText } from '../../../../shared/key-text'
 import { plural, count } from '../../../../shared/util/words'
-import { useSelection } from '../../../state/lab'
+import { useSelection } from '../../../state/window/lab'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { keyMarks, type KeyMark } from '../../../picture/sight'
 import type { Sight } from '../../../picture/sight-key'

@@ -1,8 +1,8 @@
 /** Fetches the individual keys of the visible part of the ring, when that part is small enough. */
 import { useEffect, useMemo, useRef, useState } from 'react'
 import type { KeyRow } from '../../../../shared/api/responses'
-import { pastLab, useLab, useWindow } from '../../../state/lab'
-import { keyPage } from '../../../state/sources'
+import { pastLab, useLab, useWindow } from '../../../state/window/lab'
+import { keyPage } from '../../../state/queries/sources'
 import type { RingFrame } from '../../../picture/geometry/frame'
 import type { Spacing } from '../../../picture/geometry/spacing'
 import { arcInSight, MOST_SINGLE_KEYS, sightKey } from '../../../picture/sight'

@@ -1,0 +1,150 @@
+/** Attaches to a ring of external processes, and keeps discovering its nodes through their neighbours. */
+import type { Id, IdSpace } from '../../../shared/ids'
+import { MAX_NODES } from '../../../shared/limits'
+import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'
+import type { Neighbours } from '../../chord/messages'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
+import { inParallel } from '../../util/parallel'
+import type { HostBatch } from '../../host/protocol/batch'
+import { AttachedNode, noRingAt } from '../remote/attached-node'
+import type { Credentials } from '../../rpc/security/credentials'
+import { secureRefusal } from '../../rpc/security/tls-diagnosis'
+import { RingClient } from '../../rpc/client/client'
+
+/** The pause between two polls of the ring. */
+const POLL_MS = 1000
+/** The timeout of a `neighbours` call, and how many run concurrently. */
+const ANSWER_MS = 3000
+const AT_ONCE = 16
+
+export interface AttachmentOptions {
+  readonly space: IdSpace
+  /** The credentials to present to the nodes. */
+  readonly credentials: Credentials
+  readonly zeroMs: number
+  atMs(): number
+  /** Whether another host has the node. */
+  isOurs(id: Id): boolean
+  send(node: AttachedNode, batch: HostBatch): void
+}
+
+export class Attachment {
+  readonly nodes = new Map<Id, AttachedNode>()
+  /** The replica count, according to the first node that was contacted. */
+  copies = 1
+  readonly #options: AttachmentOptions
+  #timer: NodeJS.Timeout | undefined
+  #isClosed = false
+
+  constructor(options: AttachmentOptions) {
+    this.#options = options
+  }
+
+  /** Discovers the ring. Rejects with a LabFailure that names the address if no compatible node answers there. */
+  async begin(address: string): Promise<void> {
+    const first = await this.#neighboursOf(address).catch(async (cause: unknown) => {
+      const why = await secureRefusal(address, this.#options.credentials.tls, ANSWER_MS)
+      throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why))
+    })
+    this.copies = Math.max(1, first.copies)
+    // Use the address that the user typed, whatever address the node advertises.
+    await this.#find([{ ref: { id: first.node.id, address }, answer: first }])
+    this.#schedulePoll()
+  }
+
+  /** Detaches from the ring. Its nodes keep running. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    clearTimeout(this.#timer)
+    await Promise.all([...this.nodes.values()].map((node) => node.close()))
+  }
+
+  #schedulePoll(): void {
+    if (this.#isClosed) return
+    this.#timer = setTimeout(() => void this.#poll().finally(() => this.#schedulePoll()), POLL_MS)
+    this.#timer.unref()
+  }
+
+  /** Polls the nodes that send no batches, and those that point to an unknown node. */
+  async #poll(): Promise<void> {
+    const isKnown = (id: Id): boolean => this.nodes.has(id) || this.#options.isOurs(id)
+    const polled = [...this.nodes.values()].filter(
+      ({ view, answers }) => !answers || ![view.predecessor, ...view.successors].every(isKnown)
+    )
+    const named: Found[] = []
+    await inParallel(polled, AT_ONCE, async (node) => {
+      try {
+        const answer = await this.#neighboursOf(node.ref.address)
+        if (answer.node.id !== node.ref.id) return node.silent(`another node has this address: ${answer.node.id}`)
+        node.see(answer)
+        named.push({ ref: node.ref, answer })
+      } catch (cause) {
+        if (!node.answers) node.silent(failureOf(cause).message)
+      }
+    })
+    await this.#find(named)
+  }
+
+  /** Adds the nodes that answered and, transitively, their neighbours. */
+  async #find(found: Found[]): Promise<void> {
+    const tried = new Set(found.map(({ ref }) => ref.id))
+    // Open connections while the search continues.
+    const opening: Promise<void>[] = []
+    let next = found
+    while (next.length > 0 && !this.#isClosed) {
+      const fresh = next.filter(({ ref }) => !this.nodes.has(ref.id) && !this.#options.isOurs(ref.id))
+      opening.push(inParallel(fresh, AT_ONCE, (one) => this.#takeIn(one)))
+      const refs = new Map(next.flatMap(({ answer }) => refsIn(answer)).map((ref) => [ref.id, ref]))
+      next = []
+      const unknown = [...refs.values()].filter(
+        ({ id }) => !tried.has(id) && !this.nodes.has(id) && !this.#options.isOurs(id)
+      )
+      await inParallel(unknown, AT_ONCE, async (ref) => {
+        tried.add(ref.id)
+        // A neighbour that does not answer may be dead or just unreachable from here, so it stays unknown.
+        const answer = await this.#neighboursOf(ref.address).catch(() => null)
+        if (answer?.node.id === ref.id) next.push({ ref, answer })
+      })
+    }
+    await Promise.all(opening)
+  }
+
+  async #takeIn({ ref, answer }: Found): Promise<void> {
+    if (this.nodes.size >= MAX_NODES || this.#isClosed) return
+    const { credentials, zeroMs, atMs, send } = this.#options
+    const node: AttachedNode = new AttachedNode(ref, answer, {
+      credentials,
+      zeroMs,
+      atMs,
+      send: (batch) => send(node, batch)
+    })
+    this.nodes.set(ref.id, node)
+    await node.open()
+  }
+
+  async #neighboursOf(address: string): Promise<Neighbours> {
+    const { space, credentials } = this.#options
+    const client = new RingClient(address, { space, timeoutMs: ANSWER_MS, credentials })
+    try {
+      return await client.neighbours()
+    } finally {
+      client.close()
+    }
+  }
+}
+
+interface Found {
+  ref: NodeRef
+  answer: Neighbours
+}
+
+/** The neighbours in a reply, including dead ones that have not been removed yet. */
+function refsIn({ predecessor, successors }: Neighbours): NodeRef[] {
+  return [predecessor, ...successors].filter(({ address }) => address !== '')
+}
+
+/** Infers a ring's settings from its nodes: the length of full successor lists, and the replica count. */
+export function settingsOf(nodes: readonly NodeView[], replicas: number, settings: LabSettings): LabSettings {
+  const listed = Math.max(...nodes.map(({ successors }) => successors.length))
+  return { ...settings, successors: nodes.length - 1 > listed ? listed : settings.successors, replicas }
+}

@@ -1,0 +1,103 @@
+/** A pool's key queries. They combine the index of the lab's nodes with the pages that attached nodes return. */
+import { type Id, inArc } from '../../../shared/ids'
+import { type KeyAnswers, keyAnswers, type KeyOp } from '../../host/keys/queries'
+import { mergeSpans } from '../../host/keys/key-span'
+import type { Handlers, HostRequest, HostResponse, PastTime } from '../../host/protocol/operations'
+import type { PoolConfig } from './config'
+import type { Directory } from './directory'
+import { fromStart, mergeHistories, mergeKeys, mergeLosses, mergeRecords } from './merged-lists'
+import type { PoolStream } from './pool-stream'
+import type { Processes } from './processes'
+import type { Threads } from './threads'
+
+type Query = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResponse<O>>
+
+export interface KeyCommandDeps {
+  readonly config: Pick<PoolConfig, 'options'>
+  readonly threads: Pick<Threads, 'first'>
+  readonly processes: Pick<Processes, 'call' | 'attached'>
+  readonly directory: Pick<Directory, 'live'>
+  readonly stream: Pick<PoolStream, 'spread' | 'caughtUp'>
+}
+
+export function keyCommands(deps: KeyCommandDeps): Handlers {
+  const { processes, directory } = deps
+  const queryLab = labQuery(deps)
+  const queryAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
+    const [own, others] = await Promise.all([queryLab(op, request), processes.call(op, request, processes.attached)])
+    return [own, ...others]
+  }
+  /** Whether a key counts. One held only by hung nodes, in a range that another serves, may have been deleted. */
+  const counts = (): ((key: { id: Id; holders: string[] }) => boolean) => {
+    const { live } = directory
+    const ids = new Set(live.map(({ id }) => id))
+    const isServed = (key: Id): boolean =>
+      live.some(({ id, servedFrom }) => servedFrom !== null && inArc(servedFrom, key, id))
+    return ({ id, holders }) => holders.some((holder) => ids.has(holder)) || !isServed(id)
+  }
+  /** Merges the responses of all hosts to `wide`. Without attached nodes, runs `request` as it is. */
+  const ofAll = async <O extends KeyOp>(
+    op: O,
+    request: HostRequest<O>,
+    merge: (answers: HostResponse<O>[]) => HostResponse<O> | Promise<HostResponse<O>>,
+    wide = request
+  ): Promise<HostResponse<O>> =>
+    processes.attached.length === 0 ? queryLab(op, request) : merge(await queryAll(op, wide))
+  return {
+    keys: (request) => {
+      const query = { ...request, live: directory.live.map(({ id }) => id) }
+      return ofAll('keys', query, (pages) => mergeKeys(query, pages, request.past ? () => true : counts()), {
+        ...fromStart(query),
+        owned: true
+      })
+    },
+    losses: (query) => ofAll('losses', query, (pages) => mergeLosses(query, pages), fromStart(query)),
+    records: (request) =>
+      ofAll('records', request, async (parts) => {
+        const records = await mergeRecords(parts.map((part) => part.records))
+        // A query for the present lists no live nodes.
+        return { records: request.past?.live.length ? records : records.filter(counts()) }
+      }),
+    keyHistory: (request) => ofAll('keyHistory', request, (parts) => mergeHistories(request.limit, parts)),
+    keyStretch: (request) =>
+      ofAll('keyStretch', request, async (parts) => {
+        // If one host's span starts later or from a snapshot, all of them must.
+        const fromMs = Math.max(...parts.map((part) => part.fromMs))
+        const isUneven = parts.some((part) => part.held !== null) && parts.some((part) => part.fromMs < fromMs)
+        return mergeSpans(isUneven ? await queryAll('keyStretch', { ...request, fromMs, held: true }) : parts)
+      })
+  }
+}
+
+/** Queries the only thread, or the ring index. The first thread answers for times before that index existed. */
+function labQuery(deps: KeyCommandDeps): Query {
+  const { config, threads, directory, stream } = deps
+  return async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> => {
+    const index = stream.spread?.index
+    const { past, toMs } = request as { past?: PastTime; toMs?: number }
+    const isBefore = index?.firstHasHistory === true && (past?.atMs ?? toMs ?? Infinity) < index.sinceMs
+    if (index === undefined || isBefore) return threads.first.call(op, request)
+    await stream.caughtUp()
+    const ofIndex = keyAnswers(index.keys, () => directory.live.map(({ id }) => id), config.options.atMs)
+    const answers: KeyAnswers = {
+      ...ofIndex,
+      keyHistory: async (query) => withEarlierHistory(deps, query, await ofIndex.keyHistory(query))
+    }
+    return answers[op](request)
+  }
+}
+
+/** Prepends the first thread's history of a key to the history in the ring index. */
+async function withEarlierHistory(
+  { stream, threads }: KeyCommandDeps,
+  query: HostRequest<'keyHistory'>,
+  now: HostResponse<'keyHistory'>
+): Promise<HostResponse<'keyHistory'>> {
+  const { sinceMs = 0, firstHasHistory = false } = stream.spread?.index ?? {}
+  const changes = now.changes.filter(({ atMs }) => atMs > sinceMs)
+  if (!firstHasHistory) return { ...now, changes }
+  const before = await threads.first.call('keyHistory', { ...query, past: { ...query.past, atMs: sinceMs } })
+  const { fromMs, reason } = before
+  const known = { fromMs, ...(reason === undefined ? {} : { reason }) }
+  return { ...now, changes: [...before.changes, ...changes].slice(-query.limit), ...known }
+}

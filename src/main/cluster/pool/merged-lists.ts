@@ -1,0 +1,80 @@
+/** Merges the lists of keys, losses and records that several hosts return. */
+import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/api/responses'
+import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import { eachPaced } from '../../util/pace'
+import type { KeyPage, KeyQuery } from '../../host/protocol/operations'
+
+type Page<Row> = { total: number; rows: Row[] }
+
+/** The query to send to each host, so that their responses include the requested page. */
+export function fromStart<Query extends { offset: number; limit: number }>(query: Query): Query {
+  return { ...query, offset: 0, limit: query.offset + query.limit }
+}
+
+/** One page from the responses to `fromStart`, filtered by `counts`. A key held by several hosts is one row. */
+export function mergeKeys(query: KeyQuery, pages: readonly KeyPage[], counts: (row: KeyRow) => boolean): KeyPage {
+  const rows = new Map<string, KeyRow>()
+  for (const row of pages.flatMap((page) => page.rows)) {
+    const other = rows.get(row.key)
+    rows.set(row.key, other === undefined ? row : { ...row, holders: [...new Set([...other.holders, ...row.holders])] })
+  }
+  const sorted = [...rows.values()].filter(counts).sort(orderOf(query))
+  // Duplicates beyond the pages cannot be detected, so a replicated key is counted at its owner.
+  const hasCopies = query.node === null && [...rows.values()].some(({ holders }) => holders.length > 1)
+  const sum = pages.reduce((all, { total, owned = total }) => all + (hasCopies ? owned : total), 0)
+  const total = pages.every((page) => page.rows.length === page.total) ? sorted.length : Math.max(sorted.length, sum)
+  if (query.descending) sorted.reverse()
+  return { total, rows: sorted.slice(query.offset, query.offset + query.limit) }
+}
+
+function orderOf({ sort, live = [] }: KeyQuery): (a: KeyRow, b: KeyRow) => number {
+  const byKey = (a: KeyRow, b: KeyRow): number => compare(a.key, b.key)
+  if (sort === 'key') return byKey
+  if (sort === 'size') return (a, b) => a.size - b.size || byKey(a, b)
+  const byId = (a: KeyRow, b: KeyRow): number => compare(a.id, b.id)
+  if (sort === 'id') return byId
+  // Owner order follows the ring: keys after the last node belong to the first.
+  const last = live.at(-1) ?? ''
+  const wraps = (row: KeyRow): number => (row.id > last ? 0 : 1)
+  return (a, b) => wraps(a) - wraps(b) || byId(a, b)
+}
+
+/** Newest first. */
+export function mergeLosses(query: { offset: number; limit: number }, pages: readonly Page<LossRow>[]): Page<LossRow> {
+  const rows = pages.flatMap((page) => page.rows).sort((a, b) => b.atMs - a.atMs)
+  const total = pages.reduce((sum, page) => sum + page.total, 0)
+  return { total, rows: rows.slice(query.offset, query.offset + query.limit) }
+}
+
+/** The newest record of each key, with all its holders. */
+export async function mergeRecords(lists: readonly (readonly SnapshotRecord[])[]): Promise<SnapshotRecord[]> {
+  const records = new Map<string, SnapshotRecord>()
+  await eachPaced(lists.flat(), (record) => {
+    const other = records.get(record.key)
+    const newer = other === undefined || isNewer(record.version, other.version) ? record : other
+    const holders = [...new Set([...(other?.holders ?? []), ...record.holders])]
+    records.set(record.key, { ...newer, holders })
+  })
+  return [...records.values()].sort((a, b) => compare(a.id, b.id))
+}
+
+/** Versions are `wallMs.counter.writer`. */
+function isNewer(a: string, b: string): boolean {
+  const [aMs = 0, aCount = 0] = a.split('.', 2).map(Number)
+  const [bMs = 0, bCount = 0] = b.split('.', 2).map(Number)
+  return aMs - bMs > 0 || (aMs === bMs && (aCount > bCount || (aCount === bCount && a > b)))
+}
+
+/** The history of one key, merged from the part that each host saw. */
+export function mergeHistories(limit: number, parts: readonly KeyHistoryView[]): KeyHistoryView {
+  const held = parts.filter(({ row }) => row !== null)
+  const [first] = held
+  const row =
+    first?.row == null ? null : { ...first.row, holders: [...new Set(held.flatMap((part) => part.row?.holders ?? []))] }
+  const changes = parts.flatMap((part) => part.changes).sort((a, b) => a.atMs - b.atMs)
+  const { fromMs, reason } = parts.reduce((last, part) => (part.fromMs > last.fromMs ? part : last))
+  const known = { changes: changes.slice(-limit), fromMs, ...(reason === undefined ? {} : { reason }) }
+  return { row, value: first?.value ?? null, ...known }
+}
+
+const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)

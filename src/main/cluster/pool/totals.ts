@@ -1,0 +1,82 @@
+/** Adds up the hosts' key and loss counts for the whole ring. */
+import { type CopiesView, DENSITY_BINS, type LossCause, type LossCounts, type NodeView } from '../../../shared/model'
+import type { HostBatch } from '../../host/protocol/batch'
+
+type Reported = Partial<Pick<HostBatch, 'keys' | 'density' | 'losses' | 'copies'>>
+type Counts = Required<Omit<Reported, 'copies'>>
+
+const NOTHING: Counts = { keys: 0, density: [], losses: {} }
+
+export class Totals {
+  /** The counts by source: all lab nodes are one part of the ring, and each external process is another. */
+  readonly #parts = new Map<object, Counts>()
+  #copies: CopiesView | undefined
+  /** With replication, the number of keys that nodes own. The hosts' counts also include replicas. */
+  #owned: number | null = null
+  #hasOtherKeys = false
+  #hasOtherCopies = false
+
+  /** Updates a part's counts with the fields that it reported. */
+  take(part: object, reported: Reported): void {
+    const before = this.#parts.get(part) ?? NOTHING
+    const { keys = before.keys, density = before.density, losses = before.losses, copies } = reported
+    if (before === NOTHING || copies !== undefined) this.#hasOtherCopies = true
+    if (reported.keys !== undefined || reported.density !== undefined) this.#hasOtherKeys = true
+    this.#copies = copies ?? this.#copies
+    this.#parts.set(part, { keys, density, losses })
+  }
+
+  /** Drops a part and its counts. */
+  forget(part: object): void {
+    if (this.#parts.delete(part)) this.#hasOtherKeys = this.#hasOtherCopies = true
+  }
+
+  /** The ring's losses, and the counts that changed since the last call. `nodes` are all of the ring's nodes. */
+  changes(nodes: readonly NodeView[]): Reported {
+    const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
+    const changes: Reported = { losses: this.#losses() }
+    if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(changes, this.#keys(owned))
+    if (this.#hasOtherCopies) changes.copies = this.#copiesView()
+    this.#owned = owned
+    this.#hasOtherKeys = this.#hasOtherCopies = false
+    return changes
+  }
+
+  /** No part sees the replicas in other parts, so under-replication is not reported when there are several. */
+  #copiesView(): CopiesView | undefined {
+    const copies = this.#copies
+    const parts = this.#parts
+    return copies === undefined || parts.size === 1 ? copies : { ...copies, wanted: 1, short: 0 }
+  }
+
+  #keys(owned: number | null): Pick<Reported, 'keys' | 'density'> {
+    const density = Array.from({ length: DENSITY_BINS }, () => 0)
+    let sum = 0
+    for (const { keys, density: own } of this.#parts.values()) {
+      sum += keys
+      own.forEach((count, bin) => {
+        const before = density[bin] as number
+        // The owner's host holds all keys of a bin; other hosts hold some of the same keys.
+        density[bin] = owned === null ? before + count : Math.max(before, count)
+      })
+    }
+    return { keys: owned ?? sum, density }
+  }
+
+  #losses(): LossCounts {
+    const sum: LossCounts = {}
+    for (const { losses } of this.#parts.values())
+      for (const [cause, count] of Object.entries(losses) as [LossCause, number][])
+        sum[cause] = (sum[cause] ?? 0) + count
+    return sum
+  }
+}
+
+/** The number of keys that the nodes own; null without replication, where the holder is the owner. */
+function ownedBy(nodes: readonly NodeView[]): number | null {
+  let owned: number | null = null
+  // A hung node still claims the views that other nodes have taken over.
+  for (const { keys, views, state } of nodes)
+    if (views !== undefined) owned = (owned ?? 0) + (state === 'hung' ? 0 : keys)
+  return owned
+}

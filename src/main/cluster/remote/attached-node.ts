@@ -1,0 +1,147 @@
+/**
+ * A node in a process that this lab did not start. If it accepts our token, the lab observes and controls it like its
+ * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
+ */
+import { exactLabel } from '../../../shared/ids'
+import type { ClockOffset } from '../../../shared/api/responses'
+import type { NodeRef, NodeView } from '../../../shared/model'
+import { blankView } from '../../../shared/node-view'
+import type { Neighbours } from '../../chord/messages'
+import type { Credentials } from '../../rpc/security/credentials'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
+import type { ProcessOps } from '../observer/commands'
+import { DEAD_STATES, type HostResponse } from '../../host/protocol/operations'
+import { RemoteHost, type RemoteHostOptions } from './remote-host'
+import { RemoteNode } from './remote-node'
+
+export interface AttachedNodeOptions extends RemoteHostOptions {
+  readonly credentials: Credentials
+}
+
+export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
+  readonly ref: NodeRef
+  view: NodeView
+
+  /** `first`: its reply to the `neighbours` call that discovered it. */
+  constructor(ref: NodeRef, first: Neighbours, options: AttachedNodeOptions) {
+    super(options)
+    this.ref = ref
+    this.view = { ...blankView(ref, 'running', options.atMs()), ...beliefsOf(first), outside: true }
+  }
+
+  get clock(): ClockOffset | null {
+    return this.connection?.clock ?? null
+  }
+
+  /** Starts observing. Resolves on the first view, or when the node refuses and stays visible only from outside. */
+  async open(): Promise<void> {
+    const { credentials, zeroMs } = this.options
+    const connection = new RemoteNode({
+      address: this.ref.address,
+      credentials,
+      zeroMs,
+      batch: (batch, missed) => {
+        this.isSilent = false
+        // Keep the address that we reached it at.
+        this.onBatch(batch, missed, { address: this.ref.address, port: this.view.port })
+      },
+      cut: (why) => this.silent(why.message),
+      silence: (isSilent) => this.silence(isSilent)
+    })
+    this.connection = connection
+    try {
+      await connection.ready()
+    } catch {
+      connection.close()
+      this.connection = null
+      this.enter('running', undefined, true)
+    }
+  }
+
+  /** Applies its reply to a `neighbours` poll. */
+  see(answer: Neighbours): void {
+    if (this.connection !== null || this.isClosed) return
+    const seen = beliefsOf(answer)
+    const { state, predecessor, successors, servedFrom } = this.view
+    const isSame = JSON.stringify(seen) === JSON.stringify({ predecessor, successors, servedFrom })
+    if (isSame && state === 'running') return
+    this.view = { ...this.view, ...seen }
+    if (state === 'running') this.emit([])
+    else this.enter('running')
+  }
+
+  /** Marks the node as unresponsive. A refused connection proves that it is gone; any other error is inconclusive. */
+  silent(why: string): void {
+    const { state } = this.view
+    if (this.isClosed || DEAD_STATES.includes(state)) return
+    this.isSilent = true
+    const isGone = /ECONNREFUSED|stream ended/.test(why)
+    this.enter(isGone ? (state === 'leaving' ? 'left' : 'crashed') : 'hung', `no answer: ${why}`)
+  }
+
+  async crash(): Promise<HostResponse<'crash'>> {
+    // With replication, the lab cannot tell which of its records were the last replicas.
+    const keysLost = this.view.views === undefined ? this.view.keys : 0
+    await this.callProcess('crash', { node: this.ref.id }).catch((cause: unknown) => {
+      // The connection may break before the reply is sent, which means that the crash worked.
+      if (this.isSilent || !['cancelled', 'unavailable'].includes(failureOf(cause).code)) throw cause
+    })
+    this.enter('crashed')
+    return { node: this.view, keysLost }
+  }
+
+  async suspend(): Promise<NodeView> {
+    await this.callProcess('hang', { node: this.ref.id })
+    return this.view
+  }
+
+  async resume(): Promise<NodeView> {
+    await this.callProcess('resume', { node: this.ref.id })
+    return this.view
+  }
+
+  async leave(abandonKeys: boolean): Promise<HostResponse<'leave'>> {
+    const answer = await this.callProcess('leave', { node: this.ref.id, abandonKeys })
+    if (answer.unfinished === undefined) this.enter('left')
+    return { ...answer, node: this.view }
+  }
+
+  start(): Promise<NodeView> {
+    return Promise.reject(
+      new LabFailure('conflict', `external process cannot be started by this lab: ${exactLabel(this.ref.id)}`)
+    )
+  }
+
+  callProcess<O extends keyof ProcessOps>(
+    op: O,
+    request: ProcessOps[O]['request']
+  ): Promise<ProcessOps[O]['response']> {
+    if (this.connection !== null) return this.connection.call(op, request)
+    return Promise.reject(
+      new LabFailure('conflict', `node is only visible from outside and takes no commands: ${exactLabel(this.ref.id)}`)
+    )
+  }
+}
+
+function beliefsOf({
+  predecessor,
+  successors,
+  servedFrom
+}: Neighbours): Pick<NodeView, 'predecessor' | 'successors' | 'servedFrom'> {
+  const named = successors.filter(({ address }) => address !== '')
+  return { predecessor: predecessor.id, successors: named.map(({ id }) => id), servedFrom }
+}
+
+/** Turns the failure of the first contact into an error that names the address. */
+export function noRingAt(address: string, cause: unknown): LabFailure {
+  const { message } = failureOf(cause)
+  const width = /id is not \d+ bytes: (\d+)/.exec(message)?.[1]
+  if (width !== undefined)
+    return new LabFailure('conflict', `ring with another id width: ${address} has ids of ${width} bytes`)
+  if (message.startsWith('no node answers at')) return new LabFailure('unavailable', message)
+  const refuses = /^(?:token |role may not |certificate |it (?:uses|does not use) TLS)/.test(message)
+  return new LabFailure(
+    'unavailable',
+    `${refuses ? 'node refuses:' : 'no ring node answers at'} ${address}: ${message}`
+  )
+}

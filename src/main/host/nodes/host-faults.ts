@@ -1,0 +1,107 @@
+/** Connects the lab to a host's fault table: applies the lab's faults and watches, and reports what the table sees. */
+import type { Decision } from '../../../shared/api/held-messages'
+import type { FaultableMessage } from '../../faults/message'
+import type { FaultTable } from '../../faults/table'
+import { Lifetime } from '../time/lifetime'
+import type { NodeFactory } from './node-factory'
+import type { ClockRequest, FaultsRequest, WatchRequest } from '../protocol/operations'
+import type { HostBatch, WatchHit } from '../protocol/batch'
+import { HostSlowMotion, type SlowMotionDeps } from '../time/slow-motion'
+
+export class HostFaults {
+  readonly slowMotion: HostSlowMotion
+  readonly #factory: Pick<NodeFactory, 'faults' | 'clock'>
+  readonly #clockAtMs: () => number
+  readonly #changed: () => void
+  #watched = new Set<string>()
+  #hits: WatchHit[] = []
+  /** Ends when the user begins to step through the ring, or slow motion begins. */
+  #untilStepping = new Lifetime()
+
+  constructor(factory: Pick<NodeFactory, 'faults' | 'clock'>, deps: Omit<SlowMotionDeps, 'faults' | 'clock'>) {
+    const { clockAtMs, changed } = deps
+    this.slowMotion = new HostSlowMotion({ ...deps, faults: factory.faults, clock: factory.clock })
+    this.#factory = factory
+    this.#clockAtMs = clockAtMs
+    this.#changed = changed
+    this.#table.heldMessages.zeroMs = clockAtMs
+    this.#table.heldMessages.onChange = changed
+    this.#table.onSpent = (fault, message) => this.#hit(fault, message)
+  }
+
+  get #table(): FaultTable {
+    return this.#factory.faults
+  }
+
+  set({ faults, seed, watches, still = [] }: FaultsRequest): void {
+    this.#table.set(faults, seed)
+    this.#table.heldMessages.standStill(still)
+    const wanted = new Set(watches.map(({ name }) => name))
+    for (const name of this.#watched) if (!wanted.has(name)) this.#table.unwatch(name)
+    for (const watch of watches) if (!this.#watched.has(watch.name)) this.#watch(watch)
+    this.#watched = wanted
+  }
+
+  /** Sets the nodes' clock. While stepping, every message is held, and a paused clock also stops its deadlines. */
+  setClock({ rate, paused, stepping, slow, wallLagMs }: ClockRequest): void {
+    const { clock } = this.#factory
+    if (slow !== undefined) this.slowMotion.follow(slow, wallLagMs)
+    else {
+      this.slowMotion.end()
+      clock.setRate(rate, paused)
+      clock.setStopped(stepping === true && paused)
+    }
+    this.#table.holdAll(stepping === true)
+    if (stepping === true) this.#untilStepping.end('stepping through the ring has begun')
+    else if (slow !== undefined) this.#untilStepping.end('slow motion has begun')
+    else if (this.#untilStepping.isOver) this.#untilStepping = new Lifetime()
+  }
+
+  /** Settles like `work`, but rejects with LabFailure `cancelled` once stepping or slow motion holds it up. */
+  unlessStepping<T>(work: Promise<T>): Promise<T> {
+    return this.#untilStepping.unlessOver(work)
+  }
+
+  /** Applies a decision to held messages, and returns how many it found. */
+  decide(held: string[] | null, decision: Decision, ms: number): number {
+    const { heldMessages } = this.#table
+    return heldMessages.decide(held ?? heldMessages.views.map((view) => view.held), decision, ms)
+  }
+
+  takeChanges(): Pick<HostBatch, 'held' | 'slow' | 'hits' | 'touched'> {
+    const hits = this.#hits
+    this.#hits = []
+    const touched = this.#table.takeTouched()
+    return {
+      held: this.#table.heldMessages.takeChanges(),
+      slow: this.slowMotion.takeChanges(),
+      hits: hits.length === 0 ? undefined : hits,
+      touched: touched.length === 0 ? undefined : touched
+    }
+  }
+
+  /** All held messages. */
+  whole(): Pick<HostBatch, 'held'> {
+    return { held: { added: [...this.#table.heldMessages.views], gone: [] } }
+  }
+
+  #watch({ name, message, pauses, holds }: WatchRequest): void {
+    this.#table.watch({
+      name,
+      message,
+      seen: (message) => {
+        const { clock } = this.#factory
+        // Pause right here, rather than when the lab learns of the hit.
+        if (pauses && this.slowMotion.isOn) clock.time.setSpeed(0)
+        else if (pauses) clock.setRate(clock.rate, true)
+        this.#hit(name, message)
+        return holds
+      }
+    })
+  }
+
+  #hit(name: string, { from, to, method }: FaultableMessage): void {
+    this.#hits.push({ name, from, to, method, atMs: this.#factory.clock.now() + this.#clockAtMs() })
+    this.#changed()
+  }
+}

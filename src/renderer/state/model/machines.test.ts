@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest'
+import type { NodeView } from '../../../shared/model'
+import { machineOfAll, machinesOf, machineTitle, virtualNodesShown, withVirtualNodes } from './machines'
+
+const node = (id: string, machine: string | undefined, keys: number, state: NodeView['state'] = 'running'): NodeView =>
+  ({ id, keys, state, ...(machine === undefined ? {} : { machine }) }) as NodeView
+const nodes = [
+  node('1', 'm10', 5),
+  node('2', 'm2', 20),
+  node('3', 'm2', 10),
+  node('4', undefined, 5),
+  node('5', 'm2', 9, 'crashed')
+]
+
+test('each machine has a key count and a fair share for its live virtual nodes', () => {
+  expect(machinesOf(nodes).map(({ name, keys, fair }) => [name, keys, fair])).toEqual([
+    ['m2', 30, 20],
+    ['m10', 5, 10]
+  ])
+  expect(machineTitle('m10')).toBe('Machine 10')
+})
+
+test('selecting one or all of its virtual nodes selects a machine', () => {
+  const second = nodes.filter(({ machine }) => machine === 'm2')
+  expect(machineOfAll(second, nodes)).toBe('m2')
+  expect(machineOfAll(second.slice(1), nodes)).toBeNull()
+  expect(machineOfAll(nodes, nodes)).toBeNull()
+  const ids = (selected: string | null, ...chosen: string[]): string[] =>
+    virtualNodesShown(nodes, selected, new Set(chosen)).map(({ id }) => id)
+  expect([ids('3'), ids('4'), ids(null), ids(null, '2', '3', '5'), ids('2', '2', '3')]).toEqual([
+    ['2', '3', '5'],
+    [],
+    [],
+    ['2', '3', '5'],
+    []
+  ])
+})
+
+test('more virtual nodes spread the keys more evenly', () => {
+  const density = Array.from({ length: 1440 }, () => 1)
+  const [one, many] = [withVirtualNodes(density, 4, 1), withVirtualNodes(density, 4, 64)]
+  expect(many.most - many.least).toBeLessThan(one.most - one.least)
+  expect(many.least).toBeGreaterThan(250)
+})

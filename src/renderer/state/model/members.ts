@@ -1,0 +1,40 @@
+/** All members of the displayed ring: lab nodes, and foreign nodes as they describe themselves. Pure. */
+import type { NodeState, NodeView, ForeignNodeView } from '../../../shared/model'
+import { blankView } from '../../../shared/node-view'
+import type { LabView } from './lab-view'
+
+/** `stranger` is a foreign node, and `flawed` is one that violates a rule. */
+export type RingMemberState = NodeState | 'stranger' | 'flawed'
+
+/** A node as the ring and the list show it. */
+export type RingMember = Omit<NodeView, 'state'> & { state: RingMemberState }
+
+const known = new WeakMap<LabView, readonly RingMember[]>()
+
+/** In ring order. Without foreign nodes it returns `lab.nodes` itself. */
+export function membersOf(lab: LabView): readonly RingMember[] {
+  const { strangers = [] } = lab.health
+  if (strangers.length === 0) return lab.nodes
+  const members = known.get(lab) ?? [...lab.nodes, ...strangers.map(memberOf)].sort((a, b) => (a.id < b.id ? -1 : 1))
+  known.set(lab, members)
+  return members
+}
+
+/** How long an ended node stays on the ring. It remains in the table. */
+const GONE_AFTER_MS = 60_000
+const ENDED: ReadonlySet<RingMemberState> = new Set(['crashed', 'left', 'failed'])
+
+export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED.has(state)
+
+/** Whether a member is drawn at a lab time. Nodes that ended a while ago are hidden. */
+export const isOnRing = (member: Pick<RingMember, 'state' | 'sinceMs'>, atMs: number): boolean =>
+  !hasEnded(member) || atMs - member.sinceMs <= GONE_AFTER_MS
+
+export const isForeign = (state: RingMemberState): state is 'stranger' | 'flawed' =>
+  state === 'stranger' || state === 'flawed'
+
+/** Fields that a foreign node does not report are left empty. */
+function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): RingMember {
+  const state = flaws.length > 0 ? 'flawed' : 'stranger'
+  return { ...blankView({ id, address }, 'running', 0), state, predecessor: predecessor ?? id, successors }
+}

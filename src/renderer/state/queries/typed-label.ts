@@ -1,0 +1,31 @@
+/** Recognizes a label of a small ring, such as K54 or N8, that the user typed where a key's name is expected. */
+import { type Id, idSpace, keyLabel, MAX_DECIMAL_BITS, toId } from '../../../shared/ids'
+import { idOfKey } from '../model/route'
+import { keyPage } from './sources'
+
+export interface TypedLabel {
+  /** `K54` names keys, `N8` a node, and a plain `54` either. */
+  kind: 'key' | 'node' | 'number'
+  id: Id
+}
+
+/** The label that `text` is; null if it is none on a ring of this width. */
+export function labelIn(text: string, bits: number): TypedLabel | null {
+  const [, letter = '', digits] = /^([KN]?)(0|[1-9]\d*)$/.exec(text.trim().toUpperCase()) ?? []
+  if (digits === undefined || bits > MAX_DECIMAL_BITS || Number(digits) >= 2 ** bits) return null
+  return { kind: letter === 'K' ? 'key' : letter === 'N' ? 'node' : 'number', id: toId(idSpace(bits), BigInt(digits)) }
+}
+
+/** The names of the stored keys with this id, in order. */
+export async function keysAt(id: Id): Promise<string[]> {
+  const answer = await keyPage({ search: keyLabel(id), limit: 1000 })
+  return answer.ok ? answer.value.rows.filter((row) => row.id === id).map(({ key }) => key) : []
+}
+
+/** The first of `key-1`, `key-2` … that hashes to `id` and is not taken. It takes about 2^bits hashes. */
+export function nameFor(id: Id, bits: number, taken: readonly string[]): string {
+  for (let i = 1; ; i++) {
+    const name = `key-${i}`
+    if (idOfKey(name, bits) === id && !taken.includes(name)) return name
+  }
+}

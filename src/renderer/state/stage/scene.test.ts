@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest'
+import type { Recorded } from '../../../shared/events'
+import { pictureLookup } from '../../picture/test/pictured'
+import { afterActions, afterViewChange } from './scene'
+import { initialWindow, type WindowState } from '../window/window-state'
+
+const FAILED: WindowState = {
+  ...initialWindow(),
+  shownLookup: { ...pictureLookup(), atMs: 100 },
+  outcome: { state: 'failed', message: 'No answer.', isInDoubt: true, afterSeq: 100 }
+}
+const CLEARED = { shownLookup: null, outcome: { state: 'idle' } }
+
+const user = (action: string, atMs: number): Recorded => ({
+  type: 'user',
+  action,
+  text: '',
+  nodes: [],
+  seq: atMs,
+  atMs
+})
+
+test.each(['node.add', 'node.crash', 'fault.set', 'fault.clear', 'snapshot.restore', 'scenario.run'])(
+  '%s removes the path and the error of an earlier request, not of a later one',
+  (action) => {
+    expect(afterActions(FAILED, [user(action, 200)])).toMatchObject(CLEARED)
+    expect(afterActions(FAILED, [user(action, 50)])).toBe(FAILED)
+  }
+)
+
+test('a pause or a Kademlia search leaves them', () => {
+  expect(afterActions(FAILED, [user('clock.set', 200), user('node.order', 200)])).toBe(FAILED)
+})
+
+test('the view of a service removes them, except Kademlia’s, which compares paths', () => {
+  const viewing = (service: 'raft' | 'kademlia'): WindowState => ({ ...FAILED, pinned: { kind: 'service', service } })
+  expect(afterViewChange(FAILED, viewing('raft'))).toMatchObject(CLEARED)
+  expect(afterViewChange(FAILED, viewing('kademlia')).shownLookup).toBe(FAILED.shownLookup)
+  expect(afterViewChange(viewing('raft'), viewing('raft')).shownLookup).toBe(FAILED.shownLookup)
+})

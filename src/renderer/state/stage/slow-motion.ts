@@ -1,0 +1,30 @@
+/** Slow motion as the window sees it: whether it can run, and the message that the user has opened. */
+import type { FlightView } from '../../../shared/api/slow-motion'
+import { slowMotionObstacle } from '../../../shared/slow-motion'
+import { createStore } from '../../ui/store'
+import { useLab } from '../window/lab'
+import type { LabView } from '../model/lab-view'
+
+const NO_FLIGHTS: readonly FlightView[] = []
+
+export const flightsOf = ({ flights }: LabView): readonly FlightView[] => flights ?? NO_FLIGHTS
+
+/** Whether the displayed ring runs in slow motion. */
+export const useIsSlow = (): boolean => useLab((lab) => lab.clock.slow !== undefined)
+
+/** Why the window must leave this ring in real time, as an error message; null if it may slow the ring. */
+export function slowMotionBlocker({ nodes, scenario, workload, tasks }: LabView): string | null {
+  if (scenario?.state === 'running') return 'a scenario is running'
+  if (workload?.state === 'running') return 'a load is running'
+  if (tasks.some(({ state }) => state === 'running')) return 'a task is running'
+  return slowMotionObstacle(nodes)
+}
+
+export interface OpenFlight {
+  /** A copy, so that the message stays readable after it has arrived. */
+  readonly message: FlightView
+  /** Whether opening it paused the ring, so that closing it resumes the ring. */
+  readonly hasPaused: boolean
+}
+
+export const openFlightStore = createStore<OpenFlight | null>(null)

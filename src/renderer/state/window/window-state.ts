@@ -1,0 +1,213 @@
+/** The window's state: the lab, the selection and the display settings. */
+import type { Consistency } from '../../../shared/consistency'
+import type { ConnectionStatus } from '../../../shared/api/contract'
+import type { Recorded } from '../../../shared/events'
+import type { Id } from '../../../shared/ids'
+import type { LookupView } from '../../../shared/model'
+import type { Moment, OpenedRecording } from '../../../shared/recording/types'
+import type { ServiceName } from '../../../shared/services'
+import type { SettingsView } from '../../../shared/api/settings'
+import type { Snapshot } from '../../../shared/formats/snapshot'
+import { type Choice, NO_CHOICE } from '../model/multi-select'
+import { EMPTY_LAB, type LabView } from '../model/lab-view'
+import { DEFAULT_PREFERENCES, type Preferences } from './preferences'
+import type { Toast } from './toasts'
+
+/** How many replicas a write and a read must reach. */
+export interface Consistencies {
+  writes: Consistency
+  reads: Consistency
+}
+
+/** What the inspector shows. */
+export type Selection =
+  | { kind: 'node'; id: Id }
+  | { kind: 'key'; key: string; id: Id }
+  | { kind: 'lookup'; lookup: LookupView }
+  | { kind: 'event'; event: Recorded }
+
+/** What the inspector is pinned to: a selection, or a service's panel. */
+export type Pinned = Selection | { kind: 'service'; service: ServiceName }
+
+/** The target of a context menu. `arc` is an empty position on the ring, and `id` is the id there. */
+export type MenuTarget = { kind: 'node'; id: Id } | { kind: 'arc'; id: Id } | { kind: 'key'; key: string }
+
+export interface ContextMenu {
+  x: number
+  y: number
+  target: MenuTarget
+}
+
+/** A snapshot file or an earlier run's recording, opened read-only. `text` is the input for `snapshot.restore`. */
+export interface OpenSnapshot {
+  fileName: string
+  text: string
+  snapshot: Snapshot
+  /** Its recording, which can be rewound like the live one; null if it holds only one moment. */
+  record: OpenedRecording | null
+  /** The file was modified after it was exported. */
+  isChanged: boolean
+  lab: LabView
+}
+
+/** A past moment that is shown, read-only, instead of the present. */
+export interface Rewound {
+  /** The lab as it was, including the events before that moment. */
+  lab: LabView
+  /** The moment, ms of lab time. It may be later than the last change in `lab`. */
+  atMs: number
+  /** `coarse`: only one moment of this span was retained, and that one is shown. */
+  detail: Moment['detail']
+  /** The playback rate, where 1 is real time; null while stopped. */
+  rate: number | null
+  /** The right end of the lanes, ms of lab time. They do not scroll during a rewind. */
+  lanesToMs: number
+}
+
+/** An opened recording. `of` is its name in requests. */
+export interface OpenedName {
+  of: string
+  fileName: string
+}
+
+/** A moment that the user bookmarked. */
+export interface Bookmark {
+  atMs: number
+  name: string
+}
+
+export type InspectorTab = 'node' | 'keys' | 'rpcs' | 'history'
+export type RequestOp = 'put' | 'get' | 'delete'
+
+/** A confirmation dialog for a destructive action. */
+export interface Confirmation {
+  title: string
+  text: string
+  verb: string
+  run: () => void
+  /** The label of the dismiss button. Default: "Cancel". */
+  close?: string
+  /** A non-destructive alternative. */
+  other?: { verb: string; run: () => void }
+}
+
+export type Sheet =
+  | 'add-many'
+  | 'add-at'
+  | 'new-ring'
+  | 'look-up'
+  | 'attach'
+  | 'choose'
+  | 'generate'
+  | 'import'
+  | 'latency'
+  | 'keys-help'
+  | 'palette'
+  | 'settings'
+  | 'share'
+  | 'invariants'
+  | 'records'
+  | 'request'
+  | null
+
+/** The request form. It is in the store so that shortcuts and menus can fill it. */
+export interface RequestForm {
+  op: RequestOp
+  /** Null lets the lab choose the node. */
+  from: Id | null
+  key: string
+  value: string
+  encoding: 'text' | 'base64' | 'file'
+  file: { name: string; base64: string; size: number } | null
+  ttl: string
+  /** Null uses the lab's settings. */
+  consistency: Consistencies | null
+}
+
+/** The outcome of the last request. */
+export type ShownRequest =
+  | { state: 'idle' }
+  | { state: 'running'; startedAtMs: number }
+  | { state: 'done'; lookup: LookupView; value: { encoding: 'utf8' | 'base64'; data: string } | null }
+  /** `isInDoubt`: it is unknown whether the request took effect. */
+  /** `afterSeq`: the newest event when the reply arrived. */
+  | { state: 'failed'; message: string; isInDoubt?: boolean; afterSeq: number }
+
+export interface WindowState {
+  live: LabView
+  snapshot: OpenSnapshot | null
+  rewound: Rewound | null
+  /** The moment whose fork fills the body of the window, ms of lab time. */
+  fork: { atMs: number } | null
+  /** The trace that the drawer shows; null for the newest. */
+  trace: number | null
+  bookmarks: readonly Bookmark[]
+  /** The opened recordings that the lab still holds, newest last. */
+  records: readonly OpenedName[]
+  connection: ConnectionStatus | { state: 'connecting' }
+  selection: Selection | null
+  /** The multiple selection for bulk actions. `selection` is its anchor. */
+  chosen: Choice
+  /** While set, the inspector shows this regardless of the selection. */
+  pinned: Pinned | null
+  /** The lookup whose path is drawn on the ring. */
+  shownLookup: LookupView | null
+  hovered: Id | null
+  contextMenu: ContextMenu | null
+  sheet: Sheet
+  confirmation: Confirmation | null
+  /** The initial value in the dialog "At a chosen id". */
+  addAtId: string
+  inspectorTab: InspectorTab
+  request: RequestForm
+  outcome: ShownRequest
+  nodeFilter: string
+  toasts: readonly Toast[]
+  preferences: Preferences
+  /** The lab's saved settings; null until it has replied. */
+  settings: SettingsView | null
+  /** The parked ring is being restored. */
+  isReturning: boolean
+}
+
+export const EMPTY_REQUEST: RequestForm = {
+  op: 'get',
+  from: null,
+  key: '',
+  value: '',
+  encoding: 'text',
+  file: null,
+  ttl: '',
+  consistency: null
+}
+
+/** The window's state before any update arrives. */
+export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): WindowState {
+  return {
+    live: EMPTY_LAB,
+    snapshot: null,
+    rewound: null,
+    fork: null,
+    trace: null,
+    bookmarks: [],
+    records: [],
+    connection: { state: 'connecting' },
+    selection: null,
+    chosen: NO_CHOICE,
+    pinned: null,
+    shownLookup: null,
+    hovered: null,
+    contextMenu: null,
+    sheet: null,
+    confirmation: null,
+    addAtId: '',
+    inspectorTab: 'node',
+    request: EMPTY_REQUEST,
+    outcome: { state: 'idle' },
+    nodeFilter: '',
+    toasts: [],
+    preferences,
+    settings: null,
+    isReturning: false
+  }
+}
