@@ -68,14 +68,6 @@ export class DataChecker {
     })
   }
 
-  /**
-   * A view began with all the writes of its predecessor. If it was chosen without a majority, and refusals may be false,
-   * the members that it takes for dead may continue in a lineage of their own.
-   */
-  continued({ start, end }: Arc, lineage: number): void {
-    if (lineage !== 0 && hasFalseRefusals(this.#world.profile.faults)) this.lossy(start, end)
-  }
-
   /** An earlier write of this key may come back and outrank later ones (known-limits.ts), so its checks end here. */
   outranked(keyId: Id, key: string): void {
     this.#twoLines.push({ start: idBefore(keyId), end: keyId })

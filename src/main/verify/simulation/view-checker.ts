@@ -41,6 +41,8 @@ export class ViewChecker {
   readonly #forgotten: Pick<View, 'start' | 'end' | 'forgottenMs'>[] = []
   /** The arcs that were restarted although their members live, because no other node knew of them. */
   readonly #hidden: Arc[] = []
+  /** The arcs on which each lineage began. */
+  readonly #lineages: (Arc & { lineage: number })[] = []
   /** How many views started, and how many of them were lossy. */
   begun = 0
   lossy = 0
@@ -91,6 +93,18 @@ export class ViewChecker {
     const earlier = this.#open.filter((one) => one.epoch < view.epoch)
     const parts = rest(view, later)
     this.#open = [...later, ...earlier.flatMap((one) => rest(one, parts)), ...parts]
+  }
+
+  /**
+   * Whether a view that has yet to be recorded starts a lineage, and leaves out a live member of the view before it. That
+   * member was falsely taken for dead, and may continue in a lineage of its own (docs/internals/replication.md, "Limits").
+   */
+  forks(event: ViewChanged, lineage: number): boolean {
+    const isNew = !this.#lineages.some((one) => one.lineage === lineage && overlaps(one, event))
+    if (lineage === 0 || this.#areProofsTrue || !isNew) return false
+    this.#lineages.push({ start: event.start, end: event.end, lineage })
+    const before = this.#seen.findLast((one) => one.epoch < event.epoch && overlaps(one, event))
+    return before?.members.some((id) => !event.members.includes(id) && Boolean(this.#slot(id)?.node)) ?? false
   }
 
   /** A coordinator reports that its view started. Returns the violation, or null. */

@@ -328,11 +328,11 @@ export class World {
         break
       case 'view-changed': {
         this.viewsChanged = true
+        const forks = this.views.forks(event, slot.node?.lineageAt(event.end) ?? 0)
         const wrong = this.views.began(event)
         if (wrong !== null) this.data.found(wrong.predicate, wrong.detail)
         if (event.lossy) this.limits.restarted(event)
-        if (event.lossy) this.data.lossy(event.start, event.end)
-        else this.data.continued(event, slot.node?.lineageAt(event.end) ?? 0)
+        if (event.lossy || forks) this.data.lossy(event.start, event.end)
         break
       }
       case 'transfer':
