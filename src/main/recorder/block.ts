@@ -57,6 +57,8 @@ export class BlockWriter implements BlockPiece {
   /** Buffers, because strings of this size that live for seconds would burden the garbage collector. */
   readonly #batches: Buffer[] = []
   readonly #columns: RpcColumns[] = []
+  /** What readers have parsed so far. The block changes many times a second, and each reader would parse all of it. */
+  #parsed: Omit<OpenedBlock, 'rpcs'> | null = null
 
   constructor(state: LabState) {
     this.checkpoint = JSON.stringify(state)
@@ -91,7 +93,10 @@ export class BlockWriter implements BlockPiece {
   }
 
   open(): OpenedBlock {
-    return { ...parse(this.#bytes().toString('utf8')), rpcs: this.#joined() }
+    const { checkpoint, batches } = this.#parsed ?? { checkpoint: JSON.parse(this.checkpoint) as LabState, batches: [] }
+    const later = this.#batches.slice(batches.length).map((bytes) => JSON.parse(bytes.toString('utf8')) as Batch)
+    this.#parsed = { checkpoint, batches: [...batches, ...later] }
+    return { ...this.#parsed, rpcs: this.#joined() }
   }
 
   calls(): RpcColumns | null {

@@ -9,6 +9,7 @@ import { quantile } from '../../shared/util/quantile'
 import type { CallStatistics, History, TraceView } from '../../shared/recording/types'
 import { type RpcColumns, type TracedRpc, tracedRpcAt } from '../../shared/recording/rpc-columns'
 import type { TraceKind } from '../../shared/recording/trace'
+import { paced } from '../util/pace'
 
 /** A block as these queries see it. */
 export interface SearchedBlock {
@@ -59,14 +60,16 @@ export async function traceIn(blocks: Searched, query: TraceQuery): Promise<Trac
   if (origin === null) return null
   const { fromMs, members, follow } = origin
   const near = blocks.filter(({ bounds }) => bounds.toMs >= fromMs && bounds.fromMs <= fromMs + EFFECTS_MS)
-  const rpcs = follow ? callsSetOff(near, members, fromMs) : callsOfTraces(near, members)
+  const calls = (await Promise.all(near.map((block) => block.callsLater()))).filter((columns) => columns !== null)
+  const rpcs = follow ? callsSetOff(calls, members, fromMs) : callsOfTraces(calls, members)
   const numbers = new Set(members)
   for (const { rpc, trace } of rpcs) numbers.add(rpc).add(trace)
-  const events = near.flatMap((block) => block.events()).filter(({ by }) => isBy(numbers, by))
+  let events: Recorded[] = []
+  for await (const block of paced(near)) events = events.concat(block.events().filter(({ by }) => isBy(numbers, by)))
   const shown = rpcs.sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc).slice(0, query.limit)
   const kind = shown[0]?.kind ?? events[0]?.by?.kind ?? 'other'
   const more = rpcs.length > query.limit || events.length > query.limit
-  return { kind, rpcs: shown, events: events.slice(0, query.limit), more, like: durationsOf(near, kind) }
+  return { kind, rpcs: shown, events: events.slice(0, query.limit), more, like: durationsOf(calls, kind) }
 }
 
 interface Origin {
@@ -90,9 +93,9 @@ async function originOf(blocks: Searched, query: TraceQuery): Promise<Origin | n
 }
 
 /** Finds a trace without calls, in which a node did everything locally. */
-function originOfQuiet(blocks: Searched, trace: number, { nearMs, effects }: TraceQuery): Origin | null {
+async function originOfQuiet(blocks: Searched, trace: number, { nearMs, effects }: TraceQuery): Promise<Origin | null> {
   const some = nearMs === undefined ? blocks.slice(-QUIET_BLOCKS) : blocks.filter((block) => isNear(block, nearMs))
-  for (const block of [...some].reverse()) {
+  for await (const block of paced([...some].reverse())) {
     const event = block.events().find(({ by }) => by?.trace === trace)
     if (event !== undefined) return { fromMs: event.atMs - NEAR_MS, members: new Set([trace]), follow: effects }
   }
@@ -103,7 +106,7 @@ const isNear = ({ bounds }: SearchedBlock, nearMs: number): boolean =>
   bounds.toMs >= nearMs - NEAR_MS && bounds.fromMs <= nearMs + NEAR_MS
 
 /** An event's effects: what its cause did next and, if a node went down, what the nodes that noticed did. */
-function originOfEvent(blocks: Searched, seq: number): Origin | null {
+async function originOfEvent(blocks: Searched, seq: number): Promise<Origin | null> {
   const block = blocks.find(({ bounds }) => bounds.afterSeq < seq && seq <= bounds.lastSeq)
   if (block === undefined) return null
   const event = block.events().find((one) => one.seq === seq)
@@ -111,7 +114,7 @@ function originOfEvent(blocks: Searched, seq: number): Origin | null {
   const members = new Set<number>()
   if (event.by !== undefined) members.add(event.by.rpc === 0 ? event.by.trace : event.by.rpc)
   if (event.type === 'node-state' && isDown(event.after)) {
-    for (const { bounds, events } of blocks) {
+    for await (const { bounds, events } of paced(blocks)) {
       if (bounds.lastSeq < seq || bounds.fromMs > event.atMs + EFFECTS_MS) continue
       for (const later of events())
         if (later.seq > seq && later.by !== undefined && losesNode(later, event.node)) members.add(later.by.trace)
@@ -162,18 +165,18 @@ async function findCall(
   return null
 }
 
-function callsOfTraces(blocks: Searched, traces: ReadonlySet<number>): TracedRpc[] {
+function callsOfTraces(calls: readonly RpcColumns[], traces: ReadonlySet<number>): TracedRpc[] {
   const found: TracedRpc[] = []
-  for (const columns of callsOf(blocks))
+  for (const columns of calls)
     for (let row = 0; row < columns.trace.length; row++)
       if (traces.has(columns.trace[row] as number)) found.push(tracedRpcAt(columns, row))
   return found
 }
 
 /** The calls that belong to `members` or were caused by them. A cause has a smaller number than its effects. */
-function callsSetOff(blocks: Searched, members: Set<number>, fromMs: number): TracedRpc[] {
+function callsSetOff(calls: readonly RpcColumns[], members: Set<number>, fromMs: number): TracedRpc[] {
   const rows: { columns: RpcColumns; row: number; rpc: number }[] = []
-  for (const columns of callsOf(blocks))
+  for (const columns of calls)
     for (let row = 0; row < columns.rpc.length; row++)
       if ((columns.startedMs[row] as number) >= fromMs) rows.push({ columns, row, rpc: columns.rpc[row] as number })
   rows.sort((a, b) => a.rpc - b.rpc)
@@ -192,18 +195,11 @@ function callsSetOff(blocks: Searched, members: Set<number>, fromMs: number): Tr
   return found
 }
 
-function* callsOf(blocks: Searched): Iterable<RpcColumns> {
-  for (const block of blocks) {
-    const columns = block.calls()
-    if (columns !== null) yield columns
-  }
-}
-
 /** Duration statistics for traces of `kind`, from the start of the first call to the end of the last. */
-function durationsOf(blocks: Searched, kind: TraceKind): CallStatistics | null {
+function durationsOf(calls: readonly RpcColumns[], kind: TraceKind): CallStatistics | null {
   const spans = new Map<number, { fromMs: number; toMs: number }>()
   let scanned = 0
-  for (const columns of callsOf(blocks)) {
+  for (const columns of calls) {
     for (let row = 0; row < columns.trace.length && scanned < COMPARED_CALLS; row++, scanned++) {
       const { trace, startedMs, tookMs, kind: ownKind } = tracedRpcAt(columns, row)
       if (ownKind !== kind) continue
@@ -231,14 +227,14 @@ export interface HistoryQuery {
 }
 
 /** The last `limit` events and calls in [fromMs, toMs] that concern a node or call, oldest first. */
-export function historyIn(blocks: Searched, query: HistoryQuery): History {
+export async function historyIn(blocks: Searched, query: HistoryQuery): Promise<History> {
   const { node, rpc, fromMs, toMs, limit } = query
   const events: Recorded[][] = []
   const rpcs: TracedRpc[] = []
   const counts = { events: 0, rpcs: 0 }
   const isMeant = (event: Recorded): boolean =>
     event.atMs >= fromMs && event.atMs <= toMs && (node === undefined ? event.by?.rpc === rpc : concerns(event, node))
-  for (const block of [...blocks].reverse()) {
+  for await (const block of paced([...blocks].reverse())) {
     if (block.bounds.toMs < fromMs || block.bounds.fromMs > toMs) continue
     if (counts.events > limit && counts.rpcs > limit) break
     const found = block.events().filter(isMeant)

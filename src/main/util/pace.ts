@@ -1,7 +1,9 @@
 /** Splits long computations so that they do not block the event loop. */
 
-/** How long to work before yielding. */
-const WORK_MS = 8
+/** How long to work before yielding. A request takes several turns of the event loop, and waits this long in each. */
+const WORK_MS = 3
+/** This many items are sorted or merged without reading the clock. */
+const SORTED_AT_ONCE = 2048
 
 let suspensions = 0
 
@@ -41,6 +43,27 @@ export async function eachPaced<T>(items: Iterable<T>, work: (item: T) => void):
     // Reading the clock for every item would cost more than most work.
     if (++count % 64 === 0) await pace.rest()
   }
+}
+
+/** Returns a sorted copy of `items`, yielding to the event loop periodically. It is a stable merge sort. */
+export async function sortPaced<T>(
+  items: readonly T[],
+  order: (a: T, b: T) => number,
+  pace = new Pacer()
+): Promise<T[]> {
+  await pace.rest()
+  if (items.length <= SORTED_AT_ONCE) return [...items].sort(order)
+  const middle = items.length >>> 1
+  const left = await sortPaced(items.slice(0, middle), order, pace)
+  const right = await sortPaced(items.slice(middle), order, pace)
+  if (order(left.at(-1) as T, right[0] as T) <= 0) return left.concat(right)
+  const merged: T[] = []
+  let [i, j] = [0, 0]
+  while (i < left.length && j < right.length) {
+    merged.push((order(left[i] as T, right[j] as T) <= 0 ? left[i++] : right[j++]) as T)
+    if (merged.length % SORTED_AT_ONCE === 0) await pace.rest()
+  }
+  return merged.concat(left.slice(i), right.slice(j))
 }
 
 /** Passes `parts` through, yielding to the event loop periodically. */

@@ -1,8 +1,8 @@
 import { Semaphore } from '../../../shared/util/semaphore'
 import { type Rate, TokenBucket } from '../token-bucket'
 
-/** A longer time means that the computer slept. */
-const MAX_CHARGE_MS = 10_000
+/** A longer wait means that the computer slept. */
+const MAX_ELAPSED_MS = 10_000
 
 /** Thrown for work over a limit. */
 export class Overloaded extends Error {
@@ -40,7 +40,7 @@ export class WorkBudget {
       // The CPU time covers threads that work in parallel, and the elapsed time covers nodes in other processes. Both
       // include what the ring does meanwhile, so viewers get less while it is busy.
       const { user, system } = process.cpuUsage(startCpu)
-      const costMs = Math.min(MAX_CHARGE_MS, Math.max(performance.now() - startMs, (user + system) / 1000))
+      const costMs = Math.max(Math.min(MAX_ELAPSED_MS, performance.now() - startMs), (user + system) / 1000)
       own.charge(costMs)
       this.#total.charge(costMs)
       release()

@@ -2,12 +2,13 @@
  * An undo log of all replica changes, oldest first. The keys at a past time are the current keys with the later changes
  * undone. Overwritten and deleted values stay here while there is space; the oldest changes are evicted first.
  */
-import { type Id } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ids'
 import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../../shared/limits'
 import type { KeyChange } from '../../../shared/recording/types'
 import { eachPaced } from '../../util/pace'
 import { formatVersion, isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
+import type { KeyQuery } from '../protocol/operations'
 import { type KeyEntry, KeyLists, newestOf } from './key-lists'
 import type { Write } from './write'
 
@@ -54,7 +55,7 @@ export class KeyHistory {
   fromMs: number
   /** Why earlier changes are unknown; null if they were simply evicted. */
   reason: string | null = null
-  #cached: { atMs: number; wallMs: number; keys: Promise<ThenKeys> } | null = null
+  #cached: { atMs: number; query: string; keys: Promise<ThenKeys> } | null = null
 
   constructor(fromMs: number, bounds: Partial<KeyHistoryBounds> = {}) {
     this.fromMs = fromMs
@@ -116,14 +117,15 @@ export class KeyHistory {
   }
 
   /**
-   * All replicas at lab time `atMs`, which was wall time `wallMs`. `now` must return a stable snapshot of the current
-   * ones, because this work yields to the event loop.
+   * The replicas at lab time `atMs`, which was wall time `wallMs`, of all keys or of those in an arc. `now` must return a
+   * stable snapshot of the current ones, because this work yields to the event loop.
    */
-  at(atMs: number, wallMs: number, now: () => Iterable<HeldKey>): Promise<ThenKeys> {
+  at(atMs: number, wallMs: number, now: () => Iterable<HeldKey>, arc?: KeyQuery['within']): Promise<ThenKeys> {
+    const query = JSON.stringify([wallMs, arc])
     const cached = this.#cached
-    if (cached !== null && cached.atMs === atMs && cached.wallMs === wallMs) return cached.keys
-    const keys = keysAt(this.between(atMs, Infinity), wallMs, now())
-    this.#cached = { atMs, wallMs, keys }
+    if (cached !== null && cached.atMs === atMs && cached.query === query) return cached.keys
+    const keys = keysAt(this.between(atMs, Infinity), wallMs, now(), arc)
+    this.#cached = { atMs, query, keys }
     return keys
   }
 
@@ -152,7 +154,13 @@ export class KeyHistory {
 }
 
 /** The current replicas with the changes undone. */
-async function keysAt(changes: Change[], wallMs: number, now: Iterable<HeldKey>): Promise<ThenKeys> {
+async function keysAt(
+  changes: Change[],
+  wallMs: number,
+  now: Iterable<HeldKey>,
+  arc?: KeyQuery['within']
+): Promise<ThenKeys> {
+  const isWanted = ({ keyId }: StoredRecord): boolean => arc === undefined || inArc(arc.after, keyId, arc.upTo)
   const undone = new Map<string, Map<Id, Write | null>>()
   await eachPaced(changes.reverse(), ({ node, before, after }) => {
     const { key } = (before ?? after) as Write
@@ -161,26 +169,29 @@ async function keysAt(changes: Change[], wallMs: number, now: Iterable<HeldKey>)
     copies.set(node, before)
   })
   const entries: KeyEntry[] = []
-  const add = (held: Map<Id, StoredRecord>, befores: ReadonlyMap<Id, Write | null> | undefined): void => {
-    for (const [node, before] of befores ?? []) {
+  const add = (holders: Id[], copies: StoredRecord[]): void => {
+    if (copies[0] !== undefined && isWanted(copies[0])) entries.push(entryOf(holders, copies, wallMs))
+  }
+  const undo = (held: Map<Id, StoredRecord>, befores: ReadonlyMap<Id, Write | null>): void => {
+    for (const [node, before] of befores) {
       if (before === null) held.delete(node)
       else held.set(node, before.record)
     }
-    if (held.size > 0) entries.push(entryOf([...held], wallMs))
+    add([...held.keys()], [...held.values()])
   }
   await eachPaced(now, ({ key, holders, copies }) => {
-    add(new Map(holders.map((node, i) => [node, copies[i] as StoredRecord])), undone.get(key))
+    const befores = undone.get(key)
+    if (befores === undefined) return add(holders, copies)
     undone.delete(key)
+    undo(new Map(holders.map((node, i) => [node, copies[i] as StoredRecord])), befores)
   })
-  await eachPaced(undone.values(), (befores) => add(new Map(), befores))
+  await eachPaced(undone.values(), (befores) => undo(new Map(), befores))
   return { entries, lists: new KeyLists(() => entries) }
 }
 
-function entryOf(held: readonly [Id, StoredRecord][], wallMs: number): KeyEntry {
-  const copies = held.map(([, record]) => record)
+function entryOf(holders: Id[], copies: StoredRecord[], wallMs: number): KeyEntry {
   const record = newestOf(copies)
   const { key, keyId } = record
-  const holders = held.map(([node]) => node)
   const live = isVisible(record, wallMs)
   return { key, keyId, record, holders, copies, newest: record, missing: null, live, gone: false }
 }

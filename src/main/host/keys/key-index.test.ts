@@ -40,9 +40,9 @@ function record(n: number, changes: Partial<StoredRecord> = {}): StoredRecord {
   })
 }
 
-function page(query: Partial<KeyQuery> = {}, live: Id[] = ['4000', 'c000']): { total: number; keys: string[] } {
+async function page(query: Partial<KeyQuery> = {}, live: Id[] = ['4000', 'c000']) {
   const all = { search: '', node: null, offset: 0, limit: 1000, sort: 'key', descending: false } as const
-  const { total, rows } = index.lists.page({ ...all, ...query }, live)
+  const { total, rows } = await index.lists.page({ ...all, ...query }, live)
   return { total, keys: rows.map((row) => row.key) }
 }
 
@@ -151,7 +151,7 @@ test('a key no longer counts as lost once it would have expired', () => {
   expect(index.losses.size).toBe(0)
 })
 
-test('tombstones and expired keys are held and not counted, and no crash loses them', () => {
+test('tombstones and expired keys are held and not counted, and no crash loses them', async () => {
   store('4000').store.set(record(1))
   store('4000').store.set(record(1, { deleted: true }))
   store('4000').store.set(record(2, { expiresAtMs: 2000 }))
@@ -159,7 +159,7 @@ test('tombstones and expired keys are held and not counted, and no crash loses t
   expect(index.keys).toBe(2)
   nowMs = 2000
   index.sweep()
-  expect({ keys: index.keys, held: index.heldBy('4000'), listed: page().keys }).toEqual({
+  expect({ keys: index.keys, held: index.heldBy('4000'), listed: (await page()).keys }).toEqual({
     keys: 1,
     held: 1,
     listed: ['key:3']
@@ -191,33 +191,33 @@ test('density counts live keys by position', () => {
   expect(index.density.reduce((sum, n) => sum + n)).toBe(2)
 })
 
-test('lists by key, id, owner and size, in both directions, page by page', () => {
+test('lists by key, id, owner and size, in both directions, page by page', async () => {
   for (const n of [0x9000, 0x2000, 0xd000, 0x0001]) store('4000').store.set(record(n, { key: `k${n % 7}${n}` }))
   const byId = [...index.all()].sort((a, b) => (a.keyId < b.keyId ? -1 : 1)).map((entry) => entry.key)
-  expect(page({ sort: 'id' }).keys).toEqual(byId)
+  expect((await page({ sort: 'id' })).keys).toEqual(byId)
   // d000 comes after the last node, so the first node owns it too.
-  expect(page({ sort: 'owner' }).keys).toEqual([byId[3], byId[0], byId[1], byId[2]])
-  expect(page({ sort: 'key' }).keys).toEqual([...byId].sort())
-  expect(page({ sort: 'key', descending: true, offset: 1, limit: 2 })).toEqual({
+  expect((await page({ sort: 'owner' })).keys).toEqual([byId[3], byId[0], byId[1], byId[2]])
+  expect((await page({ sort: 'key' })).keys).toEqual([...byId].sort())
+  expect(await page({ sort: 'key', descending: true, offset: 1, limit: 2 })).toEqual({
     total: 4,
     keys: [...byId].sort().reverse().slice(1, 3)
   })
-  const { rows } = index.lists.page({ search: '', node: null, offset: 0, limit: 9, sort: 'size', descending: true }, [
-    '4000',
-    'c000'
-  ])
+  const { rows } = await index.lists.page(
+    { search: '', node: null, offset: 0, limit: 9, sort: 'size', descending: true },
+    ['4000', 'c000']
+  )
   expect(rows.map((row) => row.size)).toEqual(rows.map((row) => row.size).sort((a, b) => b - a))
   expect(rows.find((row) => row.id === 'd000')).toMatchObject({ owner: '4000', holders: ['4000'], expiresAt: null })
 })
 
-test('search is by any part of the key in any case, or by the beginning of the id; a node filters by what it holds', () => {
+test('search is by any part of the key in any case, or by the beginning of the id; a node filters by what it holds', async () => {
   store('4000').store.set(record(1, { key: 'User:1 (a+b)' }))
   store('c000').store.set(record(0xabcd, { key: 'order:2' }))
-  expect(page({ search: 'uSER' }).keys).toEqual(['User:1 (a+b)'])
-  expect(page({ search: '(A+' }).keys).toEqual(['User:1 (a+b)'])
-  expect(page({ search: 'abcd' }).keys).toEqual(['order:2'])
-  expect(page({ search: 'nothing' })).toEqual({ total: 0, keys: [] })
-  expect(page({ node: 'c000' }).keys).toEqual(['order:2'])
+  expect((await page({ search: 'uSER' })).keys).toEqual(['User:1 (a+b)'])
+  expect((await page({ search: '(A+' })).keys).toEqual(['User:1 (a+b)'])
+  expect((await page({ search: 'abcd' })).keys).toEqual(['order:2'])
+  expect(await page({ search: 'nothing' })).toEqual({ total: 0, keys: [] })
+  expect((await page({ node: 'c000' })).keys).toEqual(['order:2'])
 })
 
 test('numbers continue after the last one of a prefix', () => {
@@ -326,13 +326,13 @@ function take({ node, n, act }: Step, model: Model, counter: number): void {
   if (act === 'later') nowMs += 20
 }
 
-test('whatever happens, the index matches what the stores hold and what they have lost', () => {
-  fc.assert(
-    fc.property(steps, fc.boolean(), (steps, listEarly) => {
+test('whatever happens, the index matches what the stores hold and what they have lost', async () => {
+  await fc.assert(
+    fc.asyncProperty(steps, fc.boolean(), async (steps, listEarly) => {
       stores = new Map()
       nowMs = 1000
       index.clear(space)
-      if (listEarly) page()
+      if (listEarly) await page()
       const model = new Model()
       for (const [i, step] of steps.entries()) {
         take(step, model, i + 2)
@@ -349,7 +349,7 @@ test('whatever happens, the index matches what the stores hold and what they hav
         expect(entry.record.version).toEqual(top(model.held(entry.key))?.version)
         if (visible(entry.record)) held.add(entry.key)
       }
-      expect(new Set(page().keys)).toEqual(held)
+      expect(new Set((await page()).keys)).toEqual(held)
       expect(index.keys).toBe(held.size)
       expect(index.density.reduce((sum, n) => sum + n)).toBe(held.size)
     }),
@@ -357,14 +357,13 @@ test('whatever happens, the index matches what the stores hold and what they hav
   )
 })
 
-test('lists the keys of an arc, around the top too, in any order', () => {
+test('lists the keys of an arc, around the top too, in any order', async () => {
   for (let i = 0; i < 40; i++) store('4000').store.set(record(i * 1600))
-  const ids = (within: { after: Id; upTo: Id }, sort: 'id' | 'key') =>
-    index.lists
-      .page({ search: '', node: null, offset: 0, limit: 99, sort, descending: false, within }, ['4000'])
-      .rows.map((row) => row.id)
-      .sort()
-  const all = ids({ after: '0000', upTo: '0000' }, 'id')
+  const ids = async (within: { after: Id; upTo: Id }, sort: 'id' | 'key') => {
+    const query = { search: '', node: null, offset: 0, limit: 99, sort, descending: false, within }
+    return (await index.lists.page(query, ['4000'])).rows.map((row) => row.id).sort()
+  }
+  const all = await ids({ after: '0000', upTo: '0000' }, 'id')
   expect(all).toHaveLength(40)
   for (const arc of [
     { after: '2000', upTo: '9000' },
@@ -372,8 +371,8 @@ test('lists the keys of an arc, around the top too, in any order', () => {
     { after: all[3] ?? '', upTo: all[9] ?? '' }
   ]) {
     const wanted = all.filter((id) => inArc(arc.after, id, arc.upTo))
-    expect(ids(arc, 'id')).toEqual(wanted)
-    expect(ids(arc, 'key')).toEqual(wanted)
+    expect(await ids(arc, 'id')).toEqual(wanted)
+    expect(await ids(arc, 'key')).toEqual(wanted)
   }
 })
 
@@ -390,7 +389,7 @@ test('a deleted key stays away when its tombstones are dropped, though a hung no
     ).records({})
   ).toEqual({ records: [] })
   store('4000').show()
-  expect([index.keys, page().keys, index.losses.size]).toEqual([0, [], 0])
+  expect([index.keys, (await page()).keys, index.losses.size]).toEqual([0, [], 0])
   store('4000').store.delete(record(1).keyId, 'key:1')
   expect([index.keys, index.heldBy('4000'), index.losses.size]).toEqual([0, 0, 0])
 })

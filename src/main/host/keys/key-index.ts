@@ -116,7 +116,7 @@ export class KeyIndex {
   /** A snapshot of the current replicas of all keys, or of one. */
   held(only?: string): HeldKey[] {
     const entries = only === undefined ? this.#entries.values() : [this.#entries.get(only) ?? []].flat()
-    return Array.from(entries, ({ key, holders, copies }) => ({ key, holders, copies: copies.slice() }))
+    return Array.from(entries, ({ key, holders, copies }) => ({ key, holders, copies }))
   }
 
   /** How many live keys have all their replicas on these nodes. */
@@ -138,6 +138,8 @@ export class KeyIndex {
     const replaced = entry.writes[at] ?? null
     const write = entry.writes.find((one) => one.matches(record)) ?? new Write(record)
     if (before !== undefined) {
+      // A snapshot (`held`) shares the array.
+      entry.copies = entry.copies.slice()
       entry.copies[at] = record
       entry.writes[at] = write
     } else {

@@ -76,23 +76,11 @@ export class KeyLists {
   }
 
   /** One page of the live keys. `liveNodes` are the sorted ids of the live nodes. */
-  page(query: KeyQuery, liveNodes: readonly Id[]): KeyPage {
-    const { offset, limit, search, node } = query
-    const sorted = this.#sorted(query.sort, liveNodes)
-    const near = query.within === undefined ? sorted : within(sorted, query.sort === 'id', query.within)
-    const matches = search === '' && node === null ? near : near.filter(matcher(query))
-    const end = Math.max(0, matches.length - offset)
-    const rows = query.descending
-      ? matches.slice(Math.max(0, end - limit), end).reverse()
-      : matches.slice(offset, offset + limit)
-    const counts = query.owned
-      ? matches.filter(({ keyId, holders }) => holders.includes(ownerOf(liveNodes, keyId) ?? ''))
-      : null
-    return {
-      total: matches.length,
-      rows: rows.map((entry) => rowOf(entry, liveNodes)),
-      ...(counts && { owned: counts.length })
-    }
+  page(query: KeyQuery, liveNodes: readonly Id[]): Promise<KeyPage> {
+    const { sort } = query
+    return this.#orders[sort === 'owner' ? 'id' : sort].read((entries) =>
+      pageOf(sort === 'owner' ? inOwnerOrder(entries, liveNodes) : entries, query, liveNodes)
+    )
   }
 
   /** The highest number after `prefix` among the live keys, or 0. */
@@ -102,13 +90,29 @@ export class KeyLists {
       prefix
     )
   }
+}
 
-  #sorted(sort: KeyQuery['sort'], liveNodes: readonly Id[]): readonly KeyEntry[] {
-    if (sort !== 'owner') return this.#orders[sort].entries()
-    // Owner order follows the ring: keys after the last node belong to the first.
-    const entries = this.#orders.id.entries()
-    const wrap = firstAbove(entries, liveNodes.at(-1) ?? '', idOf)
-    return entries.slice(wrap).concat(entries.slice(0, wrap))
+/** Owner order follows the ring: keys after the last node belong to the first. */
+function inOwnerOrder(byIds: readonly KeyEntry[], liveNodes: readonly Id[]): KeyEntry[] {
+  const wrap = firstAbove(byIds, liveNodes.at(-1) ?? '', idOf)
+  return byIds.slice(wrap).concat(byIds.slice(0, wrap))
+}
+
+function pageOf(sorted: readonly KeyEntry[], query: KeyQuery, liveNodes: readonly Id[]): KeyPage {
+  const { offset, limit, search, node } = query
+  const near = query.within === undefined ? sorted : within(sorted, query.sort === 'id', query.within)
+  const matches = search === '' && node === null ? near : near.filter(matcher(query))
+  const end = Math.max(0, matches.length - offset)
+  const rows = query.descending
+    ? matches.slice(Math.max(0, end - limit), end).reverse()
+    : matches.slice(offset, offset + limit)
+  const counts = query.owned
+    ? matches.filter(({ keyId, holders }) => holders.includes(ownerOf(liveNodes, keyId) ?? ''))
+    : null
+  return {
+    total: matches.length,
+    rows: rows.map((entry) => rowOf(entry, liveNodes)),
+    ...(counts && { owned: counts.length })
   }
 }
 

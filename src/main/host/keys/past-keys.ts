@@ -2,7 +2,7 @@
 import type { KeyHistoryView, KeyRow, ValueView } from '../../../shared/api/responses'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
-import { eachPaced } from '../../util/pace'
+import { eachPaced, sortPaced } from '../../util/pace'
 import { compareVersions, formatVersion } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import { LabFailure } from '../protocol/failure'
@@ -23,9 +23,9 @@ export class PastKeys {
   }
 
   /** The keys at that time. Rejects with LabFailure if the history no longer reaches back that far. */
-  async #at({ atMs, wallMs }: PastTime): Promise<ThenKeys> {
+  async #at({ atMs, wallMs }: PastTime, arc?: KeyQuery['within']): Promise<ThenKeys> {
     this.#checkKnown(atMs)
-    return this.#history.at(atMs, wallMs, this.#now)
+    return this.#history.at(atMs, wallMs, this.#now, arc)
   }
 
   #checkKnown(atMs: number): void {
@@ -34,7 +34,7 @@ export class PastKeys {
   }
 
   async page(query: KeyQuery, past: PastTime): Promise<{ total: number; rows: KeyRow[] }> {
-    return (await this.#at(past)).lists.page(query, past.live)
+    return (await this.#at(past, query.within)).lists.page(query, past.live)
   }
 
   /** All records at that time, including tombstones, sorted by id. */
@@ -81,18 +81,13 @@ function viewOfValue({ value, expiresAtMs }: StoredRecord): ValueView {
 }
 
 async function recordsOf(entries: readonly KeyEntry[]): Promise<SnapshotRecord[]> {
-  // Bucket by leading digits, then sort each bucket: a single sort would block for too long.
-  const groups = new Map<string, SnapshotRecord[]>()
+  const records: SnapshotRecord[] = []
   await eachPaced(entries, ({ key, keyId, record, holders }) => {
     const { encoding, data } = textOf(record.value)
     const { deleted, expiresAtMs } = record
     const expiresAt = expiresAtMs === 0 ? null : expiresAtMs
     const version = formatVersion(record.version)
-    const start = keyId.slice(0, 2)
-    if (!groups.has(start)) groups.set(start, [])
-    groups.get(start)?.push({ key, id: keyId, encoding, value: data, version, expiresAt, deleted, holders })
+    records.push({ key, id: keyId, encoding, value: data, version, expiresAt, deleted, holders })
   })
-  const sorted = [...groups].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, group]) => group)
-  await eachPaced(sorted, (group) => group.sort((a, b) => (a.id < b.id ? -1 : 1)))
-  return sorted.flat()
+  return sortPaced(records, (a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0))
 }

@@ -1,5 +1,10 @@
+import { sortPaced } from '../../util/pace'
+
 /** Up to this many changes are applied one by one. Each moves part of the array, which is faster than a pass over it. */
 const FEW_CHANGES = 64
+
+/** Sorting more entries than this at once would delay the nodes of the thread. */
+const MANY_CHANGES = 4096
 
 export type Order<Entry> = (a: Entry, b: Entry) => number
 
@@ -9,6 +14,8 @@ export class SortedEntries<Entry extends { live: boolean }> {
   readonly #order: Order<Entry>
   readonly #changed = new Set<Entry>()
   #sorted: Entry[] | null = null
+  /** The sort of all entries, while it runs. */
+  #sorting: Promise<void> | null = null
 
   constructor(all: () => Iterable<Entry>, order: Order<Entry>) {
     this.#all = all
@@ -27,18 +34,34 @@ export class SortedEntries<Entry extends { live: boolean }> {
     this.#changed.clear()
   }
 
-  /** The result is valid until the next call. */
-  entries(): readonly Entry[] {
-    const changed = this.#changed
-    if (this.#sorted === null) this.#sorted = [...this.#all()].filter(isLive).sort(this.#order)
-    else if (changed.size <= FEW_CHANGES) this.#patch(this.#sorted)
-    else {
-      const unchanged = this.#sorted.filter((entry) => !changed.has(entry))
-      // The sort merges runs, so the part that is in order takes linear time.
-      this.#sorted = unchanged.concat([...changed].filter(isLive)).sort(this.#order)
-    }
-    changed.clear()
-    return this.#sorted
+  /** Calls `use` with the entries, which are valid only during that call. */
+  async read<T>(use: (entries: readonly Entry[]) => T): Promise<T> {
+    if (this.#changed.size > MANY_CHANGES) await this.#sortAll()
+    while (this.#sorted === null || this.#sorting !== null) await this.#sortAll()
+    if (this.#changed.size <= FEW_CHANGES) this.#patch(this.#sorted)
+    else this.#sorted = this.#takeChanges(this.#sorted).sort(this.#order)
+    this.#changed.clear()
+    return use(this.#sorted)
+  }
+
+  #sortAll(): Promise<void> {
+    return (this.#sorting ??= this.#sortPaced().finally(() => (this.#sorting = null)))
+  }
+
+  async #sortPaced(): Promise<void> {
+    const unsorted = this.#sorted === null ? [...this.#all()].filter(isLive) : this.#takeChanges(this.#sorted)
+    this.#sorted = unsorted
+    const sorted = await sortPaced(unsorted, this.#order)
+    if (this.#sorted !== unsorted) return
+    // An entry that moved during the sort may have misplaced others too, which a patch would not repair.
+    this.#sorted = this.#changed.size === 0 ? sorted : this.#takeChanges(sorted).sort(this.#order)
+  }
+
+  /** Moves the changed entries to the end. Sorting the part that is still in order takes linear time. */
+  #takeChanges(sorted: readonly Entry[]): Entry[] {
+    const entries = sorted.filter((entry) => !this.#changed.has(entry)).concat([...this.#changed].filter(isLive))
+    this.#changed.clear()
+    return entries
   }
 
   #patch(sorted: Entry[]): void {

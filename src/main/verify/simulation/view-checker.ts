@@ -103,7 +103,7 @@ export class ViewChecker {
     const isNew = !this.#lineages.some((one) => one.lineage === lineage && overlaps(one, event))
     if (lineage === 0 || this.#areProofsTrue || !isNew) return false
     this.#lineages.push({ start: event.start, end: event.end, lineage })
-    const before = this.#seen.findLast((one) => one.epoch < event.epoch && overlaps(one, event))
+    const before = this.#seen.filter((one) => one.epoch < event.epoch && overlaps(one, event)).at(-1)
     return before?.members.some((id) => !event.members.includes(id) && Boolean(this.#slot(id)?.node)) ?? false
   }
 
