@@ -133,7 +133,7 @@ export class ProcessRing {
     const addresses = members.map(({ address }) => address).sort()
     await vi.waitFor(async () => {
       const running = await Promise.all(members.map((member) => member.call((client) => client.ping())))
-      const incarnations = new Set(running.map(({ life }) => life))
+      const incarnations = new Set(running.map((node) => node.life))
       for (const member of members) {
         const { ok, nodes } = await member.status()
         expect({ ok, at: nodes.map(({ address }) => address).sort() }, JSON.stringify(nodes)).toEqual({
@@ -142,7 +142,7 @@ export class ProcessRing {
         })
         const views = await member.views()
         const copies = views.map(
-          (view) => view.state === 'serving' && view.members.filter(({ life }) => incarnations.has(life)).length
+          (view) => view.state === 'serving' && view.members.filter((member) => incarnations.has(member.life)).length
         )
         expect(new Set(copies)).toEqual(new Set([Math.min(3, members.length)]))
       }

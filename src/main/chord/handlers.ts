@@ -59,14 +59,14 @@ function requireOnRing<A, B>(
 }
 
 function ringHandlers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
-  const { self, life, peers, ring, fingers, lookup, membership, maintenance } = parts
+  const { self, incarnationId, peers, ring, fingers, lookup, membership, maintenance } = parts
   return {
-    ping: () => ({ node: self, life }),
+    ping: () => ({ node: self, life: incarnationId }),
     neighbours: requireOnRing(parts, () => positionOf(parts)),
-    notify: requireOnRing(parts, ({ node, life: peerLife, copies }: RequestOf<'notify'>) => {
+    notify: requireOnRing(parts, ({ node, life: peerIncarnationId, copies }: RequestOf<'notify'>) => {
       peers.admit(node)
       checkNeighbour(ring.copies, node, copies)
-      peers.onIncarnation(node.id, peerLife)
+      peers.onIncarnation(node.id, peerIncarnationId)
       return ring.rectify(node).then(() => ({}))
     }),
     changed: (position) => {

@@ -20,7 +20,7 @@ import { ChordError } from './errors'
 import type { DataReply, Method, RequestOf, ResponseOf, WriteRequest, RpcHandlers } from './messages'
 import { makeParts, type NodeParts } from './parts'
 import type { Evidence } from './failure-evidence'
-import { LIFE_DIGITS } from './incarnation'
+import { INCARNATION_DIGITS } from './incarnation'
 import type { Handler, Random } from './ports'
 import type { LeaveOptions, LeaveOutcome } from './replication/decommission'
 import type { Placed } from './ring/static-bootstrap'
@@ -39,7 +39,7 @@ const CLIENT_METHODS: ReadonlySet<Method> = new Set<Method>(['put', 'get', 'dele
 export class ChordNode implements Handler {
   readonly self: NodeRef
   /** Incarnation id, random for each start: it distinguishes a restarted node from its previous run. */
-  readonly life: string
+  readonly incarnationId: string
   readonly #environment: NodeEnvironment
   readonly #parts: NodeParts
   readonly #rounds: Rounds
@@ -51,8 +51,8 @@ export class ChordNode implements Handler {
   constructor(options: NodeOptions, environment: NodeEnvironment) {
     this.self = options.self
     const { machine = '' } = options
-    this.life = machine + randomHex(environment.random, LIFE_DIGITS - machine.length)
-    this.#parts = makeParts(options, this.life, environment, (pace) => this.#rounds.run(pace))
+    this.incarnationId = machine + randomHex(environment.random, INCARNATION_DIGITS - machine.length)
+    this.#parts = makeParts(options, this.incarnationId, environment, (pace) => this.#rounds.run(pace))
     this.#environment = this.#parts.environment
     this.#rounds = new Rounds(this.#parts)
     const handlers = createHandlers(this.#parts, this)
@@ -394,7 +394,7 @@ export class ChordNode implements Handler {
   ): Promise<RequestOutcome> {
     checkKey(key)
     const keyId = this.#environment.hash(key)
-    const operation = `${this.life}${(++this.#operationCount).toString(36)}`
+    const operation = `${this.incarnationId}${(++this.#operationCount).toString(36)}`
     const send: CallOwner = (owner, leftMs, ageMs, issued) => {
       const ticket = this.#parts.tickets.for(owner, ageMs, issued)
       const request = { keyId, key, value, expiresAtMs, deleted, operation, ageMs, consistency, ticket }

@@ -57,7 +57,7 @@ export class Peers {
   readonly #late = new Set<Id>()
   readonly #incarnationIds = new Map<Id, string>()
   #onRestart: (id: Id) => void = () => {}
-  #onIncarnationSeen: (id: Id, life: string) => void = () => {}
+  #onIncarnationSeen: (id: Id, incarnationId: string) => void = () => {}
   /** The last verdict on each peer that has not been heard from since. */
   readonly #lastVerdicts = new Map<Id, Evidence>()
   #onDown: (id: Id, evidence: Evidence, isNew: boolean) => void = () => {}
@@ -118,7 +118,7 @@ export class Peers {
   }
 
   /** Calls `listener` whenever a peer reports its incarnation id. */
-  onIncarnationSeen(listener: (id: Id, life: string) => void): void {
+  onIncarnationSeen(listener: (id: Id, incarnationId: string) => void): void {
     this.#onIncarnationSeen = listener
   }
 
@@ -128,16 +128,16 @@ export class Peers {
   }
 
   /** Records the incarnation id that a peer reported. */
-  onIncarnation(id: Id, life: string): void {
-    this.#onIncarnationSeen(id, life)
+  onIncarnation(id: Id, incarnationId: string): void {
+    this.#onIncarnationSeen(id, incarnationId)
     const before = this.#incarnationIds.get(id)
-    if (before === life) return
-    this.#incarnationIds.set(id, life)
+    if (before === incarnationId) return
+    this.#incarnationIds.set(id, incarnationId)
     keepNewest(this.#incarnationIds, ADDRESS_BOOK_SIZE)
     if (before !== undefined) this.#onRestart(id)
   }
 
-  /** The peer's last reported incarnation. An empty `life` means unknown. */
+  /** The peer's last reported incarnation. An empty incarnation id means unknown. */
   incarnationOf(id: Id): Incarnation {
     return { id, life: this.#incarnationIds.get(id) ?? '' }
   }

@@ -38,16 +38,16 @@ export class MemberLiveness {
   }
 
   /** Whether the incarnation is proven dead. */
-  isDead({ id, life }: Incarnation): boolean {
+  isDead({ id, life: incarnationId }: Incarnation): boolean {
     const { incarnation } = this.#deps
-    return (id === incarnation.id && life !== incarnation.life) || this.#dead.has(life)
+    return (id === incarnation.id && incarnationId !== incarnation.life) || this.#dead.has(incarnationId)
   }
 
-  /** The member's node replied with the incarnation id `life`. If that is not the member's, the member is dead. */
-  onReply(member: Incarnation, life: string): void {
-    if (life === member.life) this.spoke(life)
+  /** The member's node replied with this incarnation id. If that is not the member's, the member is dead. */
+  onReply(member: Incarnation, incarnationId: string): void {
+    if (incarnationId === member.life) this.spoke(incarnationId)
     else this.#dead.add(member.life)
-    this.#deps.peers.onIncarnation(member.id, life)
+    this.#deps.peers.onIncarnation(member.id, incarnationId)
   }
 
   /** An operator declares that the member will never answer again. */
@@ -57,12 +57,12 @@ export class MemberLiveness {
   }
 
   /** A message came from this incarnation, so it is alive. Its port may have been blocked rather than closed. */
-  spoke(life: string): void {
-    const declared = this.#declared.get(life)
+  spoke(incarnationId: string): void {
+    const declared = this.#declared.get(incarnationId)
     // The message may be older than the declaration. Only a reply to a new call revokes that.
     if (declared !== undefined && this.#deps.peers.gone.has(declared.id)) return this.#recheck(declared)
-    this.#dead.delete(life)
-    this.#declared.delete(life)
+    this.#dead.delete(incarnationId)
+    this.#declared.delete(incarnationId)
   }
 
   #recheck(member: ViewMember): void {
@@ -125,8 +125,8 @@ export class MemberLiveness {
   async #ping(member: ViewMember): Promise<void> {
     const { peers } = this.#deps
     try {
-      const { node, life } = await peers.callAt(member, 'ping', {}, peers.timeoutMs)
-      if (node.id === member.id) this.onReply(member, life)
+      const { node, life: incarnationId } = await peers.callAt(member, 'ping', {}, peers.timeoutMs)
+      if (node.id === member.id) this.onReply(member, incarnationId)
       else this.#dead.add(member.life)
     } catch (cause) {
       const error = ChordError.from(cause)

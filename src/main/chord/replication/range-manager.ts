@@ -42,7 +42,7 @@ const AUDIENCE = 2
 
 export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   readonly self: NodeRef
-  readonly life: string
+  readonly incarnationId: string
   readonly lookup: LookupDeps
   readonly ring: Ring
   readonly peers: Peers
@@ -90,7 +90,7 @@ export class RangeManager {
     this.replica = new Replica({
       ...deps,
       hasSilent: () => suspects.probe(),
-      onContact: ({ life }) => liveness.spoke(life),
+      onContact: (member) => liveness.spoke(member.life),
       probeCoordinator: (view) => liveness.probe([coordinatorOf(view)]),
       onConfirmed: (view) => this.#reconciler.confirmed(view)
     })
@@ -103,7 +103,7 @@ export class RangeManager {
     })
     this.#liveness = liveness
     this.#notices = new CeilingNotices({ ...deps, incarnation: replica.incarnation, audience: () => this.#audience })
-    peers.onIncarnationSeen((_, life) => liveness.spoke(life))
+    peers.onIncarnationSeen((_, incarnationId) => liveness.spoke(incarnationId))
     const sync = new AntiEntropy({
       ...deps,
       incarnation: replica.incarnation,
@@ -261,7 +261,7 @@ export class RangeManager {
       start: view.start,
       end: view.end,
       epoch: view.epoch,
-      members: view.members.map(({ id, life }) => ({ id, life })),
+      members: view.members.map(({ id, life: incarnationId }) => ({ id, life: incarnationId })),
       state: !isReachable ? 'unreachable' : promised === null ? 'serving' : 'changing'
     }
   }

@@ -163,7 +163,8 @@ export class ViewReconciler {
     const now = new Set(acceptors.map(({ view }) => textOf(view)))
     for (const notes of [this.#inSyncAtMs, this.#lastContactMs, this.#failures])
       for (const name of notes.keys()) if (!now.has(name)) notes.delete(name)
-    for (const [life, untilMs] of this.#retiring) if (untilMs < this.#deps.clock.now()) this.#retiring.delete(life)
+    for (const [incarnationId, untilMs] of this.#retiring)
+      if (untilMs < this.#deps.clock.now()) this.#retiring.delete(incarnationId)
   }
 
   /** Recovers a view's unknown successors. The first live member proposes, and so learns what the others accepted. */
@@ -260,8 +261,8 @@ export class ViewReconciler {
   #isDown(member: ViewMember): boolean {
     const { peers, replica, liveness } = this.#deps
     if (member.life === replica.incarnation.life) return false
-    const { life } = peers.incarnationOf(member.id)
-    return liveness.isDead(member) || peers.isDown(member.id) || (life !== '' && life !== member.life)
+    const { life: incarnationId } = peers.incarnationOf(member.id)
+    return liveness.isDead(member) || peers.isDown(member.id) || (incarnationId !== '' && incarnationId !== member.life)
   }
 
   /** Whether another node can take replicas. */

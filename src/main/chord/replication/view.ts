@@ -11,7 +11,7 @@
 import type { Arc } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'
 
-/** One incarnation of a node, with its address. A restarted node has a new `life` and is a different member. */
+/** One incarnation of a node, with its address. A restarted node has a new incarnation id and is a different member. */
 export interface ViewMember extends Incarnation {
   readonly address: string
 }

@@ -17,7 +17,7 @@ import * as steps from './steps'
 
 export interface RingOptions {
   readonly self: NodeRef
-  readonly life: string
+  readonly incarnationId: string
   readonly space: IdSpace
   /** r, the length of the successor list. */
   readonly successors: number
@@ -35,7 +35,7 @@ export class Ring {
   /** The latest pointers that a peer announced (`changed`), and when they arrived. */
   #announced: { answer: Neighbours; atMs: number } | null = null
   /** The sender and serial number of the last reply used. An announcement must be newer. */
-  #lastUsed: { node: NodeRef; life: string; serial: number } | null = null
+  #lastUsed: Pick<Neighbours, 'node' | 'life' | 'serial'> | null = null
   #serial = 0
   /** The tracing context of the current round. */
   #activity: Activity | null = null
@@ -131,8 +131,8 @@ export class Ring {
 
   /** The request that this node sends with notify. */
   get introduction(): RequestOf<'notify'> {
-    const { self, life } = this.#options
-    return { node: self, life, copies: this.copies }
+    const { self, incarnationId } = this.#options
+    return { node: self, life: incarnationId, copies: this.copies }
   }
 
   /** Runs both of Zave's stabilize steps and the final notify. Returns whether the successor list changed. */
@@ -211,8 +211,8 @@ export class Ring {
     if (announced === null || announced.answer.node.id !== id) return null
     this.#announced = null
     const isLate = this.#clock.now() - announced.atMs > this.#peers.leastTimeoutMs
-    const { node, life, serial } = announced.answer
-    if (used === null || !sameNode(used.node, node) || used.life !== life || serial <= used.serial) return null
+    const { node, life: incarnationId, serial } = announced.answer
+    if (used === null || !sameNode(used.node, node) || used.life !== incarnationId || serial <= used.serial) return null
     return isLate || this.#peers.isDown(id) ? null : announced.answer
   }
 
@@ -319,7 +319,7 @@ export class Ring {
   /** This node's reply to `neighbours`. `servedFrom` is the start of its range. */
   neighbours(servedFrom: Id | null): Neighbours {
     return {
-      life: this.#options.life,
+      life: this.#options.incarnationId,
       serial: ++this.#serial,
       node: this.#options.self,
       predecessor: this.#peers.ref(this.#state.pred),

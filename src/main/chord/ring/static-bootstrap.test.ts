@@ -13,7 +13,7 @@ function founders(ring: MemoryRing, count: number): ChordNode[] {
   const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
   const { space, successors, replicas } = ring
   const bootstrap = new StaticBootstrap(
-    nodes.map(({ self, life }) => ({ ...self, life })),
+    nodes.map(({ self, incarnationId }) => ({ ...self, life: incarnationId })),
     { space, successors, replicas }
   )
   for (const node of nodes) node.placeAsFounder(bootstrap.pointersOf(node.self.id))
@@ -31,7 +31,7 @@ describe('the initial state of a founder', () => {
     fc.assert(
       fc.property(ids, fc.integer({ min: 1, max: 4 }), (positions, replicas) => {
         const all = positions.map((place) => toId(space, BigInt(place)))
-        const members = all.map((id) => ({ id, life: `life of ${id}`, address: `host:${id}` }))
+        const members = all.map((id) => ({ id, life: `incarnation of ${id}`, address: `host:${id}` }))
         const bootstrap = new StaticBootstrap(members, { space, successors: 3, replicas })
         for (const id of all) {
           const others = [...all].sort(clockwiseFrom(id)).slice(1)

@@ -107,7 +107,7 @@ export class StaticBootstrap {
     const { length } = this.#founders
     const index = (at + length) % length
     const near = Array.from({ length: Math.min(this.#rules.successors + 1, length) }, (_, i) => this.#at(index + i))
-    const members = apart(near, this.#rules.replicas, ({ life }) => machineOf(life))
+    const members = apart(near, this.#rules.replicas, (member) => machineOf(member.life))
     const [start, end] = [this.#at(index - 1).id, this.#at(index).id]
     return (this.#views[index] ??= { start, end, epoch: 1, members, ...NO_PAST })
   }

@@ -70,8 +70,8 @@ export class MemoryRing {
   make(address: string, id: Id = this.hash(address), store: Store = new MemoryStore()): ChordNode {
     const self: NodeRef = { id, address }
     // A restarted node is a new incarnation.
-    const life = this.#starts.get(id) ?? 0
-    this.#starts.set(id, life + 1)
+    const restarts = this.#starts.get(id) ?? 0
+    this.#starts.set(id, restarts + 1)
     const node: ChordNode = new ChordNode(
       {
         self,
@@ -86,7 +86,7 @@ export class MemoryRing {
         transport: this.network.transport(self),
         clock: new FaultyClock(this.clock, this.faults, id),
         durableState: this.#cellsOf(id),
-        random: seeded(life === 0 ? id : `${id} ${life}`),
+        random: seeded(restarts === 0 ? id : `${id} ${restarts}`),
         store,
         hash: (text) => this.hash(text),
         emit: (event) => this.events.push(event)

@@ -73,13 +73,13 @@ test('the history of a key is in order, up to the requested time', () => {
   history.note(20, 'c000', null, first)
   history.note(30, '4000', first, second)
   history.note(40, 'c000', first, null)
-  const life = history.lifeOf('key:1', 35, 10)
-  expect(life.map(({ atMs, node, did, version }) => [atMs, node, did, version])).toEqual([
+  const changes = history.historyOf('key:1', 35, 10)
+  expect(changes.map(({ atMs, node, did, version }) => [atMs, node, did, version])).toEqual([
     [10, '4000', 'took', '5.0.aaaa'],
     [20, 'c000', 'took', '5.0.aaaa'],
     [30, '4000', 'replaced', '9.0.aaaa']
   ])
-  expect(history.lifeOf('key:1', 99, 1).map(({ did }) => did)).toEqual(['dropped'])
+  expect(history.historyOf('key:1', 99, 1).map(({ did }) => did)).toEqual(['dropped'])
 })
 
 test('changes over the limits are evicted oldest first, and the start time shows it', () => {

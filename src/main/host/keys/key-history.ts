@@ -144,12 +144,12 @@ export class KeyHistory {
   }
 
   /** The last `limit` changes to one key's replicas up to `toMs`, oldest first. */
-  lifeOf(key: string, toMs: number, limit: number): KeyChange[] {
-    const life: KeyChange[] = []
-    for (let i = this.#times.length - 1; i >= this.#first && life.length < limit; i--) {
-      if (this.#times[i]! <= toMs && this.#keyOf(i) === key) life.push(viewOf(this.#changeAt(i)))
+  historyOf(key: string, toMs: number, limit: number): KeyChange[] {
+    const changes: KeyChange[] = []
+    for (let i = this.#times.length - 1; i >= this.#first && changes.length < limit; i--) {
+      if (this.#times[i]! <= toMs && this.#keyOf(i) === key) changes.push(viewOf(this.#changeAt(i)))
     }
-    return life.reverse()
+    return changes.reverse()
   }
 }
 

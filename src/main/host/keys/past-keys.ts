@@ -48,11 +48,11 @@ export class PastKeys {
   }
 
   /** One key, and the last `limit` changes to its replicas up to that time. */
-  async lifeOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView> {
+  async historyOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView> {
     const history = this.#history
     this.#checkKnown(past.atMs)
     const entry = await history.keyAt(key, past.atMs, past.wallMs, this.#now(key))
-    const changes = history.lifeOf(key, past.atMs, limit)
+    const changes = history.historyOf(key, past.atMs, limit)
     const { fromMs, reason } = history
     const known = { changes, fromMs, ...(reason === null ? {} : { reason }) }
     if (entry === undefined) return { row: null, value: null, ...known }

@@ -18,7 +18,7 @@ export function keyAnswers(index: KeyIndex, liveIds: () => Id[], atMs: () => num
       const { past } = query
       return past === undefined ? index.lists.page(query, query.live ?? liveIds()) : then.page(query, past)
     },
-    keyHistory: ({ key, past, limit }) => then.lifeOf(key, past, limit),
+    keyHistory: ({ key, past, limit }) => then.historyOf(key, past, limit),
     keyStretch: (query) => then.span(query, atMs()),
     losses: ({ offset, limit }) => {
       index.sweep()

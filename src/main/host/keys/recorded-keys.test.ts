@@ -93,9 +93,9 @@ test('keys recorded in spans match the run at every moment', async () => {
     await expect(read.records(pastOf((first?.fromMs ?? 0) - 1))).rejects.toThrow(
       /^keys are unknown at this time: \d+ ms/
     )
-    const life = (await run.keys.lifeOf('key-1', pastOf(toMs ?? 0), 1000)).changes
-    const since = life.filter((change) => change.atMs > (first?.fromMs ?? 0))
-    expect((await read.lifeOf('key-1', pastOf(toMs ?? 0), 1000)).changes).toEqual(since)
+    const changes = (await run.keys.historyOf('key-1', pastOf(toMs ?? 0), 1000)).changes
+    const since = changes.filter((change) => change.atMs > (first?.fromMs ?? 0))
+    expect((await read.historyOf('key-1', pastOf(toMs ?? 0), 1000)).changes).toEqual(since)
   }
 })
 

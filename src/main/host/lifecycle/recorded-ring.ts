@@ -23,7 +23,10 @@ export function placeRecorded(table: NodeTable, ring: RecordedRing, maxSuccessor
     .flatMap((node) => node.views ?? [])
     .map(({ start, end, epoch, members }): View => ({
       ...{ start, end, epoch, ...NO_PAST },
-      members: members.map(({ id, life }) => ({ ...ref(id), life: nodeOf(id)?.life ?? life }))
+      members: members.map(({ id, life: incarnationId }) => ({
+        ...ref(id),
+        life: nodeOf(id)?.incarnationId ?? incarnationId
+      }))
     }))
   for (const { id, predecessor, successors, fingers, servedFrom } of ring.nodes) {
     if (servedFrom === null) continue

@@ -42,7 +42,7 @@ export class ConformanceSession {
   readonly done: string[] = []
   /** The node as identified by its first Ping. */
   node: NodeRef
-  life = ''
+  incarnationId = ''
   readonly #client: Client
   readonly #answerMs: number
   readonly #doesWithinMs: number

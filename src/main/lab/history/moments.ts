@@ -19,7 +19,7 @@ export interface RecordingSource {
   nowMs: number
   keys: {
     page(query: Omit<KeyQuery, 'past'>, past: PastTime): Promise<{ total: number; rows: KeyRow[] }>
-    lifeOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView>
+    historyOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView>
     /** Every record at that time, including tombstones. */
     records(past: PastTime): Promise<SnapshotRecord[]>
     /** Which node held which replica between two moments. Each span includes the replicas at its start. */
@@ -36,7 +36,7 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordingSour
       nowMs: model.atMs(),
       keys: {
         page: (query, past) => lab.host.call('keys', { ...query, past }),
-        lifeOf: (key, past, limit) => lab.host.call('keyHistory', { key, past, limit }),
+        historyOf: (key, past, limit) => lab.host.call('keyHistory', { key, past, limit }),
         records: async (past) => (await lab.host.call('records', { past })).records,
         spans: async (fromMs, toMs) => [await lab.host.call('keyStretch', { fromMs, toMs: finite(toMs), held: true })]
       }
@@ -55,7 +55,7 @@ export function sourceOf(lab: LabContext, of: string | undefined): RecordingSour
     nowMs: recording.info.toMs,
     keys: {
       page: async (query, past) => (await known()).at(past.atMs).page(query, past),
-      lifeOf: async (key, past, limit) => (await known()).at(past.atMs).lifeOf(key, past, limit),
+      historyOf: async (key, past, limit) => (await known()).at(past.atMs).historyOf(key, past, limit),
       records: async (past) => (await known()).at(past.atMs).records(past),
       spans: async (fromMs, toMs) => (await known()).spans(fromMs, toMs)
     }

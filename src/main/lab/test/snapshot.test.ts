@@ -37,8 +37,8 @@ test('a ring survives export, reading and restoring', async () => {
   expect(read.snapshot).toEqual(snapshot)
   expect(read.state.latency).toEqual([{ from: victim, to: null, ms: 1 }])
   const views = (state: typeof before) =>
-    state.nodes.map(({ id, state: life, predecessor, successors, fingers, keys }) => {
-      return { id, life, predecessor, successors, fingers, keys }
+    state.nodes.map(({ id, state: nodeState, predecessor, successors, fingers, keys }) => {
+      return { id, state: nodeState, predecessor, successors, fingers, keys }
     })
   expect(views(read.state)).toEqual(views(lab.model.state()))
   const { rpcTimeoutMs: _, replicas: __, ...settings } = before.settings

@@ -92,8 +92,8 @@ export class Moves {
   }
 
   /** The index of the live node with this incarnation, or undefined. */
-  #at(world: World, { life }: Incarnation): number | undefined {
-    return AT.find((at) => this.#node(world, at).isUp && this.#node(world, at).replica.self.life === life)
+  #at(world: World, { life: incarnationId }: Incarnation): number | undefined {
+    return AT.find((at) => this.#node(world, at).isUp && this.#node(world, at).replica.self.life === incarnationId)
   }
 
   // Learning decided views.
@@ -234,7 +234,7 @@ export class Moves {
 
   #pushes(world: World, at: number, { next, pushed, unreached }: ViewChangeState): Move[] {
     const members = next.flatMap((view) => view.members)
-    const to = members.filter((one, i) => members.findIndex(({ life }) => life === one.life) === i)
+    const to = members.filter((one, i) => members.findIndex((other) => other.life === one.life) === i)
     return to.flatMap((member) => {
       if (has(pushed, member) || has(unreached, member)) return []
       const there = this.#at(world, member)

@@ -75,8 +75,8 @@ export function memberOf(nodes: readonly Node[], at: number): ViewMember {
 }
 
 /** An empty node in a new incarnation. */
-export function fresh(at: number, life: number, isUp: boolean): Node {
-  const replica = noViews({ id: IDS[at] as Id, life: `${IDS[at]}${life}` })
+export function fresh(at: number, restarts: number, isUp: boolean): Node {
+  const replica = noViews({ id: IDS[at] as Id, life: `${IDS[at]}${restarts}` })
   return { isUp, replica, held: NOTHING, clock: 0, change: null, pending: null }
 }
 

@@ -6,7 +6,7 @@ import { afterEach, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Arc } from '../../chord/arcs'
-import type { StoredRecord } from '../../chord/messages'
+import type { Neighbours, StoredRecord } from '../../chord/messages'
 import { SystemClock } from '../../host/time/system-clock'
 import { LinkTransport } from './link-transport'
 import { type CustomHandlers, CustomServer } from '../../interop/conformance/custom-server'
@@ -23,9 +23,8 @@ afterEach(async () => {
 })
 
 /** The state that a custom node reports. */
-interface Place {
+interface Place extends Pick<Neighbours, 'life'> {
   servedFrom: string | null
-  life: string
   /** The keys that were sent to it. */
   keys: string[]
 }

@@ -8,7 +8,7 @@ import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Arc } from '../../chord/arcs'
 import { MerkleTree } from '../../chord/records/merkle-tree'
 import { ChordError } from '../../chord/errors'
-import type { ReplicaMethod, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
+import type { Neighbours, ReplicaMethod, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
 import { NO_PAST, type View } from '../../chord/replication/view'
 
 /** The maximum number of cached ranges. */
@@ -19,7 +19,7 @@ const IDLE_MS = 30_000
 /** The operations that differ between kinds of foreign node. */
 export interface ForeignDialect {
   /** The node's incarnation id and the start of the range that it serves (null while it serves none). */
-  positionOf(to: NodeRef, timeoutMs: number): Promise<{ life: string; servedFrom: Id | null }>
+  positionOf(to: NodeRef, timeoutMs: number): Promise<Pick<Neighbours, 'life' | 'servedFrom'>>
   bring(to: NodeRef, records: readonly StoredRecord[], arc: Arc): Promise<void>
 }
 
@@ -105,9 +105,9 @@ export class ForeignReplicas {
 
   /** No quorum chose this view, so its epoch precedes those of all chosen views. */
   async #viewsOf(to: NodeRef, timeoutMs: number): Promise<View[]> {
-    const { life, servedFrom } = await this.#dialect.positionOf(to, timeoutMs)
+    const { life: incarnationId, servedFrom } = await this.#dialect.positionOf(to, timeoutMs)
     if (servedFrom === null) return []
-    const members = [{ id: to.id, life, address: to.address }]
+    const members = [{ id: to.id, life: incarnationId, address: to.address }]
     return [{ start: servedFrom, end: to.id, epoch: 0, members, ...NO_PAST }]
   }
 }

@@ -197,7 +197,7 @@ const viewAnswer = fc.record({
   life: text
 })
 const records = fc.array(record, { maxLength: 3 })
-const lifeOnly = fc.record({ life: text })
+const incarnationReply = fc.record({ life: text })
 
 /** One arbitrary per message. */
 export const arbitraryMessages: Arbitraries = {
@@ -258,10 +258,10 @@ export const arbitraryMessages: Arbitraries = {
     })
   },
   accept: { request: fc.record({ view: viewName, from: incarnation, ballot, next: views }), response: viewAnswer },
-  install: { request: fc.record({ views }), response: lifeOnly },
+  install: { request: fc.record({ views }), response: incarnationReply },
   push: {
     request: fc.record({ from: incarnation, start: id, end: id, records, replaced: replacedWrites }),
-    response: lifeOnly
+    response: incarnationReply
   },
   branches: {
     request: fc.record({

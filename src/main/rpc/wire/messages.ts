@@ -208,7 +208,7 @@ const viewAnswer = message<ViewAnswer>({
   newer: many(3, view),
   life: text(4)
 })
-const lifeOnly = message<{ life: string }>({ life: text(1) })
+const incarnationReply = message<ResponseOf<'install'>>({ life: text(1) })
 
 const replicas: { [M in ReplicaMethod]: Row<M> } = {
   replicate: [
@@ -238,7 +238,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
     message({ view: one(1, viewName), from: one(2, incarnation), ballot: one(3, ballot), next: many(4, view) }),
     viewAnswer
   ],
-  install: [44, message({ views: many(1, view) }), lifeOnly],
+  install: [44, message({ views: many(1, view) }), incarnationReply],
   push: [
     45,
     message<PushRequest>({
@@ -248,7 +248,7 @@ const replicas: { [M in ReplicaMethod]: Row<M> } = {
       records: many(4, record),
       replaced: many(6, replacedWrite, PAGE)
     }),
-    lifeOnly
+    incarnationReply
   ],
   branches: [
     46,

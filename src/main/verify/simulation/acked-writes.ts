@@ -8,7 +8,7 @@ import type { Store } from '../../chord/ports'
 import { compareVersions } from '../../chord/records/records'
 
 /** The longest that a message can be in flight, even to a hung receiver, ms. */
-const MESSAGE_LIFE_MS = 10_000
+const MESSAGE_LIFETIME_MS = 10_000
 
 interface Debt {
   readonly key: string
@@ -84,7 +84,7 @@ export class AckedWrites {
   /** Whether a replica at least as new as `version` was destroyed shortly before `atMs`, or later. */
   wasDestroyed(keyId: Id, version: Version, atMs: number): boolean {
     const copy = this.#copies.get(keyId)
-    return copy !== undefined && compareVersions(copy.version, version) >= 0 && copy.atMs + MESSAGE_LIFE_MS >= atMs
+    return copy !== undefined && compareVersions(copy.version, version) >= 0 && copy.atMs + MESSAGE_LIFETIME_MS >= atMs
   }
 
   /**
@@ -93,7 +93,7 @@ export class AckedWrites {
    */
   drop(keyId: Id, key: string, disks: readonly Store[], atMs: number): void {
     const copy = this.#copies.get(keyId)
-    if (copy === undefined || copy.atMs + MESSAGE_LIFE_MS < atMs) return
+    if (copy === undefined || copy.atMs + MESSAGE_LIFETIME_MS < atMs) return
     this.#forgive({ keyId, key, version: copy.version }, disks)
   }
 }

@@ -37,13 +37,13 @@ export interface Slot {
 }
 
 /** The address of a slot's nth incarnation, which may listen at a new address. */
-export function addressOf(index: number, life: number): string {
-  return life === 0 ? `n${index}` : `n${index}-${life}`
+export function addressOf(index: number, restarts: number): string {
+  return restarts === 0 ? `n${index}` : `n${index}-${restarts}`
 }
 
 /** Every address at which a process of the slot may have listened. */
 export function addressesOf({ index, incarnations }: Slot): string[] {
-  return Array.from({ length: incarnations + 1 }, (_, life) => addressOf(index, life))
+  return Array.from({ length: incarnations + 1 }, (_, restarts) => addressOf(index, restarts))
 }
 
 /** A slot's name for logs. */

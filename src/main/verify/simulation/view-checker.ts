@@ -121,7 +121,7 @@ export class ViewChecker {
       start,
       end,
       epoch,
-      members: event.members.map((id) => ({ id, life: this.#slot(id)?.node?.life ?? '' }))
+      members: event.members.map((id) => ({ id, life: this.#slot(id)?.node?.incarnationId ?? '' }))
     })
     const liveIds = unlost?.members.filter((one) => this.#isLive(one)).map(({ id }) => id) ?? []
     if (unlost !== undefined && this.#limits.hides(liveIds, unlost, epoch, event.node)) this.#hidden.push(unlost)
@@ -203,8 +203,8 @@ export class ViewChecker {
     )
   }
 
-  #isLive({ id, life }: Incarnation): boolean {
-    return this.#slot(id)?.node?.life === life
+  #isLive({ id, life: incarnationId }: Incarnation): boolean {
+    return this.#slot(id)?.node?.incarnationId === incarnationId
   }
 
   #slot(id: Id): Slot | undefined {

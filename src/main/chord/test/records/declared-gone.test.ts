@@ -9,7 +9,7 @@ async function freshRing(count: number, how: string): Promise<MemoryRing> {
   if (how === 'joins') await ring.start(count)
   else {
     const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
-    const founders = nodes.map(({ self, life }) => ({ ...self, life }))
+    const founders = nodes.map(({ self, incarnationId }) => ({ ...self, life: incarnationId }))
     const bootstrap = new StaticBootstrap(founders, ring)
     for (const node of nodes) node.placeAsFounder(bootstrap.pointersOf(node.self.id))
     await ring.finish(Promise.all(nodes.map((node) => node.finishBootstrap())))
@@ -39,7 +39,7 @@ test('a reply that was in flight does not revoke the declaration', async () => {
   await ring.clock.run(5000)
   ring.network.hang(owner.self.address)
   for (const node of inOrder(ring)) if (node !== owner) node.declareGone(owner.self.id)
-  await heir.handle('notify', { node: owner.self, life: owner.life, copies: 1 }, 500)
+  await heir.handle('notify', { node: owner.self, life: owner.incarnationId, copies: 1 }, 500)
   await ring.clock.run(10_000)
   expect((await ring.finish(heir.put('key', bytes('new'), 0))).owner.id).toBe(heir.self.id)
 })

@@ -4,6 +4,7 @@ import { idSpace } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
 import { ChordError } from '../../errors'
 import type { Method, RequestOf } from '../../messages'
+import type { Incarnation } from '../../incarnation'
 import type { ChordNode } from '../../node'
 import { recordWith } from '../testing'
 import { after, bytes, covers, fill, inOrder, missing, ownerOf, servesNothingTwice, text, until } from '../ring-keys'
@@ -63,7 +64,7 @@ describe('a retry', () => {
 })
 
 describe('requests from an unknown caller', () => {
-  const incarnation = (node: ChordNode): { id: string; life: string } => ({ id: node.self.id, life: node.life })
+  const incarnation = (node: ChordNode): Incarnation => ({ id: node.self.id, life: node.incarnationId })
   const call = <M extends Method>(
     ring: MemoryRing,
     node: ChordNode,

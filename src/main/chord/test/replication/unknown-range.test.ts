@@ -23,8 +23,14 @@ function setUp(witness = 0) {
     return node
   }
   const view = (from: number, to: number, holder = to): View => {
-    const { self, life } = at(holder)
-    return { start: at(from).self.id, end: at(to).self.id, epoch: 1, members: [{ ...self, life }], ...NO_PAST }
+    const { self, incarnationId } = at(holder)
+    return {
+      start: at(from).self.id,
+      end: at(to).self.id,
+      epoch: 1,
+      members: [{ ...self, life: incarnationId }],
+      ...NO_PAST
+    }
   }
   const place = (digit: number, pred: number, succ: number[], views: View[], maintain = false): void => {
     const predecessor = at(pred).self
