@@ -21,9 +21,9 @@ test(
     await win.expectIdeal(12)
 
     const { nodes } = await lab.call('lab.state', {})
-    const vnodes = nodes.filter(({ machine }) => machine === 'm2')
-    expect(vnodes).toHaveLength(3)
-    await win.select(vnodes[0]!.id)
+    const virtualNodes = nodes.filter(({ machine }) => machine === 'm2')
+    expect(virtualNodes).toHaveLength(3)
+    await win.select(virtualNodes[0]!.id)
     await expect(page.getByTestId('ring-machine')).toContainText('Machine 2')
     await win.inspector.getByRole('button', { name: 'Machine 2 · 3 virtual nodes' }).click()
     const machines = win.inspector.getByRole('region', { name: 'Machines' })

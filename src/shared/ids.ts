@@ -193,9 +193,9 @@ export function matchesLabel(id: Id, text: string): boolean {
   return isDecimal(id) ? idLabel(id).startsWith(typed.replace(/^n/, '')) : id.startsWith(typed)
 }
 
-/** The default number of machines of `vnodes` nodes: `wanted`, but at most half the ids, so that nodes can still join. */
-export function defaultCount(wanted: number, bits: number, vnodes = 1): number {
-  return Math.min(wanted, Math.max(1, Math.floor(2 ** (bits - 1) / vnodes)))
+/** The default number of machines: `wanted`, but their nodes take at most half the ids, so that more can join. */
+export function defaultCount(wanted: number, bits: number, virtualNodes = 1): number {
+  return Math.min(wanted, Math.max(1, Math.floor(2 ** (bits - 1) / virtualNodes)))
 }
 
 /** The arc after `start` up to `end`: `(21, 26]`. */

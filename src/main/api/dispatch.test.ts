@@ -98,7 +98,7 @@ describe('options', () => {
     expect(() => ringOptions('0', '5', undefined)).toThrow('--sample-keys needs at least one node')
     expect(ringOptions(undefined, undefined, '1')).toEqual({ nodes: undefined, sampleKeys: undefined, replicas: 1 })
     expect(ringOptions('0', undefined, undefined)).toMatchObject({ nodes: 0, replicas: undefined })
-    expect(ringOptions('8', '1', undefined, '20')).toMatchObject({ nodes: 8, places: 20 })
+    expect(ringOptions('8', '1', undefined, '20')).toMatchObject({ nodes: 8, virtualNodes: 20 })
     expect(() => ringOptions('100', '1', undefined, '20')).toThrow('--vnodes makes more than 1024 nodes: 100 × 20')
     expect(() => ringOptions('1', '1', '9')).toThrow('--replicas is not a whole number from 1 to 8: 9')
   })

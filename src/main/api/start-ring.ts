@@ -5,7 +5,7 @@ import type { LabApi } from './lab-api'
 import { beginOpening } from './opening'
 import { OptionError, type RingFlags } from '../startup/options'
 
-type Ring = Pick<RingFlags, 'nodes' | 'sampleKeys' | 'places' | 'bits'>
+type Ring = Pick<RingFlags, 'nodes' | 'sampleKeys' | 'virtualNodes' | 'bits'>
 
 /** The labs whose initial ring is still starting. */
 const starting = new WeakMap<LabApi, Promise<unknown>>()
@@ -36,8 +36,8 @@ async function begin(lab: LabApi, options: Ring, onOpened: () => void): Promise<
   const settings = await lab.handle('settings.get', {})
   if (!settings.ok) return `The ring did not start: ${settings.error.message}`
   const { kept, problem } = settings.value
-  const { bits, places = 1 } = options
-  const { nodes = defaultCount(kept.nodes, bits ?? MAX_BITS, places) } = options
+  const { bits, virtualNodes = 1 } = options
+  const { nodes = defaultCount(kept.nodes, bits ?? MAX_BITS, virtualNodes) } = options
   const sampleKeys = options.sampleKeys ?? kept.sampleKeys
   const warning = problem === null ? '' : `${punctuated(problem)} `
   const reopened = await lab.handle('lab.reopen', bits === undefined ? {} : { bits })
@@ -50,7 +50,14 @@ async function begin(lab: LabApi, options: Ring, onOpened: () => void): Promise<
   if (back.length + down > 0)
     return [`${warning}${restoredSummary(back.length, down)}`, ...troubles.map(punctuated)].join(' ')
   if (nodes === 0) return `${warning}The lab is empty: add the first node in the window.`
-  const pending = lab.handle('lab.start', { count: nodes, places, weight: 1, ids: [], sampleKeys, spaced: true })
+  const pending = lab.handle('lab.start', {
+    count: nodes,
+    places: virtualNodes,
+    weight: 1,
+    ids: [],
+    sampleKeys,
+    spaced: true
+  })
   onOpened()
   const reply = await pending
   if (!reply.ok) return `${warning}${await failureSummary(lab)}: ${reply.error.message}`

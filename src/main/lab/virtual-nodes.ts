@@ -1,4 +1,5 @@
 /** Plans new machines: how many virtual nodes each gets, and their positions on the ring. */
+import type { Accepted } from '../../shared/api/contract'
 import { type Id, idSpace } from '../../shared/ids'
 import { drawVirtualNodes, isWeightLost, newMachines, type VirtualNode, weightedCount } from '../../shared/machines'
 import { plural } from '../../shared/util/words'
@@ -7,23 +8,20 @@ import type { HostRequest } from '../host/protocol/operations'
 import type { Random } from '../chord/ports'
 import type { LabModel } from './state/model'
 
-/** `count` machines, each with `places` virtual nodes per unit of `weight`. */
-export interface NewMachines {
-  count: number
-  places: number
-  weight: number
-}
+/** `count` machines. The contract's `places` is the number of virtual nodes per unit of `weight`. */
+export type NewMachines = Pick<Accepted<'node.addMany'>, 'count' | 'places' | 'weight'>
 
 /** Virtual nodes per machine, at least one. */
-export const virtualNodeCount = ({ places, weight }: NewMachines): number => weightedCount(places, weight)
+export const virtualNodeCount = ({ places: virtualNodes, weight }: NewMachines): number =>
+  weightedCount(virtualNodes, weight)
 
 /** The total number of nodes. Throws LabFailure if the weight would have no effect. */
 export function nodesOf(machines: NewMachines): number {
-  const { count, places, weight } = machines
-  if (isWeightLost(places, weight))
+  const { count, places: virtualNodes, weight } = machines
+  if (isWeightLost(virtualNodes, weight))
     throw new LabFailure(
       'invalid',
-      `weight has no effect on ${plural(places, 'virtual node')}, raise \`places\`: ${weight}`
+      `weight has no effect on ${plural(virtualNodes, 'virtual node')}, raise \`places\`: ${weight}`
     )
   return count * virtualNodeCount(machines)
 }

@@ -77,7 +77,7 @@ describe('command line of the installed program', () => {
   })
 
   test('takes --places as the old name of --vnodes', () => {
-    expect(read('--vnodes', '4')).toMatchObject({ ring: { places: 4 } })
+    expect(read('--vnodes', '4')).toMatchObject({ ring: { virtualNodes: 4 } })
     expect(read('--places=4')).toEqual(read('--vnodes', '4'))
     expect(() => read('--vnodes=4', '--places=4')).toThrow(new OptionError('option given twice: --places'))
   })

@@ -83,7 +83,7 @@ export interface LabStart {
 function withBits(ring: RingFlags, text: string | undefined): RingFlags {
   const bits = wholeNumber('bits', text, { least: MIN_BITS, most: MAX_BITS, fallback: undefined })
   if (bits === undefined) return ring
-  const total = (ring.nodes ?? 1) * (ring.places ?? 1)
+  const total = (ring.nodes ?? 1) * (ring.virtualNodes ?? 1)
   if (total > 2 ** bits) throw new OptionError(`--bits ${bits} has ids for ${2 ** bits} nodes: ${total}`)
   return { ...ring, bits }
 }

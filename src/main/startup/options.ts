@@ -243,7 +243,7 @@ export interface RingFlags {
   /** Replication factor. */
   replicas: number | undefined
   /** Virtual nodes per machine. */
-  places?: number | undefined
+  virtualNodes?: number | undefined
   /** Width of ids. Default: that of the saved ring, else 160. */
   bits?: number | undefined
 }
@@ -253,16 +253,16 @@ export function ringOptions(
   nodes: string | undefined,
   sampleKeys: string | undefined,
   replicas: string | undefined,
-  vnodes?: string
+  virtualNodes?: string
 ): RingFlags {
   const count = wholeNumber('nodes', nodes, { least: 0, most: MAX_NODES, fallback: undefined })
   const keys = wholeNumber('sample-keys', sampleKeys, { least: 0, most: MAX_BULK_KEYS, fallback: undefined })
   if (count === 0 && keys !== undefined && keys > 0)
     throw new OptionError(`--sample-keys needs at least one node to hold them: ${keys}`)
-  const each = wholeNumber('vnodes', vnodes, { least: 1, most: MAX_NODES, fallback: undefined })
+  const each = wholeNumber('vnodes', virtualNodes, { least: 1, most: MAX_NODES, fallback: undefined })
   const total = (count ?? 1) * (each ?? 1)
   if (total > MAX_NODES) throw new OptionError(`--vnodes makes more than ${MAX_NODES} nodes: ${count} × ${each}`)
-  return { nodes: count, sampleKeys: keys, replicas: replicasOf(replicas), places: each }
+  return { nodes: count, sampleKeys: keys, replicas: replicasOf(replicas), virtualNodes: each }
 }
 
 /** Reads `--replicas`. */

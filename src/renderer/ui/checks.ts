@@ -15,19 +15,19 @@ export function countProblem(text: string, what: string, most: number): string |
 
 /** Machines × virtual nodes × weight must not exceed `most` nodes. */
 export function machinesProblem(
-  { text, vnodes, weight }: { text: string; vnodes: string; weight: string },
+  { text, virtualNodes, weight }: { text: string; virtualNodes: string; weight: string },
   most: number
 ): string | null {
-  if (vnodes.trim() === '1') return countProblem(text, 'Number of nodes', most)
+  if (virtualNodes.trim() === '1') return countProblem(text, 'Number of nodes', most)
   const problem =
-    countProblem(text, 'Number of machines', most) ?? countProblem(vnodes, 'Number of virtual nodes', most)
+    countProblem(text, 'Number of machines', most) ?? countProblem(virtualNodes, 'Number of virtual nodes', most)
   if (problem !== null) return problem
   const heavy = Number(weight)
   if (weight.trim() === '' || !(heavy >= MIN_WEIGHT && heavy <= MAX_WEIGHT))
     return `Weight is not from ${MIN_WEIGHT} to ${MAX_WEIGHT}: ${weight}`
-  if (isWeightLost(Number(vnodes), heavy))
-    return `Weight has no effect on ${plural(Number(vnodes), 'virtual node')}: ${weight}`
-  const total = Number(text) * weightedCount(Number(vnodes), heavy)
+  if (isWeightLost(Number(virtualNodes), heavy))
+    return `Weight has no effect on ${plural(Number(virtualNodes), 'virtual node')}: ${weight}`
+  const total = Number(text) * weightedCount(Number(virtualNodes), heavy)
   return total > most ? `Total is over ${plural(most, 'node')}: ${count(total)}` : null
 }
 

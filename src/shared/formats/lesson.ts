@@ -174,9 +174,9 @@ const ring = z
     keys: z.union([z.int().min(0).max(MAX_KEYS), z.array(key).max(MAX_KEYS)]).default(0)
   })
   .superRefine((fields, context) => {
-    const { nodes, places } = fields
-    if (nodes.length % places !== 0)
-      addIssue(context, ['places'], `${nodes.length} nodes do not divide into machines of ${places}`)
+    const { nodes, places: virtualNodes } = fields
+    if (nodes.length % virtualNodes !== 0)
+      addIssue(context, ['places'], `${nodes.length} nodes do not divide into machines of ${virtualNodes}`)
     for (const [i, start] of nodes.entries()) {
       const first = nodes.findIndex((other) => wholeId(other, fields) === wholeId(start, fields))
       if (first < i) addIssue(context, ['nodes', i], `the same node as entry ${first}`)

@@ -42,7 +42,7 @@ export interface SimOptions {
   /** Replication factor; null lets each seed choose. */
   readonly replicas: number | null
   /** Virtual nodes per machine; null lets each seed choose. */
-  readonly vnodes: number | null
+  readonly virtualNodes: number | null
   readonly clients: ClientKind
   /** Timeout of one call; undefined for the default. */
   readonly deadlineMs: number | undefined
@@ -74,7 +74,7 @@ export function readOptions(values: Values<typeof SIM_OPTIONS>): SimOptions {
     single,
     events: wholeNumber('events', values.events, { least: 1, most: MAX_EVENTS, fallback: DEFAULT_EVENTS }),
     replicas: drawnOr('replicas', MAX_REPLICAS),
-    vnodes: drawnOr('vnodes', MAX_VIRTUAL_NODES),
+    virtualNodes: drawnOr('vnodes', MAX_VIRTUAL_NODES),
     clients: oneOf('clients', values.clients ?? DEFAULT_CLIENTS, CLIENTS),
     deadlineMs: wholeNumber('deadline', values.deadline, {
       least: MIN_RPC_TIMEOUT_MS,

@@ -45,16 +45,21 @@ const traceSchema = z.object({
 export type TraceFile = z.infer<typeof traceSchema>
 
 /** The options that a run was started with. */
-type TraceOptions = Pick<TraceFile, 'events' | 'replicas' | 'places' | 'clients' | 'rpcTimeoutMs'>
+type TraceOptions = Pick<TraceFile, 'events' | 'replicas' | 'clients' | 'rpcTimeoutMs'> & { virtualNodes: number }
 
 /** Writes a run and its options to a trace file. Throws FileError. */
 export function saveTrace(path: string, result: RunResult, options: TraceOptions): void {
   const { seed, faults, trace, failure } = result
+  const { events, replicas, clients, virtualNodes, rpcTimeoutMs } = options
   const file: TraceFile = {
     format: FORMAT,
     version: VERSION,
     seed,
-    ...options,
+    events,
+    replicas,
+    clients,
+    places: virtualNodes,
+    rpcTimeoutMs,
     faults: [...faults],
     trace,
     failure: failure && failure.predicate

@@ -43,8 +43,8 @@ async function runSeeds(options: SimOptions): Promise<number> {
     if (performance.now() - startedMs > options.limitMs) break
     const replicas = options.replicas ?? copiesOf(seed)
     const { events, clients, deadlineMs } = options
-    const vnodes = options.vnodes ?? virtualNodesOf(seed)
-    const runOptions = { events, replicas, clients, places: vnodes, rpcTimeoutMs: deadlineMs }
+    const virtualNodes = options.virtualNodes ?? virtualNodesOf(seed)
+    const runOptions = { events, replicas, clients, virtualNodes, rpcTimeoutMs: deadlineMs }
     const result = await simulate(seed, { ...runOptions, logsAll: options.log })
     runs.push(result)
     if (options.single && !options.json) printRun(result, options.log)
@@ -65,18 +65,21 @@ async function runSeeds(options: SimOptions): Promise<number> {
 }
 
 /** The command line that replays a seed. */
-function commandOf(seed: number, { events, replicas = 1, clients, places = 1, rpcTimeoutMs }: RunOptions): string {
+function commandOf(
+  seed: number,
+  { events, replicas = 1, clients, virtualNodes = 1, rpcTimeoutMs }: RunOptions
+): string {
   const copies = replicas === 1 ? '' : ` --replicas ${replicas}`
   const workload = clients === DEFAULT_CLIENTS ? '' : ` --clients ${clients}`
-  const machines = places === 1 ? '' : ` --vnodes ${places}`
+  const machines = virtualNodes === 1 ? '' : ` --vnodes ${virtualNodes}`
   const deadline = rpcTimeoutMs === undefined ? '' : ` --deadline ${rpcTimeoutMs}`
   return `npm run sim -- --seed ${seed} --events ${events}${copies}${machines}${workload}${deadline}`
 }
 
 async function replayTrace(path: string, options: SimOptions): Promise<number> {
-  const { trace, seed, ...runOptions } = loadTrace(path)
+  const { trace, seed, places: virtualNodes, ...runOptions } = loadTrace(path)
   const { events } = runOptions
-  const result = await simulate(seed, { ...runOptions, logsAll: options.log })
+  const result = await simulate(seed, { ...runOptions, virtualNodes, logsAll: options.log })
   const same = result.trace === trace
   const failure = result.failure && reportOf(result, result, `npm run sim -- --replay ${path}`)
   if (options.json) printLine(JSON.stringify({ seed, events, trace: result.trace, same, failure }, null, 2))

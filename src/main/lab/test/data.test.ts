@@ -47,7 +47,9 @@ afterAll(() => folders.forEach((folder) => rmSync(folder, { recursive: true, for
 test('nodes, ports, machines and keys come back with the next lab, and what was deleted does not', async () => {
   const folder = newFolder()
   const first = labOf(folder)
-  expect(await startRing(first, { nodes: 2, places: 2, sampleKeys: 0 })).toBe('4 nodes are running with 0 sample keys.')
+  expect(await startRing(first, { nodes: 2, virtualNodes: 2, sampleKeys: 0 })).toBe(
+    '4 nodes are running with 0 sample keys.'
+  )
   const keys = Array.from({ length: 30 }, (_, i) => `user:${i}`)
   for (const key of keys) await put(first, key, `value of ${key}`)
   await put(first, 'gone', 'x')

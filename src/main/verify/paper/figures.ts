@@ -65,7 +65,7 @@ export interface Budget {
   /** Machines with several virtual nodes, run as real nodes: the number of rings, and the tolerance of the variance. */
   readonly machines: {
     readonly machines: number
-    readonly places: readonly (readonly [places: number, rings: number])[]
+    readonly series: readonly (readonly [virtualNodes: number, rings: number])[]
     readonly keys: number
     readonly variance: number
   }
@@ -101,7 +101,7 @@ export const FULL: Budget = {
   clocks: { runs: 10_000 },
   machines: {
     machines: 50,
-    places: [
+    series: [
       [1, 40],
       [5, 20],
       [20, 10]
@@ -120,7 +120,7 @@ export const QUICK: Budget = {
   load: { nodes: 2000, keys: 200_000, identifiers: [1, 5] },
   kademlia: { sizes: [1, 4], nodes: 48, searches: 200, churns: 1 },
   clocks: { runs: 100 },
-  machines: { machines: 50, places: [[5, 6]], keys: 500, variance: 0.4 },
+  machines: { machines: 50, series: [[5, 6]], keys: 500, variance: 0.4 },
   bounds: { path: 0.1, timeouts: 0.35, hops: 0.06, load: 0.15, doubling: 0.15 }
 }
 

@@ -17,13 +17,13 @@ export interface MachinesOptions {
   readonly hash: Hash
   readonly machines: number
   /** Virtual nodes per machine, and the number of rings with that many. */
-  readonly places: readonly (readonly [places: number, rings: number])[]
+  readonly series: readonly (readonly [virtualNodes: number, rings: number])[]
   /** Keys that are looked up in the first ring. */
   readonly keys: number
 }
 
 export interface MachinesRow {
-  readonly places: number
+  readonly virtualNodes: number
   /** Total machines in all rings. */
   readonly machines: number
   /** Variance of the shares of the circle, in multiples of the mean: measured, and (M − 1) ∕ (Mv + 1). */
@@ -37,16 +37,16 @@ export interface MachinesRow {
 }
 
 /** One row for each number of virtual nodes. */
-export async function machinesRows({ places, ...options }: MachinesOptions): Promise<MachinesRow[]> {
+export async function machinesRows({ series, ...options }: MachinesOptions): Promise<MachinesRow[]> {
   const rows: MachinesRow[] = []
-  for (const [each, rings] of places) rows.push(await machinesRow(each, rings, options))
+  for (const [virtualNodes, rings] of series) rows.push(await machinesRow(virtualNodes, rings, options))
   return rows
 }
 
 async function machinesRow(
   virtualNodes: number,
   rings: number,
-  options: Omit<MachinesOptions, 'places'>
+  options: Omit<MachinesOptions, 'series'>
 ): Promise<MachinesRow> {
   const { seed, machines, keys } = options
   const random = new SimRandom(`${seed}/machines/${virtualNodes}`)
@@ -70,7 +70,7 @@ async function machinesRow(
   }
   const mean = keys / machines
   return {
-    places: virtualNodes,
+    virtualNodes,
     machines: shares.length,
     variance: shares.reduce((sum, share) => sum + (share - 1) ** 2, 0) / shares.length,
     expected: (machines - 1) / (machines * virtualNodes + 1),

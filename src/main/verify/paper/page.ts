@@ -129,7 +129,7 @@ function machines({ machines: rows, budget }: Results): string {
     const figures = [row.expected, row.variance, row.distance, chanceDistance(row.machines)].map((one) =>
       one.toFixed(3)
     )
-    return `| ${[row.places, row.machines / count, ...figures, fixed(row.least), fixed(row.most)].join(' | ')} |`
+    return `| ${[row.virtualNodes, row.machines / count, ...figures, fixed(row.least), fixed(row.most)].join(' | ')} |`
   })
   return `## Keys per machine, on real nodes (SIGCOMM §6.2)
 

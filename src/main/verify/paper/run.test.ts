@@ -14,7 +14,7 @@ const TINY: Budget = {
   tableTwo: { nodes: 60, successors: 12, fractions: [0, 0.4], rings: 2, lookups: 40 },
   hops: { sizes: [5, 6], lookups: 40, nodesPerSize: 64, compared: [5], comparedLookups: 40 },
   load: { nodes: 50, keys: 2000, identifiers: [1, 3] },
-  machines: { machines: 10, places: [[2, 2]], keys: 40, variance: 1 },
+  machines: { machines: 10, series: [[2, 2]], keys: 40, variance: 1 },
   kademlia: { sizes: [1, 4], nodes: 16, searches: 20, churns: 1 }
 }
 

@@ -145,8 +145,8 @@ function loadChecks({ load, budget }: Results): Check[] {
 export const chanceDistance = (values: number): number => 1.63 / Math.sqrt(values)
 
 function machinesChecks({ machines, budget }: Results): Check[] {
-  return machines.flatMap(({ places, variance, expected, distance, machines: values }): Check[] => {
-    const name = `${plural(places, 'virtual node')} per machine`
+  return machines.flatMap(({ virtualNodes, variance, expected, distance, machines: values }): Check[] => {
+    const name = `${plural(virtualNodes, 'virtual node')} per machine`
     const bound = chanceDistance(values)
     return [
       {

@@ -10,8 +10,8 @@ const MAX_RUNS = 150
 /** Resolves to the failing run with the fewest faults found; the original run if no fault could be removed. */
 export async function shrink(failing: RunResult, options: RunOptions): Promise<RunResult> {
   let best = failing
-  const { events, replicas, clients, places, blackouts } = options
-  const { faults } = profileOf(failing.seed, events, replicas, clients, places, blackouts)
+  const { events, replicas, clients, virtualNodes, blackouts } = options
+  const { faults } = profileOf(failing.seed, events, replicas, clients, virtualNodes, blackouts)
   const fails = async (some: readonly PlannedFault[]): Promise<boolean> => {
     const result = await simulate(failing.seed, { ...options, faults: some })
     const isSame = sameFailure(result, failing)

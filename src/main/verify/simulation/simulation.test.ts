@@ -37,7 +37,7 @@ describe('a run', () => {
   })
 
   test('waits for a node whose only contact has vanished before it reads the keys', async () => {
-    expect(failureOf(await simulate(343, { events: 2000, places: 4, periodicOnly: true }))).toBeNull()
+    expect(failureOf(await simulate(343, { events: 2000, virtualNodes: 4, periodicOnly: true }))).toBeNull()
   })
 
   test('draws every kind of fault', () => {

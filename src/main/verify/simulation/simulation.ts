@@ -79,7 +79,7 @@ export interface RunOptions {
   /** Replicas of each record; 1 by default. */
   readonly replicas?: number
   /** Virtual nodes per machine; 1 by default. */
-  readonly places?: number | undefined
+  readonly virtualNodes?: number | undefined
   /** The workload; `usual` by default. */
   readonly clients?: ClientKind
   /** False omits the seed's blackouts. */
@@ -98,8 +98,8 @@ export interface RunOptions {
 
 /** Runs the simulation for `seed`. */
 export function simulate(seed: number, options: RunOptions): Promise<RunResult> {
-  const { events, replicas, clients, places, blackouts, rpcTimeoutMs, periodicOnly = false } = options
-  const profile = { ...profileOf(seed, events, replicas, clients, places, blackouts), periodicOnly }
+  const { events, replicas, clients, virtualNodes, blackouts, rpcTimeoutMs, periodicOnly = false } = options
+  const profile = { ...profileOf(seed, events, replicas, clients, virtualNodes, blackouts), periodicOnly }
   const { faults = profile.faults } = options
   return new Simulation({ ...profile, ...(rpcTimeoutMs === undefined ? {} : { rpcTimeoutMs }), faults }, options).run()
 }

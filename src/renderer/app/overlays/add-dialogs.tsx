@@ -28,18 +28,18 @@ function ManyForm() {
   const most = useLab((lab) => Math.min(isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT, 2 ** lab.settings.bits))
   const capacity = most - useLab((lab) => lab.nodes.length)
   const [text, setText] = useState(String(Math.max(1, Math.min(8, capacity))))
-  const [vnodes, setVnodes] = useState('1')
+  const [virtualNodes, setVirtualNodes] = useState('1')
   const [weight, setWeight] = useState('1')
   const [tried, setTried] = useState(false)
-  const problem = machinesProblem({ text, vnodes, weight }, capacity)
+  const problem = machinesProblem({ text, virtualNodes, weight }, capacity)
   const wrong = tried && problem !== null
-  const isMachines = vnodes.trim() !== '1'
+  const isMachines = virtualNodes.trim() !== '1'
   const submit = (event: FormEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return
     close()
-    void addNodes(Number(text), Number(vnodes), isMachines ? Number(weight) : 1)
+    void addNodes(Number(text), Number(virtualNodes), isMachines ? Number(weight) : 1)
   }
   const row = (id: string, label: string, value: string, onChange: (value: string) => void) => (
     <div className="dialog-row">
@@ -59,7 +59,7 @@ function ManyForm() {
   return (
     <form onSubmit={submit} noValidate>
       {row('add-many-count', isMachines ? 'Number of machines' : 'Number of nodes', text, setText)}
-      {isProgram ? null : row('add-many-places', 'Virtual nodes each', vnodes, setVnodes)}
+      {isProgram ? null : row('add-many-virtual-nodes', 'Virtual nodes each', virtualNodes, setVirtualNodes)}
       {isMachines ? row('add-many-weight', 'Weight', weight, setWeight) : null}
       <p id="add-many-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
         {wrong

@@ -13,8 +13,8 @@ export function MachineSection({ name }: { name: string }) {
   const machines = machinesOf(nodes)
   const current = machines.find((one) => one.name === name)
   const most = Math.max(1, ...machines.flatMap(({ keys, fair }) => [keys, fair]))
-  const vnodes = current?.virtualNodes.length ?? 1
-  const compared = [...new Set([...COMPARED, vnodes])].sort((a, b) => a - b)
+  const virtualNodes = current?.virtualNodes.length ?? 1
+  const compared = [...new Set([...COMPARED, virtualNodes])].sort((a, b) => a - b)
   return (
     <section className="section machines" aria-label="Machines">
       <h3>
@@ -38,7 +38,7 @@ export function MachineSection({ name }: { name: string }) {
           {compared.map((one) => {
             const { least, most: fullest } = withVirtualNodes(density, machines.length, one)
             return (
-              <tr key={one} className={one === vnodes ? 'strong' : 'soft'}>
+              <tr key={one} className={one === virtualNodes ? 'strong' : 'soft'}>
                 <th scope="row">{`${count(one)} each`}</th>
                 <td className="num">{count(least)}</td>
                 <td className="num">{count(fullest)}</td>
@@ -56,7 +56,7 @@ export function MachineSection({ name }: { name: string }) {
 }
 
 function Row({ machine, most, isOwn }: { machine: Machine; most: number; isOwn: boolean }) {
-  const { name, virtualNodes: vnodes, keys, fair } = machine
+  const { name, virtualNodes, keys, fair } = machine
   const width = (part: number): string => `${(100 * part) / most}%`
   return (
     <li>
@@ -64,7 +64,7 @@ function Row({ machine, most, isOwn }: { machine: Machine; most: number; isOwn: 
         type="button"
         className="link machine-row"
         aria-current={isOwn}
-        title={`${plural(vnodes.length, 'virtual node')}, fair share ${count(Math.round(fair))}`}
+        title={`${plural(virtualNodes.length, 'virtual node')}, fair share ${count(Math.round(fair))}`}
         onClick={() => chooseMachine(name)}
       >
         <span className={isOwn ? 'strong' : 'soft'}>{machineTitle(name)}</span>

@@ -124,11 +124,11 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
 
 /** The machine of a virtual node. A click chooses all of the machine's nodes. */
 function MachineFact({ name }: { name: string }) {
-  const vnodes = useLab((lab) => lab.nodes.filter(({ machine }) => machine === name).length)
+  const virtualNodes = useLab((lab) => lab.nodes.filter(({ machine }) => machine === name).length)
   return (
     <Fact name="Machine">
       <button type="button" className="link" onClick={() => chooseMachine(name)}>
-        {`${machineTitle(name)} · ${plural(vnodes, 'virtual node')}`}
+        {`${machineTitle(name)} · ${plural(virtualNodes, 'virtual node')}`}
       </button>
     </Fact>
   )

@@ -14,20 +14,20 @@ const CARD = { width: 112, height: 50, radius: 8 }
 export function machineFigure(ring: PlacedRing, ids: readonly Id[], title: string, words: string): Shape[] {
   const { frame, model, byId } = ring
   const { centre, radius } = frame
-  const vnodes = ids.flatMap((id) => byId.get(id) ?? [])
-  const ties = vnodes.map(({ turn, distance, r }) => {
+  const virtualNodes = ids.flatMap((id) => byId.get(id) ?? [])
+  const ties = virtualNodes.map(({ turn, distance, r }) => {
     const end = pointAt(centre, distance - r - 5, turn)
     return stroked(`M${centre.x} ${centre.y}L${end.x.toFixed(1)} ${end.y.toFixed(1)}`, 'accent', 1, {
       'stroke-opacity': 0.6
     })
   })
   const space = idSpace(model.bits)
-  const arcs = vnodes.flatMap(({ node, turn }) => {
+  const arcs = virtualNodes.flatMap(({ node, turn }) => {
     if (node.servedFrom === null) return []
     const from = shownTurn(model.spacing, turnOf(space, node.servedFrom))
     return [stroked(trimmedArc(centre, radius, { from, to: turn }, 7, 7), 'accent', 3)]
   })
-  const marks = vnodes.map(({ point, r }) => circle(point, r + 5, { stroke: 'accent', width: 1.5 }))
+  const marks = virtualNodes.map(({ point, r }) => circle(point, r + 5, { stroke: 'accent', width: 1.5 }))
   const { width, height, radius: corner } = CARD
   const card: Shape = {
     tag: 'rect',

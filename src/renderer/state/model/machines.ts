@@ -23,10 +23,10 @@ export function machinesOf(nodes: readonly NodeView[]): Machine[] {
   for (const node of nodes)
     if (node.machine !== undefined) byName.set(node.machine, [...(byName.get(node.machine) ?? []), node])
   return [...byName]
-    .map(([name, vnodes]): Machine => {
-      const up = vnodes.filter((one) => live.includes(one))
+    .map(([name, virtualNodes]): Machine => {
+      const up = virtualNodes.filter((one) => live.includes(one))
       const keys = up.reduce((sum, one) => sum + one.keys, 0)
-      return { name, virtualNodes: vnodes, keys, fair: live.length === 0 ? 0 : (all * up.length) / live.length }
+      return { name, virtualNodes, keys, fair: live.length === 0 ? 0 : (all * up.length) / live.length }
     })
     .sort((a, b) => (machineNumber(a.name) ?? 0) - (machineNumber(b.name) ?? 0))
 }
@@ -55,13 +55,13 @@ function spreadTurns(count: number, seed: number): number[] {
   return Array.from({ length: count }, () => (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647)
 }
 
-/** Estimates the fewest and most keys per machine if each had `vnodes` virtual nodes, from the current `density`. */
+/** Estimates the fewest and most keys per machine with that many virtual nodes, from the current `density`. */
 export function withVirtualNodes(
   density: readonly number[],
   machines: number,
-  vnodes: number
+  virtualNodes: number
 ): { least: number; most: number } {
-  const owners = spreadTurns(machines * vnodes, 7 + vnodes)
+  const owners = spreadTurns(machines * virtualNodes, 7 + virtualNodes)
     .map((turn, i) => ({ bin: turn * density.length, machine: i % machines }))
     .sort((a, b) => a.bin - b.bin)
   const keys = Array.from({ length: machines }, () => 0)

@@ -65,7 +65,7 @@ async function found(mutant: Mutant | null): Promise<string | null> {
   try {
     const { simulate } = await import('../../../verify/simulation/simulation')
     for (const seed of [2, 4, 7, 8]) {
-      const { failure } = await simulate(seed, { events: 1500, replicas: 3, places: 3, faults })
+      const { failure } = await simulate(seed, { events: 1500, replicas: 3, virtualNodes: 3, faults })
       if (failure !== null) return failure.predicate
     }
     return null

@@ -12,10 +12,10 @@ export function MachineLayer({ ring }: { ring: PlacedRing }) {
   const nodes = useLab((lab) => lab.nodes)
   const isQuiet = lookup === null && moves.length === 0
   const shapes = useMemo(() => {
-    const vnodes = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
-    const machine = machinesOf(nodes).find(({ name }) => name === vnodes[0]?.machine)
+    const virtualNodes = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
+    const machine = machinesOf(nodes).find(({ name }) => name === virtualNodes[0]?.machine)
     if (machine === undefined) return []
-    const ids = vnodes.map(({ id }) => id)
+    const ids = virtualNodes.map(({ id }) => id)
     return machineFigure(ring, ids, machineTitle(machine.name), plural(machine.keys, 'key'))
   }, [ring, nodes, selected, chosen, isQuiet])
   if (shapes.length === 0) return null
