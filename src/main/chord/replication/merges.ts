@@ -114,7 +114,10 @@ export class Merges {
     }
     if (replica.accept(request).verdict !== 'granted') return false
     const calls = view.members.slice(1).map(({ id }) => peers.callUntilDead(id, 'accept', request).catch(() => null))
-    return (await Promise.all(calls)).every((answer) => answer?.verdict === 'granted')
+    const isTied = (await Promise.all(calls)).every((answer) => answer?.verdict === 'granted')
+    // Only this node would propose the merge, so it need not wait for proof that it failed. A promise ends its tie.
+    if (!isTied) replica.prepare({ view, ballot: { round: TIE_ROUND + 1, proposer: incarnation.id } })
+    return isTied
   }
 }
 

@@ -7,7 +7,7 @@ import type { Method, RequestOf } from '../../messages'
 import type { ChordNode } from '../../node'
 import type { Store } from '../../ports'
 import { pause } from '../../timers'
-import { TIE_ROUND } from '../../replication/acceptor-steps'
+import { MERGE_EPOCHS, TIE_ROUND } from '../../replication/acceptor-steps'
 import { RangeManager } from '../../replication/range-manager'
 
 afterEach(() => vi.restoreAllMocks())
@@ -116,6 +116,27 @@ test('a tied view recovers when its last member has missed the other view', asyn
   ring.crash(two)
   await ring.clock.run(120_000)
   expect(await missing(ring, [key])).toEqual([])
+})
+
+test('a tied view recovers when the other view was replaced long before the tie', async () => {
+  const { ring, c, next } = await fourViews(3, ['a0', 'c0', 'e0', '01'])
+  const keys = await fill(ring, 40)
+  const guest = await joined(ring, '68')
+  let ties = 0
+  intercept(next, async (method, request, answer) => {
+    const { ballot, next: views } = request as RequestOf<'accept'>
+    // The coordinator has missed the epochs that would prove the merge failed.
+    if (method === 'accept' && ballot.round === TIE_ROUND && ++ties === 1) {
+      const later = views.map((view) => ({ ...view, epoch: view.epoch + MERGE_EPOCHS + 1 }))
+      for (const node of inOrder(ring)) await node.handle('install', { views: later })
+    }
+    return answer()
+  })
+  await ring.leave(guest)
+  await ring.clock.run(60_000)
+  expect(ties).toBeGreaterThan(0)
+  expect(c.views()?.filter(({ state }) => state !== 'serving')).toEqual([])
+  expect(await missing(ring, keys)).toEqual([])
 })
 
 test('a deletion whose tombstone was collected for a merge holds after all nodes restart', async () => {
