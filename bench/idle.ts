@@ -1,7 +1,7 @@
 /** The cost of an idle ring, measured in a dedicated process. */
 import { performance } from 'node:perf_hooks'
 import type { Report } from './figures'
-import { inChild, ofCopies } from './load'
+import { inChild, replicasPrefix } from './load'
 import { startedRing } from './ring'
 
 /** Time for maintenance to back off to its slow period. */
@@ -21,7 +21,7 @@ export interface IdleCase {
 }
 
 export async function idle(report: Report, { nodes, keys, replicas = 1 }: IdleCase): Promise<void> {
-  const name = `${ofCopies(replicas)}${nodes}`
+  const name = `${replicasPrefix(replicas)}${nodes}`
   const ring = ['--idle', String(nodes), '--keys', String(keys), '--copies', String(replicas)]
   const { cpuPct, rssMb, rpcsPerSecond } = await inChild<IdleResult>(ring)
   const note = `${keys} keys, ${rpcsPerSecond.toFixed(0)} RPCs/s`

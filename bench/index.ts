@@ -4,7 +4,7 @@ import { cpus, release, totalmem, type } from 'node:os'
 import { join, resolve } from 'node:path'
 import { DEFAULT_REPLICAS, MAX_NODES } from '../src/shared/limits'
 import { OptionError, parseOptions } from '../src/main/startup/options'
-import { copiesRestored, joinWithKeys } from './copies'
+import { replicasRestored, joinWithKeys } from './replicas'
 import { elections } from './elections'
 import { etcdFigures } from './etcd'
 import { exportFigures } from './exports'
@@ -78,7 +78,7 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
   copies: async (report) => {
     await insideLoad(report, Math.min(runs, 3), options.quick ? 10_000 : 100_000, 3)
     await unaryLoad(report, options.quick ? 4000 : 20_000, 3)
-    await copiesRestored(report, 8, options.quick ? 1000 : 10_000, runs)
+    await replicasRestored(report, 8, options.quick ? 1000 : 10_000, runs)
     await joinWithKeys(report, 8, options.quick ? 5000 : 100_000)
   },
   etcd: (report) => etcdFigures(report, 'memory', runs),

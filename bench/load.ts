@@ -11,7 +11,7 @@ export const NODES = 5
 export const VALUE_BYTES = 100
 
 /** The prefix for the names of figures with several replicas. */
-export const ofCopies = (replicas: number): string => (replicas === 1 ? '' : `n${replicas}_`)
+export const replicasPrefix = (replicas: number): string => (replicas === 1 ? '' : `n${replicas}_`)
 
 /** Requests that start and end inside the host, as the lab's own do. */
 export async function insideLoad(report: Report, runs: number, count: number, replicas = 1): Promise<void> {
@@ -35,7 +35,7 @@ export async function insideLoad(report: Report, runs: number, count: number, re
       const p99 = median(results.map((result) => result.p99Ms)).toFixed(2)
       const failed = results.reduce((sum, result) => sum + result.failed, 0)
       report.add({
-        name: `${op}_per_s/${ofCopies(replicas)}inside${inFlight}`,
+        name: `${op}_per_s/${replicasPrefix(replicas)}inside${inFlight}`,
         value: median(results.map((result) => result.perSecond)),
         unit: '/s',
         note: `p99 ${p99} ms, ${failed} failed of ${count * runs}`
@@ -43,7 +43,7 @@ export async function insideLoad(report: Report, runs: number, count: number, re
       // CPU time of this process (host thread and recorder), which excludes other work on the machine.
       const { user, system } = process.cpuUsage(before)
       report.add({
-        name: `${op}_cpu_us/${ofCopies(replicas)}inside${inFlight}`,
+        name: `${op}_cpu_us/${replicasPrefix(replicas)}inside${inFlight}`,
         value: (user + system) / (count * runs),
         unit: 'µs'
       })
@@ -96,12 +96,12 @@ export async function unaryLoad(report: Report, count: number, replicas = 1): Pr
   for (const { op, perSecond, p99Ms, p50Ms, failed } of results) {
     const note = `p50 ${p50Ms.toFixed(2)} ms, ${failed} failed of ${count}`
     report.add({
-      name: `${op}_per_s/${ofCopies(replicas)}unary16`,
+      name: `${op}_per_s/${replicasPrefix(replicas)}unary16`,
       value: perSecond,
       unit: '/s',
       note
     })
-    report.add({ name: `${op}_p99_ms/${ofCopies(replicas)}unary16`, value: p99Ms, unit: 'ms' })
+    report.add({ name: `${op}_p99_ms/${replicasPrefix(replicas)}unary16`, value: p99Ms, unit: 'ms' })
   }
 }
 

@@ -7,7 +7,7 @@ import { median, quantile, type Report } from './figures'
 import { benchLinks } from './links'
 
 /** Marks the figures that depend on the replication factor. */
-const COPIES = `n${DEFAULT_REPLICAS}_`
+const DEFAULT_PREFIX = `n${DEFAULT_REPLICAS}_`
 
 /** The time from starting all nodes at once until predecessors, successor lists and fingers are correct. */
 export async function converge(report: Report, nodes: number, runs: number): Promise<void> {
@@ -26,7 +26,7 @@ export async function converge(report: Report, nodes: number, runs: number): Pro
     await bench.close()
   }
   report.add({
-    name: `converge_ms/${COPIES}${nodes}`,
+    name: `converge_ms/${DEFAULT_PREFIX}${nodes}`,
     value: median(tookMs),
     unit: 'ms',
     note: `median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms, ${Math.round(median(rpcs))} RPCs per node`
@@ -48,7 +48,7 @@ export async function crashRepair(report: Report, nodes: number, runs: number): 
   }
   await bench.close()
   report.add({
-    name: `crash_repair_ms/${COPIES}${nodes}`,
+    name: `crash_repair_ms/${DEFAULT_PREFIX}${nodes}`,
     value: median(tookMs),
     unit: 'ms',
     note: `median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms`
@@ -77,7 +77,7 @@ export async function fingersRight(report: Report, nodes: number, runs: number):
   }
   await bench.close()
   report.add({
-    name: `fingers_right_ms/${COPIES}${nodes}`,
+    name: `fingers_right_ms/${DEFAULT_PREFIX}${nodes}`,
     value: median(tookMs),
     unit: 'ms',
     note: `from ${CRASHES} crashes at once; median of ${runs}, worst ${Math.round(Math.max(...tookMs))} ms`

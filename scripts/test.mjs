@@ -75,9 +75,9 @@ async function simulatorSuite({ node, seeds = 100 }, more) {
   const limits = isCi ? ['--minutes', '30', '--min-seeds', `${seeds}`] : ['--minutes', '3', '--min-seeds', '10']
   const searches = [
     [],
-    ...['2', '3', 'drawn'].map((copies, i) => [
+    ...['2', '3', 'drawn'].map((replicas, i) => [
       ...['--first-seed', `${i * seeds + 1}`],
-      ...['--replicas', copies, '--clients', 'drawn']
+      ...['--replicas', replicas, '--clients', 'drawn']
     ])
   ]
   const results = await Promise.all(

@@ -10,7 +10,7 @@ const idAt = (digits: string): string => digits.padEnd(40, '0')
 const IDS = ['2', '5', '8', 'b', 'e'].map(idAt)
 const KEYS = Array.from({ length: 40 }, (_, i) => `key:${i}`)
 const VALUE = { encoding: 'utf8', data: 'v'.repeat(10_000) } as const
-const COPIES = 3
+const REPLICAS = 3
 
 /** The first `count` nodes at or after an id. */
 function nodesFrom(id: string, nodes: string[], count: number): string[] {
@@ -18,7 +18,7 @@ function nodesFrom(id: string, nodes: string[], count: number): string[] {
   return [...sorted.filter((node) => node >= id), ...sorted.filter((node) => node < id)].slice(0, count)
 }
 const holdersOf = (key: string, nodes = IDS) =>
-  nodesFrom(createHash('sha256').update(key).digest('hex').slice(0, 40), nodes, COPIES)
+  nodesFrom(createHash('sha256').update(key).digest('hex').slice(0, 40), nodes, REPLICAS)
 const heldBy = (node: string, nodes = IDS) => KEYS.filter((key) => holdersOf(key, nodes).includes(node)).length
 const fingersOf = (node: string) =>
   Array.from({ length: 160 }, (_, bit) => {
@@ -30,7 +30,7 @@ let lab: Lab
 let api: RestOfLab
 let hops: number
 beforeEach(async () => {
-  lab = ring(undefined, COPIES)
+  lab = ring(undefined, REPLICAS)
   api = await restOf(lab)
   await ok(lab, 'lab.start', { count: IDS.length, ids: IDS })
   await settled(lab, IDS.length)
@@ -38,7 +38,7 @@ beforeEach(async () => {
   await ok(lab, 'lab.routing', { fingersOnly: true })
   hops = 0
   for (const key of KEYS) hops += (await ok(lab, 'key.put', { key, value: VALUE })).hops
-  await expectMetrics({ torus_copies: KEYS.length * COPIES })
+  await expectMetrics({ torus_copies: KEYS.length * REPLICAS })
 })
 afterEach(async () => {
   await api.rest.close()
@@ -160,7 +160,7 @@ it('leave out the copies of a hung node', async () => {
 })
 
 it('count lost keys, and call the repaired ring ideal', async () => {
-  const crashed = IDS.slice(0, COPIES)
+  const crashed = IDS.slice(0, REPLICAS)
   const lost = KEYS.filter((key) => holdersOf(key).every((node) => crashed.includes(node))).length
   await ok(lab, 'fault.set', { faults: [{ kind: 'crash', nodes: crashed }] })
   await settled(lab, 2)

@@ -63,7 +63,7 @@ test('panels that were left open are open at the next start', async ({ win }) =>
 })
 
 test.describe('with copies', () => {
-  test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40), copies: 3 } })
+  test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(40), replicas: 3 } })
 
   test(
     'a partition shows two coloured sides and what each can write, and heals with one click',

@@ -49,7 +49,7 @@ test.describe('at 200 % on a screen of 1440 × 900', () => {
 })
 
 test.describe('with copies, as a lab is by default', () => {
-  test.use({ seed: { ...RING_8, copies: 3 } })
+  test.use({ seed: { ...RING_8, replicas: 3 } })
 
   test('no control is cut off at the edge of its panel, however large the window is', async ({ win }) => {
     const { page } = win

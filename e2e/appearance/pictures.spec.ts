@@ -78,7 +78,7 @@ async function still({ page }: LabWindow, options: StillOptions, callout = 7): P
 }
 
 /** The lab's default ring. */
-const USUAL: RingSeed = { ...RING_16, copies: 3 }
+const USUAL: RingSeed = { ...RING_16, replicas: 3 }
 
 /** The lab state for a seed. It is read from a snapshot, because real servers would make the test wait. */
 async function stateOf(lab: SocketClient, seed: RingSeed = USUAL): Promise<LabState> {

@@ -3,7 +3,7 @@ import { steadyDelay } from '../../src/shared/api/fault'
 import { hashId, ownerOf, RING_8, successorsOf } from '../window/ring'
 import { expect, test } from '../window/test'
 
-test.use({ seed: { ...RING_8, copies: 3 } })
+test.use({ seed: { ...RING_8, replicas: 3 } })
 
 test('a request sets its consistency level, and the window states the guarantee', async ({ win, calls }) => {
   const { page } = win
@@ -49,15 +49,15 @@ test(
     const others = successorsOf(RING_8.ids, owner)
     await win.request('Get', key)
     await win.button('Show the key').click()
-    const copies = win.inspector.getByRole('region', { name: 'Copies' })
-    const rows = copies.getByRole('listitem')
+    const replicas = win.inspector.getByRole('region', { name: 'Copies' })
+    const rows = replicas.getByRole('listitem')
     await expect(rows).toHaveCount(3)
     await expect(rows.filter({ hasText: 'owner' })).toContainText(owner.slice(0, 4))
-    for (const other of others.slice(0, 2)) await expect(copies).toContainText(other.slice(0, 4))
+    for (const other of others.slice(0, 2)) await expect(replicas).toContainText(other.slice(0, 4))
 
     await lab.call('node.crash', { node: owner })
     await expect(rows.filter({ hasText: 'owner' })).toContainText((others[0] ?? '').slice(0, 4))
-    await expect(copies).toContainText((others[2] ?? '').slice(0, 4))
+    await expect(replicas).toContainText((others[2] ?? '').slice(0, 4))
     await expect(win.health).toContainText('7 nodes · ring ideal · 60 keys, 3 copies each')
     await win.showTab('Statistics')
     const card = win.page.getByRole('region', { name: 'Copies', exact: true }).last()

@@ -5,7 +5,7 @@ import type { LabWindow } from '../window/lab-window'
 import { idOf, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
-test.use({ seed: { ...RING_8, copies: 3 }, messageMs: 200 })
+test.use({ seed: { ...RING_8, replicas: 3 }, messageMs: 200 })
 
 const cardOf = ({ page }: LabWindow) => page.getByRole('complementary', { name: 'Message' })
 const closeUpOf = ({ page }: LabWindow) => page.getByTestId('live-close-up')

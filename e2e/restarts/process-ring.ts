@@ -141,10 +141,10 @@ export class ProcessRing {
           at: addresses
         })
         const views = await member.views()
-        const copies = views.map(
+        const replicas = views.map(
           (view) => view.state === 'serving' && view.members.filter((member) => incarnations.has(member.life)).length
         )
-        expect(new Set(copies)).toEqual(new Set([Math.min(3, members.length)]))
+        expect(new Set(replicas)).toEqual(new Set([Math.min(3, members.length)]))
       }
     }, POLL)
   }

@@ -9,7 +9,7 @@ const SIZE = { width: 1280, height: 800 }
 const SHOWN = { width: 1120, height: 700 }
 const FRAME_MS = 125
 
-test.use({ seed: { ...RING_16, copies: 3 }, messageMs: 800, colorScheme: 'dark', viewport: SIZE })
+test.use({ seed: { ...RING_16, replicas: 3 }, messageMs: 800, colorScheme: 'dark', viewport: SIZE })
 test.describe.configure({ timeout: 240_000 })
 
 interface Frame {

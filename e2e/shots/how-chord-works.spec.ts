@@ -13,7 +13,7 @@ const WITH_PANEL = { width: 1280, height: 800 }
 const WITHOUT_PANEL = { width: 960, height: 800 }
 
 test.use({
-  seed: { ...RING_8, copies: 3 },
+  seed: { ...RING_8, replicas: 3 },
   colorScheme: 'light',
   viewport: WITHOUT_PANEL,
   contextOptions: { reducedMotion: 'reduce' }

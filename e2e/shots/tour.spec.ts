@@ -4,7 +4,7 @@ import { RING_16, idOf } from '../window/ring'
 import { stepBackToRunning } from '../window/step-back'
 import { expect, test } from '../window/test'
 
-test.use({ seed: { ...RING_16, copies: 3 }, colorScheme: 'light', viewport: { width: 1280, height: 800 } })
+test.use({ seed: { ...RING_16, replicas: 3 }, colorScheme: 'light', viewport: { width: 1280, height: 800 } })
 
 /** Takes a screenshot once fonts have loaded, the pointer is away and animations have finished. */
 async function picture({ page }: LabWindow, name: string): Promise<void> {
@@ -35,9 +35,9 @@ test('what if', async ({ win, lab, calls }) => {
   await win.expectIdeal(15)
   await stepBackToRunning(win, calls, victim)
   await win.page.keyboard.press('f')
-  const copies = win.page.getByRole('form', { name: 'What if' }).getByLabel('Copies, n')
-  await copies.fill('1')
-  await copies.press('Enter')
+  const replicas = win.page.getByRole('form', { name: 'What if' }).getByLabel('Copies, n')
+  await replicas.fill('1')
+  await replicas.press('Enter')
   await expect(win.page.getByRole('table', { name: 'What differs' })).toBeVisible()
   await picture(win, 'what-if')
 })

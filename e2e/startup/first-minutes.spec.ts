@@ -7,7 +7,7 @@ import type { LabWindow } from '../window/lab-window'
 import { RING_16, sampleKeys } from '../window/ring'
 import { expect, test } from '../window/test'
 
-test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(50), copies: 3 } })
+test.use({ seed: { ids: RING_16.ids, keys: sampleKeys(50), replicas: 3 } })
 
 /** More controls than any state of the window has. */
 const MOST_TABS = 200

@@ -108,7 +108,7 @@ test('lab settings are validated, saved, and applied to the live ring', { tag: '
 })
 
 test.describe('an empty lab', () => {
-  test.use({ seed: { ...NO_RING, copies: 3 } })
+  test.use({ seed: { ...NO_RING, replicas: 3 } })
 
   test('starts as many nodes as the settings say', async ({ win }) => {
     await win.page.keyboard.press('Control+,')

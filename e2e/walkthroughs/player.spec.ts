@@ -9,7 +9,7 @@ import { RING_8, idOf } from '../window/ring'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 
-test.use({ seed: { ...RING_8, copies: 3 } })
+test.use({ seed: { ...RING_8, replicas: 3 } })
 
 const playerOf = (page: Page, title: string | RegExp = /^Walkthrough/) => page.getByRole('group', { name: title })
 const captionOf = (page: Page) => page.getByTestId('step-caption')

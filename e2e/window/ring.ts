@@ -8,7 +8,7 @@ export interface RingSeed {
   /** Text values by key. */
   keys: Readonly<Record<string, string>>
   /** The replication factor. Defaults to 1, because most tests need a crash to lose a node's keys. */
-  copies?: number
+  replicas?: number
 }
 
 /** A full id that begins with `start`, the same every time. */
@@ -76,14 +76,14 @@ export const keysOf = (seed: RingSeed, id: string): string[] =>
   Object.keys(seed.keys).filter((key) => ownerOf(seed.ids, hashId(key)) === id)
 
 /** The seed as a snapshot document, which a lab can restore. */
-export function snapshotOf({ ids, keys, copies = 1 }: RingSeed): object {
+export function snapshotOf({ ids, keys, replicas = 1 }: RingSeed): object {
   return {
     format: SNAPSHOT_FORMAT,
     version: SNAPSHOT_VERSION,
     exportedAt: '2026-01-31T14:25:01.000Z',
     writer: 'torus-lab test',
     lab: { startedAt: 0, atMs: 0, seq: 0 },
-    settings: { bits: 160, successors: 8, stabilizeIntervalMs: 2000, replicas: copies },
+    settings: { bits: 160, successors: 8, stabilizeIntervalMs: 2000, replicas },
     clock: { rate: 1, paused: false },
     latency: [],
     health: {

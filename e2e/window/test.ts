@@ -146,7 +146,7 @@ async function serveShared(kind: LabKind, folder: string | null): Promise<Shared
 /** Replaces the lab's ring with the seed's and waits until it has converged. */
 export async function seedLab(client: SocketClient, seed: RingSeed): Promise<void> {
   if (seed.ids.length === 0) {
-    await client.call('lab.reset', { confirm: true, replicas: seed.copies ?? 1 })
+    await client.call('lab.reset', { confirm: true, replicas: seed.replicas ?? 1 })
     return
   }
   await client.call('snapshot.restore', { text: JSON.stringify(snapshotOf(seed)), confirm: true })

@@ -166,8 +166,8 @@ export const VIEWS = [
   ...rowsOf('replication/request-router.ts', [
     [
       'an orphan is acknowledged by members that have since promised the next view',
-      '[coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]',
-      '[newest === undefined ? coordinator.confirm() : coordinator.awaitCopies(newest)]',
+      '[coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitReplicas(newest)])]',
+      '[newest === undefined ? coordinator.confirm() : coordinator.awaitReplicas(newest)]',
       'test/replication/guards'
     ]
   ]),

@@ -88,7 +88,7 @@ const state = (node: string, before: string, after: string, seq: number): Record
   ({ type: 'node-state', node, address: '', before, after, keys: 7, seq, atMs: seq * 1000 }) as Recorded
 
 test('a bulk insert says where the keys are, and a reset clears the captions', () => {
-  const put = (copies: number): Recorded => ({ type: 'keys-put', keys: 200, copies, seq: 5, atMs: 14_000 })
+  const put = (replicas: number): Recorded => ({ type: 'keys-put', keys: 200, copies: replicas, seq: 5, atMs: 14_000 })
   expect(captionAfter([put(3)])).toBe(
     '200 keys were stored. Each is on three nodes: its owner and two of its successors.'
   )

@@ -100,8 +100,8 @@ function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
     return { what: `${name} is joining.`, why, follows: '', nodes }
   }
   const what = `${name} joined.`
-  const copies = sum(ranges.map((range) => (range.isOwned ? 0 : range.total)))
-  const follows = copies === 0 ? '' : `It also keeps copies of ${plural(copies, 'key')} that other nodes own.`
+  const replicas = sum(ranges.map((range) => (range.isOwned ? 0 : range.total)))
+  const follows = replicas === 0 ? '' : `It also keeps copies of ${plural(replicas, 'key')} that other nodes own.`
   if (recovered > 0) return { what, why: `It brought back ${plural(recovered, 'lost key')}.`, follows, nodes }
   if (total === 0) return { what, why: owned.length === 0 ? '' : `${from} had no keys in its range.`, follows, nodes }
   const ringKeys = owned[0]?.ringKeys ?? 0
@@ -255,13 +255,13 @@ function split({ sides, sinceMs, healedAtMs, wholeAtMs }: NarrativeOf<'split'>):
   return { what: 'The partition healed.', why, follows, nodes }
 }
 
-function keysPut({ keys, copies }: NarrativeOf<'keys'>): Phrases {
+function keysPut({ keys, replicas }: NarrativeOf<'keys'>): Phrases {
   const what = `${plural(keys, 'key')} ${keys === 1 ? 'was' : 'were'} stored.`
   const word = (number: number): string => (NUMBERS[number] ?? String(number)).toLowerCase()
   const why =
-    copies === 1
+    replicas === 1
       ? 'Each is on its owner: the first node at or after its position.'
-      : `Each is on ${word(copies)} nodes: its owner and ${word(copies - 1)} of its successors.`
+      : `Each is on ${word(replicas)} nodes: its owner and ${word(replicas - 1)} of its successors.`
   return { what, why, follows: '' }
 }
 
@@ -298,14 +298,14 @@ function request({ lookup }: NarrativeOf<'request'>): Words {
     }
   const what =
     op === 'lookup' ? `${name} belongs to ${nodeLabel(owner)}.` : `${name} was ${result} at ${nodeLabel(owner)}.`
-  const copies = copiesOf(lookup)
-  return copies === '' ? { what, why, follows: '', nodes } : { what, why: copies, follows: why, nodes }
+  const replicas = replicasClause(lookup)
+  return replicas === '' ? { what, why, follows: '', nodes } : { what, why: replicas, follows: why, nodes }
 }
 
 /** How many replicas had to acknowledge a write. Only the reply says so, which every recording and snapshot has. */
-function copiesOf({ copies }: LookupView): string {
-  if (copies === undefined || copies.of < 2) return ''
-  const { held, of } = copies
+function replicasClause({ copies: replicas }: LookupView): string {
+  if (replicas === undefined || replicas.of < 2) return ''
+  const { held, of } = replicas
   return `The reply waited for ${held >= of ? 'all' : `${held} of`} ${of} copies.`
 }
 

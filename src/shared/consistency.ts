@@ -22,36 +22,36 @@ export function consistencyOf(count: number): Consistency {
   return COUNTS[count - 1] as Consistency
 }
 
-export function majorityOf(copies: number): number {
-  return Math.floor(copies / 2) + 1
+export function majorityOf(replicas: number): number {
+  return Math.floor(replicas / 2) + 1
 }
 
-/** How many replicas a read or write involves at replication factor `copies`. */
-export function reach(consistency: Consistency, copies: number): number {
-  if (consistency === 'all') return copies
-  return Math.min(countOf(consistency) ?? majorityOf(copies), copies)
+/** How many replicas a read or write involves at replication factor `replicas`. */
+export function reach(consistency: Consistency, replicas: number): number {
+  if (consistency === 'all') return replicas
+  return Math.min(countOf(consistency) ?? majorityOf(replicas), replicas)
 }
 
 /** Whether every read reaches a replica with the last acknowledged write, provided that the view does not change. */
-export function overlap(write: Consistency, read: Consistency, copies: number): boolean {
-  return reach(write, copies) + reach(read, copies) > copies
+export function overlap(write: Consistency, read: Consistency, replicas: number): boolean {
+  return reach(write, replicas) + reach(read, replicas) > replicas
 }
 
 /** Describes to the user what this pair of write and read levels guarantees. */
-export function promise(write: Consistency, read: Consistency, copies: number): string {
-  if (copies === 1) return 'One copy of each key, on its owner. A crash loses it.'
+export function promise(write: Consistency, read: Consistency, replicas: number): string {
+  if (replicas === 1) return 'One copy of each key, on its owner. A crash loses it.'
   const isOrdered = countOf(write) === null && countOf(read) === null
   if (isOrdered && write === 'all')
-    return `Linearizable. A write is on all ${copies} copies when it is acknowledged; it fails while one is unreachable.`
+    return `Linearizable. A write is on all ${replicas} copies when it is acknowledged; it fails while one is unreachable.`
   if (isOrdered)
-    return `Linearizable: a read sees the last acknowledged write. Fails if ${reach(write, copies)} of ${copies} copies are unreachable.`
-  const [w, r] = [reach(write, copies), reach(read, copies)]
+    return `Linearizable: a read sees the last acknowledged write. Fails if ${reach(write, replicas)} of ${replicas} copies are unreachable.`
+  const [w, r] = [reach(write, replicas), reach(read, replicas)]
   // Quorum reads are served from the coordinator's replica alone.
   if (countOf(read) === null)
     return 'A write may not reach the node that answers reads. Stale reads and lost updates are possible.'
   if (w === 1 && r === 1)
     return 'Any copy answers at once, even when cut off from the others. Stale reads and lost updates are possible.'
-  if (overlap(write, read, copies))
-    return `W ${w} + R ${r} > ${copies}: they overlap. A read sees the last write; one of two concurrent writes may be lost.`
-  return `W ${w} + R ${r} ≤ ${copies}: they do not overlap. Stale reads and lost updates are possible.`
+  if (overlap(write, read, replicas))
+    return `W ${w} + R ${r} > ${replicas}: they overlap. A read sees the last write; one of two concurrent writes may be lost.`
+  return `W ${w} + R ${r} ≤ ${replicas}: they do not overlap. Stale reads and lost updates are possible.`
 }

@@ -59,7 +59,7 @@ export type Narrative =
       readonly wholeAtMs: number | null
     })
   /** A bulk insert. */
-  | (Begun & { readonly kind: 'keys'; readonly keys: number; readonly copies: number })
+  | (Begun & { readonly kind: 'keys'; readonly keys: number; readonly replicas: number })
   | (Begun & { readonly kind: 'request'; readonly lookup: LookupView })
   /** Service events with the same description; `event` is the latest. */
   | (Begun & {
@@ -115,7 +115,7 @@ function changed(all: All, event: Recorded, episodes: Episodes): All {
     case 'lookup':
       return [...all, { kind: 'request', seq, atMs, lookup: event.lookup }]
     case 'keys-put':
-      return [...all, { kind: 'keys', seq, atMs, keys: event.keys, copies: event.copies }]
+      return [...all, { kind: 'keys', seq, atMs, keys: event.keys, replicas: event.copies }]
     case 'service':
       return withService(all, event)
     default:

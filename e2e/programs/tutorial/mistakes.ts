@@ -17,12 +17,12 @@ const shared = (statement: string, field = 'body['): Edit => [
   `${TO_OWNER}    ${statement}`,
   `    node.request = body\n${TO_OWNER}    ${statement.replaceAll(field, field.replace('body', 'node.request'))}`
 ]
-const KEEPS_COPIES: Edit[] = [
+const KEEPS_REPLICAS: Edit[] = [
   NO_REPLICAS,
   ['        node.predecessor = src\n    promote()\n    await', '        node.predecessor = src\n        await'],
   ['node.store.pop(key, None)\n', 'pass\n']
 ]
-const MERGES_COPIES: Edit = [
+const MERGES_REPLICAS: Edit = [
   '    node.copies = {key: entry for key, entry in node.copies.items() if not up_to(entry["id"], after, src)}\n',
   ''
 ]
@@ -85,7 +85,7 @@ export const MISTAKES = [
     '                node.predecessor = None\n',
     '                node.predecessor, node.store = None, {}\n'
   ]),
-  wrong(8, 'prefers its old copies to the keys of a node that leaves', /was written later/, ...KEEPS_COPIES, [
+  wrong(8, 'prefers its old copies to the keys of a node that leaves', /was written later/, ...KEEPS_REPLICAS, [
     'node.store.update(body["entries"])',
     'node.store = {**body["entries"], **node.store}'
   ]),
@@ -110,5 +110,5 @@ export const MISTAKES = [
     '    node.store.pop(body["key"], None)',
     '    if node.store.get(body["key"], {}).get("value"):\n        del node.store[body["key"]]'
   ]),
-  wrong(10, 'keeps the copies of a deleted key', /although it was deleted\. .* still had a copy/, MERGES_COPIES)
+  wrong(10, 'keeps the copies of a deleted key', /although it was deleted\. .* still had a copy/, MERGES_REPLICAS)
 ]

@@ -63,9 +63,9 @@ function ringHandlers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
   return {
     ping: () => ({ node: self, life: incarnationId }),
     neighbours: requireOnRing(parts, () => positionOf(parts)),
-    notify: requireOnRing(parts, ({ node, life: peerIncarnationId, copies }: RequestOf<'notify'>) => {
+    notify: requireOnRing(parts, ({ node, life: peerIncarnationId, copies: replicas }: RequestOf<'notify'>) => {
       peers.admit(node)
-      checkNeighbour(ring.copies, node, copies)
+      checkNeighbour(ring.replicas, node, replicas)
       peers.onIncarnation(node.id, peerIncarnationId)
       return ring.rectify(node).then(() => ({}))
     }),

@@ -158,12 +158,12 @@ export class ChordNode implements Handler {
   }
 
   /** The replication factor that this node maintains. */
-  get copies(): number {
-    return this.#parts.ring.copies
+  get replicas(): number {
+    return this.#parts.ring.replicas
   }
 
-  setCopies(copies: number): void {
-    this.#parts.ring.changeCopies(copies)
+  setReplicas(replicas: number): void {
+    this.#parts.ring.changeReplicas(replicas)
     this.#parts.maintenance.wake()
   }
 

@@ -11,7 +11,7 @@ import { threadsFor } from '../cluster/pool/thread-count'
 import { Lab } from './lab'
 import type { TextReader } from './import/reader'
 import { openSettings } from './settings-file'
-import { initialSettings, inMemorySettings, withCopies } from './settings-store'
+import { initialSettings, inMemorySettings, withReplicas } from './settings-store'
 import { SecureRandom } from '../host/platform/secure-random'
 import { readCertificate } from '../rpc/security/certificate-folder'
 import { REAL_TIME } from '../util/timers'
@@ -62,7 +62,7 @@ export function createLab(options: CreateLabOptions): Lab {
     threads
   } = options
   const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder)
-  const settingsFile = options.replicas === undefined ? opened : withCopies(opened, options.replicas)
+  const settingsFile = options.replicas === undefined ? opened : withReplicas(opened, options.replicas)
   const start = labStart()
   const { startedAt } = start
   const atMs = labTime(start)

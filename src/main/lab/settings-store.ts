@@ -52,15 +52,15 @@ export function initialSettings(file: SettingsFile, overrides: Partial<LabSettin
 }
 
 /** Overrides the replication factor, without changing it in the file, until the user chooses another. */
-export function withCopies(inner: SettingsFile, copies: number): SettingsFile {
+export function withReplicas(inner: SettingsFile, replicas: number): SettingsFile {
   let isOverridden = true
   return {
     view: () => {
       const view = inner.view()
-      return isOverridden ? { ...view, kept: { ...view.kept, replicas: copies } } : view
+      return isOverridden ? { ...view, kept: { ...view.kept, replicas } } : view
     },
     keep: (settings) => {
-      isOverridden &&= settings.replicas === copies
+      isOverridden &&= settings.replicas === replicas
       inner.keep(isOverridden ? { ...settings, replicas: inner.view().kept.replicas } : settings)
     }
   }

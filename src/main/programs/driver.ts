@@ -8,7 +8,7 @@ import { labClient } from '../lab/lab-client'
 import type { VirtualLab } from '../lab/virtual-lab'
 import type { NodeAct } from '../scenario/driver'
 import { LabDriver } from '../scenario/lab-driver'
-import { judgeCopies } from './judge/copies'
+import { judgeReplicas } from './judge/replicas'
 import type { ClientRequest, Evidence } from './judge/evidence'
 import { judgeChange, judgeRead } from './judge/keys'
 import { judgeLeave, leaveOf } from './judge/leave'
@@ -68,8 +68,8 @@ export class ProgramDriver extends LabDriver {
     return this.#evidence().wrongFingers().length
   }
 
-  hasCopiesAtMost(limit: number): boolean {
-    const violation = judgeCopies(this.#evidence(), limit)
+  hasReplicasAtMost(limit: number): boolean {
+    const violation = judgeReplicas(this.#evidence(), limit)
     if (violation !== null) this.#fail(violation)
     return violation === null
   }

@@ -1,7 +1,7 @@
 /** Heuristics that find evidence that a program is not Chord. They never affect a verdict. */
 import { inArc } from '../../shared/ids'
 import { quoted } from '../../shared/util/text'
-import { arrivalsOf, latestWrites } from './judge/copies'
+import { arrivalsOf, latestWrites } from './judge/replicas'
 import type { ClientRequest, Evidence } from './judge/evidence'
 import { answerOf, isAnsweredInTrace } from './judge/requests'
 import { leavesOf, type Unsupplied, unsuppliedIn } from './provenance'
@@ -16,7 +16,7 @@ const SUSPICIOUS_SHARE = 0.8
 const MIN_POINTERS = 3
 
 /** The level `replicas` allows five copies, and an earlier owner may keep another. */
-const MIN_NODES_FOR_COPIES = 8
+const MIN_NODES_FOR_REPLICAS = 8
 const MIN_WRITES = 4
 
 /** One sentence for each kind of evidence. */
@@ -66,7 +66,7 @@ function localLookups({ requests }: Evidence): string | null {
 function fullReplication(evidence: Evidence): string | null {
   const live = evidence.live()
   const writes = latestWrites(evidence)
-  if (live.length < MIN_NODES_FOR_COPIES || writes.length < MIN_WRITES || !evidence.isCalm()) return null
+  if (live.length < MIN_NODES_FOR_REPLICAS || writes.length < MIN_WRITES || !evidence.isCalm()) return null
   const conclusion = 'Chord stores a key only at its owner and a few successors.'
   if (live.every(({ reported }) => (reported.keys ?? 0) >= SUSPICIOUS_SHARE * writes.length))
     return `Each of the ${live.length} nodes reports that it stores all or nearly all of the ${writes.length} keys. ${conclusion}`

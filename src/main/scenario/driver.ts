@@ -57,7 +57,7 @@ export interface ScenarioDriver {
   /** The pause before an expectation's requests are repeated, after it has been unmet for `waitedMs`. */
   retryMs?(waitedMs: number): number
   /** Whether no value has reached more than `limit` nodes. Absent if the driver cannot see the content of messages. */
-  hasCopiesAtMost?(limit: number): boolean
+  hasReplicasAtMost?(limit: number): boolean
   /** Starts a load. */
   load(order: Accepted<'load.start'>): Promise<void>
   /** Stops the load; resolves to its checked results, or to null if there was no load. */

@@ -79,9 +79,9 @@ async function requestErrors(expect: Expectation, engine: RunState, driver: Scen
     if (error !== null) errors.push(error.words)
   }
   const { copiesAtMost: limit } = expect
-  if (limit !== undefined && driver.hasCopiesAtMost?.(limit) !== true)
+  if (limit !== undefined && driver.hasReplicasAtMost?.(limit) !== true)
     errors.push(
-      `at most ${limit} copies expected: ${driver.hasCopiesAtMost === undefined ? 'needs --program' : 'more'}`
+      `at most ${limit} copies expected: ${driver.hasReplicasAtMost === undefined ? 'needs --program' : 'more'}`
     )
   if (expect.lookups !== undefined) errors.push(...(await lookupErrors(expect.lookups, ring.live(), driver)))
   if (expect.writes !== undefined || expect.writesLost !== undefined)

@@ -151,10 +151,12 @@ export class SimNetwork {
     if (faults.quiet) return this.#deliver(message, sending)
     const caught = faults.catch(message)
     if (caught === null) return this.#applyFaults(message, sending, 1)
-    this.#hold(message, sending, { freeze: true, ...caught }, (copies) => this.#applyFaults(message, sending, copies))
+    this.#hold(message, sending, { freeze: true, ...caught }, (deliveries) =>
+      this.#applyFaults(message, sending, deliveries)
+    )
   }
 
-  #applyFaults(message: FaultableMessage, sending: Sending, copies: number): void {
+  #applyFaults(message: FaultableMessage, sending: Sending, deliveries: number): void {
     const { isLost, isBroken, isDoubled, delayMs, hold } = this.faults.fate(message)
     if (isLost) return sending.lost?.()
     if (isBroken) {
@@ -167,7 +169,7 @@ export class SimNetwork {
         else this.clock.deadline(delayMs, () => this.#deliver(message, sending))
       }
     }
-    const count = copies + Number(isDoubled)
+    const count = deliveries + Number(isDoubled)
     if (hold === null) go(count)
     else this.#hold(message, sending, hold, (held) => go(count + held - 1))
   }
@@ -177,7 +179,7 @@ export class SimNetwork {
     message: FaultableMessage,
     { lost, waiter }: Sending,
     { freeze, caughtBy = null }: { freeze: boolean; caughtBy?: string | null },
-    then: (copies: number) => void
+    then: (deliveries: number) => void
   ): void {
     if (freeze) waiter?.suspendDeadline()
     void this.faults.heldMessages.hold(message, freeze, caughtBy).then((outcome) => {

@@ -109,14 +109,14 @@ export async function loadStore(disk: Disk, options: DiskStoreOptions): Promise<
 /** Count and digest of all records. */
 const sumOf = ({ tree }: MemoryStore): string => tree.digest('', '')
 
-const FROM_COPIES = 'records with copies on other nodes will be restored'
+const FROM_REPLICAS = 'records with copies on other nodes will be restored'
 
 /** Describes the loss relative to the last write's summary. `isSound`: no damaged record explains the difference. */
 function missingOf(sum: string, found: number, isSound: boolean): string | null {
   const wanted = Number.parseInt(sum)
-  if (found < wanted) return `records missing on disk: ${wanted - found} of ${wanted}; ${FROM_COPIES}`
+  if (found < wanted) return `records missing on disk: ${wanted - found} of ${wanted}; ${FROM_REPLICAS}`
   return isSound
-    ? `newest writes missing on disk: its ${found} records differ from the last saved state; ${FROM_COPIES}`
+    ? `newest writes missing on disk: its ${found} records differ from the last saved state; ${FROM_REPLICAS}`
     : null
 }
 

@@ -18,7 +18,7 @@ export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Pr
   if (eligible.length === 0) return toast('info', `${MANY_VERBS[act]} applies to none of the chosen nodes.`)
   const ids = eligible.map(({ id }) => id)
   const atRisk = await sendRequest('node.stake', { act, nodes: ids })
-  const onlyCopies = atRisk.ok ? atRisk.value.keys : null
+  const keysAtRisk = atRisk.ok ? atRisk.value.keys : null
   const { nodes, settings } = windowStore.get().live
   const verb = `${MANY_VERBS[act]} ${plural(ids.length, 'node')}`
   const others = chosen.length - eligible.length
@@ -26,7 +26,7 @@ export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Pr
   confirmFirst({
     title: `${verb}?`,
     text: [
-      ...consequences({ act, nodes, chosen: eligible, onlyCopies, listLength: settings.successors }),
+      ...consequences({ act, nodes, chosen: eligible, keysAtRisk, listLength: settings.successors }),
       ...(warning === null ? [] : [warning]),
       ...(others === 0 ? [] : [`This does not apply to ${plural(others, 'other chosen node')}.`])
     ].join(' '),

@@ -21,22 +21,22 @@ function kindOf({ writes, reads }: Consistencies): Kind {
 /** Picks one, quorum, all, or custom W and R. `ConsistencyPromise` shows the resulting guarantee. */
 export function ConsistencyField(props: {
   value: Consistencies
-  copies: number
+  replicas: number
   onChange: (value: Consistencies) => void
 }) {
-  const { value, copies, onChange } = props
+  const { value, replicas, onChange } = props
   const kind = kindOf(value)
   const choose = (next: Kind) => {
-    const one = next === 'custom' ? consistencyOf(majorityOf(copies)) : next
+    const one = next === 'custom' ? consistencyOf(majorityOf(replicas)) : next
     onChange({ writes: one, reads: one })
   }
-  const options = Array.from({ length: copies }, (_, i) => ({ value: consistencyOf(i + 1), label: `${i + 1}` }))
+  const options = Array.from({ length: replicas }, (_, i) => ({ value: consistencyOf(i + 1), label: `${i + 1}` }))
   const count = (name: 'writes' | 'reads', letter: string) => (
-    <label className="copies-count">
+    <label className="replica-count">
       <span aria-hidden="true">{letter}</span>
       <Select
         label={`Copies for ${name}`}
-        value={consistencyOf(reach(value[name], copies))}
+        value={consistencyOf(reach(value[name], replicas))}
         options={options}
         onChange={(next) => onChange({ ...value, [name]: next as Consistency })}
       />
@@ -46,7 +46,7 @@ export function ConsistencyField(props: {
     <div className="consistency">
       <Segmented label="Consistency" choices={KINDS} value={kind} onChange={choose} />
       {kind === 'custom' ? (
-        <div className="copies-counts">
+        <div className="replica-counts">
           {count('writes', 'W')}
           {count('reads', 'R')}
         </div>
@@ -56,10 +56,10 @@ export function ConsistencyField(props: {
 }
 
 /** The guarantee that the chosen levels give, updated as they change. */
-export function ConsistencyPromise({ value, copies }: { value: Consistencies; copies: number }) {
+export function ConsistencyPromise({ value, replicas }: { value: Consistencies; replicas: number }) {
   return (
     <p className="promise hint" role="status" data-testid="promise">
-      <WithTerms text={promise(value.writes, value.reads, copies)} />
+      <WithTerms text={promise(value.writes, value.reads, replicas)} />
     </p>
   )
 }

@@ -31,9 +31,11 @@ function isIdeal({ health }: LabState): boolean {
 }
 
 function isSettled(state: LabState): boolean {
-  const { health, copies } = state
+  const { health, copies: replicaCounts } = state
   const isApart = !health.predicates.some(({ name, level }) => name === 'M1' && level !== 'holds')
-  return isIdeal(state) && health.behind.length === 0 && (copies?.short ?? 0) === 0 && isApart && areViewsWhole(state)
+  return (
+    isIdeal(state) && health.behind.length === 0 && (replicaCounts?.short ?? 0) === 0 && isApart && areViewsWhole(state)
+  )
 }
 
 /**

@@ -248,7 +248,7 @@ export function restoreStep(script: Script, subject: Id, events: readonly Transf
     [holdersOf(script).filter((id) => id !== subject), 'replica']
   )
   const atMs = Math.max(...events.map((event) => event.atMs))
-  const copies = plural(movedBy(events), 'new copy', 'new copies')
+  const replicas = plural(movedBy(events), 'new copy', 'new copies')
   const flights = flightsOf(events)
   const copyings = flights.map(
     ({ from, to, keys }) => `${nodeLabel(from)} copies ${plural(keys, 'key')} to ${nodeLabel(to)}`
@@ -258,11 +258,11 @@ export function restoreStep(script: Script, subject: Id, events: readonly Transf
     id: 'restore',
     title: 'Copies are restored',
     tally: plural(movedBy(events), 'copy', 'copies'),
-    what: flights.length > 3 ? `Owners make ${copies}.` : `${listed(copyings)}.`,
+    what: flights.length > 3 ? `Owners make ${replicas}.` : `${listed(copyings)}.`,
     why: `Every range that had a replica on ${nodeLabel(subject)} gets one on another node.`,
     scene: {
       ...(sample === undefined
-        ? { marked: events.flatMap(({ from, to }) => [from, to]), text: [copies, ...transferLines(events)] }
+        ? { marked: events.flatMap(({ from, to }) => [from, to]), text: [replicas, ...transferLines(events)] }
         : rangeScene(script, rangeOf(script, sample), {
             subject: null,
             owner,

@@ -91,20 +91,21 @@ function keyStep(script: Script): void {
     script.all('keys-found').reduce((sum, { keys }) => sum + keys, 0)
   if (copied.length === 0 && lost <= 0) return
   script.apply([...copied, ...script.all('served-changed'), ...script.all('node-state')])
-  const copies = plural(movedBy(copied), 'copy', 'copies')
+  const replicas = plural(movedBy(copied), 'copy', 'copies')
   const loss = `${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach`
   script.add({
     id: 'keys',
     title: copied.length === 0 ? 'Keys are lost' : 'Keys migrate',
-    tally: copied.length === 0 ? plural(lost, 'key') : copies,
-    what: copied.length === 0 ? `${loss}.` : `Owners send ${copies} of keys, in ${plural(copied.length, 'transfer')}.`,
+    tally: copied.length === 0 ? plural(lost, 'key') : replicas,
+    what:
+      copied.length === 0 ? `${loss}.` : `Owners send ${replicas} of keys, in ${plural(copied.length, 'transfer')}.`,
     why:
       lost > 0
         ? `${copied.length === 0 ? '' : `${loss}. `}Their last copies were on nodes that went down.`
         : 'No key is lost: each always had a copy on a live node.',
     scene: {
       marked: copied.flatMap(({ from, to }) => [from, to]),
-      text: [copied.length === 0 ? loss : `${copies} sent`, ...transferLines(copied)],
+      text: [copied.length === 0 ? loss : `${replicas} sent`, ...transferLines(copied)],
       ...transferScene(copied)
     },
     code:

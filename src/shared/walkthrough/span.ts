@@ -179,17 +179,17 @@ export function isClosed(ring: Ring, ids: readonly Id[]): boolean {
 }
 
 /** Whether fingers and replicas have caught up too. */
-function isSettled({ health, nodes, copies }: LabState, parts: readonly NodeSubject[]): boolean {
+function isSettled({ health, nodes, copies: replicaCounts }: LabState, parts: readonly NodeSubject[]): boolean {
   if (health.sides !== undefined) return true
   const isServed = (id: Id): boolean =>
     nodes.some(
       (node) => LIVE_STATES.includes(node.state) && node.servedFrom !== null && inArc(node.servedFrom, id, node.id)
     )
   // The range of a hung node stays unserved if no other node has a replica.
-  const needsOwner = ({ kind }: NodeSubject): boolean => kind !== 'hang' || (copies?.wanted ?? 1) > 2
+  const needsOwner = ({ kind }: NodeSubject): boolean => kind !== 'hang' || (replicaCounts?.wanted ?? 1) > 2
   return (
     health.behind.length === 0 &&
-    (copies?.short ?? 0) === 0 &&
+    (replicaCounts?.short ?? 0) === 0 &&
     parts.filter(needsOwner).every(({ node }) => isServed(node))
   )
 }

@@ -69,7 +69,7 @@ describe('writes', () => {
 
   test('a write is newer than what the key has, even from a writer whose clock is ahead (L5)', async () => {
     const one = fixture()
-    one.storage.storeCopy(foreign('50', one.clock.wall() + 60_000, 'ahead'))
+    one.storage.storeReplica(foreign('50', one.clock.wall() + 60_000, 'ahead'))
     await one.write('50', 'mine')
     expect(valueAt(one, '50')).toBe('mine')
   })
@@ -86,7 +86,7 @@ describe('writes', () => {
   test('a late record does not overwrite a newer one (L8)', async () => {
     const one = fixture()
     await one.write('50', 'new')
-    one.storage.storeCopy(foreign('50', 1, 'old'))
+    one.storage.storeReplica(foreign('50', 1, 'old'))
     expect(valueAt(one, '50')).toBe('new')
   })
 
@@ -96,14 +96,14 @@ describe('writes', () => {
     await one.write('50', '', { deleted: true })
     expect(valueAt(one, '50')).toBeNull()
     expect([one.store.size, one.storage.liveKeys()]).toEqual([1, 0])
-    one.storage.storeCopy(foreign('50', 1, 'old'))
+    one.storage.storeReplica(foreign('50', 1, 'old'))
     expect(valueAt(one, '50')).toBeNull()
   })
 
   test('each change is reported once, and a copy that changes nothing is not', async () => {
     const one = fixture()
     await one.write('50', 'v')
-    one.storage.storeCopy(foreign('50', 1, 'old'))
+    one.storage.storeReplica(foreign('50', 1, 'old'))
     const written = one.events.filter((event) => event.type === 'record-written')
     expect(written).toEqual([
       { type: 'record-written', node: SELF, keyId: '50', key: 'key 50', size: 1, deleted: false, cause: 'put' }
@@ -114,7 +114,7 @@ describe('writes', () => {
 describe('operations', () => {
   test('a retry is recognised by its record, wherever that has moved', async () => {
     const one = fixture()
-    one.storage.storeCopy({ ...foreign('50', 7, 'a'), operation: 'moved' })
+    one.storage.storeReplica({ ...foreign('50', 7, 'a'), operation: 'moved' })
     expect(versionOf(await one.write('50', 'a', { operation: 'moved', ageMs: 5, consistency: 'quorum' })).wallMs).toBe(
       7
     )
@@ -126,7 +126,7 @@ describe('operations', () => {
     const later = foreign('50', 8, 'later')
     const by = later.version
     one.storage.recent.replaced.add({ operation: 'first', keyId: '50', version, existed: false, by }, 0)
-    one.storage.storeCopy(later)
+    one.storage.storeReplica(later)
     expect(
       versionOf(await one.write('50', 'earlier', { operation: 'first', ageMs: 5, consistency: 'quorum' }))
     ).toEqual(version)
@@ -180,7 +180,7 @@ describe('expiry', () => {
     one.storage.sweep()
     expect(one.store.get('50', 'key 50')).toMatchObject({ version, deleted: true, value: new Uint8Array() })
     expect(one.events.at(-1)).toMatchObject({ type: 'record-dropped', key: 'key 50', cause: 'expired' })
-    one.storage.storeCopy({ ...foreign('50', 1, 'old') })
+    one.storage.storeReplica({ ...foreign('50', 1, 'old') })
     expect(valueAt(one, '50')).toBeNull()
   })
 })

@@ -167,7 +167,7 @@ export class Storage {
    * Stores a copy from another node. Returns the stored record, or null if the local one is at least as new. If the
    * key's tombstone has already been garbage-collected, stores and returns a new tombstone instead.
    */
-  storeCopy(record: StoredRecord): StoredRecord | null {
+  storeReplica(record: StoredRecord): StoredRecord | null {
     const current = this.store.get(record.keyId, record.key)
     if (current !== undefined && !replaces(record, current)) {
       if (this.#fromDisk.has(current) && replaces(current, record)) this.#logReplaced(record, current)
@@ -183,7 +183,7 @@ export class Storage {
     const current = this.store.get(record.keyId, record.key)
     if (!replaces(record, current)) return
     if (current !== undefined) this.#logReplaced(current, record)
-    this.storeCopy(record)
+    this.storeReplica(record)
   }
 
   /** Logs that `by` replaced `record`, so that a retry of `record` is not applied again. */

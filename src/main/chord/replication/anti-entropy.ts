@@ -91,7 +91,7 @@ export class AntiEntropy {
     for await (const records of this.#fetch(member.id, ids)) {
       if (records.some((record) => replaces(record, storage.store.get(record.keyId, record.key))))
         await this.#checkNotRestarted(member)
-      for (const record of records) storage.storeCopy(record)
+      for (const record of records) storage.storeReplica(record)
     }
   }
 
@@ -150,7 +150,7 @@ export class AntiEntropy {
     for await (const records of this.#fetch(peer, ids)) {
       if (records.some(isNewer)) await (pulled ??= this.#pullReplaced(peer, view))
       if (records.some(isNewer)) await this.#checkNotRestarted(member)
-      for (const record of records) if (isNewer(record)) storage.storeCopy(record)
+      for (const record of records) if (isNewer(record)) storage.storeReplica(record)
     }
   }
 

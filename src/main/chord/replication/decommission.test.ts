@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { MAX_REPLICAS } from '../../../shared/limits'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, fill, missing, ownerOf, until } from '../test/ring-keys'
-import { KEY, setting } from '../test/three-copies'
+import { KEY, setting } from '../test/three-replicas'
 import { ChordError } from '../errors'
 import type { ChordNode } from '../node'
 import { Peers } from '../peers'
@@ -123,7 +123,7 @@ test('the only member of a view leaves while the replication factor rises to its
   const ring = new MemoryRing({ latencyMs: 5 })
   const nodes = await ring.start(MAX_REPLICAS + 2)
   const keys = await fill(ring, 20)
-  for (const node of nodes) node.setCopies(MAX_REPLICAS)
+  for (const node of nodes) node.setReplicas(MAX_REPLICAS)
   expect(await ring.leave(ownerOf(ring, 'key-0'))).toMatchObject({ stays: false })
   expect(await missing(ring, keys)).toEqual([])
 })

@@ -81,7 +81,7 @@ export class ForeignImport {
     for (const record of records) {
       if (!inArc(range.start, record.keyId, range.end))
         throw new ChordError('invalid', `record is outside the range: ${record.keyId}`)
-      storage.storeCopy(record)
+      storage.storeReplica(record)
     }
     await storage.store.flushed()
     if (range.whole) {

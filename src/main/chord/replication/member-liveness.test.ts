@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, inOrder, text, until } from '../test/ring-keys'
-import { KEY, setting } from '../test/three-copies'
+import { KEY, setting } from '../test/three-replicas'
 import type { ChordNode } from '../node'
 
 test('a member that restarted elsewhere is not awaited at its old address', async () => {
@@ -51,7 +51,7 @@ test('a member that restarts unnoticed is replaced by its new incarnation', asyn
   await ring.clock.run(100)
   ring.network.resume(c.self.address)
   await ring.clock.run(5000)
-  expect(await ring.finish(client.put(KEY, bytes('new'), 0, 5000, 'all'))).toMatchObject({ copies: 3 })
+  expect(await ring.finish(client.put(KEY, bytes('new'), 0, 5000, 'all'))).toMatchObject({ replicas: 3 })
   expect(c.views()[0]?.members.map((member) => member.life)).toContain(again.incarnationId)
 })
 

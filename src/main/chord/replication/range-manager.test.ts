@@ -7,13 +7,13 @@ import type { ChordNode } from '../node'
 import type { RangeView } from '../../../shared/model'
 import { NO_PAST } from './view'
 
-const COPIES = 3
+const REPLICAS = 3
 
 /** Describes the views that do not match the ring and the replication factor. */
-function wrongViews(ring: MemoryRing, copies = COPIES): string[] {
+function wrongViews(ring: MemoryRing, replicas = REPLICAS): string[] {
   const nodes = inOrder(ring)
   return nodes.flatMap((node) => {
-    const wanted = Array.from({ length: Math.min(copies, nodes.length) }, (_, i) => after(ring, node, i).self.id)
+    const wanted = Array.from({ length: Math.min(replicas, nodes.length) }, (_, i) => after(ring, node, i).self.id)
     return (node.views() ?? []).flatMap(({ start, end, members, state }) => {
       const ids = members.map((one) => one.id)
       const isRight = ids[0] === node.self.id && wanted.every((id) => ids.includes(id)) && ids.length === wanted.length
@@ -24,10 +24,10 @@ function wrongViews(ring: MemoryRing, copies = COPIES): string[] {
   })
 }
 
-async function quiet(ring: MemoryRing, copies = COPIES): Promise<void> {
+async function quiet(ring: MemoryRing, replicas = REPLICAS): Promise<void> {
   await ring.settle()
-  for (let tries = 0; wrongViews(ring, copies).length > 0; tries++) {
-    if (tries > 60_000) throw new Error(wrongViews(ring, copies).join('; '))
+  for (let tries = 0; wrongViews(ring, replicas).length > 0; tries++) {
+    if (tries > 60_000) throw new Error(wrongViews(ring, replicas).join('; '))
     await ring.clock.run(1)
   }
 }
@@ -38,7 +38,7 @@ function holders(ring: MemoryRing, key: string): number {
 }
 
 async function filled(nodes: number, keys: number): Promise<{ ring: MemoryRing; keys: string[] }> {
-  const ring = new MemoryRing({ replicas: COPIES })
+  const ring = new MemoryRing({ replicas: REPLICAS })
   await ring.start(nodes)
   await quiet(ring)
   return { ring, keys: await fill(ring, keys) }
@@ -47,7 +47,7 @@ async function filled(nodes: number, keys: number): Promise<{ ring: MemoryRing; 
 describe('a replicated ring', () => {
   test('stores each record on its owner and the next two nodes', async () => {
     const { ring, keys } = await filled(6, 30)
-    await until(ring, () => keys.every((key) => holders(ring, key) === COPIES))
+    await until(ring, () => keys.every((key) => holders(ring, key) === REPLICAS))
     expect(await missing(ring, keys)).toEqual([])
   })
 
@@ -68,8 +68,8 @@ describe('a replicated ring', () => {
     const [node] = inOrder(ring)
     if (node === undefined) throw new Error('no node')
     const put = async (consistency: Consistency) => {
-      const { copies, members } = await ring.finish(node.put('colour', bytes('blue'), 0, 5000, consistency))
-      return `${copies} of ${members}`
+      const { replicas, members } = await ring.finish(node.put('colour', bytes('blue'), 0, 5000, consistency))
+      return `${replicas} of ${members}`
     }
     expect(await put('quorum')).toBe('2 of 3')
     expect(await put('all')).toBe('3 of 3')
@@ -92,7 +92,7 @@ describe('a replicated ring', () => {
   })
 
   test('copies the records of a dead coordinator while failover is still in progress', async () => {
-    const ring = new MemoryRing({ replicas: COPIES, latencyMs: 50 })
+    const ring = new MemoryRing({ replicas: REPLICAS, latencyMs: 50 })
     await ring.start(6)
     await quiet(ring)
     const owner = ownerOf(ring, 'key')
@@ -110,7 +110,7 @@ describe('a replicated ring', () => {
     void joiner.join([(inOrder(ring)[0] as ChordNode).self])
     await quiet(ring)
     expect(await missing(ring, keys)).toEqual([])
-    await until(ring, () => keys.every((key) => holders(ring, key) === COPIES))
+    await until(ring, () => keys.every((key) => holders(ring, key) === REPLICAS))
   })
 
   test('lets nodes leave, one by one, until one is left', async () => {
@@ -124,7 +124,7 @@ describe('a replicated ring', () => {
   })
 
   test('lets a node leave when a round trip takes a third of the call timeout', async () => {
-    const ring = new MemoryRing({ replicas: COPIES, latencyMs: 90 })
+    const ring = new MemoryRing({ replicas: REPLICAS, latencyMs: 90 })
     await ring.start(6)
     await quiet(ring)
     const keys = await fill(ring, 20)
@@ -169,7 +169,7 @@ describe('a replicated ring', () => {
 
   test('gives no replicas to a leaving node, however long it takes to leave', async () => {
     // A node that replicates to this one is not in this one's successor list.
-    const ring = new MemoryRing({ replicas: COPIES, successors: 3 })
+    const ring = new MemoryRing({ replicas: REPLICAS, successors: 3 })
     await ring.start(8)
     await quiet(ring)
     const keys = await fill(ring, 40)
@@ -226,7 +226,7 @@ describe('a replicated ring', () => {
   })
 
   test('answers under constant load when a round trip takes half the call timeout', async () => {
-    const ring = new MemoryRing({ replicas: COPIES, latencyMs: 125 })
+    const ring = new MemoryRing({ replicas: REPLICAS, latencyMs: 125 })
     await ring.start(4)
     await quiet(ring)
     const [key = ''] = await fill(ring, 1)
@@ -261,7 +261,7 @@ describe('a replicated ring', () => {
 
   test('recovers the records that the only node to know a view had given to others', async () => {
     const { ring, keys } = await filled(7, 30)
-    await until(ring, () => keys.every((key) => holders(ring, key) === COPIES))
+    await until(ring, () => keys.every((key) => holders(ring, key) === REPLICAS))
     const [owner] = inOrder(ring) as [ChordNode]
     ring.network.lose = (method) => method === 'push' || method === 'branches'
     for (const one of [1, 2].map((steps) => after(ring, owner, steps))) ring.crash(one)
@@ -276,7 +276,7 @@ describe('a replicated ring', () => {
     ring.network.lose = () => false
     const isAnew = (): boolean => ring.events.slice(begun).some((one) => one.type === 'view-changed' && one.lossy)
     await until(ring, isAnew)
-    await until(ring, () => keys.every((key) => holders(ring, key) === COPIES))
+    await until(ring, () => keys.every((key) => holders(ring, key) === REPLICAS))
     expect(await missing(ring, keys)).toEqual([])
   })
 
@@ -327,7 +327,7 @@ describe('a replicated ring', () => {
   })
 
   test('accepts 500 concurrent writes just after its views have started', async () => {
-    const ring = new MemoryRing({ replicas: COPIES, latencyMs: 20 })
+    const ring = new MemoryRing({ replicas: REPLICAS, latencyMs: 20 })
     await ring.start(8)
     const nodes = inOrder(ring)
     const puts = Array.from({ length: 500 }, (_, i) => (nodes[i % 8] as ChordNode).put(`key-${i}`, bytes(`${i}`), 0))
@@ -335,7 +335,7 @@ describe('a replicated ring', () => {
   })
 
   test('reports replicas as slow if they all answer too late', async () => {
-    const ring = new MemoryRing({ replicas: COPIES, latencyMs: 125 })
+    const ring = new MemoryRing({ replicas: REPLICAS, latencyMs: 125 })
     await ring.start(4)
     await quiet(ring)
     const write = ownerOf(ring, 'key').put('key', bytes('late'), 0, 200)
@@ -344,10 +344,10 @@ describe('a replicated ring', () => {
 
   test('applies a new replication factor', async () => {
     const { ring, keys } = await filled(6, 20)
-    for (const copies of [5, 2]) {
-      for (const node of inOrder(ring)) node.setCopies(copies)
-      await quiet(ring, copies)
-      await until(ring, () => keys.every((key) => holders(ring, key) === copies))
+    for (const replicas of [5, 2]) {
+      for (const node of inOrder(ring)) node.setReplicas(replicas)
+      await quiet(ring, replicas)
+      await until(ring, () => keys.every((key) => holders(ring, key) === replicas))
     }
     expect(await missing(ring, keys)).toEqual([])
   })

@@ -129,7 +129,7 @@ export class RangeManager {
       ...shared,
       viewChange: this.#viewChange,
       learners: this.#learners,
-      replicas: () => deps.ring.copies,
+      replicas: () => deps.ring.replicas,
       leavesWith: (id) => this.#decommission.leavesWith(id),
       recheck: () => this.recheck()
     })
@@ -157,8 +157,8 @@ export class RangeManager {
 
   /** The neighbours that are notified of every view that this node decides. */
   get #audience(): Id[] {
-    const { state, copies } = this.#deps.ring
-    return [state.pred, ...state.succ.slice(0, copies - 1 + AUDIENCE)]
+    const { state, replicas } = this.#deps.ring
+    return [state.pred, ...state.succ.slice(0, replicas - 1 + AUDIENCE)]
   }
 
   /**

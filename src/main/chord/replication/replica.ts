@@ -200,7 +200,7 @@ export class Replica {
     const { storage, peers, clock } = this.#deps
     const tombstones: StoredRecord[] = []
     for (const record of records) {
-      const stored = storage.storeCopy(record)
+      const stored = storage.storeReplica(record)
       if (stored !== null && stored !== record) tombstones.push(stored)
     }
     const nowMs = clock.now()

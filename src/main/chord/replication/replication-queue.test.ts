@@ -3,7 +3,7 @@ import { CHUNK_RECORDS } from '../records/chunks'
 import { PAGE, replaced } from '../records/dedup-log'
 import { bytes } from '../test/ring-keys'
 import { recordWith } from '../test/testing'
-import { KEY, setting } from '../test/three-copies'
+import { KEY, setting } from '../test/three-replicas'
 import { ReplicationQueue } from './replication-queue'
 
 test('a record is not sent before all the writes that it replaced, however many there are', async () => {

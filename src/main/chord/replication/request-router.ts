@@ -107,7 +107,7 @@ export class RequestRouter {
       const newest = storage.store.get(record.keyId, record.key)
       // A member may have stored the record and then been fenced by another proposer. So the record counts as safe only
       // after a majority has confirmed the view again.
-      const outcomes = [coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitCopies(newest)])]
+      const outcomes = [coordinator.confirm(), ...(newest === undefined ? [] : [coordinator.awaitReplicas(newest)])]
       // The sender also drops the records that this node already had, so those must be committed too.
       if (i === 0) outcomes.push(...coordinator.awaitUncommitted())
       if ((await Promise.all(outcomes)).some((one) => one !== 'enough')) refused.push(i)
@@ -203,9 +203,9 @@ export class RequestRouter {
   #redirect(keyId: Id, wasStored = false): DataReply {
     const { replica, ring, peers, liveness } = this.#deps
     const [only, ...others] = replica.knownAt(keyId)?.members ?? []
-    const isOnlyCopyElsewhere =
+    const isOnlyReplicaElsewhere =
       only !== undefined && others.length === 0 && ring.owns(keyId) && !sameIncarnation(only, replica.incarnation)
-    if (isOnlyCopyElsewhere && peers.isDown(only.id) && !liveness.isDead(only)) {
+    if (isOnlyReplicaElsewhere && peers.isDown(only.id) && !liveness.isDead(only)) {
       liveness.probe([only])
       return { kind: 'absent', holder: only.id }
     }

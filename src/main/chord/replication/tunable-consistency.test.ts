@@ -16,8 +16,8 @@ async function membersOf(value: string): Promise<{ ring: MemoryRing; members: [C
   return { ring, members: [owner, after(ring, owner, 1), after(ring, owner, 2)] }
 }
 
-async function read(ring: MemoryRing, node: ChordNode, copies: number): Promise<string | undefined> {
-  const outcome = await ring.finish(node.get(KEY, 2000, consistencyOf(copies)))
+async function read(ring: MemoryRing, node: ChordNode, replicas: number): Promise<string | undefined> {
+  const outcome = await ring.finish(node.get(KEY, 2000, consistencyOf(replicas)))
   return text(outcome.record?.value)
 }
 

@@ -12,13 +12,13 @@ async function ringOf(replicas: number): Promise<{ ring: MemoryRing; first: Chor
 test.each([
   [3, 1],
   [1, 3]
-])('a node with %i copies that joins a ring with %i keeps as many as the ring', async (other, copies) => {
-  const { ring, first, keys } = await ringOf(copies)
+])('a node with %i copies that joins a ring with %i keeps as many as the ring', async (other, replicas) => {
+  const { ring, first, keys } = await ringOf(replicas)
   ring.replicas = other
   const joiner = ring.make('joiner')
   await ring.finish(joiner.join([first.self]))
   await ring.settle()
-  expect(inOrder(ring).every((node) => node.views().every(({ members }) => members.length <= copies))).toBe(true)
+  expect(inOrder(ring).every((node) => node.views().every(({ members }) => members.length <= replicas))).toBe(true)
   expect(await missing(ring, keys)).toEqual([])
 })
 

@@ -43,7 +43,7 @@ export class Ring {
   #knownPredecessorOf: { id: Id; predecessor: NodeRef } | null = null
   #onChange: (pointer: 'predecessor' | 'successors', before: steps.RingState) => void = () => {}
   /** n, the replication factor, and the number of times that it was changed. */
-  #copies: { readonly count: number; readonly changes: number }
+  #replicas: { readonly count: number; readonly changes: number }
 
   constructor(options: RingOptions, peers: Peers, clock: Pick<Clock, 'now'>, emit: (event: NodeEvent) => void) {
     this.#options = options
@@ -51,7 +51,7 @@ export class Ring {
     this.#clock = clock
     this.#emit = emit
     this.#state = steps.alone(options.self.id)
-    this.#copies = { count: options.replicas ?? 1, changes: 0 }
+    this.#replicas = { count: options.replicas ?? 1, changes: 0 }
   }
 
   /** Calls `listener` with the pointer that changed and the previous state. */
@@ -77,22 +77,22 @@ export class Ring {
   }
 
   /** n, the replication factor. */
-  get copies(): number {
-    return this.#copies.count
+  get replicas(): number {
+    return this.#replicas.count
   }
 
   /** Sets the replication factor. Other nodes adopt it as they stabilize. */
-  changeCopies(count: number): void {
-    if (count !== this.copies) this.#copies = { count, changes: this.#copies.changes + 1 }
+  changeReplicas(count: number): void {
+    if (count !== this.replicas) this.#replicas = { count, changes: this.#replicas.changes + 1 }
   }
 
   /**
    * Merges a neighbour's replication factor: the later change wins, and the higher factor breaks a tie. A joining node
    * always adopts the ring's factor, which is 1 if the neighbour is a foreign node.
    */
-  #mergeCopies({ copies, copiesChanges: changes }: Neighbours, joins = false): void {
-    const isLater = changes > this.#copies.changes || (changes === this.#copies.changes && copies > this.copies)
-    if (joins || (copies > 0 && isLater)) this.#copies = { count: Math.max(1, copies), changes }
+  #mergeReplicas({ copies: replicas, copiesChanges: changes }: Neighbours, joins = false): void {
+    const isLater = changes > this.#replicas.changes || (changes === this.#replicas.changes && replicas > this.replicas)
+    if (joins || (replicas > 0 && isLater)) this.#replicas = { count: Math.max(1, replicas), changes }
   }
 
   /** Makes this node the first of a new ring. */
@@ -113,7 +113,7 @@ export class Ring {
   joinAfter(member: Id, answer: Neighbours): boolean {
     const joined = steps.join(this.#options.self.id, member, this.#learnFrom(answer), this.#options.successors)
     if (joined === null) return false
-    this.#mergeCopies(answer, true)
+    this.#mergeReplicas(answer, true)
     this.#isOnRing = true
     this.#set(joined, 'join')
     return true
@@ -132,7 +132,7 @@ export class Ring {
   /** The request that this node sends with notify. */
   get introduction(): RequestOf<'notify'> {
     const { self, incarnationId } = this.#options
-    return { node: self, life: incarnationId, copies: this.copies }
+    return { node: self, life: incarnationId, copies: this.replicas }
   }
 
   /** Runs both of Zave's stabilize steps and the final notify. Returns whether the successor list changed. */
@@ -195,7 +195,7 @@ export class Ring {
     const answer = this.#takeAnnounced(id) ?? (await this.#queryNeighbours(id))
     if (answer === null) return 'down'
     this.#peers.onIncarnation(answer.node.id, answer.life)
-    this.#mergeCopies(answer)
+    this.#mergeReplicas(answer)
     this.#lastUsed = answer
     this.#knownPredecessorOf = { id, predecessor: answer.predecessor }
     return this.#learnFrom(answer)
@@ -325,8 +325,8 @@ export class Ring {
       predecessor: this.#peers.ref(this.#state.pred),
       successors: this.#state.succ.map((id) => this.#peers.ref(id)),
       servedFrom,
-      copies: this.copies,
-      copiesChanges: this.#copies.changes
+      copies: this.replicas,
+      copiesChanges: this.#replicas.changes
     }
   }
 

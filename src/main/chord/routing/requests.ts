@@ -37,13 +37,13 @@ export interface RequestOutcome {
   version: Version | null
   /** Whether the key existed before the write. */
   existed: boolean
-  /** At least `copies` of `members` replicas held the write when it was acknowledged. 0 for reads and single copies. */
-  copies: number
+  /** At least `replicas` of `members` held the write when it was acknowledged. 0 for reads and unreplicated keys. */
+  replicas: number
   members: number
 }
 
 /** The data fields of an outcome that read and wrote nothing. */
-const NO_DATA = { record: null, version: null, existed: false, copies: 0, members: 0 } as const
+const NO_DATA = { record: null, version: null, existed: false, replicas: 0, members: 0 } as const
 
 /** A read or write to be routed. `target` is the id of `key`. */
 export interface OwnerRequest {
@@ -202,12 +202,18 @@ class Attempts {
   }
 
   /** Explains an `unreachable` reply: the owner's reason, too few replicas responded, or they took too long. */
-  #whyUnreachable({ start, end, reached, copies, reason }: Extract<DataReply, { kind: 'unreachable' }>): string {
+  #whyUnreachable({
+    start,
+    end,
+    reached,
+    copies: replicas,
+    reason
+  }: Extract<DataReply, { kind: 'unreachable' }>): string {
     if (reason !== undefined) return reason
     const { consistency, timeoutMs } = this.#request
     const arc = arcLabel(start, end)
-    return reached < reach(consistency, copies)
-      ? `${copies - reached} of ${copies} copies of ${arc} are unreachable`
+    return reached < reach(consistency, replicas)
+      ? `${replicas - reached} of ${replicas} copies of ${arc} are unreachable`
       : `copies of ${arc} did not agree in ${timeoutMs} ms`
   }
 
@@ -249,13 +255,14 @@ class Attempts {
     const leftMs = this.deadlineMs - nowMs
     const callMs = Math.min(peers.timeoutMs, leftMs)
     // With replication the owner has to wait for its replicas, so it gets all the remaining time.
-    const ownerTimeoutMs = ring.copies > 1 ? leftMs : callMs
+    const ownerTimeoutMs = ring.replicas > 1 ? leftMs : callMs
     const pending = peers.tracing.within(this.#activity, () => this.#send(owner, ownerTimeoutMs, ageMs, ticket))
     return callMs < ownerTimeoutMs ? this.#withRpcTimeout(owner, pending, callMs) : pending
   }
 
   #outcome(owner: Id, reply: SuccessReply, predecessor: Id | null): RequestOutcome {
-    const { version, existed, copies, members } = reply.kind === 'written' ? reply : NO_DATA
+    const { version, existed, members } = reply.kind === 'written' ? reply : NO_DATA
+    const replicas = reply.kind === 'written' ? reply.copies : 0
     return {
       target: this.#request.target,
       owner: this.#deps.peers.ref(owner),
@@ -267,7 +274,7 @@ class Attempts {
       record: reply.kind === 'found' ? reply.record : null,
       version,
       existed,
-      copies,
+      replicas,
       members
     }
   }

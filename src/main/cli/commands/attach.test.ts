@@ -128,8 +128,8 @@ test('a key with copies in several processes counts once, and stays deleted whil
     await ok(lab, 'key.generate', { count: 10 })
     await keysSettled(lab, count)
   }
-  const copies = async () => (await ok(lab, 'key.list', {})).rows.flatMap(({ holders }) => holders).length
-  await expect.poll(copies).toBe(60)
+  const replicas = async () => (await ok(lab, 'key.list', {})).rows.flatMap(({ holders }) => holders).length
+  await expect.poll(replicas).toBe(60)
   const { total, rows } = await ok(lab, 'key.list', { limit: 1 })
   const { key = '', owner = '' } = rows[0] ?? {}
   expect([total, (await ok(lab, 'node.stake', { act: 'crash', nodes: [owner] })).keys]).toEqual([20, 0])

@@ -87,8 +87,8 @@ async function run(values: Options, ...given: string[]): Promise<number> {
   const programFiles = recipes.flatMap(filesOf)
   try {
     if (values.isolate === true) chmodSync(scratch, 0o711)
-    const copies = mkdtempSync(join(scratch, 'class-'))
-    const reader = new ClassReader(copies, programFiles, (entry, copy) => inThread('listArchive', entry, copy))
+    const archives = mkdtempSync(join(scratch, 'class-'))
+    const reader = new ClassReader(archives, programFiles, (entry, copy) => inThread('listArchive', entry, copy))
     const { items, folders } = await collect(values, given, reader)
     signal.throwIfAborted()
     const layout = layoutOf(items, programFiles, values.format)

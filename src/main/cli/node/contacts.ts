@@ -23,13 +23,13 @@ const ANSWER_MS = 3000
 
 const hostOf = (address: string): string => parseAddress(address)?.host ?? address
 
-/** `copies` is the replication factor of the contact's ring; null if the contact is not in a ring yet. */
-type Contact = { ref: NodeRef; copies: number | null } | { silent: string }
+/** `replicas` is the replication factor of the contact's ring; null if the contact is not in a ring yet. */
+type Contact = { ref: NodeRef; replicas: number | null } | { silent: string }
 
 export interface Contacts {
   readonly refs: NodeRef[]
   /** The replication factor of their ring; null if none of them is in one. */
-  readonly copies: number | null
+  readonly replicas: number | null
   /** The identity of their ring; empty if none of them has one, and undefined without contacts. */
   readonly ringId: string | undefined
   /** The seed of their ring: the one that the first contact names, or else that contact. */
@@ -58,7 +58,7 @@ export async function findContacts(
   const found = await Promise.all(addresses.map((address) => contactAt(address, space, credentials, torusToken)))
   const refs: NodeRef[] = []
   const skipped: string[] = []
-  let copies: number | null = null
+  let replicas: number | null = null
   let seed: NodeRef | null = null
   const ring = new RingIdentity()
   for (const contact of found) {
@@ -73,12 +73,12 @@ export async function findContacts(
     }
     ring.learn(theirs)
     refs.push(contact.ref)
-    copies ??= contact.copies
+    replicas ??= contact.replicas
     seed ??= named !== null && mayDial(named.address) ? named : contact.ref
   }
   if (refs.length === 0 && skipped[0] !== undefined) throw new NoContactError(skipped[0])
   for (const message of skipped) remark(message)
-  return { refs, copies, seed, ringId: refs.length === 0 ? undefined : ring.id }
+  return { refs, replicas, seed, ringId: refs.length === 0 ? undefined : ring.id }
 }
 
 function mayDial(address: string): boolean {
@@ -154,14 +154,15 @@ async function contactAt(
     const { node } = await client.ping()
     const neighbours = await client.neighbours().catch(() => null)
     // Use the address that we dialled, since it is known to work from here.
-    return { ref: { id: node.id, address }, copies: neighbours === null ? null : Math.max(1, neighbours.copies) }
+    return { ref: { id: node.id, address }, replicas: neighbours === null ? null : Math.max(1, neighbours.copies) }
   } catch (cause) {
     const error = ChordError.from(cause)
     const found = noNode(error)
     if (found.kind === 'refuses') throw new OptionError(`join address refuses this node: ${address}: ${found.why}`)
     const unsure = found.kind === 'foreign' ? await secureRefusal(address, credentials?.tls ?? null, ANSWER_MS) : null
     if (unsure !== null) throw new OptionError(`join address refuses this node: ${address}: ${unsure}`)
-    if (found.kind === 'foreign') return { ref: { id: await torusAt(address, space, torusToken), address }, copies: 1 }
+    if (found.kind === 'foreign')
+      return { ref: { id: await torusAt(address, space, torusToken), address }, replicas: 1 }
     if (found.kind === 'width') {
       const own = Math.ceil(space.bits / 8)
       throw new OptionError(

@@ -94,7 +94,7 @@ async function runNode(flags: Flags): Promise<number> {
     await store?.end()
     throw cause
   }
-  const { ring, contacts, copies, rejoin } = placement
+  const { ring, contacts, replicas, rejoin } = placement
   const report = flags.json === true ? printJson : printNotice
   const process = new NodeProcess(
     server,
@@ -102,7 +102,7 @@ async function runNode(flags: Flags): Promise<number> {
     {
       ...options,
       credentials,
-      replicas: options.replicas ?? copies ?? DEFAULT_REPLICAS,
+      replicas: options.replicas ?? replicas ?? DEFAULT_REPLICAS,
       store,
       ring,
       rejoin,

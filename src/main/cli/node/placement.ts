@@ -27,7 +27,7 @@ export interface Placement {
   /** The nodes to join through. */
   readonly contacts: NodeRef[]
   /** The replication factor of their ring, if known. */
-  readonly copies: number | null
+  readonly replicas: number | null
   /** Absent if the node has a parent. */
   readonly rejoin?: Rejoin
 }
@@ -37,8 +37,8 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   const { caller, join, saved, parent, messages, log } = options
   const finding = findContacts(join, caller.self, caller.space, caller.credentials, options.torusToken)
   if (parent !== undefined) {
-    const { refs, copies, ringId } = await finding
-    return { ring: identityOf({ ...options, joined: parent.ringId ?? ringId }), contacts: refs, copies }
+    const { refs, replicas, ringId } = await finding
+    return { ring: identityOf({ ...options, joined: parent.ringId ?? ringId }), contacts: refs, replicas }
   }
   const store = saved?.store
   if (saved?.isNew === true) saved.store.savePeers([])
@@ -65,7 +65,7 @@ export async function placeNode(options: PlacementOptions): Promise<Placement> {
   const seeds = named?.seed == null ? [] : [named.seed, ...named.refs]
   const mayBeFirst = join.length === 0 && options.fixedAddress !== undefined
   const rejoin = new Rejoin({ caller, ring, store, formerPeers, seeds, mayBeFirst, messages, log })
-  return { ring, contacts, copies: named?.copies ?? null, rejoin }
+  return { ring, contacts, replicas: named?.replicas ?? null, rejoin }
 }
 
 /** The peers that are on the ring with the identity `ringId`. */

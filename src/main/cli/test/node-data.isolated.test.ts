@@ -73,9 +73,9 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where none can be mo
   /** All other nodes, and the clients, connect to the first one. */
   const nodes: Awaited<ReturnType<typeof nodeOf>>[] = []
 
-  const startOne = async (disk: string, id: string, copies: number): Promise<void> => {
+  const startOne = async (disk: string, id: string, replicas: number): Promise<void> => {
     const contacts = nodes.slice(0, 1).map(({ self }) => self)
-    nodes.push(await nodeOf(join(disk, id), id, copies, contacts))
+    nodes.push(await nodeOf(join(disk, id), id, replicas, contacts))
   }
 
   /** Crashes the newest node and releases its folder. */
@@ -109,9 +109,9 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where none can be mo
     expect(await each(read)).toHaveLength(KEYS.length)
   }
 
-  test.each([1, 3])('nodes with copies: %i refuse writes while it is full, and lose nothing', async (copies) => {
+  test.each([1, 3])('nodes with copies: %i refuse writes while it is full, and lose nothing', async (replicas) => {
     const disk = disks.make('size=4m')
-    for (const id of IDS) await startOne(disk, id, copies)
+    for (const id of IDS) await startOne(disk, id, replicas)
     await each((client, key) => client.put(key, Buffer.from(key)))
 
     fill(disk)
@@ -128,10 +128,10 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where none can be mo
     expect(readdirSync(disk)).toEqual(folders)
 
     clear(disk)
-    await startOne(disk, IDS[2]!, copies)
+    await startOne(disk, IDS[2]!, replicas)
     await soon(putLarge)
     await endAll()
-    for (const id of IDS) await startOne(disk, id, copies)
+    for (const id of IDS) await startOne(disk, id, replicas)
     await expectAll()
     expect(nodes.flatMap(({ complaints }) => complaints)).toEqual([])
     expect(readdirSync(disk).sort()).toEqual(IDS)

@@ -1,7 +1,7 @@
 /** `sim`: runs rings on a simulated clock and network, and reports the first violation in each run. */
 import { EXIT, EXIT_OF } from '../../startup/exit-codes'
 import { defineCommand } from '../../startup/options'
-import { copiesOf, DEFAULT_CLIENTS, virtualNodesOf } from '../../verify/simulation/profile'
+import { replicasOf, DEFAULT_CLIENTS, virtualNodesOf } from '../../verify/simulation/profile'
 import { shrink } from '../../verify/simulation/shrink'
 import { type RunOptions, type RunResult, simulate } from '../../verify/simulation/simulation'
 import { readOptions, SIM_OPTIONS, type SimOptions } from './sim-options'
@@ -41,7 +41,7 @@ async function runSeeds(options: SimOptions): Promise<number> {
   const failures: FailureReport[] = []
   for (let seed = options.first; seed < options.first + options.count; seed++) {
     if (performance.now() - startedMs > options.limitMs) break
-    const replicas = options.replicas ?? copiesOf(seed)
+    const replicas = options.replicas ?? replicasOf(seed)
     const { events, clients, deadlineMs } = options
     const virtualNodes = options.virtualNodes ?? virtualNodesOf(seed)
     const runOptions = { events, replicas, clients, virtualNodes, rpcTimeoutMs: deadlineMs }
@@ -69,11 +69,11 @@ function commandOf(
   seed: number,
   { events, replicas = 1, clients, virtualNodes = 1, rpcTimeoutMs }: RunOptions
 ): string {
-  const copies = replicas === 1 ? '' : ` --replicas ${replicas}`
+  const replication = replicas === 1 ? '' : ` --replicas ${replicas}`
   const workload = clients === DEFAULT_CLIENTS ? '' : ` --clients ${clients}`
   const machines = virtualNodes === 1 ? '' : ` --vnodes ${virtualNodes}`
   const deadline = rpcTimeoutMs === undefined ? '' : ` --deadline ${rpcTimeoutMs}`
-  return `npm run sim -- --seed ${seed} --events ${events}${copies}${machines}${workload}${deadline}`
+  return `npm run sim -- --seed ${seed} --events ${events}${replication}${machines}${workload}${deadline}`
 }
 
 async function replayTrace(path: string, options: SimOptions): Promise<number> {

@@ -20,18 +20,18 @@ const NIGHTLY: readonly Budget[] = [
 
 interface ViewsOptions {
   /** Replication factor. */
-  readonly copies: number
+  readonly replicas: number
   readonly nightly: boolean
   readonly json: boolean
 }
 
 /** Runs the checks, prints their figures, and returns the exit code. */
-export function verifyViews({ copies, nightly, json }: ViewsOptions): number {
+export function verifyViews({ replicas, nightly, json }: ViewsOptions): number {
   return verifyAll(
     {
       budgets: nightly ? [...RUNS, ...NIGHTLY] : RUNS,
-      check: (budget) => checkViews({ budget, copies, maxStates: MAX_STATES }),
-      of: `views of one key with ${copies === 1 ? 'one copy' : `${copies} copies`}, four nodes`,
+      check: (budget) => checkViews({ budget, replicas, maxStates: MAX_STATES }),
+      of: `views of one key with ${replicas === 1 ? 'one copy' : `${replicas} copies`}, four nodes`,
       counted: ({ views }) => `, ${count(views)} next views`
     },
     json

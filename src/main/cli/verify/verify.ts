@@ -49,8 +49,8 @@ interface Run {
 
 async function verify(values: Values<typeof OPTIONS>): Promise<number> {
   const { nightly = false, json = false, mutant } = values
-  if (values.handoff === true) return verifyViews({ copies: 1, nightly, json })
-  if (values.views === true) return verifyViews({ copies: 3, nightly, json })
+  if (values.handoff === true) return verifyViews({ replicas: 1, nightly, json })
+  if (values.views === true) return verifyViews({ replicas: 3, nightly, json })
   if (values.group === true) return verifyGroup({ nightly, json })
   if (values.mutants === true) {
     print(mutantList())

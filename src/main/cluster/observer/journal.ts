@@ -17,7 +17,7 @@ const RETAINED_MS = 30_000
 const PIECE_BYTES = 1024 * 1024
 
 /** A base64 piece of the `copyNews` of the batch that follows it. */
-export interface CopyPiece {
+export interface ReplicaChangesPiece {
   copyPiece: string
 }
 
@@ -67,7 +67,7 @@ export class Journal {
     this.#append(batch)
   }
 
-  #append(batch: HostBatch | CopyPiece): void {
+  #append(batch: HostBatch | ReplicaChangesPiece): void {
     this.#lastNumber++
     if (this.#observers.size === 0 && this.#options.now() - this.#leftMs > RETAINED_MS) {
       this.#entries = []
@@ -128,7 +128,7 @@ export class Journal {
     return { ...this.#encode(batch), whole: true, missed }
   }
 
-  #encode({ calls, ...changes }: Partial<HostBatch & CopyPiece>): Told {
+  #encode({ calls, ...changes }: Partial<HostBatch & ReplicaChangesPiece>): Told {
     return {
       number: this.#lastNumber,
       run: this.run,

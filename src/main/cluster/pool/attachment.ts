@@ -31,7 +31,7 @@ export interface AttachmentOptions {
 export class Attachment {
   readonly nodes = new Map<Id, AttachedNode>()
   /** The replica count, according to the first node that was contacted. */
-  copies = 1
+  replicas = 1
   readonly #options: AttachmentOptions
   #timer: NodeJS.Timeout | undefined
   #isClosed = false
@@ -46,7 +46,7 @@ export class Attachment {
       const why = await secureRefusal(address, this.#options.credentials.tls, ANSWER_MS)
       throw noRingAt(address, why === null ? cause : new LabFailure('unavailable', why))
     })
-    this.copies = Math.max(1, first.copies)
+    this.replicas = Math.max(1, first.copies)
     // Use the address that the user typed, whatever address the node advertises.
     await this.#find([{ ref: { id: first.node.id, address }, answer: first }])
     this.#schedulePoll()

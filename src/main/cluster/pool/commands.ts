@@ -205,7 +205,7 @@ function workTable({ threads, processes, directory, stream, tasks, call }: PoolC
       const isAtRisk = ({ id, views = [] }: NodeView): boolean =>
         meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
       const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtRisk).map(({ keys }) => keys))
-      if (processes.holdUnseenCopies) return { keys: keysOf(directory.live) }
+      if (processes.holdUnseenReplicas) return { keys: keysOf(directory.live) }
       const own = stream.spread?.index.keys.heldOnlyBy(meant) ?? (await threads.first.call('stake', { nodes })).keys
       return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
     },

@@ -20,8 +20,8 @@ export function mergeKeys(query: KeyQuery, pages: readonly KeyPage[], counts: (r
   }
   const sorted = [...rows.values()].filter(counts).sort(orderOf(query))
   // Duplicates beyond the pages cannot be detected, so a replicated key is counted at its owner.
-  const hasCopies = query.node === null && [...rows.values()].some(({ holders }) => holders.length > 1)
-  const sum = pages.reduce((all, { total, owned = total }) => all + (hasCopies ? owned : total), 0)
+  const hasReplicas = query.node === null && [...rows.values()].some(({ holders }) => holders.length > 1)
+  const sum = pages.reduce((all, { total, owned = total }) => all + (hasReplicas ? owned : total), 0)
   const total = pages.every((page) => page.rows.length === page.total) ? sorted.length : Math.max(sorted.length, sum)
   if (query.descending) sorted.reverse()
   return { total, rows: sorted.slice(query.offset, query.offset + query.limit) }

@@ -87,7 +87,7 @@ export class PoolStream {
     const { config, threads, processes } = this.#deps
     const index = new RingIndex(config.settings, this.#atMs(), {
       isOurs: (address) => threads.addresses.has(address),
-      hasUnseenCopies: () => processes.holdUnseenCopies
+      hasUnseenReplicas: () => processes.holdUnseenReplicas
     })
     const inbound = new InboundCalls((from, to) => {
       const [a, b] = [threads.homeOf(from), threads.homeOf(to)]

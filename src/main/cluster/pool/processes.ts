@@ -83,7 +83,7 @@ export class Processes {
   }
 
   /** Whether untracked processes may hold replicas of any key. */
-  get holdUnseenCopies(): boolean {
+  get holdUnseenReplicas(): boolean {
     return this.#attachment !== null && (this.#deps.config.settings.replicas ?? 1) > 1
   }
 
@@ -218,7 +218,7 @@ export class Processes {
     }
     const nodes = [...attachment.nodes.values()].map(({ view }) => view)
     // Lab nodes that join this ring later must use its settings.
-    const settings = settingsOf(nodes, attachment.copies, own)
+    const settings = settingsOf(nodes, attachment.replicas, own)
     if (settings.successors !== own.successors || settings.replicas !== (own.replicas ?? 1))
       await reset({ settings, inMemory: config.inMemory })
     return { nodes, settings }

@@ -23,7 +23,7 @@ interface Others {
   /** Whether the node at this address runs in a lab thread. */
   isOurs(address: string): boolean
   /** Whether external processes may hold replicas of any key. */
-  hasUnseenCopies(): boolean
+  hasUnseenReplicas(): boolean
 }
 
 export class RingIndex {
@@ -106,9 +106,9 @@ export class RingIndex {
     if (this.sinceMs === Infinity) return { events: [] }
     this.#atMs = atMs
     keys.sweep()
-    keys.copies.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
+    keys.replicaCounts.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
     const events = keys.losses.takeChanges().map((change): Timed => ({ ...change, atMs }))
-    const counts = { events, losses: keys.losses.byCause(), copies: keys.copies.take() }
+    const counts = { events, losses: keys.losses.byCause(), copies: keys.replicaCounts.take() }
     return keys.takeChanges().keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
   }
 
@@ -118,7 +118,7 @@ export class RingIndex {
     if (what === 'written' && record !== null) this.#written(node, record)
     else if (what === 'dropped') keys.onSentToRemote(node, key, this.#others.isOurs(change.to) ? '' : change.to)
     else if (what === 'gone') this.#lostWith.set(node, this.#gone(node, cause))
-    else if (what === 'hidden') keys.hide(node, this.#others.hasUnseenCopies() ? [] : this.#heldBy(node))
+    else if (what === 'hidden') keys.hide(node, this.#others.hasUnseenReplicas() ? [] : this.#heldBy(node))
     else if (what === 'shown') keys.show(node, this.#heldBy(node))
     else if (what === 'asked') keys.onWriteRequested(key)
     else if (what === 'answered') this.#answered(change)
@@ -139,7 +139,7 @@ export class RingIndex {
       if (entry === undefined || !holds(entry.record, write)) this.keys.written(node, write)
     }
     this.#unreported.delete(node)
-    return this.keys.nodeGone(node, this.#heldBy(node), cause, this.#others.hasUnseenCopies)
+    return this.keys.nodeGone(node, this.#heldBy(node), cause, this.#others.hasUnseenReplicas)
   }
 
   #lost({ node, cause, sinceUs }: ReplicaChange, write: StoredRecord): void {
@@ -169,14 +169,14 @@ export class RingIndex {
       (found, one) => (found === undefined || compareVersions(one.version, found) > 0 ? one.version : found),
       undefined
     )
-    this.keys.copies.read({ record: version === null ? null : { ...entry.record, version } }, entry, newest)
+    this.keys.replicaCounts.read({ record: version === null ? null : { ...entry.record, version } }, entry, newest)
   }
 
   #heldBy(node: Id): StoredRecord[] {
     const held: StoredRecord[] = []
-    for (const { holders, copies } of this.keys.all()) {
+    for (const { holders, replicas } of this.keys.all()) {
       const at = holders.indexOf(node)
-      if (at >= 0) held.push(copies[at] as StoredRecord)
+      if (at >= 0) held.push(replicas[at] as StoredRecord)
     }
     return held
   }

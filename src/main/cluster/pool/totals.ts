@@ -1,5 +1,11 @@
 /** Adds up the hosts' key and loss counts for the whole ring. */
-import { type CopiesView, DENSITY_BINS, type LossCause, type LossCounts, type NodeView } from '../../../shared/model'
+import {
+  type ReplicaCountsView,
+  DENSITY_BINS,
+  type LossCause,
+  type LossCounts,
+  type NodeView
+} from '../../../shared/model'
 import type { HostBatch } from '../../host/protocol/batch'
 
 type Reported = Partial<Pick<HostBatch, 'keys' | 'density' | 'losses' | 'copies'>>
@@ -10,25 +16,25 @@ const NOTHING: Counts = { keys: 0, density: [], losses: {} }
 export class Totals {
   /** The counts by source: all lab nodes are one part of the ring, and each external process is another. */
   readonly #parts = new Map<object, Counts>()
-  #copies: CopiesView | undefined
+  #replicaCounts: ReplicaCountsView | undefined
   /** With replication, the number of keys that nodes own. The hosts' counts also include replicas. */
   #owned: number | null = null
   #hasOtherKeys = false
-  #hasOtherCopies = false
+  #hasOtherReplicaCounts = false
 
   /** Updates a part's counts with the fields that it reported. */
   take(part: object, reported: Reported): void {
     const before = this.#parts.get(part) ?? NOTHING
-    const { keys = before.keys, density = before.density, losses = before.losses, copies } = reported
-    if (before === NOTHING || copies !== undefined) this.#hasOtherCopies = true
+    const { keys = before.keys, density = before.density, losses = before.losses, copies: replicaCounts } = reported
+    if (before === NOTHING || replicaCounts !== undefined) this.#hasOtherReplicaCounts = true
     if (reported.keys !== undefined || reported.density !== undefined) this.#hasOtherKeys = true
-    this.#copies = copies ?? this.#copies
+    this.#replicaCounts = replicaCounts ?? this.#replicaCounts
     this.#parts.set(part, { keys, density, losses })
   }
 
   /** Drops a part and its counts. */
   forget(part: object): void {
-    if (this.#parts.delete(part)) this.#hasOtherKeys = this.#hasOtherCopies = true
+    if (this.#parts.delete(part)) this.#hasOtherKeys = this.#hasOtherReplicaCounts = true
   }
 
   /** The ring's losses, and the counts that changed since the last call. `nodes` are all of the ring's nodes. */
@@ -36,17 +42,17 @@ export class Totals {
     const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
     const changes: Reported = { losses: this.#losses() }
     if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(changes, this.#keys(owned))
-    if (this.#hasOtherCopies) changes.copies = this.#copiesView()
+    if (this.#hasOtherReplicaCounts) changes.copies = this.#replicaCountsView()
     this.#owned = owned
-    this.#hasOtherKeys = this.#hasOtherCopies = false
+    this.#hasOtherKeys = this.#hasOtherReplicaCounts = false
     return changes
   }
 
   /** No part sees the replicas in other parts, so under-replication is not reported when there are several. */
-  #copiesView(): CopiesView | undefined {
-    const copies = this.#copies
+  #replicaCountsView(): ReplicaCountsView | undefined {
+    const replicaCounts = this.#replicaCounts
     const parts = this.#parts
-    return copies === undefined || parts.size === 1 ? copies : { ...copies, wanted: 1, short: 0 }
+    return replicaCounts === undefined || parts.size === 1 ? replicaCounts : { ...replicaCounts, wanted: 1, short: 0 }
   }
 
   #keys(owned: number | null): Pick<Reported, 'keys' | 'density'> {

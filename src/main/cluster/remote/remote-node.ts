@@ -8,7 +8,7 @@ import type { Told__Output } from '../../rpc/generated/toruslab/Told'
 import { ObserverClient } from '../../rpc/client/observer-client'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { ProcessOps } from '../observer/commands'
-import type { CopyPiece } from '../observer/journal'
+import type { ReplicaChangesPiece } from '../observer/journal'
 import type { HostBatch } from '../../host/protocol/batch'
 import { correctionOf, offsetOf, type ClockSample } from './clock-offset'
 import { readShifted, shiftCalls, writeShifted } from './time-shift'
@@ -182,7 +182,7 @@ export class RemoteNode {
     this.#run = run
     this.#lastNumber = number
     this.#shiftMs = zeroMs - this.#correctionMs - this.#options.zeroMs
-    const batch = readShifted(changes, this.#shiftMs) as HostBatch | CopyPiece
+    const batch = readShifted(changes, this.#shiftMs) as HostBatch | ReplicaChangesPiece
     if ('copyPiece' in batch) return void this.#pieces.push(Buffer.from(batch.copyPiece, 'base64'))
     if (this.#pieces.length > 0) batch.copyNews = Buffer.concat(this.#pieces.splice(0))
     batch.copyShiftMs = this.#shiftMs

@@ -15,7 +15,7 @@ const [OLD, NEW] = [
   ['a1', 'b2'],
   ['b2', 'c3']
 ]
-let copies = 0
+let folderCount = 0
 
 const nodeOf = (id: string) => ({ id, address: '127.0.0.1:1', port: 1, state: 'up' as const })
 const idsOf = (data: DataFolder) => data.session?.nodes.map(({ id }) => id)
@@ -38,7 +38,7 @@ async function keysIn(data: DataFolder, node: string): Promise<string[]> {
 }
 
 function copyOf(folder: string): string {
-  const copy = join(parent, `copy-${++copies}`)
+  const copy = join(parent, `copy-${++folderCount}`)
   cpSync(folder, copy, { recursive: true })
   return copy
 }

@@ -27,7 +27,7 @@ const write = (n: number, wallMs: number) => new Write(record(n, wallMs))
 /** Which node holds which version of which key, in a canonical order. */
 const picture = (entries: Iterable<KeyEntry>): string[] =>
   [...entries]
-    .flatMap(({ key, holders, copies }) => holders.map((node, i) => `${key} ${node} ${copies[i]?.version.wallMs}`))
+    .flatMap(({ key, holders, replicas }) => holders.map((node, i) => `${key} ${node} ${replicas[i]?.version.wallMs}`))
     .sort()
 
 test('the copies of any moment come back, whatever was written, dropped, cleared and lost since', async () => {
@@ -42,7 +42,7 @@ test('the copies of any moment come back, whatever was written, dropped, cleared
       const index = new KeyIndex({ space, wall: () => atMs, atMs: () => atMs })
       const open = (node: string) => new StoreListener(new MemoryStore(), node, index)
       const stores = new Map(NODES.map((node) => [node, open(node)]))
-      const truths = [{ atMs, copies: picture(index.all()) }]
+      const truths = [{ atMs, replicas: picture(index.all()) }]
       for (const { do: what, node, n } of steps) {
         atMs += 10
         const store = stores.get(node) as StoreListener
@@ -56,10 +56,10 @@ test('the copies of any moment come back, whatever was written, dropped, cleared
           index.clear(space)
           for (const one of NODES) stores.set(one, open(one))
         }
-        truths.push({ atMs, copies: picture(index.all()) })
+        truths.push({ atMs, replicas: picture(index.all()) })
       }
-      for (const { atMs: then, copies } of truths)
-        expect(picture((await index.history.at(then, then, () => index.held())).entries)).toEqual(copies)
+      for (const { atMs: then, replicas } of truths)
+        expect(picture((await index.history.at(then, then, () => index.held())).entries)).toEqual(replicas)
     }),
     { numRuns: 100 }
   )
@@ -102,5 +102,5 @@ test.each([0, 200, 5000])('a value of %i bytes that no node holds any more comes
   for (const node of NODES) index.written(node, { ...record(1, 1), value: value.slice() })
   for (const node of NODES) index.written(node, record(1, 2))
   const { entries } = await index.history.at(4, 0, () => index.held())
-  expect(entries[0]?.copies.map((copy) => [...copy.value])).toEqual(NODES.map(() => [...value]))
+  expect(entries[0]?.replicas.map((copy) => [...copy.value])).toEqual(NODES.map(() => [...value]))
 })

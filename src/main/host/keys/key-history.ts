@@ -13,7 +13,7 @@ import { type KeyEntry, KeyLists, newestOf } from './key-lists'
 import type { Write } from './write'
 
 /** A key with its replicas. */
-export type HeldKey = Pick<KeyEntry, 'key' | 'holders' | 'copies'>
+export type HeldKey = Pick<KeyEntry, 'key' | 'holders' | 'replicas'>
 
 /** The keys at a past time. */
 export interface ThenKeys {
@@ -164,13 +164,13 @@ async function keysAt(
   const undone = new Map<string, Map<Id, Write | null>>()
   await eachPaced(changes.reverse(), ({ node, before, after }) => {
     const { key } = (before ?? after) as Write
-    let copies = undone.get(key)
-    if (copies === undefined) undone.set(key, (copies = new Map()))
-    copies.set(node, before)
+    let replicas = undone.get(key)
+    if (replicas === undefined) undone.set(key, (replicas = new Map()))
+    replicas.set(node, before)
   })
   const entries: KeyEntry[] = []
-  const add = (holders: Id[], copies: StoredRecord[]): void => {
-    if (copies[0] !== undefined && isWanted(copies[0])) entries.push(entryOf(holders, copies, wallMs))
+  const add = (holders: Id[], replicas: StoredRecord[]): void => {
+    if (replicas[0] !== undefined && isWanted(replicas[0])) entries.push(entryOf(holders, replicas, wallMs))
   }
   const undo = (held: Map<Id, StoredRecord>, befores: ReadonlyMap<Id, Write | null>): void => {
     for (const [node, before] of befores) {
@@ -179,21 +179,21 @@ async function keysAt(
     }
     add([...held.keys()], [...held.values()])
   }
-  await eachPaced(now, ({ key, holders, copies }) => {
+  await eachPaced(now, ({ key, holders, replicas }) => {
     const befores = undone.get(key)
-    if (befores === undefined) return add(holders, copies)
+    if (befores === undefined) return add(holders, replicas)
     undone.delete(key)
-    undo(new Map(holders.map((node, i) => [node, copies[i] as StoredRecord])), befores)
+    undo(new Map(holders.map((node, i) => [node, replicas[i] as StoredRecord])), befores)
   })
   await eachPaced(undone.values(), (befores) => undo(new Map(), befores))
   return { entries, lists: new KeyLists(() => entries) }
 }
 
-function entryOf(holders: Id[], copies: StoredRecord[], wallMs: number): KeyEntry {
-  const record = newestOf(copies)
+function entryOf(holders: Id[], replicas: StoredRecord[], wallMs: number): KeyEntry {
+  const record = newestOf(replicas)
   const { key, keyId } = record
   const live = isVisible(record, wallMs)
-  return { key, keyId, record, holders, copies, newest: record, missing: null, live, gone: false }
+  return { key, keyId, record, holders, replicas, newest: record, missing: null, live, gone: false }
 }
 
 function viewOf({ atMs, node, before, after }: Change): KeyChange {

@@ -260,18 +260,18 @@ const steps = fc.array(
 
 /** A brute-force model: every replica of every key, and each key's newest write that can still count as lost. */
 class Model {
-  readonly copies = new Map<Id, Map<string, StoredRecord>>(NODES.map((node) => [node, new Map()]))
+  readonly replicas = new Map<Id, Map<string, StoredRecord>>(NODES.map((node) => [node, new Map()]))
   readonly hidden = new Set<Id>()
   readonly newest = new Map<string, StoredRecord>()
 
   set(node: Id, one: StoredRecord): void {
-    this.copies.get(node)?.set(one.key, one)
+    this.replicas.get(node)?.set(one.key, one)
     const newest = this.newest.get(one.key)
     if (newest === undefined || one.version.wallMs >= newest.version.wallMs) this.newest.set(one.key, one)
   }
 
   held(key: string, nodes = NODES): StoredRecord[] {
-    return nodes.map((node) => this.copies.get(node)?.get(key)).filter((one) => one !== undefined)
+    return nodes.map((node) => this.replicas.get(node)?.get(key)).filter((one) => one !== undefined)
   }
 
   /** Keys whose newest write is unreachable, where a read would show it. Drops writes that no longer count as lost. */
@@ -295,7 +295,7 @@ const visible = (one: StoredRecord | undefined): boolean =>
 /** Applies one step to the stores and to the model. `counter` is the version of a new write. */
 function take({ node, n, act }: Step, model: Model, counter: number): void {
   const { key, keyId } = record(n)
-  const mine = model.copies.get(node)
+  const mine = model.replicas.get(node)
   const set = (changes: Partial<StoredRecord>): void => {
     const one = record(n, changes)
     store(node).store.set(one)

@@ -33,7 +33,7 @@ export interface KeyIndexDeps {
 }
 
 interface IndexEntry extends KeyEntry {
-  /** The write of each replica, at the same indexes as `copies`. */
+  /** The write of each replica, at the same indexes as `replicas`. */
   writes: Write[]
 }
 
@@ -41,7 +41,7 @@ export class KeyIndex {
   readonly density: number[] = Array.from({ length: DENSITY_BINS }, () => 0)
   readonly lists: KeyLists
   readonly losses = new Losses()
-  readonly copies = new ReplicaCounts()
+  readonly replicaCounts = new ReplicaCounts()
   readonly history: KeyHistory
   /** Also receives every change, if the ring has nodes in other threads. */
   feed: ChangeFeed | null = null
@@ -116,7 +116,7 @@ export class KeyIndex {
   /** A snapshot of the current replicas of all keys, or of one. */
   held(only?: string): HeldKey[] {
     const entries = only === undefined ? this.#entries.values() : [this.#entries.get(only) ?? []].flat()
-    return Array.from(entries, ({ key, holders, copies }) => ({ key, holders, copies }))
+    return Array.from(entries, ({ key, holders, replicas }) => ({ key, holders, replicas }))
   }
 
   /** How many live keys have all their replicas on these nodes. */
@@ -134,18 +134,18 @@ export class KeyIndex {
     const pending = this.#pending.of(record.key)
     const entry = this.#entries.get(record.key) ?? this.#enter(record, pending === undefined ? record : noWrite(record))
     const at = entry.holders.indexOf(node)
-    const before = entry.copies[at]
+    const before = entry.replicas[at]
     const replaced = entry.writes[at] ?? null
     const write = entry.writes.find((one) => one.matches(record)) ?? new Write(record)
     if (before !== undefined) {
       // A snapshot (`held`) shares the array.
-      entry.copies = entry.copies.slice()
-      entry.copies[at] = record
+      entry.replicas = entry.replicas.slice()
+      entry.replicas[at] = record
       entry.writes[at] = write
     } else {
       // Unlike a spread, `concat` leaves no spare capacity.
       entry.holders = entry.holders.concat(node)
-      entry.copies = entry.copies.concat(record)
+      entry.replicas = entry.replicas.concat(record)
       entry.writes = entry.writes.concat(write)
       if (entry.live) this.#count(node, entry.keyId, 1)
     }
@@ -154,10 +154,10 @@ export class KeyIndex {
     else if (holds(record, entry.newest)) entry.newest = record
     if (record.deleted && (entry.deleted === undefined || compareVersions(record.version, entry.deleted) > 0))
       entry.deleted = record.version
-    entry.record = entry.copies.length === 1 ? record : newestOf(entry.copies)
+    entry.record = entry.replicas.length === 1 ? record : newestOf(entry.replicas)
     if (record.expiresAtMs !== 0) this.#watchExpiry(entry)
     this.#judge(entry)
-    if (before === undefined) this.copies.update(entry)
+    if (before === undefined) this.replicaCounts.update(entry)
     if (holds(record, entry.newest) && !this.#hidden.has(node)) this.#settle(entry, record)
     else this.#assess(entry, before === undefined ? null : { node, cause: 'dropped' })
   }
@@ -170,8 +170,8 @@ export class KeyIndex {
   /** Like `dropped`, but the key is not lost: an untracked node at `address` has it. */
   onSentToRemote(node: Id, key: string, address: string): void {
     this.feed?.dropped(node, key, address)
-    const { holders = [], copies = [], record } = this.#entries.get(key) ?? {}
-    const tombstones = holders.filter((_, i) => copies[i]?.deleted === true)
+    const { holders = [], replicas = [], record } = this.#entries.get(key) ?? {}
+    const tombstones = holders.filter((_, i) => replicas[i]?.deleted === true)
     // The last tombstone is dropped once the deletion is final. A hung node's replica of the key never counts again.
     if (record?.deleted === true && tombstones.length === 1 && tombstones[0] === node)
       for (const holder of holders) if (holder !== node && this.#hidden.has(holder)) this.#release(holder, key, null)
@@ -224,7 +224,7 @@ export class KeyIndex {
     if (write === null) return
     // The acknowledgement may arrive after the last node that held the write is gone.
     const entry = this.find(key) ?? pending?.entry
-    this.copies.wrote(entry, write)
+    this.replicaCounts.wrote(entry, write)
     if (entry === undefined || holds(entry.newest, write)) return
     entry.newest = write
     this.#assess(entry, pending?.last ?? null)
@@ -233,7 +233,7 @@ export class KeyIndex {
   /** A read that began at `sinceMs` has returned. `before` is the newest write that was acknowledged when it began. */
   read(key: string, outcome: Pick<RequestOutcome, 'record'>, before: Version | undefined, sinceMs: number): void {
     this.feed?.read(key, outcome.record?.version ?? null, sinceMs)
-    this.copies.read(outcome, this.find(key), before)
+    this.replicaCounts.read(outcome, this.find(key), before)
   }
 
   /** Removes expired keys from the counts. */
@@ -265,8 +265,8 @@ export class KeyIndex {
   /** Publishes the current state, and then every change, to the index of the whole ring. */
   publishTo(feed: ChangeFeed): void {
     this.feed = feed
-    for (const { holders, copies } of this.#entries.values())
-      holders.forEach((node, i) => feed.written(node, copies[i] as StoredRecord))
+    for (const { holders, replicas } of this.#entries.values())
+      holders.forEach((node, i) => feed.written(node, replicas[i] as StoredRecord))
     for (const node of this.#hidden) feed.hid(node, true)
     for (const loss of this.losses.all()) feed.lost(loss)
   }
@@ -292,7 +292,7 @@ export class KeyIndex {
     this.#counts.clear()
     this.#owners.clear()
     this.losses.clear()
-    this.copies.clear()
+    this.replicaCounts.clear()
     this.#hidden.clear()
     this.#expiring.clear()
     this.density.fill(0)
@@ -311,7 +311,7 @@ export class KeyIndex {
       key,
       record,
       holders: [],
-      copies: [],
+      replicas: [],
       writes: [],
       newest,
       missing,
@@ -326,31 +326,31 @@ export class KeyIndex {
   #release(node: Id, key: string, cause: LossCause | null): boolean {
     const entry = this.#entries.get(key)
     const at = entry?.holders.indexOf(node) ?? -1
-    const copy = entry?.copies[at]
-    if (entry === undefined || copy === undefined) return false
+    const replica = entry?.replicas[at]
+    if (entry === undefined || replica === undefined) return false
     const write = entry.writes[at] as Write
     entry.holders = entry.holders.filter((_, i) => i !== at)
-    entry.copies = entry.copies.filter((_, i) => i !== at)
+    entry.replicas = entry.replicas.filter((_, i) => i !== at)
     entry.writes = entry.writes.filter((_, i) => i !== at)
     this.#note(entry, node, write, null)
     if (entry.live) this.#count(node, entry.keyId, -1)
-    if (entry.copies.length === 0) this.#forget(entry)
+    if (entry.replicas.length === 0) this.#forget(entry)
     else {
-      entry.record = newestOf(entry.copies)
+      entry.record = newestOf(entry.replicas)
       this.#judge(entry)
     }
-    this.copies.update(entry, true)
-    const last = cause !== null && holds(copy, entry.newest) ? { node, cause } : null
+    this.replicaCounts.update(entry, true)
+    const last = cause !== null && holds(replica, entry.newest) ? { node, cause } : null
     const pending = this.#pending.of(key)
     if (pending !== undefined) pending.last = last
     return this.#assess(entry, last)
   }
 
   /** Adds a change to the history. `entry` already reflects it. */
-  #note({ copies, writes }: IndexEntry, node: Id, before: Write | null, after: Write | null): void {
+  #note({ replicas, writes }: IndexEntry, node: Id, before: Write | null, after: Write | null): void {
     this.history.note(this.#deps.atMs(), node, before, after)
     if (before === null) return
-    const remaining = copies[writes.indexOf(before)]
+    const remaining = replicas[writes.indexOf(before)]
     if (remaining === undefined) this.history.retire(before)
     else before.record = remaining
   }
@@ -368,13 +368,13 @@ export class KeyIndex {
    */
   #assess(entry: KeyEntry, last: KeyEntry['missing']): boolean {
     const { newest, key, keyId } = entry
-    const within = entry.copies.filter((_, i) => !this.#hidden.has(entry.holders[i] as Id))
-    const found = within.find((copy) => holds(copy, newest))
+    const within = entry.replicas.filter((_, i) => !this.#hidden.has(entry.holders[i] as Id))
+    const found = within.find((replica) => holds(replica, newest))
     if (found !== undefined) {
       this.#settle(entry, found)
       return false
     }
-    const hung = entry.holders.find((_, i) => holds(entry.copies[i] as StoredRecord, newest))
+    const hung = entry.holders.find((_, i) => holds(entry.replicas[i] as StoredRecord, newest))
     entry.missing = hung === undefined ? (last ?? entry.missing) : { node: hung, cause: 'hung' }
     if (hung === undefined) entry.newest = { ...newest, value: NO_BYTES }
     const wall = this.#deps.wall()
@@ -390,9 +390,9 @@ export class KeyIndex {
   }
 
   /** The key's newest write is reachable. */
-  #settle(entry: KeyEntry, copy: StoredRecord): void {
+  #settle(entry: KeyEntry, replica: StoredRecord): void {
     entry.missing = null
-    if (this.losses.size > 0) this.losses.settle(entry.key, copy.version)
+    if (this.losses.size > 0) this.losses.settle(entry.key, replica.version)
   }
 
   /** Removes a key that no node holds any more. */
@@ -412,7 +412,7 @@ export class KeyIndex {
     if (entry.live === live) return
     entry.live = live
     this.lists.liveChanged(entry)
-    this.copies.update(entry)
+    this.replicaCounts.update(entry)
     const by = live ? 1 : -1
     const bin = Math.min(DENSITY_BINS - 1, Math.floor(turnOf(this.#space, entry.keyId) * DENSITY_BINS))
     this.density[bin] = (this.density[bin] as number) + by

@@ -13,9 +13,9 @@ export interface KeyEntry {
   readonly key: string
   /** The newest record that any node holds. */
   record: StoredRecord
-  /** The nodes that hold a replica; `copies` has their records at the same indexes. */
+  /** The nodes that hold a replica; `replicas` has their records at the same indexes. */
   holders: Id[]
-  copies: StoredRecord[]
+  replicas: StoredRecord[]
   /** The newest write that can count as lost (key-index.ts). Its value may be omitted. */
   newest: StoredRecord
   /** The node that had the last reachable replica of that write, and why it went; null while a replica is reachable. */
@@ -31,13 +31,13 @@ export interface KeyEntry {
 }
 
 /** Whether a replica has this write or a newer one. */
-export function holds(copy: StoredRecord, write: StoredRecord): boolean {
-  return compareVersions(copy.version, write.version) >= 0
+export function holds(replica: StoredRecord, write: StoredRecord): boolean {
+  return compareVersions(replica.version, write.version) >= 0
 }
 
 /** The newest of a key's replicas. There must be at least one. */
-export function newestOf(copies: readonly StoredRecord[]): StoredRecord {
-  return copies.reduce((newest, copy) => (holds(newest, copy) ? newest : copy))
+export function newestOf(replicas: readonly StoredRecord[]): StoredRecord {
+  return replicas.reduce((newest, replica) => (holds(newest, replica) ? newest : replica))
 }
 
 const byKey: Order<KeyEntry> = (a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)

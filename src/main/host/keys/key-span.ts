@@ -30,9 +30,9 @@ export async function keySpanOf(
   const { entries } = isWhole ? await history.at(startMs, 0, now) : { entries: [] }
   if (entries.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a recording: ${entries.length} (limit ${MAX_SNAPSHOT_KEYS})`)
-  const copies: [number, number][] = []
-  await eachPaced(entries, ({ holders, copies: all }) =>
-    holders.forEach((node, i) => copies.push([numbered.node(node), numbered.record(all[i] as StoredRecord)]))
+  const replicas: [number, number][] = []
+  await eachPaced(entries, ({ holders, replicas: all }) =>
+    holders.forEach((node, i) => replicas.push([numbered.node(node), numbered.record(all[i] as StoredRecord)]))
   )
   const changes: KeySpan['changes'] = []
   await eachPaced(changed, ({ atMs, node, before, after }) => {
@@ -40,7 +40,7 @@ export async function keySpanOf(
     changes.push({ atMs, node: numbered.node(node), record, has: after !== null })
   })
   const { nodes, records } = numbered
-  return { ...bounds, nodes, records, held: isWhole ? copies : null, changes }
+  return { ...bounds, nodes, records, held: isWhole ? replicas : null, changes }
 }
 
 /** Interns nodes and records as small numbers, so that a replicated write is stored once. */

@@ -58,7 +58,7 @@ export class PastKeys {
     if (entry === undefined) return { row: null, value: null, ...known }
     const { record, live } = entry
     const row = rowOf(entry, past.live)
-    return { row, value: live ? viewOfValue(record) : null, copies: copiesOf(entry), ...known }
+    return { row, value: live ? viewOfValue(record) : null, copies: replicasOf(entry), ...known }
   }
 }
 
@@ -68,9 +68,9 @@ export function notKnown(atMs: number, known: string, reason: string | null): La
   return new LabFailure('not-found', `keys are unknown at this time: ${Math.round(atMs)} ms (known ${known}${why})`)
 }
 
-function copiesOf({ holders, copies, record }: KeyEntry): KeyHistoryView['copies'] {
+function replicasOf({ holders, replicas, record }: KeyEntry): KeyHistoryView['copies'] {
   const all = holders.map((node, i) => {
-    const { version, deleted } = copies[i] as StoredRecord
+    const { version, deleted } = replicas[i] as StoredRecord
     return { node, version: formatVersion(version), deleted, stale: compareVersions(version, record.version) < 0 }
   })
   return all.sort((a, b) => Number(a.stale) - Number(b.stale))

@@ -14,7 +14,7 @@ class Run {
   readonly history = new KeyHistory(10)
   readonly held = new Map<string, Map<string, StoredRecord>>()
   readonly keys = new PastKeys(this.history, () => this.now())
-  readonly truth: { atMs: number; copies: string }[] = []
+  readonly truth: { atMs: number; replicas: string }[] = []
   #seed: number
 
   constructor(seed: number) {
@@ -27,19 +27,19 @@ class Run {
   }
 
   now(): HeldKey[] {
-    const lists = [...this.held].filter(([, copies]) => copies.size > 0)
-    return lists.map(([key, copies]) => ({ key, holders: [...copies.keys()], copies: [...copies.values()] }))
+    const lists = [...this.held].filter(([, replicas]) => replicas.size > 0)
+    return lists.map(([key, replicas]) => ({ key, holders: [...replicas.keys()], replicas: [...replicas.values()] }))
   }
 
   async change(): Promise<void> {
     this.atMs += 1 + this.random(5)
     const key = `key-${this.random(6)}`
     const node = ['0a', '5b', 'c7'][this.random(3)] as string
-    const copies = this.held.get(key) ?? new Map<string, StoredRecord>()
-    this.held.set(key, copies)
-    const before = copies.get(node) ?? null
+    const replicas = this.held.get(key) ?? new Map<string, StoredRecord>()
+    this.held.set(key, replicas)
+    const before = replicas.get(node) ?? null
     if (before !== null && this.random(3) === 0) {
-      copies.delete(node)
+      replicas.delete(node)
       this.history.note(this.atMs, node, new Write(before), null)
     } else {
       const version = { wallMs: this.atMs, counter: 0, writer: node }
@@ -56,16 +56,16 @@ class Run {
         existed: false,
         partedMs: 0
       }
-      copies.set(node, record)
+      replicas.set(node, record)
       this.history.note(this.atMs, node, before && new Write(before), new Write(record))
     }
-    this.truth.push({ atMs: this.atMs, copies: await copiesIn(this.keys, this.atMs) })
+    this.truth.push({ atMs: this.atMs, replicas: await replicasIn(this.keys, this.atMs) })
   }
 }
 
 const pastOf = (atMs: number) => ({ atMs, wallMs: atMs, live: ['0a', '5b', 'c7'] })
 
-async function copiesIn(keys: PastKeys, atMs: number): Promise<string> {
+async function replicasIn(keys: PastKeys, atMs: number): Promise<string> {
   const records = (await keys.records(pastOf(atMs))).map((one) => ({ ...one, holders: [...one.holders].sort() }))
   return JSON.stringify(records.sort((a, b) => (a.key < b.key ? -1 : 1)))
 }
@@ -89,7 +89,7 @@ test('keys recorded in spans match the run at every moment', async () => {
     const read = (await keysOfSpans(spans))?.at(toMs ?? 0) as PastKeys
     const known = run.truth.filter(({ atMs }) => atMs >= (first?.fromMs ?? 0) && atMs <= (toMs ?? 0))
     expect(known.length).toBeGreaterThan(20)
-    for (const { atMs, copies } of known) expect(await copiesIn(read, atMs)).toBe(copies)
+    for (const { atMs, replicas } of known) expect(await replicasIn(read, atMs)).toBe(replicas)
     await expect(read.records(pastOf((first?.fromMs ?? 0) - 1))).rejects.toThrow(
       /^keys are unknown at this time: \d+ ms/
     )
@@ -113,7 +113,7 @@ test('both sides of a gap are known, and why the gap is there', async () => {
   // The reason for the gap.
   const read = (await keysOfSpans([first, third, { ...anew, reason: 'host ended: out of memory' }])) as RecordedKeys
   for (const atMs of [first.toMs, anew.fromMs, run.atMs])
-    expect(await copiesIn(read.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
+    expect(await replicasIn(read.at(atMs), atMs)).toBe(await replicasIn(run.keys, atMs))
   expect(() => read.at(lost.toMs)).toThrow(
     `keys are unknown at this time: ${lost.toMs} ms (known until ${first.toMs} ms and from ${anew.fromMs} ms on; host ended: out of memory)`
   )
@@ -121,7 +121,7 @@ test('both sides of a gap are known, and why the gap is there', async () => {
   const again = (await keysOfSpans((await read.spans(0, run.atMs)).map(travelled))) as RecordedKeys
   expect(() => again.at(lost.toMs)).toThrow('host ended: out of memory')
   for (const atMs of [first.toMs, run.atMs])
-    expect(await copiesIn(again.at(atMs), atMs)).toBe(await copiesIn(run.keys, atMs))
+    expect(await replicasIn(again.at(atMs), atMs)).toBe(await replicasIn(run.keys, atMs))
 })
 
 test('spans of several hosts merge up to the time that all of them cover', async () => {

@@ -54,7 +54,7 @@ class Replay {
   readonly history: KeyHistory
   readonly keys: PastKeys
   toMs: number
-  readonly #copies = new Map<string, Map<Id, Write>>()
+  readonly #replicas = new Map<string, Map<Id, Write>>()
 
   constructor(span: KeySpan) {
     this.history = new KeyHistory(span.fromMs)
@@ -84,8 +84,8 @@ class Replay {
 
   /** Returns the node's previous record. */
   #set(node: Id, record: Write, has: boolean): Write | null {
-    let held = this.#copies.get(record.key)
-    if (held === undefined) this.#copies.set(record.key, (held = new Map()))
+    let held = this.#replicas.get(record.key)
+    if (held === undefined) this.#replicas.set(record.key, (held = new Map()))
     const before = held.get(node) ?? null
     if (has) held.set(node, record)
     else held.delete(node)
@@ -93,9 +93,9 @@ class Replay {
   }
 
   *#entries(only?: string): Generator<HeldKey> {
-    for (const [key, held] of this.#copies)
+    for (const [key, held] of this.#replicas)
       if (only === undefined || key === only)
-        yield { key, holders: [...held.keys()], copies: Array.from(held.values(), ({ record }) => record) }
+        yield { key, holders: [...held.keys()], replicas: Array.from(held.values(), ({ record }) => record) }
   }
 }
 

@@ -2,7 +2,7 @@
  * Replication statistics: under-replicated keys, repaired keys, and stale reads, which return an older write than one
  * that had already been acknowledged.
  */
-import type { CopiesView } from '../../../shared/model'
+import type { ReplicaCountsView } from '../../../shared/model'
 import { compareVersions } from '../../chord/records/records'
 import type { Version } from '../../chord/messages'
 import type { RequestOutcome } from '../../chord/routing/requests'
@@ -20,9 +20,9 @@ export class ReplicaCounts {
   #lastJson = ''
 
   /** Sets the target replica count. */
-  want(copies: number, entries: Iterable<KeyEntry>): void {
-    if (copies === this.#wanted) return
-    this.#wanted = copies
+  want(replicas: number, entries: Iterable<KeyEntry>): void {
+    if (replicas === this.#wanted) return
+    this.#wanted = replicas
     this.#short.clear()
     this.#degraded.clear()
     for (const entry of entries) this.update(entry)
@@ -31,7 +31,7 @@ export class ReplicaCounts {
   /** The replicas of a key have changed. `isLoss`: one of them is gone. */
   update(entry: KeyEntry, isLoss = false): void {
     if (this.#wanted === 1) return
-    if (entry.live && !entry.gone && entry.copies.length < this.#wanted) {
+    if (entry.live && !entry.gone && entry.replicas.length < this.#wanted) {
       this.#short.add(entry)
       if (isLoss) this.#degraded.add(entry)
     } else if (this.#short.delete(entry) && this.#degraded.delete(entry) && entry.live && !entry.gone) this.#repaired++
@@ -62,7 +62,7 @@ export class ReplicaCounts {
   }
 
   /** The counts, if they have changed since the last call. */
-  take(): CopiesView | undefined {
+  take(): ReplicaCountsView | undefined {
     const wanted = this.#wanted
     const repaired = this.#repaired
     const acknowledged = this.#acknowledged

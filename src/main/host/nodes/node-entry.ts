@@ -160,7 +160,7 @@ export class NodeEntry {
     this.#beliefs = this.running.node.beliefs()
     const { node } = this.running
     this.#services = node.services
-    this.#views = node.copies > 1 ? node.views() : null
+    this.#views = node.replicas > 1 ? node.views() : null
     this.#foreignNodes = this.running.foreignAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
   }
 }

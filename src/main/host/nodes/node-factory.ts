@@ -206,7 +206,7 @@ export class NodeFactory {
     this.setRpcTimeouts(up)
     for (const node of up) {
       node.setVariant(next)
-      if (isApplied) node.setCopies(replicas)
+      if (isApplied) node.setReplicas(replicas)
       if (before.stabilizeIntervalMs !== stabilizeIntervalMs) node.setPeriod(stabilizeIntervalMs)
     }
     return isApplied

@@ -23,7 +23,7 @@ export function outcomeView(base: Base, outcome: RequestOutcome | Failed): Looku
   const { target, owner, predecessor, path, hops, timeouts, tookMs } = outcome
   const seen = { target, owner: owner.id, predecessor, path, hops, timeouts, tookMs }
   const view: LookupView = { ...base, ...seen, ok: true, result: resultOf(base.op, outcome) }
-  if (outcome.members > 0) view.copies = { held: outcome.copies, of: outcome.members }
+  if (outcome.members > 0) view.copies = { held: outcome.replicas, of: outcome.members }
   return view
 }
 

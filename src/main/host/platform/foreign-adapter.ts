@@ -48,10 +48,10 @@ function methodsOf(torus: TorusFacade, { node, handler, store, index, httpPort }
     fingers: () => node.beliefs().fingers,
     predecessor: () => node.beliefs().predecessor,
     servedFrom: () => node.beliefs().servedFrom,
-    copies: () => node.copies,
+    replicas: () => node.replicas,
     leaves: () => node.state === 'leaving',
     keyCount: () => index.ownedBy(id),
-    copyCount: () => index.heldBy(id) - index.ownedBy(id),
+    replicaCount: () => index.heldBy(id) - index.ownedBy(id),
     httpPort
   })
 }

@@ -247,10 +247,10 @@ export class Reporter {
     if (index.hasChanges) this.batcher.changed()
   }
 
-  #copies(): HostBatch['copies'] {
+  #replicaCounts(): HostBatch['copies'] {
     const { index, nodeTable, replicas } = this.#deps
-    index.copies.want(Math.max(1, Math.min(replicas(), nodeTable.liveIds().length)), index.all())
-    return index.copies.take()
+    index.replicaCounts.want(Math.max(1, Math.min(replicas(), nodeTable.liveIds().length)), index.all())
+    return index.replicaCounts.take()
   }
 
   #collect(): Omit<HostBatch, 'atMs' | 'events' | 'droppedPulses' | 'rpcs'> {
@@ -272,7 +272,7 @@ export class Reporter {
       losses: index.losses.byCause(),
       starting: this.#starting,
       load: meter.take(),
-      copies: this.#copies(),
+      copies: this.#replicaCounts(),
       calls: this.#calls.take(),
       copyNews: index.takeFeed(),
       ...takeHeld()

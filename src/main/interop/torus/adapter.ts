@@ -44,7 +44,7 @@ export class TorusAdapter implements ForeignPeers {
   constructor(deps: TorusAdapterDeps) {
     this.#deps = deps
     const { peer, taking } = deps
-    const copies = new ForeignReplicas({
+    const replicas = new ForeignReplicas({
       positionOf: (to, timeoutMs) => this.#neighbours(to, timeoutMs),
       bring: async (to, records) => {
         await taking.stopTaking(to)
@@ -52,7 +52,7 @@ export class TorusAdapter implements ForeignPeers {
         for (const record of records) taking.lent(to.address, record)
       }
     })
-    this.#answers = { ...this.#ringAnswers(), ...this.#dataAnswers(copies), ...copies.answers }
+    this.#answers = { ...this.#ringAnswers(), ...this.#dataAnswers(replicas), ...replicas.answers }
   }
 
   knows(address: string): boolean {
@@ -121,7 +121,7 @@ export class TorusAdapter implements ForeignPeers {
     }
   }
 
-  #dataAnswers(copies: ForeignReplicas): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
+  #dataAnswers(replicas: ForeignReplicas): Pick<Answers, 'read' | 'write' | 'put' | 'get' | 'delete' | 'bringHome'> {
     const { peer, taking, client } = this.#deps
     return {
       read: async (to, { keyId }, timeoutMs) => {
@@ -160,7 +160,7 @@ export class TorusAdapter implements ForeignPeers {
       },
       bringHome: async (to, { records, range }, timeoutMs) => {
         // Torus need not be told that a range is complete: it joined by its own rules.
-        if (range !== null) copies.forget(to.id)
+        if (range !== null) replicas.forget(to.id)
         for (const record of records) {
           // Torus has no versions, so it could not tell which value is newer.
           if ((await peer.read(to.address, record.keyId, timeoutMs)) !== null) continue

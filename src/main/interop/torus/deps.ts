@@ -22,7 +22,7 @@ export interface FacadeDeps {
   fingers(): readonly FingerSpan[]
   /** The number of live keys that the node owns, and of those that it replicates for other owners. */
   keyCount(): number
-  copyCount(): number
+  replicaCount(): number
   /** The node's HTTP port; 0 if it has none. */
   httpPort(): number
 }

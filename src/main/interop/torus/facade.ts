@@ -39,10 +39,10 @@ export interface FacadeNode {
   /** The start of the served range; null while it serves none. */
   servedFrom(): Id | null
   /** The ring's replication factor. */
-  copies(): number
+  replicas(): number
   leaves(): boolean
   keyCount(): number
-  copyCount(): number
+  replicaCount(): number
   httpPort(): number
 }
 
@@ -101,7 +101,7 @@ export class TorusFacade {
   async giveAhead(to: NodeRef, { start, end }: Arc, onAnswer: () => void): Promise<void> {
     if (this.#unnamedValues.size === 0) return
     // A node that is only a replica would send them back seconds later, overwriting newer writes and deletes.
-    if (to.id !== end && this.#attached().copies() > 1 && !this.#attached().leaves()) return
+    if (to.id !== end && this.#attached().replicas() > 1 && !this.#attached().leaves()) return
     await this.#rangeImport.stopTaking(to)
     // A Torus node keeps whichever value arrives last, so a replica from Torus must not follow this node's record.
     const isServed = (keyId: Id): boolean => this.#serves(keyId) && this.#recordOf(keyId) === undefined
@@ -150,7 +150,7 @@ export class TorusFacade {
       taking: this.#rangeImport,
       fingers: () => node.fingers(),
       keyCount: () => node.keyCount(),
-      copyCount: () => node.copyCount(),
+      replicaCount: () => node.replicaCount(),
       httpPort: () => node.httpPort()
     }
     return { ...ringMethods(deps), ...keyMethods(deps) }

@@ -44,7 +44,7 @@ export function ringMethods(deps: FacadeDeps): Pick<TorusMethods, RingMethod> {
     },
     async GetNodeInfo() {
       await handler.handle('ping', {}, TORUS_TIMEOUT_MS)
-      const counts = { keyCount: deps.keyCount(), replicaCount: deps.copyCount() + unnamedValues.size }
+      const counts = { keyCount: deps.keyCount(), replicaCount: deps.replicaCount() + unnamedValues.size }
       return { node: { ...nodeToWire(self), httpPort: deps.httpPort(), ...counts } }
     },
     async GetFingerTable() {

@@ -10,7 +10,7 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     const before = lab.settingsFile.view().kept.replicas
     lab.settingsFile.keep(next)
     // Some rings have their own replication factor and period, which a change to another setting must not reset.
-    if (next.replicas !== before) applier.copies = next.replicas
+    if (next.replicas !== before) applier.replicas = next.replicas
     if (setsPeriod) applier.periodMs = next.stabilizeIntervalMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
@@ -39,7 +39,7 @@ class SettingsApplier {
   readonly #lab: LabContext
   #queue: Promise<void> = Promise.resolve()
   /** The replication factor that the user chose, until it is sent to the ring. */
-  copies: number | null = null
+  replicas: number | null = null
   /** The same for the maintenance period. */
   periodMs: number | null = null
 
@@ -59,8 +59,8 @@ class SettingsApplier {
     const stabilizeIntervalMs = this.periodMs ?? model.settings.stabilizeIntervalMs
     this.periodMs = null
     const before = model.settings.replicas ?? 1
-    const replicas = this.copies ?? before
-    this.copies = null
+    const replicas = this.replicas ?? before
+    this.replicas = null
     const changes: string[] = []
     if (stabilizeIntervalMs !== model.settings.stabilizeIntervalMs)
       changes.push(`maintenance every ${stabilizeIntervalMs} ms`)

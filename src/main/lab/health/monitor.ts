@@ -7,7 +7,7 @@ import { type Id, idSpace } from '../../../shared/ids'
 import {
   type BehindView,
   type ClockView,
-  type CopiesView,
+  type ReplicaCountsView,
   type HealthView,
   isRingBehind,
   type LabSettings,
@@ -57,7 +57,7 @@ export interface HealthInput {
   transfers: Iterable<TransferView>
   keys: number
   /** Omitted if replicas are not counted. */
-  copies?: CopiesView | undefined
+  replicaCounts?: ReplicaCountsView | undefined
   losses: LossInput
   starting: { total: number; up: number } | null
   /** The summary counts the active faults, except the cuts of a partition, which it describes separately. */
@@ -248,8 +248,11 @@ function condition(
   if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
   if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)
-  const { keys, copies } = input
-  return { level: 'ideal', ...idealSummary({ live: view.live, keys, copies, fingersWrong, lost: view.lostKeys }) }
+  const { keys, replicaCounts } = input
+  return {
+    level: 'ideal',
+    ...idealSummary({ live: view.live, keys, replicaCounts, fingersWrong, lost: view.lostKeys })
+  }
 }
 
 function moving(nodes: NodeView[], verb: Moving['verb'], input: HealthInput): Moving {

@@ -1,7 +1,13 @@
 /** The health summaries, exactly as the window shows them. */
 import { splitWords } from '../../../shared/caption'
 import { type Id, nodeLabel } from '../../../shared/ids'
-import { type BehindView, type CopiesView, isRingBehind, type LossCause, type LossCounts } from '../../../shared/model'
+import {
+  type BehindView,
+  type ReplicaCountsView,
+  isRingBehind,
+  type LossCause,
+  type LossCounts
+} from '../../../shared/model'
 import { plural, seconds } from '../../../shared/util/words'
 
 export interface Summary {
@@ -39,19 +45,19 @@ export interface Ideal {
   live: number
   keys: number
   /** Replicas per key. Not mentioned if there is only one. */
-  copies?: Pick<CopiesView, 'wanted' | 'short'> | undefined
+  replicaCounts?: Pick<ReplicaCountsView, 'wanted' | 'short'> | undefined
   /** Fingers only speed up lookups, so some may still be converging. */
   fingersWrong: number
   /** Lost keys whose notice is no longer active. */
   lost: number
 }
 
-export function idealSummary({ live, keys, copies, fingersWrong, lost }: Ideal): Summary {
+export function idealSummary({ live, keys, replicaCounts, fingersWrong, lost }: Ideal): Summary {
   const nodes = plural(live, 'node')
   const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
   if (fingersWrong === 0)
     return {
-      sentence: `${nodes} · ring ideal · ${plural(keys, 'key')}${copiesOf(keys, copies)}${end}`,
+      sentence: `${nodes} · ring ideal · ${plural(keys, 'key')}${replicasClause(keys, replicaCounts)}${end}`,
       short: `${nodes} · ideal`
     }
   const fingers = plural(fingersWrong, 'finger')
@@ -59,9 +65,9 @@ export function idealSummary({ live, keys, copies, fingersWrong, lost }: Ideal):
   return { sentence: `${nodes} · ring ideal · ${fingers} still settling${end}`, short }
 }
 
-function copiesOf(keys: number, copies: Ideal['copies']): string {
-  if (copies === undefined || copies.wanted === 1 || keys === 0) return ''
-  const { wanted, short } = copies
+function replicasClause(keys: number, replicaCounts: Ideal['replicaCounts']): string {
+  if (replicaCounts === undefined || replicaCounts.wanted === 1 || keys === 0) return ''
+  const { wanted, short } = replicaCounts
   return short === 0 ? `, ${wanted} copies each` : `, ${short.toLocaleString('en-US')} with fewer than ${wanted} copies`
 }
 

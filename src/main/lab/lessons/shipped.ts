@@ -8,7 +8,7 @@ import modulo from '../../../../resources/lessons/2-modulo.jsonc?raw'
 import fingers from '../../../../resources/lessons/3-fingers.jsonc?raw'
 import joining from '../../../../resources/lessons/4-joining.jsonc?raw'
 import crash from '../../../../resources/lessons/5-crash.jsonc?raw'
-import copies from '../../../../resources/lessons/6-copies.jsonc?raw'
+import replicas from '../../../../resources/lessons/6-copies.jsonc?raw'
 import partition from '../../../../resources/lessons/7-partition.jsonc?raw'
 import invariants from '../../../../resources/lessons/8-invariants.jsonc?raw'
 import clocks from '../../../../resources/lessons/9-clocks.jsonc?raw'
@@ -18,7 +18,7 @@ import raft from '../../../../resources/lessons/12-raft.jsonc?raw'
 import interfering from '../../../../resources/lessons/13-interfering.jsonc?raw'
 
 const TEXTS = [
-  ...[hashing, modulo, fingers, joining, crash, copies, interfering, partition, invariants],
+  ...[hashing, modulo, fingers, joining, crash, replicas, interfering, partition, invariants],
   ...[clocks, machines, kademlia, raft]
 ]
 

@@ -115,28 +115,31 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
   const inReach = (id: Id): boolean => isLive(id) && (side === undefined || side.includes(id))
   // The owner in the unpartitioned ring. During a partition, another node stands in for it on the far side.
   const owner = truth.ownerOf(target) ?? origin
-  const copies = holdersOf(target, owner, nodes).map((node) => ({ node, inReach: inReach(node) }))
-  return { at, next, ...reasonOf(), copies }
+  const replicas = holdersOf(target, owner, nodes).map((node) => ({ node, inReach: inReach(node) }))
+  return { at, next, ...reasonOf(), copies: replicas }
 
   function reasonOf(): Pick<StopView, 'why' | 'help'> {
     const name = nodeLabel(owner)
     if (side !== undefined && !inReach(owner)) {
       const there = health.sides?.find((one) => one.nodes.includes(owner))?.nodes ?? []
-      const canAnswer = copies.filter(({ node }) => there.includes(node)).length * 2 > copies.length
+      const canAnswer = replicas.filter(({ node }) => there.includes(node)).length * 2 > replicas.length
       const alternative = canAnswer ? `, or ask a node on the other side, such as ${name}` : ''
       return {
         why: `Its owner, ${name}, is on the other side of the partition.`,
         help: `Heal the partition${alternative}.`
       }
     }
-    const gone = copies.filter((one) => !one.inReach).length
-    if (copies.length > 1 && gone * 2 >= copies.length)
-      return { why: `${gone} of its ${copies.length} copies are out of reach.`, help: 'Bring one of their nodes back.' }
+    const gone = replicas.filter((one) => !one.inReach).length
+    if (replicas.length > 1 && gone * 2 >= replicas.length)
+      return {
+        why: `${gone} of its ${replicas.length} copies are out of reach.`,
+        help: 'Bring one of their nodes back.'
+      }
     const state = next === null ? undefined : nodes.get(next)?.state
     const who = next === null ? '' : nodeLabel(next)
     if (state === 'hung') {
-      const hasCopies = nodes.get(next as Id)?.views !== undefined
-      const help = hasCopies ? 'Try again soon: other nodes will take over.' : 'Resume it, or declare it gone.'
+      const hasReplicas = nodes.get(next as Id)?.views !== undefined
+      const help = hasReplicas ? 'Try again soon: other nodes will take over.' : 'Resume it, or declare it gone.'
       return { why: `${who} is hung and never answers.`, help }
     }
     if (state !== undefined && !isLive(next as Id))

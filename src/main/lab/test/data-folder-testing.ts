@@ -17,7 +17,7 @@ export class SavedRings {
   readonly #start: Start
   readonly parent = mkdtempSync(join(tmpdir(), 'torus-lab-kept-'))
   readonly #labs: Lab[] = []
-  #copies = 0
+  #folderCount = 0
 
   constructor(start: Start) {
     this.#start = start
@@ -47,7 +47,7 @@ export class SavedRings {
   }
 
   /** A folder made by `make`, which the test may modify. */
-  folder(replicas: number, place = join(this.parent, `copy-${++this.#copies}`)): string {
+  folder(replicas: number, place = join(this.parent, `copy-${++this.#folderCount}`)): string {
     cpSync(this.#made(replicas), place, { recursive: true })
     return place
   }

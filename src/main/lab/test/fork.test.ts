@@ -4,7 +4,7 @@ import { forkResult, type ForkRun } from '../../../shared/api/fork'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabState } from '../../../shared/model'
 import { actsIn } from '../fork/acts'
-import { inMemorySettings, withCopies } from '../settings-store'
+import { inMemorySettings, withReplicas } from '../settings-store'
 import { VirtualLab } from '../virtual-lab'
 import { ok, refusal, send } from './testing'
 
@@ -31,7 +31,7 @@ async function settled(count: number): Promise<LabState> {
 async function ringOf(count: number, keys: number, replicas = 1): Promise<void> {
   lab = new VirtualLab({
     settings: { stabilizeIntervalMs: PERIOD_MS },
-    settingsFile: withCopies(inMemorySettings(), replicas)
+    settingsFile: withReplicas(inMemorySettings(), replicas)
   })
   await ok(lab, 'lab.start', { count, sampleKeys: keys })
   await settled(count)
@@ -193,13 +193,13 @@ test('a ring with more copies, or fewer, makes or drops them', async () => {
     [3, 1]
   ] as const) {
     await ringOf(6, 60, before)
-    const copiesOf = (state: LabState): number =>
-      state.nodes.reduce((sum, { keys, copies = 0 }) => sum + keys + copies, 0)
-    await until(() => copiesOf(lab.model.state()) === 60 * before)
+    const replicasOf = (state: LabState): number =>
+      state.nodes.reduce((sum, { keys, copies: replicas = 0 }) => sum + keys + replicas, 0)
+    await until(() => replicasOf(lab.model.state()) === 60 * before)
     const { atMs } = lab.model.state()
     const request = { atMs, forMs: 20_000, seed: 1, settings: { replicas: after } }
     const { same, changed } = await ok(lab, 'fork.run', request)
-    expect([copiesOf(endOf(same)), copiesOf(endOf(changed))]).toEqual([60 * before, 60 * after])
+    expect([replicasOf(endOf(same)), replicasOf(endOf(changed))]).toEqual([60 * before, 60 * after])
     expect(endOf(changed).health).toMatchObject({ live: 6, lostKeys: 0 })
     await lab.close()
   }
@@ -264,13 +264,15 @@ test('acts are derived from node events, once each', () => {
 test('a fork of a ring with copies begins with them: a crash loses nothing, and the copies are recreated', async () => {
   await ringOf(6, 60, 3)
   const whole = (state: LabState): boolean =>
-    state.nodes.filter(({ state: one }) => one === 'running').reduce((sum, { copies = 0 }) => sum + copies, 0) === 120
+    state.nodes
+      .filter(({ state: one }) => one === 'running')
+      .reduce((sum, { copies: replicas = 0 }) => sum + replicas, 0) === 120
   await until(() => whole(lab.model.state()))
   const { atMs, nodes } = lab.model.state()
   const acts = [{ afterMs: 0, do: 'crash' as const, node: nodes[1]?.id ?? '' }]
   const { same, changed } = await ok(lab, 'fork.run', { atMs, forMs: 8000, seed: 1, acts })
-  expect(same.state.nodes.map(({ id, keys, copies }) => [id, keys, copies])).toEqual(
-    nodes.map(({ id, keys, copies }) => [id, keys, copies])
+  expect(same.state.nodes.map(({ id, keys, copies: replicas }) => [id, keys, replicas])).toEqual(
+    nodes.map(({ id, keys, copies: replicas }) => [id, keys, replicas])
   )
   const end = endOf(changed)
   expect(end.health).toMatchObject({ level: 'ideal', live: 5, lostKeys: 0 })

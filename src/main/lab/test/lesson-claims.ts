@@ -195,7 +195,7 @@ const crash: Steps = [
   ({ is }) => ({ phrases: [`${is.live.length} live nodes and ${keys(is.rows.length)}`] })
 ]
 
-const copies: Steps = [
+const replicas: Steps = [
   ({ was, is }) => ({
     answer: keys(was.keysOf('5e91')),
     phrases: [`of the ${keys(was.rows.length)}`, `${keys(was.keysOf('5e91'))} are lost`],
@@ -403,7 +403,7 @@ export const CLAIMS: Readonly<Record<string, { steps: Steps; quiz: readonly stri
   fingers: { steps: fingers, quiz: ['Twice as long', 'log2 N'] },
   joining: { steps: joining, quiz: ['Stabilization', 'No'] },
   crash: { steps: crash, quiz: ['A connection is refused', 'Pointers to the next nodes'] },
-  copies: { steps: copies, quiz: ['One', 'Those nodes hold all its copies'] },
+  copies: { steps: replicas, quiz: ['One', 'Those nodes hold all its copies'] },
   interfering: { steps: interfering, quiz: ['Stabilization sends it again', 'The keys of the crashed node'] },
   partition: { steps: partition, quiz: ['What to give up', 'Both are accepted'] },
   invariants: { steps: invariants, quiz: ['No', 'The lab'] },

@@ -50,34 +50,34 @@ async function expectWithin(limit: number, fill: () => object | Promise<object>)
   expect(held).toBeGreaterThan(limit * 0.6)
 }
 
-/** Write `n` of a key, as each of `copies` nodes decodes it from a message. */
-function replicasOf(key: string, valueBytes: number, n: number, copies: number): StoredRecord[] {
+/** Write `n` of a key, as each of `replicas` nodes decodes it from a message. */
+function replicasOf(key: string, valueBytes: number, n: number, replicas: number): StoredRecord[] {
   const version = { wallMs: 1.8e12 + n, counter: 0, writer: NODES[0]! }
   const fields = { key, keyId: hashId(SPACE_160, key), version, operation: `${n}`.padStart(20, 'o') }
   const bytes = Buffer.from(
     encode(SPACE_160, recordMessage, recordWith({ ...fields, value: new Uint8Array(valueBytes) }))
   )
-  return Array.from({ length: copies }, () => decode(SPACE_160, recordMessage, bytes))
+  return Array.from({ length: replicas }, () => decode(SPACE_160, recordMessage, bytes))
 }
 
 /** Keys of at least `bytes` bytes. One character outside Latin-1 doubles the size of a string. */
 const keyOf = (n: number, bytes: number): string => (bytes === 0 ? `${n}` : `€${n}`.padEnd(bytes - 2, 'k'))
 
 const ITEMS = [
-  { keyBytes: 0, valueBytes: 1, copies: 1 },
-  { keyBytes: 0, valueBytes: 100, copies: 3 },
-  { keyBytes: MAX_KEY_BYTES, valueBytes: 5000, copies: 1 },
-  { keyBytes: 0, valueBytes: MAX_VALUE_BYTES, copies: 3 }
+  { keyBytes: 0, valueBytes: 1, replicas: 1 },
+  { keyBytes: 0, valueBytes: 100, replicas: 3 },
+  { keyBytes: MAX_KEY_BYTES, valueBytes: 5000, replicas: 1 },
+  { keyBytes: 0, valueBytes: MAX_VALUE_BYTES, replicas: 3 }
 ]
 
-test.each(ITEMS)('the key history, with %j', async ({ keyBytes, valueBytes, copies }) => {
+test.each(ITEMS)('the key history, with %j', async ({ keyBytes, valueBytes, replicas }) => {
   await expectWithin(limits.MAX_KEY_CHANGE_BYTES, async () => {
     let atMs = 0.5
     const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => atMs++ })
     // Until the history has turned over three times.
     for (let n = 0; index.history.fromMs < (atMs * 3) / 4 || n < 20; n++) {
       const key = keyOf(n, keyBytes)
-      replicasOf(key, valueBytes, n, copies).forEach((replica, i) => index.written(NODES[i]!, replica))
+      replicasOf(key, valueBytes, n, replicas).forEach((replica, i) => index.written(NODES[i]!, replica))
       // A query must not pin what it saw.
       if (n === 0) await index.history.at(Infinity, 0, () => index.held())
       for (const node of NODES) index.dropped(node, key)
@@ -87,21 +87,21 @@ test.each(ITEMS)('the key history, with %j', async ({ keyBytes, valueBytes, copi
   })
 })
 
-test.each(ITEMS)('the stores of a process, with %j', async ({ keyBytes, valueBytes, copies }) => {
+test.each(ITEMS)('the stores of a process, with %j', async ({ keyBytes, valueBytes, replicas }) => {
   const replicaBytes = 256 + 2 * keyBytes + valueBytes + 6
-  const replicas = Math.min(
+  const most = Math.min(
     limits.MAX_STORED_RECORDS,
-    limits.MAX_STORED_KEYS * copies,
+    limits.MAX_STORED_KEYS * replicas,
     limits.MAX_STORED_BYTES / replicaBytes
   )
-  await expectWithin(replicas * (replicaBytes + REPLICA_BYTES), () => {
+  await expectWithin(most * (replicaBytes + REPLICA_BYTES), () => {
     const budget = new StoreBudget()
     const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0, forgets: true })
     const stores = NODES.map((node) => new StoreListener(new MemoryStore(), node, index, budget).store)
     expect(() => {
       for (let n = 0; ; n++) {
-        stores[0]!.check(copies * valueBytes)
-        replicasOf(keyOf(n, keyBytes), valueBytes, n, copies).forEach((replica, i) => stores[i]!.set(replica))
+        stores[0]!.check(replicas * valueBytes)
+        replicasOf(keyOf(n, keyBytes), valueBytes, n, replicas).forEach((replica, i) => stores[i]!.set(replica))
       }
     }).toThrow('full')
     // A running ring has built its sorted lists and Merkle trees.

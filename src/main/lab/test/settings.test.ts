@@ -8,7 +8,7 @@ import { InlineHost } from '../../host/inline-host'
 import type { HostOptions } from '../../host/protocol/connection'
 import { createLab } from '../create-lab'
 import { openSettings } from '../settings-file'
-import { withCopies } from '../settings-store'
+import { withReplicas } from '../settings-store'
 import { inlineLab, ok, PROTO_DIR, refusal, settled } from './testing'
 
 let folder = ''
@@ -163,7 +163,7 @@ describe('a settings file', () => {
 
 it('an overridden number of copies lasts for the run, is not saved, and ends when the user chooses one', () => {
   const file = openSettings(folder)
-  const run = withCopies(file, 1)
+  const run = withReplicas(file, 1)
   run.keep({ ...run.view().kept, nodes: 5 })
   expect(run.view().kept).toMatchObject({ nodes: 5, replicas: 1 })
   expect(openSettings(folder).view().kept).toMatchObject({ nodes: 5, replicas: DEFAULT_SAVED_SETTINGS.replicas })
@@ -240,12 +240,12 @@ describe('the settings of a lab', () => {
     const held = () => [...lab.model.nodes.values()].reduce((sum, node) => sum + node.keys + (node.copies ?? 0), 0)
     const members = () =>
       [...lab.model.nodes.values()].flatMap(({ views = [] }) => views.map((view) => view.members.length))
-    for (const copies of [3, 1, 2]) {
-      await ok(lab, 'settings.set', { replicas: copies })
+    for (const replicas of [3, 1, 2]) {
+      await ok(lab, 'settings.set', { replicas })
       await Promise.all(keys.map(put))
-      await expect.poll(() => lab.model.settings.replicas).toBe(copies)
-      await expect.poll(held).toBe(copies * keys.length)
-      await expect.poll(members).toEqual(copies === 1 ? [] : Array(5).fill(copies))
+      await expect.poll(() => lab.model.settings.replicas).toBe(replicas)
+      await expect.poll(held).toBe(replicas * keys.length)
+      await expect.poll(members).toEqual(replicas === 1 ? [] : Array(5).fill(replicas))
     }
     const [victim = ''] = [...lab.model.nodes.keys()]
     expect((await ok(lab, 'node.crash', { node: victim })).keysLost).toBe(0)

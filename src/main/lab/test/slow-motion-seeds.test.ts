@@ -177,7 +177,11 @@ test.each(SEEDS)('with faults, the invariants hold and all histories are lineari
     await run.wait(forMs)
     // One fault at a time: the next crash must not take a second copy of a key.
     do await run.wait(500)
-    while (lab.model.health.level !== 'ideal' || lab.model.live().length < NODES || lab.model.copies?.short !== 0)
+    while (
+      lab.model.health.level !== 'ideal' ||
+      lab.model.live().length < NODES ||
+      lab.model.replicaCounts?.short !== 0
+    )
   })
   expect(run.violations).toEqual([])
 })

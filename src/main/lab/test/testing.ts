@@ -18,7 +18,7 @@ import { InlineHost } from '../../host/inline-host'
 import type { HostOp, HostRequest, HostResponse } from '../../host/protocol/operations'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
-import { inMemorySettings, withCopies } from '../settings-store'
+import { inMemorySettings, withReplicas } from '../settings-store'
 import { VirtualLab } from '../virtual-lab'
 
 export const PROTO_DIR = fileURLToPath(new URL('../../../../proto', import.meta.url))
@@ -54,7 +54,7 @@ class SocketlessLab extends VirtualLab {
 
 /** Like `inlineLab`, but on virtual time, for tests that need neither a socket nor a disk. Wait with `waitFor`. */
 export function virtualLab(settings: Partial<LabSettings> = {}): VirtualLab {
-  return new SocketlessLab({ settings, settingsFile: withCopies(inMemorySettings(), settings.replicas ?? 1) })
+  return new SocketlessLab({ settings, settingsFile: withReplicas(inMemorySettings(), settings.replicas ?? 1) })
 }
 
 /** A host that fails the operations listed in `next`. For one with several steps, name the step (`replace end`). */

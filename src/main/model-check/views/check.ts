@@ -12,7 +12,7 @@ import { type Budget, covers, IDS, start, type World } from './world'
 export interface ViewCheckOptions {
   readonly budget: Budget
   /** The replication factor. Default: 3. */
-  readonly copies?: number
+  readonly replicas?: number
   readonly rules?: ViewRules
   /** The names of moves to apply first, so that the search starts deeper. */
   readonly after?: readonly string[]
@@ -28,7 +28,7 @@ export interface ViewReport extends Exploration {
 /** Checks view changes exhaustively. Stops at the first violation. */
 export function checkViews({
   budget,
-  copies = 3,
+  replicas = 3,
   rules = RULES,
   after = [],
   maxStates = 2 ** 22
@@ -44,7 +44,7 @@ export function checkViews({
       return broken
     }
   }
-  const report = explore(model, played(model, start(budget, copies), after), maxStates)
+  const report = explore(model, played(model, start(budget, replicas), after), maxStates)
   return { ...report, views: views.size }
 }
 
@@ -57,7 +57,7 @@ function brokenIn(world: World, rules: ViewRules): string {
   if (views.some((view) => view.lossy)) return ''
   const { nodes, acknowledged, crashed } = world
   const newest = views.filter(covers).sort((a, b) => b.epoch - a.epoch)[0]
-  if (newest !== undefined && crashed < majorityOf(world.copies)) {
+  if (newest !== undefined && crashed < majorityOf(world.replicas)) {
     const incarnations = new Set(newest.members.map((one) => one.life))
     const isHeld = nodes.some(
       ({ isUp, replica, held }) => isUp && incarnations.has(replica.self.life) && held.write >= acknowledged

@@ -159,7 +159,7 @@ export class Moves {
       self: memberOf(world.nodes, at),
       predecessor: IDS[others[others.length - 1] ?? at] as Id,
       successors: others.map((one) => IDS[one] as Id),
-      replicas: world.copies,
+      replicas: world.replicas,
       isForeign: () => false,
       leaves: false,
       machineOf: () => null,
@@ -332,7 +332,7 @@ export class Moves {
   #advance(world: World, at: number, pending: Pending): World {
     const node = this.#node(world, at)
     const members =
-      node.replica.acceptors.find(({ view }) => sameView(view, pending.view))?.view.members.length ?? world.copies
+      node.replica.acceptors.find(({ view }) => sameView(view, pending.view))?.view.members.length ?? world.replicas
     if (pending.granted.length < majorityOf(members)) return world
     const { copy } = pending
     // A node that has promised accepts no writes: the write starts again in the next view.

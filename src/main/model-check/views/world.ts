@@ -60,7 +60,7 @@ export interface World {
   readonly decisions: readonly ViewDecision[]
   readonly left: Budget
   /** n, the replication factor. */
-  readonly copies: number
+  readonly replicas: number
   readonly written: number
   /** The last write that was acknowledged. */
   readonly acknowledged: number
@@ -80,10 +80,10 @@ export function fresh(at: number, restarts: number, isUp: boolean): Node {
   return { isUp, replica, held: NOTHING, clock: 0, change: null, pending: null }
 }
 
-/** The initial state: the third node coordinates the key's view of `copies` members, and write 1 is acknowledged. */
-export function start(left: Budget, copies: number): World {
+/** The initial state: the third node coordinates the key's view of `replicas` members, and write 1 is acknowledged. */
+export function start(left: Budget, replicas: number): World {
   const nodes = IDS.map((_, at) => fresh(at, 0, true))
-  const holders = [2, 3, 0].slice(0, copies)
+  const holders = [2, 3, 0].slice(0, replicas)
   const members = holders.map((at) => memberOf(nodes, at))
   const view: View = { start: '2', end: '6', epoch: 1, members, ...NO_PAST }
   const copy = { write: 1, version: 1 }
@@ -91,7 +91,7 @@ export function start(left: Budget, copies: number): World {
     const replica = install(node.replica, [view])
     return holders.includes(at) ? { ...node, replica, held: copy, clock: at === 2 ? AHEAD : 1 } : { ...node, replica }
   })
-  return { nodes: begun, decisions: [], left, copies, written: 1, acknowledged: 1, crashed: 0 }
+  return { nodes: begun, decisions: [], left, replicas, written: 1, acknowledged: 1, crashed: 0 }
 }
 
 export const newer = (a: Copy, b: Copy): Copy => (b.version > a.version ? b : a)

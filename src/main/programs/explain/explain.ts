@@ -2,7 +2,7 @@
 import type { Evidence } from '../judge/evidence'
 import type { Violation } from '../judge/violation'
 import { hiddenFailure } from './answers'
-import { tooManyCopies, tooManyKeys } from './copies'
+import { tooManyReplicas, tooManyKeys } from './replicas'
 import { unmetExpectation } from './expectations'
 import { failedRequest, misdirectedKey, misplacedDelete, misplacedWrite, missingKeys, wrongRead } from './keys'
 import { failedLeave, hiddenLeaveFailure, keysLeftBehind, staleNeighbor } from './leave'
@@ -51,7 +51,7 @@ export function explain(evidence: Evidence, violation: Violation, isRightAlone =
     case 'keys-left-behind':
       return keysLeftBehind(evidence, violation)
     case 'too-many-copies':
-      return tooManyCopies(evidence, violation)
+      return tooManyReplicas(evidence, violation)
     case 'too-many-keys':
       return tooManyKeys(evidence, violation)
   }

@@ -17,7 +17,7 @@ import {
 import type { ViolationOf } from '../judge/violation'
 import type { Step, Trace } from '../ring'
 import { causeIn, firstAttempt, requestFailure } from './calls'
-import { lostWithOwner } from './copies'
+import { lostWithOwner } from './replicas'
 import { ago, fate, type Finding } from './finding'
 import { code, errorText, trigger } from './words'
 

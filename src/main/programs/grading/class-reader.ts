@@ -20,7 +20,7 @@ export class ClassReader {
   readonly #scratch: string
   readonly #programFiles: readonly string[]
   readonly #listZip: ZipLister
-  #copies = 0
+  #archiveCount = 0
 
   /** A folder that has one of `programFiles` is a student's. The entries can be read while `scratch` exists. */
   constructor(scratch: string, programFiles: readonly string[], listZip: ZipLister) {
@@ -57,7 +57,7 @@ export class ClassReader {
   }
 
   #nextCopy(): string {
-    return join(this.#scratch, `${++this.#copies}.zip`)
+    return join(this.#scratch, `${++this.#archiveCount}.zip`)
   }
 
   #namesStudent(item: Entry): boolean {

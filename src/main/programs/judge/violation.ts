@@ -36,8 +36,8 @@ export type Violation =
   | { kind: 'stale-neighbor'; leave: Call; neighbor: Id; pointer: 'successor' | 'predecessor' }
   /** After a leave, the successor reports fewer keys than it owns. */
   | { kind: 'keys-left-behind'; leave: Call; successor: Id; owned: number }
-  /** `copies` are the steps in which other nodes than the owner first received the value, in order. */
-  | { kind: 'too-many-copies'; write: ClientRequest; copies: readonly Step[]; limit: number }
+  /** `replicas` are the steps in which other nodes than the owner first received the value, in order. */
+  | { kind: 'too-many-copies'; write: ClientRequest; replicas: readonly Step[]; limit: number }
   /** The nodes together report more than `limit` times the written keys. */
   | { kind: 'too-many-keys'; stored: number; written: number; limit: number }
 

@@ -25,7 +25,7 @@ vi.mock('node:fs/promises', { spy: true })
 const RECORDS = 300
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-damage-'))
 const FORGOTTEN = [{ start: '1', end: '5', wallMs: 1_700_000_000_000 }]
-let copies = 0
+let folderCount = 0
 
 const recordAt = (i: number): StoredRecord => ({
   ...recordOf((i % 16).toString(16), i % 256, ` ${i}`),
@@ -54,7 +54,7 @@ async function found(folder: string): Promise<Found> {
 
 /** A copy of the prepared folder, with the file of the given kind that holds the records. */
 function copyOf(made: string, kind: string): { folder: string; file: string } {
-  const folder = join(parent, `copy-${++copies}`)
+  const folder = join(parent, `copy-${++folderCount}`)
   cpSync(join(parent, made), folder, { recursive: true })
   const names = readdirSync(folder).filter((name) => name.endsWith(kind))
   const [largest = ''] = names.sort((a, b) => statSync(join(folder, b)).size - statSync(join(folder, a)).size)

@@ -26,7 +26,7 @@ export class AckedWrites {
   /** The acknowledgement of such a version may still be in flight. */
   readonly #destroyed = new Map<Id, Destroyed>()
   /** The newest version of each key of which a replica was destroyed, and when. */
-  readonly #copies = new Map<Id, { version: Version; atMs: number }>()
+  readonly #replicas = new Map<Id, { version: Version; atMs: number }>()
   /** Total acknowledged writes, and debts whose last replica was destroyed. */
   acknowledged = 0
   forgiven = 0
@@ -46,9 +46,9 @@ export class AckedWrites {
   /** `disk` is destroyed and `others` survive: forgives the writes that no disk holds any more. */
   destroy(disk: Store, others: readonly Store[], atMs: number): void {
     for (const { keyId, key, version } of disk.range('', '')) {
-      const known = this.#copies.get(keyId)
+      const known = this.#replicas.get(keyId)
       if (known === undefined || compareVersions(version, known.version) >= 0)
-        this.#copies.set(keyId, { version, atMs })
+        this.#replicas.set(keyId, { version, atMs })
       this.#forgive({ keyId, key, version }, others)
     }
   }
@@ -59,8 +59,8 @@ export class AckedWrites {
    */
   cutOff(held: Store, left: readonly Store[]): void {
     for (const { keyId, key } of held.range('', '')) {
-      const copy = this.#copies.get(keyId)
-      if (copy !== undefined) this.#forgive({ keyId, key, version: copy.version }, left)
+      const replica = this.#replicas.get(keyId)
+      if (replica !== undefined) this.#forgive({ keyId, key, version: replica.version }, left)
     }
   }
 
@@ -83,8 +83,12 @@ export class AckedWrites {
 
   /** Whether a replica at least as new as `version` was destroyed shortly before `atMs`, or later. */
   wasDestroyed(keyId: Id, version: Version, atMs: number): boolean {
-    const copy = this.#copies.get(keyId)
-    return copy !== undefined && compareVersions(copy.version, version) >= 0 && copy.atMs + MESSAGE_LIFETIME_MS >= atMs
+    const replica = this.#replicas.get(keyId)
+    return (
+      replica !== undefined &&
+      compareVersions(replica.version, version) >= 0 &&
+      replica.atMs + MESSAGE_LIFETIME_MS >= atMs
+    )
   }
 
   /**
@@ -92,9 +96,9 @@ export class AckedWrites {
    * flight: then the last replica is gone, and no node is at fault.
    */
   drop(keyId: Id, key: string, disks: readonly Store[], atMs: number): void {
-    const copy = this.#copies.get(keyId)
-    if (copy === undefined || copy.atMs + MESSAGE_LIFETIME_MS < atMs) return
-    this.#forgive({ keyId, key, version: copy.version }, disks)
+    const replica = this.#replicas.get(keyId)
+    if (replica === undefined || replica.atMs + MESSAGE_LIFETIME_MS < atMs) return
+    this.#forgive({ keyId, key, version: replica.version }, disks)
   }
 }
 

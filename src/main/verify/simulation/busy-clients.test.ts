@@ -63,10 +63,10 @@ test('an acknowledgement that names more copies than there are is noticed', asyn
   let outcome: RequestOutcome | undefined
   void node.put('key-0', new Uint8Array(1), 0, 5000, 'all').then((one) => (outcome = one))
   await world.clock.run(5000, () => outcome !== undefined)
-  const { version, copies } = outcome as RequestOutcome
+  const { version, replicas } = outcome as RequestOutcome
   const record = { keyId: world.hash('key-0'), key: 'key-0', version: version as Version }
-  world.data.heldBy(record, copies)
+  world.data.heldBy(record, replicas)
   expect(world.data.fault).toBeNull()
-  world.data.heldBy(record, copies + 1)
+  world.data.heldBy(record, replicas + 1)
   expect(world.data.fault).toMatchObject({ predicate: 'K9 copies as said' })
 })

@@ -135,8 +135,8 @@ class Client {
     data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
     if (reply === null || version === null) return false
     ledger.acknowledge(keyId, key, version)
-    if (this.#world.ends === ends)
-      data.heldBy({ keyId, key, version }, Math.max(1, 'copies' in reply ? reply.copies : 0))
+    const replicas = 'replicas' in reply ? reply.replicas : 'copies' in reply ? reply.copies : 0
+    if (this.#world.ends === ends) data.heldBy({ keyId, key, version }, Math.max(1, replicas))
     return true
   }
 

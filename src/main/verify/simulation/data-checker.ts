@@ -197,7 +197,7 @@ export class DataChecker {
   }
 
   /** K9: as many nodes as the acknowledgement claims have held the write, on disk if they have one. */
-  heldBy(record: Pick<StoredRecord, 'keyId' | 'key' | 'version'>, copies: number): void {
+  heldBy(record: Pick<StoredRecord, 'keyId' | 'key' | 'version'>, replicas: number): void {
     const { keyId, key, version } = record
     const holders = this.#world.slots.filter((slot) => {
       const dropped = this.#dropped.get(slot)?.get(key)
@@ -206,9 +206,9 @@ export class DataChecker {
         (dropped && compareVersions(dropped.version, version) >= 0) === true
       )
     })
-    if (holders.length >= copies) return
+    if (holders.length >= replicas) return
     const who = holders.map(name).join(', ')
-    this.found('K9 copies as said', `${key} was acknowledged on ${copies} copies, but held by ${who || 'no node'}`)
+    this.found('K9 copies as said', `${key} was acknowledged on ${replicas} copies, but held by ${who || 'no node'}`)
   }
 
   /** K6: replaced and expired values do not come back. `newest` and `sinceMs` refer to the start of the read. */

@@ -244,11 +244,11 @@ function withBusyClients(usual: Profile, events: number, random: SimRandom): Pro
 }
 
 /** The replication factors that a seed may draw, weighted towards the usual one. */
-const COPIES = [2, 3, 3, 3, 5]
+const REPLICAS = [2, 3, 3, 3, 5]
 
 /** Draws a seed's replication factor, without affecting its other draws. */
-export function copiesOf(seed: number): number {
-  return new SimRandom(`${seed}/copies`).pick(COPIES)
+export function replicasOf(seed: number): number {
+  return new SimRandom(`${seed}/copies`).pick(REPLICAS)
 }
 
 function planFaults(seed: number, clean: boolean, events: number): PlannedFault[] {

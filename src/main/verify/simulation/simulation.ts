@@ -63,8 +63,8 @@ const FAULTS_LIMIT_MS = 3_600_000
 /** How long the healed ring must stay unchanged, ms. */
 const STAYS_MS = 6000
 /** How long missing replicas may take to appear once the ring is at rest, and the polling interval, ms. */
-const COPIES_LIMIT_MS = 60_000
-const COPIES_POLL_MS = 100
+const REPLICAS_LIMIT_MS = 60_000
+const REPLICAS_POLL_MS = 100
 /** Timeout of each read in the final check, ms. */
 const READ_LIMIT_MS = 10_000
 /**
@@ -129,7 +129,7 @@ class Simulation {
       await this.#faults()
       if (this.#failure === null) await this.#heals()
       if (this.#failure === null) await this.#answersWereRight()
-      if (this.#failure === null) await this.#copiesAreThere()
+      if (this.#failure === null) await this.#awaitReplication()
       if (this.#failure === null) await this.#keysAreThere()
     } catch (cause) {
       this.#fail('crash', 'node code', describe(cause))
@@ -297,8 +297,8 @@ class Simulation {
       .map(
         ({ slot, beliefs }) => `${name(slot)} is ${slot.node?.state} and serves from ${beliefs?.servedFrom?.slice(-4)}`
       )
-    const copies = this.#world.views.wrong().slice(0, 5)
-    return [...pointers, ...serving, ...copies].join('; ')
+    const views = this.#world.views.wrong().slice(0, 5)
+    return [...pointers, ...serving, ...views].join('; ')
   }
 
   /** Every acknowledged write with a surviving replica is held by a live node, and can be read through the ring. */
@@ -344,7 +344,7 @@ class Simulation {
       if (data.histories.beganAnewSince(key, clock.now() - HOME_MS)) {
         // A read may still miss it, so retry after the other keys.
         debts.push(debt)
-        await clock.run(COPIES_POLL_MS, () => false)
+        await clock.run(REPLICAS_POLL_MS, () => false)
         continue
       }
       const holders = this.#world.up().filter((slot) => holds(slot.store, keyId, key, newest?.version ?? version))
@@ -364,17 +364,17 @@ class Simulation {
   }
 
   /** Every range has all its replicas, and they are identical, unless a silent host blocks a view. */
-  async #copiesAreThere(): Promise<void> {
+  async #awaitReplication(): Promise<void> {
     const { views, clock } = this.#world
     if (this.#world.isStuck()) return
-    const endMs = clock.now() + COPIES_LIMIT_MS
+    const endMs = clock.now() + REPLICAS_LIMIT_MS
     while (views.wrong().length > 0) {
       if (clock.now() >= endMs) {
         const [crowded] = views.crowded()
         if (crowded !== undefined) return this.#fail('liveness', 'M1 copies on different machines', crowded)
         return this.#fail('liveness', 'V2 copies everywhere and the same', views.wrong().slice(0, 3).join('; '))
       }
-      await clock.run(COPIES_POLL_MS, () => {
+      await clock.run(REPLICAS_POLL_MS, () => {
         this.#after()
         return this.#failure !== null
       })

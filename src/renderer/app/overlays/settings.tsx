@@ -142,7 +142,7 @@ function AtStart() {
         {isProgram ? null : <FingersOnly />}
         {isProgram ? null : <PeriodicOnly />}
       </section>
-      {isProgram ? null : <Copies kept={kept} usual={defaults.replicas} />}
+      {isProgram ? null : <Replicas kept={kept} usual={defaults.replicas} />}
       <section aria-label="Next start">
         <h3 className="dialog-sub">Next start</h3>
         <NumberRow
@@ -186,7 +186,7 @@ function ThreadsAndDisk({ kept }: { kept: SavedSettings }) {
 }
 
 /** The replication factor, and how many replicas a request waits for. */
-function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
+function Replicas({ kept, usual }: { kept: SavedSettings; usual: number }) {
   const now = useLab((lab) => lab.settings.replicas ?? 1)
   const live = useLab((lab) => lab.health.live)
   const later =
@@ -209,10 +209,10 @@ function Copies({ kept, usual }: { kept: SavedSettings; usual: number }) {
         <Row label="Requests">
           <ConsistencyField
             value={kept}
-            copies={kept.replicas}
+            replicas={kept.replicas}
             onChange={({ writes, reads }) => void changeSettings({ writes, reads })}
           />
-          <ConsistencyPromise value={kept} copies={kept.replicas} />
+          <ConsistencyPromise value={kept} replicas={kept.replicas} />
         </Row>
       )}
     </section>

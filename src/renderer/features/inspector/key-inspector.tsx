@@ -25,7 +25,7 @@ import { ownerReason, resultLine } from '../../state/text/lookups'
 import type { RawValue } from '../../state/text/value'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
-import { KeyCopies } from './key-copies'
+import { KeyReplicas } from './key-replicas'
 import { NodeLink } from '../../widgets/node-link'
 import { ValueView } from '../../widgets/value-view'
 import { Waterfall } from './waterfall'
@@ -76,7 +76,7 @@ export function KeyInspector({ name, id }: { name: string; id: Id }) {
               </p>
             </section>
           )}
-          {history?.copies === undefined ? null : <KeyCopies id={id} copies={history.copies} />}
+          {history?.copies === undefined ? null : <KeyReplicas id={id} replicas={history.copies} />}
           {history === null ? null : <KeyHistory id={id} history={history} />}
           {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
           {value === null || hidesValues ? null : <ValueView value={value} />}

@@ -21,7 +21,7 @@ import {
 } from '../../state/text/lookups'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
-import { LookupCopies, Stopped, useContacted } from './lookup-copies'
+import { LookupReplicas, Stopped, useContacted } from './lookup-replicas'
 import { MomentLink } from '../../widgets/moment-link'
 import { NodeLink } from '../../widgets/node-link'
 import { ValueView } from '../../widgets/value-view'
@@ -83,7 +83,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
             ) : null}
             <KademliaButton lookup={lookup} />
           </section>
-          <LookupCopies lookup={lookup} contacted={contacted} />
+          <LookupReplicas lookup={lookup} contacted={contacted} />
           <Stopped lookup={lookup} />
           {value === null ? null : <ValueView value={value} />}
           {lookup.stopped === undefined ? <WhyHops lookup={lookup} moment={moment} /> : null}

@@ -97,7 +97,7 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
   const hasJoined = node.state !== 'starting' || !isProgramNode(node)
   const owns = up && hasJoined && node.state !== 'hung' && from !== null && share !== null
   // With replication, other nodes serve its keys.
-  const isOnlyCopy = node.keys > 0 && node.views === undefined
+  const isOnlyReplica = node.keys > 0 && node.views === undefined
   return (
     <dl className="facts section">
       <Fact name="Owns">
@@ -109,7 +109,7 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
             {` · ${percent(share)} · ${node.outside === true ? 'keys unknown' : plural(node.keys, 'key')}`}
           </>
         ) : (
-          `nothing${isOnlyCopy ? `; ${plural(node.keys, 'key')} unreachable` : ''}${up || !node.kept ? '' : `; ${plural(node.kept, 'key')} saved on disk`}`
+          `nothing${isOnlyReplica ? `; ${plural(node.keys, 'key')} unreachable` : ''}${up || !node.kept ? '' : `; ${plural(node.kept, 'key')} saved on disk`}`
         )}
       </Fact>
       {node.machine === undefined ? null : <MachineFact name={node.machine} />}

@@ -24,7 +24,7 @@ export function Figure({ figure, run }: { figure: FigureName; run: LessonRun }) 
     case 'lists':
       return <Lists />
     case 'copies':
-      return <Copies />
+      return <Replicas />
     case 'invariants':
       return <Invariants />
     case 'sides':
@@ -151,7 +151,7 @@ function Lists() {
 }
 
 /** How many keys each node holds. */
-function Copies() {
+function Replicas() {
   const nodes = useLab((lab) => lab.nodes)
   const most = nodes.reduce((max, node) => Math.max(max, node.keys), 1)
   return (

@@ -23,7 +23,7 @@ export function RequestDetails() {
     <div className="request-details" role="group" aria-label="Request options">
       {form.op === 'put' ? <ValueField /> : null}
       {form.op === 'put' && !isProgram ? <TtlField /> : null}
-      <Copies />
+      <Replicas />
       <FromField />
       {problem === null ? null : (
         <p className="tone-bad" role="alert">
@@ -75,20 +75,20 @@ function TtlField() {
 }
 
 /** How many replicas the request waits for, and the resulting guarantee. Hidden without replication. */
-function Copies() {
-  const copies = useLab((lab) => lab.settings.replicas ?? 1)
+function Replicas() {
+  const replicas = useLab((lab) => lab.settings.replicas ?? 1)
   const saved = useWindow((state) => state.settings?.kept ?? DEFAULTS)
   const value = useWindow((state) => state.request.consistency) ?? saved
-  if (copies === 1) return null
+  if (replicas === 1) return null
   return (
     <>
       <div className="form-row tall-row">
         <span className="label" aria-hidden="true">
           Wait for
         </span>
-        <ConsistencyField value={value} copies={copies} onChange={(consistency) => editRequest({ consistency })} />
+        <ConsistencyField value={value} replicas={replicas} onChange={(consistency) => editRequest({ consistency })} />
       </div>
-      <ConsistencyPromise value={value} copies={copies} />
+      <ConsistencyPromise value={value} replicas={replicas} />
     </>
   )
 }

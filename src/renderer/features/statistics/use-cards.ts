@@ -1,6 +1,6 @@
 /** The cards of the Statistics tab, recomputed at most once per second of lab time. */
 import { useMemo } from 'react'
-import type { CopiesView, LagView, LookupView, NodeView } from '../../../shared/model'
+import type { ReplicaCountsView, LagView, LookupView, NodeView } from '../../../shared/model'
 import { useLab } from '../../state/window/lab'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count, plural } from '../../../shared/util/words'
@@ -49,7 +49,7 @@ export function useCards(): { cards: Figures[]; sample: string } {
   const total = useLab((lab) => lab.load.bytes)
   const dropped = useLab((lab) => lab.droppedTraffic)
   const gaps = useLab((lab) => lab.gaps.length)
-  const copies = useLab((lab) => lab.copies)
+  const replicaCounts = useLab((lab) => lab.copies)
   const lost = useLab((lab) => lab.health.lostKeys)
   const second = useLab((lab) => Math.floor(lab.atMs / 1000) * 1000)
   return useMemo(() => {
@@ -57,7 +57,7 @@ export function useCards(): { cards: Figures[]; sample: string } {
     const live = nodes.filter((node) => node.state === 'running').length
     const cards = [
       nowCard({ recent: recent.slice(-RATE_SECONDS), lags, total, dropped, gaps, second }),
-      ...(copies === undefined || copies.wanted === 1 ? [] : [copiesCard(copies, lost)]),
+      ...(replicaCounts === undefined || replicaCounts.wanted === 1 ? [] : [replicasCard(replicaCounts, lost)]),
       latencyCard(lookups),
       hopsCard(lookups, live),
       keysCard(nodes, keys, bits),
@@ -68,7 +68,7 @@ export function useCards(): { cards: Figures[]; sample: string } {
       secondsCard(['Events not sent', 'events'], recent, (sample) => sample.dropped, count)
     ]
     return { cards, sample: lookups.length === 1 ? 'request' : plural(lookups.length, 'request') }
-  }, [lookups, nodes, keys, bits, seconds, lags, total, dropped, gaps, copies, lost, second])
+  }, [lookups, nodes, keys, bits, seconds, lags, total, dropped, gaps, replicaCounts, lost, second])
 }
 
 function nowCard(now: {
@@ -95,7 +95,7 @@ function nowCard(now: {
   return { title: 'Now', note, heads: ['figure', 'value'], rows, bars: null, empty: '', words: count }
 }
 
-function copiesCard({ wanted, short, repaired, acknowledged, staleReads }: CopiesView, lost: number): Figures {
+function replicasCard({ wanted, short, repaired, acknowledged, staleReads }: ReplicaCountsView, lost: number): Figures {
   const rows = [
     ['writes acknowledged', count(acknowledged)],
     ['keys lost now', count(lost)],

@@ -22,7 +22,7 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     settings,
     keys,
     density,
-    copies,
+    copies: replicaCounts,
     health
   } = batch
   const changes = removedNodes.length + transfers.length + tasks.length + droppedPulses
@@ -38,7 +38,7 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     settings,
     keys,
     density,
-    copies
+    replicaCounts
   ].every((change) => change === undefined)
   return (
     changes === 0 &&

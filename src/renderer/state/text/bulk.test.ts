@@ -6,8 +6,8 @@ import { nodeView } from '../../test/node-view'
 const node = (id: string, state: NodeState = 'running') => nodeView(id, { state })
 
 const NODES = ['10', '20', '30', '40', '50'].map((id) => node(id))
-const effects = (act: ManyAct, ids: string[], onlyCopies: number | null, listLength = 3) =>
-  consequences({ act, nodes: NODES, chosen: NODES.filter(({ id }) => ids.includes(id)), onlyCopies, listLength })
+const effects = (act: ManyAct, ids: string[], keysAtRisk: number | null, listLength = 3) =>
+  consequences({ act, nodes: NODES, chosen: NODES.filter(({ id }) => ids.includes(id)), keysAtRisk, listLength })
 
 describe('the effects of a bulk action', () => {
   it('counts lost keys, the longest run of neighbours and the remaining nodes', () => {

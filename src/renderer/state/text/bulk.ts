@@ -42,22 +42,22 @@ export interface Prospect {
   /** The nodes that the action targets. */
   chosen: readonly NodeView[]
   /** The number of keys that only the chosen nodes hold; null while unknown. */
-  onlyCopies: number | null
+  keysAtRisk: number | null
   /** Length of a successor list. */
   listLength: number
 }
 
 /** The effects, one sentence each, most severe first. */
-export function consequences({ act, nodes, chosen, onlyCopies, listLength }: Prospect): string[] {
+export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Prospect): string[] {
   const live = nodes.filter(isLive).map((node) => node.id)
   const going = new Set(chosen.map((node) => node.id))
   const left = live.filter((id) => !going.has(id)).length
-  const keys = onlyCopies === null ? 'Keys that only they hold' : plural(onlyCopies, 'key')
-  const isOne = onlyCopies === 1
+  const keys = keysAtRisk === null ? 'Keys that only they hold' : plural(keysAtRisk, 'key')
+  const isOne = keysAtRisk === 1
   switch (act) {
     case 'crash':
       return [
-        onlyCopies === 0
+        keysAtRisk === 0
           ? 'No keys are lost: other nodes hold copies.'
           : `${keys} ${isOne ? 'has no copy' : 'have no copies'} elsewhere and ${isOne ? 'is' : 'are'} lost.`,
         ...rowWords(longestRow(live, going), listLength, left),
@@ -68,7 +68,7 @@ export function consequences({ act, nodes, chosen, onlyCopies, listLength }: Pro
     case 'hang':
       return [
         `They accept requests but never answer. Other nodes route around them after a timeout.`,
-        onlyCopies === 0
+        keysAtRisk === 0
           ? 'All keys stay reachable.'
           : `${keys} ${isOne ? 'is' : 'are'} unreachable until they resume.`,
         ...rowWords(longestRow(live, going), listLength, left)

@@ -143,8 +143,8 @@ const WORDS: Words = {
     const names = `${sample.slice(0, 3).join(', ')}${keys > 3 ? ' …' : ''}`
     return line('keys found', `${plural(keys, 'key')} lost with ${nodeLabel(node)} came back: ${names}`, [node])
   },
-  'keys-put': ({ keys, copies }) => {
-    const each = copies === 1 ? '' : `, ${copies} copies each`
+  'keys-put': ({ keys, copies: replicas }) => {
+    const each = replicas === 1 ? '' : `, ${replicas} copies each`
     return line('keys put', `${plural(keys, 'key')} put${each}`, [])
   },
   'clock-changed': ({ rate, paused }) => {

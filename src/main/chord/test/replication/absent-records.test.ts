@@ -4,7 +4,7 @@ import type { ChordNode } from '../../node'
 import { MemoryRing } from '../memory-ring'
 import { addToId } from '../../../../shared/ids'
 import { bytes, inOrder, text, until } from '../ring-keys'
-import { intercept, KEY } from '../three-copies'
+import { intercept, KEY } from '../three-replicas'
 import {
   holdsKey,
   joinsAfterHandOff,
@@ -45,9 +45,9 @@ test('a late announcement does not make a node the coordinator of records that i
   const [owner, far] = [nodes[0]!, nodes[6]!]
   const view = viewAt(ring, owner)
   await far.handle('install', { views: [view] }, 500)
-  for (const copies of [2, 3]) {
-    for (const node of nodes) node.setCopies(copies)
-    await until(ring, () => viewAt(ring, owner).members.length === copies)
+  for (const replicas of [2, 3]) {
+    for (const node of nodes) node.setReplicas(replicas)
+    await until(ring, () => viewAt(ring, owner).members.length === replicas)
   }
   storeOf(ring, far).set(recordAt(ring, owner))
   await until(ring, () => !holdsKey(ring, far))

@@ -7,7 +7,7 @@ import type { ChordNode } from '../../node'
 import type { View } from '../../replication/view'
 import type { MemoryRing } from '../memory-ring'
 import { bytes, inOrder, until } from '../ring-keys'
-import { intercept, KEY, type MessageRules } from '../three-copies'
+import { intercept, KEY, type MessageRules } from '../three-replicas'
 
 /** The minimum lifetime of a tombstone in these rings. */
 export const TOMBSTONE_MS = 10_000

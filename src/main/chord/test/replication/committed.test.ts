@@ -1,6 +1,6 @@
 /** Only records on a majority of the view are read or acknowledged, whichever messages are lost. */
 import { bytes, inOrder, until } from '../ring-keys'
-import { KEY, setting } from '../three-copies'
+import { KEY, setting } from '../three-replicas'
 import { expect, test } from 'vitest'
 
 test('an acknowledged write survives although its coordinator died during a view change', async () => {
@@ -23,9 +23,9 @@ test('an acknowledged write survives although its coordinator died during a view
   expect([heldAt(p), heldAt(m)]).toEqual(['old', 'old'])
   ring.crash(c)
   // 4. The client's node retries automatically.
-  const { copies } = await ring.finish(put)
+  const { replicas } = await ring.finish(put)
   const holders = inOrder(ring).filter((one) => heldAt(one) === 'new').length
-  expect({ acknowledgedOn: copies, holders, read: await all.read(client) }).toMatchObject({ read: 'new' })
+  expect({ acknowledgedOn: replicas, holders, read: await all.read(client) }).toMatchObject({ read: 'new' })
 })
 
 test.each([
@@ -93,9 +93,9 @@ test('a write to all replicas is on as many as it reports', async () => {
   const all = await setting(5, 3)
   const { ring, c, p, m, heldAt } = all
   ring.network.hang(m.self.address)
-  const outcome = await ring.finish(c.put(KEY, bytes('new'), 0, 5000, 'all').catch(() => ({ copies: 0, members: 0 })))
+  const outcome = await ring.finish(c.put(KEY, bytes('new'), 0, 5000, 'all').catch(() => ({ replicas: 0, members: 0 })))
   const holders = inOrder(ring).filter((one) => heldAt(one) === 'new').length
-  expect(outcome.copies, `${outcome.copies} of ${outcome.members}, ${heldAt(p)}`).toBeLessThanOrEqual(holders)
+  expect(outcome.replicas, `${outcome.replicas} of ${outcome.members}, ${heldAt(p)}`).toBeLessThanOrEqual(holders)
 })
 
 test.each(['hangs', 'is 50 ms further away'])(

@@ -13,12 +13,12 @@ import { expect, test } from 'vitest'
 const KEY = 'key'
 const TOMBSTONE_MS = 10_000
 
-async function rest(ring: MemoryRing, copies: number): Promise<void> {
+async function rest(ring: MemoryRing, replicas: number): Promise<void> {
   await ring.settle()
-  if (copies === 1) return void (await ring.clock.run(5000))
+  if (replicas === 1) return void (await ring.clock.run(5000))
   await until(ring, () =>
     inOrder(ring).every((node) =>
-      (node.views() ?? []).every(({ members, state }) => members.length === copies && state === 'serving')
+      (node.views() ?? []).every(({ members, state }) => members.length === replicas && state === 'serving')
     )
   )
 }
@@ -48,18 +48,18 @@ test.each<[string, 'owner' | 'third', readonly number[], boolean]>([
     await ring.clock.run(4 * TOMBSTONE_MS)
     const held = (node: ChordNode): unknown => ring.stores.get(node.self.id)?.get(ring.hash(KEY), KEY)
     expect(inOrder(ring).some((node) => held(node) !== undefined)).toBe(false)
-    let copies = 3
+    let replicas = 3
     for (const next of changes) {
-      for (const node of inOrder(ring)) node.setCopies(next)
-      ring.replicas = copies = next
-      await rest(ring, copies)
+      for (const node of inOrder(ring)) node.setReplicas(next)
+      ring.replicas = replicas = next
+      await rest(ring, replicas)
     }
     if (joins) {
       void ring.make('joiner', ring.hash(KEY)).join([client.self])
-      await rest(ring, copies)
+      await rest(ring, replicas)
     }
     void ring.make(gone.self.address, gone.self.id, disk).join([client.self])
-    await rest(ring, copies)
+    await rest(ring, replicas)
     await ring.clock.run(4 * TOMBSTONE_MS)
     const found = await ring.finish(client.get(KEY))
     expect(text(found.record?.value)).toBe(undefined)

@@ -1,7 +1,7 @@
 /** A node cannot see how long a write was in flight. A late attempt must not be applied again after its range is lost. */
 import { expect, test } from 'vitest'
 import { bytes, until } from '../ring-keys'
-import { KEY, setting } from '../three-copies'
+import { KEY, setting } from '../three-replicas'
 
 test('a retry that was in flight while its range was restarted is in doubt', async () => {
   const all = await setting(5, 6, 1)

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../memory-ring'
 import { bytes, inOrder, keysOf, ownerOf } from '../ring-keys'
-import { KEY, setting } from '../three-copies'
+import { KEY, setting } from '../three-replicas'
 import type { ChordNode } from '../../node'
 import { PAGE } from '../../records/dedup-log'
 import { pause } from '../../timers'
@@ -25,7 +25,7 @@ test('a write is not starved by a key that fills every message', async () => {
   }
   for (const afterMs of [0, 7, 14]) write(afterMs).catch(() => {})
   await ring.clock.run(200)
-  expect(await ring.finish(client.put(cold, bytes('x'), 0))).toMatchObject({ copies: 2 })
+  expect(await ring.finish(client.put(cold, bytes('x'), 0))).toMatchObject({ replicas: 2 })
 })
 
 test('a joining node gets its range although each half of the split takes seconds to copy', async () => {
@@ -69,7 +69,7 @@ test('a view change does not time out while pages of replaced writes arrive', as
 test('a write to two replicas succeeds after its key was rewritten more often than one message can carry', async () => {
   const { ring, c } = await setting()
   await flood(ring, c, [KEY], PAGE / 10, 1100)
-  expect(await ring.finish(c.put(KEY, bytes('two'), 0, 5000, 'two'))).toMatchObject({ copies: 2 })
+  expect(await ring.finish(c.put(KEY, bytes('two'), 0, 5000, 'two'))).toMatchObject({ replicas: 2 })
 })
 
 test('tombstones are collected while their range is written steadily', async () => {

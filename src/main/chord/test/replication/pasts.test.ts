@@ -3,7 +3,7 @@
  * if the current record descends from it.
  */
 import { after, bytes, until } from '../ring-keys'
-import { KEY, type Setting, setting } from '../three-copies'
+import { KEY, type Setting, setting } from '../three-replicas'
 import type { DataReply } from '../../messages'
 import type { ChordNode } from '../../node'
 import { expect, test } from 'vitest'

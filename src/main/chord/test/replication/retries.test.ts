@@ -2,7 +2,7 @@
 import { clockwiseFrom } from '../../../../shared/ids'
 import { MemoryRing } from '../memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../ring-keys'
-import { KEY, type Message, setting } from '../three-copies'
+import { KEY, type Message, setting } from '../three-replicas'
 import { idBefore } from '../../arcs'
 import { Unsent } from '../../errors'
 import type { RequestOf } from '../../messages'
@@ -172,7 +172,7 @@ test.each([
 test.each([
   ['though one member of their view lives', 1],
   ['however long it waits for the members of the next view', 3]
-])('a retry is in doubt if the nodes that knew of the write have died, %s', async (_, copies) => {
+])('a retry is in doubt if the nodes that knew of the write have died, %s', async (_, replicas) => {
   const all = await setting()
   const { ring, c, p, m, client, heldAt } = all
   // M receives neither write.
@@ -184,7 +184,7 @@ test.each([
   await ring.finish(client.put(KEY, bytes('two'), 0))
   for (const dead of [c, p]) ring.crash(dead)
   all.delayMs = ({ method }) => (method === 'confirm' ? 400 : 0)
-  await until(ring, () => m.views().some(({ end, members }) => end === c.self.id && members.length >= copies))
+  await until(ring, () => m.views().some(({ end, members }) => end === c.self.id && members.length >= replicas))
   expect(heldAt(m)).toBe('old')
   const ageMs = ring.clock.now() - startedMs
   expect(await ring.finish(Promise.resolve(m.handle('write', { ...request, ageMs }, 5000)))).toEqual({

@@ -1,7 +1,7 @@
 /** Every part of a range is served, whichever node dies during a split. */
 import { clockwiseFrom } from '../../../../shared/ids'
 import { bytes, inOrder, ownerOf, text } from '../ring-keys'
-import { KEY, setting } from '../three-copies'
+import { KEY, setting } from '../three-replicas'
 import { expect, test } from 'vitest'
 
 test.each(['lives', 'dies as well'])(

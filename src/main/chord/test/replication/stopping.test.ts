@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { bytes, inOrder } from '../ring-keys'
 import { MemoryRing } from '../memory-ring'
-import { KEY, setting } from '../three-copies'
+import { KEY, setting } from '../three-replicas'
 
 /** The longest pause between two attempts, ms. */
 const PAUSE_MS = 500

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { inArc } from '../../../../shared/ids'
 import type { MemoryRing } from '../memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../ring-keys'
-import { KEY, setting } from '../three-copies'
+import { KEY, setting } from '../three-replicas'
 import type { ChordNode } from '../../node'
 import type { Store } from '../../ports'
 import { CEILING_LEAD_MS, type View } from '../../replication/view'
@@ -155,7 +155,7 @@ test('a coordinator whose clock is a week ahead blocks no writes once it is dead
   for (const member of [p, m])
     expect(await member.handle('confirm', request, 500)).toMatchObject({ verdict: 'granted' })
   ring.crash(c)
-  expect(await ring.finish(client.put(KEY, bytes('new'), 0))).toMatchObject({ copies: 2 })
+  expect(await ring.finish(client.put(KEY, bytes('new'), 0))).toMatchObject({ replicas: 2 })
 })
 
 test('a version stays below the ceiling even if the process pauses in the middle of the write', async () => {

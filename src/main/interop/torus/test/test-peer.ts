@@ -29,7 +29,7 @@ export class TestPeer {
   readonly client = new TorusClient('')
   /** Its primary keys and its replicas of other nodes' keys, by id. */
   readonly keys = new Map<Id, Buffer>()
-  readonly copies = new Map<Id, Buffer>()
+  readonly replicas = new Map<Id, Buffer>()
   readonly calls: TorusMethod[] = []
   predecessor: NodeRef | null = null
   successors: NodeRef[]
@@ -183,7 +183,7 @@ export class TestPeer {
       },
       Ping: () => ({ message: 'pong', timestamp: 1 }),
       GetNodeInfo: () => ({
-        node: { ...nodeToWire(self), keyCount: this.keys.size, replicaCount: this.copies.size }
+        node: { ...nodeToWire(self), keyCount: this.keys.size, replicaCount: this.replicas.size }
       }),
       ClosestPrecedingFinger: ({ id }) => {
         const wanted = idFromBytes(id)
@@ -254,15 +254,15 @@ export class TestPeer {
     }
     return {
       SetReplica: ({ key, value }) => {
-        this.copies.set(stored(key), value)
+        this.replicas.set(stored(key), value)
         return success
       },
       GetReplica: ({ key }) => {
-        const value = this.copies.get(stored(key))
+        const value = this.replicas.get(stored(key))
         return { value: value ?? Buffer.alloc(0), found: value !== undefined }
       },
       DeleteReplica: ({ key }) => {
-        this.copies.delete(idFromHex(key) ?? key)
+        this.replicas.delete(idFromHex(key) ?? key)
         return success
       },
       TransferKeys: (range) => {

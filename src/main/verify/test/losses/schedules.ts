@@ -11,7 +11,7 @@ import { after, bytes, inOrder, ownerOf, text, until } from '../../../chord/test
 export type Schedule = (ring: MemoryRing) => Promise<string | null>
 
 const KEY = 'key'
-const COPIES = 3
+const REPLICAS = 3
 const SOON_MS = 600
 const HOUR_MS = 3_600_000
 /** The minimum lifetime of a tombstone in these rings. */
@@ -28,10 +28,10 @@ interface Cast {
 /** Runs until every range is served and fully replicated. */
 async function rest(ring: MemoryRing): Promise<void> {
   await ring.settle()
-  const copies = Math.min(COPIES, ring.nodes.size)
+  const replicas = Math.min(REPLICAS, ring.nodes.size)
   await until(ring, () =>
     inOrder(ring).every((node) =>
-      (node.views() ?? []).every(({ members, state }) => members.length === copies && state === 'serving')
+      (node.views() ?? []).every(({ members, state }) => members.length === replicas && state === 'serving')
     )
   )
 }

@@ -41,9 +41,9 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'replication/coordinator': (original) => {
         const { prototype } = original.Coordinator as typeof Coordinator
-        const { awaitCopies } = prototype
-        prototype.awaitCopies = function alone(this: Coordinator, ...args): Promise<CommitOutcome> {
-          void awaitCopies.apply(this, args)
+        const { awaitReplicas } = prototype
+        prototype.awaitReplicas = function alone(this: Coordinator, ...args): Promise<CommitOutcome> {
+          void awaitReplicas.apply(this, args)
           return Promise.resolve('enough')
         }
         return original
@@ -152,10 +152,10 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
-        const { storeCopy } = prototype
-        prototype.storeCopy = function forgetful(this: Storage, record): ReturnType<Storage['storeCopy']> {
+        const { storeReplica } = prototype
+        prototype.storeReplica = function forgetful(this: Storage, record): ReturnType<Storage['storeReplica']> {
           this.store.forgotten = []
-          return storeCopy.call(this, record)
+          return storeReplica.call(this, record)
         }
         return original
       }
@@ -181,14 +181,14 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
-        const { write, storeCopy } = prototype
+        const { write, storeReplica } = prototype
         prototype.write = function forgetful(this: Storage, request): ReturnType<Storage['write']> {
           const reply = write.call(this, request)
           if (request.deleted) this.store.delete(request.keyId, request.key)
           return reply
         }
-        prototype.storeCopy = function forgetful(this: Storage, record): ReturnType<Storage['storeCopy']> {
-          const stored = storeCopy.call(this, record)
+        prototype.storeReplica = function forgetful(this: Storage, record): ReturnType<Storage['storeReplica']> {
+          const stored = storeReplica.call(this, record)
           if (record.deleted) this.store.delete(record.keyId, record.key)
           return stored
         }
@@ -230,9 +230,9 @@ export const LOSSES: readonly Loss[] = [
     without: {
       'records/storage': (original) => {
         const { prototype } = original.Storage as typeof Storage
-        const { storeCopy } = prototype
-        prototype.storeCopy = function asItComes(this: Storage, record): ReturnType<Storage['storeCopy']> {
-          const stored = storeCopy.call(this, record)
+        const { storeReplica } = prototype
+        prototype.storeReplica = function asItComes(this: Storage, record): ReturnType<Storage['storeReplica']> {
+          const stored = storeReplica.call(this, record)
           this.store.set(record)
           return stored
         }

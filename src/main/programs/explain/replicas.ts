@@ -1,7 +1,7 @@
 /** Explains too many copies, and values that did not survive the end of their owner. */
 import { quoted } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
-import { arrivalsOf } from '../judge/copies'
+import { arrivalsOf } from '../judge/replicas'
 import { type ClientRequest, type Evidence, lastOf } from '../judge/evidence'
 import { keysAdded } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
@@ -12,12 +12,15 @@ import { code, listText } from './words'
 
 const LIMIT_HINT = 'A node copies only the keys that it owns, and only to its next successors. It never copies a copy.'
 
-export function tooManyCopies(evidence: Evidence, { write, copies, limit }: ViolationOf<'too-many-copies'>): Finding {
-  const step = copies[limit - 1] as Step
+export function tooManyReplicas(
+  evidence: Evidence,
+  { write, replicas, limit }: ViolationOf<'too-many-copies'>
+): Finding {
+  const step = replicas[limit - 1] as Step
   const { src, body } = step.received
   return {
     rule: 'too-many-copies',
-    text: `The value of ${quoted(write.key)} reached at least ${copies.length + 1} of ${evidence.live().length} nodes, where ${limit} are allowed. It belongs to ${write.owner}, and ${src} sent it to ${step.node} in ${code(body.type)}.`,
+    text: `The value of ${quoted(write.key)} reached at least ${replicas.length + 1} of ${evidence.live().length} nodes, where ${limit} are allowed. It belongs to ${write.owner}, and ${src} sent it to ${step.node} in ${code(body.type)}.`,
     hint: LIMIT_HINT,
     step,
     nodes: [...new Set([src, step.node, write.owner])]

@@ -1,43 +1,46 @@
 /** Three replicas per record: the time to restore them after a crash, and the cost of a join. */
 import { performance } from 'node:perf_hooks'
-import type { CopiesView } from '../src/shared/model'
+import type { ReplicaCountsView } from '../src/shared/model'
 import type { BenchLab } from './bench-lab'
 import { untilRight } from './bench-lab'
 import { median, type Report } from './figures'
 import { pick, startedRing } from './ring'
 
-const COPIES = 3
+const REPLICAS = 3
 const LIMIT_MS = 120_000
 
 /** A ring with `keys` fully replicated records. */
-async function filledRing(nodes: number, keys: number): Promise<{ bench: BenchLab; copies: () => CopiesView | null }> {
-  const bench = await startedRing(nodes, COPIES)
-  let copies: CopiesView | null = null
-  bench.host.onBatch((batch) => (copies = batch.copies ?? copies))
+async function filledRing(
+  nodes: number,
+  keys: number
+): Promise<{ bench: BenchLab; replicaCounts: () => ReplicaCountsView | null }> {
+  const bench = await startedRing(nodes, REPLICAS)
+  let replicaCounts: ReplicaCountsView | null = null
+  bench.host.onBatch((batch) => (replicaCounts = batch.copies ?? replicaCounts))
   const request = { op: 'put' as const, count: keys, inFlight: 64, valueBytes: 100, prefix: 'copies-' }
   await bench.host.call('workload', request)
-  const read = (): CopiesView | null => copies
+  const read = (): ReplicaCountsView | null => replicaCounts
   await until(() => read()?.short === 0)
-  return { bench, copies: read }
+  return { bench, replicaCounts: read }
 }
 
 /** From the crash of a node until every key has all its copies again. */
-export async function copiesRestored(report: Report, nodes: number, keys: number, runs: number): Promise<void> {
-  const { bench, copies } = await filledRing(nodes, keys)
+export async function replicasRestored(report: Report, nodes: number, keys: number, runs: number): Promise<void> {
+  const { bench, replicaCounts } = await filledRing(nodes, keys)
   const tookMs: number[] = []
   for (let run = 0; run < runs; run++) {
     const victim = await pick(bench)
     const startMs = performance.now()
     // The batch that reports the missing replicas arrives before the reply.
     await bench.host.call('crash', { node: victim })
-    await until(() => copies()?.short === 0)
+    await until(() => replicaCounts()?.short === 0)
     tookMs.push(performance.now() - startMs)
     await bench.host.call('restart', { node: victim })
     await untilRight(bench.host, true)
-    await until(() => copies()?.short === 0)
+    await until(() => replicaCounts()?.short === 0)
   }
   await bench.close()
-  const note = `${keys} keys, ${COPIES} copies each`
+  const note = `${keys} keys, ${REPLICAS} copies each`
   report.add({ name: `copies_restored_ms/${nodes}`, value: median(tookMs), unit: 'ms', note })
 }
 

@@ -2,12 +2,12 @@ import { useMemo } from 'react'
 import { LIVE_STATES } from '../../../../shared/model'
 import { useLab, usePreference } from '../../../state/window/lab'
 import { unwritableArcs } from '../../../state/model/writers'
-import { copiesFigure, darkFigure } from '../../../picture/figure/copies'
+import { replicasFigure, darkFigure } from '../../../picture/figure/replicas'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { Shapes } from '../../../picture/shapes'
 
 /** Shows unwritable ranges and, if enabled, the ranges that the selected node owns or replicates. */
-export function CopiesLayer({ ring }: { ring: PlacedRing }) {
+export function ReplicasLayer({ ring }: { ring: PlacedRing }) {
   const { selected, lookup, moves } = ring.model
   const wanted = usePreference('layers').copies && lookup === null && moves.length === 0
   const nodes = useLab((lab) => lab.nodes)
@@ -15,7 +15,7 @@ export function CopiesLayer({ ring }: { ring: PlacedRing }) {
   const replicated = useMemo(() => {
     if (!wanted || selected === null) return []
     const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
-    return copiesFigure(
+    return replicasFigure(
       ring,
       selected,
       live.flatMap(({ views = [] }) => views)

@@ -38,7 +38,7 @@ function pathOf({ call, owner }: ClientRequest, arrival: Step | undefined): Set<
 }
 
 /** Requires that no value has reached more than `limit` nodes, and that the nodes report no more copies than that. */
-export function judgeCopies(evidence: Evidence, limit: number): Violation | null {
+export function judgeReplicas(evidence: Evidence, limit: number): Violation | null {
   const writes = latestWrites(evidence)
   for (const [i, arrivals] of arrivalsOf(evidence, writes).entries()) {
     const write = writes[i] as ClientRequest
@@ -46,8 +46,8 @@ export function judgeCopies(evidence: Evidence, limit: number): Violation | null
       write,
       write.call.trace.steps.find((step) => step === arrivals.get(write.owner))
     )
-    const copies = [...arrivals.values()].filter(({ node }) => !path.has(node))
-    if (copies.length >= limit) return { kind: 'too-many-copies', write, copies, limit }
+    const replicas = [...arrivals.values()].filter(({ node }) => !path.has(node))
+    if (replicas.length >= limit) return { kind: 'too-many-copies', write, replicas, limit }
   }
   const stored = evidence.live().reduce((sum, { reported }) => sum + (reported.keys ?? 0), 0)
   return stored > limit * writes.length ? { kind: 'too-many-keys', stored, written: writes.length, limit } : null

@@ -7,15 +7,15 @@ import { viewOf } from '../../state/model/key-view'
 import { clockTime } from '../../state/text/format'
 import { NodeLink } from '../../widgets/node-link'
 
-type Copy = NonNullable<KeyHistoryView['copies']>[number]
+type Replica = NonNullable<KeyHistoryView['copies']>[number]
 
 /** The replicas of a key, the version that each holds, and their view. Renders nothing without replication. */
-export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
+export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Replica[] }) {
   const nodes = useLab((lab) => lab.nodes)
   const startedAt = useLab((lab) => lab.startedAt)
   const view = viewOf(nodes, id)
   if (view === null) return null
-  const missing = view.members.filter((member) => !copies.some((copy) => copy.node === member.id))
+  const missing = view.members.filter((member) => !replicas.some((copy) => copy.node === member.id))
   return (
     <section className="section" aria-label="Copies">
       <h3 className="row-head">
@@ -30,8 +30,8 @@ export function KeyCopies({ id, copies }: { id: Id; copies: readonly Copy[] }) {
           <Term name="view">{`epoch ${view.epoch}`}</Term>
         </span>
       </h3>
-      <ul className="copies">
-        {copies.map((copy) => (
+      <ul className="replicas">
+        {replicas.map((copy) => (
           <li key={copy.node} data-stale={copy.stale || undefined}>
             <NodeLink id={copy.node} />
             <span className="soft">{roleOf(copy.node, view)}</span>
@@ -67,7 +67,7 @@ function roleOf(node: Id, { members }: RangeView): string {
 }
 
 /** When the replica's value was written. A version starts with the wall-clock time. */
-function wordsOf({ version, deleted, stale }: Copy, startedAt: number): string {
+function wordsOf({ version, deleted, stale }: Replica, startedAt: number): string {
   const atMs = Number(version.slice(0, version.indexOf('.'))) - startedAt
   const made = atMs < 0 ? 'written in an earlier run' : `${deleted ? 'deleted' : 'written'} ${clockTime(atMs)}`
   return stale ? `stale: ${made}` : made

@@ -20,8 +20,8 @@ const LATER_MS = 600
 /** All contacted nodes. The lookup lists those on the route; the recording adds the replicas a moment later. */
 export function useContacted(lookup: LookupView): readonly ContactedView[] {
   const [later, setLater] = useState<LookupView | null>(null)
-  const copies = useLab((lab) => lab.settings.replicas ?? 1)
-  const mayHaveMore = copies > 1 && lookup.op !== 'lookup' && lookup.stopped === undefined
+  const replicas = useLab((lab) => lab.settings.replicas ?? 1)
+  const mayHaveMore = replicas > 1 && lookup.op !== 'lookup' && lookup.stopped === undefined
   useEffect(() => {
     if (!mayHaveMore) return
     const timer = setTimeout(() => void recordedLookup(lookup.lookup).then(setLater), LATER_MS)
@@ -31,7 +31,7 @@ export function useContacted(lookup: LookupView): readonly ContactedView[] {
 }
 
 /** The replicas contacted for a request, with their responses. Renders nothing if only the owner was involved. */
-export function LookupCopies({ lookup, contacted }: { lookup: LookupView; contacted: readonly ContactedView[] }) {
+export function LookupReplicas({ lookup, contacted }: { lookup: LookupView; contacted: readonly ContactedView[] }) {
   const replicas = contacted.filter(({ role }) => role !== 'way')
   if (lookup.stopped !== undefined || replicas.length < 2) return null
   return (
@@ -39,7 +39,7 @@ export function LookupCopies({ lookup, contacted }: { lookup: LookupView; contac
       <h3 className="row-head">
         <span className="strong">Copies</span>
       </h3>
-      <ul className="copies">
+      <ul className="replicas">
         {replicas.map(({ node, role, answer }, i) => {
           const [words, tone] = role === 'copy' && answer === 'answered' ? ['confirmed', 'tone-ok'] : ANSWERS[answer]
           return (
@@ -70,7 +70,7 @@ export function Stopped({ lookup }: { lookup: LookupView }) {
       {stopped.copies.length === 0 ? null : (
         <section className="section" aria-label="Copies of the key">
           <h3 className="row-head strong">Copies</h3>
-          <ul className="copies">
+          <ul className="replicas">
             {stopped.copies.map(({ node, inReach }, i) => (
               <li key={node}>
                 <NodeLink id={node} />

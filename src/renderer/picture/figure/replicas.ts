@@ -25,7 +25,7 @@ export function darkFigure(ring: PlacedRing, arcs: readonly WriterArc[]): Shape[
 }
 
 /** The ranges whose views include a node, brighter where it is the owner. */
-export function copiesFigure(ring: PlacedRing, node: Id, views: readonly RangeView[]): Shape[] {
+export function replicasFigure(ring: PlacedRing, node: Id, views: readonly RangeView[]): Shape[] {
   const { centre, radius } = ring.frame
   const replicated = views.filter(({ members }) => members.some(({ id }) => id === node))
   if (replicated.length === 0) return []

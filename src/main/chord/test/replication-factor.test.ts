@@ -9,22 +9,22 @@ import type { ChordNode } from '../node'
 const holders = (ring: MemoryRing, key: string): number =>
   [...ring.stores.values()].filter((store) => store.get(ring.hash(key), key) !== undefined).length
 
-const change = (ring: MemoryRing, copies: number): void => {
-  for (const node of inOrder(ring)) node.setCopies(copies)
-  ring.replicas = copies
+const change = (ring: MemoryRing, replicas: number): void => {
+  for (const node of inOrder(ring)) node.setReplicas(replicas)
+  ring.replicas = replicas
 }
 
-async function ringOf(copies: number): Promise<{ ring: MemoryRing; keys: string[] }> {
-  const ring = new MemoryRing({ replicas: copies })
+async function ringOf(replicas: number): Promise<{ ring: MemoryRing; keys: string[] }> {
+  const ring = new MemoryRing({ replicas })
   await ring.start(6)
   return { ring, keys: await fill(ring, 40) }
 }
 
 test('a running ring goes from one copy of each record to several and back, and loses nothing', async () => {
   const { ring, keys } = await ringOf(1)
-  for (const copies of [3, 1, 2, 1]) {
-    change(ring, copies)
-    await until(ring, () => keys.every((key) => holders(ring, key) === copies))
+  for (const replicas of [3, 1, 2, 1]) {
+    change(ring, replicas)
+    await until(ring, () => keys.every((key) => holders(ring, key) === replicas))
     expect(await missing(ring, keys)).toEqual([])
     await ring.settle()
   }
@@ -37,7 +37,7 @@ test('a running ring goes from one copy of each record to several and back, and 
 
 test('the other nodes adopt a new replication factor, and so does one that joins', async () => {
   const { ring, keys } = await ringOf(1)
-  inOrder(ring)[0]?.setCopies(3)
+  inOrder(ring)[0]?.setReplicas(3)
   void ring.make('joiner').join([(inOrder(ring)[1] as ChordNode).self])
   await until(ring, () => keys.every((key) => holders(ring, key) === 3))
   expect(await missing(ring, keys)).toEqual([])
@@ -98,8 +98,8 @@ describe('while the number of copies changes', () => {
 test('nodes that are given different factors at the same time agree on one', async () => {
   const { ring } = await ringOf(1)
   const nodes = inOrder(ring)
-  nodes[0]?.setCopies(2)
-  nodes[3]?.setCopies(3)
+  nodes[0]?.setReplicas(2)
+  nodes[3]?.setReplicas(3)
   await ring.clock.run(30_000)
-  expect(nodes.map(({ copies }) => copies)).toEqual(nodes.map(() => 3))
+  expect(nodes.map(({ replicas }) => replicas)).toEqual(nodes.map(() => 3))
 })
