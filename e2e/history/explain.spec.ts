@@ -11,7 +11,7 @@ test('a key shows its history, and its past location and value', { tag: '@ci' },
   await win.expectIdeal(8)
   const key = 'colour'
   const owner = ownerOf(RING_8.ids, hashId(key))
-  const heir = ownerOf(
+  const successor = ownerOf(
     RING_8.ids.filter((id) => id !== owner),
     hashId(key)
   )
@@ -27,7 +27,7 @@ test('a key shows its history, and its past location and value', { tag: '@ci' },
   await expect(history).toContainText(`copied here from ${short(owner)}`)
   await expect(history).toContainText(`${short(owner)} overwritten here`)
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('green')
-  await expect(win.rows('Keys').first()).toContainText(short(heir))
+  await expect(win.rows('Keys').first()).toContainText(short(successor))
 
   // The second step is the second write, so just before it the key had its first value.
   await history

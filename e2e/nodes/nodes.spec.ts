@@ -177,10 +177,10 @@ test('a node that leaves hands its keys over first', async ({ win, lab }) => {
   await win.expectState(C, 'left')
   await win.expectIdeal(7)
   await expect(win.health).toContainText('60 keys')
-  const heir = successorsOf(IDS, C)[0] ?? ''
+  const successor = successorsOf(IDS, C)[0] ?? ''
   for (const key of keysOf(RING_8, C)) {
     const { owner, value } = await lab.call('key.get', { key })
-    expect({ owner, data: value?.data }).toEqual({ owner: heir, data: RING_8.keys[key] })
+    expect({ owner, data: value?.data }).toEqual({ owner: successor, data: RING_8.keys[key] })
   }
 })
 

@@ -11,8 +11,8 @@ function flatten(exports: Record<string, unknown>): void {
     // A re-export inside an import cycle has no value yet.
     if (value !== undefined) Object.defineProperty(exports, name, { value, writable: true })
   // V8 turns a dictionary into a fast object when lookups use it as a prototype.
-  const heir = Object.create(exports) as { probe?: unknown }
-  for (let i = 0; i < 20; i++) void heir.probe
+  const derived = Object.create(exports) as { probe?: unknown }
+  for (let i = 0; i < 20; i++) void derived.probe
 }
 
 export const plainExports: Plugin = {

@@ -143,26 +143,26 @@ const NONE_LOST = 'No keys were lost.'
 const withLoss = (what: string, loss: string, repair: string, otherwise = ''): Phrases =>
   loss === '' ? { what, why: repair, follows: otherwise } : { what, why: loss, follows: repair }
 
-function crash({ node, sinceMs, wasJoining, keys, noticed, isBypassed, heir, lost }: Departure): Phrases {
-  if (wasJoining && heir === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
+function crash({ node, sinceMs, wasJoining, keys, noticed, isBypassed, newOwner, lost }: Departure): Phrases {
+  if (wasJoining && newOwner === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
   const what = `${nodeLabel(node)} crashed.`
   const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - sinceMs)}`
-  if (heir === null) {
+  if (newOwner === null) {
     const open = isBypassed ? 'no node has taken over its range yet' : 'the ring has not closed the gap yet'
     return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
   }
   const taken = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
-  return withLoss(what, lossOf(lost), `${tookOver(first, noticed, heir)} ${taken}.`, keys === 0 ? '' : NONE_LOST)
+  return withLoss(what, lossOf(lost), `${tookOver(first, noticed, newOwner)} ${taken}.`, keys === 0 ? '' : NONE_LOST)
 }
 
-/** Continues the clause about the node that noticed, and names the heir only if it is another node. */
-function tookOver(first: string, noticed: Departure['noticed'], heir: Id): string {
-  if (noticed === null) return `${nodeLabel(heir)} took over`
-  return noticed.by === heir ? `${first} and took over` : `${first}, and ${nodeLabel(heir)} took over`
+/** Continues the clause about the node that noticed, and names the new owner only if it is another node. */
+function tookOver(first: string, noticed: Departure['noticed'], newOwner: Id): string {
+  if (noticed === null) return `${nodeLabel(newOwner)} took over`
+  return noticed.by === newOwner ? `${first} and took over` : `${first}, and ${nodeLabel(newOwner)} took over`
 }
 
 function crashes(all: readonly Departure[]): Phrases {
-  const isRepaired = all.every(({ heir, wasJoining }) => heir !== null || wasJoining)
+  const isRepaired = all.every(({ newOwner, wasJoining }) => newOwner !== null || wasJoining)
   return withLoss(
     `${episodeTitle('crash', namesOf(all))}.`,
     lossOf(lostWith(all)),
@@ -174,8 +174,8 @@ function crashes(all: readonly Departure[]): Phrases {
 const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) => lost))
 
 function takeovers(all: readonly Departure[]): string {
-  const taken = all.filter(({ heir }) => heir !== null).length
-  const ranges = all.filter(({ heir, wasJoining }) => heir !== null || !wasJoining).length
+  const taken = all.filter(({ newOwner }) => newOwner !== null).length
+  const ranges = all.filter(({ newOwner, wasJoining }) => newOwner !== null || !wasJoining).length
   if (taken === 0) return ranges === 0 ? '' : 'No node has taken over their ranges yet.'
   return taken === ranges ? 'Their ranges were taken over.' : `Ranges taken over so far: ${taken} of ${ranges}.`
 }
@@ -190,10 +190,10 @@ function unreachable(keys: number, until: string): string {
   return keys === 0 ? '' : `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} unreachable until ${until}.`
 }
 
-function hang({ node, sinceMs, noticed, heir, lost }: Departure): Phrases {
+function hang({ node, sinceMs, noticed, newOwner, lost }: Departure): Phrases {
   const gaveUp =
     noticed === null ? '' : `${nodeLabel(noticed.by)} gave up on it after ${seconds(noticed.atMs - sinceMs)}`
-  const reaction = heir === null ? gaveUp : `${tookOver(gaveUp, noticed, heir)} its range`
+  const reaction = newOwner === null ? gaveUp : `${tookOver(gaveUp, noticed, newOwner)} its range`
   const silence = reaction === '' ? 'It accepts calls but never answers; no node has noticed.' : `${reaction}.`
   return withLoss(`${nodeLabel(node)} hung.`, unreachable(lost, 'it resumes'), silence)
 }
@@ -202,9 +202,9 @@ function hangs(all: readonly Departure[]): Phrases {
   return withLoss(`${episodeTitle('hang', namesOf(all))}.`, unreachable(lostWith(all), 'they resume'), takeovers(all))
 }
 
-function resume({ node, sinceMs, endedAtMs, heir }: Departure): Phrases {
+function resume({ node, sinceMs, endedAtMs, newOwner }: Departure): Phrases {
   const why = `It was hung for ${seconds((endedAtMs ?? sinceMs) - sinceMs)}.`
-  const follows = heir === null ? '' : `${nodeLabel(heir)} took over its range meanwhile.`
+  const follows = newOwner === null ? '' : `${nodeLabel(newOwner)} took over its range meanwhile.`
   return { what: `${nodeLabel(node)} answers again.`, why, follows }
 }
 
@@ -212,12 +212,12 @@ function resumes(all: readonly Departure[]): Phrases {
   return { what: `${namesOf(all)} answer again.`, why: '', follows: '' }
 }
 
-function leave({ node, keys, heir, lost, end }: Departure): Phrases {
+function leave({ node, keys, newOwner, lost, end }: Departure): Phrases {
   const name = nodeLabel(node)
   if (end === 'back') return { what: `${name} stays.`, why: 'It could not hand over all its keys.', follows: '' }
   const mine = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
   if (end !== 'left') return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
-  const handed = heir === null ? '' : `It handed ${mine} to ${nodeLabel(heir)}.`
+  const handed = newOwner === null ? '' : `It handed ${mine} to ${nodeLabel(newOwner)}.`
   return withLoss(`${name} left.`, lossOf(lost), handed, keys === 0 ? '' : NONE_LOST)
 }
 

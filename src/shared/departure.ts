@@ -15,7 +15,7 @@ export interface Departure {
   /** Whether its predecessor has moved on to another successor. */
   readonly isBypassed: boolean
   /** The node that took over its range. */
-  readonly heir: Id | null
+  readonly newOwner: Id | null
   /** Keys whose newest write was lost with it and has not come back. */
   readonly lost: number
   /** `back`: it resumed, restarted, or gave up leaving. `down`: another departure of the node followed. */
@@ -27,7 +27,7 @@ export interface Departure {
 export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-state' }>>): Departure {
   const { node, before, atMs: sinceMs, keys = null } = event
   const wasJoining = before === 'joining' || before === 'starting'
-  const reactions = { noticed: null, isBypassed: false, heir: null, lost: 0, end: null, endedAtMs: null }
+  const reactions = { noticed: null, isBypassed: false, newOwner: null, lost: 0, end: null, endedAtMs: null }
   return { node, sinceMs, wasJoining, keys, ...reactions }
 }
 
@@ -48,8 +48,8 @@ export function afterEvent(one: Departure, event: Recorded): Departure {
       return !one.isBypassed && (event.level === 'ideal' || event.level === 'lost') ? { ...one, isBypassed: true } : one
     case 'served-changed': {
       const covers = (start: Id | null): boolean => start !== null && inArc(start, node, event.node)
-      const isHeir = one.heir === null && event.node !== node && covers(event.after) && !covers(event.before)
-      return isHeir ? { ...one, heir: event.node } : one
+      const isNewOwner = one.newOwner === null && event.node !== node && covers(event.after) && !covers(event.before)
+      return isNewOwner ? { ...one, newOwner: event.node } : one
     }
     case 'keys-lost':
       return event.node === node ? { ...one, lost: one.lost + event.keys } : one

@@ -179,7 +179,7 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
   if (view === undefined) return script.span.isComplete ? waitStep(script, subject, lost) : undefined
   applyView(script, view, subject)
   const ends = rangeOf(script, view)
-  const [heir, range] = [nodeLabel(view.node), arcLabel(...ends)]
+  const [newOwner, range] = [nodeLabel(view.node), arcLabel(...ends)]
   const keys = script.keys?.keys ?? []
   const isEmpty = view.lossy && !keys.some((key) => holdsAt(key, view.node, view.atMs))
   const total = script.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
@@ -196,8 +196,8 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
     tally: plural(total, 'key'),
     what:
       isEmpty && total > 0
-        ? `${heir} takes over ${range}, but ${verb(total, `its ${count(total)} keys are`, 'its only key is')} lost.`
-        : `${heir} takes over ${range}, which has ${plural(total, 'key')}.`,
+        ? `${newOwner} takes over ${range}, but ${verb(total, `its ${count(total)} keys are`, 'its only key is')} lost.`
+        : `${newOwner} takes over ${range}, which has ${plural(total, 'key')}.`,
     why: isEmpty
       ? total > 0
         ? 'No live node has a copy. Chord repairs pointers; only replication saves data.'

@@ -153,15 +153,15 @@ test('a leaving node hands its records off again if the recipient dies before th
 
 test('a leaving node gives its range to a foreign node as one view', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
-  const [leaver, heir] = ['80', 'f0'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
-  await ring.startAll([leaver, heir])
+  const [leaver, successor] = ['80', 'f0'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
+  await ring.startAll([leaver, successor])
   const guest = ring.make('guest', '40'.padEnd(40, '0'))
   void guest.join([leaver.self])
   await ring.settle()
   await ring.leave(guest)
   expect(leaver.views()).toHaveLength(2)
-  const isForeign = vi.spyOn(Peers.prototype, 'isForeign').mockImplementation((id) => id === heir.self.id)
+  const isForeign = vi.spyOn(Peers.prototype, 'isForeign').mockImplementation((id) => id === successor.self.id)
   onTestFinished(() => isForeign.mockRestore())
   await ring.leave(leaver)
-  expect(heir.views()).toHaveLength(2)
+  expect(successor.views()).toHaveLength(2)
 })

@@ -6,7 +6,7 @@ import { ChordError } from '../errors'
 import type { GivenRange } from '../messages'
 import { ForeignExport } from './foreign-export'
 
-const HEIR = { id: '60', life: 'a1', address: 'heir' }
+const RECIPIENT = { id: '60', life: 'a1', address: 'recipient' }
 const ARC = { start: '20', end: '40' }
 type Answer = 'taken' | 'refused' | 'timeout'
 /** Where the recipient's range starts at each query, and how it then answers the final call. */
@@ -30,7 +30,7 @@ async function give(...turns: Turn[]) {
   }
   const handover = new ForeignExport({ peers, clock, replica: { incarnation: { id: '80' } } } as never)
   let outcome = 'waits'
-  void handover.give(HEIR, ARC, () => true).then((isGiven) => (outcome = isGiven ? 'given' : 'stays'))
+  void handover.give(RECIPIENT, ARC, () => true).then((isGiven) => (outcome = isGiven ? 'given' : 'stays'))
   await clock.run(60_000)
   return { handover, outcome, calls: calls.join(' ') }
 }
@@ -50,8 +50,8 @@ test.each<[string, Turn[], string, string]>([
 
 test('a range that a foreign node refused goes to its predecessor, unless it is its own range', async () => {
   const { handover } = await give(['50', 'refused'])
-  const heirs = ['40', '50', '58', '70', '80'].map((end) => handover.recipientOf(end, HEIR.id, () => true))
-  expect(['40', '50'].map((end) => handover.refuserOf(end))).toEqual([HEIR.id, undefined])
-  expect(heirs).toEqual(['50', '50', '60', '60', '60'])
-  expect(handover.recipientOf('40', HEIR.id, () => false)).toBe('60')
+  const recipients = ['40', '50', '58', '70', '80'].map((end) => handover.recipientOf(end, RECIPIENT.id, () => true))
+  expect(['40', '50'].map((end) => handover.refuserOf(end))).toEqual([RECIPIENT.id, undefined])
+  expect(recipients).toEqual(['50', '50', '60', '60', '60'])
+  expect(handover.recipientOf('40', RECIPIENT.id, () => false)).toBe('60')
 })

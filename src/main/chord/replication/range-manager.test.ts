@@ -96,12 +96,12 @@ describe('a replicated ring', () => {
     await ring.start(6)
     await quiet(ring)
     const owner = ownerOf(ring, 'key')
-    const [heir, learner] = [1, 3].map((steps) => after(ring, owner, steps)) as [ChordNode, ChordNode]
-    await ring.finish(heir.put('key', bytes('x'), 0, 5000, 'all'))
+    const [successor, learner] = [1, 3].map((steps) => after(ring, owner, steps)) as [ChordNode, ChordNode]
+    await ring.finish(successor.put('key', bytes('x'), 0, 5000, 'all'))
     await until(ring, () => ring.stores.get(learner.self.id)?.size === 0)
     ring.crash(owner)
     await until(ring, () => ring.stores.get(learner.self.id)?.size === 1)
-    expect(heir.coordinates(ring.hash('key'))).toBe(false)
+    expect(successor.coordinates(ring.hash('key'))).toBe(false)
   })
 
   test('gives a joining node its range, and drops records outside the views', async () => {

@@ -51,11 +51,11 @@ test('another Torus node serves the rest of the crashed node’s view', async ()
 
 test('the known view names a live Torus node that gave the range to the crashed one', async () => {
   const { lab, near, far } = await splitAmongTorus()
-  const heir = await node([lab.ref], beside(near, 1))
-  await settled([lab, heir], [near, far])
+  const successor = await node([lab.ref], beside(near, 1))
+  await settled([lab, successor], [near, far])
   const key = await crashWithKey(near)
-  await settled([lab, heir], [far])
-  expect(await get(heir, key)).toBe('kept')
+  await settled([lab, successor], [far])
+  expect(await get(successor, key)).toBe('kept')
 })
 
 test('the successor is a Torus node that a leaving node introduced', async () => {

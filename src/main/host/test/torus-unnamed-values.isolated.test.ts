@@ -107,11 +107,11 @@ test.each<[string, () => Kind | Promise<Kind>]>([
   ['TLS', tls],
   ['three copies', () => ({ replicas: 3 })]
 ])('a leaving node hands off an unnamed value on a ring with %s', async (_, kind) => {
-  const [leaver, heir] = await ring(2, await kind())
+  const [leaver, successor] = await ring(2, await kind())
   const [key] = keysOf(leaver, 1)
   await leaver.call('BulkStore', { items: { [idOf(key)]: Buffer.from('v') } })
   expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
-  expect(await get(heir, key)).toBe('v')
+  expect(await get(successor, key)).toBe('v')
 })
 
 test('an unnamed value does not block a ring with three replicas and TLS after a crash', async () => {
@@ -137,7 +137,7 @@ test('a non-coordinating member gets no unnamed values, because it would send th
 })
 
 test('a leaving node hands off unnamed values that take longer than a view change waits', async () => {
-  const [leaver, heir] = await ring(2)
+  const [leaver, successor] = await ring(2)
   const keys = keysOf(leaver, 6)
   for (const key of keys) await leaver.call('BulkStore', { items: { [idOf(key)]: Buffer.alloc(1024 * 1024, 'v') } })
   const { call } = TorusClient.prototype
@@ -150,5 +150,5 @@ test('a leaving node hands off unnamed values that take longer than a view chang
   })
   cleanups.push(() => slow.mockRestore())
   expect(await leaver.running.node.leave(30_000)).toMatchObject({ stays: false })
-  expect(await get(heir, keys[0])).toHaveLength(1024 * 1024)
+  expect(await get(successor, keys[0])).toHaveLength(1024 * 1024)
 })

@@ -289,9 +289,9 @@ describe('our nodes on a ring of Torus', () => {
   })
 
   test('lose no unnamed value when they hand off to each other, and stay while no node takes it', async () => {
-    const [leaver, heir] = (await ours(2)) as [Node, Node]
-    await closed([leaver, heir], [])
-    const [key] = keysIn(heir.ref.id, leaver.ref.id, 1) as [string]
+    const [leaver, successor] = (await ours(2)) as [Node, Node]
+    await closed([leaver, successor], [])
+    const [key] = keysIn(successor.ref.id, leaver.ref.id, 1) as [string]
     const items = { [hexOf(torusHash(key))]: Buffer.from('v') }
     await client.call(leaver.ref.address, 'BulkStore', { items }, TIMEOUT_MS)
     const full = vi.spyOn(UnnamedValueStore.prototype, 'put').mockImplementation(() => {
@@ -301,7 +301,7 @@ describe('our nodes on a ring of Torus', () => {
     expect(await leaver.running.node.leave(300)).toMatchObject({ stays: true })
     full.mockRestore()
     expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
-    expect(await get(heir, key)).toBe('v')
+    expect(await get(successor, key)).toBe('v')
   })
 
   test.each(['an import', 'a replica'])(

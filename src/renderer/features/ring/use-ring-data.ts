@@ -21,7 +21,7 @@ import { useNarrativeFact } from '../../state/stage/narrative'
 import type { Labels, Layers, Spacing } from '../../state/window/preferences'
 import { farthestPath } from '../../state/text/lookups'
 import { behindById } from '../../state/text/node-status'
-import type { Heir } from '../../picture/figure/ring-model'
+import type { Takeover } from '../../picture/figure/ring-model'
 import { type RingNode, ringNodes } from '../../picture/figure/ring-node'
 
 export interface RingData {
@@ -35,7 +35,7 @@ export interface RingData {
   holders: ReadonlySet<Id>
   hovered: Id | null
   lookup: LookupView | null
-  heir: Heir | null
+  takeover: Takeover | null
   sides: readonly SideView[]
   layers: Layers
   labels: Labels
@@ -56,7 +56,7 @@ export function useRingData(): RingData {
   const nodes = useStillThere(all, atMs)
   const isRaft = useIsRaftView()
   const behind = useMemo(() => behindById(isRaft ? [] : behindList), [behindList, isRaft])
-  const heir = useHeir(atMs)
+  const takeover = useTakeover(atMs)
   const preferred = usePreference('layers')
   const hasCloseUp = useHasLiveFocus()
   // Fingers would cross the close-up.
@@ -73,7 +73,7 @@ export function useRingData(): RingData {
     holders: useHolders(),
     hovered: useWindow((state) => state.hovered),
     lookup: useRoute(),
-    heir: isRaft ? null : heir,
+    takeover: isRaft ? null : takeover,
     sides: useLab((lab) => lab.health.sides ?? NO_SIDES),
     layers: isRaft ? NO_LAYERS : layers,
     labels: usePreference('labels'),
@@ -101,11 +101,13 @@ function useRoute(): LookupView | null {
 }
 
 /** The node that recently took over from a departed one. The object changes only when the nodes do. */
-function useHeir(atMs: number): Heir | null {
+function useTakeover(atMs: number): Takeover | null {
   return useNarrativeFact((narrative) => {
-    const isRecent = narrative !== undefined && atMs - narrative.atMs < HEIR_SHOWN_MS
+    const isRecent = narrative !== undefined && atMs - narrative.atMs < TAKEOVER_SHOWN_MS
     const last = isRecent && 'departures' in narrative ? narrative.departures.at(-1) : undefined
-    return last === undefined || last.end === 'back' || last.heir === null ? null : { id: last.heir, of: last.node }
+    return last === undefined || last.end === 'back' || last.newOwner === null
+      ? null
+      : { id: last.newOwner, of: last.node }
   }, shallowEqual)
 }
 
@@ -119,7 +121,7 @@ const NO_LAYERS: Layers = {
   arcs: false,
   copies: false
 }
-const HEIR_SHOWN_MS = 15_000
+const TAKEOVER_SHOWN_MS = 15_000
 const NO_SIDES: readonly SideView[] = []
 /** Omits the nodes that ended a while ago. */
 function useStillThere(nodes: readonly RingNode[], atMs: number): readonly RingNode[] {

@@ -30,7 +30,7 @@ export const LIT_ARC_INPUTS = [
   'layers',
   'lookup',
   'sides',
-  'heir',
+  'takeover',
   'moves',
   'spacing',
   'bits'
@@ -42,7 +42,7 @@ export type LitArcInput = (typeof LIT_ARC_INPUTS)[number]
  * node. There is none while a lookup path is shown.
  */
 export function litArc(ring: PlacedRing<LitArcInput>): LitArc | null {
-  const { selected, hovered, layers, lookup, sides, heir } = ring.model
+  const { selected, hovered, layers, lookup, sides, takeover } = ring.model
   if (!layers.arcs || lookup !== null || sides.length > 0 || isHandingOver(ring.model)) return null
   const placed = ring.byId.get(selected ?? hovered ?? '')
   if (placed?.live === true) {
@@ -50,7 +50,7 @@ export function litArc(ring: PlacedRing<LitArcInput>): LitArc | null {
     const isUnknown = predecessorOf(placed.node) === null && ring.nodes.some((one) => one.live && one !== placed)
     return isUnknown ? null : { arc: ownedArc(ring, placed), end: placed }
   }
-  const gone = heir === null ? undefined : ring.byId.get(heir.of)
+  const gone = takeover === null ? undefined : ring.byId.get(takeover.of)
   return gone === undefined || gone.live ? null : { arc: { from: turnBefore(ring, gone), to: gone.turn }, end: gone }
 }
 

@@ -30,7 +30,7 @@ export const LABEL_INPUTS = [
   'keyIds',
   'lookup',
   'moves',
-  'heir',
+  'takeover',
   'sides',
   'behind',
   'atMs',
@@ -179,16 +179,16 @@ function nearSelected(ring: PlacedRing<'selected'>): ReadonlySet<string> {
 
 /** A node's role in the current lookup or transfer. Only a short word fits beside a panel. */
 function roleOf(
-  { model, frame }: PlacedRing<'lookup' | 'moves' | 'heir'>,
+  { model, frame }: PlacedRing<'lookup' | 'moves' | 'takeover'>,
   { node: { id, state }, turn }: PlacedNode
 ): string | null {
-  const { lookup, moves, heir } = model
+  const { lookup, moves, takeover } = model
   const isTight = turn < 0.5 ? frame.to < frame.width : frame.from > 0
   if (lookup !== null) {
     if (lookup.owner === id) return lookup.origin === id && !isTight ? 'asks, owner' : 'owner'
     if (lookup.origin === id) return 'asks'
   }
-  if (heir?.id === id && !frame.small) return isTight ? 'serves' : 'serves both'
+  if (takeover?.id === id && !frame.small) return isTight ? 'serves' : 'serves both'
   const move = moves.find((other) => other.isNarrated && (other.to === id || other.from === id))
   return move === undefined ? null : moveRole(move, id, state)
 }

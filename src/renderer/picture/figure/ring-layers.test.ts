@@ -7,7 +7,7 @@ import { LAYER_NAMES, type LayerName, RING_LAYERS } from './ring-layers'
 import { hasSameInputs, type PlacedRing, placeRing } from './ring-model'
 import { ringNodes } from './ring-node'
 
-const [crashed = '', heir = ''] = PICTURED_IDS.slice(4)
+const [crashed = '', newOwner = ''] = PICTURED_IDS.slice(4)
 const views = idealViews(PICTURED_IDS).map((view) =>
   view.id === crashed ? { ...view, state: 'crashed' as const } : view
 )
@@ -16,15 +16,15 @@ const ring = placeRing(seededModel(16, { nodes: ringNodes(views, 160, []) }), ri
 test('a figure cannot be given fewer inputs than it reads', () => {
   type Figure<K extends LitArcInput> = (ring: PlacedRing<K>) => unknown
   expectTypeOf(ownedSector).toExtend<Figure<LitArcInput>>()
-  expectTypeOf(ownedSector).not.toExtend<Figure<Exclude<LitArcInput, 'heir'>>>()
+  expectTypeOf(ownedSector).not.toExtend<Figure<Exclude<LitArcInput, 'takeover'>>>()
 })
 
 test.each([
-  { heir: { id: heir, of: crashed } },
-  { selected: heir },
-  { hovered: heir },
+  { takeover: { id: newOwner, of: crashed } },
+  { selected: newOwner },
+  { hovered: newOwner },
   { chosen: new Set(PICTURED_IDS) },
-  { holders: new Set([heir]) },
+  { holders: new Set([newOwner]) },
   { lookup: pictureLookup() },
   { sides: [{ nodes: PICTURED_IDS.slice(0, 7) }, { nodes: PICTURED_IDS.slice(7) }] },
   { atMs: 2000 }

@@ -169,20 +169,20 @@ describe('a node that dies and starts again with its disk, where there is one co
     const keys = await fill(ring, 60)
     const [key = ''] = keys
     const owner = ownerOf(ring, key)
-    const heir = after(ring, owner)
-    const other = keys.find((one) => ownerOf(ring, one) === heir) as string
+    const successor = after(ring, owner)
+    const other = keys.find((one) => ownerOf(ring, one) === successor) as string
     await ring.clock.run(1000)
-    await ring.finish(heir.delete(other))
+    await ring.finish(successor.delete(other))
     await ring.clock.run(LONG_MS)
-    expect(ring.stores.get(heir.self.id)?.get(ring.hash(other), other)).toBeUndefined()
+    expect(ring.stores.get(successor.self.id)?.get(ring.hash(other), other)).toBeUndefined()
     const disk = ring.stores.get(owner.self.id)
     ring.crash(owner)
     await ring.settle()
     const again = async (): Promise<void> => {
-      void ring.make(owner.self.address, owner.self.id, disk).join([heir.self])
+      void ring.make(owner.self.address, owner.self.id, disk).join([successor.self])
       await ring.settle()
     }
-    return { ring, key, again, reader: after(ring, heir) }
+    return { ring, key, again, reader: after(ring, successor) }
   }
   const get = async (ring: MemoryRing, node: ChordNode, key: string): Promise<string | undefined> =>
     text((await ring.finish(node.get(key))).record?.value)

@@ -204,7 +204,7 @@ test('a learner during failover does not become a member while it holds a delete
   const ring = new MemoryRing({ replicas: 3, tombstoneMs: TOMBSTONE_MS, latencyMs: 5 })
   await ring.start(6)
   await rest(ring, 3)
-  const [owner, heir, , learner, client] = [0, 1, 2, 3, 4].map((steps) =>
+  const [owner, successor, , learner, client] = [0, 1, 2, 3, 4].map((steps) =>
     after(ring, ownerOf(ring, KEY), steps)
   ) as ChordNode[] as [ChordNode, ChordNode, ChordNode, ChordNode, ChordNode]
   await ring.finish(client.put(KEY, bytes('old'), 0, 5000, 'all'))
@@ -217,7 +217,7 @@ test('a learner during failover does not become a member while it holds a delete
   ring.network.delayOf = (_, to) => (to === learner.self.address ? 60 : 5)
   ring.crash(owner)
   const isMember = ({ id }: { id: string }): boolean => id === learner.self.id
-  await until(ring, () => heir.views().some(({ end, members }) => end === owner.self.id && members.some(isMember)))
+  await until(ring, () => successor.views().some(({ end, members }) => end === owner.self.id && members.some(isMember)))
   expect(store.get(old.keyId, KEY)?.deleted).not.toBe(false)
 })
 
