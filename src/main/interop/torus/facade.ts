@@ -13,7 +13,7 @@ import { RangeExport } from './range-export'
 import { keyMethods } from './key-methods'
 import { TorusPeer } from './peer'
 import { ringMethods } from './ring-methods'
-import { UnnamedValueStore, type Shelved } from './unnamed-values'
+import { UnnamedValueStore, type UnnamedValue } from './unnamed-values'
 import { speaksAnother, TorusDetection } from './detection'
 import { RangeImport } from './range-import'
 import { TorusAdapter } from './adapter'
@@ -58,7 +58,7 @@ export class TorusFacade {
   readonly #peer: TorusPeer
   readonly #unnamedValues: UnnamedValueStore
   readonly #rangeExport = new RangeExport()
-  readonly #givenTo = new WeakMap<Shelved, Id>()
+  readonly #givenTo = new WeakMap<UnnamedValue, Id>()
   readonly #rangeImport: RangeImport
   #node: FacadeNode | null = null
   #again: NodeJS.Timeout | null = null
@@ -79,7 +79,7 @@ export class TorusFacade {
       held: (keyId) => this.#recordOf(keyId),
       serves: (keyId) => this.#serves(keyId),
       wall,
-      shelved: () => this.servedChanged(),
+      onUnnamedStored: () => this.servedChanged(),
       predecessor: () => this.#attached().predecessor()
     })
   }
@@ -167,7 +167,7 @@ export class TorusFacade {
     this.#again = setTimeout(() => void send(), AGAIN_MS).unref()
   }
 
-  #unserved(): Shelved[] {
+  #unserved(): UnnamedValue[] {
     return this.#unnamedValues.where(({ keyId, owned }) => owned && !this.#serves(keyId))
   }
 
@@ -181,7 +181,7 @@ export class TorusFacade {
       const { keyId } = first
       const owner = await this.#ownerOf(keyId)
       if (owner === null) return
-      const isTheirs = (item: Shelved): boolean => inArc(idBefore(keyId), item.keyId, owner.id)
+      const isTheirs = (item: UnnamedValue): boolean => inArc(idBefore(keyId), item.keyId, owner.id)
       if (owner.id !== self.id) await this.#sendTo(owner, due.filter(isTheirs)).catch(() => undefined)
       due = due.filter((item) => !isTheirs(item))
     }
@@ -195,7 +195,7 @@ export class TorusFacade {
     }
   }
 
-  async #sendTo(owner: NodeRef, items: readonly Shelved[]): Promise<void> {
+  async #sendTo(owner: NodeRef, items: readonly UnnamedValue[]): Promise<void> {
     // Values that were sent ahead may have been overwritten there since.
     const unsent = items.filter((item) => this.#givenTo.get(item) !== owner.id)
     await this.#peer.storeItems(owner.address, unsent, TORUS_TIMEOUT_MS)

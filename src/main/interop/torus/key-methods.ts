@@ -109,7 +109,7 @@ function ranges(deps: FacadeDeps): Pick<TorusMethods, 'TransferKeys' | 'DeleteTr
       let error = ''
       for (const [key, value] of Object.entries(items)) {
         try {
-          taking.shelve({ keyId: storedKey(key), value: new Uint8Array(value), ttlSeconds: 0 })
+          taking.storeUnnamed({ keyId: storedKey(key), value: new Uint8Array(value), ttlSeconds: 0 })
           count++
         } catch (cause) {
           if (error === '') error = ChordError.from(cause).message

@@ -42,7 +42,7 @@ function scene() {
     held: (keyId) => here.get(keyId),
     serves: () => true,
     wall: Date.now,
-    shelved: () => undefined,
+    onUnnamedStored: () => undefined,
     predecessor: () => '0'.repeat(40)
   })
   const take = (): void => taking.takeFrom({ id: '9'.repeat(40), address: '127.0.0.1:2' })
@@ -68,7 +68,7 @@ test('the first fetch does not replace later local writes', async () => {
 
 test('a leftover at a later successor does not replace an unnamed value that this node serves', async () => {
   const { taking, take, read } = scene()
-  taking.shelve({ keyId: KEY, value: Buffer.from('new'), ttlSeconds: 0 })
+  taking.storeUnnamed({ keyId: KEY, value: Buffer.from('new'), ttlSeconds: 0 })
   take()
   await vi.advanceTimersByTimeAsync(10_000)
   expect(read(KEY)).toBe('new')

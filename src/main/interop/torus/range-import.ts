@@ -46,7 +46,7 @@ export interface RangeImportDeps {
   readonly serves: (keyId: Id) => boolean
   readonly wall: () => number
   /** Called after an unnamed value is stored. */
-  readonly shelved: () => void
+  readonly onUnnamedStored: () => void
   /** The start of this node's range according to its pointers. */
   readonly predecessor: () => Id
 }
@@ -120,7 +120,7 @@ export class RangeImport {
     }
     for (const item of await peer.range(to.address, start, self.id, TORUS_TIMEOUT_MS)) {
       // A later successor may hold leftovers from before this node served the range.
-      if (!serves(item.keyId) || unnamedValues.get(item.keyId) === null) this.shelve(item)
+      if (!serves(item.keyId) || unnamedValues.get(item.keyId) === null) this.storeUnnamed(item)
       seen.set(item.keyId, item.value)
     }
     const from = { id: to.id, life: incarnationIdOf(to.address) }
@@ -143,7 +143,7 @@ export class RangeImport {
   async #takeIn(item: StoredItem, before: Uint8Array | undefined, sinceMs: number): Promise<void> {
     const { handler, held } = this.#deps
     const record = held(item.keyId)
-    if (record === undefined) return this.shelve(item)
+    if (record === undefined) return this.storeUnnamed(item)
     if (isSame(record.value, item.value)) return
     // On concurrent writes the local one wins, because writers move from the old owner to this node.
     if (record.version.wallMs >= sinceMs && !isSame(before, record.value)) return
@@ -163,7 +163,7 @@ export class RangeImport {
   }
 
   /** Stores an unnamed value, with its expiry if that is known. */
-  shelve({ keyId, value, ttlSeconds }: StoredItem): void {
+  storeUnnamed({ keyId, value, ttlSeconds }: StoredItem): void {
     const { unnamedValues, wall, held } = this.#deps
     // A local write or delete is newer than a value that has no version.
     if (held(keyId) !== undefined) return
@@ -171,7 +171,7 @@ export class RangeImport {
     const expiresAtMs = ttlSeconds > 0 ? wall() + ttlSeconds * 1000 : (known?.expiresAtMs ?? 0)
     if (expiresAtMs !== 0 && expiresAtMs <= wall()) return
     unnamedValues.put({ keyId, value, expiresAtMs, owned: true, atMs: wall() })
-    this.#deps.shelved()
+    this.#deps.onUnnamedStored()
   }
 
   /** Converts a Torus item to a record; null if it has expired. */

@@ -9,7 +9,7 @@ import { ChordError } from '../../chord/errors'
 const MAX_BYTES = 128 * 1024 * 1024
 const MAX_ITEMS = 200_000
 
-export interface Shelved {
+export interface UnnamedValue {
   readonly keyId: Id
   readonly value: Uint8Array
   /** Milliseconds since 1970; 0 for never. */
@@ -21,7 +21,7 @@ export interface Shelved {
 }
 
 export class UnnamedValueStore {
-  readonly #items = new Map<Id, Shelved>()
+  readonly #items = new Map<Id, UnnamedValue>()
   readonly #wall: () => number
   readonly #onFirst: () => void
   #bytes = 0
@@ -37,7 +37,7 @@ export class UnnamedValueStore {
   }
 
   /** Adds or replaces an item. Throws ChordError 'refused' if the store is full. */
-  put(item: Shelved): void {
+  put(item: UnnamedValue): void {
     const before = this.#items.get(item.keyId)
     const bytes = this.#bytes - (before?.value.length ?? 0) + item.value.length
     if (bytes > MAX_BYTES || (before === undefined && this.#items.size >= MAX_ITEMS)) {
@@ -48,7 +48,7 @@ export class UnnamedValueStore {
     this.#items.set(item.keyId, item)
   }
 
-  get(keyId: Id): Shelved | null {
+  get(keyId: Id): UnnamedValue | null {
     const item = this.#items.get(keyId)
     if (item === undefined) return null
     if (item.expiresAtMs === 0 || item.expiresAtMs > this.#wall()) return item
@@ -64,7 +64,7 @@ export class UnnamedValueStore {
   }
 
   /** The items that pass a test and have not expired. */
-  where(test: (item: Shelved) => boolean): Shelved[] {
+  where(test: (item: UnnamedValue) => boolean): UnnamedValue[] {
     return [...this.#items.values()].filter((item) => test(item) && this.get(item.keyId) !== null)
   }
 }
