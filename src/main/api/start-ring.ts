@@ -46,9 +46,9 @@ async function begin(lab: LabApi, options: Ring, onOpened: () => void): Promise<
     if (state?.ok && state.value.settings.bits !== bits) throw new OptionError(`--bits: ${reopened.error.message}`)
     return `${warning}The ring did not start: ${reopened.error.message}`
   }
-  const { nodes: back, down, troubles = [] } = reopened.value
+  const { nodes: back, down, troubles: folderErrors = [] } = reopened.value
   if (back.length + down > 0)
-    return [`${warning}${restoredSummary(back.length, down)}`, ...troubles.map(punctuated)].join(' ')
+    return [`${warning}${restoredSummary(back.length, down)}`, ...folderErrors.map(punctuated)].join(' ')
   if (nodes === 0) return `${warning}The lab is empty: add the first node in the window.`
   const pending = lab.handle('lab.start', {
     count: nodes,

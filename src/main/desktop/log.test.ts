@@ -9,10 +9,10 @@ test('lines carry time and level; a full file is rotated, and two files remain',
   const folder = mkdtempSync(join(tmpdir(), 'torus-lab-log-'))
   const log = openLog(folder)
   log.info('first line')
-  log.error('trouble: 7')
+  log.error('failure: 7')
   const text = readFileSync(log.file, 'utf8')
   expect(text).toMatch(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3} info first line\r?\n/)
-  expect(text).toContain(' error trouble: 7')
+  expect(text).toContain(' error failure: 7')
 
   const old = join(folder, 'torus-lab.old.log')
   expect(existsSync(old)).toBe(false)

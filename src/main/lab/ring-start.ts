@@ -11,10 +11,10 @@ import { machinesOf } from './virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
 import { portOf } from '../../shared/node-view'
 
-/** `troubles` has one message for each folder that could not be read. */
+/** `folderErrors` has one message for each folder that could not be read. */
 export interface Started {
   nodes: Id[]
-  troubles?: string[]
+  folderErrors?: string[]
 }
 
 /** Starts nodes. A node of `saved` whose folder is unusable stays listed, so that it can be restarted later. */
@@ -23,28 +23,28 @@ export async function startNodes(
   request: HostRequest<'start'>,
   saved: readonly ManifestNode[] = []
 ): Promise<Started> {
-  const { nodes, troubles = [] } = await lab.host.call('start', request)
-  const first = troubles.find(({ code }) => code !== undefined)
+  const { nodes, folderErrors = [] } = await lab.host.call('start', request)
+  const first = folderErrors.find(({ code }) => code !== undefined)
   if (nodes.length === 0 && first?.code !== undefined) throw new LabFailure(first.code, first.text)
-  if (troubles.length === 0) return { nodes }
+  if (folderErrors.length === 0) return { nodes }
   const keysIn = await savedKeys(
     lab,
-    troubles.flatMap(({ folder }) => folder ?? [])
+    folderErrors.flatMap(({ folder }) => folder ?? [])
   )
-  const dead = troubles.flatMap(({ node, code, text: reason }) => {
+  const dead = folderErrors.flatMap(({ node, code, text: reason }) => {
     const known = code === undefined ? undefined : saved.find(({ id }) => id === node)
     return known === undefined ? [] : [{ ...known, state: 'failed' as const, reason, kept: keysIn.get(node)?.length }]
   })
   await recallSaved(lab, dead)
   const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
-  const messages = troubles.map(({ node, text, code, folder }) => {
+  const messages = folderErrors.map(({ node, text, code, folder }) => {
     const what = `node ${nodeLabel(node)}${code === undefined ? '' : ' is left out'}: ${text}`
     const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key)).length
     const message = folder === undefined ? what : `${what}; ${missing(alone)}`
     lab.model.emit({ type: 'error', text: message, nodes: [node] })
     return message
   })
-  return { nodes, troubles: messages }
+  return { nodes, folderErrors: messages }
 }
 
 /** Starts a saved ring. If one thread refuses, the others stop too: they would report its keys as not found. */
@@ -85,7 +85,7 @@ function missing(keys: number | undefined): string {
 /** The live keys in the folders of nodes that are down. Omits a folder whose keys are unknown. */
 export async function savedKeys(lab: LabContext, folders: readonly string[]): Promise<ReadonlyMap<string, string[]>> {
   if (folders.length === 0) return new Map()
-  const { keys } = await lab.host.call('kept', { folders: [...folders] })
+  const { keys } = await lab.host.call('savedKeys', { folders: [...folders] })
   return new Map(folders.flatMap((folder, i) => (keys[i] == null ? [] : [[folder, keys[i]]])))
 }
 

@@ -163,7 +163,7 @@ export class ProgramHost implements HostConnection {
       crash: ({ node }) => crash(node),
       leave: ({ node }) => this.#leave(this.#node(node)),
       crashMany: ({ nodes }) => ({ keysLost: nodes.reduce((sum, node) => sum + crash(node).keysLost, 0) }),
-      stake: ({ nodes }) => ({ keys: nodes.reduce((sum, id) => sum + this.#view(this.#node(id)).keys, 0) }),
+      keysAtRisk: ({ nodes }) => ({ keys: nodes.reduce((sum, id) => sum + this.#view(this.#node(id)).keys, 0) }),
       hang: ({ node: id }) =>
         changing(id, (node) => {
           ring.faults.hang(id)

@@ -15,7 +15,7 @@ test('a missing manifest is damage, in whichever language the system reports it'
   expect(classify(Object.assign(new Error('IO error: LockFile'), { code: 'LEVEL_LOCKED' })).why).toBe('in-use')
 
   writeFileSync(join(folder, 'MANIFEST-000002'), '')
-  expect(classify(new Error('IO error: 000003.log: Zugriff verweigert')).why).toBe('trouble')
+  expect(classify(new Error('IO error: 000003.log: Zugriff verweigert')).why).toBe('io')
 })
 
 test.each([

@@ -9,7 +9,7 @@ export type DiskErrorReason =
   /** Another program has it open. */
   | 'in-use'
   /** A disk, system or permission error. The folder is unchanged, and the caller may retry. */
-  | 'trouble'
+  | 'io'
   /** The data is corrupt. */
   | 'damaged'
   /** Written by a later version. */
@@ -68,7 +68,7 @@ export function diskError(folder: string, error: unknown, lacksFile = false): Di
     return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })
   if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksFile)
     return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
-  return new DiskError('trouble', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
+  return new DiskError('io', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
     cause
   })
 }

@@ -146,7 +146,7 @@ function checkFolder(folder: string): ReturnType<typeof contentOf> {
     make(folder)
     content = contentOf(folder, SUM_FILE)
   } catch (cause) {
-    throw new DiskError('trouble', `data folder cannot be used: ${folder}: ${reasonOf(cause)}`, { cause })
+    throw new DiskError('io', `data folder cannot be used: ${folder}: ${reasonOf(cause)}`, { cause })
   }
   if (content === 'other') throw new DiskError('foreign', `not a data folder, and not empty: ${folder}`)
   if (content === 'headless') throw new DiskError('damaged', `data folder is damaged: ${folder}: CURRENT is missing`)

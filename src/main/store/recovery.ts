@@ -35,7 +35,7 @@ export async function openOrRecover(
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
     const isRepaired = await repairCopy(real, copy, node).catch((why: unknown) => {
-      throw new DiskError('trouble', `${cause.message}; not repaired, and left unchanged: ${reasonOf(why)}`, {
+      throw new DiskError('io', `${cause.message}; not repaired, and left unchanged: ${reasonOf(why)}`, {
         cause: why
       })
     })

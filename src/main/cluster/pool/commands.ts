@@ -198,7 +198,7 @@ function workTable({ threads, processes, directory, stream, tasks, call }: PoolC
       const all = originsOf(request.from)
       return (all[next++ % all.length] as PoolHost).host.call('request', request)
     },
-    stake: async ({ nodes }) => {
+    keysAtRisk: async ({ nodes }) => {
       await stream.caughtUp()
       const meant = new Set(nodes)
       // For replicas that the index cannot see, the views show which nodes hold them.
@@ -206,7 +206,8 @@ function workTable({ threads, processes, directory, stream, tasks, call }: PoolC
         meant.has(id) && (views.length === 0 || views.some(({ members }) => members.every((one) => meant.has(one.id))))
       const keysOf = (views: NodeView[]): number => sumOf(views.filter(isAtRisk).map(({ keys }) => keys))
       if (processes.holdUnseenReplicas) return { keys: keysOf(directory.live) }
-      const own = stream.spread?.index.keys.heldOnlyBy(meant) ?? (await threads.first.call('stake', { nodes })).keys
+      const own =
+        stream.spread?.index.keys.heldOnlyBy(meant) ?? (await threads.first.call('keysAtRisk', { nodes })).keys
       return { keys: own + keysOf(processes.attached.flatMap(({ view }) => view ?? [])) }
     },
     bulk: async (request) => ({ task: await tasks.run(request, originsOf(request.from), lastInUse) }),

@@ -68,7 +68,7 @@ export function placementCommands(deps: PlacementDeps): Handlers {
         const thread = await threads.open(index)
         const started = await bringUp(thread, () => thread.host.call('start', share))
         up.push(...started.nodes)
-        errors.push(...(started.troubles ?? []))
+        errors.push(...(started.folderErrors ?? []))
       }
       try {
         while (bootstrapping !== null) await bootstrapping
@@ -83,7 +83,7 @@ export function placementCommands(deps: PlacementDeps): Handlers {
       } finally {
         stream.reportStarting(null)
       }
-      return { nodes: up, ...(errors.length === 0 ? {} : { troubles: errors }) }
+      return { nodes: up, ...(errors.length === 0 ? {} : { folderErrors: errors }) }
     }
   }
 }
@@ -123,7 +123,7 @@ const isNoneUp = (cause: unknown): boolean => cause instanceof LabFailure && cau
 async function bootstrap({ threads, directory }: PlacementDeps, shares: readonly Share[]): Promise<Id[]> {
   const all = await Promise.all(shares.map(({ index }) => threads.open(index)))
   const inAll = async (stepOf: (share: Share) => BootstrapStep): Promise<Founder[]> => {
-    const steps = shares.map((share, i) => (all[i] as Thread).host.call('found', stepOf(share)))
+    const steps = shares.map((share, i) => (all[i] as Thread).host.call('bootstrap', stepOf(share)))
     const answers = await Promise.allSettled(steps)
     const failed = answers.find((one) => one.status === 'rejected')
     if (failed !== undefined) throw failed.reason
@@ -134,7 +134,7 @@ async function bootstrap({ threads, directory }: PlacementDeps, shares: readonly
     const founders = await inAll((share) => ({ step: 'bind', ...share }))
     await inAll(() => ({ step: 'place', founders }))
   } catch (cause) {
-    await Promise.allSettled(all.map(({ host }) => host.call('found', { step: 'undo' })))
+    await Promise.allSettled(all.map(({ host }) => host.call('bootstrap', { step: 'undo' })))
     throw cause
   }
   const up = await inAll(() => ({ step: 'verify' }))

@@ -312,6 +312,6 @@ export function foreign(folder: string, [first = '', ...others]: readonly string
 
 function asFailure(cause: unknown): LabFailure {
   if (!(cause instanceof DiskError)) throw cause
-  const code = cause.why === 'in-use' ? 'conflict' : cause.why === 'trouble' ? 'unavailable' : 'invalid'
+  const code = cause.why === 'in-use' ? 'conflict' : cause.why === 'io' ? 'unavailable' : 'invalid'
   return new LabFailure(code, cause.message, { cause })
 }

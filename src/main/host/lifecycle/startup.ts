@@ -86,7 +86,7 @@ export class Startup {
     await queues.run.unlessOver(Promise.resolve())
     if (up.length === 0 && !errors.some(({ code }) => code !== undefined))
       throw new LabFailure('unavailable', `no node came up: 0 of ${count}`)
-    return { nodes: up, ...(errors.length === 0 ? {} : { troubles: errors }) }
+    return { nodes: up, ...(errors.length === 0 ? {} : { folderErrors: errors }) }
   }
 
   /** Starts the nodes of a recorded moment. Does not wait for those that were still joining. */
@@ -104,7 +104,7 @@ export class Startup {
   }
 
   /** Runs one step of a bootstrap across threads. `bind` returns the bound founders, `verify` the serving ones. */
-  async found(request: BootstrapStep): Promise<ViewMember[]> {
+  async bootstrapStep(request: BootstrapStep): Promise<ViewMember[]> {
     if (request.step === 'bind') {
       const queues = await this.#deps.begin()
       const starting = await this.#prepareAll(queues, request)

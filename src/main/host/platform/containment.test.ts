@@ -49,7 +49,7 @@ test.each([
   await keysSettled(lab, 30)
 })
 
-test.each([new ChordError('internal', 'a bug in a peer'), new DiskError('trouble', 'a failing disk')])(
+test.each([new ChordError('internal', 'a bug in a peer'), new DiskError('io', 'a failing disk')])(
   '$message crashes no node',
   async (cause) => {
     await start()

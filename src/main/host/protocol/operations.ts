@@ -113,7 +113,7 @@ interface NodeOps {
   /** Starts all nodes or none, except those whose folder is unusable. `nodes`: the ones that now serve. */
   start: {
     request: { count: number; ids: (Id | null)[]; ports?: number[]; machines?: Machines | undefined }
-    response: { nodes: Id[]; troubles?: FolderError[] }
+    response: { nodes: Id[]; folderErrors?: FolderError[] }
   }
   /** Public. */
   crash: { request: { node: Id }; response: { node: NodeView; keysLost: number } }
@@ -181,7 +181,7 @@ interface KeyOps {
   /** Public. One key: its newest record, its holders, and the last changes to its replicas up to that time. */
   keyHistory: { request: { key: string; past: PastTime; limit: number }; response: KeyHistoryView }
   /** Counts the live keys that only these nodes hold. */
-  stake: { request: { nodes: Id[] }; response: { keys: number } }
+  keysAtRisk: { request: { nodes: Id[] }; response: { keys: number } }
   /** For benchmarks: puts or gets keys with values of a fixed size as fast as possible. */
   workload: { request: WorkloadRequest; response: WorkloadResult }
   /** For benchmarks: the median round trip between random pairs of running nodes, measured one at a time, in µs. */
@@ -208,7 +208,7 @@ interface DiskOps {
   /** The saved nodes and ring settings of the previous run. `problem`: what was wrong with them. */
   session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
   /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
-  kept: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
+  savedKeys: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
   /** Prepares the folder of a node that is about to start in its own process. */
   processFolder: { request: ProcessFolderRequest; response: ProcessFolder }
   /** Removes forgotten nodes from the manifest, and with `erase` their data. `left`: which records stay, and where. */
@@ -260,7 +260,7 @@ interface PoolOps {
   /** Returns the identity of the ring, which is created on first use. With `id`, sets it first. */
   ringId: { request: { id?: string | undefined }; response: { id: string } }
   /** One step of a static bootstrap across threads. `founders`: the nodes that are bound or, at the end, serving. */
-  found: { request: BootstrapStep; response: { founders: ViewMember[] } }
+  bootstrap: { request: BootstrapStep; response: { founders: ViewMember[] } }
   /** Public. Reports all current replicas and then every change to them, for an index that spans `threads` threads. */
   feed: { request: { threads: number }; response: Record<string, never> }
   /** Public. Flushes everything that has happened so far and returns the time. */

@@ -102,7 +102,7 @@ describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission
     for (let leftBytes = 0; leftBytes <= 12_288; leftBytes += 4096) {
       const name = `node-${leftBytes}`
       fill(disk, leftBytes)
-      await expect(openOne(name)).rejects.toMatchObject({ why: 'trouble' })
+      await expect(openOne(name)).rejects.toMatchObject({ why: 'io' })
       begun.add(readdirSync(join(disk, name)).sort().join())
       clear(disk)
       await (await openOne(name)).store.end()

@@ -103,7 +103,7 @@ test('if one thread cannot bootstrap its nodes, no thread keeps any', async () =
   await ok(lab, 'lab.start', { count: 2, sampleKeys: 0 })
   await ok(lab, 'lab.reset', { confirm: true })
   const call = vi.spyOn(MortalHost.prototype, 'call').mockImplementation(function (this: MortalHost, op, request) {
-    const isMet = op === 'found' && (request as BootstrapStep).step === 'place' && this !== hosts[0]
+    const isMet = op === 'bootstrap' && (request as BootstrapStep).step === 'place' && this !== hosts[0]
     if (isMet) return Promise.reject(new LabFailure('unavailable', 'thread has no room'))
     return callInline.call(this, op, request) as Promise<never>
   })

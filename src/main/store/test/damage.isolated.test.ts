@@ -189,7 +189,7 @@ test.for(['/', '/.', '-link'])(
 
 describe('an I/O error is not damage: the folder stays, the message gives advice, and the next start has everything', () => {
   const expectRefused = async (folder: string, help: RegExp): Promise<void> => {
-    await expect(found(folder)).rejects.toMatchObject({ why: 'trouble', message: expect.stringMatching(help) })
+    await expect(found(folder)).rejects.toMatchObject({ why: 'io', message: expect.stringMatching(help) })
     vi.restoreAllMocks()
     expect(await found(folder)).toEqual(ALL)
   }
