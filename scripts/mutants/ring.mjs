@@ -70,13 +70,13 @@ export const RING = [
   ]),
   ...rowsOf('ring/static-bootstrap.ts', [
     [
-      'a founder takes its successor for its predecessor',
+      'an initial member takes its successor for its predecessor',
       'const predecessor = this.#at(index - 1)',
       'const predecessor = this.#at(index + 1)',
       'ring/static-bootstrap'
     ],
     [
-      'the replicas of a founder precede it instead of following it',
+      'the replicas of an initial member precede it instead of following it',
       '(_, i) => this.#at(index + i))',
       '(_, i) => this.#at(index - i))',
       'ring/static-bootstrap'
@@ -84,8 +84,8 @@ export const RING = [
   ]),
   ...rowsOf('node.ts', [
     [
-      'a founder serves without having asked its successor',
-      'await this.#rounds.startAmongFounders()',
+      'an initial member serves without having asked its successor',
+      'await this.#rounds.startAfterBootstrap()',
       '',
       'ring/static-bootstrap'
     ]

@@ -25,7 +25,7 @@ export interface Episode {
   readonly lastMs: number
   readonly members: readonly EpisodeMember[]
   /** It includes nodes that started the ring instead of joining it. */
-  readonly hasFounders: boolean
+  readonly hasInitialMembers: boolean
   /** Nothing extends the episode: the ring has been replaced, or the user has added to the ring that it founded. */
   readonly isClosed: boolean
 }
@@ -66,7 +66,7 @@ export function episodesAfter(before: readonly Episode[], events: readonly Recor
     if (isReset(event)) return closed(all, () => true)
     // A node that the user adds is not part of the ring's start, however soon it follows.
     if (event.type === 'user' && ADDING_ACTIONS.includes(event.action))
-      return closed(all, (one) => one.hasFounders && !isUnderway(one))
+      return closed(all, (one) => one.hasInitialMembers && !isUnderway(one))
     return event.type === 'node-state' ? withChange(all, event) : all
   }, before)
 }
@@ -91,7 +91,7 @@ function withChange(before: readonly Episode[], event: StateChange): readonly Ep
   const all = withOutcome(withOutcome(before, 'join', event), 'leave', event)
   const kind = event.before === 'hung' && event.after === 'leaving' ? 'resume' : kindOf(event)
   if (kind !== null) return withMember(all, kind, event, kind === 'join' || kind === 'leave' ? 'underway' : 'done')
-  // A founder, or a node that cannot start, is never in the state `joining`.
+  // An initial member, or a node that cannot start, is never in the state `joining`.
   const isStart = event.before === 'starting' || event.before === null
   if (!isStart || (event.after !== 'running' && event.after !== 'failed')) return all
   return withMember(all, 'join', event, event.after === 'running' ? 'done' : 'failed')
@@ -114,18 +114,18 @@ function withMember(
   state: EpisodeMember['state']
 ): readonly Episode[] {
   const member = { node, seq, state }
-  const hasFounders = kind === 'join' && state === 'done'
+  const hasInitialMembers = kind === 'join' && state === 'done'
   const last = newest(all, (one) => one.kind === kind && !one.isClosed)
   const isOpen = last !== undefined && (isUnderway(last) || (last === all.at(-1) && atMs - last.lastMs < TOGETHER_MS))
   if (!isOpen || includes(last, node))
-    return [...all, { kind, seq, atMs, lastMs: atMs, members: [member], hasFounders, isClosed: false }].slice(
+    return [...all, { kind, seq, atMs, lastMs: atMs, members: [member], hasInitialMembers, isClosed: false }].slice(
       -MAX_EPISODES
     )
   const extended = {
     ...last,
     members: [...last.members, member],
     lastMs: atMs,
-    hasFounders: last.hasFounders || hasFounders
+    hasInitialMembers: last.hasInitialMembers || hasInitialMembers
   }
   return all.map((one) => (one === last ? extended : one))
 }

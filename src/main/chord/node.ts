@@ -218,8 +218,8 @@ export class ChordNode implements Handler {
     if (maintain) this.#rounds.start(initial.calm)
   }
 
-  /** Phase 1 of a static bootstrap: installs the pointers. Call `finishBootstrap` once every founding node has. */
-  placeAsFounder(initial: Placed): void {
+  /** Phase 1 of a static bootstrap: installs the pointers. Call `finishBootstrap` once every initial member has. */
+  placeAsInitialMember(initial: Placed): void {
     this.#skipsAnnouncements = true
     this.#parts.peers.learn(...initial.others)
     this.#parts.ring.place(initial.predecessor, initial.successors)
@@ -229,7 +229,7 @@ export class ChordNode implements Handler {
   /** Phase 2 of a static bootstrap: runs the first stabilize round. Resolves when this node serves its range. */
   async finishBootstrap(): Promise<void> {
     this.#skipsAnnouncements = false
-    await this.#rounds.startAmongFounders()
+    await this.#rounds.startAfterBootstrap()
     this.#parts.membership.enter('placed')
   }
 

@@ -38,7 +38,7 @@ export class Rounds {
   }
 
   /** Runs one full round, then continues at the slow period: after a static bootstrap there is nothing to learn. */
-  async startAmongFounders(): Promise<void> {
+  async startAfterBootstrap(): Promise<void> {
     this.start(true)
     await this.#parts.maintenance.step()
     this.#fingers.settle()
@@ -97,7 +97,7 @@ export class Rounds {
   }
 
   #sweepLater(): void {
-    // A founding node may be stopped before its first round.
+    // An initial member may be stopped before its first round.
     if (this.#isStopped) return
     const { environment, storage } = this.#parts
     this.#cancelSweep = environment.clock.schedule(SWEEP_INTERVAL_MS, () => {

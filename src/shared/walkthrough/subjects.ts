@@ -86,7 +86,7 @@ export function subjectAt(events: readonly Recorded[], seq: number): Subject | n
 export function withEpisodes(events: readonly Recorded[], some: readonly NodeSubject[]): NodeSubject[] {
   if (some.length === 0) return []
   const subjects = subjectsIn(events).filter(isNodeSubject).reverse()
-  // A founder is a member without a subject. An earlier join of the same id must not stand in for it.
+  // An initial member has no subject. An earlier join of the same id must not stand in for it.
   const kinds = new Map(events.flatMap((event) => (event.type === 'node-state' ? [[event.seq, kindOf(event)]] : [])))
   const parts = episodesAfter([], events).flatMap(({ kind, members }) => {
     const found = members.flatMap(({ node, seq, state }) => {

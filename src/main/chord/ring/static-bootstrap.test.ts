@@ -8,15 +8,15 @@ import { StaticBootstrap } from './static-bootstrap'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
-/** `count` founders with their pointers installed, before their first round. */
-function founders(ring: MemoryRing, count: number): ChordNode[] {
+/** `count` initial members with their pointers installed, before their first round. */
+function initialMembers(ring: MemoryRing, count: number): ChordNode[] {
   const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
   const { space, successors, replicas } = ring
   const bootstrap = new StaticBootstrap(
     nodes.map(({ self, incarnationId }) => ({ ...self, life: incarnationId })),
     { space, successors, replicas }
   )
-  for (const node of nodes) node.placeAsFounder(bootstrap.pointersOf(node.self.id))
+  for (const node of nodes) node.placeAsInitialMember(bootstrap.pointersOf(node.self.id))
   return nodes
 }
 
@@ -58,7 +58,7 @@ describe('the initial state of a founder', () => {
 describe('a statically bootstrapped ring', () => {
   test.each([1, 3])('is ideal once each node has queried its successor: %i copies', async (replicas) => {
     const ring = new MemoryRing({ replicas })
-    const nodes = founders(ring, 70)
+    const nodes = initialMembers(ring, 70)
     expect(nodes.every(({ state }) => state === 'starting')).toBe(true)
     await verifyAll(ring, nodes)
     expect(ring.wrong()).toEqual([])
@@ -70,7 +70,7 @@ describe('a statically bootstrapped ring', () => {
 
   test.each([1, 3])('recovers from founders that stop before their first query: %i copies', async (replicas) => {
     const ring = new MemoryRing({ replicas })
-    const nodes = founders(ring, 30)
+    const nodes = initialMembers(ring, 30)
     const inOrder = [...nodes].sort((a, b) => (a.self.id < b.self.id ? -1 : 1))
     const ended = inOrder.slice(4, 6)
     for (const node of ended) ring.crash(node)

@@ -1,6 +1,6 @@
 /**
- * Static bootstrap: several nodes, the *founders*, start a ring together from one shared member list, so each computes
- * its own pointers, fingers and views. A founder serves no request until its first stabilize round has checked the
+ * Static bootstrap: several nodes, the *initial members*, start a ring together from one shared member list, so each
+ * computes its own pointers, fingers and views. None serves a request until its first stabilize round has checked the
  * result with its successor.
  */
 import { addToId, type Id, type IdSpace } from '../../../shared/ids'
@@ -25,7 +25,7 @@ export interface Placed {
   readonly calm?: boolean
 }
 
-/** The parameters that all founders of a ring share. */
+/** The parameters that all initial members of a ring share. */
 export interface BootstrapRules {
   readonly space: IdSpace
   /** r, the length of successor lists. */
@@ -37,23 +37,23 @@ export interface BootstrapRules {
 export class StaticBootstrap {
   readonly #rules: BootstrapRules
   /** Sorted by id. */
-  readonly #founders: readonly ViewMember[]
+  readonly #members: readonly ViewMember[]
   readonly #indexes: ReadonlyMap<Id, number>
   readonly #views: (View | undefined)[] = []
 
-  /** `founders` are the current incarnations of at least two nodes with distinct ids. */
-  constructor(founders: readonly ViewMember[], rules: BootstrapRules) {
+  /** `members` are the current incarnations of at least two nodes with distinct ids. */
+  constructor(members: readonly ViewMember[], rules: BootstrapRules) {
     this.#rules = rules
-    this.#founders = [...founders].sort((a, b) => (a.id < b.id ? -1 : 1))
-    this.#indexes = new Map(this.#founders.map(({ id }, index) => [id, index]))
+    this.#members = [...members].sort((a, b) => (a.id < b.id ? -1 : 1))
+    this.#indexes = new Map(this.#members.map(({ id }, index) => [id, index]))
   }
 
-  /** The initial state of the founder with this id. */
+  /** The initial state of the member with this id. */
   pointersOf(id: Id): Placed {
     const index = this.#indexes.get(id) as number
     const predecessor = this.#at(index - 1)
     const { successors } = this.#rules
-    const others = this.#founders.length - 1
+    const others = this.#members.length - 1
     return {
       predecessor,
       successors: Array.from({ length: Math.min(successors, others) }, (_, i) => this.#at(index + 1 + i)),
@@ -64,8 +64,8 @@ export class StaticBootstrap {
   }
 
   #at(index: number): ViewMember {
-    const { length } = this.#founders
-    return this.#founders[(index + length) % length] as ViewMember
+    const { length } = this.#members
+    return this.#members[(index + length) % length] as ViewMember
   }
 
   #fingersOf(self: Id): ViewMember[] {
@@ -80,21 +80,21 @@ export class StaticBootstrap {
     return fingers
   }
 
-  /** The first founder at or after an id. */
+  /** The first member at or after an id. */
   #ownerOf(id: Id): ViewMember {
-    let [low, high] = [0, this.#founders.length]
+    let [low, high] = [0, this.#members.length]
     while (low < high) {
       const middle = (low + high) >> 1
-      if ((this.#founders[middle] as ViewMember).id < id) low = middle + 1
+      if ((this.#members[middle] as ViewMember).id < id) low = middle + 1
       else high = middle
     }
     return this.#at(low)
   }
 
-  /** The views that the founder at this index belongs to or must know about. */
+  /** The views that the member at this index belongs to or must know about. */
   #viewsAround(index: number): View[] {
     const { replicas, successors } = this.#rules
-    const others = this.#founders.length - 2
+    const others = this.#members.length - 2
     const before = Math.min(replicas - 1 + AUDIENCE, others)
     const { id } = this.#at(index)
     // With several virtual nodes per machine, the members of a view may lie farther apart.
@@ -104,7 +104,7 @@ export class StaticBootstrap {
   }
 
   #viewAt(at: number): View {
-    const { length } = this.#founders
+    const { length } = this.#members
     const index = (at + length) % length
     const near = Array.from({ length: Math.min(this.#rules.successors + 1, length) }, (_, i) => this.#at(index + i))
     const members = apart(near, this.#rules.replicas, (member) => machineOf(member.life))

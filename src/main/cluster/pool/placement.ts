@@ -1,6 +1,6 @@
 /** Places new nodes on a pool's hosts: each thread gets an equal share, and all of them form one ring. */
 import type { Id } from '../../../shared/ids'
-import type { ViewMember as Founder } from '../../chord/replication/view'
+import type { ViewMember } from '../../chord/replication/view'
 import { LabFailure } from '../../host/protocol/failure'
 import type { FolderError, BootstrapStep, Handlers, HostRequest } from '../../host/protocol/operations'
 import { usesStaticBootstrap } from '../../host/lifecycle/startup'
@@ -73,7 +73,7 @@ export function placementCommands(deps: PlacementDeps): Handlers {
       try {
         while (bootstrapping !== null) await bootstrapping
         if (shares.length > 1 && directory.live.length === 0) {
-          // A node with saved records cannot be a founder.
+          // A node with saved records cannot be an initial member.
           if (usesStaticBootstrap(count) && !config.isPersistent) return { nodes: await begin(bootstrap(deps, shares)) }
           await bring(takeOne(shares[0] as Share))
         }
@@ -122,17 +122,17 @@ const isNoneUp = (cause: unknown): boolean => cause instanceof LabFailure && cau
  */
 async function bootstrap({ threads, directory }: PlacementDeps, shares: readonly Share[]): Promise<Id[]> {
   const all = await Promise.all(shares.map(({ index }) => threads.open(index)))
-  const inAll = async (stepOf: (share: Share) => BootstrapStep): Promise<Founder[]> => {
+  const inAll = async (stepOf: (share: Share) => BootstrapStep): Promise<ViewMember[]> => {
     const steps = shares.map((share, i) => (all[i] as Thread).host.call('bootstrap', stepOf(share)))
     const answers = await Promise.allSettled(steps)
     const failed = answers.find((one) => one.status === 'rejected')
     if (failed !== undefined) throw failed.reason
-    return answers.flatMap((one) => (one.status === 'fulfilled' ? one.value.founders : []))
+    return answers.flatMap((one) => (one.status === 'fulfilled' ? one.value.initialMembers : []))
   }
   try {
     await Promise.all(all.map((thread) => directory.introduce(thread)))
-    const founders = await inAll((share) => ({ step: 'bind', ...share }))
-    await inAll(() => ({ step: 'place', founders }))
+    const initialMembers = await inAll((share) => ({ step: 'bind', ...share }))
+    await inAll(() => ({ step: 'place', initialMembers }))
   } catch (cause) {
     await Promise.allSettled(all.map(({ host }) => host.call('bootstrap', { step: 'undo' })))
     throw cause

@@ -24,9 +24,9 @@ import { placeRecorded, type RecordedRing } from './recorded-ring'
 const WAVE = 64
 /** How many servers are bound concurrently. */
 const BINDS_AT_ONCE = 32
-/** How many founders per thread check their successors at once. Each opens connections, so more would only queue. */
+/** How many nodes per thread check their successors at once. Each opens connections, so more would only queue. */
 const VERIFIED_AT_ONCE = 4
-/** Multiplies the founders' RPC timeout during the bootstrap, when the CPU is busy starting all of them. */
+/** Multiplies the initial members' RPC timeout during the bootstrap, when the CPU is busy starting all of them. */
 const TIMEOUT_FACTOR = 5
 
 /** A node that has a server and an entry. Its queue stays locked until it is up. */
@@ -61,8 +61,8 @@ export class Startup {
   readonly #deps: StartupDeps
   /** How many threads start nodes of this ring, including this one. */
   threads = 1
-  /** Founders that have a server and are waiting for the others. */
-  #founders: { queues: CommandQueues; starting: StartingNode[] } | null = null
+  /** Initial members that have a server and are waiting for the others. */
+  #pendingBootstrap: { queues: CommandQueues; starting: StartingNode[] } | null = null
 
   constructor(deps: StartupDeps) {
     this.#deps = deps
@@ -76,10 +76,10 @@ export class Startup {
     const errors: FolderError[] = []
     const up = await this.#withProgress(queues, count, async (onUp) => {
       const starting = await this.#prepareAll(queues, request, errors)
-      // A node with saved records cannot be a founder: they may be newer than its neighbours' records.
+      // A node with saved records cannot be an initial member: they may be newer than its neighbours' records.
       const isFirst = nodeTable.contacts(null).length === 0 && factory.data === null
       if (!isFirst || !usesStaticBootstrap(count)) return this.#join(queues, starting, onUp)
-      this.#founders = { queues, starting }
+      this.#pendingBootstrap = { queues, starting }
       this.#place(this.#refsOf(starting))
       return this.#verify(onUp)
     })
@@ -103,24 +103,24 @@ export class Startup {
     }
   }
 
-  /** Runs one step of a bootstrap across threads. `bind` returns the bound founders, `verify` the serving ones. */
+  /** Runs one step of a bootstrap across threads. `bind` returns the bound nodes, `verify` the serving ones. */
   async bootstrapStep(request: BootstrapStep): Promise<ViewMember[]> {
     if (request.step === 'bind') {
       const queues = await this.#deps.begin()
       const starting = await this.#prepareAll(queues, request)
-      this.#founders = { queues, starting }
+      this.#pendingBootstrap = { queues, starting }
       return this.#refsOf(starting)
     }
     if (request.step === 'place') {
-      this.#place(request.founders)
+      this.#place(request.initialMembers)
       return []
     }
     if (request.step === 'undo') {
-      this.#founders?.starting.forEach(this.#deps.undo)
-      this.#founders = null
+      this.#pendingBootstrap?.starting.forEach(this.#deps.undo)
+      this.#pendingBootstrap = null
       return []
     }
-    const { queues, starting } = this.#founders ?? { queues: await this.#deps.begin(), starting: [] }
+    const { queues, starting } = this.#pendingBootstrap ?? { queues: await this.#deps.begin(), starting: [] }
     const up = new Set(await this.#withProgress(queues, starting.length, (onUp) => this.#verify(onUp)))
     return this.#refsOf(starting.filter(({ entry }) => up.has(entry.id)))
   }
@@ -181,19 +181,19 @@ export class Startup {
     )
   }
 
-  /** Gives each local founder its pointers in the ring of all founders. */
-  #place(founders: readonly ViewMember[]): void {
+  /** Gives each local initial member its pointers in the ring of all initial members. */
+  #place(initialMembers: readonly ViewMember[]): void {
     const { space, settings } = this.#deps.factory
     const { successors, replicas = 1 } = settings
-    const bootstrap = new StaticBootstrap(founders, { space, successors, replicas })
-    const starting = this.#founders?.starting ?? []
+    const bootstrap = new StaticBootstrap(initialMembers, { space, successors, replicas })
+    const starting = this.#pendingBootstrap?.starting ?? []
     this.#scaleTimeouts(starting, TIMEOUT_FACTOR)
-    for (const { entry } of starting) entry.running?.node.placeAsFounder(bootstrap.pointersOf(entry.id))
+    for (const { entry } of starting) entry.running?.node.placeAsInitialMember(bootstrap.pointersOf(entry.id))
   }
 
   async #verify(onUp: () => void): Promise<Id[]> {
-    const starting = this.#founders?.starting ?? []
-    this.#founders = null
+    const starting = this.#pendingBootstrap?.starting ?? []
+    this.#pendingBootstrap = null
     const up: Id[] = []
     await inParallel(starting, VERIFIED_AT_ONCE, (one) =>
       this.#bringUp(one, up, onUp, (node) => node.finishBootstrap())
@@ -202,7 +202,7 @@ export class Startup {
     return up
   }
 
-  /** Sets the founders' RPC timeout to a multiple of the configured one. */
+  /** Sets the initial members' RPC timeout to a multiple of the configured one. */
   #scaleTimeouts(starting: readonly StartingNode[], times: number): void {
     const { rpcTimeoutMs = DEFAULT_RPC_TIMEOUT_MS } = this.#deps.factory.settings
     for (const { entry } of starting) entry.running?.node.setRpcTimeout(times * rpcTimeoutMs)

@@ -259,8 +259,8 @@ interface PoolOps {
   others: { request: Others; response: Record<string, never> }
   /** Returns the identity of the ring, which is created on first use. With `id`, sets it first. */
   ringId: { request: { id?: string | undefined }; response: { id: string } }
-  /** One step of a static bootstrap across threads. `founders`: the nodes that are bound or, at the end, serving. */
-  bootstrap: { request: BootstrapStep; response: { founders: ViewMember[] } }
+  /** One step of a static bootstrap across threads. Returns the nodes that are bound or, at the end, serving. */
+  bootstrap: { request: BootstrapStep; response: { initialMembers: ViewMember[] } }
   /** Public. Reports all current replicas and then every change to them, for an index that spans `threads` threads. */
   feed: { request: { threads: number }; response: Record<string, never> }
   /** Public. Flushes everything that has happened so far and returns the time. */
@@ -269,11 +269,11 @@ interface PoolOps {
   note: { request: { nodes: ManifestNode[] }; response: Record<string, never> }
 }
 
-/** All threads finish a step before any starts the next, so that every founder has its pointers before it is called. */
+/** All threads finish a step before any starts the next, so that every node has its pointers before it is called. */
 export type BootstrapStep =
   | { step: 'bind'; count: number; ids: (Id | null)[]; ports: number[]; machines?: Machines | undefined }
-  /** All founders, including those of other threads. */
-  | { step: 'place'; founders: ViewMember[] }
+  /** All initial members, including those of other threads. */
+  | { step: 'place'; initialMembers: ViewMember[] }
   | { step: 'verify' }
   /** Another thread failed. */
   | { step: 'undo' }

@@ -17,7 +17,7 @@ export interface BlackoutDeps {
 }
 
 /** Fraction of blackouts after which a new, empty node bootstraps the ring. */
-const EMPTY_FOUNDER = 0.2
+const EMPTY_FIRST_NODE = 0.2
 
 export class Blackouts {
   readonly #world: World
@@ -38,7 +38,7 @@ export class Blackouts {
     const up = world.up()
     const first = Math.floor(a * up.length)
     this.#down = [...up.slice(first), ...up.slice(0, first)]
-    if (b < EMPTY_FOUNDER) this.#down.unshift(world.addSlot(this.#deps.freshId(c)))
+    if (b < EMPTY_FIRST_NODE) this.#down.unshift(world.addSlot(this.#deps.freshId(c)))
     this.#deps.log(`all nodes crash, and start again after ${Math.ceil(ms)} ms`)
     for (const slot of up) this.#faults.crash(slot)
     world.network.era++

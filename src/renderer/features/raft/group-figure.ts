@@ -79,7 +79,7 @@ export function groupSummary({ first, members, majority, term }: GroupFigure): s
 export function votesSummary({ first, votes, members, majority }: GroupFigure): string {
   if (first === null) return 'waiting for a leader'
   const voters = members.filter((one) => !one.isLearner).length
-  // The founding member elects itself before the others join.
+  // The initial member elects itself before the others join.
   if (first.raft?.role === 'leader' && votes.length < majority) return 'elected as the founder'
   return `${votes.length} of ${voters} votes${first.raft?.role === 'leader' ? ': elected' : ' so far'}`
 }

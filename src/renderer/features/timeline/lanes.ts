@@ -68,7 +68,7 @@ interface MemberGroup {
   nodes: Set<Id>
   status: NodeStatus
   done: EpisodeKind | null
-  hasFounders: boolean
+  hasInitialMembers: boolean
 }
 
 /**
@@ -78,16 +78,21 @@ interface MemberGroup {
 export function memberMarks(episodes: readonly Episode[], scale: Scale): PlacedMark[] {
   const groups: MemberGroup[] = []
   for (const episode of inside(episodes, scale)) {
-    const { kind, seq, atMs, members, hasFounders } = episode
+    const { kind, seq, atMs, members, hasInitialMembers } = episode
     const changed = members.filter(({ state }) => state !== 'failed')
     const nodes = (changed.length > 0 ? changed : members).map(({ node }) => node)
     const done = isUnderway(episode) || changed.length === 0 ? null : kind
     const status = changed.length === 0 && kind === 'join' ? 'crashed' : STATUS_OF[kind][done === null ? 0 : 1]
     const x = atMs * scale.pxPerMs
     const last = groups.at(-1)
-    if (last?.status === status && last.done === done && last.hasFounders === hasFounders && x - last.x < MARK_PX)
+    if (
+      last?.status === status &&
+      last.done === done &&
+      last.hasInitialMembers === hasInitialMembers &&
+      x - last.x < MARK_PX
+    )
       for (const node of nodes) last.nodes.add(node)
-    else groups.push({ key: seq, x, nodes: new Set(nodes), status, done, hasFounders })
+    else groups.push({ key: seq, x, nodes: new Set(nodes), status, done, hasInitialMembers })
   }
   return labelled(
     groups.map(({ nodes, done, key, x, status }) => {

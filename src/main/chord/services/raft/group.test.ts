@@ -286,11 +286,11 @@ test('the only voter shows an entry as committed when its disk has it, and not b
 
 test('a failed form preserves the logs of a group that is only waiting', async () => {
   const world = await formed(3, 5)
-  const [first, second, third, founder, gone] = world.nodes as [SimNode, SimNode, SimNode, SimNode, SimNode]
+  const [first, second, third, creator, gone] = world.nodes as [SimNode, SimNode, SimNode, SimNode, SimNode]
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
   for (const node of [first, third, gone]) world.crash(node)
   await world.clock.run(15_000)
-  expect(await order(world, world.nodes.indexOf(founder), { do: 'form', nodes: [second.ref, gone.ref] })).toMatch(
+  expect(await order(world, world.nodes.indexOf(creator), { do: 'form', nodes: [second.ref, gone.ref] })).toMatch(
     /^4444 cannot become a member/
   )
   world.start(first)

@@ -9,9 +9,9 @@ async function freshRing(count: number, how: string): Promise<MemoryRing> {
   if (how === 'joins') await ring.start(count)
   else {
     const nodes = Array.from({ length: count }, (_, i) => ring.make(`node-${i}`))
-    const founders = nodes.map(({ self, incarnationId }) => ({ ...self, life: incarnationId }))
-    const bootstrap = new StaticBootstrap(founders, ring)
-    for (const node of nodes) node.placeAsFounder(bootstrap.pointersOf(node.self.id))
+    const initialMembers = nodes.map(({ self, incarnationId }) => ({ ...self, life: incarnationId }))
+    const bootstrap = new StaticBootstrap(initialMembers, ring)
+    for (const node of nodes) node.placeAsInitialMember(bootstrap.pointersOf(node.self.id))
     await ring.finish(Promise.all(nodes.map((node) => node.finishBootstrap())))
   }
   return ring

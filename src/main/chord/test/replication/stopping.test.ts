@@ -28,9 +28,9 @@ test.each([
 
 test('a first node that stops before its first round goes idle', async () => {
   const ring = new MemoryRing()
-  const node = ring.make('founder')
+  const node = ring.make('first')
   const { self } = node
-  node.placeAsFounder({ predecessor: self, successors: [self], others: [], servedFrom: self.id })
+  node.placeAsInitialMember({ predecessor: self, successors: [self], others: [], servedFrom: self.id })
   ring.crash(node)
   await ring.finish(node.finishBootstrap().catch(() => {}))
   const { ran } = ring.clock
