@@ -73,7 +73,7 @@ export const RECORDS = [
     ['a clock that runs behind loses a write', 'if (wallMs > floor.wallMs) return', 'return', 'records/records'],
     [
       'a write by a minority counts as deleted',
-      'Math.max(record.version.wallMs, partedUntilMs(record))',
+      'Math.max(record.version.wallMs, forkExpiryMs(record))',
       'record.version.wallMs',
       'test/replication/deletions'
     ],

@@ -158,7 +158,7 @@ export const VIEWS = [
   ...rowsOf('replication/tombstones.ts', [
     [
       'deletions are forgotten though a disk may bring back what was lost',
-      ' || clock.wall() < partedUntilMs(view)',
+      ' || clock.wall() < forkExpiryMs(view)',
       '',
       'test/replication/deletions'
     ]

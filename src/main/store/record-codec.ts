@@ -19,7 +19,7 @@ type Head = [
   idDigits: number,
   /** Older releases omit this field and the next. */
   existed?: 0 | 1,
-  partedMs?: number
+  forkedAtMs?: number
 ]
 
 /** A record's key on disk: its id followed by its key. */
@@ -58,7 +58,7 @@ export function decodeRecord(diskKey: string, stored: Uint8Array): StoredRecord 
   if (rest.length < LENGTH_BYTES || !checksumOf(diskKey, rest).equals(bytes.subarray(0, CHECKSUM_BYTES))) return null
   const end = LENGTH_BYTES + rest.readUInt16BE(0)
   const fields = JSON.parse(rest.subarray(LENGTH_BYTES, end).toString()) as Head
-  const [wallMs, counter, writer, expiresAtMs, deleted, operation, idDigits, existed = 0, partedMs = 0] = fields
+  const [wallMs, counter, writer, expiresAtMs, deleted, operation, idDigits, existed = 0, forkedAtMs = 0] = fields
   return {
     keyId: diskKey.slice(0, idDigits),
     key: diskKey.slice(idDigits),
@@ -69,7 +69,7 @@ export function decodeRecord(diskKey: string, stored: Uint8Array): StoredRecord 
     deleted: deleted === 1,
     operation,
     existed: existed === 1,
-    partedMs
+    partedMs: forkedAtMs
   }
 }
 

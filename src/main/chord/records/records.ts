@@ -5,7 +5,7 @@ import type { StoredRecord, Version } from '../messages'
 
 const NO_BYTES = new Uint8Array(0)
 /** How long deletions are remembered after a view ended without a majority, whose absent members may return. */
-const PARTED_MS = 7 * 24 * 3_600_000
+const FORK_LIFETIME_MS = 7 * 24 * 3_600_000
 
 /** Orders two versions of one key: wall time, then counter, then writer. Positive when `a` is newer. */
 export function compareVersions(a: Version, b: Version): number {
@@ -49,9 +49,9 @@ export function isExpired(record: StoredRecord, wallMs: number): boolean {
   return record.expiresAtMs !== 0 && record.expiresAtMs <= wallMs
 }
 
-/** Until when the members left behind at `partedMs` may return; 0 if there were none. */
-export function partedUntilMs({ partedMs }: { readonly partedMs: number }): number {
-  return partedMs === 0 ? 0 : partedMs + PARTED_MS
+/** Until when the members left behind at that time may return; 0 if there were none. */
+export function forkExpiryMs({ partedMs: forkedAtMs }: Pick<StoredRecord, 'partedMs'>): number {
+  return forkedAtMs === 0 ? 0 : forkedAtMs + FORK_LIFETIME_MS
 }
 
 /**
@@ -59,7 +59,7 @@ export function partedUntilMs({ partedMs }: { readonly partedMs: number }): numb
  * return: they never saw it, and would assume that it was deleted.
  */
 export function forgettableMs(record: StoredRecord): number {
-  return Math.max(record.version.wallMs, partedUntilMs(record))
+  return Math.max(record.version.wallMs, forkExpiryMs(record))
 }
 
 const WORD = 2 ** 32

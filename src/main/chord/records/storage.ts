@@ -113,14 +113,14 @@ export class Storage {
 
   /**
    * Applies a write to a key that this node serves; returns a promise only if the store must flush to disk first.
-   * `wallMs` is the time for the new version, and `ceilingMs` its limit. `partedMs` is when the key's replica set last
+   * `wallMs` is the time for the new version, and `ceilingMs` its limit. `forkedAtMs`: when the key's replica set last
    * changed without a majority (0: never); the absent members may return, so tombstone collection is postponed. A retry
    * is recognized until `RETRY_MS` after its write was overwritten, and is `doubtful` if the previous owner's state was
    * lost. Throws ChordError `full`.
    */
   write(
     request: WriteRequest,
-    partedMs = 0,
+    forkedAtMs = 0,
     wallMs = this.#clock.wall(),
     ceilingMs = Infinity
   ): DataReply | Promise<DataReply> {
@@ -137,7 +137,7 @@ export class Storage {
       throw new ChordError('full', `too many overwrites in the last ${RETRY_MS / 1000} s: ${key}`)
     const version = this.#nextVersion(wallMs, current)
     if (version.wallMs > ceilingMs) violated(this.#clock, `version exceeds the ceiling ${ceilingMs}: ${version.wallMs}`)
-    return this.#acknowledge(this.#apply(request, current, Math.max(partedMs, current?.partedMs ?? 0), version))
+    return this.#acknowledge(this.#apply(request, current, Math.max(forkedAtMs, current?.partedMs ?? 0), version))
   }
 
   /** A retry also waits for the flush, because its first attempt may not be on disk yet. */
@@ -152,13 +152,23 @@ export class Storage {
     return current?.operation === operation ? current : this.recent.replaced.find(operation, keyId, current)
   }
 
-  #apply(request: WriteRequest, current: StoredRecord | undefined, partedMs: number, version: Version): StoredRecord {
+  #apply(request: WriteRequest, current: StoredRecord | undefined, forkedAtMs: number, version: Version): StoredRecord {
     const { value, expiresAtMs, deleted, operation } = request
     // Reuse the stored strings, so that all versions of a key share them.
     const { keyId, key } = current ?? request
     this.#lastVersion = version
     const existed = isVisible(current, this.#clock.wall())
-    const record: StoredRecord = { keyId, key, value, version, expiresAtMs, deleted, operation, existed, partedMs }
+    const record: StoredRecord = {
+      keyId,
+      key,
+      value,
+      version,
+      expiresAtMs,
+      deleted,
+      operation,
+      existed,
+      partedMs: forkedAtMs
+    }
     this.#persist(record, current, deleted ? 'delete' : 'put')
     return record
   }

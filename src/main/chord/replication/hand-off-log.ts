@@ -6,7 +6,7 @@
  */
 import { type Arc, covered, overlaps } from '../arcs'
 import type { Clock } from '../ports'
-import { partedUntilMs } from '../records/records'
+import { forkExpiryMs } from '../records/records'
 import type { View } from './view'
 
 /** The limit on entries. Beyond it, the oldest is evicted. */
@@ -30,8 +30,9 @@ export class HandOffLog {
 
   /** Whether this node may lack records that the view's tombstone horizon would then declare deleted. */
   hasGap(view: View): boolean {
-    const isOtherLineage = ({ partedMs }: HandOff): boolean =>
-      partedMs !== view.partedMs && this.#clock.wall() < partedUntilMs({ partedMs: Math.max(partedMs, view.partedMs) })
+    const isOtherLineage = ({ partedMs: forkedAtMs }: HandOff): boolean =>
+      forkedAtMs !== view.partedMs &&
+      this.#clock.wall() < forkExpiryMs({ partedMs: Math.max(forkedAtMs, view.partedMs) })
     return view.forgottenMs > 0 && this.#entries.some((one) => isOtherLineage(one) && overlaps(one, view))
   }
 }

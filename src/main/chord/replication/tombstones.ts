@@ -5,7 +5,7 @@
  */
 import type { Id } from '../../../shared/ids'
 import { overlaps } from '../arcs'
-import { forgettableMs, isExpired, partedUntilMs } from '../records/records'
+import { forgettableMs, isExpired, forkExpiryMs } from '../records/records'
 import type { Storage } from '../records/storage'
 import type { StoredRecord } from '../messages'
 import type { Clock } from '../ports'
@@ -39,7 +39,7 @@ export class Tombstones {
   forgettableMs(view: View, inSyncUpToMs: number): number {
     const { clock, tombstoneMs } = this.#deps
     // Tombstones loaded from disk may already be old, while other nodes have yet to return with their disks.
-    if (clock.now() < this.#startedMs + tombstoneMs || clock.wall() < partedUntilMs(view)) return 0
+    if (clock.now() < this.#startedMs + tombstoneMs || clock.wall() < forkExpiryMs(view)) return 0
     return Math.min(Math.floor(clock.wall()) - tombstoneMs, inSyncUpToMs)
   }
 
@@ -81,9 +81,9 @@ export class Tombstones {
  * age. In any other view, a member may still lack records written before it joined.
  */
 function forgetsOnly(before: View, view: View): boolean {
-  const { start, end, epoch, members, forgottenMs, partedMs } = before
+  const { start, end, epoch, members, forgottenMs, partedMs: forkedAtMs } = before
   const isNext = sameView(view, { start, end, epoch: epoch + 1 }) && view.members.length === members.length
-  const isLater = forgottenMs < view.forgottenMs && partedMs === view.partedMs
+  const isLater = forgottenMs < view.forgottenMs && forkedAtMs === view.partedMs
   return isNext && isLater && members.every((one) => isMember(view, one))
 }
 

@@ -204,8 +204,15 @@ function withHistory(state: ViewChangeState, view: View): View {
   const lossy = isLossy(state)
   const forgottenMs = lossy || state.hasGap ? 0 : Math.max(view.forgottenMs, state.view.forgottenMs)
   const floorMs = Math.max(state.ceilingMs, view.floorMs, forgottenMs)
-  const partedMs = Math.max(view.partedMs, state.view.partedMs, state.hasGap ? forkMs(state, floorMs) : 0)
-  return { ...view, floorMs, lossy, forgottenMs, lostMs: lossy ? Math.max(floorMs, state.wallMs) : lostMs, partedMs }
+  const forkedAtMs = Math.max(view.partedMs, state.view.partedMs, state.hasGap ? forkMs(state, floorMs) : 0)
+  return {
+    ...view,
+    floorMs,
+    lossy,
+    forgottenMs,
+    lostMs: lossy ? Math.max(floorMs, state.wallMs) : lostMs,
+    partedMs: forkedAtMs
+  }
 }
 
 /** The views to install. Only now is it known whether a majority chose them. */
@@ -219,9 +226,9 @@ function decided(state: ViewChangeState): readonly View[] {
  * choose the same: its remainder is the proposer's position.
  */
 function forkMs({ view, self, wallMs }: ViewChangeState, floorMs: number): number {
-  const { members, partedMs } = view
+  const { members, partedMs: forkedAtMs } = view
   const position = members.findIndex((one) => sameIncarnation(one, self))
-  return Math.ceil(Math.max(floorMs, wallMs, partedMs + 1) / members.length) * members.length + position
+  return Math.ceil(Math.max(floorMs, wallMs, forkedAtMs + 1) / members.length) * members.length + position
 }
 
 /** Whether so many members are dead that the rest are not a majority. */

@@ -38,7 +38,8 @@ export interface View extends ViewName {
   readonly lostMs: number
   /**
    * When an earlier view last ended without a majority of its members; 0 for never. Those members may return with their
-   * disks, or run their own views behind a partition, so tombstones are retained for longer.
+   * disks, or run their own views behind a partition, so tombstones are retained for longer. The field has its name
+   * from the wire; variables call it `forkedAtMs`.
    */
   readonly partedMs: number
 }

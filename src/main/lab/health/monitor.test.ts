@@ -118,10 +118,10 @@ test('a ring separated by cuts is partitioned, whatever its pointers say', () =>
   const many = RING.filter((id) => !few.includes(id))
   const cuts = [what(few, many), what(many, few)].map((cut) => ({ state: 'on' as const, what: cut, flap: null }))
   const writes = new Map([['0dd7,5457', 12]])
-  const parted = new HealthMonitor().check(input({ faults: [...cuts, ...FAULTS], writes }))
-  expect(parted).toMatchObject({ level: 'ideal', sentence: 'Partition: 2 nodes cannot reach 5 · 1 fault on' })
-  expect(parted.short).toBe('Partition: 2 | 5 · 1 fault on')
-  expect(parted.sides).toEqual([{ nodes: many.sort() }, { nodes: few, writes: 12 }])
+  const partitioned = new HealthMonitor().check(input({ faults: [...cuts, ...FAULTS], writes }))
+  expect(partitioned).toMatchObject({ level: 'ideal', sentence: 'Partition: 2 nodes cannot reach 5 · 1 fault on' })
+  expect(partitioned.short).toBe('Partition: 2 | 5 · 1 fault on')
+  expect(partitioned.sides).toEqual([{ nodes: many.sort() }, { nodes: few, writes: 12 }])
 })
 
 test('a hung node is not live; what names it is behind', () => {
