@@ -17,7 +17,7 @@ vi.mock('electron', () => ({
   MessageChannelMain: class {
     port1 = { on: () => {}, start: () => {}, postMessage: () => {} }
     constructor() {
-      if (!wire.isOwn) throw new Error('a port was made for a stranger')
+      if (!wire.isOwn) throw new Error('a port was made for an untrusted sender')
     }
   }
 }))

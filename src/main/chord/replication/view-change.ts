@@ -234,7 +234,7 @@ class Run {
     }
   }
 
-  /** Returns whether the request was granted. Any refusal except `stranger` ends this attempt. */
+  /** Returns whether the request was granted. Any refusal except from a non-member ends this attempt. */
   #checkGranted(answer: ViewAnswer): boolean {
     if (answer.verdict === 'granted') return true
     if (answer.promised !== null) this.outbidBy = Math.max(this.outbidBy, answer.promised.round)

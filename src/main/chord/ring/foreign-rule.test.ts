@@ -24,11 +24,11 @@ test.each([
 
 test('a ring with 3 copies refuses a neighbour that reports no replication factor, and gives it no range', async () => {
   const { ring, first, keys } = await ringOf(3)
-  const node = { id: ring.hash('stranger'), address: 'stranger' }
+  const node = { id: ring.hash('foreign'), address: 'foreign' }
   const before = inOrder(ring).map((one) => one.beliefs().predecessor)
   const notify = { node, life: 'a1', copies: 0 }
   const message =
-    /ring keeps 3 copies .* the node at stranger keeps one copy: start the ring with --replicas 1 to let it in/
+    /ring keeps 3 copies .* the node at foreign keeps one copy: start the ring with --replicas 1 to let it in/
   for (const one of inOrder(ring)) {
     expect(() => one.handle('notify', notify, 500)).toThrow(message)
   }

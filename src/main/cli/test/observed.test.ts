@@ -90,7 +90,7 @@ test('bad input is named, and a caller with no token or a wrong one receives not
   await expect(line.call('step', 5 as never)).rejects.toThrow('request of step is not a JSON object: 5')
   line.close()
 
-  const batch = (): void => expect.unreachable('a stranger was told')
+  const batch = (): void => expect.unreachable('an unauthorized observer received a batch')
   const intruder = new RemoteNode({ address, credentials: Credentials.showing('guessed'), zeroMs: 0, batch })
   await expect(intruder.ready()).rejects.toThrow(`token is malformed: ${address}`)
   await expect(intruder.call('step', {})).rejects.toThrow(`token is malformed: ${address}`)

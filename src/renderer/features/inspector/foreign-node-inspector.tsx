@@ -12,7 +12,7 @@ import { ScrollRegion } from '../../ui/scroll-region'
 /** Inspects a foreign node: what it reports, which rules it violates, and what it does not support. */
 export function ForeignNodeInspector({ foreignNode }: { foreignNode: ForeignNodeView }) {
   const { id, address, kind, flaws: violations } = foreignNode
-  const status = violations.length > 0 ? 'flawed' : 'stranger'
+  const status = violations.length > 0 ? 'faulty' : 'foreign'
   const { cannot, broken } = FOREIGN_KINDS[kind]
   return (
     <>

@@ -14,8 +14,8 @@ export const GLYPH_TONES: Readonly<Record<Glyph, Token>> = {
   hung: 'bad',
   crashed: 'bad',
   left: 'fg-3',
-  stranger: 'fg-2',
-  flawed: 'warn'
+  foreign: 'fg-2',
+  faulty: 'warn'
 }
 
 /** A glyph with outer radius `r`. `tone` overrides its default colour, as on a lookup path. */
@@ -67,9 +67,9 @@ export function glyphFigure(
         },
         bars(at, r, [-0.25, 0.25], tone, width, false)
       ]
-    case 'stranger':
+    case 'foreign':
       return [square(at, r * 0.9, { fill: tone })]
-    case 'flawed': {
+    case 'faulty': {
       const half = r * 0.9
       return [
         square(at, half - width / 2, { fill: 'bg', stroke: tone, width }),

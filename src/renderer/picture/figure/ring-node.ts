@@ -18,7 +18,7 @@ export interface RingNode {
   turn: number
 }
 
-export const LIVE_STATES_SET: ReadonlySet<RingMemberState> = new Set([...LIVE_STATES, 'stranger', 'flawed'])
+export const LIVE_STATES_SET: ReadonlySet<RingMemberState> = new Set([...LIVE_STATES, 'foreign', 'faulty'])
 
 /**
  * Converts the latest views to ring nodes. Unchanged nodes, and an unchanged list, keep their identity, because rates

@@ -3,8 +3,8 @@ import type { NodeState, NodeView, ForeignNodeView } from '../../../shared/model
 import { blankView } from '../../../shared/node-view'
 import type { LabView } from './lab-view'
 
-/** `stranger` is a foreign node, and `flawed` is one that violates a rule. */
-export type RingMemberState = NodeState | 'stranger' | 'flawed'
+/** `faulty` is a foreign node that violates a rule. */
+export type RingMemberState = NodeState | 'foreign' | 'faulty'
 
 /** A node as the ring and the list show it. */
 export type RingMember = Omit<NodeView, 'state'> & { state: RingMemberState }
@@ -13,9 +13,9 @@ const known = new WeakMap<LabView, readonly RingMember[]>()
 
 /** In ring order. Without foreign nodes it returns `lab.nodes` itself. */
 export function membersOf(lab: LabView): readonly RingMember[] {
-  const { strangers = [] } = lab.health
-  if (strangers.length === 0) return lab.nodes
-  const members = known.get(lab) ?? [...lab.nodes, ...strangers.map(memberOf)].sort((a, b) => (a.id < b.id ? -1 : 1))
+  const { strangers: foreignNodes = [] } = lab.health
+  if (foreignNodes.length === 0) return lab.nodes
+  const members = known.get(lab) ?? [...lab.nodes, ...foreignNodes.map(memberOf)].sort((a, b) => (a.id < b.id ? -1 : 1))
   known.set(lab, members)
   return members
 }
@@ -30,11 +30,11 @@ export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED
 export const isOnRing = (member: Pick<RingMember, 'state' | 'sinceMs'>, atMs: number): boolean =>
   !hasEnded(member) || atMs - member.sinceMs <= GONE_AFTER_MS
 
-export const isForeign = (state: RingMemberState): state is 'stranger' | 'flawed' =>
-  state === 'stranger' || state === 'flawed'
+export const isForeign = (state: RingMemberState): state is 'foreign' | 'faulty' =>
+  state === 'foreign' || state === 'faulty'
 
 /** Fields that a foreign node does not report are left empty. */
 function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): RingMember {
-  const state = flaws.length > 0 ? 'flawed' : 'stranger'
+  const state = flaws.length > 0 ? 'faulty' : 'foreign'
   return { ...blankView({ id, address }, 'running', 0), state, predecessor: predecessor ?? id, successors }
 }

@@ -18,8 +18,8 @@ export type NodeStatus =
   | 'left'
   | 'hung'
   | 'crashed'
-  | 'stranger'
-  | 'flawed'
+  | 'foreign'
+  | 'faulty'
 
 const STATUSES: Record<RingMemberState, NodeStatus> = {
   starting: 'joining',
@@ -30,8 +30,8 @@ const STATUSES: Record<RingMemberState, NodeStatus> = {
   crashed: 'crashed',
   left: 'left',
   failed: 'crashed',
-  stranger: 'stranger',
-  flawed: 'flawed'
+  foreign: 'foreign',
+  faulty: 'faulty'
 }
 
 /** The status of a node, given the nodes that are behind. */
@@ -51,13 +51,10 @@ function runningStatus(behind: BehindView | undefined): 'running' | 'settling' |
 export const behindById = (behind: readonly BehindView[]): ReadonlyMap<Id, BehindView> =>
   new Map(behind.map((entry) => [entry.node, entry]))
 
-/** The window's name for a node state. */
-const stateName = (state: string): string => (state === 'stranger' ? 'foreign' : state)
-
 /** The short status for a list. */
 export function stateWord(node: Pick<RingMember, 'state'>, behind: BehindView | undefined): string {
-  if (node.state === 'flawed') return 'foreign, faulty'
-  return node.state === 'running' ? runningStatus(behind) : stateName(node.state)
+  if (node.state === 'faulty') return 'foreign, faulty'
+  return node.state === 'running' ? runningStatus(behind) : node.state
 }
 
 /** The summary under the id in the inspector. */

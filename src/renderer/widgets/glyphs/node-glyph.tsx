@@ -52,9 +52,9 @@ export function NodeGlyphShape({ status, r }: { status: NodeStatus; r: number })
           <path d={`M${-r * 0.28} ${-r * 0.42}V${r * 0.42}M${r * 0.28} ${-r * 0.42}V${r * 0.42}`} {...common} />
         </>
       )
-    case 'stranger':
-    case 'flawed':
-      return <SquareShape r={r * 0.85} stroke={stroke} half={status === 'flawed'} />
+    case 'foreign':
+    case 'faulty':
+      return <SquareShape r={r * 0.85} stroke={stroke} half={status === 'faulty'} />
     case 'crashed': {
       const arm = r * 0.38
       return (
@@ -92,8 +92,8 @@ export const STATUS_TONE: Record<NodeStatus, string> = {
   left: 'tone-muted',
   hung: 'tone-bad',
   crashed: 'tone-bad',
-  stranger: 'soft',
-  flawed: 'tone-warn'
+  foreign: 'soft',
+  faulty: 'tone-warn'
 }
 
 /** A standalone glyph. Screen readers skip it because the adjacent text carries the meaning. */
