@@ -35,10 +35,10 @@ export function startRing(lab: LabApi, options: Ring): Promise<string> {
 async function begin(lab: LabApi, options: Ring, onOpened: () => void): Promise<string> {
   const settings = await lab.handle('settings.get', {})
   if (!settings.ok) return `The ring did not start: ${settings.error.message}`
-  const { kept, problem } = settings.value
+  const { kept: saved, problem } = settings.value
   const { bits, virtualNodes = 1 } = options
-  const { nodes = defaultCount(kept.nodes, bits ?? MAX_BITS, virtualNodes) } = options
-  const sampleKeys = options.sampleKeys ?? kept.sampleKeys
+  const { nodes = defaultCount(saved.nodes, bits ?? MAX_BITS, virtualNodes) } = options
+  const sampleKeys = options.sampleKeys ?? saved.sampleKeys
   const warning = problem === null ? '' : `${punctuated(problem)} `
   const reopened = await lab.handle('lab.reopen', bits === undefined ? {} : { bits })
   if (!reopened.ok) {

@@ -20,9 +20,9 @@ interface Setting {
   peers: Peers
   clock: SimClock
   verdicts: Evidence[]
-  asked: string[]
+  calls: string[]
   /** The peer's eventual reply, or null if it was found dead. */
-  ask: () => Promise<unknown>
+  query: () => Promise<unknown>
 }
 
 function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): Setting {
@@ -55,12 +55,12 @@ function peersOf(fates: Record<string, Fate[]>, onCall?: PeersDeps['onCall']): S
     await clock.run(2000)
     return answer
   }
-  return { peers, clock, verdicts, asked: calls, ask: query }
+  return { peers, clock, verdicts, calls, query }
 }
 
 test('a peer that was just found silent is called when it reenters the list', async () => {
   const fates: Record<string, Fate[]> = { there: ['silent'] }
-  const { peers, clock, verdicts, ask: query } = peersOf(fates)
+  const { peers, clock, verdicts, query } = peersOf(fates)
   peers.check(PEER.id)
   await clock.run(2000, () => verdicts.length > 0)
   fates['there'] = ['alive']
@@ -72,19 +72,19 @@ test('a peer that was just found silent is called when it reenters the list', as
 
 test('a refused connection proves death, silence does not', async () => {
   const gone = peersOf({ there: ['refused'] })
-  expect(await gone.ask()).toBeNull()
+  expect(await gone.query()).toBeNull()
   expect([gone.verdicts, gone.peers.hasSilent]).toEqual([['refused'], false])
   const silent = peersOf({ there: ['silent'] })
-  expect(await silent.ask()).toBeNull()
+  expect(await silent.query()).toBeNull()
   expect([silent.verdicts, silent.peers.hasSilent, silent.peers.silent]).toEqual([['timeout'], true, ['20']])
   // The link broke, and connection attempts time out.
   const cut = peersOf({ there: ['refused', 'silent'] })
-  expect(await cut.ask()).toBeNull()
+  expect(await cut.query()).toBeNull()
   expect(cut.verdicts).toEqual(['timeout'])
 })
 
 test('a peer that was slow once is pinged, and called again when it replies', async () => {
-  const { verdicts, asked: calls, ask: query } = peersOf({ there: ['silent', 'alive'] })
+  const { verdicts, calls, query } = peersOf({ there: ['silent', 'alive'] })
   expect(await query()).toEqual({})
   expect([verdicts, calls]).toEqual([[], ['neighbours there', 'ping there', 'neighbours there']])
 })
@@ -94,7 +94,7 @@ test.each<[string, Fate]>([
   ['attempts to connect', 'refused']
 ])('a peer that answers after nine lost %s is not dead: messages get lost', async (_what, first) => {
   const lost = Array.from({ length: 9 }, (): Fate => 'silent')
-  const { verdicts, ask: query } = peersOf({ there: [first, ...lost, 'alive'] })
+  const { verdicts, query } = peersOf({ there: [first, ...lost, 'alive'] })
   expect([await query(), verdicts]).toEqual([{}, []])
 })
 
@@ -134,7 +134,7 @@ test('replies that suddenly exceed the timeout are waited for, and no peer is fo
 })
 
 test('a peer that is heard from is alive, whatever the earlier verdict', async () => {
-  const { peers, ask: query } = peersOf({ there: ['silent'] })
+  const { peers, query } = peersOf({ there: ['silent'] })
   await query()
   expect([peers.isDown('20'), peers.evidenceOf('20')]).toEqual([true, 'timeout'])
   peers.markAlive(PEER)
@@ -150,7 +150,7 @@ test('a new incarnation of a peer is reported once', () => {
 })
 
 test('a peer is dead only if its alternate address fails too', async () => {
-  const { peers, verdicts, ask: query } = peersOf({ there: ['refused'], elsewhere: ['alive', 'refused'] })
+  const { peers, verdicts, query } = peersOf({ there: ['refused'], elsewhere: ['alive', 'refused'] })
   peers.learn({ id: '20', address: 'elsewhere' })
   expect(await query()).toEqual({})
   expect([verdicts, peers.ref('20').address]).toEqual([[], 'elsewhere'])

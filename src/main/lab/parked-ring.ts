@@ -66,7 +66,7 @@ export async function reopen(lab: LabContext, bits?: number): Promise<Reopened> 
     )
     await recallSaved(
       lab,
-      down.map((node) => ({ ...node, kept: keysIn.get(node.id)?.length }))
+      down.map((node) => ({ ...node, savedKeys: keysIn.get(node.id)?.length }))
     )
     const [ids, ports] = [up.map(({ id }) => id), up.map(({ port }) => port)]
     const request = { count: up.length, ids, ports, machines: machinesOf(up) }

@@ -33,7 +33,9 @@ export async function startNodes(
   )
   const dead = folderErrors.flatMap(({ node, code, text: reason }) => {
     const known = code === undefined ? undefined : saved.find(({ id }) => id === node)
-    return known === undefined ? [] : [{ ...known, state: 'failed' as const, reason, kept: keysIn.get(node)?.length }]
+    return known === undefined
+      ? []
+      : [{ ...known, state: 'failed' as const, reason, savedKeys: keysIn.get(node)?.length }]
   })
   await recallSaved(lab, dead)
   const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
@@ -93,11 +95,11 @@ export async function savedKeys(lab: LabContext, folders: readonly string[]): Pr
 export async function recallSaved(
   lab: LabContext,
   nodes: readonly (Pick<ManifestNode, 'id' | 'address' | 'port' | 'machine'> &
-    Pick<DeadNode, 'state' | 'reason'> & { kept: number | undefined })[]
+    Pick<DeadNode, 'state' | 'reason'> & { savedKeys: number | undefined })[]
 ): Promise<void> {
   const atMs = lab.model.atMs()
   const times = { sinceMs: atMs, startedAtMs: atMs }
-  const dead = nodes.map(({ kept: saved, ...node }): DeadNode => {
+  const dead = nodes.map(({ savedKeys: saved, ...node }): DeadNode => {
     const pointers = { predecessor: node.id, successors: [], fingers: [] }
     return { ...node, ...times, ...pointers, ...(saved === undefined ? {} : { kept: saved }) }
   })

@@ -219,9 +219,18 @@ const withoutCalls = (batch: Batch): Batch => ({ ...batch, events: batch.events.
 const isNotTraffic = (event: Recorded<LabEvent>): boolean => !TRAFFIC_TYPES.has(event.type)
 const withoutTraffic = (batch: Batch): Batch => ({ ...batch, events: batch.events.filter(isNotTraffic) })
 
-function eventsOnly({ kind, firstSeq, lastSeq, atMs, events, droppedPulses, rpcs }: Batch): Batch {
+function eventsOnly({ kind, firstSeq, lastSeq, atMs, events, droppedPulses: droppedTraffic, rpcs }: Batch): Batch {
   const changes = { nodes: [], removedNodes: [], transfers: [], tasks: [] }
-  return { kind, firstSeq, lastSeq, atMs, events: events.filter(isNotTraffic), droppedPulses, rpcs, ...changes }
+  return {
+    kind,
+    firstSeq,
+    lastSeq,
+    atMs,
+    events: events.filter(isNotTraffic),
+    droppedPulses: droppedTraffic,
+    rpcs,
+    ...changes
+  }
 }
 
 /** The batches of an opened block, with their RPC events restored from the columns. */

@@ -40,7 +40,7 @@ export interface ReadRecording {
   blocks: BlockParts[]
   /** The key spans, oldest first. */
   keys: PackedKeys[]
-  flaws: string[]
+  errors: string[]
 }
 
 interface Line {
@@ -88,17 +88,17 @@ export function readLines(
 ): ReadRecording {
   const reader = new LineReader()
   reader.take(lines, { firstLine })
-  const { blocks, flaws } = reader.read
+  const { blocks, errors } = reader.read
   const last = blocks.at(-1)?.bounds
   // A file that was truncated between two lines has no damaged line.
-  if (flaws.length === 0 && last !== undefined && last.lastSeq < end.seq && last.toMs < end.atMs - DOCUMENT_LATER_MS)
+  if (errors.length === 0 && last !== undefined && last.lastSeq < end.seq && last.toMs < end.atMs - DOCUMENT_LATER_MS)
     reader.reportError(`recording is cut off: it ends at ${Math.floor(last.toMs)} of ${Math.floor(end.atMs)} ms`)
   return reader.read
 }
 
 /** Reads blocks from one or more texts, up to MAX_READ_BYTES. */
 export class LineReader {
-  readonly read: ReadRecording = { blocks: [], keys: [], flaws: [] }
+  readonly read: ReadRecording = { blocks: [], keys: [], errors: [] }
   #bytes = 0
   #lastSeq = -1
   #isFull = false
@@ -127,10 +127,10 @@ export class LineReader {
 
   /** Reports an unreadable part. The list is capped, because a file may consist entirely of errors. */
   reportError(message: string): void {
-    const { flaws } = this.read
-    if (flaws.length < MAX_LISTED_ERRORS) return void flaws.push(message)
-    if (this.#unlisted++ > 0) flaws.pop()
-    flaws.push(`and ${this.#unlisted} more`)
+    const { errors } = this.read
+    if (errors.length < MAX_LISTED_ERRORS) return void errors.push(message)
+    if (this.#unlisted++ > 0) errors.pop()
+    errors.push(`and ${this.#unlisted} more`)
   }
 
   #addKeys(packed: PackedKeys): void {

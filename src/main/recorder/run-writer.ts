@@ -248,7 +248,7 @@ export async function readRun(folder: string, readText: (path: string) => Promis
     else reader.take(text, { prefix: `${name} ` })
   }
   const first = Number(BLOCKS.exec(blocks[0] ?? '')?.[1] ?? 1)
-  if (first > 1) reader.read.flaws.unshift(`older parts were deleted to free space: ${plural(first - 1, 'file')}`)
+  if (first > 1) reader.read.errors.unshift(`older parts were deleted to free space: ${plural(first - 1, 'file')}`)
   for (const name of names.filter((one) => OPEN.test(one))) {
     const read = await readText(join(folder, name))
       .then(openBlock)

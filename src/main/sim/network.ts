@@ -151,7 +151,7 @@ export class SimNetwork {
     if (faults.quiet) return this.#deliver(message, sending)
     const caught = faults.catch(message)
     if (caught === null) return this.#applyFaults(message, sending, 1)
-    this.#hold(message, sending, { freeze: true, ...caught }, (deliveries) =>
+    this.#hold(message, sending, { suspendsDeadline: true, ...caught }, (deliveries) =>
       this.#applyFaults(message, sending, deliveries)
     )
   }
@@ -171,19 +171,19 @@ export class SimNetwork {
     }
     const count = deliveries + Number(isDoubled)
     if (hold === null) go(count)
-    else this.#hold(message, sending, hold, (held) => go(count + held - 1))
+    else this.#hold(message, sending, { suspendsDeadline: hold.freeze }, (held) => go(count + held - 1))
   }
 
   /** Holds a message until it is decided on. `then` gets the number of copies to deliver. */
   #hold(
     message: FaultableMessage,
     { lost, waiter }: Sending,
-    { freeze, caughtBy = null }: { freeze: boolean; caughtBy?: string | null },
+    { suspendsDeadline, caughtBy = null }: { suspendsDeadline: boolean; caughtBy?: string | null },
     then: (deliveries: number) => void
   ): void {
-    if (freeze) waiter?.suspendDeadline()
-    void this.faults.heldMessages.hold(message, freeze, caughtBy).then((outcome) => {
-      if (freeze) waiter?.resumeDeadline()
+    if (suspendsDeadline) waiter?.suspendDeadline()
+    void this.faults.heldMessages.hold(message, suspendsDeadline, caughtBy).then((outcome) => {
+      if (suspendsDeadline) waiter?.resumeDeadline()
       if (outcome === 'drop') lost?.()
       else then(outcome === 'duplicate' ? 2 : 1)
     })

@@ -17,7 +17,7 @@ interface EditorState {
   text: string
   /** The file name of the built-in or opened scenario that it came from. */
   file: string | null
-  flaws: readonly ScenarioIssue[]
+  issues: readonly ScenarioIssue[]
   /** The name declared in the text, if the text is valid. */
   name: string | null
   /** Its description and captions, if the text is valid. */
@@ -30,7 +30,7 @@ interface EditorState {
 const editor = createStore<EditorState>({
   text: '',
   file: null,
-  flaws: [],
+  issues: [],
   name: null,
   outline: null,
   isEditing: false,
@@ -67,8 +67,8 @@ async function check(text: string): Promise<void> {
   if (editor.get().text !== text) return
   editor.update((state) =>
     answer.ok
-      ? { ...state, flaws: answer.value.flaws, name: answer.value.name, outline: answer.value.outline ?? null }
-      : { ...state, flaws: [{ line: 1, column: 1, message: answer.error.message }], name: null, outline: null }
+      ? { ...state, issues: answer.value.flaws, name: answer.value.name, outline: answer.value.outline ?? null }
+      : { ...state, issues: [{ line: 1, column: 1, message: answer.error.message }], name: null, outline: null }
   )
 }
 

@@ -42,7 +42,7 @@ export interface FixtureNode {
   /** A crashed node that this node's pointers still name. */
   believesIn: Id | null
   /** Keys in its folder on disk. */
-  kept?: number
+  savedKeys?: number
 }
 
 /** The first 20 bytes of SHA-256, as in the lab's ids. */
@@ -97,7 +97,7 @@ export class FixtureRing {
       fingers: trueFingers(believed, id, BITS),
       servedFrom: up ? predecessor : null,
       keys: up ? this.keysOf(id).length : 0,
-      ...(node.kept === undefined ? {} : { kept: node.kept }),
+      ...(node.savedKeys === undefined ? {} : { kept: node.savedKeys }),
       rpcPerSecond: up ? node.rpcPerSecond : 0
     }
   }

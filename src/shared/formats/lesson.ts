@@ -143,8 +143,8 @@ const frame = z
     after: text.optional(),
     figure: z.enum(FIGURES).optional()
   })
-  .superRefine(({ ask, act: acts }, context) => {
-    for (const [field, message] of ask === undefined ? [] : questionErrors(ask, acts))
+  .superRefine(({ ask: question, act: acts }, context) => {
+    for (const [field, message] of question === undefined ? [] : questionErrors(question, acts))
       addIssue(context, ['ask', field], message)
   })
 

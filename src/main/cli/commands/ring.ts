@@ -42,10 +42,10 @@ export const snapshotCommand: CommandGroup = {
 }
 
 async function status(flags: TargetFlags): Promise<number> {
-  const { sentence, ok, nodes } = await onTarget(flags, (target) => target.status())
-  if (flags.json === true) printJson({ ok, sentence, nodes })
+  const { summary, ok, nodes } = await onTarget(flags, (target) => target.status())
+  if (flags.json === true) printJson({ ok, sentence: summary, nodes })
   else {
-    printLine(coloured(oneLine(sentence), ok ? 'green' : 'red'))
+    printLine(coloured(oneLine(summary), ok ? 'green' : 'red'))
     const short = (id: string | null): string => id?.slice(0, 8) ?? '–'
     const knowsKeys = nodes.some(({ keys }) => keys !== null)
     const rows = nodes.map((node) => [
@@ -94,7 +94,7 @@ async function checkSnapshot(flags: { json?: boolean }, file: string): Promise<n
     const { snapshot, record: recording, warning } = await read('snapshot', { text })
     const { nodes, keys, events, exportedAt } = snapshot
     const counts = { nodes: nodes.length, keys: keys.length, events: events.length, exportedAt }
-    const issues = [...(warning === undefined ? [] : [warning]), ...(recording?.flaws ?? [])]
+    const issues = [...(warning === undefined ? [] : [warning]), ...(recording?.errors ?? [])]
     for (const issue of issues) process.stderr.write(`${oneLine(issue)}\n`)
     if (flags.json === true) printJson({ ok: true, ...counts, flaws: issues })
     else
@@ -111,7 +111,7 @@ async function checkSnapshot(flags: { json?: boolean }, file: string): Promise<n
 }
 
 async function compareTwo(flags: { json?: boolean }, one: string, other: string): Promise<number> {
-  const { comparison, flaws: issues } = await compareFiles(one, other).catch((cause: Error) => {
+  const { comparison, errors: issues } = await compareFiles(one, other).catch((cause: Error) => {
     throw new OptionError(cause.message)
   })
   const { firstMs, differences, comparedMs, more } = comparison

@@ -121,7 +121,7 @@ export class LabTarget implements Target {
   async status(): Promise<RingStatus> {
     const { nodes, health } = await this.call('lab.state', {})
     const ok = health.level === 'ideal' || health.level === 'none'
-    return { sentence: health.sentence, ok, nodes: nodes.map(statusOf) }
+    return { summary: health.sentence, ok, nodes: nodes.map(statusOf) }
   }
 
   async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {

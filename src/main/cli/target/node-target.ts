@@ -135,7 +135,7 @@ export class NodeTarget implements Target {
         ? [`${torusNodes} of Torus: no guarantee holds for the keys that ${torusNodes === 1 ? 'it owns' : 'they own'}`]
         : [])
     ]
-    return { sentence: parts.join(' · '), ok: wrong.length === 0 && silent === 0 && warned === 0, nodes }
+    return { summary: parts.join(' · '), ok: wrong.length === 0 && silent === 0 && warned === 0, nodes }
   }
 
   async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
@@ -239,8 +239,8 @@ function changesBetween(before: RingStatus | null, now: RingStatus): Happening[]
   for (const node of was.values()) {
     found.push({ text: `${node.id.slice(0, 8)} gone: ${node.address}`, data: { type: 'node-gone', id: node.id } })
   }
-  if (before?.sentence !== now.sentence) {
-    found.push({ text: now.sentence, data: { type: 'ring', ok: now.ok, sentence: now.sentence } })
+  if (before?.summary !== now.summary) {
+    found.push({ text: now.summary, data: { type: 'ring', ok: now.ok, sentence: now.summary } })
   }
   return found
 }

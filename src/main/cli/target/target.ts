@@ -38,7 +38,7 @@ export interface NodeStatusRow {
 
 export interface RingStatus {
   /** The lab's health summary or, if the target is a node, a summary of the ring's pointers. */
-  readonly sentence: string
+  readonly summary: string
   readonly ok: boolean
   readonly nodes: readonly NodeStatusRow[]
 }

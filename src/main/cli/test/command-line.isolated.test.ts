@@ -286,7 +286,7 @@ describe('bad input', () => {
   })
   const addressOf = (server: { address(): unknown }): string => `127.0.0.1:${(server.address() as AddressInfo).port}`
 
-  const cases: [args: () => string[], says: () => string][] = [
+  const cases: [args: () => string[], message: () => string][] = [
     [() => ['fly'], () => 'unknown command: fly'],
     [() => ['put', 'k', 'v', '--fast', ...at], () => 'unknown option: --fast'],
     [() => ['get', ...at], () => 'missing required argument: KEY'],

@@ -30,14 +30,14 @@ async function nodeOf(data = folder, id = ID, replicas = 1, contacts: readonly N
   const options = { space: SPACE_160, successors: 8, stabilizeMs: 200, rpcTimeoutMs: 3000, replicas, store }
   const process = new NodeProcess(server, self, options, (one) => notices.push(one))
   await process.start(contacts)
-  return { process, store, self, complaints, told: notices, at: ['--at', server.address] }
+  return { process, store, self, complaints, notices, at: ['--at', server.address] }
 }
 
 test('keys that no node takes over stay on disk, and are there after the next start', async () => {
   const first = await nodeOf()
   expect((await ran('put', ...first.at, 'colour', 'blue')).code).toBe(0)
   expect(await first.process.stop(2000)).toBe(0)
-  expect(first.told.at(-1)).toMatchObject({ event: 'stopped', handedOver: 0, kept: 1, lost: 0 })
+  expect(first.notices.at(-1)).toMatchObject({ event: 'stopped', handedOver: 0, kept: 1, lost: 0 })
 
   const second = await nodeOf()
   expect((await ran('get', ...second.at, 'colour')).out.trim()).toBe('blue')

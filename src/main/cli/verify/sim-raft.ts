@@ -12,10 +12,10 @@ export async function runGroups(options: SimOptions): Promise<number> {
   const sum = { seeds: 0, elections: 0, asked: 0, answered: 0 }
   const failures: object[] = []
   for (let seed = first; seed < first + count && performance.now() - startedMs < limitMs; seed++) {
-    const { failure, elections, asked, answered } = await runGroup(seed)
+    const { failure, elections, requests, answered } = await runGroup(seed)
     sum.seeds++
     sum.elections += elections
-    sum.asked += asked
+    sum.asked += requests
     sum.answered += answered
     if (failure === null) continue
     failures.push({ seed, failure })

@@ -125,7 +125,7 @@ function ringTable({ config, threads, processes, directory, reset }: PoolCommand
       (await broadcast(op, request))[0] as HostResponse<O>
   const follow = async (settings: LabSettings): Promise<boolean> => {
     config.settings = settings
-    return (await broadcast('settings', { settings })).every(({ isKept }) => isKept)
+    return (await broadcast('settings', { settings })).every((reply) => reply.isKept)
   }
   return {
     clock: toAll('clock'),

@@ -186,7 +186,7 @@ export class MergedStream {
       removed: [...removed],
       events: [],
       tasks: batches.flatMap(({ tasks }) => tasks),
-      droppedPulses: sum(({ droppedPulses }) => droppedPulses),
+      droppedPulses: sum((batch) => batch.droppedPulses),
       rpcs: sum(({ rpcs }) => rpcs),
       calls: calls.length === 0 ? undefined : sortedColumns(joinColumns(calls)),
       losses: {},

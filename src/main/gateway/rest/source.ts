@@ -105,8 +105,8 @@ export class LabSource implements RestSource {
         this.#state = update.state
         this.#pending = []
       } else if (this.#pending.push(update) >= MAX_PENDING) this.#fold()
-      const { events, droppedPulses } = update.kind === 'batch' ? update : NOTHING
-      for (const listener of this.#listeners) listener(events, changed, droppedPulses)
+      const { events, droppedPulses: droppedTraffic } = update.kind === 'batch' ? update : NOTHING
+      for (const listener of this.#listeners) listener(events, changed, droppedTraffic)
     })
   }
 
@@ -117,4 +117,4 @@ export class LabSource implements RestSource {
   }
 }
 
-const NOTHING: { events: readonly Recorded[]; droppedPulses: number } = { events: [], droppedPulses: 0 }
+const NOTHING: Pick<Batch, 'events' | 'droppedPulses'> = { events: [], droppedPulses: 0 }

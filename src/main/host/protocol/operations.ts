@@ -77,8 +77,8 @@ export interface PastTime {
 /** A known node that is down: restored from a snapshot, or left over when its host exited. */
 export type DeadNode = Pick<
   NodeView,
-  'id' | 'address' | 'port' | 'state' | 'sinceMs' | 'startedAtMs' | 'predecessor' | 'successors' | 'fingers'
-> & { reason?: string; kept?: number; machine?: string }
+  'id' | 'address' | 'port' | 'state' | 'sinceMs' | 'startedAtMs' | 'predecessor' | 'successors' | 'fingers' | 'kept'
+> & { reason?: string; machine?: string }
 
 /** The machines of the nodes to start, by node id. An unlisted node shares its machine with no other. */
 export type Machines = Readonly<Record<Id, string>>

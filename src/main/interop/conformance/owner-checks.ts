@@ -98,7 +98,7 @@ async function checkReceived(session: ConformanceSession): Promise<void> {
   const bring = (record: StoredRecord) =>
     session.need('bringHome', { from: { id: writer, life: session.incarnationId }, records: [record], range: null })
   const low = '0'.repeat(39)
-  const steps: [record: StoredRecord, stays: boolean, says: string][] = [
+  const steps: [record: StoredRecord, stays: boolean, message: string][] = [
     [made('first', 5), true, 'does not store a record that it is sent'],
     [made('older', 4), false, 'lets an older record replace a newer one'],
     [made('newer', 10), true, 'does not let a newer record replace an older one'],

@@ -30,7 +30,7 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
       const read = await lab.recordings.saved.read(run, lab.reader)
       const record = lab.recordings.open(read)
       if (record === null)
-        throw new LabFailure('invalid', `recording cannot be opened: ${read.flaws[0] ?? 'it is empty'}`)
+        throw new LabFailure('invalid', `recording cannot be opened: ${read.errors[0] ?? 'it is empty'}`)
       await turn()
       const { snapshot, state } = await documentAt(source(record.of), record.toMs)
       return { snapshot: await withSum(snapshot), state, record }

@@ -21,15 +21,15 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
       const read = { ...rest, snapshot: new WrittenJson(snapshot), state: new WrittenJson(state) }
       const opened = record === null ? null : lab.recordings.open(record)
       if (opened !== null) return { ...read, record: opened }
-      return { ...read, ...(record === null ? {} : { flaws: record.flaws }) }
+      return { ...read, ...(record === null ? {} : { flaws: record.errors }) }
     },
-    'snapshot.restore': async ({ text, aside }) => {
+    'snapshot.restore': async ({ text, aside: parks }) => {
       const plan = await lab.reader.read('plan', { text, nowMs: lab.timers.wall() })
       if (plan.nodes.length > lab.maxNodes)
         throw new LabFailure('conflict', `too many nodes: ${plan.nodes.length} (limit ${lab.maxNodes})`)
       // The RPC timeout is a setting of this computer, not of the ring.
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
-      return lab.exclusive.run('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
+      return lab.exclusive.run('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, parks))
     }
   }
 }

@@ -21,12 +21,21 @@ export class HealthChanges {
     const now = signature(health)
     if (now === this.#lastSignature) return null
     this.#lastSignature = now
-    const { level, sentence, broken, behind } = health
+    const { level, sentence: summary, broken, behind } = health
     const cause = level === 'lost' ? loss : null
     const about = cause === null ? behind.filter(isRingBehind).map((one) => one.node) : [cause.node]
     const nodes = about.slice(0, NAMED_NODES)
     const sides = health.sides === undefined ? {} : { sides: health.sides.map((side) => side.nodes) }
-    return { type: 'health-changed', level, sentence, broken, nodes, cause: cause?.seq ?? null, ...sides, atMs }
+    return {
+      type: 'health-changed',
+      level,
+      sentence: summary,
+      broken,
+      nodes,
+      cause: cause?.seq ?? null,
+      ...sides,
+      atMs
+    }
   }
 }
 

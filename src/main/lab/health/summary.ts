@@ -3,17 +3,15 @@ import { splitWords } from '../../../shared/caption'
 import { type Id, nodeLabel } from '../../../shared/ids'
 import {
   type BehindView,
-  type ReplicaCountsView,
+  type HealthView,
   isRingBehind,
   type LossCause,
-  type LossCounts
+  type LossCounts,
+  type ReplicaCountsView
 } from '../../../shared/model'
 import { plural, seconds } from '../../../shared/util/words'
 
-export interface Summary {
-  sentence: string
-  short: string
-}
+export type Summary = Required<Pick<HealthView, 'sentence' | 'short'>>
 
 /** Nodes that are joining or leaving. */
 export interface Moving {
@@ -72,10 +70,10 @@ function replicasClause(keys: number, replicaCounts: Ideal['replicaCounts']): st
 }
 
 /** A ring with Torus nodes or custom nodes. The lab nodes' guarantees do not cover the keys that those own. */
-export function withForeignNodes({ sentence, short }: Summary, count: number): Summary {
+export function withForeignNodes({ sentence: summary, short }: Summary, count: number): Summary {
   const nodes = plural(count, 'foreign node')
   return {
-    sentence: `${sentence} · ${nodes}: no guarantees for ${count === 1 ? 'its' : 'their'} keys`,
+    sentence: `${summary} · ${nodes}: no guarantees for ${count === 1 ? 'its' : 'their'} keys`,
     short: `${short} · ${nodes}`
   }
 }
@@ -87,9 +85,9 @@ export function partitionSummary(sides: readonly (readonly Id[])[]): Summary {
 }
 
 /** Appends the number of active faults. */
-export function withFaults({ sentence, short }: Summary, count: number): Summary {
+export function withFaults({ sentence: summary, short }: Summary, count: number): Summary {
   const end = count === 0 ? '' : ` · ${plural(count, 'fault')} on`
-  return { sentence: `${sentence}${end}`, short: `${short}${end}` }
+  return { sentence: `${summary}${end}`, short: `${short}${end}` }
 }
 
 /** What happened to the last holders of the lost keys, worded as the only cause and as one of several. */

@@ -39,7 +39,7 @@ export class Recordings {
   }
 
   /** Opens a recording. Returns null if none of its blocks is intact. */
-  open({ blocks, keys, flaws }: ReadRecording): OpenedRecording | null {
+  open({ blocks, keys, errors }: ReadRecording): OpenedRecording | null {
     if (blocks.length === 0) return null
     const recording = Recording.ofBlocks(blocks)
     const of = `opened-${++this.#count}`
@@ -49,7 +49,7 @@ export class Recordings {
       keys: () => (made ??= readKeys(keys))
     })
     for (const [oldest] of this.#opened) if (this.#opened.size > OPENED_RECORDS) this.#opened.delete(oldest)
-    return { ...recording.info, of, flaws, hasKeys: keys.length > 0 }
+    return { ...recording.info, of, flaws: errors, hasKeys: keys.length > 0 }
   }
 
   opened(of: string): Opened | undefined {

@@ -59,14 +59,14 @@ async function killed(): Promise<{ crashed: string; before: LabState; after: Lab
 
 const opened = async (lab: Lab) => {
   const { runs } = await ok(lab, 'record.kept', {})
-  return { kept: runs[0], ...(await ok(lab, 'record.open', { run: runs[0]?.run as string })) }
+  return { saved: runs[0], ...(await ok(lab, 'record.open', { run: runs[0]?.run as string })) }
 }
 
 test('a run whose process was killed opens at the next start up to its last batch', async () => {
   const { crashed, before, after, keys } = await killed()
   const lab = labIn(crashed)
-  const { kept, record, state, snapshot } = await opened(lab)
-  expect(kept?.isOpen).toBe(true)
+  const { saved, record, state, snapshot } = await opened(lab)
+  expect(saved?.isOpen).toBe(true)
   expect(record.flaws).toEqual([])
   // The ring went on after that moment.
   expect(state.seq).toBeGreaterThanOrEqual(after.seq)
@@ -114,8 +114,8 @@ test('a run that ended cleanly leaves nothing open; without the setting nothing 
   await first.close()
   expect(readdirSync(runFolder(folder))).toEqual(['000001.blocks', '000001.keys'])
   const lab = labIn(folder)
-  const { kept, state } = await opened(lab)
-  expect(kept?.isOpen).toBe(false)
+  const { saved, state } = await opened(lab)
+  expect(saved?.isOpen).toBe(false)
   expect(state.nodes.map((node) => node.state)).toEqual(['running', 'running'])
   expect((await refusal(lab, 'record.open', { run: '../../etc' })).message).toBe('no such run on disk: "../../etc"')
 })

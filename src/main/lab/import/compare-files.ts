@@ -11,21 +11,21 @@ import { read } from './read'
 /** The differences between two recordings, and errors for the parts of each that could not be opened. */
 export interface ComparedFiles {
   comparison: Comparison
-  flaws: string[]
+  errors: string[]
 }
 
 /** Compares snapshots that include a recording, or folders of saved runs. Throws an Error that names the file. */
 export async function compareFiles(a: string, b: string): Promise<ComparedFiles> {
   const [one, other] = [await recordingIn(a), await recordingIn(b)]
-  const errors = [...one.flaws.map((error) => `${a}: ${error}`), ...other.flaws.map((error) => `${b}: ${error}`)]
-  return { comparison: compareRecords(one.recording.compared, other.recording.compared), flaws: errors }
+  const errors = [...one.errors.map((error) => `${a}: ${error}`), ...other.errors.map((error) => `${b}: ${error}`)]
+  return { comparison: compareRecords(one.recording.compared, other.recording.compared), errors }
 }
 
-async function recordingIn(path: string): Promise<{ recording: Recording; flaws: string[] }> {
+async function recordingIn(path: string): Promise<{ recording: Recording; errors: string[] }> {
   try {
     const found = statSync(path).isDirectory() ? await read('run', { folder: path }) : await recordingOfSnapshot(path)
-    if (found === null || found.blocks.length === 0) throw new Error(found?.flaws[0] ?? 'it has no recording')
-    return { recording: Recording.ofBlocks(found.blocks), flaws: found.flaws }
+    if (found === null || found.blocks.length === 0) throw new Error(found?.errors[0] ?? 'it has no recording')
+    return { recording: Recording.ofBlocks(found.blocks), errors: found.errors }
   } catch (cause) {
     throw new Error(`recording cannot be read: ${whyUnread(path, cause)}`, { cause })
   }

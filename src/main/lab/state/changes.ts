@@ -33,8 +33,8 @@ export function noChanges(): Changes {
 }
 
 export function isEmpty(changes: Changes): boolean {
-  const { nodes, removedNodes, tasks, droppedPulses, rpcs } = changes
-  const lists = nodes.length + removedNodes.length + tasks.length + droppedPulses + rpcs
+  const { nodes, removedNodes, tasks, droppedPulses: droppedTraffic, rpcs } = changes
+  const lists = nodes.length + removedNodes.length + tasks.length + droppedTraffic + rpcs
   const {
     clock,
     faults,

@@ -56,10 +56,10 @@ class StoppedRing {
   }
 
   /** Cuts or restores every link between the two groups, in both directions. */
-  part(how: 'cut' | 'mend', some: readonly RunningNode[], others: readonly RunningNode[]): void {
+  part(how: 'cut' | 'heal', some: readonly RunningNode[], others: readonly RunningNode[]): void {
     const [here, there] = [some, others].map((nodes) => nodes.map(({ id }) => id)) as [Id[], Id[]]
     const cuts = presetFaults('split-brain', here, there)
-    this.faults.set(how === 'mend' ? [] : cuts.map((what, i) => ({ fault: `cut ${i}`, what, flap: null })))
+    this.faults.set(how === 'heal' ? [] : cuts.map((what, i) => ({ fault: `cut ${i}`, what, flap: null })))
   }
 
   /** The rounds that the slowest node needs until the whole ring is Ideal. */
@@ -86,7 +86,7 @@ test('the halves of a partitioned ring form separate rings, and merge within 2(r
   current.part('cut', even, odd)
   await current.ideal(even)
   await current.ideal(odd)
-  current.part('mend', even, odd)
+  current.part('heal', even, odd)
   expect(await current.roundsToMerge()).toBeLessThanOrEqual(2 * (SUCCESSORS + Math.log2(8)))
 })
 
@@ -100,6 +100,6 @@ test('an isolated node never declares itself the ring while it remembers others,
   current.rounds.set(alone.id, 0)
   await vi.waitFor(() => expect(current.rounds.get(alone.id)).toBeGreaterThanOrEqual(3), WAIT)
   expect(alone.node.beliefs().successors).not.toContain(alone.id)
-  current.part('mend', [alone], others)
+  current.part('heal', [alone], others)
   expect(await current.roundsToMerge()).toBeLessThanOrEqual(2 * (SUCCESSORS + Math.log2(6)))
 })

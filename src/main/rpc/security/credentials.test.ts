@@ -37,7 +37,7 @@ test('a token that is missing, malformed, foreign, forged or expired is named, a
   const refused: Refused[] = []
   const node = await member(ID.a, Credentials.ofRing(SECRET), refused)
   const good = mintToken(SECRET, 'client')
-  const cases: [token: string, says: string | RegExp][] = [
+  const cases: [token: string, message: string | RegExp][] = [
     ['', `token is missing: ring ${ringName(SECRET)}`],
     ['letmein', 'token is malformed'],
     [

@@ -109,7 +109,7 @@ describe('a client that requests values and never reads', () => {
   const value = new Uint8Array(1024 * 1024)
   const get = framed(encode(SPACE_160, METHODS.get.request, { key: 'k', consistency: 'quorum' }))
 
-  function giver(): { handler: Handler; asked: () => number } {
+  function giver(): { handler: Handler; callCount: () => number } {
     let pending = 0
     const reply = { found: true, value, expiresAtMs: 0, owner: { id: ID, address: '127.0.0.1:1' }, path: [] }
     const handle = (method: string): never => {
@@ -117,11 +117,11 @@ describe('a client that requests values and never reads', () => {
       pending++
       return reply as never
     }
-    return { handler: { handle: handle as Handler['handle'] }, asked: () => pending }
+    return { handler: { handle: handle as Handler['handle'] }, callCount: () => pending }
   }
 
   test('is given a few, and the others get theirs', async () => {
-    const { handler, asked: pending } = giver()
+    const { handler, callCount: pending } = giver()
     const node = await started(handler)
     const to = session(node)
     for (let i = 0; i < 200; i++) call(to, METHODS.get.path).end(get)

@@ -12,6 +12,7 @@ const OTHER_KINDS = [
   'slow-processor',
   'one-way-cut',
   'partition',
+  // Loss and delay on all links. Trace files store this name, and the trace hash covers it.
   'weather',
   'lost-answers',
   'duplicates',

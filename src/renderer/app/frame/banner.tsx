@@ -141,7 +141,7 @@ function TemporaryRing() {
   const isLesson = useLessonRun() !== null
   if (parked === undefined || isReturning || isLesson) return null
   return (
-    <div className="banner aside" role="status">
+    <div className="banner calm" role="status">
       <FlaskConical size={16} strokeWidth={1.75} aria-hidden="true" />
       <p className="cut">
         <b>This is a temporary ring</b>

@@ -117,8 +117,8 @@ function AtStart() {
   const period = useLab((lab) => lab.settings.stabilizeIntervalMs)
   const isProgram = useWindow(({ live }) => live.settings.program === true)
   if (settings === null) return <p className="dialog-text hint">Lab settings appear once the lab answers.</p>
-  const { kept, defaults } = settings
-  const other = period === kept.stabilizeIntervalMs ? '' : ` This ring was restored with ${period} ms.`
+  const { kept: saved, defaults } = settings
+  const other = period === saved.stabilizeIntervalMs ? '' : ` This ring was restored with ${period} ms.`
   return (
     <>
       <section aria-label="Protocol">
@@ -127,7 +127,7 @@ function AtStart() {
           label="Maintenance period"
           unit="ms"
           note={`${isProgram ? 'The time between ticks' : 'Longest wait between rounds'}; applies at once. Default: ${defaults.stabilizeIntervalMs}.${other}`}
-          value={kept.stabilizeIntervalMs}
+          value={saved.stabilizeIntervalMs}
           bounds={{ least: MIN_PERIOD_MS, most: MAX_PERIOD_MS }}
           onSave={(stabilizeIntervalMs) => changeSettings({ stabilizeIntervalMs })}
         />
@@ -135,50 +135,50 @@ function AtStart() {
           label="RPC timeout"
           unit="ms"
           note={`${isProgram ? 'A request without a reply gets error 0 after this long.' : 'A peer silent for twice this long is presumed dead, or later if all answers are slow. If this is too short for a busy machine, live nodes are dropped too.'} Default: ${defaults.rpcTimeoutMs}.`}
-          value={kept.rpcTimeoutMs}
+          value={saved.rpcTimeoutMs}
           bounds={{ least: MIN_RPC_TIMEOUT_MS, most: MAX_RPC_TIMEOUT_MS }}
           onSave={(rpcTimeoutMs) => changeSettings({ rpcTimeoutMs })}
         />
         {isProgram ? null : <FingersOnly />}
         {isProgram ? null : <PeriodicOnly />}
       </section>
-      {isProgram ? null : <Replicas kept={kept} usual={defaults.replicas} />}
+      {isProgram ? null : <Replicas saved={saved} usual={defaults.replicas} />}
       <section aria-label="Next start">
         <h3 className="dialog-sub">Next start</h3>
         <NumberRow
           label="Nodes"
           note={`0 starts with an empty lab. Default: ${defaults.nodes}.`}
-          value={kept.nodes}
+          value={saved.nodes}
           bounds={{ least: 0, most: isProgram ? MAX_PROGRAM_NODES : NODE_LIMIT }}
           onSave={(nodes) => changeSettings({ nodes })}
         />
         <NumberRow
           label="Sample keys"
           note={`Default: ${defaults.sampleKeys}.${IS_IN_TAB ? '' : ' The command line overrides this.'}`}
-          value={kept.sampleKeys}
+          value={saved.sampleKeys}
           bounds={{ least: 0, most: MAX_BULK_KEYS }}
           onSave={(sampleKeys) => changeSettings({ sampleKeys })}
         />
-        {IS_IN_TAB || isProgram ? null : <ThreadsAndDisk kept={kept} />}
+        {IS_IN_TAB || isProgram ? null : <ThreadsAndDisk saved={saved} />}
       </section>
     </>
   )
 }
 
-function ThreadsAndDisk({ kept }: { kept: SavedSettings }) {
+function ThreadsAndDisk({ saved }: { saved: SavedSettings }) {
   return (
     <>
       <NumberRow
         label="Threads"
         note={`Applies to new nodes. 0 is automatic; up to ${NODES_ALONE} nodes need only one.`}
-        value={kept.threads}
+        value={saved.threads}
         bounds={{ least: 0, most: MAX_THREADS }}
         onSave={(threads) => changeSettings({ threads })}
       />
-      <Toggle label="Save nodes and keys to disk" keeps={kept.keepData} change={(keepData) => ({ keepData })} />
+      <Toggle label="Save nodes and keys to disk" keeps={saved.keepData} change={(keepData) => ({ keepData })} />
       <Toggle
         label="Save the recording of each run to disk"
-        keeps={kept.keepRecord}
+        keeps={saved.keepRecord}
         change={(keepRecord) => ({ keepRecord })}
       />
     </>
@@ -186,13 +186,13 @@ function ThreadsAndDisk({ kept }: { kept: SavedSettings }) {
 }
 
 /** The replication factor, and how many replicas a request waits for. */
-function Replicas({ kept, usual }: { kept: SavedSettings; usual: number }) {
+function Replicas({ saved, usual }: { saved: SavedSettings; usual: number }) {
   const now = useLab((lab) => lab.settings.replicas ?? 1)
   const live = useLab((lab) => lab.health.live)
   const later =
-    now === kept.replicas
+    now === saved.replicas
       ? ''
-      : ` This ring keeps ${now} while it has a node that cannot replicate; the next ring keeps ${kept.replicas}.`
+      : ` This ring keeps ${now} while it has a node that cannot replicate; the next ring keeps ${saved.replicas}.`
   const foreign = IS_IN_TAB ? '' : ' Torus and custom nodes can join only with 1.'
   const few = live > 0 && live < now ? ` ${live} for now: there are no more nodes.` : ''
   return (
@@ -201,18 +201,18 @@ function Replicas({ kept, usual }: { kept: SavedSettings; usual: number }) {
       <NumberRow
         label="Copies of each key"
         note={`Held by the owner and its successors; applies at once.${foreign} Default: ${usual}.${later}${few}`}
-        value={kept.replicas}
+        value={saved.replicas}
         bounds={{ least: 1, most: MAX_REPLICAS }}
         onSave={(replicas) => changeSettings({ replicas })}
       />
-      {kept.replicas === 1 ? null : (
+      {saved.replicas === 1 ? null : (
         <Row label="Requests">
           <ConsistencyField
-            value={kept}
-            replicas={kept.replicas}
+            value={saved}
+            replicas={saved.replicas}
             onChange={({ writes, reads }) => void changeSettings({ writes, reads })}
           />
-          <ConsistencyPromise value={kept} replicas={kept.replicas} />
+          <ConsistencyPromise value={saved} replicas={saved.replicas} />
         </Row>
       )}
     </section>

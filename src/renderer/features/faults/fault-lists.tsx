@@ -66,7 +66,7 @@ export function HeldMessageList() {
   const readOnly = useReadOnlyReason()
   const off = held.length === 0 || readOnly !== null
   return (
-    <section className="fault-list tray" aria-label="Held messages">
+    <section className="fault-list" aria-label="Held messages">
       <header>
         <h3>Held</h3>
         <span className="hint">{plural(held.length, 'message')}</span>

@@ -12,10 +12,17 @@ export interface HoldFilter {
   next: string
   what: 'requests' | 'answers' | 'both'
   /** Whether the caller's deadline is paused while its message is held. */
-  freeze: boolean
+  suspendsDeadline: boolean
 }
 
-export const ANY_MESSAGE: HoldFilter = { method: '', key: '', trace: '', next: '', what: 'requests', freeze: true }
+export const ANY_MESSAGE: HoldFilter = {
+  method: '',
+  key: '',
+  trace: '',
+  next: '',
+  what: 'requests',
+  suspendsDeadline: true
+}
 
 const WHATS = [
   { value: 'requests', label: 'requests' },
@@ -23,7 +30,7 @@ const WHATS = [
   { value: 'both', label: 'both' }
 ]
 const DEADLINES = [
-  { value: 'frozen', label: 'paused' },
+  { value: 'paused', label: 'paused' },
   { value: 'running', label: 'running' }
 ]
 
@@ -64,9 +71,9 @@ export function HoldFields({ which, onChange }: { which: HoldFilter; onChange: (
       <span className="soft">Deadlines</span>
       <Select
         label="Deadlines"
-        value={which.freeze ? 'frozen' : 'running'}
+        value={which.suspendsDeadline ? 'paused' : 'running'}
         options={DEADLINES}
-        onChange={(value) => onChange({ ...which, freeze: value === 'frozen' })}
+        onChange={(value) => onChange({ ...which, suspendsDeadline: value === 'paused' })}
       />
     </>
   )
@@ -87,13 +94,13 @@ export const holdProblem = (which: HoldFilter): string | null => Object.values(p
 
 /** Builds the hold fault from the form. */
 export function holdFault(from: FaultEnd, to: FaultEnd, which: HoldFilter): FaultInput {
-  const { method, key, trace, next, what, freeze } = which
+  const { method, key, trace, next, what, suspendsDeadline } = which
   return {
     kind: 'hold',
     from,
     to,
     what,
-    freeze,
+    freeze: suspendsDeadline,
     ...(method.trim() === '' ? {} : { method: method.trim() }),
     ...(key === '' ? {} : { key }),
     ...(trace === '' ? {} : { trace }),

@@ -33,7 +33,7 @@ export function ForeignNodeInspector({ foreignNode }: { foreignNode: ForeignNode
             </Fact>
             <Neighbours foreignNode={foreignNode} />
           </dl>
-          <Violations flaws={violations} />
+          <Violations violations={violations} />
           <Points title="What it cannot do" points={cannot} />
           <Points title="Not guaranteed for its keys" points={broken} />
           <p className="section hint">All guarantees still hold among lab nodes.</p>
@@ -62,16 +62,16 @@ function Neighbours({ foreignNode: { id, predecessor, successors } }: { foreignN
   )
 }
 
-function Violations({ flaws: violations }: Pick<ForeignNodeView, 'flaws'>) {
+function Violations({ violations }: { violations: ForeignNodeView['flaws'] }) {
   if (violations.length === 0) return null
   return (
     <section className="section points" aria-label="What it does wrong">
       <h3>What it does wrong</h3>
       <ul>
-        {violations.map(({ method, field, expected, got, says }) => (
-          <li key={`${method} ${field} ${says}`}>
-            <p className="tone-warn">{`${method}: ${says}`}</p>
-            <dl className="flaw">
+        {violations.map(({ method, field, expected, got, says: message }) => (
+          <li key={`${method} ${field} ${message}`}>
+            <p className="tone-warn">{`${method}: ${message}`}</p>
+            <dl className="violation">
               <dt>{field}</dt>
               <dd>
                 expected <Value text={expected} />, got <Value text={got} />

@@ -56,7 +56,7 @@ function Modulo({ run }: { run: LessonRun }) {
   const rows = useRows()
   const servers = useLab((lab) => live(lab.nodes).length)
   const { measured, phase } = run
-  const isRevealed = phase === 'told'
+  const isRevealed = phase === 'revealed'
   const hasChanged = isRevealed && measured !== null && measured.liveBefore !== measured.numbers['live']
   const [from, to] = hasChanged ? [measured.liveBefore, servers] : [servers, servers + 1]
   const moves = (row: KeyRow): boolean => isRevealed && remainder(row.id, from) !== remainder(row.id, to)

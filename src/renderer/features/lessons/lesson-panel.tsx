@@ -70,7 +70,7 @@ function Frame({ run }: { run: LessonRun }) {
   const { lesson, at, phase, guess, verdict, measured, problem } = run
   const frame = lesson.frames[at]
   if (frame === undefined) return null
-  const isRevealed = phase === 'told'
+  const isRevealed = phase === 'revealed'
   const why = frame.ask?.kind === 'choice' ? frame.ask.why : null
   return (
     <>
@@ -104,13 +104,13 @@ function Foot({ run }: { run: LessonRun }) {
   const player = usePlayer()
   // In a short window the result appears below the visible part of the frame.
   useEffect(() => {
-    if (phase === 'told') foot.current?.scrollIntoView({ block: 'nearest' })
+    if (phase === 'revealed') foot.current?.scrollIntoView({ block: 'nearest' })
   }, [phase])
   const frame = lesson.frames[at]
   if (frame === undefined) return null
   const unanswered = frame.ask !== undefined && guess === null
   const doing = isBusy(run)
-  const acts = hasAct(frame) && phase !== 'told'
+  const acts = hasAct(frame) && phase !== 'revealed'
   // While a walkthrough is open, its own button is the only Next, and leads until its last step.
   const isWatching = !acts && player !== null && indexOf(player) < player.walkthrough.steps.length - 1
   const onward = player !== null ? 'Continue the lesson' : at + 1 < lesson.frames.length ? 'Next' : 'Continue'

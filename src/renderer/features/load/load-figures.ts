@@ -9,9 +9,8 @@ type LoadRequest = Request<'load.start'>
 type Figure = keyof typeof LOAD_FIGURES
 
 /** The fields of the panel as text. */
-export interface LoadTexts extends Record<Exclude<Figure, 'forMs'>, string> {
-  asks: NonNullable<LoadRequest['asks']>
-  distribution: NonNullable<LoadRequest['distribution']>
+export interface LoadTexts
+  extends Record<Exclude<Figure, 'forMs'>, string>, Required<Pick<LoadRequest, 'asks' | 'distribution'>> {
   /** Empty means unlimited. */
   rate: string
   forSeconds: string

@@ -3,7 +3,7 @@ import { nodeLabel, type Id } from '../../../shared/ids'
 import { useNow } from '../../state/window/use-now'
 import { shownLab, windowStore } from '../../state/window/lab'
 import { choose, clickNode } from '../../actions/multi-select'
-import { NO_CHOICE, stretched } from '../../state/model/multi-select'
+import { NO_CHOICE, extended } from '../../state/model/multi-select'
 import { openContextMenu } from '../../actions/window'
 import type { BehindView } from '../../../shared/model'
 import { count } from '../../../shared/util/words'
@@ -89,7 +89,7 @@ function onKey(event: KeyboardEvent, list: ListContext): void {
     onActive(next.node.id)
     if (event.shiftKey)
       choose(
-        stretched(
+        extended(
           nodes.map(({ node }) => node.id),
           model.chosen ?? NO_CHOICE,
           current.node.id,

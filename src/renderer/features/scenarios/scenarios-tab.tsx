@@ -22,13 +22,13 @@ import './scenarios.css'
 /** The built-in scenarios, the chosen one's outline or an editor for its text, and the progress of the run. */
 export function ScenariosTab() {
   const editor = useRef<HTMLTextAreaElement>(null)
-  const { isEditing, flaws } = useScenarioEditor()
+  const { isEditing, issues } = useScenarioEditor()
   return (
     <div className="tab">
       <Tools />
       <div className="scenarios">
         <Shipped />
-        {isEditing || flaws.length > 0 ? <Editor editor={editor} /> : <Outline />}
+        {isEditing || issues.length > 0 ? <Editor editor={editor} /> : <Outline />}
         <Side editor={editor} />
       </div>
     </div>
@@ -36,12 +36,12 @@ export function ScenariosTab() {
 }
 
 function Tools() {
-  const { text, flaws, name, outline, isEditing, isRecording } = useScenarioEditor()
+  const { text, issues, name, outline, isEditing, isRecording } = useScenarioEditor()
   const running = useLab((lab) => lab.scenario?.state === 'running')
   const readOnly = useReadOnlyReason()
   const reason =
     readOnly ??
-    (text === '' ? 'Open a scenario first.' : flaws.length > 0 || name === null ? 'The scenario has errors.' : null)
+    (text === '' ? 'Open a scenario first.' : issues.length > 0 || name === null ? 'The scenario has errors.' : null)
   const noGuide = reason ?? (outline?.captions.length === 0 ? 'The scenario has no captions.' : null)
   return (
     <div className="tool-row" role="group" aria-label="Scenario">
@@ -76,7 +76,7 @@ function Tools() {
       <button
         type="button"
         className="button small"
-        aria-pressed={isEditing || flaws.length > 0}
+        aria-pressed={isEditing || issues.length > 0}
         onClick={() => showScenarioText(!isEditing)}
       >
         Edit JSON
@@ -147,22 +147,22 @@ function Outline() {
 }
 
 function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
-  const { text, flaws } = useScenarioEditor()
+  const { text, issues } = useScenarioEditor()
   const gutter = useRef<HTMLPreElement>(null)
-  const invalidLines = new Set(flaws.map(({ line }) => line))
+  const invalidLines = new Set(issues.map(({ line }) => line))
   const lines = text.split('\n').length
   return (
     <div className="scenario-editor">
       <pre ref={gutter} aria-hidden="true">
         {Array.from({ length: lines }, (_, i) => (
-          <span key={i} data-flawed={invalidLines.has(i + 1) || undefined}>{`${i + 1}\n`}</span>
+          <span key={i} data-invalid={invalidLines.has(i + 1) || undefined}>{`${i + 1}\n`}</span>
         ))}
       </pre>
       <textarea
         ref={editor}
         aria-label="Scenario text"
-        aria-invalid={flaws.length > 0}
-        aria-describedby="scenario-flaws"
+        aria-invalid={issues.length > 0}
+        aria-describedby="scenario-issues"
         spellCheck={false}
         wrap="off"
         placeholder="Choose a scenario in the list, open a file, or record what you do."
@@ -176,15 +176,15 @@ function Editor({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
 }
 
 function Side({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
-  const { text, flaws, name } = useScenarioEditor()
+  const { text, issues, name } = useScenarioEditor()
   const run = useLab((lab) => lab.scenario)
   return (
     <div className="scenario-side scroll" tabIndex={0} role="group" aria-label="Errors and run">
-      <div id="scenario-flaws" role="status">
-        {text === '' ? null : flaws.length === 0 ? (
+      <div id="scenario-issues" role="status">
+        {text === '' ? null : issues.length === 0 ? (
           <p className="hint">{name === null ? 'Checking.' : 'No errors found.'}</p>
         ) : (
-          <Issues flaws={flaws} editor={editor} />
+          <Issues issues={issues} editor={editor} />
         )}
       </div>
       {run === null ? null : <Run run={run} />}
@@ -192,7 +192,13 @@ function Side({ editor }: { editor: RefObject<HTMLTextAreaElement | null> }) {
   )
 }
 
-function Issues({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: RefObject<HTMLTextAreaElement | null> }) {
+function Issues({
+  issues,
+  editor
+}: {
+  issues: readonly ScenarioIssue[]
+  editor: RefObject<HTMLTextAreaElement | null>
+}) {
   const go = ({ line, column }: ScenarioIssue) => {
     const box = editor.current
     if (box === null) return
@@ -205,7 +211,7 @@ function Issues({ flaws, editor }: { flaws: readonly ScenarioIssue[]; editor: Re
   }
   return (
     <ul aria-label="Errors">
-      {flaws.map((issue) => (
+      {issues.map((issue) => (
         <li key={`${issue.line}:${issue.column} ${issue.message}`}>
           <button type="button" className="link tone-bad" onClick={() => go(issue)}>
             {`line ${issue.line}, column ${issue.column}: ${issue.message}`}

@@ -21,7 +21,7 @@ export function ViewerBanner() {
   }, [isClosed])
   if (isClosed)
     return (
-      <div className={`banner viewer-banner ${connection.final ? 'aside' : 'lost'}`} role="alert">
+      <div className={`banner viewer-banner ${connection.final ? 'calm' : 'lost'}`} role="alert">
         <PlugZap size={16} strokeWidth={1.75} aria-hidden="true" />
         <p>
           <b>{connection.reason}.</b> {connection.final ? 'This is the last known state.' : 'Trying again…'}

@@ -34,7 +34,7 @@ export const isForeign = (state: RingMemberState): state is 'foreign' | 'faulty'
   state === 'foreign' || state === 'faulty'
 
 /** Fields that a foreign node does not report are left empty. */
-function memberOf({ id, address, predecessor, successors, flaws }: ForeignNodeView): RingMember {
-  const state = flaws.length > 0 ? 'faulty' : 'foreign'
+function memberOf({ id, address, predecessor, successors, flaws: violations }: ForeignNodeView): RingMember {
+  const state = violations.length > 0 ? 'faulty' : 'foreign'
   return { ...blankView({ id, address }, 'running', 0), state, predecessor: predecessor ?? id, successors }
 }

@@ -7,7 +7,7 @@ import {
   longestRow,
   NO_CHOICE,
   ofArc,
-  stretched,
+  extended,
   toggled
 } from './multi-select'
 
@@ -38,9 +38,9 @@ describe('a choice of several nodes', () => {
   })
 
   it('grows and shrinks at its end', () => {
-    expect(stretched(IDS, NO_CHOICE, '20', '30')).toEqual(['20', '30'])
-    expect(stretched(IDS, choiceOf(['20', '30']), '30', '40')).toEqual(['20', '30', '40'])
-    expect(stretched(IDS, choiceOf(['20', '30', '40']), '40', '30')).toEqual(['20', '30'])
+    expect(extended(IDS, NO_CHOICE, '20', '30')).toEqual(['20', '30'])
+    expect(extended(IDS, choiceOf(['20', '30']), '30', '40')).toEqual(['20', '30', '40'])
+    expect(extended(IDS, choiceOf(['20', '30', '40']), '40', '30')).toEqual(['20', '30'])
   })
 
   it('takes every third node from a starting node', () => {

@@ -43,7 +43,7 @@ export function everyNth(ids: readonly Id[], step: number, first: Id | null = nu
 export const ofArc = (ids: readonly Id[], after: Id, upTo: Id): Id[] => ids.filter((id) => inArc(after, id, upTo))
 
 /** The selection after Shift+arrow: adds `to`, or removes `from` when moving back to a selected node. */
-export function stretched(ids: readonly Id[], choice: Choice, from: Id, to: Id): Id[] {
+export function extended(ids: readonly Id[], choice: Choice, from: Id, to: Id): Id[] {
   const before = choice.size > 0 ? choice : new Set([from])
   const isBack = before.has(to)
   return ids.filter((id) => (isBack ? before.has(id) && id !== from : before.has(id) || id === to))

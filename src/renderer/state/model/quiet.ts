@@ -10,7 +10,7 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     removedNodes,
     transfers,
     tasks,
-    droppedPulses,
+    droppedPulses: droppedTraffic,
     clock,
     faults,
     held,
@@ -25,7 +25,7 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     copies: replicaCounts,
     health
   } = batch
-  const changes = removedNodes.length + transfers.length + tasks.length + droppedPulses
+  const changes = removedNodes.length + transfers.length + tasks.length + droppedTraffic
   const isSame = [
     clock,
     faults,

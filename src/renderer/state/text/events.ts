@@ -122,7 +122,7 @@ const WORDS: Words = {
     return line(lookup.op, `${lookupTitle(lookup)}: ${resultLine(lookup)}`, nodes, lookup.ok ? 'accent' : 'warn')
   },
   user: ({ text, nodes }) => line('you', actWords(text), nodes, 'accent'),
-  'health-changed': ({ level, sentence }) => line(level, sentence, [], HEALTH_TONES[level]),
+  'health-changed': ({ level, sentence: summary }) => line(level, summary, [], HEALTH_TONES[level]),
   'invariant-broken': ({ name, level, nodes }) => {
     const who = nodes.length === 0 ? '' : `: ${plural(nodes.length, 'node')}, ${names(nodes)}`
     return line(`invariant ${level}`, `${VIOLATIONS[name]} (${name})${who}`, nodes, LEVEL_TONES[level])

@@ -74,22 +74,22 @@ export class ClientRequests {
 
   /** Executes a request as the leader. Throws ChordError `refused` if it did nothing because another may lead. */
   async answer(request: ForwardedRequest, timeoutMs: number): Promise<ClientReply> {
-    const { wish } = request
+    const { wish: command } = request
     const ms = timeoutMs * WAIT_SHARE
-    switch (wish.kind) {
+    switch (command.kind) {
       case 'get':
-        return this.#read(wish.name, ms)
+        return this.#read(command.name, ms)
       case 'set':
-        return this.#write(wish, request, ms)
+        return this.#write(command, request, ms)
       case 'delete':
-        return this.#write({ ...wish, setAt: 0 }, request, ms)
+        return this.#write({ ...command, setAt: 0 }, request, ms)
       case 'expire':
-        this.#driver.take(expire(this.#leader(), wish.name, wish.setAt))
+        this.#driver.take(expire(this.#leader(), command.name, command.setAt))
         return { index: this.#member().commit, found: [] }
       case 'add':
-        return this.#add(wish.nodes, request, ms)
+        return this.#add(command.nodes, request, ms)
       case 'remove':
-        return this.#remove(wish.nodes, request, ms)
+        return this.#remove(command.nodes, request, ms)
     }
   }
 

@@ -15,7 +15,7 @@ export interface GroupResult {
   readonly failure: string | null
   readonly elections: number
   /** Client requests, and how many were answered. */
-  readonly asked: number
+  readonly requests: number
   readonly answered: number
 }
 
@@ -101,7 +101,7 @@ class Run {
   #result(failure: string | null): GroupResult {
     for (const node of this.#world.nodes) this.#world.crash(node)
     const { elections } = this.#world
-    return { seed: this.#seed, failure, elections, asked: this.#requests, answered: this.#answered }
+    return { seed: this.#seed, failure, elections, requests: this.#requests, answered: this.#answered }
   }
 
   async #done(order: GroupOrder, at: SimNode, ms: number): Promise<boolean> {
