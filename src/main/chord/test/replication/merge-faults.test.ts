@@ -128,7 +128,7 @@ test('a tied view recovers when the other view was replaced long before the tie'
     // The coordinator has missed the epochs that would prove the merge failed.
     if (method === 'accept' && ballot.round === TIE_ROUND && ++ties === 1) {
       const later = views.map((view) => ({ ...view, epoch: view.epoch + MERGE_EPOCHS + 1 }))
-      for (const node of inOrder(ring)) await node.handle('install', { views: later })
+      for (const node of inOrder(ring)) await node.handle('install', { views: later }, 1000)
     }
     return answer()
   })
