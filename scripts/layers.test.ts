@@ -119,6 +119,20 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/main/host/x.ts', 'export class A { tellAll() {} }', 'use emit'],
   ['src/main/host/x.ts', 'export interface A { MAX_GIFTS: number }', 'use import or hand-off'],
   ['src/main/host/x.ts', 'export const flaws = []', 'use violation'],
+  ['src/main/host/x.ts', 'export interface A { flaws: string[] }', 'use violation'],
+  ['src/main/host/x.ts', 'export const f = ({ troubles }: A) => troubles', 'use error'],
+  ['src/main/host/x.ts', 'export const f = ({ places = 1 }: A) => places', 'use virtual nodes'],
+  ['src/shared/x.ts', 'export const a = z.object({ kept: count })', 'use saved'],
+  ['src/shared/x.ts', 'export const shape = { aside: z.boolean().optional() }', 'use parked'],
+  ['src/shared/api/settings.ts', 'export interface A { kept: 1; strangers: 1 }', 'use foreign node'],
+  ['src/shared/api/contract.ts', 'export const f = ({ aside }: A) => aside', 'use parked'],
+  ['src/main/host/x.ts', 'export class A { life = 1 }', 'use incarnation'],
+  ['src/main/host/x.ts', 'export const vnodes = 1', 'use virtual nodes'],
+  ['src/main/host/x.ts', 'export function setCopies() {}', 'use replicas'],
+  ['src/main/host/x.ts', 'export const heir = 1', 'use new owner'],
+  ['src/main/host/x.ts', 'export type Shelved = 1', 'use store'],
+  ['src/main/host/x.ts', 'export const partedMs = 1', 'use forked'],
+  ['src/main/host/x.ts', 'export const founders = []', 'use initial member'],
   ['src/main/host/wishes-x.ts', 'export const a = 1', 'use request'],
   ['src/main/host/x.test.ts', "import { vi } from 'vitest'\nvi.mock('./a')", 'x.isolated.test.ts']
 ]
@@ -155,8 +169,8 @@ it('lets the allowed arrows pass', () => {
     'src/main/util/x.ts': "import '../../shared/text'\nimport 'node:fs'\n",
     'src/main/gateway/x.ts': "import '../api/subscription'\nimport 'ws'\n",
     'src/main/desktop/ipc.ts': "import { ipcMain } from 'electron'\nipcMain.on('x', () => {})\n",
-    'src/main/store/x.ts':
-      'export interface A { flaws: string[] }\nexport const lookUpOneWay = ({ flaws }: A) => flaws.length\n',
+    'src/main/store/x.ts': 'export const lookUpOneWay = ({ flaws: errors }: A) => ({ flaws: errors, halfLife: 1 })\n',
+    'src/shared/api/settings.ts': 'export interface A { kept: 1 }\nexport const a = z.object({ kept: z.int() })\n',
     'src/main/index.ts': "import './desktop/desktop'\nimport './lab/lab'\n",
     'src/preload/x.ts': "import 'electron'\nimport '../shared/api/connection'\n",
     'src/renderer/features/ring/x.ts':

@@ -9,22 +9,25 @@ const REPLACEMENTS = [
   ['ask asks asked asking asker', 'call, request or query'],
   ['chronicle chronicles', 'history or timeline model'],
   ['coming', 'starting, incoming or next'],
+  ['copies', 'replicas'],
   ['door doors', 'API or connection'],
   ['everybody nobody somebody whoever', 'the name of the actor: caller, peer, user, all, none'],
   ['flaw flaws flawed', 'violation, issue or error'],
-  ['founding', 'bootstrap'],
+  ['founder founders founding', 'initial member or bootstrap'],
   ['freeze frozen', 'hang (a node) or pause (a process, a deadline)'],
   ['gift gifts', 'import or hand-off'],
   ['hear hears heard hearing', 'on…, handle or received'],
+  ['heir heirs', 'new owner or successor'],
   ['kept', 'saved, retained or persistent'],
-  ['lives', 'incarnations'],
+  ['life lives', 'incarnation or lifetime'],
   ['look looks looked looking', 'check or poll; style for appearance'],
   ['mend mends mended', 'repair'],
   ['news', 'change, event or notice'],
   ['own-node own-nodes', 'custom node'],
+  ['parted', 'forked or partitioned'],
   ['party parties', 'incarnation'],
   ['patience', 'timeout'],
-  ['places', 'virtual nodes or positions'],
+  ['places vnode vnodes', 'virtual nodes or positions'],
   ['plain-node plain-peer plain-peers stranger strangers', 'foreign node'],
   ['pulse pulses', 'traffic event or heartbeat'],
   ['rehearse', 'warm up'],
@@ -34,12 +37,12 @@ const REPLACEMENTS = [
   ['say says said', 'print, log or message'],
   ['seat seats', 'context or credentials'],
   ['sentence sentences', 'message or summary'],
-  ['shelf shelves', 'the name of the store or slot'],
+  ['shelf shelve shelved shelves', 'store, or the name of the store or slot'],
   ['stake', 'at risk'],
   ['stir stirs stirred', 'wake or keep awake'],
   ['story stories', 'scenario, narrative or trace'],
   ['stray strays', 'orphan'],
-  ['stretch stretches', 'span'],
+  ['stretch stretched stretches', 'span or extend'],
   ['tape tapes', 'timeline or recording'],
   ['tell tells told teller', 'emit, send, print or report'],
   ['tray', 'held messages'],
@@ -49,12 +52,40 @@ const REPLACEMENTS = [
   ['wish wishes', 'request']
 ]
 /** Standard phrases that contain one of those words. */
-const STANDARD = /-(look(ed|ing)?-up|one-way|two-way)(?=-)/g
-/** Serialized field names of released formats. They may be declared as fields and destructured, and used for nothing else. */
-const RELEASED_FIELDS = new Set(
-  `aside ask asked asks copyNews droppedPulses flaws freeze frozen isKept kept keyStretch places raftAsk says sentence stake
-  strangers stretches troubles wish`.split(/\s+/)
-)
+const STANDARD = /-(look(ed|ing)?-up|one-way|two-way|half-life)(?=-)/g
+/**
+ * The files that define released formats, and the nonstandard fields that each may declare. Other code refers to these
+ * types, and gives a field its standard name when it destructures it: `{ troubles: folderErrors }`.
+ */
+const RELEASED_FIELDS = {
+  'src/main/chord/incarnation.ts': ['life'],
+  'src/main/chord/messages.ts': ['copies', 'copiesChanges', 'life', 'partedMs'],
+  'src/main/chord/replication/view.ts': ['partedMs'],
+  'src/main/chord/services/raft/messages.ts': ['raftAsk', 'wish'],
+  'src/main/cli/node/process.ts': ['kept'],
+  'src/main/cli/verify/sim-trace.ts': ['places'],
+  'src/main/host/protocol/batch.ts': ['copies', 'copyNews', 'droppedPulses'],
+  'src/main/host/protocol/operations.ts': ['isKept', 'keyStretch'],
+  'src/renderer/state/window/preferences.ts': ['copies'],
+  'src/shared/api/bulk.ts': ['sentence'],
+  'src/shared/api/contract.ts': ['aside', 'flaws', 'places', 'troubles'],
+  'src/shared/api/fault-spec.ts': ['freeze'],
+  'src/shared/api/load.ts': ['asks'],
+  'src/shared/api/responses.ts': ['copies'],
+  'src/shared/api/schemas/faults.ts': ['frozen'],
+  'src/shared/api/schemas/health.ts': ['sentence', 'strangers'],
+  'src/shared/api/schemas/lab.ts': ['aside', 'copies'],
+  'src/shared/api/schemas/node.ts': ['copies', 'flaws', 'kept', 'life', 'says', 'strangers'],
+  'src/shared/api/schemas/recording.ts': ['flaws', 'stretches'],
+  'src/shared/api/settings.ts': ['kept'],
+  'src/shared/api/stream.ts': ['copies', 'droppedPulses'],
+  'src/shared/events.ts': ['copies', 'sentence'],
+  'src/shared/formats/condition.ts': ['copies'],
+  'src/shared/formats/lesson.ts': ['ask', 'copies', 'places'],
+  'src/shared/formats/scenario.ts': ['copiesAtMost', 'flaws', 'places'],
+  'src/shared/formats/snapshot.ts': ['sentence'],
+  'src/shared/request-path.ts': ['asked', 'copies']
+}
 
 const BANNED = REPLACEMENTS.flatMap(([forms, use]) => forms.split(' ').map((form) => ({ form, use })))
 
@@ -66,10 +97,16 @@ function objection(name) {
   return found === undefined ? null : `"${found.form}" in ${name} is not the standard term: use ${found.use}.`
 }
 
-function isDestructuredField({ name, parent }) {
-  const property = parent.type === 'AssignmentPattern' ? parent.parent : parent
-  return property.type === 'Property' && property.shorthand && RELEASED_FIELDS.has(name)
+function releasedFieldsOf(filename) {
+  const path = filename.replaceAll('\\', '/')
+  return Object.entries(RELEASED_FIELDS).find(([file]) => path.endsWith(`/${file}`))?.[1] ?? []
 }
+
+/** Whether an expression is a chain of calls on `z`. */
+const isSchema = (node) => node !== undefined && (node.name === 'z' || isSchema(node.callee ?? node.object))
+
+/** Whether a property declares a field of a zod schema: its object is a schema's argument, or its value is a schema. */
+const isSchemaField = ({ parent, value }) => isSchema(parent.parent.callee) || isSchema(value.callee)
 
 const standardTerms = {
   create(context) {
@@ -80,20 +117,24 @@ const standardTerms = {
     const checkMember = ({ key, computed }) => {
       if (!computed) check(key)
     }
+    const released = releasedFieldsOf(context.filename)
+    const checkField = (field) => {
+      if (!released.includes(field.key.name)) checkMember(field)
+    }
     return {
       Program(program) {
         check(program, basename(context.filename))
         const variables = context.sourceCode.scopeManager.scopes.flatMap((scope) => scope.variables)
         const declared = variables.flatMap(({ defs }) => defs.filter(({ type }) => type !== 'ImportBinding'))
-        for (const name of new Set(declared.map((definition) => definition.name)))
-          if (!isDestructuredField(name)) check(name)
+        for (const name of new Set(declared.map((definition) => definition.name))) check(name)
       },
       MethodDefinition: checkMember,
       PropertyDefinition: checkMember,
       TSAbstractMethodDefinition: checkMember,
       TSMethodSignature: checkMember,
-      TSPropertySignature(member) {
-        if (!RELEASED_FIELDS.has(member.key.name)) checkMember(member)
+      TSPropertySignature: checkField,
+      Property(field) {
+        if (isSchemaField(field)) checkField(field)
       }
     }
   }
