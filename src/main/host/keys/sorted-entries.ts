@@ -34,14 +34,14 @@ export class SortedEntries<Entry extends { live: boolean }> {
     this.#changed.clear()
   }
 
-  /** Calls `use` with the entries, which are valid only during that call. */
-  async read<T>(use: (entries: readonly Entry[]) => T): Promise<T> {
+  /** Calls `visit` with the entries, which are valid only during that call. */
+  async read<T>(visit: (entries: readonly Entry[]) => T): Promise<T> {
     if (this.#changed.size > MANY_CHANGES) await this.#sortAll()
     while (this.#sorted === null || this.#sorting !== null) await this.#sortAll()
     if (this.#changed.size <= FEW_CHANGES) this.#patch(this.#sorted)
     else this.#sorted = this.#takeChanges(this.#sorted).sort(this.#order)
     this.#changed.clear()
-    return use(this.#sorted)
+    return visit(this.#sorted)
   }
 
   #sortAll(): Promise<void> {
