@@ -25,8 +25,8 @@ const confirmation = () => windowStore.get().confirmation
 test('a node that is down is forgotten at once, unless its folder holds keys', async () => {
   const [a, b, c] = [...connection.ring.nodes.values()]
   for (const node of [a, b, c]) if (node !== undefined) node.state = 'crashed'
-  Object.assign(b ?? {}, { kept: 0 })
-  Object.assign(c ?? {}, { kept: 5 })
+  Object.assign(b ?? {}, { savedKeys: 0 })
+  Object.assign(c ?? {}, { savedKeys: 5 })
   disconnect = connect(connection)
   for (const node of [a, b, c]) await forgetNode(node?.id ?? '')
   const atOnce = [
