@@ -48,11 +48,14 @@ export function without(arc: Arc, hole: Arc): Arc[] {
   return left
 }
 
+/** The parts of `arc` that lie in none of `parts`. */
+export function outside(arc: Arc, parts: readonly Arc[]): Arc[] {
+  return parts.reduce<Arc[]>((left, part) => left.flatMap((one) => without(one, part)), [arc])
+}
+
 /** Whether the union of `parts` contains `arc`. */
 export function covered(arc: Arc, parts: readonly Arc[]): boolean {
-  let left: Arc[] = [arc]
-  for (const part of parts) left = left.flatMap((one) => without(one, part))
-  return left.length === 0
+  return outside(arc, parts).length === 0
 }
 
 /** Start of the longest arc that ends at `id` and is covered by the disjoint `parts`; null if there is none. */

@@ -5,7 +5,7 @@
  * every range.
  */
 import type { Id } from '../../../shared/ids'
-import { type Arc, overlaps, without } from '../arcs'
+import { type Arc, outside, overlaps, without } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'
 import { coordinatorOf, isMember, sameView, type View, type ViewName, textOf } from './view'
 
@@ -229,10 +229,6 @@ export function unknownAfter(view: View, known: readonly Known[]): Arc[] {
     view,
     known.filter((one) => one.view.epoch > view.epoch)
   )
-}
-
-function outside(arc: Arc, parts: readonly Arc[]): Arc[] {
-  return parts.reduce<Arc[]>((left, part) => left.flatMap((one) => without(one, part)), [arc])
 }
 
 function isIdentical(a: View, b: View): boolean {

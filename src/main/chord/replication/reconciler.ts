@@ -17,7 +17,7 @@ import { GONE_MS } from './foreign-import'
 import type { ForeignExport } from './foreign-export'
 import type { Learners } from './learners'
 import type { MemberLiveness } from './member-liveness'
-import { type Acceptor, acceptorOf, TIE_ROUND, tiedTo, unknownAfter } from './acceptor-steps'
+import { type Acceptor, acceptorOf, anyAcceptorOf, TIE_ROUND, tiedTo, unknownAfter } from './acceptor-steps'
 import { Merges } from './merges'
 import { enough, type PlanInput, planOf } from './plan-steps'
 import type { Replica } from './replica'
@@ -236,9 +236,10 @@ export class ViewReconciler {
   }
 
   async #change(view: View, wanted: readonly View[]): Promise<void> {
-    const { viewChange, random, clock, recheck } = this.#deps
+    const { replica, viewChange, random, clock, recheck } = this.#deps
     const name = textOf(view)
-    if (await viewChange.change(view, wanted)) {
+    // A sole survivor decides without waiting, so a decision that leaves the view in place must not be repeated at once.
+    if ((await viewChange.change(view, wanted)) && anyAcceptorOf(replica.state, view) === undefined) {
       this.#failures.delete(name)
       return this.check(false)
     }

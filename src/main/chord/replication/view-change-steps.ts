@@ -6,9 +6,10 @@
  * one with a higher ballot finds any proposal that may have been chosen, and completes it.
  */
 import { majorityOf } from '../../../shared/consistency'
+import { common, outside } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'
 import { type AcceptedProposal, TIE_ROUND, type Ballot, compareBallots } from './acceptor-steps'
-import { coordinatorOf, isMember, type ViewMember, type View } from './view'
+import { coordinatorOf, isMember, sameView, type ViewMember, type View } from './view'
 
 /** The proposer's state. Immutable. */
 export interface ViewChangeState {
@@ -141,7 +142,7 @@ function advance(state: ViewChangeState): ChangeStep {
   switch (state.phase) {
     case 'preparing': {
       if (!isQuorum(state.view, state.collected, state.dead)) return same(state)
-      const next = state.best?.next ?? state.wanted.map((view) => withHistory(state, view))
+      const next = proposalOf(state)
       const to = allMembers(next).filter((one) => !sameIncarnation(one, state.self))
       const pushing: ViewChangeState = { ...state, phase: 'pushing', next, pushed: [state.self] }
       const { state: after, effects } = advance(pushing)
@@ -156,6 +157,20 @@ function advance(state: ViewChangeState): ChangeStep {
     default:
       return same(state)
   }
+}
+
+/**
+ * The accepted proposal with the highest ballot, if there is one. It leaves out the parts for which its proposer knew
+ * views of another lineage. Nothing was chosen for those, so this proposer adds its own.
+ */
+function proposalOf(state: ViewChangeState): readonly View[] {
+  const { view, wanted, best } = state
+  if (best === null) return wanted.map((one) => withHistory(state, one))
+  const undecided = outside(view, best.next)
+  const added = wanted
+    .filter(({ epoch }) => epoch === view.epoch + 1)
+    .flatMap((one) => undecided.flatMap((arc) => common(one, arc)).map(({ start, end }) => ({ ...one, start, end })))
+  return added.length === 0 ? best.next : [...best.next, ...added.map((one) => withHistory(state, one))]
 }
 
 /**
@@ -174,8 +189,9 @@ export function isQuorum(view: View, answered: readonly Incarnation[], dead: rea
  * this condition already, so one attempt per member is enough for it.
  */
 function isPushed({ next, pushed, unreached, best }: ViewChangeState): boolean {
-  if (best !== null) return allMembers(next).every((one) => has(pushed, one) || has(unreached, one))
   return next.every((view) => {
+    if (best?.next.some((one) => sameView(one, view)) === true)
+      return view.members.every((one) => has(pushed, one) || has(unreached, one))
     const theirs = view.members.filter((one) => has(pushed, one))
     return theirs.length >= majorityOf(view.members.length) && has(pushed, coordinatorOf(view))
   })
