@@ -42,7 +42,7 @@ export class DataChecker {
   /** Keys whose newest version is only on the disks of nodes that are down, and may come back from there. */
   readonly #away = new Set<Id>()
   /** Arcs that were restarted while their old view may have continued. */
-  readonly #twoLines: Arc[] = []
+  readonly #twoLineages: Arc[] = []
   /** The newest collected tombstone of each key. */
   readonly #forgotten = new Map<Id, Version>()
   /** The last record of each key that a node dropped. */
@@ -59,8 +59,8 @@ export class DataChecker {
   /** So many members of a view died that the data which only they held is lost, or presumed lost. */
   lossy(start: Id, end: Id): void {
     const { clock } = this.#world
-    const isAlone = !this.#mayHaveTwoLines({ start, end })
-    if (!isAlone) this.#twoLines.push({ start, end })
+    const isAlone = !this.#mayHaveTwoLineages({ start, end })
+    if (!isAlone) this.#twoLineages.push({ start, end })
     this.histories.beganAnew({
       atMs: clock.now(),
       has: (key) => inArc(start, this.#world.hash(key), end),
@@ -70,12 +70,17 @@ export class DataChecker {
 
   /** An earlier write of this key may come back and outrank later ones (known-limits.ts), so its checks end here. */
   outranked(keyId: Id, key: string): void {
-    this.#twoLines.push({ start: idBefore(keyId), end: keyId })
+    this.#twoLineages.push({ start: idBefore(keyId), end: keyId })
     this.histories.beganAnew({ atMs: this.#world.clock.now(), has: (other) => other === key, isAlone: false })
   }
 
+  /** Whether the key's range may have had two lineages. */
+  hasForked(keyId: Id): boolean {
+    return this.#twoLineages.some(({ start, end }) => inArc(start, keyId, end))
+  }
+
   /** If a refused connection does not prove death, the previous view may continue as well. */
-  #mayHaveTwoLines(arc: Arc): boolean {
+  #mayHaveTwoLineages(arc: Arc): boolean {
     const { profile, views } = this.#world
     return hasFalseRefusals(profile.faults) || views.wasBegunTwice(arc)
   }
@@ -104,7 +109,7 @@ export class DataChecker {
     if (pairs.length > this.#overlaps) {
       this.doubleOwners++
       const who = pairs.map((pair) => pair.map(({ id, start }) => `${this.#name(id)} from ${start.slice(-4)}`))
-      if (pairs.some(([one, other]) => common(one, other).some((arc) => !this.#mayHaveTwoLines(arc))))
+      if (pairs.some(([one, other]) => common(one, other).some((arc) => !this.#mayHaveTwoLineages(arc))))
         this.found('K3 one owner', who.map((pair) => pair.join(' and ')).join('; '))
     }
     this.#overlaps = pairs.length
@@ -220,7 +225,7 @@ export class DataChecker {
     }
     if (newest === undefined || this.#away.has(keyId) || compareVersions(version, newest) >= 0) return
     if (this.#world.ledger.wasDestroyed(keyId, newest, Number.NEGATIVE_INFINITY)) return
-    if (this.#twoLines.some(({ start, end }) => inArc(start, keyId, end))) return
+    if (this.hasForked(keyId)) return
     this.found(
       'K6 replaced stays replaced',
       `${key} was read at ${version.wallMs} after ${newest.wallMs} was acknowledged`

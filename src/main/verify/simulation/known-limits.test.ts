@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { recordWith } from '../../chord/test/testing'
 import { KnownLimits } from './known-limits'
 import type { Slot } from './slot'
 
@@ -8,6 +9,15 @@ const slotOf = (id: string, successors: string[] = [], epoch = 0): Slot =>
     node: { incarnationId: id, epochAt: () => epoch, beliefs: () => ({ predecessor: id, successors }) }
   }) as unknown as Slot
 const at = (wallMs: number) => ({ wallMs, counter: 0, writer: '' })
+
+test.each([
+  [0, false],
+  [5, true]
+])('a record that outlives its tombstone is a known limit only if it was written after a fork: %i', (time, isLimit) => {
+  const limits = new KnownLimits([])
+  expect(limits.outlivesDeletion(recordWith({ partedMs: time }))).toBe(isLimit)
+  expect(limits.met).toBe(Number(isLimit))
+})
 
 test.each([
   ['died while it was still sending its ceiling', { sentAtMs: 1000 }, true],

@@ -1,10 +1,10 @@
 /**
- * Recognizes two limits of the protocol (docs/internals/replication.md, "Limits") by their causes. Each rule requires that the
+ * Recognizes three limits of the protocol (docs/internals/replication.md, "Limits") by their causes. Each rule requires that the
  * nodes could not have known better, so the same symptom from any other cause still fails the run.
  */
 import { type Id, inArc } from '../../../shared/ids'
 import type { Arc } from '../../chord/arcs'
-import type { RequestOf, Version } from '../../chord/messages'
+import type { RequestOf, StoredRecord, Version } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import { compareVersions } from '../../chord/records/records'
 import type { Slot } from './slot'
@@ -101,6 +101,16 @@ export class KnownLimits {
       })
     if (!isKnown) this.met++
     return !isKnown
+  }
+
+  /**
+   * Returns whether a record that has outlived its key's tombstone meets the third limit: it was written after a fork,
+   * in the other lineage. A deletion that knew of the fork would have kept its tombstone.
+   */
+  outlivesDeletion(record: StoredRecord | undefined): boolean {
+    const isOfFork = record !== undefined && record.partedMs !== 0
+    if (isOfFork) this.met++
+    return isOfFork
   }
 
   #isLive(incarnationId: string): boolean {

@@ -36,8 +36,10 @@ export class MachineFaults {
 
   async #crash(ids: readonly Id[], who: string, silent: boolean): Promise<void> {
     const { ledger, views, data } = this.#world
+    // With two lineages, the view that counts is the one that acknowledged the write.
     const safe = [...ledger.debts].filter(
-      ([keyId, { version }]) => views.survives(keyId, ids) && !data.wasForgotten(keyId, version)
+      ([keyId, { version }]) =>
+        views.survives(keyId, ids, data.hasForked(keyId) ? version.writer : null) && !data.wasForgotten(keyId, version)
     )
     this.#log(`a machine crashes${silent ? ' and is silent' : ''}: ${who}`)
     await this.#faults.set({ faults: [{ kind: 'crash', nodes: [...ids], silent }] })

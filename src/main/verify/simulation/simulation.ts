@@ -303,7 +303,7 @@ class Simulation {
 
   /** Every acknowledged write with a surviving replica is held by a live node, and can be read through the ring. */
   async #keysAreThere(): Promise<void> {
-    const { ledger, clock, data } = this.#world
+    const { ledger, clock, data, limits } = this.#world
     const random = new SimRandom(`${this.#profile.seed}/readers`)
     const debts = [...ledger.debts]
     for (const debt of debts) {
@@ -317,6 +317,7 @@ class Simulation {
         const disks = this.#world.slots.filter((slot) => slot.node === null).map((slot) => slot.store)
         if (disks.some((disk) => holds(disk, keyId, key, version))) continue
         if (isForgotten && disks.some((disk) => notesDeletion(disk, keyId, version))) continue
+        if (isForgotten && data.hasForked(keyId) && limits.outlivesDeletion(newest)) continue
         const predicate = isForgotten ? 'K8 deleted stays deleted' : 'K1 acknowledged write kept'
         return this.#fail('safety', predicate, `${key} version ${version.wallMs}.${version.counter}`)
       }

@@ -181,9 +181,10 @@ export class ViewChecker {
     })
   }
 
-  /** Whether the view of an id still has enough live members without these nodes. */
-  survives(keyId: Id, gone: readonly Id[]): boolean {
-    const view = this.#open.find(({ start, end }) => inArc(start, keyId, end))
+  /** Whether the view of an id still has enough live members without these nodes. A view of `coordinator` comes first. */
+  survives(keyId: Id, gone: readonly Id[], coordinator: Id | null): boolean {
+    const own = coordinator === null ? null : this.#slot(coordinator)?.node?.views()
+    const view = [...(own ?? []), ...this.#open].find(({ start, end }) => inArc(start, keyId, end))
     if (view === undefined) return false
     const dead = view.members.filter((one) => gone.includes(one.id) || !this.#isLive(one))
     return dead.length < majorityOf(view.members.length)
