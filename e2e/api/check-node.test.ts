@@ -32,7 +32,7 @@ const DEAF: Change = ['pred = node\n', 'pred = before\n']
 const VIOLATION = { method: 'Notify', field: 'predecessor', says: 'answers notify but never takes a predecessor' }
 
 describe('check-node', () => {
-  it.concurrent('names it when a node is wrong, and ends with 1', async () => {
+  it.concurrent('reports the violation of a faulty node, and exits with code 1', async () => {
     const address = await node([DEAF])
     const { code, out } = await ran('check-node', address, '--json')
     expect(JSON.parse(out)).toEqual({
@@ -44,7 +44,7 @@ describe('check-node', () => {
     expect(code).toBe(1)
   })
 
-  it.concurrent('finds nothing wrong with lab nodes, nor with a member of their ring', async () => {
+  it.concurrent('passes a lab node, alone or in a ring, and a correct custom node that joined that ring', async () => {
     const rings: CliRing[] = [await cliRing(1), await cliRing(2)]
     try {
       const [alone, member] = rings.map((ring) => ring.addresses[0] as string)
@@ -76,7 +76,7 @@ describe('check-node', () => {
     }
   })
 
-  it.concurrent('ends with 2 where there is no node', async () => {
+  it.concurrent('exits with code 2 for a malformed address, or one where no node answers', async () => {
     expect(await ran('check-node', 'nowhere')).toMatchObject({
       code: 2,
       err: expect.stringContaining('host:port: nowhere')

@@ -39,7 +39,7 @@ export function describeConnection(name: string, open: (lab: FakeLab) => Promise
       return { lab, connection: opened.connection, seen }
     }
 
-    it('answers commands with what the lab says', async () => {
+    it('passes commands to the lab and returns its results and errors', async () => {
       const { lab, connection } = await setUp()
       const request = { rate: 0.5, paused: true }
       expect(await connection.call('clock.set', request)).toEqual({ ok: true, value: request })

@@ -47,7 +47,7 @@ async function start() {
   }
 }
 
-test('a leaver hands its range over when a node joins between it and a custom node during the last call', async () => {
+test('a leave loses no write when a node joins between the leaving node and a custom node during the last call', async () => {
   const { lab, first, addCustom, put, wrong } = await start()
   const custom = await addCustom([
     '  bringHome({ records: brought, range }) {',

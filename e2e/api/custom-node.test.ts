@@ -184,7 +184,7 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
       await expect.poll(neighbours, WAIT).toMatchObject({ predecessor: node, successors: [node], servedFrom: node.id })
     })
 
-    it('has nothing wrong with it, says check-node', async () => {
+    it('passes check-node without violations', async () => {
       const address = await started(program, ['127.0.0.1:0', ...(language === 'TypeScript' ? ['', PROTO] : [])])
       const { code, out } = await ran('check-node', address, '--json')
       expect(JSON.parse(out), out).toMatchObject({ ok: true, flaws: [], node: { address } })

@@ -16,7 +16,7 @@ function pasted(): string {
   return [...chapter.matchAll(/```\n([\s\S]*?)```/g)].at(-1)?.[1] ?? ''
 }
 
-it('all get an answer', async () => {
+it('the documented curl commands run against a lab and print the expected responses', async () => {
   const lab = ring()
   await ok(lab, 'lab.start', { count: 3 })
   await settled(lab, 3)

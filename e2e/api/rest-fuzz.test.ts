@@ -96,7 +96,7 @@ function send(how: string, where: string, more: Record<string, string>, what: st
   })
 }
 
-it('gets a status of the table and a body that says why', async () => {
+it('a random request gets a known status, and a well-formed error body if it fails', async () => {
   await fc.assert(
     fc.asyncProperty(method, path, query, mostlyAllowed, body, async (how, where, search, more, what) => {
       lab.requests.length = 0

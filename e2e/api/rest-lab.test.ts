@@ -29,7 +29,7 @@ const readers = (): number => lab.listeners.size - listening
 const run = (command: string, body: string) => httpRequest(api.port, 'POST', `/api/lab/${command}`, { body })
 
 describe('commands', () => {
-  it('are those of the contract, with its schemas and its defaults', async () => {
+  it('use the schemas and defaults of the API contract', async () => {
     expect(await run('clock.set', '{"rate":0.5}')).toMatchObject({ status: 200, json: { rate: 0.5 } })
     expect(await run('lab.state', '')).toMatchObject({ status: 200, json: { version: '0' } })
     await run('node.crash', '{"node":"x"}')
@@ -93,7 +93,7 @@ describe('commands', () => {
     expect(answer).toContain('more than one host')
   })
 
-  it('need the token, and POST', async () => {
+  it('are refused without the token, or with GET', async () => {
     expect((await httpRequest(api.port, 'POST', '/api/lab/clock.set', { headers: {}, body: '{}' })).status).toBe(401)
     expect((await httpRequest(api.port, 'GET', '/api/lab/lab.state')).status).toBe(501)
     expect(lab.requests).toEqual([])
@@ -140,7 +140,7 @@ const HEAVY = 'x'.repeat(256 * 1024)
 const MANY = 400
 
 describe('the stream', () => {
-  it('begins with a state and goes on with batches, as server-sent events and as a WebSocket', async () => {
+  it('sends a state and then batches, as server-sent events and over a WebSocket', async () => {
     const sse = await events()
     expect(sse.response.headers['content-type']).toBe('text/event-stream; charset=utf-8')
     const received: { kind: string }[] = []

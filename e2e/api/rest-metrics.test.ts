@@ -24,8 +24,8 @@ afterAll(async () => {
   await lab.close()
 })
 
-describe('what is counted', () => {
-  it('is every call between nodes, those that a busy stream drops included', async () => {
+describe('GET /metrics', () => {
+  it('counts every call between nodes, including those whose events were dropped under load', async () => {
     await ok(lab, 'clock.set', { paused: true })
     await vi.waitFor(async () => {
       const { rpcs } = await ok(lab, 'record.info', {})
@@ -66,7 +66,7 @@ withPrometheus('Prometheus', () => {
   })
   afterAll(() => prometheus.stop())
 
-  it('finds text and rules well formed, and the rules as their own tests say', async () => {
+  it('promtool accepts the metrics and the alert rules, and the rules pass their unit tests', async () => {
     const { text } = await httpRequest(api.port, 'GET', '/metrics')
     // The client library's metric names are outside this project's control.
     const output = promtool(['check', 'metrics'], withoutLibrary(text))
@@ -75,7 +75,7 @@ withPrometheus('Prometheus', () => {
     expect(promtool(['test', 'rules', new URL('alerts.test.yml', FOLDER).pathname])).toContain('SUCCESS')
   })
 
-  it('knows every metric and accepts every expression of the dashboard and the alerts', async () => {
+  it('Prometheus has every metric of the dashboard and the alerts, and accepts their expressions', async () => {
     // promtool blocks this process, so a scrape may have timed out and left the series stale until the next one.
     const names = await vi.waitFor(async () => {
       const series = await prometheus.query('count by (__name__) ({__name__=~".+"})')

@@ -91,7 +91,7 @@ it('stores, reads, looks up and deletes through either node', async () => {
   expect((await httpRequest(second.port, 'GET', '/api/keys/k/1')).json).toEqual({ value: '', found: false })
 })
 
-it('has no commands of a lab, and answers for no other node', async () => {
+it('a node’s API answers 404 to lab commands and to requests about other nodes', async () => {
   expect((await httpRequest(first.port, 'POST', '/api/lab/lab.state', { body: '{}' })).status).toBe(404)
   expect((await httpRequest(first.port, 'GET', '/api/lab/stream')).status).toBe(404)
   expect(await httpRequest(first.port, 'GET', `/api/node/info?node=${second.self.id}`)).toMatchObject({

@@ -336,7 +336,7 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'lesson.read': { text: '' }
 }
 
-it('promises no status that no answer had', () => {
+it('documents only status codes that these tests have observed', () => {
   const promised = Object.values(document.paths).flatMap((operations) =>
     Object.values(operations).flatMap(({ operationId, responses }) =>
       Object.keys(responses).map((status) => `${operationId} ${status}`)

@@ -210,7 +210,7 @@ describe('bad input', () => {
     expect(await keysNow()).toEqual(before)
   })
 
-  it('says so when the ring is empty', async () => {
+  it('requests to an empty ring get 503 with the reason', async () => {
     const empty = ring()
     const { rest, port } = await restOf(empty)
     for (const path of ['/api/node/info', '/api/keys/a', '/api/lookup/a'])
@@ -236,7 +236,7 @@ describe('the token', () => {
       })
   })
 
-  it("comes as Torus's own header too, and health needs none", async () => {
+  it("is also accepted in Torus's x-auth-token header, and is not needed for /health", async () => {
     expect((await httpRequest(api.port, 'GET', '/api/node/info', { headers: { 'x-auth-token': TOKEN } })).status).toBe(
       200
     )
@@ -246,14 +246,14 @@ describe('the token', () => {
     })
   })
 
-  it('is no use at a foreign host or from a foreign page', async () => {
+  it('does not admit a request with a foreign Host or Origin header', async () => {
     for (const headers of [{ host: 'evil.example' }, { origin: 'http://evil.example' }, { origin: 'null' }])
       expect(
         await httpRequest(api.port, 'GET', '/api/node/info', { headers: { ...BEARER, ...(headers as object) } })
       ).toMatchObject({ status: 403, json: { code: 7 } })
   })
 
-  it("is needed by the pages that are allowed, and not on Torus's routes by those that are trusted", async () => {
+  it("is required from allowed origins, but not from trusted origins on Torus's routes", async () => {
     const asPage = (origin: string, path: string, more = {}) =>
       httpRequest(api.port, 'GET', path, { headers: { origin, ...more } })
     expect((await asPage('http://pages.example', '/api/node/info')).status).toBe(401)
@@ -339,7 +339,7 @@ describe('the WebSocket', () => {
     ['a foreign page', '', { ...BEARER, origin: 'http://evil.example' }, 403],
     ['a foreign host', '', { ...BEARER, host: 'evil.example' }, 403],
     ['an unknown node', '?node=zz', BEARER, 404]
-  ])('turns away %s', async (_, query, headers, status) => {
+  ])('refuses a connection with %s', async (_, query, headers, status) => {
     const socket = open(query, headers)
     const answer = await new Promise<number | undefined>((resolve, reject) => {
       socket.on('unexpected-response', (_request, response) => resolve(response.statusCode))

@@ -27,7 +27,7 @@ it('says that the sharing has ended, and returns when the same link works again'
   await expect.poll(status).toEqual(OPEN)
 })
 
-it('says so too if the link has been replaced', async () => {
+it('reports that sharing has ended if the link has an outdated secret', async () => {
   const { origin } = await shared(new FakeLab())
   await expect.poll(connected(`${origin}/an-earlier-secret/`).status).toEqual(ENDED)
 })

@@ -9,7 +9,10 @@ for (const colorScheme of ['dark', 'light'] as const)
   test.describe(colorScheme, () => {
     test.use({ colorScheme, contextOptions: { reducedMotion: 'reduce' } })
 
-    test('the live ring and what is selected in it', async ({ win, lab }) => {
+    test('axe finds no violation in the live ring, with a selection, a lookup, lost keys or a refused request', async ({
+      win,
+      lab
+    }) => {
       await expect(win.page.locator('html')).toHaveAttribute('data-theme', colorScheme)
       await expectClean(win, 'live')
       await win.select(A)
@@ -32,7 +35,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await expectClean(win, 'request refused')
     })
 
-    test('tables', async ({ win }) => {
+    test('axe finds no violation in the tables', async ({ win }) => {
       for (const tab of ['Events', 'Keys', 'Statistics', 'Nodes']) {
         await win.showTab(tab)
         await expect(win.panel(tab)).toBeVisible()
@@ -40,7 +43,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       }
     })
 
-    test('dialogs, menus and the palette', async ({ win }) => {
+    test('axe finds no violation in dialogs, menus and the palette', async ({ win }) => {
       const { page } = win
       await page.keyboard.press('Control+k')
       await expect(page.getByRole('option').first()).toBeVisible()
@@ -63,7 +66,7 @@ for (const colorScheme of ['dark', 'light'] as const)
       await expectClean(win, 'context menu')
     })
 
-    test('a snapshot, read-only', async ({ win }) => {
+    test('axe finds no violation in a read-only snapshot', async ({ win }) => {
       const chosen = win.page.waitForEvent('filechooser')
       await win.page.keyboard.press('Control+o')
       const buffer = Buffer.from(JSON.stringify(snapshotOf(RING_8)))
@@ -80,7 +83,7 @@ for (const colorScheme of ['dark', 'light'] as const)
     test.describe('without nodes', () => {
       test.use({ seed: NO_RING })
 
-      test('the empty lab', async ({ win }) => {
+      test('axe finds no violation in the empty lab', async ({ win }) => {
         await expect(win.button(/^Start 16 nodes/)).toBeVisible()
         await expectClean(win, 'empty')
       })

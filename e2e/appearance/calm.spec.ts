@@ -45,7 +45,7 @@ test('the idle window has few words, few controls and a large ring', { tag: '@ci
 test.describe('on the first run', () => {
   test.use({ firstRun: true })
 
-  test('the first steps keep to the same limits', async ({ win }) => {
+  test('the window stays within the same limits while it shows “Three things to try”', async ({ win }) => {
     await expect(win.page.getByRole('region', { name: 'Three things to try' })).toBeVisible()
     await expectCalm(win)
   })

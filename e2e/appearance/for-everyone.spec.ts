@@ -132,7 +132,7 @@ test('motion can be reduced by choice', async ({ win }) => {
 })
 
 for (const colorScheme of ['dark', 'light'] as const)
-  test(`axe in states that come and go, ${colorScheme}`, async ({ win, lab }) => {
+  test(`axe finds no violation in transient states such as errors and joins, ${colorScheme}`, async ({ win, lab }) => {
     const { page } = win
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' })
     await page.keyboard.press('Control+,')

@@ -11,46 +11,50 @@ const short = (id: string) => id.slice(0, 4)
 /** What has the focus, as it is announced. */
 const focused = (page: Page) => page.locator(':focus')
 
-test('add, crash, restart, put, look up, export', { tag: '@ci' }, async ({ win, lab }) => {
-  const { page } = win
-  const { keyboard } = page
-  await keyboard.press('n')
-  await win.expectIdeal(9)
+test(
+  'a user adds, crashes and restarts a node, puts and gets a key, and exports, all by keyboard',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    const { page } = win
+    const { keyboard } = page
+    await keyboard.press('n')
+    await win.expectIdeal(9)
 
-  await keyboard.press('Escape')
-  await keyboard.press('ArrowDown')
-  const first = (await lab.call('lab.state', {})).nodes.map(({ id }) => id).sort()[0] ?? ''
-  await expect(win.row(first)).toHaveAttribute('aria-selected', 'true')
-  await keyboard.press('x')
-  await win.expectState(first, 'crashed')
-  await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
-  await keyboard.press('r')
-  await win.expectState(first, 'running')
+    await keyboard.press('Escape')
+    await keyboard.press('ArrowDown')
+    const first = (await lab.call('lab.state', {})).nodes.map(({ id }) => id).sort()[0] ?? ''
+    await expect(win.row(first)).toHaveAttribute('aria-selected', 'true')
+    await keyboard.press('x')
+    await win.expectState(first, 'crashed')
+    await expect.poll(async () => (await lab.call('lab.state', {})).health.behind).toEqual([])
+    await keyboard.press('r')
+    await win.expectState(first, 'running')
 
-  await keyboard.press('p')
-  await expect(focused(page)).toHaveAccessibleName('Key')
-  await keyboard.type('by keyboard')
-  await keyboard.press('Tab')
-  await expect(focused(page)).toHaveAccessibleName('Value given as text')
-  await keyboard.press('Tab')
-  await expect(focused(page)).toHaveAccessibleName('Value')
-  await keyboard.type('typed')
-  await keyboard.press('Control+Enter')
-  await expect(win.outcome).toContainText('stored at')
+    await keyboard.press('p')
+    await expect(focused(page)).toHaveAccessibleName('Key')
+    await keyboard.type('by keyboard')
+    await keyboard.press('Tab')
+    await expect(focused(page)).toHaveAccessibleName('Value given as text')
+    await keyboard.press('Tab')
+    await expect(focused(page)).toHaveAccessibleName('Value')
+    await keyboard.type('typed')
+    await keyboard.press('Control+Enter')
+    await expect(win.outcome).toContainText('stored at')
 
-  await keyboard.press('Escape')
-  await keyboard.press('g')
-  await expect(focused(page)).toHaveAccessibleName('Key')
-  await expect(focused(page)).toHaveValue('by keyboard')
-  await keyboard.press('Control+Enter')
-  await expect(win.outcome).toContainText('found at')
-  await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('typed')
+    await keyboard.press('Escape')
+    await keyboard.press('g')
+    await expect(focused(page)).toHaveAccessibleName('Key')
+    await expect(focused(page)).toHaveValue('by keyboard')
+    await keyboard.press('Control+Enter')
+    await expect(win.outcome).toContainText('found at')
+    await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('typed')
 
-  await keyboard.press('Escape')
-  const download = page.waitForEvent('download')
-  await keyboard.press('Control+e')
-  expect((await download).suggestedFilename()).toMatch(/\.torus\.json$/)
-})
+    await keyboard.press('Escape')
+    const download = page.waitForEvent('download')
+    await keyboard.press('Control+e')
+    expect((await download).suggestedFilename()).toMatch(/\.torus\.json$/)
+  }
+)
 
 test('the palette finds every action, node and key', async ({ win }) => {
   const { page } = win
@@ -293,7 +297,7 @@ test('a dialog focuses the control where Enter performs its main action', async 
   await win.expectIdeal(16)
 })
 
-test('tabs, theme, spacing, pause and the list of shortcuts', async ({ win }) => {
+test('shortcuts switch tabs, theme and spacing, pause the ring, and can be turned off', async ({ win }) => {
   const { page } = win
   const { keyboard } = page
   for (const [key, tab] of [
@@ -359,7 +363,7 @@ test('the focus is always visible', async ({ win }) => {
   expect(new Set(seen).size).toBeGreaterThan(18)
 })
 
-test('a whole request from a chosen node', async ({ win }) => {
+test('a user sends a get from a chosen node by keyboard alone', async ({ win }) => {
   const { page } = win
   const { keyboard } = page
   const key = keysOf(RING_8, B)[0] ?? ''

@@ -93,13 +93,13 @@ const rings: [string, RingSeed][] = [
 ]
 
 for (const [name, seed] of rings)
-  test(name, async ({ win, lab }) => {
+  test(`the ring “${name}” matches its reference picture`, async ({ win, lab }) => {
     await still(win, { ids: seed.ids, instead: await stateOf(lab, seed) })
     await expect(win.health).toContainText(`${seed.ids.length} node`)
     await compare(win, name)
   })
 
-test('first, point, ask', async ({ win, lab }) => {
+test('the first run, a hovered node and the request form match their reference pictures', async ({ win, lab }) => {
   await still(win, { ids: USUAL.ids, instead: await stateOf(lab) }, 0)
   await expect(win.page.getByRole('region', { name: 'Three things to try' })).toBeVisible()
   await compare(win, 'first')
@@ -118,7 +118,10 @@ test('first, point, ask', async ({ win, lab }) => {
   await compare(win, 'ask')
 })
 
-test('experiments, split, messages, faults, scenarios', async ({ win, lab }) => {
+test('a partition, the experiments, messages, faults and scenarios match their reference pictures', async ({
+  win,
+  lab
+}) => {
   const state = await stateOf(lab)
   await still(win, { ids: USUAL.ids, instead: { ...state, ...splitOf(state) } })
   await expect(win.health).toContainText('Partition: 7 nodes cannot reach 9')
@@ -144,7 +147,7 @@ test('experiments, split, messages, faults, scenarios', async ({ win, lab }) => 
   await compare(win, 'scenario')
 })
 
-test('tables, rewound, fork', async ({ win, lab }) => {
+test('the tables, a rewound ring and a fork match their reference pictures', async ({ win, lab }) => {
   const then = { ...(await stateOf(lab, RING_8)), atMs: 60_000 }
   const gone = then.nodes.map((node, i) => (i === 3 ? { ...node, state: 'crashed' as const, keys: 0 } : node))
   const changed = { ...then, nodes: gone, health: { ...then.health, live: 7 } }
@@ -170,7 +173,7 @@ test('tables, rewound, fork', async ({ win, lab }) => {
   await compare(win, 'fork')
 })
 
-test('empty', async ({ win }) => {
+test('the empty lab matches its reference picture', async ({ win }) => {
   await still(win, { ids: [] })
   await expect(win.button(/^Start 16 nodes/)).toBeVisible()
   await compare(win, 'empty')
@@ -179,7 +182,7 @@ test('empty', async ({ win }) => {
 test.describe('on a real ring', () => {
   test.use({ seed: RING_8 })
 
-  test('node, get, crash', async ({ win, lab }) => {
+  test('a selected node, a get and a crash match their reference pictures', async ({ win, lab }) => {
     const [origin = '', , victim = '', , , witness = ''] = RING_8.ids
     await lab.call('clock.set', { paused: true })
     // The window explains a lookup from the ring at that moment, and the pinned times are not in the recording.
@@ -200,7 +203,7 @@ test.describe('on a real ring', () => {
     await compare(win, 'crash')
   })
 
-  test('join', async ({ win, lab }) => {
+  test('a join in progress matches its reference picture', async ({ win, lab }) => {
     const joiner = idOf('7000')
     const giver = ownerOf(RING_8.ids, joiner)
     await still(win, {
@@ -217,7 +220,7 @@ test.describe('on a real ring', () => {
     await compare(win, 'join')
   })
 
-  test('lessons, question, answer', async ({ win }) => {
+  test('the lesson list, a question and its answer match their reference pictures', async ({ win }) => {
     const { page } = win
     await still(win, { ids: RING_8.ids.map((id) => id.slice(0, 4).padEnd(40, '0')) })
     await win.expectIdeal(8)

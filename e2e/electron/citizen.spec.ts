@@ -9,7 +9,7 @@ import { LabWindow } from '../window/lab-window'
 
 test.use({ nodes: 4, sampleKeys: 20 })
 
-test('when the thread of the nodes dies the window says so, restarts the lab and keeps the recording', async ({
+test('when the host thread dies, the window reports it, keeps the recording and can restart the lab', async ({
   page,
   desktop
 }) => {

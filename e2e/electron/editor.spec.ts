@@ -40,7 +40,7 @@ test(
   }
 )
 
-test('a program passes level 5, is downloaded, and is there after a restart', async ({
+test('a program passes level 5, is downloaded, and is still in the editor after a restart', async ({
   desktop,
   nodes,
   sampleKeys

@@ -31,7 +31,7 @@ test('a relative profile path resolves against the working directory', async ({ 
   await closeDesktop({ ...desktop, userDataDir: profile })
 })
 
-test('a profile that cannot be written is named with the true reason, and nothing hangs', async () => {
+test('an unwritable profile folder is reported with the system error, and the app exits with code 1', async () => {
   const file = join(folder, 'file')
   writeFileSync(file, '')
   const program = start(`--user-data-dir=${join(file, 'profile')}`)
@@ -69,7 +69,10 @@ test('a pipe that is opened blocks neither startup, the lab nor shutdown', async
 })
 
 // Unit tests cover each way of moving a window back on screen.
-test('a window saved off screen and larger than any screen comes back within reach', async ({ nodes, sampleKeys }) => {
+test('saved window bounds that are off screen and too large are fitted onto the screen', async ({
+  nodes,
+  sampleKeys
+}) => {
   const profile = join(folder, 'profile')
   mkdirSync(profile)
   const saved = { x: 90_000, y: -90_000, width: 9000, height: 7000, maximized: false }
@@ -92,7 +95,7 @@ test('a window saved off screen and larger than any screen comes back within rea
   await closeDesktop(desktop)
 })
 
-test('a failing start of npm says so and ends', async () => {
+test('npm start with a missing --open file names the file and exits with code 2', async () => {
   const program = startProgram('npm', ['start', '--', `--open=${join(folder, 'none.json')}`], { INIT_CWD: folder })
   expect(await program.ended).toBe(2)
   expect(program.output()).toContain(`torus-lab: no such file: ${join(folder, 'none.json')}`)

@@ -7,7 +7,7 @@ test.use({ nodes: 4, sampleKeys: 20 })
 
 const LINK = 'torus-lab://key/user%3A0013'
 
-test('a link that starts the lab shows what it names once it is there', async ({ nodes, sampleKeys }) => {
+test('an app started with a link to a key shows that key in the inspector', async ({ nodes, sampleKeys }) => {
   const desktop = await launchDesktop({ nodes, sampleKeys }, [LINK])
   try {
     await expect(new LabWindow(desktop.page).inspector).toContainText('user:0013')
@@ -16,7 +16,7 @@ test('a link that starts the lab shows what it names once it is there', async ({
   }
 })
 
-test('a link followed later goes to the window that runs, and one that names nothing is named', async ({
+test('a link passed to a second instance opens in the running window, which reports invalid links', async ({
   desktop,
   page
 }) => {

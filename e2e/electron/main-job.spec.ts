@@ -1,7 +1,7 @@
 import { closeDesktop, launchDesktop, test } from '../harness/electron'
 import { doMainJob } from '../harness/main-job'
 
-test('the main job, from the first window to the last process', { tag: '@first' }, async () => {
+test('a user completes the main workflow in the desktop app, from launch to exit', { tag: '@first' }, async () => {
   test.setTimeout(120_000)
   const desktop = await launchDesktop({ nodes: 16, sampleKeys: 200 })
   const closeWindow = () => desktop.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.close())

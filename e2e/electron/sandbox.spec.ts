@@ -27,17 +27,23 @@ function start(...more: string[]): void {
   program = startProgram('unshare', [...RESTRICTED, ...command], { PATH: folder + delimiter + process.env['PATH'] })
 }
 
-test('it names the cause and both remedies, and opens the browser', { tag: '@ci' }, async () => {
-  start()
-  const [, link = ''] = await program.prints(/Torus Lab is at (\S+)\n/)
-  expect(program.output()).toContain("No window: this system forbids the user namespaces that Electron's sandbox needs")
-  expect(program.output()).toMatch(/^ {2}sudo .*chmod 4755 \S+\/chrome-sandbox/m)
-  expect(program.output()).toContain(dirname(electronPath()))
-  expect(program.output()).toContain('npm start -- --no-sandbox')
-  expect(program.output()).not.toMatch(/Broken pipe|The window is open/)
-  const opened = join(folder, 'xdg-open.link')
-  await expect.poll(() => existsSync(opened) && readFileSync(opened, 'utf8')).toBe(`${link}\n`)
-})
+test(
+  'if the sandbox cannot start, the launcher prints the cause and both remedies, and opens the browser',
+  { tag: '@ci' },
+  async () => {
+    start()
+    const [, link = ''] = await program.prints(/Torus Lab is at (\S+)\n/)
+    expect(program.output()).toContain(
+      "No window: this system forbids the user namespaces that Electron's sandbox needs"
+    )
+    expect(program.output()).toMatch(/^ {2}sudo .*chmod 4755 \S+\/chrome-sandbox/m)
+    expect(program.output()).toContain(dirname(electronPath()))
+    expect(program.output()).toContain('npm start -- --no-sandbox')
+    expect(program.output()).not.toMatch(/Broken pipe|The window is open/)
+    const opened = join(folder, 'xdg-open.link')
+    await expect.poll(() => existsSync(opened) && readFileSync(opened, 'utf8')).toBe(`${link}\n`)
+  }
+)
 
 test(
   'with --no-sandbox, the window and DevTools open, and end when the launcher is killed',

@@ -86,7 +86,7 @@ test(JOURNEY, { tag: '@ci' }, async ({ page }) => {
 })
 
 // Playwright reaches Electron over loopback, so a second run of this file joins it in the presenter's namespace.
-test('the same over plain HTTP, from another network namespace', async () => {
+test('a phone in another network namespace follows the shared ring over plain HTTP', async () => {
   const { outputDir } = test.info()
   // The inner run must time out first, so that the namespaces are removed.
   test.slow()

@@ -38,7 +38,7 @@ type ReadState = () => Promise<LabState>
 
 /** The part of the workflow that is the same in every window. It ends with the key `desktop` on 17 nodes. */
 export async function useRing(win: LabWindow, state: ReadState): Promise<void> {
-  await test.step('a live ring is there', async () => {
+  await test.step('the window shows an ideal ring of 16 running nodes', async () => {
     await expect(win.health).toHaveText('16 nodes · ring ideal · 200 keys, 3 copies each')
     await expect(win.ring.locator('[data-node][data-state="running"]')).toHaveCount(16)
   })

@@ -9,7 +9,7 @@ test.use({ seed: RING_8 })
 const [FIRST = '', SECOND = ''] = RING_8.ids
 
 for (const colorScheme of ['dark', 'light'] as const)
-  test(`by keyboard: what if the lists were shorter when a node crashed, ${colorScheme}`, async ({
+  test(`a user forks the ring before a crash with shorter successor lists, by keyboard, ${colorScheme}`, async ({
     win,
     lab,
     calls
@@ -42,23 +42,27 @@ for (const colorScheme of ['dark', 'light'] as const)
     await expect(win.ring).toBeVisible()
   })
 
-test('a moment becomes the live ring after confirmation', { tag: '@ci' }, async ({ win, lab, calls }) => {
-  await win.expectIdeal(8)
-  await lab.call('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'blue' } })
-  const { atMs } = await lab.call('lab.state', {})
-  await lab.call('node.crash', { node: FIRST })
-  await lab.call('node.crash', { node: SECOND })
-  await win.expectState(SECOND, 'crashed')
-  await lab.call('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'green' } })
-  // Back to before the crashes and the second write.
-  await stepBackToRunning(win, calls, FIRST)
-  await win.button('Start from here…').click()
-  await win.page
-    .getByRole('alertdialog', { name: 'Start from here?' })
-    .getByRole('button', { name: 'Start from here' })
-    .click()
-  await win.expectIdeal(8)
-  await expect(win.banner).toHaveCount(0)
-  expect((await lab.call('key.get', { key: 'colour' })).value?.data).toBe('blue')
-  expect((await lab.call('record.moment', { atMs, events: 0 })).state.health.live).toBe(8)
-})
+test(
+  '“Start from here” restores a past moment as the live ring, after confirmation',
+  { tag: '@ci' },
+  async ({ win, lab, calls }) => {
+    await win.expectIdeal(8)
+    await lab.call('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'blue' } })
+    const { atMs } = await lab.call('lab.state', {})
+    await lab.call('node.crash', { node: FIRST })
+    await lab.call('node.crash', { node: SECOND })
+    await win.expectState(SECOND, 'crashed')
+    await lab.call('key.put', { key: 'colour', value: { encoding: 'utf8', data: 'green' } })
+    // Back to before the crashes and the second write.
+    await stepBackToRunning(win, calls, FIRST)
+    await win.button('Start from here…').click()
+    await win.page
+      .getByRole('alertdialog', { name: 'Start from here?' })
+      .getByRole('button', { name: 'Start from here' })
+      .click()
+    await win.expectIdeal(8)
+    await expect(win.banner).toHaveCount(0)
+    expect((await lab.call('key.get', { key: 'colour' })).value?.data).toBe('blue')
+    expect((await lab.call('record.moment', { atMs, events: 0 })).state.health.live).toBe(8)
+  }
+)

@@ -54,7 +54,7 @@ test('from event to event by keyboard: the window is as it was when that event h
   await win.expectState(FIRST, 'crashed')
 })
 
-test('played forward, the past becomes the present', { tag: '@first' }, async ({ win, lab }) => {
+test('Space starts and pauses playback of a rewound ring', { tag: '@first' }, async ({ win, lab }) => {
   await win.expectIdeal(8)
   await lab.call('node.crash', { node: FIRST })
   await win.expectState(FIRST, 'crashed')
@@ -82,7 +82,7 @@ test('a bookmark appears above the lanes and rewinds to its moment, even after a
 })
 
 for (const colorScheme of ['dark', 'light'] as const)
-  test(`axe finds nothing wrong, ${colorScheme}`, async ({ win, lab }) => {
+  test(`axe finds no violation in a rewound window, ${colorScheme}`, async ({ win, lab }) => {
     await win.page.emulateMedia({ colorScheme })
     await win.expectIdeal(8)
     await lab.call('node.crash', { node: FIRST })

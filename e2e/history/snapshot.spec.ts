@@ -182,7 +182,7 @@ test.describe('files', () => {
   })
 })
 
-test('what was exported comes back the same', async ({ win, lab }) => {
+test('an exported snapshot restores the same nodes, keys and values', async ({ win, lab }) => {
   await lab.call('node.add', { id: idOf('7000') })
   await win.expectIdeal(9)
   const { bytes } = await exported(win, 'JSON snapshot')

@@ -135,7 +135,7 @@ test('the installed package runs its commands, and opens the lab', async () => {
   await expectToOpen(COMMANDS.open, folder)
 })
 
-test('a global install from git, which npm cannot do, says what works and installs nothing', () => {
+test('a global install from git fails with instructions for npm pack, and installs nothing', () => {
   const other = join(folder, 'other')
   mkdirSync(join(other, 'lib/node_modules'), { recursive: true })
   const options = { cwd: folder, env: { ...env, npm_config_prefix: other }, encoding: 'utf8' } as const

@@ -130,7 +130,7 @@ test(
 )
 
 test(
-  'beside a node in its own process, an action runs in real time and the control says why',
+  'if a node runs in its own process, actions run in real time and the slow motion dialog explains why',
   { tag: '@served' },
   async ({ win, lab, page }) => {
     await lab.call('node.add', { process: true })

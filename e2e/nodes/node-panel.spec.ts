@@ -71,7 +71,7 @@ test('a stale pointer is struck through beside its correct value', async ({ win,
   await expect(win.inspector.getByRole('row').filter({ hasText: 'crashed' })).toHaveCount(0)
 })
 
-test('its keys and its calls', async ({ win }) => {
+test('the inspector lists a node’s keys in id order, and its recent calls', async ({ win }) => {
   await win.select(NODE)
   const keys = keysOf(RING_16, NODE)
   await win.page.getByRole('tab', { name: new RegExp(`^Keys ?${keys.length}$`) }).click()

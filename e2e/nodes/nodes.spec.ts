@@ -104,7 +104,7 @@ test(
   }
 )
 
-test('crash by key and by menu', { tag: '@first' }, async ({ win }) => {
+test('a node is crashed with the X key or from its context menu', { tag: '@first' }, async ({ win }) => {
   await win.select(B)
   await win.page.keyboard.press('x')
   await win.expectState(B, 'crashed')
@@ -184,7 +184,7 @@ test('a node that leaves hands its keys over first', async ({ win, lab }) => {
   }
 })
 
-test('leave and restart from the menu of a node', async ({ win }) => {
+test('a node leaves and restarts from its context menu', async ({ win }) => {
   await win.click(A, { button: 'right' })
   await win.page.getByRole('menuitem', { name: 'Leave' }).click()
   await win.expectState(A, 'left')

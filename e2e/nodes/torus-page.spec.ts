@@ -135,7 +135,7 @@ test("Torus's page is notified of ring changes by WebSocket", async ({ page }) =
   await expect.poll(async () => (await page.evaluate(walk, lab.origin)).length).toBe(6)
 })
 
-test('another address is for programs, and the window stays at 127.0.0.1', async () => {
+test('--host serves only the REST API at that address, and the window stays at 127.0.0.1', async () => {
   test.skip(process.platform !== 'linux', 'only Linux has more than one loopback address')
   const token = 'a-token-in-the-environment'
   const other = await serveLab({ nodes: 1, sampleKeys: 1 }, ['--host', '127.0.0.2'], { TORUS_LAB_TOKEN: token })

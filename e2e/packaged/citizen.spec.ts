@@ -31,7 +31,7 @@ test('when the process of the page is killed, the page is reloaded', async () =>
   expect(await stopProgram(program)).toBe(0)
 })
 
-test('it contacts no other host: every address it requests is its own or local', async () => {
+test('the packaged app requests only its own and local addresses', async () => {
   const netLog = join(profile, 'net-log.json')
   const program = start('--nodes=4', `--log-net-log=${netLog}`)
   await program.prints(/4 nodes are running/)
@@ -63,7 +63,7 @@ test('it exits fully and with code 0 under heavy load', async () => {
   }
 })
 
-test('window and ring come up', async () => {
+test('the packaged app opens its window and starts the default ring', async () => {
   const startedMs = performance.now()
   const took = () => (performance.now() - startedMs).toFixed(0)
   const program = start()

@@ -33,7 +33,7 @@ function install(): void {
   expect(dpkg('--status', 'torus-lab')).toContain('Status: install ok installed')
 }
 
-test('installs, is in the menu, opens its documents, runs, and goes without a trace', async () => {
+test('the .deb installs a menu entry, a file type and a working program, and a purge removes the program', async () => {
   root = mkdtempSync(join(tmpdir(), 'torus-lab-root-'))
   try {
     install()

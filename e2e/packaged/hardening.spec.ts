@@ -40,7 +40,7 @@ test('app.asar is small', () => {
   expect(size - statSync(join(ROOT, EDITOR_OUTPUT)).size).toBeLessThanOrEqual(MAX_ASAR_BYTES)
 })
 
-test('it brings the licence texts of what it contains', async () => {
+test('the package includes the licence texts of its dependencies', async () => {
   const text = await readFile(join(PACKAGED.folder, 'LICENSES.dependencies.txt'), 'utf8')
   for (const name of ['@grpc/grpc-js', 'react', 'd3-scale', 'zod', '@fontsource-variable/inter', 'electron-log'])
     expect(text).toMatch(new RegExp(`^${name} \\d+\\.\\d+\\.\\d+ \\(`, 'm'))
@@ -50,7 +50,7 @@ test('it brings the licence texts of what it contains', async () => {
     expect(existsSync(join(PACKAGED.folder, name)), name).toBe(true)
 })
 
-test('it does not run as Node', async () => {
+test('the packaged app ignores ELECTRON_RUN_AS_NODE', async () => {
   const marker = join(folder, 'ran')
   const script = `require('fs').writeFileSync(${JSON.stringify(marker)}, '')`
   const program = startProgram(PACKAGED.program, [...ROOT_FLAGS, '-e', script], { ELECTRON_RUN_AS_NODE: '1' })
@@ -59,7 +59,7 @@ test('it does not run as Node', async () => {
   expect(existsSync(marker)).toBe(false)
 })
 
-test('NODE_OPTIONS and --inspect reach nothing', async () => {
+test('the packaged app ignores NODE_OPTIONS and --inspect', async () => {
   const marker = join(folder, 'ran')
   const script = join(folder, 'script.cjs')
   writeFileSync(script, `require('fs').writeFileSync(${JSON.stringify(marker)}, '')`)
@@ -90,7 +90,7 @@ test('a folder beside the archive is not loaded in its place', async () => {
   }
 })
 
-test('the page holds the policy in the package too', async () => {
+test('the packaged page enforces the content security policy', async () => {
   const app = await launchPackaged({ nodes: 0, sampleKeys: 0 })
   try {
     expect(app.page.url()).toBe('app://lab/')
@@ -100,7 +100,7 @@ test('the page holds the policy in the package too', async () => {
   }
 })
 
-test('with the fuse for debuggers on, a look inside: packaged, from the archive, sandboxed', async () => {
+test('a debuggable copy of the package runs from app.asar with secure web preferences', async () => {
   const copy = await debuggableCopy()
   const args = [...ROOT_FLAGS, `--user-data-dir=${folder}`, '--nodes=3', '--sample-keys=0']
   const app = await _electron.launch({ executablePath: copy.program, args })

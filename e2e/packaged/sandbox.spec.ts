@@ -26,7 +26,7 @@ function displayKey(home: string): Record<string, string> {
   return { XAUTHORITY: copy }
 }
 
-test('the page runs in the sandbox, and the lab works around it', async () => {
+test('the packaged app starts a ring for an unprivileged user, with its renderer in the sandbox', async () => {
   const home = mkdtempSync(join(tmpdir(), 'torus-lab-user-'))
   chmodSync(home, 0o777)
   try {

@@ -80,7 +80,7 @@ describe.skipIf(lacks('python3') || process.platform !== 'linux').concurrent('ri
     expect((await play(folder, 1, { command: 'sleep 3; python3 node.py', stepMs: 1000 })).failure).toBeNull()
   })
 
-  test('reserved address space is not memory', async ({ expect }) => {
+  test('a program may reserve 2 GiB of address space without exceeding the memory limit', async ({ expect }) => {
     const source = onTick('import mmap', 'mmap.mmap(-1, 2**31, flags=mmap.MAP_PRIVATE)')
     expect((await play(folderWith('reserves', 'node.py', source), 1)).failure).toBeNull()
   })

@@ -114,7 +114,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
     expect(read('odd/bob/run.sh')).toBe(script)
   })
 
-  test('as arguments, among which are a file and a missing folder', async () => {
+  test('given as arguments is graded, and a loose file and a missing folder are marked “needs attention”', async () => {
     folderWith('loose/ada', 'node.py', NODE)
     folderWith('loose', 'notes.txt', '')
     const command = `torus-lab grade loose/* loose/gone --program "python3 node.py" --out loose/out ${LEVELS}`
@@ -128,7 +128,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
 })
 
 describe.skipIf(lacks('python3'))('Gradescope', () => {
-  test('keeps the finished levels when it is stopped, and shows a missed bonus as no failure', async () => {
+  test('keeps the score of finished levels when stopped, and does not mark a missed bonus as failed', async () => {
     const waits = NODE.replace(
       'import sys\n',
       'import os, sys, time\nwhile os.path.exists("first") and os.path.exists("hold"): time.sleep(0.1)\nopen("first", "w")\n'

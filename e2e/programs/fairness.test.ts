@@ -55,12 +55,12 @@ describe.skipIf(lacks('python3'))('wrong programs', () => {
     for (const seed of SEEDS.slice(0, 10)) expect((await play(folder, 7, { seed })).failure?.text).toContain('5000')
   })
 
-  test('the wrong step is the first, not its repetition in the last round', async () => {
+  test('the failure points to the first wrong step, not to its repetition in the last round', async () => {
     const { failure, steps } = await play(mistake('never-notifies'), 2)
     expect(failure?.step?.number).toBeLessThan(steps / 10)
   })
 
-  test('the wrap past zero is not blamed for another mistake', async () => {
+  test('the hint for an ignored predecessor does not blame the wrap past zero', async () => {
     const { failure } = await play(mistake('notify-only-once'), 2)
     expect(failure?.rule).toBe('ignored-predecessor')
     expect(`${failure?.text} ${failure?.hint}`).not.toContain('zero')
@@ -75,7 +75,7 @@ describe.skipIf(lacks('python3'))('wrong programs', () => {
     expect(failure?.step?.stderr).not.toContain('encoder.py')
   })
 
-  test('a program that sends between two steps is told the remedy', async () => {
+  test('a program that sends between two steps gets a hint about threads and asyncio', async () => {
     const late = ['keys=len(node.store))\n', 'keys=len(node.store))\n            send(node.id, "ping")\n'] as [
       string,
       string

@@ -138,7 +138,7 @@ describe('for generated classes', () => {
     )
   })
 
-  test('a bad name or a damaged archive costs only itself, and leaves no partial file', async () => {
+  test('a bad file name or a damaged archive affects no other submission, and leaves no partial file', async () => {
     const odd = fc.constantFrom(
       '..',
       '.',

@@ -9,7 +9,7 @@ import { environmentOf, tidyOutput } from '../../src/main/programs/launch'
 const folder = mkdtempSync(join(tmpdir(), 'torus launch-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-test('`node node.js` does not find the script as its own interpreter', () => {
+test('PATHEXT omits .JS for `node node.js`, so that Windows does not take the script for the interpreter', () => {
   const own = { PATHEXT: '.EXE;.JS;.PY' }
   expect(environmentOf('node node.js', own)['PATHEXT']).toBe('.EXE;.PY')
   expect(environmentOf('py node.py', own)['PATHEXT']).toBe(own.PATHEXT)

@@ -17,12 +17,15 @@ describe.each(LANGUAGES)('$language', ({ language, extension, command, isSkipped
     if (language === 'go') execFileSync('go', ['build', '-o', 'node', 'node.go'], { cwd })
   }
 
-  test.skipIf(isSkipped)('the starter runs, and is told what to write first', async () => {
-    expect(await shell(`torus-lab starter ${language} ${language}`).ended).toMatchObject({ code: 0 })
-    compile(join(scratch, language))
-    const { failure } = await play(join(scratch, language), 1, { command })
-    expect(failure?.text).toContain('It has no contact, so it must create the ring.')
-  })
+  test.skipIf(isSkipped)(
+    'the starter runs, and its level 1 failure explains that it must create the ring',
+    async () => {
+      expect(await shell(`torus-lab starter ${language} ${language}`).ended).toMatchObject({ code: 0 })
+      compile(join(scratch, language))
+      const { failure } = await play(join(scratch, language), 1, { command })
+      expect(failure?.text).toContain('It has no contact, so it must create the ring.')
+    }
+  )
 
   for (const file of [`iterative.${extension}`, `recursive.${extension}`]) {
     if (!IS_NIGHTLY && !QUICK.includes(file)) continue
@@ -62,7 +65,7 @@ const OWNERSHIP: [string, string][] = [
   ]
 ]
 
-test.skipIf(lacks('python3')).each([6, 7])('a node that knows what it owns passes bonus level %i', async (level) => {
+test.skipIf(lacks('python3')).each([6, 7])('a node with an ownership check passes bonus level %i', async (level) => {
   const folder = join(scratch, 'ownership')
   writeMistake({ name: 'ownership', base: 'iterative', edits: OWNERSHIP }, folder)
   for (const seed of SEEDS.slice(0, 10)) expect((await play(folder, level, { seed })).failure?.text).toBeUndefined()

@@ -22,7 +22,7 @@ describe.skipIf(lacks('python3'))('a node that loses its writes', () => {
     return { code, outline: output.match(/^(\w+ +Level \d+|Level \d+ failed|Node|Fix .*|All .*)/gm) }
   }
 
-  test('reads about each level before the next is played, and is sent to the first', async () => {
+  test('gets each level’s failure before the next level runs, and the advice to fix the first', async () => {
     expect(await play(['store', 'store'])).toEqual({
       code: 1,
       outline: ['FAILED  Level 1', 'Level 1 failed', 'Node', 'FAILED  Level 2', 'Level 2 failed', 'Fix level 1 first.']

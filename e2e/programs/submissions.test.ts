@@ -140,7 +140,7 @@ test.each([
   [`${'x'.repeat(261)}.py`, false],
   ['../up.py', false],
   ['helper.py', true]
-])('doubts a score only if the lost file can be code: %#', async (name, mayLackCode) => {
+])('flags a score as doubtful only if the damaged file could be code: %#', async (name, mayLackCode) => {
   const damaged = zip({ [name]: 'print(1)', 'node.py': 'A' }, 0)
   damaged.write('2', damaged.indexOf('(1)') + 1)
   const [ada] = await prepareClass(folderOf({ 'ada.zip': damaged, 'bob/node.py': '' }))
@@ -157,7 +157,9 @@ describe('a thread', () => {
   test.each([
     ['setImmediate(() => null.fd)', "reading 'fd'"],
     ['', 'ended without a result']
-  ])('fails alone: %s', (script, message) => expect(run(script)).rejects.toThrow(message))
+  ])('rejects with an error, without ending the main thread: %s', (script, message) =>
+    expect(run(script)).rejects.toThrow(message)
+  )
 
   test('ends at its time limit', () => expect(run('for (;;);', undefined, 100)).rejects.toThrow('more than 0.1 s'))
 

@@ -36,7 +36,7 @@ describe.skipIf(process.platform === 'win32')('three processes', () => {
     await ring.expectWhole()
   })
 
-  test('a new ring at the address of a first node stays apart, and says how to return', async () => {
+  test('a new ring at the first node’s address does not merge, and prints the command that rejoins the old one', async () => {
     const ring = await ProcessRing.start(3, true)
     const [first, second, third] = ring.members as [Member, Member, Member]
     await ring.write(first)

@@ -17,9 +17,10 @@ function ordersOf(nodes: number[]): number[][] {
 
 describe.skipIf(process.platform === 'win32').each(RESTARTS)('$size nodes, $signal, $folder', (restart) => {
   const nodes = [...Array(restart.size).keys()]
-  test('the first node', () => expectReturnInTurn(restart, [0]))
-  test('another node', () => expectReturnInTurn(restart, [1]))
+  test('the first node restarts and rejoins with all writes', () => expectReturnInTurn(restart, [0]))
+  test('a node other than the first restarts and rejoins with all writes', () => expectReturnInTurn(restart, [1]))
   test('a rolling restart', () => expectReturnInTurn(restart, nodes))
   for (const order of ordersOf(nodes))
-    test(`all, in the order ${order.join(' ')}`, () => expectReturnOfAll(restart, order))
+    test(`the ring recovers after all nodes stop and restart in the order ${order.join(' ')}`, () =>
+      expectReturnOfAll(restart, order))
 })

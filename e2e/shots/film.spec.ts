@@ -57,7 +57,7 @@ function paced(frames: readonly Frame[]): { png: Buffer; ms: number }[] {
   return shown
 }
 
-test('film', { tag: '@served' }, async ({ win }) => {
+test('records the animation of a join and a crash for the docs', { tag: '@served' }, async ({ win }) => {
   const { page } = win
   await page.mouse.move(0, 0)
   const film = await Film.begin(page)

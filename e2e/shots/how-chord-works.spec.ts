@@ -52,7 +52,7 @@ async function enterId(win: LabWindow, id: string): Promise<void> {
   await win.page.keyboard.press('Enter')
 }
 
-test('how Chord works', async ({ win, page, lab }) => {
+test('takes the pictures for “How Chord works”', async ({ win, page, lab }) => {
   await win.chooseFromMenu('More', 'New ring…')
   await win.button('Start the Chord paper’s ring').click()
   await expect(win.outcome).toContainText('5 keys were stored')

@@ -16,20 +16,20 @@ async function picture({ page }: LabWindow, name: string): Promise<void> {
   await page.screenshot({ path: `docs/images/${name}.png` })
 }
 
-test('window', async ({ win }) => {
+test('takes the tour’s picture of the window with a selected node', async ({ win }) => {
   await win.select(idOf('8fb0'))
   await expect(win.inspector.getByRole('table', { name: 'Neighbours' }).getByLabel('agrees').first()).toBeVisible()
   await picture(win, 'window')
 })
 
-test('partition', async ({ win }) => {
+test('takes the tour’s picture of a partition', async ({ win }) => {
   await win.barButton('Experiments').click()
   await win.button(/^Partition the network/).click()
   await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
   await picture(win, 'partition')
 })
 
-test('what if', async ({ win, lab, calls }) => {
+test('takes the tour’s picture of a fork with one copy', async ({ win, lab, calls }) => {
   const victim = idOf('b07c')
   await lab.call('node.crash', { node: victim })
   await win.expectIdeal(15)

@@ -74,7 +74,7 @@ test('invalid ids, ports and numbers are reported in their dialogs', async ({ wi
   expect(await fingerprint(lab)).toEqual(before)
 })
 
-test('invalid keys, values and TTLs are named', async ({ win, lab }) => {
+test('invalid keys, values and TTLs get an error and change nothing', async ({ win, lab }) => {
   const before = await fingerprint(lab)
   await win.request('Put', '', { value: 'x' })
   await expect(win.outcome).toHaveText('Key is empty.')
@@ -120,7 +120,10 @@ test('crashing the last node needs confirmation', async ({ win, lab }) => {
   expect((await lab.call('lab.state', {})).health.live).toBe(0)
 })
 
-test('a dead node takes no commands', async ({ win, lab }) => {
+test('the window refuses to make a crashed node leave or serve a request, and to restart a running one', async ({
+  win,
+  lab
+}) => {
   await lab.call('node.crash', { node: B })
   await win.expectState(B, 'crashed')
   await win.select(B)
@@ -192,7 +195,11 @@ test.describe('without a ring', () => {
 test.describe('a foreign page', () => {
   test.use({ seed: RING_2 })
 
-  test('a wrong token opens nothing', async ({ win, startShared, browser }) => {
+  test('a browser with a wrong token or none gets 401, and the open window is unaffected', async ({
+    win,
+    startShared,
+    browser
+  }) => {
     const { origin } = (await startShared()).served
     await win.expectIdeal(2)
     const outsider = await browser.newPage()

@@ -92,7 +92,7 @@ for (const [args, message] of [
     expect(program.output()).toContain(message)
   })
 
-test('serve on a port in use says so', async ({ lab }) => {
+test('serve on a port in use names the port and exits with code 2', async ({ lab }) => {
   const program = startProgram(process.execPath, [
     `${ROOT}/out/main/cli.cjs`,
     'serve',

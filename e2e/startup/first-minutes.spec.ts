@@ -29,7 +29,10 @@ async function reach({ page }: LabWindow, control: Locator): Promise<void> {
 }
 
 for (const input of ['mouse', 'keyboard'] as const)
-  test(`by ${input}`, async ({ win, lab }) => {
+  test(`a new user crashes a node, gets a key, and partitions and heals the ring, by ${input}`, async ({
+    win,
+    lab
+  }) => {
     const { page } = win
     const isMouse = input === 'mouse'
     const [first = ''] = RING_16.ids

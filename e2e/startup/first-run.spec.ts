@@ -7,7 +7,9 @@ test.use({ firstRun: true })
 
 const [A = ''] = RING_8.ids
 
-test('each thing is ticked off when the user does it, and none comes back by itself', async ({ win }) => {
+test('“Three things to try” ticks off each step, and stays hidden once done until the user reopens it', async ({
+  win
+}) => {
   const { page } = win
   const things = page.getByRole('region', { name: 'Three things to try' })
   const done = things.getByRole('listitem').filter({ has: page.getByLabel('done') })

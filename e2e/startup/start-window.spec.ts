@@ -35,7 +35,7 @@ test.describe('when the lab ends', () => {
     await expect(page.getByTestId('live-pill')).toHaveText('LIVE')
   })
 
-  test('the window says so and keeps the last known state', async ({ page, lab }) => {
+  test('the window shows that it is disconnected, and keeps the last known state', async ({ page, lab }) => {
     const win = new LabWindow(page)
     await win.expectIdeal(3)
     expect(await lab.stop()).toBe(0)

@@ -79,7 +79,7 @@ test('a lesson is answered on the ring, and the previous ring comes back', { tag
   expect(missed).toMatch(/^Ada,hashing,The next node clockwise owns it,47d0,'5e91,no,/)
 })
 
-test('how many keys move by mod N is drawn once it is answered; a wrong answer counts, and says why', async ({
+test('the mod N lesson draws the moved keys only after an answer, and scores and explains a wrong one', async ({
   win
 }) => {
   const { page } = win

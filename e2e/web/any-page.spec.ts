@@ -42,7 +42,7 @@ test('a bracket typed with Option or AltGr steps back to an event', async ({ pag
   }
 })
 
-test('an error in one panel costs only that panel', async ({ page }) => {
+test('a panel that throws shows an error, and the rest of the window keeps working', async ({ page }) => {
   const win = await open(page)
   // Of all panels, only Build Chord asks for the operating system.
   await page.evaluate(() => {

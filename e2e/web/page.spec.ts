@@ -12,7 +12,7 @@ import { ringOf, snapshotOf } from '../window/ring'
 import { expect, test, USUAL_HEALTH } from './test'
 
 test(
-  'on a static host it asks for nothing but itself, and its policy holds, in the worker too',
+  'on a static host the page requests only itself, and its security policy also binds the worker',
   { tag: '@ci' },
   async ({ page }) => {
     const requests: string[] = []

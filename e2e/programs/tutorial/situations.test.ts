@@ -59,7 +59,7 @@ describe.skipIf(lacks('python3'))("a teacher's level", () => {
     expect((await playOwn(crashedSuccessor, RELEASED))?.text).toMatch(/6000 is a ring of its own: it joined with 7000/)
   })
 
-  test("the tutorial's copies undo no overwrite or delete, on two nodes or in a leave", async () => {
+  test("the tutorial's replication undoes no overwrite or delete, on two nodes or during a leave", async () => {
     const check = { after: 2000, expect: { writes: 'kept', withinMs: 0 } }
     const steps = [
       { after: 2000, put: { 'key:1': 'second' }, delete: ['key:2'] },
@@ -73,7 +73,7 @@ describe.skipIf(lacks('python3'))("a teacher's level", () => {
     expect(await playOwn(level, RELEASED)).not.toBeNull()
   })
 
-  test('an error that has a value, as those of the Go starter do, is not read as that value', async () => {
+  test('an error reply with a value field, as the Go starter sends, is not treated as a successful read', async () => {
     const level = { nodes: 1, keys: 1, steps: [{ expect: { writes: 'kept', withinMs: 0 } }] }
     const failure = await playOwn(level, [
       ['"text": error.text}', '"text": error.text, "value": ""}'],

@@ -53,7 +53,7 @@ describe.skipIf(lacks('python3'))('the tutorial', () => {
     expect(code).toBe(1)
   })
 
-  test('plays the levels again on a save, and a finished program passes', async () => {
+  test('watch mode reruns the levels when the file is saved, and a finished program passes', async () => {
     writeFileSync(join(folder, 'node.py'), 'def unfinished(')
     const { child, output, ended } = shell(watch, folder)
     await expect.poll(output).toMatch(/SyntaxError[^]*Waiting for a change/)
@@ -66,7 +66,7 @@ describe.skipIf(lacks('python3'))('the tutorial', () => {
     expect(output()).not.toContain('two different runs')
   }, 600_000)
 
-  test.each(TYPICAL)('shows what the lab says about a typical mistake in level %i', async (level, mistake) => {
+  test.each(TYPICAL)('quotes the lab’s actual output for a typical mistake in level %i', async (level, mistake) => {
     const optional = `--level ${['leave', 'delete', 'replicas'][level - 8]}`
     const check = level < 8 ? checks[level - 1]! : checks[5]!.replace('--level leave', optional)
     const { code, output } = await shell(check, tutorialNode('typical', ...upTo(level), mistake)).ended
