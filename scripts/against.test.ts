@@ -21,7 +21,7 @@ describe('a benchmark against another commit', () => {
     commit('other', { ws: '0.0.1' })
   })
 
-  it('has a checkout with packages while it lasts, whether or not it fails', async () => {
+  it('runs in a temporary worktree with packages, which is removed even if it fails', async () => {
     let folder = ''
     const measure = inWorktree('old', root, (given: string) => {
       folder = given

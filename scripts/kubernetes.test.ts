@@ -104,7 +104,7 @@ describe('the manifests', () => {
 })
 
 it.each(['10.0.0.0/33', '0.0.0.0/0', '10.0.0.1', '*.com', 'ring.example', 'fd00::/8'])(
-  'peers of %s are none that a node can be told of',
+  '--peers %s is refused with exit code 2',
   async (network) => {
     const { code, err } = await ran('node', '--peers', network)
     expect([code, err.split('\n')[0]]).toEqual([

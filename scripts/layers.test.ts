@@ -151,7 +151,7 @@ beforeAll(() => {
   })
 })
 
-it.each(violations.map((one, i) => [...one, i] as const))('%s may not say %s', (path, _, message, i) => {
+it.each(violations.map((one, i) => [...one, i] as const))('in %s, the linter rejects %s', (path, _, message, i) => {
   expect(found.get(fileOf(path, i))).toContain(message)
 })
 
@@ -160,7 +160,7 @@ it('finds import cycles, also of types', () => {
   expect(found.get('src/main/host/a.ts')).toContain('no-cycle')
 })
 
-it('lets the allowed arrows pass', () => {
+it('the linter accepts the allowed imports', () => {
   const allowed = {
     'src/main/chord/x.ts': "import '../../shared/ids'\nimport './steps'\n",
     'src/main/rpc/x.ts': "import '../chord/ports'\nimport 'node:net'\nimport '@grpc/grpc-js'\n",
@@ -181,7 +181,7 @@ it('lets the allowed arrows pass', () => {
   expect(lint(allowed)).toEqual(new Map())
 })
 
-it('keeps the arrows that ARCHITECTURE.md draws', () => {
+it('the import rules match the diagram in ARCHITECTURE.md', () => {
   const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
   const drawn = [...text.matchAll(/^([\w-]+) +─▶ ([\w, -]+)$/gm)].map(([, module, others]) => [
     module,
@@ -192,12 +192,12 @@ it('keeps the arrows that ARCHITECTURE.md draws', () => {
   for (const module of Object.keys(MODULES)) expect(text).toMatch(new RegExp(`^(  |src/)${module}/ +\\w`, 'm'))
 })
 
-it('keeps the order of subfolders that ARCHITECTURE.md lists', () => {
+it('the order of subfolders in the linter matches ARCHITECTURE.md', () => {
   const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
   for (const layers of Object.values(FOLDER_LAYERS)) expect(text).toContain(` ${layers.join(' ')}\n`)
 })
 
-it('keeps the layers of the window that ARCHITECTURE.md lists', () => {
+it('the renderer’s layers in the linter match ARCHITECTURE.md', () => {
   const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
   const listed = [...text.matchAll(/^\| `(\w+)\/` \|/gm)].map(([, layer]) => layer)
   expect(listed).toEqual(WINDOW_LAYERS)

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { inRoot } from './lib/project.mjs'
 import { MUTANTS } from './mutants/table.mjs'
 
-test('every mutant changes one place of its file, and names tests that are there', () => {
+test('every mutant changes one place of its file, and names test files that exist', () => {
   const wrong = MUTANTS.filter(({ file, find, put, tests }) => {
     const matches = readFileSync(inRoot(file), 'utf8').split(find).length - 1
     return matches !== 1 || find === put || !tests.every((one: string) => existsSync(inRoot('src/main/chord', one)))

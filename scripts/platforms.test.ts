@@ -62,7 +62,7 @@ describe.each(['linux', 'darwin', 'win32'])('on %s', (platform) => {
     expect(on(platform, text)).toContain('done')
   })
 
-  it('a lab that is asked to stop closes by itself', () => {
+  it('the launcher stops a lab gracefully on SIGINT, with exit code 0', () => {
     const lab = `for (const event of ['SIGTERM', 'disconnect']) process.on(event, () => process.exit(0)); setInterval(() => {}, 1000); console.log('up')`
     const text = `import { runApp } from './src/main/cli/launch/child.mjs'
 const onLine = () => process.emit('SIGINT', 'SIGINT')
@@ -134,7 +134,7 @@ it("Ubuntu's Chromium, a script that starts a snap, is not used for the tests", 
 describe('what is packed', () => {
   const config = createRequire(import.meta.url)('../electron-builder.config.cjs')
 
-  it('starts on Apple silicon: flipping fuses breaks the signature, so it is signed again', () => {
+  it('is signed again after the fuses are flipped, as Apple silicon requires', () => {
     expect(config.electronFuses).toMatchObject({ runAsNode: false, resetAdHocDarwinSignature: true })
   })
 

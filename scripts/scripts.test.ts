@@ -24,13 +24,13 @@ describe('what is installed', () => {
     [undefined, 'nothing is installed yet'],
     [{}, 'a is missing'],
     [{ 'node_modules/a': { version: '1.0.1' } }, 'a is another version']
-  ])('is not enough as %j', (installed, difference) => {
+  ])('is reported as outdated: %j', (installed, difference) => {
     expect(installedDiffers(lock, installed)).toBe(difference)
   })
 })
 
 describe('the options of a script', () => {
-  it('name one that is given twice', () => {
+  it('are refused if one is given twice', () => {
     const config = { options: { only: { type: 'string' } }, allowPositionals: true } as const
     expect(parseOnce({ ...config, args: ['--only', 'unit', 'a'] })).toMatchObject({ values: { only: 'unit' } })
     expect(() => parseOnce({ ...config, args: ['--only', 'a', '--only=b'] })).toThrow('option given twice: --only')

@@ -4,7 +4,7 @@ import { rowsOf } from './rows.mjs'
 export const RING = [
   ...rowsOf('ring/membership-steps.ts', [
     [
-      'a stopped node comes back to life',
+      'a stopped node can join and serve again',
       "stopped: { stops: 'stopped' }",
       "stopped: { stops: 'stopped', joined: 'joining', serves: 'running' }",
       'ring/membership-steps'
@@ -63,7 +63,7 @@ export const RING = [
       'const answer = null as ChordError | null',
       'peers'
     ],
-    ['an answer that comes too late is not a sign of life', 'return !this.#late.has(id) && ', 'return ', 'peers'],
+    ['a late reply does not mark its peer as alive', 'return !this.#late.has(id) && ', 'return ', 'peers'],
     ['a verdict of death is final', 'this.#lastVerdicts.delete(id)\n    this.#down.delete(id)', '', 'peers'],
     ['a restart of a peer is not noticed', 'if (before !== undefined) this.#onRestart(id)', '', 'peers'],
     ['a second address is never tried', 'if (this.#book.promoteAlternate(id)) return false', '', 'peers']
