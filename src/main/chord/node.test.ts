@@ -129,7 +129,7 @@ describe('keys', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('a leave hands everything over first', async () => {
+  test('a leaving node hands off all its keys first', async () => {
     const ring = new MemoryRing()
     await ring.start(6)
     const keys = await putMany(ring, 200)
@@ -143,7 +143,7 @@ describe('keys', () => {
     expect(await missing(ring, keys)).toEqual([])
   })
 
-  test('the last node says that it cannot hand over', async () => {
+  test('the last node reports that it cannot hand off its keys, and stays', async () => {
     const ring = new MemoryRing()
     await ring.start(1)
     await putMany(ring, 3)

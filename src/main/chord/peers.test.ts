@@ -92,7 +92,7 @@ test('a peer that was slow once is pinged, and called again when it replies', as
 test.each<[string, Fate]>([
   ['pings', 'silent'],
   ['attempts to connect', 'refused']
-])('a peer that answers after nine lost %s is not dead: messages get lost', async (_what, first) => {
+])('a peer that answers after nine lost %s is not declared dead', async (_what, first) => {
   const lost = Array.from({ length: 9 }, (): Fate => 'silent')
   const { verdicts, query } = peersOf({ there: [first, ...lost, 'alive'] })
   expect([await query(), verdicts]).toEqual([{}, []])

@@ -13,7 +13,7 @@ const notes = (...pairs: [StoredRecord, StoredRecord | null][]): DedupLog => {
   return writes
 }
 
-test('a write is known as long as it is an ancestor of the stored record', () => {
+test('the log finds a write only while it is an ancestor of the stored record', () => {
   const writes = notes([record('a', 1), record('b', 2)], [record('b', 2), record('c', 3)])
   expect(writes.find('a', '50', record('c', 3))).toMatchObject({ operation: 'a' })
   expect(writes.find('b', '50', record('c', 3))).toMatchObject({ operation: 'b' })

@@ -7,7 +7,7 @@ import { ChordError } from '../errors'
 import type { ChordNode } from '../node'
 import { Peers } from '../peers'
 
-test('a node in its farewell acknowledges no write, because the record would be lost with it', async () => {
+test('a node that announces its leave acknowledges no write that would be lost with it', async () => {
   const ring = new MemoryRing({ latencyMs: 20 })
   const leaver = ring.make('leaver')
   leaver.bootstrap()
@@ -30,8 +30,8 @@ test('a node in its farewell acknowledges no write, because the record would be 
 })
 
 test.each([
-  ['during its farewell', 0],
-  ['just before its farewell', 1]
+  ['while it announces its leave', 0],
+  ['just before it announces its leave', 1]
 ])('a node refuses a range that a foreign node hands over %s', async (_, aheadMs) => {
   const ring = new MemoryRing({ latencyMs: 20 })
   await ring.start(3)
@@ -69,7 +69,7 @@ test('a leaving node refuses the range that its foreign successor hands back', a
   })
 })
 
-test('a node that gave everything away gets its range back if it returns as the same incarnation, as Torus nodes do', async () => {
+test('a node that handed off its whole range regains it if it rejoins as the same incarnation, as Torus nodes do', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   const [node, back] = ['80', '20'].map((id) => ring.make(id, id.padEnd(40, '0'))) as [ChordNode, ChordNode]
   node.bootstrap()
@@ -128,7 +128,7 @@ test('the only member of a view leaves while the replication factor rises to its
   expect(await missing(ring, keys)).toEqual([])
 })
 
-test('a leaving foreign node is refused if another node lies in between, so that it looks that node up', async () => {
+test('a node refuses the range of a leaving foreign node if another node lies between them', async () => {
   const ring = new MemoryRing({ latencyMs: 5 })
   await ring.start(3)
   const leaver = ownerOf(ring, KEY)

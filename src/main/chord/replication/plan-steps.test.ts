@@ -30,7 +30,7 @@ const shown = (views: readonly View[]): string[] =>
 describe('the coordinator', () => {
   const whole = view('1', '5', '579')
 
-  test('plans nothing while all is well', () => {
+  test('plans no change if the view already matches the ring', () => {
     expect(planOf(whole, facts('5', { predecessor: '1', successors: ['7', '9', 'b'] }))).toEqual({ do: 'nothing' })
   })
 
@@ -79,7 +79,7 @@ describe('the coordinator', () => {
     expect(plan.do === 'change' && shown(plan.next)).toEqual(['(5,9]@4 95', '(9,5]@4 59'])
   })
 
-  test('makes do with the available nodes', () => {
+  test('plans a smaller view if there are fewer nodes than replicas', () => {
     const plan = planOf(view('9', '5', '5'), facts('5', { predecessor: '9', successors: ['9'], replicas: 8 }))
     expect(plan.do === 'change' && shown(plan.next)).toEqual(['(9,5]@4 59'])
   })

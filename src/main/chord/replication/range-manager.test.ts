@@ -259,7 +259,7 @@ describe('a replicated ring', () => {
     expect((await missing(ring, keys)).filter((one) => one !== key)).toEqual([])
   })
 
-  test('recovers the records that the only node to know a view had given to others', async () => {
+  test('loses no record if the only node that knows a new view crashes after copying to its members', async () => {
     const { ring, keys } = await filled(7, 30)
     await until(ring, () => keys.every((key) => holders(ring, key) === REPLICAS))
     const [owner] = inOrder(ring) as [ChordNode]

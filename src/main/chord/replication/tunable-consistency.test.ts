@@ -21,7 +21,7 @@ async function read(ring: MemoryRing, node: ChordNode, replicas: number): Promis
   return text(outcome.record?.value)
 }
 
-test('one replica is enough to write and to read, may be stale, and converges to the newest version', async () => {
+test('at consistency one, a single replica serves writes and possibly stale reads, and replicas converge', async () => {
   const { ring, members } = await membersOf('older')
   const [owner, second, third] = members
   for (const node of [second, third]) ring.network.hang(node.self.address)
@@ -36,7 +36,7 @@ test('one replica is enough to write and to read, may be stale, and converges to
   )
 })
 
-test('writing two of three replicas and reading two overlap, whichever members serve them', async () => {
+test('a read of two replicas sees a write to two of three, whichever members serve them', async () => {
   const { ring, members } = await membersOf('older')
   const [owner, second, third] = members
   ring.network.hang(owner.self.address)

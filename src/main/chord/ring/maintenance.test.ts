@@ -32,7 +32,7 @@ function rounds(
 const gaps = (starts: readonly number[]): number[] => starts.slice(1).map((at, i) => at - (starts[i] as number))
 
 describe('when rounds run', () => {
-  test('at once, then after pauses that double up to the slow period and stay there', async () => {
+  test('the first round runs at once, and the pauses then double up to the slow period', async () => {
     const { clock, maintenance, starts } = rounds()
     maintenance.start()
     await clock.run(9000)
@@ -40,7 +40,7 @@ describe('when rounds run', () => {
     expect(gaps(starts)).toEqual([20, 40, 80, 160, 320, 640, 1280, 2000, 2000, 2000])
   })
 
-  test('hurried when woken, thorough while the pauses are short, calm once they are slow', async () => {
+  test('the first round is hurried, rounds are thorough during the backoff, and calm at the slow period', async () => {
     const { clock, maintenance, paces } = rounds()
     maintenance.start()
     await clock.run(9000)

@@ -196,7 +196,7 @@ describe('rectify (§2)', () => {
     expect(rectify(before, '08', false).pred).toBe('08')
   })
 
-  test('otherwise nothing', () => {
+  test('otherwise pred is unchanged', () => {
     expect(rectify(before, '08', true)).toBe(before)
     expect(rectify(before, '10', true)).toBe(before)
     expect(rectify(before, '10', false)).toBe(before)

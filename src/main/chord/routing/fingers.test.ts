@@ -99,7 +99,7 @@ describe('closestPreceding (§4.3)', () => {
     limit: fc.integer({ min: 1, max: 5 })
   })
 
-  test('names what a scan of the whole table names, nearest to the target first', () => {
+  test('returns the same nodes as a scan of the whole table, nearest to the target first', () => {
     fc.assert(
       fc.property(query, ({ self, known, successors, target, dead, limit }) => {
         const spans = foldFingers(space6, self, [...known, ...successors])
@@ -135,7 +135,7 @@ describe('closestPreceding (§4.3)', () => {
     )
   })
 
-  test('a route names the largest finger that holds it, and −1 where only the successor list does', () => {
+  test('a route has the exponent of its node’s largest finger, or −1 if only the successor list has the node', () => {
     const spans = foldFingers(space6, '08', ['0e', '15', '20', '2a'])
     expect(routesOf('08', spans, ['0e', '10', '15'])).toEqual<Route[]>([
       { id: '0e', exponent: 2 },

@@ -38,7 +38,7 @@ function fixture(right: () => boolean = () => true, restingSinceMs?: () => numbe
 }
 
 describe('when fingers are checked', () => {
-  test('all of them until three passes were clean, the last in a calm round; then one by one', async () => {
+  test('all fingers are checked until three passes are clean, the last in a calm round; then one at a time', async () => {
     const { runCheck } = fixture()
     expect(await runCheck('thorough')).toEqual(['copy n8', 'all'])
     expect(await runCheck('thorough')).toEqual(['all'])
@@ -48,7 +48,7 @@ describe('when fingers are checked', () => {
     expect(await runCheck('calm')).toEqual(['next'])
   })
 
-  test('at rest, less often once each was found correct, and at the usual rate again after any change', async () => {
+  test('an idle node checks less often once every finger was correct, and at the usual rate after a change', async () => {
     let sinceMs: number | null = 1
     const { fixFingers, runCheck } = fixture(undefined, () => sinceMs)
     fixFingers.settle()
@@ -64,14 +64,14 @@ describe('when fingers are checked', () => {
     expect(await checksIn(32)).toBe(8)
   })
 
-  test('as long as any is wrong, all of them again', async () => {
+  test('full passes repeat while any finger is wrong', async () => {
     let wrong = 5
     const { runCheck } = fixture(() => wrong-- <= 0)
     for (let round = 0; round < 7; round++) expect(await runCheck('thorough')).toContain('all')
     expect(await runCheck('thorough')).toEqual([])
   })
 
-  test('a nearby change restarts the count, even in the middle of a pass', async () => {
+  test('a nearby change resets the count of clean passes, even in the middle of a pass', async () => {
     const { fixFingers, runCheck, calls, hold } = fixture()
     await runCheck('thorough')
     await runCheck('thorough')

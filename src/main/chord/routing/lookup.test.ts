@@ -124,7 +124,7 @@ describe('what a node remembers of dead peers', () => {
     ])
   })
 
-  test('a lookup that runs out of candidates fails with an error that says so', async () => {
+  test('a lookup that runs out of candidates fails with “no node left to ask”', async () => {
     const ring = new PlacedRing(randomIds('alone', 20), 2)
     const [from, one, two] = [ring.ids[0], ring.ids[1], ring.ids[2]] as [Id, Id, Id]
     ring.crash(ring.ids.filter((id) => ![from, one, two].includes(id)))

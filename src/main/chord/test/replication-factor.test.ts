@@ -89,7 +89,7 @@ async function historiesOf(seed: number): Promise<Operation[][]> {
 }
 
 describe('while the number of copies changes', () => {
-  test.each(Array.from({ length: 10 }, (_, i) => i))('what clients see has an order: seed %i', async (seed) => {
+  test.each(Array.from({ length: 10 }, (_, i) => i))('client histories are linearizable: seed %i', async (seed) => {
     const histories = await historiesOf(seed)
     expect(histories.every((history) => isLinearizable(history))).toBe(true)
   })

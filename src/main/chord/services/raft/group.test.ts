@@ -16,7 +16,7 @@ test('nodes form a group, and any member serves reads and writes', async () => {
   expect(await order(world, 2, { do: 'get', name: 'config/' })).toMatchObject({ found: [] })
 })
 
-test('a group of even size reports what that costs', async () => {
+test('forming a group of four notes that it tolerates no more failures than a group of three', async () => {
   const world = new RaftWorld('even', 4, QUIET)
   const nodes = world.nodes.slice(1).map((one) => one.ref)
   expect(await order(world, 0, { do: 'form', nodes })).toMatchObject({
@@ -284,7 +284,7 @@ test('the only voter shows an entry as committed when its disk has it, and not b
   expect(view(world, 0)).toMatchObject({ commit: commit + 1 })
 })
 
-test('a failed form preserves the logs of a group that is only waiting', async () => {
+test('a failed attempt to form a group preserves the logs of an existing group that lacks a majority', async () => {
   const world = await formed(3, 5)
   const [first, second, third, creator, gone] = world.nodes as [SimNode, SimNode, SimNode, SimNode, SimNode]
   await order(world, 0, { do: 'set', name: 'config/x', value: '1' })
@@ -319,7 +319,7 @@ test('concurrent commands do not exceed the limits on members and names', async 
   ])
 })
 
-test('an add that stops halfway does not report that nothing was done', async () => {
+test('an add that is interrupted reports that it may still take effect', async () => {
   const world = await formed(3, 4)
   const answer = submit(world, 0, { do: 'add', nodes: [(world.nodes[3] as SimNode).ref] })
   await world.clock.run(100, () => view(world, 0)?.members.length === 4)

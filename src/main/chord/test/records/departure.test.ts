@@ -24,7 +24,7 @@ describe('a leave', () => {
   })
 
   test.each([300, 1500, 3000])(
-    'whose taker hangs for %i ms loses no write that the leaver acknowledged',
+    'whose receiver hangs for %i ms loses no write that the leaving node acknowledged',
     async (ms) => {
       const ring = new MemoryRing()
       await ring.start(8)
@@ -98,23 +98,20 @@ describe('a leave', () => {
     expect(only.state).toBe('stopped')
   })
 
-  test.each([1500, 12_000, 20_000])(
-    'soon after it was resumed from %i ms loses nothing that only it held',
-    async (ms) => {
-      const ring = new MemoryRing()
-      await ring.start(8)
-      const keys = await fill(ring, 300)
-      const hung = inOrder(ring)[4] as ChordNode
-      ring.network.hang(hung.self.address)
-      await ring.clock.run(ms)
-      ring.network.resume(hung.self.address)
-      const outcome = await ring.finish(hung.leave(10_000))
-      expect(outcome).toMatchObject({ complete: true, stays: false })
-      ring.crash(hung)
-      await ring.settle()
-      expect(await missing(ring, keys)).toEqual([])
-    }
-  )
+  test.each([1500, 12_000, 20_000])('just after a hang of %i ms completes and loses no key', async (ms) => {
+    const ring = new MemoryRing()
+    await ring.start(8)
+    const keys = await fill(ring, 300)
+    const hung = inOrder(ring)[4] as ChordNode
+    ring.network.hang(hung.self.address)
+    await ring.clock.run(ms)
+    ring.network.resume(hung.self.address)
+    const outcome = await ring.finish(hung.leave(10_000))
+    expect(outcome).toMatchObject({ complete: true, stays: false })
+    ring.crash(hung)
+    await ring.settle()
+    expect(await missing(ring, keys)).toEqual([])
+  })
 
   test('right after a restart loses no record that came back from the disk', async () => {
     // At one of these times the node finds its range unserved while it is already handing off its records.

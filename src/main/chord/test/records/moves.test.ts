@@ -75,7 +75,7 @@ describe('requests from an unknown caller', () => {
       (async () => node.handle(method, request, 5000))().catch((cause: unknown) => ChordError.from(cause).code)
     )
 
-  test('cannot poison a clock, or store a record that could not be returned', async () => {
+  test('are refused if a version, expiry time or key is out of bounds', async () => {
     const ring = new MemoryRing()
     await ring.start(3)
     const owner = ownerOf(ring, 'k')
@@ -157,7 +157,7 @@ function orphans(ring: MemoryRing, node: ChordNode): number {
 }
 
 describe('small circles', () => {
-  test('keep keys of one id apart, and delete only what is there', async () => {
+  test('store keys that share an id separately, and delete only the named key', async () => {
     const ring = new MemoryRing({ space: idSpace(3), successors: 2 })
     await ring.startAll(['1', '4', '6'].map((id) => ring.make(`n${id}`, id)))
     const keys = await fill(ring, 60)

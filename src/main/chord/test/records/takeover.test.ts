@@ -97,7 +97,7 @@ describe('a hang', () => {
   })
 })
 
-test('a node that starts again with its disk does not bring back what was deleted and forgotten meanwhile', async () => {
+test('a node that restarts from its disk does not resurrect a key whose tombstone was collected', async () => {
   const ring = new MemoryRing()
   await ring.start(4)
   const owner = ownerOf(ring, 'k')
@@ -129,7 +129,7 @@ describe('a slow network', () => {
 })
 
 describe('a node that was stopped', () => {
-  test('in the middle of a join never comes back to life', async () => {
+  test('in the middle of a join stays stopped and runs no round', async () => {
     const ring = new MemoryRing({ latencyMs: 200 })
     const [first] = await ring.start(1)
     const joiner = ring.make('joiner')
@@ -187,13 +187,13 @@ describe('a node that dies and starts again with its disk, where there is one co
   const get = async (ring: MemoryRing, node: ChordNode, key: string): Promise<string | undefined> =>
     text((await ring.finish(node.get(key))).record?.value)
 
-  test('has its keys, though others forgot deletions that are newer', async () => {
+  test('serves its keys again, although other nodes have collected newer tombstones', async () => {
     const { ring, key, again, reader } = await fallen()
     await again()
     expect(await get(ring, reader, key)).toBe(`value of ${key}`)
   })
 
-  test('does not bring back what was deleted meanwhile, however long that is ago', async () => {
+  test('does not resurrect a key that was deleted while it was down, however long ago', async () => {
     const { ring, key, again, reader } = await fallen()
     await ring.finish(reader.delete(key))
     await ring.clock.run(LONG_MS)

@@ -89,7 +89,7 @@ test('a value that was read once is read again after the coordinator that served
   expect({ first, heldByM, second }).toMatchObject({ second: first })
 })
 
-test('a write to all replicas is on as many as it reports', async () => {
+test('a write at consistency all reports no more replicas than hold it', async () => {
   const all = await setting(5, 3)
   const { ring, c, p, m, heldAt } = all
   ring.network.hang(m.self.address)
@@ -99,7 +99,7 @@ test('a write to all replicas is on as many as it reports', async () => {
 })
 
 test.each(['hangs', 'is 50 ms further away'])(
-  'a read gives what was acknowledged last, while an older write waits for a copy that %s',
+  'a read returns the last acknowledged write while an older write waits for a replica that %s',
   async (why) => {
     const all = await setting()
     const { ring, c, m, client, reader } = all

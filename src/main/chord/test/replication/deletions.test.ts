@@ -99,7 +99,7 @@ const SIDES: [replicas: number, apart: number[], writesApart: boolean][] = [
 ]
 
 test.each(SIDES)(
-  'a write does not pass for deleted after a firewall has parted the views (%i copies, %j apart, written there: %s)',
+  'a write is not treated as deleted after a firewall splits its view (%i copies, %j apart, written there: %s)',
   async (replicas, apart, writesApart) => {
     const ring = new MemoryRing({ replicas, tombstoneMs: TOMBSTONE_MS })
     await ring.start(7)

@@ -9,8 +9,8 @@ const PAUSE_MS = 500
 
 test.each([
   ['at rest', 0, false],
-  ['while clients ask', 20, false],
-  ['while clients ask those who are cut off', 20, true]
+  ['during client requests', 20, false],
+  ['during client requests to nodes that are cut off', 20, true]
 ])('nodes that stop %s soon go idle', async (_when, requests, isCut) => {
   const { ring, c, p, client } = await setting()
   await ring.clock.run(3000)

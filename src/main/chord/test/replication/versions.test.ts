@@ -97,7 +97,7 @@ test.each([
   }
 )
 
-test('a range whose members are all dead is taken over by its owners, and does not move on', async () => {
+test('a range whose members all died is taken over by its new owner, and by no other node', async () => {
   const { ring, client } = await setting(5, 16)
   const owner = ownerOf(ring, KEY)
   const members = [0, 1, 2].map((steps) => after(ring, owner, steps))
@@ -200,7 +200,7 @@ test('a ceiling is not repeated once the neighbours have acknowledged it', async
 })
 
 test.each(['quorum', 'all', 'two'] as const)(
-  'a write at %s that fails because of clocks says so',
+  'a write at %s that fails because of clock skew reports that cause',
   async (consistency) => {
     const { ring, c, client } = await setting()
     ring.faults.set([

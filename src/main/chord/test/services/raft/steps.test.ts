@@ -5,7 +5,7 @@ import { membersOf } from '../../../services/raft/log'
 import { compact } from '../../../services/raft/log-steps'
 import { logOf, memberOf, Members } from './testing'
 
-test('a new leader overwrites what differs, and brings every log of figure 7 to its own (probe_and_replicate)', () => {
+test('a new leader makes every log of figure 7 match its own (probe_and_replicate)', () => {
   const members = new Members('1234567')
   const logs = {
     1: [1, 1, 1, 4, 4, 5, 5, 6, 6, 6],
@@ -199,7 +199,7 @@ test('a member that was added back ignores a delayed notice of its removal', () 
   expect(countVote(members.get('3'), request, answer!)).toBe(members.get('3'))
 })
 
-test('a member does not answer for another cell', () => {
+test('a member whose disk was wiped does not vote as its former self', () => {
   const members = new Members('123')
   members.set('2', { ...members.get('2'), cell: '2 after its disk was emptied' })
   expect(members.elect('1', '2').role).toBe('candidate')
