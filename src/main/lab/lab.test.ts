@@ -37,7 +37,7 @@ test('a lab implements LabApi', () => {
   expect(call).toBeTypeOf('function')
 })
 
-test('8 nodes start at once, exactly right, with their sample keys', async () => {
+test('a lab starts 8 nodes as an ideal ring, with each sample key at its owner', async () => {
   const nodes = await ringOf(8, 50)
   expect(new Set(nodes).size).toBe(8)
   const state = lab.model.state()
@@ -79,7 +79,7 @@ test('a join moves exactly the keys of its range, and the ledger counts them', a
   await expectAllFound(node.id)
 })
 
-test('a leave hands everything over first', async () => {
+test('a leaving node hands off all its keys first, and none is lost', async () => {
   const nodes = await ringOf(8, 80)
   const leaver = nodes[3]!
   const held = nodeOf(lab, leaver).keys
@@ -91,7 +91,7 @@ test('a leave hands everything over first', async () => {
   await expectAllFound(nodes[0]!)
 })
 
-test('a crash loses what only that node held, counted exactly; a restart comes back empty and takes its range', async () => {
+test('a crash loses exactly the keys that only that node held, and the node restarts empty and rejoins', async () => {
   const nodes = await ringOf(8, 80)
   const victim = [...lab.model.nodes.values()].sort((a, b) => b.keys - a.keys)[0]!
   const doomed = (await ok(lab, 'key.list', { node: victim.id, limit: 1000 })).rows.map((row) => row.key)
@@ -123,7 +123,7 @@ test('a crash loses what only that node held, counted exactly; a restart comes b
   expect(lab.model.health.lostKeys).toBe(keysLost - 1)
 })
 
-test('a leave that finds no node to take the keys says so and stays, unless the keys may be abandoned', async () => {
+test('a leave that cannot hand off its keys reports that and keeps the node, unless the loss is confirmed', async () => {
   await ringOf(2, 40)
   const [{ id: first }, { id: second }] = lab.model.live().sort((a, b) => b.keys - a.keys) as [NodeView, NodeView]
   const held = nodeOf(lab, first).keys
@@ -143,7 +143,7 @@ test('a leave that finds no node to take the keys says so and stays, unless the 
   expect(lab.model.health).toMatchObject({ lostKeys: 40, lostBy: { left: 40 } })
 })
 
-test("an acknowledged loss is listed after the ring's current state, and a new loss leads again", async () => {
+test('the health summary lists an acknowledged loss last, and a new loss first', async () => {
   await ringOf(5, 60)
   const victims = [...lab.model.nodes.values()].sort((a, b) => b.keys - a.keys)
   const first = await ok(lab, 'node.crash', { node: victims[0]!.id })
@@ -165,7 +165,7 @@ test("an acknowledged loss is listed after the ring's current state, and a new l
   expect(lab.model.health.sentence).toBe(`${first.keysLost + second.keysLost} keys lost: all copies crashed`)
 })
 
-test('a hung node is found by its silence, and comes back when it is resumed', async () => {
+test('a hung node is shown as hung, and serves all keys again once resumed', async () => {
   const nodes = await ringOf(5, 20)
   await ok(lab, 'node.hang', { node: nodes[2]! })
   expect(nodeOf(lab, nodes[2]!).state).toBe('hung')
@@ -198,7 +198,7 @@ test('put, get, delete and lookup report their path', async () => {
   await keysSettled(lab, 0)
 })
 
-test('a node can be put at a chosen id, and a ring can end and begin again', async () => {
+test('a node can be added at a chosen id, and the last node can crash and restart', async () => {
   lab = inlineLab()
   const first = await ok(lab, 'node.add', { id: 'f'.repeat(40) })
   expect(first.node).toMatchObject({ id: 'f'.repeat(40), state: 'running' })
@@ -226,7 +226,7 @@ test('stepping runs one round on every node while the clock is paused', async ()
   expect(lab.model.clock.paused).toBe(true)
 })
 
-test('bulk keys are a task with progress, numbered on from what is there, and can be cancelled', async () => {
+test('key.generate runs as a cancellable task, and continues the numbering of existing keys', async () => {
   await ringOf(5, 10)
   const { task } = await ok(lab, 'key.generate', { count: 300 })
   expect(task).toMatchObject({ title: 'Generate 300 keys', total: 300, state: 'running' })

@@ -74,7 +74,7 @@ class ReadListener {
   }
 }
 
-test('an Ideal ring: all ten hold, in order, and no event is emitted', () => {
+test('in an Ideal ring all ten invariants hold and are listed in order, and no event is emitted', () => {
   const watch = new ReadListener()
   const { predicates, regime } = watch.check(nodes(RING), 100)
   expect(predicates.map((one) => one.name)).toEqual(['I1', 'I2', 'D1', 'D2', 'D3', 'D4', 'D5', 'D6', 'D7', 'L0'])
@@ -86,7 +86,7 @@ test('an Ideal ring: all ten hold, in order, and no event is emitted', () => {
   expect(watch.events).toEqual([])
 })
 
-test('a crash: L0 heals, names the nodes and the event, and holds again by the event that made the ring Ideal', () => {
+test('after a crash L0 is healing and names the nodes and the cause, then holds from the repairing event', () => {
   const watch = new ReadListener()
   watch.check(nodes(RING), 100)
   const crash = watch.note({ type: 'node-state', node: 'b000', before: 'running', after: 'crashed' }, 180)
@@ -107,7 +107,7 @@ test('a crash: L0 heals, names the nodes and the event, and holds again by the e
   ])
 })
 
-test('what does not heal is broken after 2 (r + log2 n) slow periods, and stays so until it holds', () => {
+test('an invariant still violated after 2 (r + log2 n) slow periods is broken until it holds again', () => {
   const watch = new ReadListener()
   watch.check(nodes(RING), 0)
   const stuck = nodes(RING, RING, { b000: 'crashed' })
@@ -131,7 +131,7 @@ test('what does not heal is broken after 2 (r + log2 n) slow periods, and stays 
   expect(watch.events.at(-1)).toMatchObject({ type: 'invariant-restored', name: 'L0', since: 1000 })
 })
 
-test('the bound counts protocol time: a paused clock stops it, a slow one extends it, another change restarts it', () => {
+test('the healing deadline stops with a paused clock, grows with a slow one, and restarts after a change', () => {
   const stuck = nodes(RING, RING, { b000: 'crashed' })
   const paused = new ReadListener()
   paused.check(nodes(RING), 0)
@@ -153,7 +153,7 @@ test('the bound counts protocol time: a paused clock stops it, a slow one extend
   expect(again.of('L0').level).toBe('broken')
 })
 
-test('a safety predicate: broken at once in a full ring at rest, healing while nodes come and go', () => {
+test('a violated safety predicate is broken at once in a stable ring, but healing during churn', () => {
   const doubled = nodes(RING).map((node) => (node.id === '3000' ? { ...node, successors: ['5000', '5000'] } : node))
   const rest = new ReadListener()
   rest.check(nodes(RING), 0)

@@ -46,7 +46,7 @@ function input(changes: Partial<HealthInput>): HealthInput {
 const SLOW = { kind: 'slow', nodes: 'b07c', ms: 5 } as const
 const FAULTS = (['on', 'waiting'] as const).map((state) => ({ state, what: SLOW, flap: null }))
 
-test('no nodes, starting, ideal', () => {
+test('reports the level and summary of an empty, a starting and an ideal ring', () => {
   expect(new HealthMonitor().check(input({ nodes: [] }))).toMatchObject({
     level: 'none',
     regime: 'empty',
@@ -83,7 +83,7 @@ test('wrong fingers are reported, though the ring is ideal', () => {
   })
 })
 
-test('a crash heals: who is still named, since when, and how many are behind', () => {
+test('after a crash, reports the healing time, the lists that name the dead node, and the nodes behind', () => {
   const monitor = new HealthMonitor()
   monitor.check(input({}))
   const dead = nodes(RING, RING, { b07c: 'crashed' })
@@ -124,7 +124,7 @@ test('a ring separated by cuts is partitioned, whatever its pointers say', () =>
   expect(partitioned.sides).toEqual([{ nodes: many.sort() }, { nodes: few, writes: 12 }])
 })
 
-test('a hung node is not live; what names it is behind', () => {
+test('a hung node does not count as live, and successor lists that name it count as stale', () => {
   const view = new HealthMonitor().check(input({ nodes: nodes(RING, RING, { '6682': 'hung' }) }))
   expect(view).toMatchObject({
     level: 'healing',
@@ -133,7 +133,7 @@ test('a hung node is not live; what names it is behind', () => {
   })
 })
 
-test('a list that lacks a node, and an outdated predecessor', () => {
+test('the summary reports a missing successor, a stale successor and an outdated predecessor', () => {
   const others = RING.filter((id) => id !== 'e7aa')
   const views = [...nodes(others), ...nodes(['e7aa'], RING)]
   const health = new HealthMonitor().check(input({ nodes: views }))

@@ -29,7 +29,7 @@ test('a node reachable indirectly is on the same side; one-way cuts, flapping cu
 const node = (id: string, facts: Partial<NodeView>) => [id, { id, successors: [], servedFrom: null, ...facts }] as const
 const nodes = (...all: ReturnType<typeof node>[]) => new Map(all) as unknown as ReadonlyMap<string, NodeView>
 
-test('with one copy a side writes what its nodes serve', () => {
+test('with one copy, a partition side can write the arcs that its nodes serve', () => {
   const ring = nodes(
     node('1', { servedFrom: 'd', successors: ['3'] }),
     node('3', { servedFrom: '1', successors: ['5'] }),
@@ -41,7 +41,7 @@ test('with one copy a side writes what its nodes serve', () => {
   expect(writableArcs(['5'], ring)).toEqual([{ after: '3', upTo: '5' }])
 })
 
-test('with copies a side writes where it has the majority of a view, and its arcs do not overlap', () => {
+test('with replication, a side can write the arcs where it has a view’s majority, merged without overlap', () => {
   const view = (start: string, end: string, ...ids: string[]) =>
     ({ start, end, epoch: 1, members: ids.map((id) => ({ id, life: '' })), state: 'serving' }) as const
   const ring = nodes(

@@ -158,7 +158,7 @@ test('a snapshot without a recording is still version 1, and one with a recordin
   expect((await ok(lab, 'snapshot.restore', { text, confirm: true })).nodes).toHaveLength(3)
 })
 
-test('a recording differs from an earlier copy of itself from where the copy ends', async () => {
+test('a recording does not differ from its exported copy, and comparing with an unopened one is refused', async () => {
   const { text, before } = await exported()
   const of = (await recordOf(text))?.of as string
   const same = await ok(lab, 'record.compare', { b: of })

@@ -88,7 +88,7 @@ test('a run whose process was killed opens at the next start up to its last batc
   expect(lab.model.state().nodes).toEqual([])
 })
 
-test('damage is named with its file and line, and costs what it hits', async () => {
+test('a damaged recording still opens, and each damaged block or batch is reported with its file and line', async () => {
   const { crashed, before } = await killed()
   const run = runFolder(crashed)
   const file = join(run, readdirSync(run).find((name) => name.endsWith('.open')) as string)
@@ -106,7 +106,7 @@ test('damage is named with its file and line, and costs what it hits', async () 
   expect(record.fromMs).toBeLessThanOrEqual(before.atMs)
 })
 
-test('a run that ended cleanly leaves nothing open; without the setting nothing is written', async () => {
+test('a run is saved only with keepRecord, and a clean exit leaves no .open file', async () => {
   const first = labIn(folder)
   await ok(first, 'lab.start', { count: 2, sampleKeys: 0 })
   expect(readdirSync(folder)).toEqual([])
@@ -120,7 +120,7 @@ test('a run that ended cleanly leaves nothing open; without the setting nothing 
   expect((await refusal(lab, 'record.open', { run: '../../etc' })).message).toBe('no such run on disk: "../../etc"')
 })
 
-test('a disk error is reported once, and the ring goes on', async () => {
+test('a failure to save the recording is reported once, and the ring keeps running', async () => {
   writeFileSync(join(folder, 'record'), 'in the way')
   const lab = labIn(folder)
   await ok(lab, 'settings.set', { keepRecord: true })

@@ -12,20 +12,20 @@ const VARIANTS: [what: string, file: string | Uint8Array, notes?: string[]][] = 
   ['semicolons', 'key;value;ttl_seconds\r\nuser:1;a, b;60\r\n0012;"x;y";\r\n'],
   ['tabs', 'key\tvalue\tttl_seconds\nuser:1\ta, b\t60\n0012\tx;y\t\n'],
   ['UTF-16', Buffer.from('\ufeffkey\tvalue\tttl_seconds\r\nuser:1\ta, b\t60\r\n0012\tx;y\t\r\n', 'utf16le')],
-  ['UTF-16, big end first', Buffer.from(`\ufeff${CLEAN}`, 'utf16le').swap16()],
+  ['big-endian UTF-16', Buffer.from(`\ufeff${CLEAN}`, 'utf16le').swap16()],
   ['a byte order mark', `\ufeff${CLEAN}`],
   ['names in any case', CLEAN.replace('key,value,ttl_seconds', ' Key,VALUE,TTL Seconds')],
   ['empty rows', CLEAN.replaceAll('\n', '\n,,\n\n')],
   ['trailing separators', CLEAN.replaceAll('\n', ',,\n')],
   ['no trailing separators', CLEAN.replace('y,\n', 'y')],
   ['a title', `"Keys, March",,\n,,\n${CLEAN}`, ['ignored above the header: line 1']],
-  ['the separator said', 'sep=;\nkey;value;ttl_seconds\nuser:1;a, b;60\n0012;"x;y";\n'],
+  ['a sep= line', 'sep=;\nkey;value;ttl_seconds\nuser:1;a, b;60\n0012;"x;y";\n'],
   [
     'spaces behind separators',
     'key, value, ttl_seconds\nuser:1, "a, b", 60\n0012, x;y, \n',
     ['spaces after separators ignored']
   ],
-  ['a lifetime as spreadsheets shorten it', CLEAN.replace('60', '6.0E+01')],
+  ['a TTL in scientific notation', CLEAN.replace('60', '6.0E+01')],
   [
     'further columns',
     'Owner,key,value,ttl_seconds,Note\nAda,user:1,"a, b",60,\n,0012,x;y,,old\n',

@@ -102,9 +102,9 @@ test.each([
     'Its owner, N80, is on the other side of the partition.'
   ],
   ['copies that are gone', { '50': 'crashed', '70': 'crashed' }, undefined, '2 of its 3 copies are out of reach.'],
-  ['a frozen node', { '50': 'hung' }, undefined, 'N80 is hung and never answers.'],
+  ['a hung node', { '50': 'hung' }, undefined, 'N80 is hung and never answers.'],
   ['a node that is gone', { '50': 'crashed' }, undefined, 'N80 is gone, and no node has taken over yet.'],
-  ['a slow one, which lives', {}, undefined, 'N80 did not answer in time.']
+  ['a live but slow node', {}, undefined, 'N80 did not answer in time.']
 ] as const)('a request that failed says where and why: %s', (_, states, sides, why) => {
   const { stories: traces } = modelOf(
     states,

@@ -19,7 +19,7 @@ function event(phase: TransferEvent['phase'], moved: number, changes: Partial<Tr
 
 const ring = { keys: 200, nodes: 17 }
 
-test('a transfer is entered with the ring as it was when it began', () => {
+test('a transfer records the ring’s key and node counts from when it began', () => {
   const transfers = new Transfers()
   expect(transfers.enter(event('started', 0), ring)).toMatchObject({
     state: 'moving',
@@ -55,7 +55,7 @@ test('a failure gives its reason, and so does the death of either node', () => {
   ])
 })
 
-test('only the last ended transfers are kept; those under way always', () => {
+test('all running transfers are retained, but only the 50 most recently ended ones', () => {
   const transfers = new Transfers()
   transfers.enter(event('started', 0, { transfer: 'going' }), ring)
   for (let i = 0; i < 200; i++) transfers.enter(event('committed', 1, { transfer: `t-${i}` }), ring)

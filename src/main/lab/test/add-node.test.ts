@@ -46,13 +46,16 @@ test('node.add with mostKeys finds the last free id of a small ring', async () =
   expect((await ok(lab, 'node.add', { mostKeys: true })).node.id).toBe('7')
 })
 
-test.each([1, 2, 3])('a spaced ring and a node added with mostKeys keep their dots apart, seed %i', async (seed) => {
-  const lab = new VirtualLab({ seed, settings: { replicas: 1 } })
-  onTestFinished(() => lab.close())
-  await ok(lab, 'lab.start', { count: 16, sampleKeys: 50, spaced: true })
-  await ok(lab, 'node.add', { mostKeys: true })
-  const { nodes } = lab.model.state()
-  expect(nodes.map(({ id }) => id)).toEqual(nodes.map(({ address }) => hashId(SPACE_160, address)))
-  const turns = nodes.map(({ id }) => turnOf(SPACE_160, id))
-  expect(Math.min(...turns.map((turn, i) => (turn - turns.at(i - 1)! + 1) % 1))).toBeGreaterThan(0.023)
-})
+test.each([1, 2, 3])(
+  'a spaced ring keeps a minimum gap between nodes after an add with mostKeys, seed %i',
+  async (seed) => {
+    const lab = new VirtualLab({ seed, settings: { replicas: 1 } })
+    onTestFinished(() => lab.close())
+    await ok(lab, 'lab.start', { count: 16, sampleKeys: 50, spaced: true })
+    await ok(lab, 'node.add', { mostKeys: true })
+    const { nodes } = lab.model.state()
+    expect(nodes.map(({ id }) => id)).toEqual(nodes.map(({ address }) => hashId(SPACE_160, address)))
+    const turns = nodes.map(({ id }) => turnOf(SPACE_160, id))
+    expect(Math.min(...turns.map((turn, i) => (turn - turns.at(i - 1)! + 1) % 1))).toBeGreaterThan(0.023)
+  }
+)

@@ -253,7 +253,7 @@ function substance({
   return { seq, rows, transfers, tasks, level: health.level, keys, density, clock, faults, settings }
 }
 
-test.each(table)('%s: %s → %s %s', async (command, request, code, message) => {
+test.each(table)('%s is refused and changes nothing: %s → %s %s', async (command, request, code, message) => {
   const before = substance(lab.model.state())
   const failure = await refusal(lab, command, request())
   expect(failure).toEqual({

@@ -23,7 +23,7 @@ function expectTree(rpcs: readonly TracedRpc[]): void {
   }
 }
 
-test('the calls of a put are one tree over the nodes, with their times', async () => {
+test('the trace of a put is one call tree across the nodes, with consistent timings', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 12, sampleKeys: 0 })
   await settled(lab, 12)
@@ -64,7 +64,7 @@ test('the calls of a put are one tree over the nodes, with their times', async (
   })
 })
 
-test('a request sent to a named node has a trace too, and events say which call caused them', async () => {
+test('the event of a write names the trace and the call that caused it', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 5, sampleKeys: 0 })
   await settled(lab, 5)
@@ -78,7 +78,7 @@ test('a request sent to a named node has a trace too, and events say which call 
   if (write !== undefined) expect(written?.by?.rpc).toBe(write.rpc)
 })
 
-test('a crash is the cause of the reactions of the nodes that detected it', async () => {
+test('the effects of a crash include its detection and the resulting pointer changes', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 6, sampleKeys: 0 })
   const { nodes } = await settled(lab, 6)
@@ -96,7 +96,7 @@ test('a crash is the cause of the reactions of the nodes that detected it', asyn
   expect(new Set(rpcs.map(({ kind }) => kind))).toContain('maintenance')
 })
 
-test('a join is a trace, and the hand-off that it leads to another one with a cause', async () => {
+test('a join is one trace, and its hand-off is a separate trace with a parent call', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 50 })
   await settled(lab, 4)
@@ -115,7 +115,7 @@ test('a join is a trace, and the hand-off that it leads to another one with a ca
   expect(events.some((event) => event.type === 'transfer')).toBe(true)
 })
 
-test('the history of a node is what concerns it, the newest last', async () => {
+test('a node’s history has its own events and calls, and a limit keeps the newest', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
   const { nodes } = await settled(lab, 3)
@@ -134,7 +134,7 @@ test('the history of a node is what concerns it, the newest last', async () => {
   expect([short.events.length, short.rpcs.length, short.more]).toEqual([2, 2, true])
 })
 
-test('anything outside the recording is refused by name', async () => {
+test('a request for a trace, call or event outside the recording is refused with its number', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 1, sampleKeys: 0 })
   expect((await refusal(lab, 'record.trace', { trace: 5 })).message).toBe('trace not in the recording: 5')

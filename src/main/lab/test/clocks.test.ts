@@ -57,7 +57,7 @@ test('a command that fails says why, and changes nothing', async () => {
   expect(await clockOf(at(0))).toEqual(before)
 })
 
-test('a clock that is a century off is refused by its number', async () => {
+test('a clock offset of a century is refused, and the error names the value', async () => {
   const fault = { kind: 'clock', nodes: at(2), offsetMs: 3_200_000_000_000 }
   expect((await refusal(lab, 'fault.set', { faults: [fault] })).message).toContain('3200000000000')
 })

@@ -73,7 +73,7 @@ async function expectNoGhost(): Promise<void> {
   )
 }
 
-test('no two commands on one node, at once, leave a ghost', async () => {
+test('any two concurrent commands on one node leave a healthy ring with one server per live node', async () => {
   for (const [i, first] of NAMES.entries())
     for (const second of NAMES.slice(i)) {
       const state = NEEDS[first] ?? NEEDS[second] ?? 'running'
@@ -85,7 +85,7 @@ test('no two commands on one node, at once, leave a ghost', async () => {
     }
 })
 
-test('no three commands at once, begun a moment apart, leave a ghost', async () => {
+test('three overlapping commands on one node leave a healthy ring with one server per live node', async () => {
   const step = fc.record({ name: fc.constantFrom(...NAMES), afterMs: fc.constantFrom(0, 0, 0, 1, 3) })
   const trace = fc.array(step, { minLength: 3, maxLength: 3 })
   await fc.assert(
@@ -103,7 +103,7 @@ test('no three commands at once, begun a moment apart, leave a ghost', async () 
   )
 })
 
-test('a reset stops a start that is under way, and every server with it', async () => {
+test('a reset cancels a start in progress and stops all its servers', async () => {
   // Within the tick that reports the first node, because a ring bootstraps quickly.
   const begun = new Promise<void>((resolve) => {
     lab.subscribe((update) => {

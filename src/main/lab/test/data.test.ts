@@ -44,7 +44,7 @@ async function expectKeys(lab: Lab, keys: readonly string[]): Promise<void> {
 afterEach(() => Promise.all(labs.splice(0).map((lab) => lab.close())))
 afterAll(() => folders.forEach((folder) => rmSync(folder, { recursive: true, force: true })))
 
-test('nodes, ports, machines and keys come back with the next lab, and what was deleted does not', async () => {
+test('a reopened lab restores nodes, ports, machines and keys, but not deleted keys', async () => {
   const folder = newFolder()
   const first = labOf(folder)
   expect(await startRing(first, { nodes: 2, virtualNodes: 2, sampleKeys: 0 })).toBe(
@@ -69,7 +69,7 @@ test('nodes, ports, machines and keys come back with the next lab, and what was 
   expect(await valueOf(second, 'gone')).toBeNull()
 })
 
-test('keys come back the next day, though others were deleted just before the end', async () => {
+test('a lab reopened a day later has its keys, although other keys were deleted just before it closed', async () => {
   const folder = newFolder()
   const first = labOf(folder)
   await ok(first, 'lab.start', { count: 6 })
@@ -87,7 +87,7 @@ test('keys come back the next day, though others were deleted just before the en
   await expectKeys(second, keys)
 })
 
-test('a node that crashed brings its keys back when it starts again, in this run or the next', async () => {
+test('a crashed node recovers its keys from disk when restarted, in the same run or the next', async () => {
   const folder = newFolder()
   const first = labOf(folder, { replicas: 1 })
   await ok(first, 'lab.start', { count: 3 })
@@ -114,7 +114,7 @@ test('a node that crashed brings its keys back when it starts again, in this run
   await expectKeys(second, keys)
 })
 
-test('a folder that another lab has open is refused with a message, and that lab goes on', async () => {
+test('a folder that another lab has open is refused with a message, and that lab is unaffected', async () => {
   const folder = newFolder()
   const first = labOf(folder)
   await ok(first, 'lab.start', { count: 1 })
@@ -130,7 +130,7 @@ test('a folder that another lab has open is refused with a message, and that lab
   await expectKeys(second, ['a'])
 })
 
-test('a node that is taken off the list, and a lab that is reset, leave nothing behind', async () => {
+test('forgetting a node deletes its folder, and a reset deletes all node folders', async () => {
   const folder = newFolder()
   const lab = labOf(folder)
   await ok(lab, 'lab.start', { count: 3 })
@@ -161,7 +161,7 @@ test('a node whose folder is damaged starts empty, and its folder is quarantined
   expect(reported.join()).toContain(`set aside as ${join(folder, 'nodes', one)}.damaged-1`)
 })
 
-test('keys that were encrypted come back with their passphrase alone', async () => {
+test('an encrypted data folder opens only with its passphrase', async () => {
   const folder = newFolder()
   const first = labOf(folder, { passphrase: 'open sesame' })
   await ok(first, 'lab.start', { count: 2 })

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { CALM_AFTER_MS } from '../../../shared/limits'
 import { ok, virtualLab } from './testing'
 
-test('an idle ring reports its nodes seldom, and their rates follow a pause', async () => {
+test('an idle ring rarely sends node updates, and RPC rates fall to zero during a pause', async () => {
   const lab = virtualLab({ replicas: 3 })
   onTestFinished(() => lab.close())
   await ok(lab, 'lab.start', { count: 16 })

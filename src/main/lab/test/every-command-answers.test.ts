@@ -63,7 +63,7 @@ async function started() {
   return { lab, begin, unanswered }
 }
 
-test('a round that is running when stepping through begins still ends', async () => {
+test('clock.step is answered even if message stepping begins during its round', async () => {
   const { lab, begin, unanswered } = await started()
   await ok(lab, 'latency.set', { from: null, to: null, ms: 50 })
   begin('clock.step', {})
@@ -87,19 +87,22 @@ test('a node that cannot join a paused ring is reported as starting, and joins w
   await lab.close()
 })
 
-test.each(Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i))('overlapping commands of seed %i', async (seed) => {
-  const { lab, begin, unanswered } = await started()
-  const random = new SeededRandom(String(seed))
-  const oneOf = <T>(items: readonly T[]): T => items[Math.floor(random.next() * items.length)] as T
-  for (let i = 0; i < 16; i++) {
-    const ids = [...lab.model.nodes.keys(), '0']
-    begin(...oneOf(commands(oneOf(ids), oneOf(ids))))
-    await lab.time.pass(oneOf([0, 0, 0.3, 1, 5, 400]))
+test.each(Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i))(
+  'every one of 16 random overlapping commands is answered, seed %i',
+  async (seed) => {
+    const { lab, begin, unanswered } = await started()
+    const random = new SeededRandom(String(seed))
+    const oneOf = <T>(items: readonly T[]): T => items[Math.floor(random.next() * items.length)] as T
+    for (let i = 0; i < 16; i++) {
+      const ids = [...lab.model.nodes.keys(), '0']
+      begin(...oneOf(commands(oneOf(ids), oneOf(ids))))
+      await lab.time.pass(oneOf([0, 0, 0.3, 1, 5, 400]))
+    }
+    await lab.time.pass(10)
+    expect(await unanswered(STEPPED)).toEqual([])
+    if (lab.model.clock.stepping !== true && lab.model.clock.slow === undefined) expect(await unanswered()).toEqual([])
+    await ok(lab, 'clock.set', { paused: false })
+    expect(await unanswered()).toEqual([])
+    await lab.close()
   }
-  await lab.time.pass(10)
-  expect(await unanswered(STEPPED)).toEqual([])
-  if (lab.model.clock.stepping !== true && lab.model.clock.slow === undefined) expect(await unanswered()).toEqual([])
-  await ok(lab, 'clock.set', { paused: false })
-  expect(await unanswered()).toEqual([])
-  await lab.close()
-})
+)

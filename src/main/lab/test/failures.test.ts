@@ -9,7 +9,7 @@ let lab: Lab
 afterEach(async () => lab.close())
 
 describe('a hung node', () => {
-  test('of four keeps its range: writes there wait for it, and all others go on', async () => {
+  test('keeps its range: writes to it fail until it resumes, and other writes succeed', async () => {
     lab = virtualLab()
     const { nodes } = await ok(lab, 'lab.start', { count: 4, sampleKeys: 40 })
     await settled(lab, 4)

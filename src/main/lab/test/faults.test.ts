@@ -50,7 +50,7 @@ test('faults are listed, reported, replaced, and cleared by one command', async 
   ])
 })
 
-test('a fault waits for its condition, lasts for its time, and undoes what it did', async () => {
+test('a fault starts when its condition holds, and is undone when its duration ends', async () => {
   const [a = '', b = '', c = ''] = await ring(4)
   await ok(lab, 'fault.set', {
     faults: [{ kind: 'hang', nodes: a }],
@@ -135,7 +135,7 @@ test('a scenario shows its progress, clears its faults when stopped, and leaves 
   expect(lab.model.live()).toHaveLength(3)
 })
 
-test('what is done by hand becomes a scenario that can be played', async () => {
+test('manual commands are recorded as a valid scenario', async () => {
   const [a = ''] = await ring(3)
   await ok(lab, 'scenario.record', { on: true })
   await ok(lab, 'key.put', { key: 'apple', value: { encoding: 'utf8', data: 'red' }, ttlSeconds: 0.5 })
@@ -158,7 +158,7 @@ test('what is done by hand becomes a scenario that can be played', async () => {
   })
 })
 
-test('several nodes go at once, or none; the keys at risk are reported first', async () => {
+test('node.bulk acts on all the named nodes or on none, and first reports the keys at risk', async () => {
   const [a = '', b = '', c = ''] = await ring(5)
   await ok(lab, 'key.generate', { count: 60 })
   await until(() => expect(lab.model.state()).toMatchObject({ keys: 60, tasks: [{ state: 'done' }] }))
@@ -196,7 +196,7 @@ test('several nodes go at once, or none; the keys at risk are reported first', a
   await until(() => expect(lab.model.state().keys).toBe(keys))
 })
 
-test('a load shows what it does, and its histories are judged when it is over', async () => {
+test('a load reports its progress, and its histories are checked when it stops', async () => {
   await ring(3)
   const request = {
     keys: 5,
@@ -250,7 +250,7 @@ test('latency.set is shorthand for a constant delay, and the state summarises it
   expect(lab.model.state().faults).toEqual([])
 })
 
-test('a node that is restarted while the clock is paused says that it waits', async () => {
+test('restarting a node while the clock is paused logs that it joins when the clock runs', async () => {
   const [a = ''] = await ring(2)
   await ok(lab, 'clock.set', { paused: true })
   // A paused ring repairs nothing, so the restarted node finds its dead incarnation at its position.

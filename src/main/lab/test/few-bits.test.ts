@@ -17,7 +17,7 @@ beforeAll(async () => {
 
 afterAll(() => lab.close())
 
-test('the same key is found by Kademlia, and each node knows all others', async () => {
+test('a Kademlia lookup finds the nodes nearest to a key, and each node has all others as contacts', async () => {
   const { target, origin } = await ok(lab, 'key.lookup', { key: 'ticket', from: '08' })
   expect(target).toHaveLength(2)
   const { answer } = await ok(lab, 'node.order', { node: origin, order: { kademlia: { do: 'find', id: target } } })
@@ -34,7 +34,7 @@ test('the same key is found by Kademlia, and each node knows all others', async 
   await waitFor(lab, async () => expect(await contacts()).toEqual(IDS.map(() => IDS.length - 1)))
 })
 
-test.each(['7f', 'abc'])('an id that the ring does not have is refused: %s', async (id) => {
+test.each(['7f', 'abc'])('a Kademlia lookup of an id outside the id space is refused: %s', async (id) => {
   const order = { kademlia: { do: 'find', id } }
   expect((await refusal(lab, 'node.order', { node: '08', order })).message).toBe(`not an id of 6 bits: ${id}`)
 })

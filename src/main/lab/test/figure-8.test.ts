@@ -18,7 +18,7 @@ afterEach(async () => {
   await lab.close()
 })
 
-test('a leader that counts who has entries of earlier terms breaks R4 on real nodes', async () => {
+test('a Raft leader that commits entries of earlier terms by counting replicas violates R4 on real nodes', async () => {
   const { countAppend } = GROUP_MUTANTS.get('old-terms-counted')!.rules!
   SERVICE_FACTORIES.raft = (context) => new RaftGroup(context as never, { countAppend }) as unknown as AnyService
   const scenario = readScenario(readFileSync(FILE, 'utf8'))

@@ -11,7 +11,7 @@ afterEach(async () => {
   await lab?.close()
 })
 
-it('a ring with a Torus node says so, and its health includes that node until it is gone', async () => {
+it('a ring’s health reports a Torus node and includes it until it is gone', async () => {
   lab = inlineLab()
   const { model } = lab
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
@@ -42,7 +42,7 @@ it('a ring with a Torus node says so, and its health includes that node until it
   expect(model.state().health.sentence).not.toContain('another kind')
 })
 
-it('a ring with several copies rejects a Torus node, says why, and goes on', async () => {
+it('a ring with several copies rejects a Torus node with the reason, and stays ideal', async () => {
   lab = inlineLab({ replicas: 3 })
   const { model } = lab
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 20 })

@@ -37,7 +37,7 @@ async function ringOf(count: number, keys: number, replicas = 1): Promise<void> 
   await settled(count)
 }
 
-test('a fork begins with the ring, the keys and the beliefs of the moment, and runs the same for the same seed', async () => {
+test('a fork starts with the nodes, keys and pointers of its moment, and is deterministic for a seed', async () => {
   await ringOf(8, 40)
   const { atMs, nodes } = lab.model.state()
   const victim = nodes[2]?.id ?? ''
@@ -73,7 +73,7 @@ test('a fork begins with the ring, the keys and the beliefs of the moment, and r
   expect(JSON.stringify(other.same.batches)).not.toBe(JSON.stringify(fork.same.batches))
 })
 
-test('a fork of a quiet ring begins as quiet as that was', async () => {
+test('a fork of an idle ring starts idle: only stabilization rounds at the slow period', async () => {
   await ringOf(8, 40, 3)
   await lab.time.pass(5000)
   const { atMs, nodes } = lab.model.state()
@@ -121,7 +121,7 @@ test('a fork continues a hang, a leave and a join, and restarts a node that was 
   expect(forkResult.shape.changed.parse(changed)).toEqual(changed)
 })
 
-test('with one copy in place of three a crash loses what the node owned, whichever node had a spare one', async () => {
+test('a fork from three copies to one loses all keys of a crashed owner, despite the former replicas', async () => {
   await ringOf(4, 40, 3)
   const { atMs, nodes } = lab.model.state()
   const victim = nodes.reduce((most, node) => (node.keys > most.keys ? node : most))
@@ -131,7 +131,7 @@ test('with one copy in place of three a crash loses what the node owned, whichev
   expect(endOf(changed).health.lostKeys).toBe(victim.keys)
 })
 
-test('extra actions apply only to the changed run: joins take keys, leaves give them, a hang hides them', async () => {
+test('extra joins, leaves and hangs apply only to the changed run of a fork', async () => {
   await ringOf(6, 60)
   const { atMs, nodes } = lab.model.state()
   const [leaver = '', hung = ''] = [nodes[1]?.id, nodes[4]?.id]
@@ -164,7 +164,7 @@ test('extra actions apply only to the changed run: joins take keys, leaves give 
   expect(lab.model.state().nodes.map(({ id }) => id)).toEqual(nodes.map(({ id }) => id))
 })
 
-test('faults of the moment are in both runs, others in the changed one alone', async () => {
+test('existing faults apply to both runs of a fork, and added faults only to the changed run', async () => {
   await ringOf(5, 20)
   const { nodes } = lab.model.state()
   const [first = '', second = ''] = nodes.map(({ id }) => id)
@@ -186,7 +186,7 @@ test('faults of the moment are in both runs, others in the changed one alone', a
   )
 })
 
-test('a ring with more copies, or fewer, makes or drops them', async () => {
+test('a fork with a different replication factor creates or drops copies to match', async () => {
   for (const [before, after] of [
     [1, 3],
     [3, 2],
@@ -221,7 +221,7 @@ test('an invalid fork is refused, naming the value', async () => {
   expect((await refusal(lab, 'fork.restore', { atMs })).code).toBe('confirm')
 })
 
-test('a moment becomes the live ring: its nodes, its keys and their values', async () => {
+test('fork.restore makes a past moment the live ring, with its nodes, keys and values', async () => {
   await ringOf(4, 10)
   await ok(lab, 'key.put', { key: 'colour', value: { encoding: 'utf8', data: 'blue' } })
   const before = lab.model.state()
@@ -238,7 +238,7 @@ test('a moment becomes the live ring: its nodes, its keys and their values', asy
   expect(past.value?.data).toBe('blue')
 })
 
-test('acts are derived from node events, once each', () => {
+test('a fork’s actions are derived from node state events, one for each user action', () => {
   const reported = (atMs: number, node: string, before: string | null, after: string) =>
     ({ type: 'node-state', node, address: '', before, after, seq: atMs, atMs }) as never
   const events = [

@@ -9,7 +9,7 @@ afterEach(() => lab.close())
 
 const goal = (predicates: readonly PredicateView[]): PredicateView => predicates.find((one) => one.name === 'L0')!
 
-test('a crash in a running ring: L0 heals, names nodes and the crash, then holds, with its events in order', async () => {
+test('after a crash in a running ring, L0 is healing with the affected nodes and the cause, and then holds', async () => {
   // No other node may be suspected, however busy the computer is.
   lab = virtualLab({ successors: 3, rpcTimeoutMs: 10_000 })
   const { nodes } = await ok(lab, 'lab.start', { count: 8, sampleKeys: 0 })

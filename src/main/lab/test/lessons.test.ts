@@ -98,9 +98,12 @@ it('ships the lessons in teaching order', () => {
 
 describe.each(shippedLessons())('the lesson $id', (lesson) => {
   const first = shippedLessons().indexOf(lesson)
-  it.each(Array.from({ length: SEEDS }, (_, i) => first + i))('is true with seed %i', async (seed) => {
-    expect(await play(lesson, seed)).toBe(CLAIMS[lesson.id]?.steps.length)
-  })
+  it.each(Array.from({ length: SEEDS }, (_, i) => first + i))(
+    'passes the checks of its claims with seed %i',
+    async (seed) => {
+      expect(await play(lesson, seed)).toBe(CLAIMS[lesson.id]?.steps.length)
+    }
+  )
 
   it('has the right answers in its quiz', () => {
     const answers = lesson.check.map(({ options, answer }) => options[answer])

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import { inlineLab, ok, settled } from './testing'
 
-it('counts bytes and requests where they happen, and how late the host runs', async () => {
+it('the load figures count bytes and requests, and measure the host’s event loop lag', async () => {
   const lab = inlineLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
   await settled(lab, 4)

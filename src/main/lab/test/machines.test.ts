@@ -62,7 +62,7 @@ test('the virtual nodes of a machine crash, restart, hang, resume and leave toge
   expect(lab.model.state()).toMatchObject({ keys: 60, health: { lostKeys: 0 } })
 })
 
-test('a ring that many machines begin together has its copies on different ones from the start', async () => {
+test('a ring bootstrapped by many machines has its copies on different machines without a view change', async () => {
   // On a busy computer a late node would be suspected, which would start view changes.
   lab = virtualLab({ successors: 8, replicas: 3, rpcTimeoutMs: 10_000 })
   await ok(lab, 'lab.start', { count: 17, places: 4 })

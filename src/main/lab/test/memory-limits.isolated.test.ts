@@ -70,48 +70,54 @@ const ITEMS = [
   { keyBytes: 0, valueBytes: MAX_VALUE_BYTES, replicas: 3 }
 ]
 
-test.each(ITEMS)('the key history, with %j', async ({ keyBytes, valueBytes, replicas }) => {
-  await expectWithin(limits.MAX_KEY_CHANGE_BYTES, async () => {
-    let atMs = 0.5
-    const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => atMs++ })
-    // Until the history has turned over three times.
-    for (let n = 0; index.history.fromMs < (atMs * 3) / 4 || n < 20; n++) {
-      const key = keyOf(n, keyBytes)
-      replicasOf(key, valueBytes, n, replicas).forEach((replica, i) => index.written(NODES[i]!, replica))
-      // A query must not pin what it saw.
-      if (n === 0) await index.history.at(Infinity, 0, () => index.held())
-      for (const node of NODES) index.dropped(node, key)
-      index.losses.clear()
-    }
-    return index
-  })
-})
-
-test.each(ITEMS)('the stores of a process, with %j', async ({ keyBytes, valueBytes, replicas }) => {
-  const replicaBytes = 256 + 2 * keyBytes + valueBytes + 6
-  const most = Math.min(
-    limits.MAX_STORED_RECORDS,
-    limits.MAX_STORED_KEYS * replicas,
-    limits.MAX_STORED_BYTES / replicaBytes
-  )
-  await expectWithin(most * (replicaBytes + REPLICA_BYTES), () => {
-    const budget = new StoreBudget()
-    const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0, forgets: true })
-    const stores = NODES.map((node) => new StoreListener(new MemoryStore(), node, index, budget).store)
-    expect(() => {
-      for (let n = 0; ; n++) {
-        stores[0]!.check(replicas * valueBytes)
-        replicasOf(keyOf(n, keyBytes), valueBytes, n, replicas).forEach((replica, i) => stores[i]!.set(replica))
+test.each(ITEMS)(
+  'the key history stays within its memory limit, with %j',
+  async ({ keyBytes, valueBytes, replicas }) => {
+    await expectWithin(limits.MAX_KEY_CHANGE_BYTES, async () => {
+      let atMs = 0.5
+      const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => atMs++ })
+      // Until the history has turned over three times.
+      for (let n = 0; index.history.fromMs < (atMs * 3) / 4 || n < 20; n++) {
+        const key = keyOf(n, keyBytes)
+        replicasOf(key, valueBytes, n, replicas).forEach((replica, i) => index.written(NODES[i]!, replica))
+        // A query must not pin what it saw.
+        if (n === 0) await index.history.at(Infinity, 0, () => index.held())
+        for (const node of NODES) index.dropped(node, key)
+        index.losses.clear()
       }
-    }).toThrow('full')
-    // A running ring has built its sorted lists and Merkle trees.
-    for (const store of stores) store.tree.digest(NODES[0]!, NODES[0]!)
-    for (const store of stores) Array.from(store.range(NODES[0]!, NODES[0]!))
-    return stores
-  })
-})
+      return index
+    })
+  }
+)
 
-test.each([0, 100_000])('the recording, with batches of %i bytes', async (bytes) => {
+test.each(ITEMS)(
+  'the stores of a process stay within their memory limit, with %j',
+  async ({ keyBytes, valueBytes, replicas }) => {
+    const replicaBytes = 256 + 2 * keyBytes + valueBytes + 6
+    const most = Math.min(
+      limits.MAX_STORED_RECORDS,
+      limits.MAX_STORED_KEYS * replicas,
+      limits.MAX_STORED_BYTES / replicaBytes
+    )
+    await expectWithin(most * (replicaBytes + REPLICA_BYTES), () => {
+      const budget = new StoreBudget()
+      const index = new KeyIndex({ space: SPACE_160, wall: () => 0, atMs: () => 0, forgets: true })
+      const stores = NODES.map((node) => new StoreListener(new MemoryStore(), node, index, budget).store)
+      expect(() => {
+        for (let n = 0; ; n++) {
+          stores[0]!.check(replicas * valueBytes)
+          replicasOf(keyOf(n, keyBytes), valueBytes, n, replicas).forEach((replica, i) => stores[i]!.set(replica))
+        }
+      }).toThrow('full')
+      // A running ring has built its sorted lists and Merkle trees.
+      for (const store of stores) store.tree.digest(NODES[0]!, NODES[0]!)
+      for (const store of stores) Array.from(store.range(NODES[0]!, NODES[0]!))
+      return stores
+    })
+  }
+)
+
+test.each([0, 100_000])('the recording stays within its memory limit, with batches of %i bytes', async (bytes) => {
   // An idle lab would need months to fill the real limit with its smallest blocks.
   const limit = bytes === 0 ? MIB : limits.MAX_RECORDING_BYTES
   await expectWithin(limit, async () => {

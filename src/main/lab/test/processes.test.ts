@@ -61,7 +61,7 @@ test('a process cannot be paused on Windows, and the refusal gives that reason',
   expect(JSON.stringify(refused)).toContain('process cannot be paused on Windows')
 })
 
-test('a process announces nothing in a ring that stabilizes periodically only, even while it joins', async () => {
+test('a node in its own process sends no change announcements in a periodic-only ring, even while it joins', async () => {
   lab = processLab()
   const handle = vi.spyOn(ChordNode.prototype, 'handle')
   const announcements = () => handle.mock.calls.filter(([method]) => method === 'changed' || method === 'nudge')
@@ -78,7 +78,7 @@ test('a process announces nothing in a ring that stabilizes periodically only, e
   await expect.poll(announcements).not.toEqual([])
 })
 
-test('a process joins the ring, takes its keys, is paused, is killed, comes back, and leaves', async () => {
+test('a node in its own process can join, take keys, be paused, be killed, restart and leave', async () => {
   lab = processLab()
   const listener = new Listener(lab)
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 60 })
@@ -145,7 +145,7 @@ test('a process joins the ring, takes its keys, is paused, is killed, comes back
   expect(listener.gaps()).toEqual([])
 })
 
-test('with one copy, the keys of a process beside several threads are out of reach or lost like any others', async () => {
+test('with one copy, a node process’s keys count as unreachable when it hangs and as lost when it crashes', async () => {
   lab = processLab(undefined, 2, 1)
   const listener = new Listener(lab)
   await ok(lab, 'lab.start', { count: 4, ids: ['1', '2', '3', '4'].map((id) => id.repeat(40)), sampleKeys: 60 })
@@ -206,7 +206,7 @@ test('a start reports the keys that only a crashed process holds', async () => {
   await keysSettled(lab, 20)
 })
 
-test('a ring of processes alone answers, and ends with its lab, even if one is paused', async () => {
+test('a ring of only node processes serves requests, and all exit with the lab, even a paused one', async () => {
   lab = processLab()
   // All at once: one of them begins the ring.
   const nodes = await Promise.all([1, 2, 3].map(async () => (await ok(lab, 'node.add', { process: true })).node))
@@ -221,7 +221,7 @@ test('a ring of processes alone answers, and ends with its lab, even if one is p
   expect(pids.filter(isAlive)).toEqual([])
 })
 
-test('a ring of processes ends with its command: when killed, even if one is paused, or when asked to stop', async () => {
+test('node processes exit when their parent command is killed or stopped, even a paused one', async () => {
   lab = processLab()
   const ring = async (): Promise<{ command: ChildProcess; pids: number[] }> => {
     const command = spawn(process.execPath, [join(outDir, 'cli.cjs'), 'ring', '3', '--json'], { stdio: 'pipe' })

@@ -53,7 +53,7 @@ test('a Raft group of real nodes keeps its settings when its leader crashes, and
   expect((await ok(lab, 'lab.state', {})).health.services ?? []).toEqual([])
 })
 
-test('a member that crashed is removed, also when it is off the list of nodes', async () => {
+test('a crashed Raft member can be removed, even after the lab has forgotten the node', async () => {
   const leads = await leader()
   const [down, unlisted] = [0, 2, 3, 4].map(at).filter((id) => id !== leads) as [string, string]
   const members = async () => new Set((await views()).get(at(1))?.members.map(({ id }) => id))

@@ -96,7 +96,7 @@ test('any moment of a random run with faults, held messages and breakpoints is r
     expect(comparable((await ok(lab, 'record.moment', { atMs, events: 0 })).state), `at ${atMs}`).toEqual(state)
 })
 
-test('the batches between two moments are those that windows got, including calls', async () => {
+test('record.batches returns the batches that subscribers received between two moments, including calls', async () => {
   lab = virtualLab()
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
   const listener = new Listener(lab)

@@ -40,7 +40,7 @@ test.each([
   for (const { key, value } of read.snapshot.keys) expect((await ok(lab, 'key.get', { key })).value?.data).toBe(value)
 })
 
-test('settings and the recording of a run', async () => {
+test('the settings and a saved recording of release b89f95e open', async () => {
   labOf({ settingsFolder: copyOf('settings-b89f95e') })
   const { kept: saved, problem } = await ok(lab, 'settings.get', {})
   expect(problem).toBeNull()
@@ -58,7 +58,7 @@ test.each([
   { run: '2026-12-28T01-47-59.549Z-26869', nodes: 3, key: 'colour', value: 'blue' },
   // This lab was killed, so its last block is still open.
   { run: '2026-12-28T01-47-52.776Z-26834', nodes: 4, key: 'key-3', value: 'value of key-3' }
-])('settings and the recording of a run of 0.3.0: $run', async ({ run, nodes, key, value }) => {
+])('the settings and a saved recording of 0.3.0 open: $run', async ({ run, nodes, key, value }) => {
   labOf({ settingsFolder: copyOf('settings-31e42405') })
   const { kept: saved, problem } = await ok(lab, 'settings.get', {})
   expect([problem, saved]).toMatchObject([null, { nodes: 5, sampleKeys: 7, keepRecord: true, replicas: 2 }])
@@ -67,7 +67,7 @@ test.each([
   expect((await ok(lab, 'key.history', { key, atMs: record.toMs, of: record.of })).value?.data).toBe(value)
 })
 
-test('the recording of a failed level', async () => {
+test('the recording of a failed level from 0.3.0 opens', async () => {
   labOf({})
   const text = readFileSync(join(RELEASED, 'level-31e42405.torus.json'), 'utf8')
   const { snapshot, warning, flaws: errors, record } = await ok(lab, 'snapshot.read', { text })
@@ -78,7 +78,7 @@ test('the recording of a failed level', async () => {
   expect(events.length).toBeGreaterThan(0)
 })
 
-test('a data folder with nodes that ran in processes, and one copy of each key', async () => {
+test('a 0.3.0 data folder of node processes with one copy of each key opens with all its keys', async () => {
   labOf({ dataDir: copyOf('data-31e42405'), replicas: 1 })
   expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with their saved data.')
   const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
@@ -86,7 +86,7 @@ test('a data folder with nodes that ran in processes, and one copy of each key',
   expect(await valueOf('key-39')).toBeUndefined()
 })
 
-test('a data folder', async () => {
+test('a data folder of release b89f95e opens with all its keys', async () => {
   labOf({ dataDir: copyOf('data-b89f95e') })
   expect(await startRing(lab, { nodes: 0, sampleKeys: 0 })).toBe('4 nodes are back with their saved data.')
   const valueOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.data
@@ -95,7 +95,7 @@ test('a data folder', async () => {
   expect(lab.model.keys).toBe(59)
 })
 
-test('a data folder with Raft state and virtual nodes', async () => {
+test('a data folder of release d537b15 opens with its keys, Raft state and virtual nodes', async () => {
   labOf({ dataDir: copyOf('data-d537b15') })
   await startRing(lab, { nodes: 0, sampleKeys: 0 })
   const { nodes } = await settled(lab, 6)

@@ -6,7 +6,7 @@ import { ok, settled, virtualLab, waitFor } from './testing'
 let lab: Lab
 afterEach(() => lab.close())
 
-test('transfers, requests, held messages and faults say what the window has to know', async () => {
+test('the lab reports the details that the window shows of transfers, requests, held messages and faults', async () => {
   // On a busy computer, replicas would otherwise count as late.
   lab = virtualLab({ replicas: 3, rpcTimeoutMs: 10_000 })
   await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })

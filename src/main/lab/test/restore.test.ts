@@ -38,40 +38,43 @@ async function otherRing(): Promise<string> {
   return text
 }
 
-test.each([['reset'], ['start'], ['bulk']] as HostOp[][])('%s fails: the previous ring is back', async (op) => {
-  const text = await otherRing()
-  lab = failingLab()
-  const { nodes } = await ok(lab, 'lab.start', { count: 5, sampleKeys: 25 })
-  await ok(lab, 'key.put', { key: 'raw', value: { encoding: 'base64', data: '/wD+' }, ttlSeconds: 3600 })
-  await settled(lab, 5)
-  const { keysLost } = await ok(lab, 'node.crash', { node: nodes[1]! })
-  await settled(lab, 4)
-  await keysSettled(lab, 26 - keysLost)
-  await ok(lab, 'fault.set', { faults: [steadyDelay(nodes[0]!, null, 1)] })
-  await ok(lab, 'clock.set', { rate: 0.5 })
-  const before = substance(lab.model.state())
-  const values = await valuesOf(lab)
+test.each([['reset'], ['start'], ['bulk']] as HostOp[][])(
+  'if %s fails during a restore, the previous ring is restored',
+  async (op) => {
+    const text = await otherRing()
+    lab = failingLab()
+    const { nodes } = await ok(lab, 'lab.start', { count: 5, sampleKeys: 25 })
+    await ok(lab, 'key.put', { key: 'raw', value: { encoding: 'base64', data: '/wD+' }, ttlSeconds: 3600 })
+    await settled(lab, 5)
+    const { keysLost } = await ok(lab, 'node.crash', { node: nodes[1]! })
+    await settled(lab, 4)
+    await keysSettled(lab, 26 - keysLost)
+    await ok(lab, 'fault.set', { faults: [steadyDelay(nodes[0]!, null, 1)] })
+    await ok(lab, 'clock.set', { rate: 0.5 })
+    const before = substance(lab.model.state())
+    const values = await valuesOf(lab)
 
-  FailingHost.next = [op as HostOp]
-  const failure = await refusal(lab, 'snapshot.restore', { text, confirm: true })
-  expect(failure.code).toBe('unavailable')
-  expect(failure.message).toMatch(
-    new RegExp(`${op} failed on purpose.*; the previous ring is back: 4 nodes, ${26 - keysLost} keys$`)
-  )
-  expect(FailingHost.next).toEqual([])
-  await settled(lab, 4)
-  await keysSettled(lab, 26 - keysLost)
-  expect(substance(lab.model.state())).toEqual(before)
-  expect(await valuesOf(lab)).toEqual(values)
-  const { events } = await ok(lab, 'events.page', {})
-  expect(events.some((event) => event.type === 'error' && event.text.includes(`${op} failed on purpose`))).toBe(true)
+    FailingHost.next = [op as HostOp]
+    const failure = await refusal(lab, 'snapshot.restore', { text, confirm: true })
+    expect(failure.code).toBe('unavailable')
+    expect(failure.message).toMatch(
+      new RegExp(`${op} failed on purpose.*; the previous ring is back: 4 nodes, ${26 - keysLost} keys$`)
+    )
+    expect(FailingHost.next).toEqual([])
+    await settled(lab, 4)
+    await keysSettled(lab, 26 - keysLost)
+    expect(substance(lab.model.state())).toEqual(before)
+    expect(await valuesOf(lab)).toEqual(values)
+    const { events } = await ok(lab, 'events.page', {})
+    expect(events.some((event) => event.type === 'error' && event.text.includes(`${op} failed on purpose`))).toBe(true)
 
-  // The failed attempt does not block the next one.
-  expect((await ok(lab, 'snapshot.restore', { text, confirm: true })).nodes).toHaveLength(2)
-  await keysSettled(lab, 10)
-})
+    // The failed attempt does not block the next one.
+    expect((await ok(lab, 'snapshot.restore', { text, confirm: true })).nodes).toHaveLength(2)
+    await keysSettled(lab, 10)
+  }
+)
 
-test('when neither ring starts, the message says so, and the previous ring stays parked until it is reopened', async () => {
+test('if neither the restored nor the previous ring starts, that is reported and the previous one stays parked', async () => {
   const text = await otherRing()
   lab = failingLab()
   const { nodes } = await ok(lab, 'lab.start', { count: 2, sampleKeys: 5 })

@@ -42,7 +42,7 @@ afterAll(() => rings.end())
 
 describe.each([1, 3])('with copies: %i', (replicas) => {
   test.each(['gone', 'nonsense'])(
-    'the first file of a folder is %s: it is mended, and set aside as it was',
+    'a folder whose CURRENT file is %s is recovered, and the original is quarantined',
     async (how) => {
       const folder = rings.folder(replicas)
       const [node = ''] = idsIn(folder)
@@ -91,7 +91,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await expectSaved(rings, folder, replicas)
   })
 
-  test('a folder that another program has open comes back when it is free, in the same run', async () => {
+  test('a node whose folder another program has locked is skipped, and can restart once the lock is released', async () => {
     const folder = rings.folder(replicas)
     const [, node = ''] = idsIn(folder)
     const program = new ClassicLevel(join(folder, 'nodes', node))
@@ -117,7 +117,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
     await expectSaved(rings, folder, replicas)
   })
 
-  test('a start that fails for all, and one that the end of the lab cuts short, leave everything', async () => {
+  test('a start that fails for all nodes, or is interrupted by closing the lab, leaves the saved ring intact', async () => {
     const folder = rings.folder(replicas)
     const others = idsIn(folder).map((node) => new ClassicLevel(join(folder, 'nodes', node)))
     await Promise.all(others.map((other) => other.open()))
@@ -192,7 +192,7 @@ describe.each([1, 3])('with copies: %i', (replicas) => {
   })
 })
 
-test('with nodes in several threads it is the same', async () => {
+test('with several threads, the saved ring survives a locked folder, a temporary ring and a failed restore', async () => {
   const folder = rings.folder(1)
   const [node = ''] = idsIn(folder)
   const program = new ClassicLevel(join(folder, 'nodes', node))
@@ -212,7 +212,7 @@ test('with nodes in several threads it is the same', async () => {
 })
 
 test.each(['reset', 'replace begin', 'start', 'bulk', 'replace end'])(
-  'a restore that fails at %s brings everything back',
+  'a restore that fails at %s rolls back to the previous ring',
   async (step) => {
     const folder = rings.folder(1)
     const lab = rings.lab(folder, 1)
@@ -228,7 +228,7 @@ test.each(['reset', 'replace begin', 'start', 'bulk', 'replace end'])(
   }
 )
 
-test('a restore that finds the remains of an older one is refused, and everything is there', async () => {
+test('a restore is refused if an earlier one left nodes.before behind, and the saved ring stays intact', async () => {
   const folder = rings.folder(1)
   mkdirSync(join(folder, 'nodes.before', 'a1'), { recursive: true })
   const lab = rings.lab(folder, 1)
@@ -241,7 +241,7 @@ test('a restore that finds the remains of an older one is refused, and everythin
   await expectSaved(rings, folder, 1)
 })
 
-test('a restore that the end of the lab cuts short leaves one of both rings whole', async () => {
+test('a restore interrupted by closing the lab leaves either the old or the new ring intact', async () => {
   for (const afterMs of [5, 50, 150, 400]) {
     const folder = rings.folder(1)
     const lab = rings.lab(folder, 1)
@@ -275,7 +275,7 @@ test('a restored ring replaces the old one, and other files in the folder stay',
   await vi.waitFor(() => expect(next.model.keys).toBe(20))
 })
 
-test('a restore deletes no ring that the lab has not shown', async () => {
+test('a restore moves aside, instead of deleting, the folders of a ring that the lab never opened', async () => {
   const folder = rings.folder(1)
   const unseen = idsIn(folder).map((id) => `${id}.forgotten-1`)
   await ok(rings.lab(folder, 1), 'snapshot.restore', { text: otherRing, confirm: true })
@@ -315,7 +315,7 @@ test('forgetting a node deletes its keys only with confirmation', async () => {
   expect(reported).toContain(`records of ${one} stay on disk: ${join(folder, 'nodes', one)}.forgotten-1`)
 })
 
-test('a reset deletes what its ring keeps, and nothing that another program has open', async () => {
+test('a reset deletes its ring’s folders, except one that another program has locked', async () => {
   const folder = rings.folder(1)
   const [node = ''] = idsIn(folder)
   const program = new ClassicLevel(join(folder, 'nodes', node))

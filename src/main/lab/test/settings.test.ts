@@ -55,12 +55,12 @@ describe('a settings file', () => {
     expect(readdirSync(folder)).toEqual(['settings.json'])
   })
 
-  it('may leave out what it does not know', () => {
+  it('may omit settings, which then take their defaults', () => {
     written({ format: 'torus-lab-settings', version: 1, nodes: 3 })
     expect(openSettings(folder).view()).toMatchObject({ kept: { ...DEFAULT_SAVED_SETTINGS, nodes: 3 }, problem: null })
   })
 
-  it('may be the example of the docs', () => {
+  it('is accepted as shown in docs/reference/settings.md', () => {
     written(/```jsonc\n([^`]+)```/.exec(readFileSync('docs/reference/settings.md', 'utf8'))?.[1])
     expect(openSettings(folder).view()).toMatchObject({ kept: { nodes: 8, keepData: true }, problem: null })
   })
@@ -172,7 +172,7 @@ it('an overridden number of copies lasts for the run, is not saved, and ends whe
 })
 
 describe('the settings of a lab', () => {
-  it('refuse what is out of bounds, by name, and change nothing', async () => {
+  it('refuse an out-of-range value with an error that names it, and change nothing', async () => {
     const lab = inlineLab()
     expect((await refusal(lab, 'settings.set', { nodes: -1 })).message).toContain('settings.set nodes')
     expect((await refusal(lab, 'settings.set', { stabilizeIntervalMs: 99 })).message).toContain(': 99')
@@ -182,7 +182,7 @@ describe('the settings of a lab', () => {
     await lab.close()
   })
 
-  it('are those that the next lab of the folder begins with', async () => {
+  it('are saved for the next lab that uses the folder, and can be reset', async () => {
     const connect = (options: HostOptions) => new InlineHost(options)
     const options = { connect, protoDir: PROTO_DIR, settingsFolder: folder }
     const first = createLab(options)

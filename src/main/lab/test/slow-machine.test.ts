@@ -8,7 +8,7 @@ import { ok, settled } from './testing'
 const READING_MS = 0.4
 const ADDED = 24
 
-test('all nodes of Add many serve when it answers, and the ring becomes ideal', async () => {
+test('on a slow machine, all nodes are running when node.addMany returns, and the ring becomes ideal', async () => {
   const lab = new VirtualLab({ time: new VirtualTime(undefined, READING_MS), settings: { replicas: 3 } })
   onTestFinished(() => lab.close())
   await ok(lab, 'lab.start', { count: 12, sampleKeys: 20 })

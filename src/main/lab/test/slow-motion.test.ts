@@ -127,7 +127,7 @@ describe('the slow clock', () => {
     expect(redact(copy, { showsValues: false, isProgram: false })).toEqual({ ...copy, fields: {} })
   })
 
-  test('a recorded scenario has no trace of it, and a reset ends it', async () => {
+  test('slow motion is left out of a recorded scenario, and a reset ends it', async () => {
     const { lab } = await started()
     await ok(lab, 'scenario.record', { on: true })
     await ok(lab, 'clock.slow', { paused: true })
@@ -142,7 +142,7 @@ describe('the slow clock', () => {
     expect(lab.model.clock).toEqual(REAL_TIME)
   })
 
-  test('it ends with the 65th node, and then is refused', async () => {
+  test('slow motion is refused once the ring has 65 nodes', async () => {
     const lab = virtualLab()
     onTestFinished(() => lab.close())
     await ok(lab, 'lab.start', { count: 64 })
@@ -186,7 +186,7 @@ describe('interfering', () => {
     }
   })
 
-  test('steps go through a join change by change, and end soon on a ring at rest', async () => {
+  test('clock.next advances a join one change at a time, and returns soon on an idle ring', async () => {
     const { lab, events } = await started()
     expect((await refusal(lab, 'clock.next', {})).code).toBe('conflict')
     await ok(lab, 'clock.slow', { paused: true, automatic: true })

@@ -61,21 +61,24 @@ describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission
   })
 
   describe.each([1, 3])('with copies: %i', (replicas) => {
-    test.each(DISK_ERRORS)('a start on a disk that is %s leaves all for the next one', async (_, begin, end, why) => {
-      const disk = smallDisk('size=4m,nr_inodes=400')
-      const folder = rings.folder(replicas, join(disk, 'data'))
-      const nodes = readdirSync(join(folder, 'nodes'))
-      begin(disk)
-      for (const _again of [1, 2]) {
-        expect(await rings.open(rings.lab(folder, replicas))).toMatch(why)
-        await rings.close()
-        expect(readdirSync(join(folder, 'nodes'))).toEqual(nodes)
+    test.each(DISK_ERRORS)(
+      'a start on a disk that is %s leaves the saved ring intact for the next start',
+      async (_, begin, end, why) => {
+        const disk = smallDisk('size=4m,nr_inodes=400')
+        const folder = rings.folder(replicas, join(disk, 'data'))
+        const nodes = readdirSync(join(folder, 'nodes'))
+        begin(disk)
+        for (const _again of [1, 2]) {
+          expect(await rings.open(rings.lab(folder, replicas))).toMatch(why)
+          await rings.close()
+          expect(readdirSync(join(folder, 'nodes'))).toEqual(nodes)
+        }
+        end(disk)
+        await expectSaved(rings, folder, replicas)
       }
-      end(disk)
-      await expectSaved(rings, folder, replicas)
-    })
+    )
 
-    test('a ring whose disk fills up answers that it is unavailable, and why; then it goes on', async () => {
+    test('a full disk makes writes fail as unavailable with the reason, and they succeed once there is space', async () => {
       const disk = smallDisk('size=4m')
       const folder = rings.folder(replicas, join(disk, 'data'))
       const lab = rings.lab(folder, replicas)
@@ -95,7 +98,7 @@ describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission
     })
   })
 
-  test('a folder that was begun on a full disk is no obstacle later', async () => {
+  test('a folder whose creation failed on a full disk opens once there is space', async () => {
     const disk = smallDisk('size=1m')
     const openOne = (name: string) => openDiskStore(join(disk, name), 'a1', { onError: () => undefined })
     const begun = new Set<string>()

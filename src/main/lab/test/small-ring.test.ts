@@ -45,7 +45,7 @@ test('in the paper’s ring, N8 finds K54 by N42 and N51, unless successor lists
   expect((await refusal(lab, 'node.add', { id: '26' })).message).toBe('duplicate id: N38')
 })
 
-test('a new ring is the user’s own: it is saved with its width and variant, also in snapshots', async () => {
+test('a new ring’s id width and routing variant are saved in the data folder and in snapshots', async () => {
   const first = labIn('own')
   await ok(first, 'lab.start', { count: 2 })
   await startPaperRing(first)
@@ -97,7 +97,7 @@ const lessonOf = (ring: object, act: object[] = []) =>
     frames: [{ title: 'One', text: 'One.', act }]
   })
 
-test('a lesson has its own width, whatever that of the user’s ring', async () => {
+test('a lesson uses its own id width, and the user’s ring gets its width back afterwards', async () => {
   const lab = labIn('lesson', 4)
   await ok(lab, 'lab.start', { count: 2 })
   const io: LessonIo = {

@@ -56,7 +56,7 @@ test('reads entries and snapshots, and says what is wrong with others', async ()
   await expect(reader.read('snapshot', { text })).rejects.toMatchObject({ code: 'cancelled' })
 })
 
-test('writes a span while the lab answers, says how far it is, and can be cancelled', async () => {
+test('an export runs as a task that reports progress and can be cancelled', async () => {
   const lab = labWith(threadedReader(entry))
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 20 })
   const { text } = await ok(lab, 'record.export', { format: 'otlp' })
@@ -84,7 +84,7 @@ const hostile: [name: string, text: () => string, message: RegExp][] = [
   ]
 ]
 
-test.each(hostile)('while %s is read, the lab answers', async (_name, text, message) => {
+test.each(hostile)('the lab answers other commands while it reads %s', async (_name, text, message) => {
   const lab = labWith(threadedReader(entry))
   const order: string[] = []
   const read = refusal(lab, 'snapshot.read', { text: text() }).then((failure) => {
@@ -107,7 +107,7 @@ test('a thread that takes too much time or memory is ended, and the next text is
   await expect(small.read('snapshot', { text: '[]' })).rejects.toThrow('snapshot is not an object: []')
 })
 
-test('closing ends what is read', async () => {
+test('closing the lab cancels a read in progress', async () => {
   const lab = labWith(threadedReader(entry))
   const read = refusal(lab, 'snapshot.read', { text: `"${'s'.repeat(100_000_000)}"` })
   // The thread is there once another command was answered.

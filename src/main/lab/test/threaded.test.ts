@@ -53,7 +53,7 @@ test('a live ring on two threads goes from several copies of each record to one 
   expect((await ok(lab, 'node.crash', { node: victim })).keysLost).toBe(0)
 })
 
-test('a threaded lab does what an inline one does, and its stream has no gaps', async () => {
+test('a threaded lab runs commands as an inline one does, and its update stream has no gaps', async () => {
   lab = createLab({ connect: threadedHost(hostEntry), protoDir: PROTO_DIR })
   const listener = new Listener(lab)
   const { nodes } = await ok(lab, 'lab.start', { count: 5, sampleKeys: 40 })
@@ -76,7 +76,7 @@ test('a threaded lab does what an inline one does, and its stream has no gaps', 
   expect(listener.gaps()).toEqual([])
 })
 
-test('a host that exits is reported, its nodes are crashed and their keys lost, and the lab goes on', async () => {
+test('when a host exits, its nodes count as crashed and their keys as lost, and the lab keeps working', async () => {
   const hosts: WorkerHost[] = []
   const startedAt = Date.now()
   const connect = (settings: typeof DEFAULT_SETTINGS): WorkerHost => {

@@ -61,7 +61,7 @@ test('a small ring has one thread, a large one has one per CPU, and no two nodes
   expect(threadsFor(undefined, 1000, 160)).toBe(1)
 })
 
-test('keys that move between threads are lost nowhere, and counted once', async () => {
+test('keys that migrate between threads are not lost, and are counted once', async () => {
   const { lab, hosts } = labOver(2)
   const listener = new Listener(lab)
   const { nodes } = await ok(lab, 'lab.start', { count: 6, sampleKeys: 80 })
@@ -125,7 +125,7 @@ test('with several copies each key counts once, and none is lost while one of th
   expect([lab.model.keys, lab.model.health.lostKeys]).toEqual([40, 0])
 })
 
-test('a thread that ends takes its own nodes with it, and they can come back', async () => {
+test('when a thread exits, only its nodes crash, and they can be restarted', async () => {
   const { lab, hosts } = labOver(2)
   await ok(lab, 'lab.start', { count: 6, sampleKeys: 60 })
   await settled(lab, 6)
@@ -154,7 +154,7 @@ test('a reset leaves one working thread, whichever exited before, and no node jo
   await keysSettled(lab, 5)
 })
 
-test('key history from before there were several threads is lost with the first thread, and the error says so', async () => {
+test('key history from before a second thread started is lost with the first thread, and the error says why', async () => {
   const { lab, hosts } = labOver(2)
   const { nodes } = await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 })
   await keysSettled(lab, 5)
@@ -173,7 +173,7 @@ test('key history from before there were several threads is lost with the first 
   await isGone()
 })
 
-test('nodes and keys of all threads are there again in the next run, in whichever thread', async () => {
+test('the next run restores the nodes and keys of all threads, even with fewer threads', async () => {
   const dataDir = await mkdtemp(join(tmpdir(), 'threads-'))
   closing.push(() => rm(dataDir, { recursive: true, force: true }))
   const { lab } = labOver(2, { dataDir })
@@ -191,7 +191,7 @@ test('nodes and keys of all threads are there again in the next run, in whicheve
   await keysSettled(next, keys)
 })
 
-test('a task of several threads is one task, and an id is taken in all of them', async () => {
+test('a task across threads is reported as one task, and a node id is unique across threads', async () => {
   const { lab } = labOver(3)
   const { nodes } = await ok(lab, 'lab.start', { count: 3, sampleKeys: 0 })
   const { task } = await ok(lab, 'key.generate', { count: 301, prefix: 'k' })

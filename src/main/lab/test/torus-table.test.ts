@@ -59,7 +59,7 @@ async function writingDuring(work: () => Promise<unknown>): Promise<string[]> {
   return acknowledged
 }
 
-test('keys of an owner that is killed, and of the next one when there are new copies: none is lost', async () => {
+test('with three copies, no key is lost when two owners crash with a repair in between', async () => {
   await lab.close()
   lab = inlineLab({ replicas: 3 })
   await ok(lab, 'lab.start', { count: 5 })
@@ -78,7 +78,7 @@ test('keys of an owner that is killed, and of the next one when there are new co
   expect(lab.model.state()).toMatchObject({ keys: 500, health: { lostKeys: 0 } })
 })
 
-test('keys of a node that gets SIGTERM: none is lost', async () => {
+test('no key is lost when a node leaves gracefully', async () => {
   await ok(lab, 'lab.start', { count: 3 })
   const keys = await putAll(300)
   // Ids are random, so pick a node that has a key.
@@ -89,21 +89,21 @@ test('keys of a node that gets SIGTERM: none is lost', async () => {
   expect(await unreadable(keys)).toEqual([])
 })
 
-test('writes that are acknowledged while a node joins: none is lost', async () => {
+test('no write acknowledged during a join is lost', async () => {
   await ok(lab, 'lab.start', { count: 4 })
   const keys = await writingDuring(() => ok(lab, 'node.add', {}))
   expect(keys.length).toBeGreaterThan(0)
   expect(await unreadable(keys)).toEqual([])
 })
 
-test('keys after two joins back to back: all are readable', async () => {
+test('all keys are readable after two concurrent joins', async () => {
   await ok(lab, 'lab.start', { count: 3 })
   const keys = await putAll(500)
   await Promise.all([ok(lab, 'node.add', {}), ok(lab, 'node.add', {})])
   expect(await unreadable(keys)).toEqual([])
 })
 
-test('a key that was deleted stays so when its owner dies, and when that one is back', async () => {
+test('a deleted key stays deleted when its owner crashes and restarts', async () => {
   await ok(lab, 'lab.start', { count: 4 })
   const owner = (await put('gone', 'x')).owner as string
   await ok(lab, 'key.delete', { key: 'gone' })
@@ -114,7 +114,7 @@ test('a key that was deleted stays so when its owner dies, and when that one is 
   expect(await get('gone')).toBeNull()
 })
 
-test('writes while one of four nodes is hung, with three copies: done, or in doubt at once; all go on without it', async () => {
+test('with three copies and a hung node, writes first succeed, time out or are in doubt, and then all succeed', async () => {
   await lab.close()
   lab = inlineLab({ replicas: 3 })
   await ok(lab, 'lab.start', { count: 4 })
@@ -137,7 +137,7 @@ test('writes while one of four nodes is hung, with three copies: done, or in dou
   expect((await ok(lab, 'key.list', {})).rows.filter(({ key }) => key.startsWith('2:')).length).toBe(40)
 })
 
-test('a join whose range holds 8 MB is finished', async () => {
+test('a join completes with 8 MB of values in the ring, and all stay readable', async () => {
   await ok(lab, 'lab.start', { count: 1 })
   const data = 'x'.repeat(512 * 1024)
   for (let i = 0; i < 16; i++) await put(`large:${i}`, data)
@@ -146,7 +146,7 @@ test('a join whose range holds 8 MB is finished', async () => {
   for (let i = 0; i < 16; i++) expect((await get(`large:${i}`))?.length).toBe(data.length)
 })
 
-test('a time to live is kept, also by a key that moved', async () => {
+test('keys expire by their TTL, even after a join has moved them', async () => {
   await ok(lab, 'lab.start', { count: 1 })
   await Promise.all(Array.from({ length: 32 }, (_, i) => put(`short:${i}`, 'x', 1)))
   await put('long', 'x', 3600)

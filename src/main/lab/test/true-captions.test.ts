@@ -146,18 +146,21 @@ const ACTIONS: Readonly<Record<string, (run: Run) => Promise<void>>> = {
 
 const CASES = Array.from({ length: SEEDS }, (_, i) => ({ seed: i + 1, replicas: i % 2 === 0 ? 3 : 1 }))
 
-test.each(CASES)('every caption is true with seed $seed and $replicas copies', async ({ seed, replicas }) => {
-  lab = new VirtualLab({ seed, settings: { replicas } })
-  const run = new Run(seed)
-  await ok(lab, 'lab.start', { count: 14 })
-  for (let i = 0; i < 60; i++) {
-    run.keys.add(`key:${i}`)
-    await ok(lab, 'key.put', { key: `key:${i}`, value })
+test.each(CASES)(
+  'every caption agrees with the ring’s state, with seed $seed and $replicas copies',
+  async ({ seed, replicas }) => {
+    lab = new VirtualLab({ seed, settings: { replicas } })
+    const run = new Run(seed)
+    await ok(lab, 'lab.start', { count: 14 })
+    for (let i = 0; i < 60; i++) {
+      run.keys.add(`key:${i}`)
+      await ok(lab, 'key.put', { key: `key:${i}`, value })
+    }
+    await run.rest()
+    for (const action of run.some(Object.values(ACTIONS), Object.keys(ACTIONS).length)) await action(run)
+    expect([...run.errors]).toEqual([])
+    const captions = [...run.captions].join('\n')
+    for (const words of ['5 nodes joined', '4 nodes crashed', 'not closed the gap', 'one ring again', 'answers again'])
+      expect(captions).toContain(words)
   }
-  await run.rest()
-  for (const action of run.some(Object.values(ACTIONS), Object.keys(ACTIONS).length)) await action(run)
-  expect([...run.errors]).toEqual([])
-  const captions = [...run.captions].join('\n')
-  for (const words of ['5 nodes joined', '4 nodes crashed', 'not closed the gap', 'one ring again', 'answers again'])
-    expect(captions).toContain(words)
-})
+)

@@ -17,20 +17,23 @@ test.each([
   [1, 'gone'],
   [3, 'gone'],
   [1, 'damaged']
-])('with copies: %i, and its list of nodes %s, a ring is back with all keys, and says so', async (replicas, how) => {
-  const folder = rings.folder(replicas)
-  if (how === 'gone') rmSync(join(folder, 'lab'), { recursive: true })
-  else writeFileSync(join(folder, 'lab', 'CURRENT'), 'nonsense')
-  const lab = rings.lab(folder, replicas)
-  const message = await rings.open(lab)
-  expect(message).toContain('4 nodes are back with their saved data. List of nodes and ring settings are missing: ')
-  expect(message).toContain(`rebuilt from the folders of 4 nodes in ${join(folder, 'nodes')}.`)
-  expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
-  await expectAll(lab)
-  await expectSaved(rings, folder, replicas)
-})
+])(
+  'with copies: %i, and its node list %s, a ring is rebuilt from the node folders with all keys',
+  async (replicas, how) => {
+    const folder = rings.folder(replicas)
+    if (how === 'gone') rmSync(join(folder, 'lab'), { recursive: true })
+    else writeFileSync(join(folder, 'lab', 'CURRENT'), 'nonsense')
+    const lab = rings.lab(folder, replicas)
+    const message = await rings.open(lab)
+    expect(message).toContain('4 nodes are back with their saved data. List of nodes and ring settings are missing: ')
+    expect(message).toContain(`rebuilt from the folders of 4 nodes in ${join(folder, 'nodes')}.`)
+    expect(existsSync(join(folder, 'lab.damaged-1'))).toBe(how === 'damaged')
+    await expectAll(lab)
+    await expectSaved(rings, folder, replicas)
+  }
+)
 
-test('the width of a small circle is found by its keys', async () => {
+test('the id width of a ring whose node list is lost is inferred from its keys', async () => {
   const folder = join(rings.parent, 'small')
   const small = rings.lab(folder, 1, { settings: { bits: 10 } })
   await ok(small, 'lab.start', { count: 3, sampleKeys: 20 })
@@ -42,7 +45,7 @@ test('the width of a small circle is found by its keys', async () => {
   expect(lab.model.keys).toBe(20)
 })
 
-test('a folder that holds something else is refused, and left as it is', async () => {
+test('a data folder with unrelated files is refused and left unchanged', async () => {
   const folder = join(rings.parent, 'thesis')
   mkdirSync(join(folder, 'chapters'), { recursive: true })
   writeFileSync(join(folder, 'thesis.tex'), 'dear')
@@ -52,7 +55,7 @@ test('a folder that holds something else is refused, and left as it is', async (
   expect(readdirSync(folder)).toEqual(['chapters', 'thesis.tex'])
 })
 
-test('notes beside a ring are no obstacle, nor is what a system puts into each disk', async () => {
+test('a data folder may hold other files beside a ring, and a new one may hold lost+found', async () => {
   const folder = rings.folder(1)
   writeFileSync(join(folder, 'notes.txt'), 'mine')
   await expectSaved(rings, folder, 1)

@@ -50,7 +50,7 @@ test('one seed gives the same recording twice, even side by side, and another se
   expect(other).not.toBe(first)
 })
 
-test('virtual time stands still during outside work', async () => {
+test('virtual time does not advance during real asynchronous work', async () => {
   const lab = closedAfterTest(new VirtualLab())
   await ok(lab, 'lab.start', { count: 2 })
   const { time } = lab

@@ -36,49 +36,58 @@ async function randomRing(seed: number) {
   return { lab, pick, running, request }
 }
 
-test.each(SEEDS)('seed %i: membership changes, and requests before and during them', async (seed) => {
-  const { lab, pick, running, request } = await randomRing(seed)
-  for (let i = 0; i < 4; i++) await request()
-  await ok(lab, 'node.add', {})
-  await request()
-  await latest(lab, 'join')
-  for (const kind of ['leave', 'crash', 'hang'] as const) {
-    const node = pick(running())
-    await ok(lab, `node.${kind}`, { node })
-    await request(pick(running().filter((id) => id !== node)))
-    expect((await latest(lab, kind)).steps.length).toBeGreaterThan(1)
-    if (kind === 'hang') await ok(lab, 'node.resume', { node })
+test.each(SEEDS)(
+  'seed %i: membership changes, and requests before and during them, get valid walkthroughs',
+  async (seed) => {
+    const { lab, pick, running, request } = await randomRing(seed)
+    for (let i = 0; i < 4; i++) await request()
+    await ok(lab, 'node.add', {})
+    await request()
+    await latest(lab, 'join')
+    for (const kind of ['leave', 'crash', 'hang'] as const) {
+      const node = pick(running())
+      await ok(lab, `node.${kind}`, { node })
+      await request(pick(running().filter((id) => id !== node)))
+      expect((await latest(lab, kind)).steps.length).toBeGreaterThan(1)
+      if (kind === 'hang') await ok(lab, 'node.resume', { node })
+    }
+    await latest(lab, 'resume')
   }
-  await latest(lab, 'resume')
-})
+)
 
-test.each(SEEDS.filter((seed) => seed % 2 === 0))('seed %i: a partition, its healing, and many nodes', async (seed) => {
-  const { lab, pick, running, request } = await randomRing(seed)
-  const nodes = pick([running().slice(0, 1), running().slice(1, 3), running().filter((_, i) => i % 2 === 0)])
-  await ok(lab, 'fault.preset', { preset: 'split-brain', nodes })
-  await request()
-  expect((await latest(lab, 'partition')).steps.length).toBeGreaterThan(3)
-  await request()
-  await ok(lab, 'fault.clear', {})
-  await latest(lab, 'heal')
-  const act = pick(['crash', 'leave', 'add'] as const)
-  if (act === 'add') await ok(lab, 'node.addMany', { count: 3 })
-  else await ok(lab, 'node.bulk', { act, nodes: running().slice(0, 3), confirm: true })
-  await lab.time.pass(100)
-  const events = eventsOf(lab)
-  await read(lab, subjectAt(events, events.filter(({ type }) => type === 'user').at(-1)!.seq)!)
-})
-
-test.each(SEEDS.filter((seed) => seed % 3 === 0))('seed %i: Raft elections and commits', async (seed) => {
-  const { lab, pick, running } = await randomRing(seed)
-  const [node, ...nodes] = running().slice(0, pick([3, 5]))
-  const leader = () => running().find((id) => lab.model.nodes.get(id)!.services?.raft?.role === 'leader')
-  await ok(lab, 'node.order', { node: node!, order: { raft: { do: 'form', nodes } } })
-  for (let term = 0; term < 2; term++) {
-    expect(await lab.time.until(() => leader() !== undefined, 30_000)).toBe(true)
-    await latest(lab, 'election')
-    await ok(lab, 'node.order', { node: leader()!, order: { raft: { do: 'set', name: 'config/a', value: 'b' } } })
-    await latest(lab, 'commit')
-    await ok(lab, 'node.crash', { node: leader()! })
+test.each(SEEDS.filter((seed) => seed % 2 === 0))(
+  'seed %i: a partition, its healing and a bulk action get valid walkthroughs',
+  async (seed) => {
+    const { lab, pick, running, request } = await randomRing(seed)
+    const nodes = pick([running().slice(0, 1), running().slice(1, 3), running().filter((_, i) => i % 2 === 0)])
+    await ok(lab, 'fault.preset', { preset: 'split-brain', nodes })
+    await request()
+    expect((await latest(lab, 'partition')).steps.length).toBeGreaterThan(3)
+    await request()
+    await ok(lab, 'fault.clear', {})
+    await latest(lab, 'heal')
+    const act = pick(['crash', 'leave', 'add'] as const)
+    if (act === 'add') await ok(lab, 'node.addMany', { count: 3 })
+    else await ok(lab, 'node.bulk', { act, nodes: running().slice(0, 3), confirm: true })
+    await lab.time.pass(100)
+    const events = eventsOf(lab)
+    await read(lab, subjectAt(events, events.filter(({ type }) => type === 'user').at(-1)!.seq)!)
   }
-})
+)
+
+test.each(SEEDS.filter((seed) => seed % 3 === 0))(
+  'seed %i: Raft elections and commits get valid walkthroughs',
+  async (seed) => {
+    const { lab, pick, running } = await randomRing(seed)
+    const [node, ...nodes] = running().slice(0, pick([3, 5]))
+    const leader = () => running().find((id) => lab.model.nodes.get(id)!.services?.raft?.role === 'leader')
+    await ok(lab, 'node.order', { node: node!, order: { raft: { do: 'form', nodes } } })
+    for (let term = 0; term < 2; term++) {
+      expect(await lab.time.until(() => leader() !== undefined, 30_000)).toBe(true)
+      await latest(lab, 'election')
+      await ok(lab, 'node.order', { node: leader()!, order: { raft: { do: 'set', name: 'config/a', value: 'b' } } })
+      await latest(lab, 'commit')
+      await ok(lab, 'node.crash', { node: leader()! })
+    }
+  }
+)

@@ -61,13 +61,13 @@ test.each([
   ['crash', 'crash', 'node.crash', { node: 'N32' }, {}],
   ['crash-one-copy', 'crash', 'node.crash', { node: 'N32' }, { replicas: 1 }],
   ['leave', 'leave', 'node.leave', { node: 'N32' }, {}]
-] as const)('%s', async (name, kind, command, request, settings) => {
+] as const)('the walkthrough of %s matches its transcript', async (name, kind, command, request, settings) => {
   const lab = await paperRing(settings)
   await ok(lab, command, request as never)
   await expectTranscript(name, await latest(lab, kind))
 })
 
-test('hang and resume', async () => {
+test('the walkthroughs of a hang and a resume match their transcripts', async () => {
   const lab = await paperRing()
   await ok(lab, 'node.hang', { node: 'N32' })
   await expectTranscript('hang', await latest(lab, 'hang'))
@@ -75,14 +75,14 @@ test('hang and resume', async () => {
   await expectTranscript('resume', await latest(lab, 'resume'))
 })
 
-test('a request that fails', async () => {
+test('the walkthrough of a failed get matches its transcript', async () => {
   const lab = await paperRing({ replicas: 1 })
   await ok(lab, 'node.hang', { node: 'N32' })
   await send(lab, 'key.get', { key: 'corn', from: 'N8' })
   await expectTranscript('get-failed', await latest(lab, 'request'))
 })
 
-test('partition and heal', async () => {
+test('the walkthroughs of a partition and its healing match their transcripts', async () => {
   const lab = await paperRing()
   await ok(lab, 'fault.preset', { preset: 'split-brain', nodes: ['N8', 'N14', 'N21'] })
   await expectTranscript('partition', await latest(lab, 'partition'))
@@ -91,7 +91,7 @@ test('partition and heal', async () => {
   await expectTranscript('heal', await latest(lab, 'heal'))
 })
 
-test('a Raft election and a commit', async () => {
+test('the walkthroughs of a Raft election and a commit match their transcripts', async () => {
   const lab = await paperRing()
   await ok(lab, 'node.order', { node: 'N8', order: { raft: { do: 'form', nodes: PAPER_RING.ids.slice(2, 4) } } })
   await lab.time.pass(3000)
@@ -104,7 +104,7 @@ test('a Raft election and a commit', async () => {
   await expectTranscript('commit', await latest(lab, 'commit'))
 })
 
-test('many nodes', async () => {
+test('the walkthrough of three simultaneous crashes matches its transcript', async () => {
   const lab = await paperRing()
   await ok(lab, 'node.bulk', { act: 'crash', nodes: ['N14', 'N32', 'N51'], confirm: true })
   await lab.time.pass(100)

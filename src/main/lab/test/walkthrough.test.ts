@@ -221,7 +221,7 @@ test('many crashes give one summary, and each still has its own walkthrough', as
   )
 })
 
-test('a walkthrough names what interfered, has no step without its event, and says when the messages are gone', async () => {
+test('a walkthrough notes concurrent actions, omits steps without events, and reports dropped messages', async () => {
   const { lab } = await ringAtRest(TEN)
   await ok(lab, 'fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 20 }] })
   const { state } = await ok(lab, 'record.moment', { atMs: lab.model.atMs() })
@@ -280,7 +280,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12])('seed %i: names and numbers a
   }
 })
 
-test('every routine fits the panel', () => {
+test('every pseudocode routine has at most 8 distinct lines of at most 39 characters', () => {
   for (const routine of Object.keys(PSEUDOCODE) as (keyof typeof PSEUDOCODE)[]) {
     const { lines } = code(routine, null, [])
     expect([lines.length <= 8, lines.filter(({ length }) => length > 39), new Set(lines).size], routine).toEqual([
@@ -291,7 +291,7 @@ test('every routine fits the panel', () => {
   }
 })
 
-test('a join right after a restore is told alone, although a restored node joined an earlier ring', async () => {
+test('a join right after a restore is narrated separately, although a restored node joined an earlier ring', async () => {
   const { lab } = await ringAtRest(TEN)
   await ok(lab, 'node.add', { id: full('60') })
   await lab.time.pass(4000)
