@@ -68,7 +68,7 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
-test('the old ring comes back unless the new one is stored', async () => {
+test('an interrupted replacement restores the old ring, and a finished one leaves the new ring', async () => {
   const folder = copyOf(made)
   const data = await DataFolder.open(folder, SETTINGS)
   await data.beginReplacing()
@@ -81,7 +81,7 @@ test('the old ring comes back unless the new one is stored', async () => {
   expect(await found(folder)).toEqual(NEW_RING)
 })
 
-test('half a ring that was to be the first of a folder is gone at the next start', async () => {
+test('a partly written first ring is discarded at the next start', async () => {
   const folder = join(parent, 'first')
   const data = await DataFolder.open(folder, SETTINGS)
   await data.beginReplacing()
@@ -163,7 +163,7 @@ test('a wrong passphrase opens, creates and encrypts no folder', async () => {
   expect(await found(folder)).toMatchObject({ keys: [[], ['old']], names: OLD })
 })
 
-test('no other part of the program deletes a folder with all that is in it', () => {
+test('only the data folder, recovery and grading modules delete folders recursively', () => {
   const main = join(import.meta.dirname, '../..')
   const files = readdirSync(main, { recursive: true, encoding: 'utf8' }).filter((file) =>
     /(?<!\.test|-testing)\.ts$/.test(file)

@@ -30,7 +30,7 @@ const picture = (entries: Iterable<KeyEntry>): string[] =>
     .flatMap(({ key, holders, replicas }) => holders.map((node, i) => `${key} ${node} ${replicas[i]?.version.wallMs}`))
     .sort()
 
-test('the copies of any moment come back, whatever was written, dropped, cleared and lost since', async () => {
+test('the history returns the replicas of any past moment, after any writes, drops, crashes and resets', async () => {
   const step = fc.record({
     do: fc.constantFrom('set', 'set', 'set', 'delete', 'tombstone', 'destroy', 'clear'),
     node: fc.constantFrom(...NODES),

@@ -57,7 +57,7 @@ test('keys are counted once, however many nodes hold them; a hand-off moves the 
   expect(index.takeChanges()).toEqual({ nodes: new Set(), keys: false })
 })
 
-test('a crash loses exactly what no other node holds, and writing a lost key again finds it', () => {
+test('a crash loses exactly the keys that no other node holds, and a new write clears a key’s loss', () => {
   for (const n of [1, 2, 3]) store('4000').store.set(record(n))
   store('c000').store.set(record(2))
   expect(store('4000').destroy('crashed')).toBe(2)
@@ -81,7 +81,7 @@ test('a crash loses exactly what no other node holds, and writing a lost key aga
   expect(index.keys).toBe(2)
 })
 
-test('an acknowledged update is lost though an older copy is left, until it is written again', () => {
+test('a lost update counts as lost although an older copy remains, until the key is written again', () => {
   store('4000').store.set(record(1))
   store('c000').store.set(record(1))
   store('c000').store.set(record(1, { version: version(2) }))
@@ -94,7 +94,7 @@ test('an acknowledged update is lost though an older copy is left, until it is w
   expect(index.losses.size).toBe(0)
 })
 
-test('a write that the lab requested is lost only when it was acknowledged, before its node went or after', () => {
+test('a write requested by the lab counts as lost only if acknowledged, before or after its node crashed', () => {
   store('4000').store.set(record(4))
   for (const n of [1, 2, 3, 4]) {
     index.onWriteRequested(`key:${n}`)
@@ -108,7 +108,7 @@ test('a write that the lab requested is lost only when it was acknowledged, befo
   expect(index.losses.page(0, 9).rows.map(({ key }) => key)).toEqual(['key:2', 'key:4', 'key:1'])
 })
 
-test('a delete is lost when an older value shows in its place', () => {
+test('a delete counts as lost if its tombstone is lost and an older value reappears', () => {
   store('4000').store.set(record(1))
   store('c000').store.set(record(1, { version: version(2), deleted: true }))
   expect(store('c000').destroy('left')).toBe(1)
@@ -118,7 +118,7 @@ test('a delete is lost when an older value shows in its place', () => {
   expect(index.losses.size).toBe(0)
 })
 
-test('what a hung node alone holds is out of reach while others serve in its place, and comes back with it', () => {
+test('keys that only a hung node holds count as unreachable until it resumes or they are rewritten', () => {
   for (const n of [1, 2, 3]) store('4000').store.set(record(n))
   store('c000').store.set(record(2))
   store('4000').hide()
@@ -133,7 +133,7 @@ test('what a hung node alone holds is out of reach while others serve in its pla
   ])
 })
 
-test('a hung node that crashes takes with it for good what it alone holds', () => {
+test('keys that only a hung node holds count as lost to a crash once it crashes', () => {
   store('4000').store.set(record(1))
   store('4000').hide()
   index.losses.takeChanges()
@@ -151,7 +151,7 @@ test('a key no longer counts as lost once it would have expired', () => {
   expect(index.losses.size).toBe(0)
 })
 
-test('tombstones and expired keys are held and not counted, and no crash loses them', async () => {
+test('tombstones and expired keys count neither as keys nor as losses', async () => {
   store('4000').store.set(record(1))
   store('4000').store.set(record(1, { deleted: true }))
   store('4000').store.set(record(2, { expiresAtMs: 2000 }))
@@ -173,7 +173,7 @@ test('tombstones and expired keys are held and not counted, and no crash loses t
   expect(store('4000').destroy('crashed')).toBe(0)
 })
 
-test('an older copy left behind is what counts', () => {
+test('a deleted key counts again if a crash destroys its tombstone and an older copy remains', () => {
   store('4000').store.set(record(1))
   store('c000').store.set(record(1, { deleted: true, version: version(2) }))
   expect(index.keys).toBe(0)
@@ -210,7 +210,7 @@ test('lists by key, id, owner and size, in both directions, page by page', async
   expect(rows.find((row) => row.id === 'd000')).toMatchObject({ owner: '4000', holders: ['4000'], expiresAt: null })
 })
 
-test('search is by any part of the key in any case, or by the beginning of the id; a node filters by what it holds', async () => {
+test('search matches any part of a key in any case, or an id prefix, and can be limited to one node', async () => {
   store('4000').store.set(record(1, { key: 'User:1 (a+b)' }))
   store('c000').store.set(record(0xabcd, { key: 'order:2' }))
   expect((await page({ search: 'uSER' })).keys).toEqual(['User:1 (a+b)'])
@@ -220,7 +220,7 @@ test('search is by any part of the key in any case, or by the beginning of the i
   expect((await page({ node: 'c000' })).keys).toEqual(['order:2'])
 })
 
-test('numbers continue after the last one of a prefix', () => {
+test('lastNumber returns the highest number among the keys with a prefix', () => {
   for (const [n, key] of ['user:0007', 'user:12', 'user:x', 'users:99'].entries())
     store('4000').store.set(record(n, { key }))
   expect(index.lists.lastNumber('user:')).toBe(12)
@@ -326,7 +326,7 @@ function take({ node, n, act }: Step, model: Model, counter: number): void {
   if (act === 'later') nowMs += 20
 }
 
-test('whatever happens, the index matches what the stores hold and what they have lost', async () => {
+test('after any sequence of operations, the index matches the stores’ keys and losses', async () => {
   await fc.assert(
     fc.asyncProperty(steps, fc.boolean(), async (steps, listEarly) => {
       stores = new Map()
@@ -376,7 +376,7 @@ test('lists the keys of an arc, around the top too, in any order', async () => {
   }
 })
 
-test('a deleted key stays away when its tombstones are dropped, though a hung node holds its old value', async () => {
+test('a deleted key stays deleted after its tombstones are collected, although a hung node holds its old value', async () => {
   for (const node of ['4000', '8000', 'c000']) store(node).store.set(record(1))
   store('4000').hide()
   for (const node of ['8000', 'c000']) store(node).store.set(record(1, { version: version(2), deleted: true }))

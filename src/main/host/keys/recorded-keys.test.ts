@@ -99,7 +99,7 @@ test('keys recorded in spans match the run at every moment', async () => {
   }
 })
 
-test('both sides of a gap are known, and why the gap is there', async () => {
+test('keys can be read before and after a gap in the recording, and a read inside it fails with the reason', async () => {
   const run = new Run(3)
   const next = async (fromMs: number | undefined, held: boolean): Promise<KeySpan> => {
     for (let i = 0; i < 10; i++) await run.change()

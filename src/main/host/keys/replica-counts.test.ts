@@ -12,7 +12,7 @@ function recordAt(wallMs: number, deleted = false): StoredRecord {
   return recordWith({ keyId: B, key: 'k', value: new Uint8Array(1), version, deleted })
 }
 
-test('a key is short of copies until all of them are there, and repaired when it had lost one', () => {
+test('a key counts as short of copies until all exist, and as repaired once a lost copy is replaced', () => {
   const index = new KeyIndex({ space: SPACE_160, wall: () => 10, atMs: () => 0 })
   const { replicaCounts } = index
   replicaCounts.want(3, index.all())

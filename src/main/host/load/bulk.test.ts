@@ -81,7 +81,7 @@ test('only a few large values are in flight at once', async () => {
   expect(inFlight()).toBe(4)
 })
 
-test('keys are put in the order of their ids, runs of neighbours from one node each', async () => {
+test('keys are put in id order, and each run of adjacent keys is sent from one node', async () => {
   const { tasks, puts } = setUp()
   await tasks.run({ ...base, source: { kind: 'generate', count: 600, prefix: 'k' } })
   const ids = puts.map((one) => [...one.key].reverse().join(''))
@@ -119,7 +119,7 @@ test('a task ends when no node is left to start at', async () => {
   expect(() => tasks.cancel('t')).toThrow('unknown task: t')
 })
 
-test('a machine that finishes only two puts at a time within the deadline gets all keys', async () => {
+test('all keys are stored even if only two concurrent puts can meet the deadline', async () => {
   let running = 0
   const { tasks, puts } = setUp(async () => {
     const isLate = ++running > 2

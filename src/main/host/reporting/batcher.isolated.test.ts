@@ -30,7 +30,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.useRealTimers())
 
-test('the first change goes out at once, the next ones together, and then there is silence', () => {
+test('the first change is sent at once, the next ones in one batch, and nothing is sent while idle', () => {
   batcher.emit(state())
   vi.advanceTimersByTime(1)
   expect(sent).toHaveLength(1)
@@ -77,7 +77,7 @@ test('after a quiet period, maintenance is reported once a second', () => {
   expect(sent).toHaveLength(2)
 })
 
-test('traffic events over the cap are counted, the rest always arrives, and every RPC is counted', () => {
+test('traffic events over the cap are dropped and counted, while other events and the RPC count are complete', () => {
   for (let i = 0; i < MAX_TRAFFIC_PER_BATCH + 100; i++) {
     batcher.countRpc()
     batcher.emitTraffic(traffic())
@@ -111,7 +111,7 @@ test('a receiver that stops acknowledging is waited for, and then gets everythin
   expect(sent.reduce((sum, batch) => sum + batch.events.length, 0)).toBe(20)
 })
 
-test('flush sends what there is and nothing when there is nothing', () => {
+test('flush sends a batch only if something is pending', () => {
   batcher.flush()
   batcher.changed()
   batcher.flush()

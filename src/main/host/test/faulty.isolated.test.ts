@@ -44,7 +44,7 @@ function cut(from: string, to: string | null): ActiveFault {
   return { fault: `cut ${from}>${to}`, what: { kind: 'cut', from, to }, flap: null }
 }
 
-describe('faulty', () => {
+describe('a transport with injected faults', () => {
   let faults: FaultTable
   let events: NodeEvent[]
   let calls: string[]

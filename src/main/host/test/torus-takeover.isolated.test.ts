@@ -31,7 +31,7 @@ async function splitAmongTorus(): Promise<{ lab: Node; near: TestPeer; far: Test
   return { lab, near, far }
 }
 
-test('a neighbour still relays the view of the crashed node', async () => {
+test('a crashed Torus node’s key stays readable when a neighbour still relays that node’s view', async () => {
   const peer = await torus()
   const first = await node([peer.self], beside(peer, 1))
   await settled([first], [peer])
@@ -42,14 +42,14 @@ test('a neighbour still relays the view of the crashed node', async () => {
   expect(await get(first, key)).toBe('kept')
 })
 
-test('another Torus node serves the rest of the crashed node’s view', async () => {
+test('a crashed Torus node’s key stays readable when another Torus node serves the rest of its view', async () => {
   const { lab, near, far } = await splitAmongTorus()
   const key = await crashWithKey(far)
   await settled([lab], [near])
   expect(await get(lab, key)).toBe('kept')
 })
 
-test('the known view names a live Torus node that gave the range to the crashed one', async () => {
+test('a crashed Torus node’s key stays readable when the view names the live Torus node that had the range', async () => {
   const { lab, near, far } = await splitAmongTorus()
   const successor = await node([lab.ref], beside(near, 1))
   await settled([lab, successor], [near, far])
@@ -58,7 +58,7 @@ test('the known view names a live Torus node that gave the range to the crashed 
   expect(await get(successor, key)).toBe('kept')
 })
 
-test('the successor is a Torus node that a leaving node introduced', async () => {
+test('a crashed Torus node’s key stays readable when the successor is a Torus node that a leaving node introduced', async () => {
   const [successor, predecessor] = [await torus(), await torus()]
   const leaver = await node([successor.self], beside(successor, -1))
   await settled([leaver], [successor])

@@ -59,7 +59,7 @@ describe('the service of one node', () => {
     expect(keys[0]?.ttlSeconds).toBeGreaterThan(90)
   })
 
-  test('takes copies by padded ids, by short ones and by names', async () => {
+  test('addresses a replica by padded id, unpadded id or key name', async () => {
     const [{ ref }] = await ours(1)
     const id = torusHash('key489')
     expect(hexOf(id)).toBe('1ecb4c7ad2834d57df415a665c290a8e8d89c1')
@@ -71,7 +71,7 @@ describe('the service of one node', () => {
     expect(await found(id)).toBe(false)
   })
 
-  test('counts, and does not lose, what a foreign node claims to hold', async () => {
+  test('DeleteTransferredKeys counts the unchanged transferred keys, and deletes none', async () => {
     const [{ ref }] = await ours(1)
     for (const key of ['a', 'b']) await client.call(ref.address, 'Set', { key, value: Buffer.from(key) }, TIMEOUT_MS)
     const range = { startId: idToBytes(ref.id), endId: idToBytes(ref.id) }
@@ -119,7 +119,7 @@ describe('the service of one node', () => {
     expect(running.node.beliefs().predecessor).toBe(ref.id)
   })
 
-  test('cannot be used to send one of our own away', async () => {
+  test('ignores forged leave notifications about a live lab node', async () => {
     const nodes = await ours(2)
     const [first, second] = nodes as [Node, Node]
     await closed(nodes, [])
@@ -153,7 +153,7 @@ describe('the service of one node', () => {
 })
 
 describe('a node of Torus on our ring', () => {
-  test('gets its keys, more than one message holds, and is read and written through all of us', async () => {
+  test('receives a range larger than one message, and its keys are read and written through lab nodes', async () => {
     const nodes = await ours(3)
     const [first] = nodes
     const peer = await torus()
@@ -181,7 +181,7 @@ describe('a node of Torus on our ring', () => {
     expect([peer.keys.has(torusHash(key)), await get(first, key)]).toEqual([false, undefined])
   })
 
-  test('has the copies of what we write there renewed at all nodes behind it, as it does itself', async () => {
+  test('has its replicas updated up to its last successor when a lab node writes one of its keys', async () => {
     const nodes = await ours(5)
     const peer = await torus()
     await peer.join(nodes[0].ref.address)
@@ -196,7 +196,7 @@ describe('a node of Torus on our ring', () => {
     expect((await client.call(last, 'GetReplica', copy, TIMEOUT_MS)).value.toString()).toBe('new')
   })
 
-  test('forgets at their time the keys that we lent it', async () => {
+  test('has a key deleted when the TTL that a lab node set expires', async () => {
     const nodes = await ours(1)
     const [first] = nodes
     const peer = await torus()
@@ -213,7 +213,7 @@ describe('a node of Torus on our ring', () => {
     expect(await get(first, key)).toBeUndefined()
   })
 
-  test('that crashes leaves a ring that closes again', async () => {
+  test('can crash, and the lab nodes repair the ring and keep serving', async () => {
     const nodes = await ours(3)
     const peer = await torus()
     await peer.join(nodes[0].ref.address)
@@ -238,7 +238,7 @@ describe('our nodes on a ring of Torus', () => {
     return { peers, keys }
   }
 
-  test('take their range over, answer for it, and give it back when they leave', async () => {
+  test('take over their range, serve it, and hand it back when they leave', async () => {
     const { peers, keys } = await torusRing(60)
     const first = await node([peers[0].self])
     await closed([first], peers)
@@ -288,7 +288,7 @@ describe('our nodes on a ring of Torus', () => {
     expect(ids.filter((id) => !peers.some(({ keys }) => keys.has(id)))).toEqual([])
   })
 
-  test('lose no unnamed value when they hand off to each other, and stay while no node takes it', async () => {
+  test('hand off unnamed values to each other, and do not leave while the successor refuses them', async () => {
     const [leaver, successor] = (await ours(2)) as [Node, Node]
     await closed([leaver, successor], [])
     const [key] = keysIn(successor.ref.id, leaver.ref.id, 1) as [string]
@@ -326,7 +326,7 @@ describe('our nodes on a ring of Torus', () => {
     }
   )
 
-  test('keep what a node of Torus hands over when it leaves', async () => {
+  test('store the keys that a leaving Torus node hands off', async () => {
     const { peers, keys } = await torusRing(60)
     const nodes = [await node([peers[0].self])]
     nodes.push(await node([nodes[0]?.ref as NodeRef]))

@@ -40,26 +40,29 @@ describe('SystemClock', () => {
     [16, 2000, 1],
     [256, 2000, 4],
     [16, 10_000, 1]
-  ])('at rest, %i nodes with a period of %i ms wake up %i times per period, and keep it', (nodes, periodMs, phases) => {
-    const clock = new SystemClock()
-    clock.rest = () => ({ periodMs, nodes })
-    let wakeUps = 0
-    let lastMs = -Infinity
-    let rounds = 0
-    const pause = (): void => {
-      clock.schedule(periodMs * (0.8 + 0.4 * ((rounds++ * 0.618) % 1)), () => {
-        // With fake timers, a turn of the event loop takes 1 ms.
-        if (clock.now() - lastMs > 1) wakeUps++
-        lastMs = clock.now()
-        pause()
-      })
+  ])(
+    'at rest, %i nodes with a period of %i ms wake up %i times per period, and keep that period',
+    (nodes, periodMs, phases) => {
+      const clock = new SystemClock()
+      clock.rest = () => ({ periodMs, nodes })
+      let wakeUps = 0
+      let lastMs = -Infinity
+      let rounds = 0
+      const pause = (): void => {
+        clock.schedule(periodMs * (0.8 + 0.4 * ((rounds++ * 0.618) % 1)), () => {
+          // With fake timers, a turn of the event loop takes 1 ms.
+          if (clock.now() - lastMs > 1) wakeUps++
+          lastMs = clock.now()
+          pause()
+        })
+      }
+      for (let i = 0; i < nodes; i++) pause()
+      vi.advanceTimersByTime(100 * periodMs)
+      expect(wakeUps).toBeLessThanOrEqual(100 * phases + 1)
+      expect(wakeUps).toBeGreaterThan(80 * phases)
+      expect(Math.abs(rounds / nodes - 100.5)).toBeLessThan(1.5)
     }
-    for (let i = 0; i < nodes; i++) pause()
-    vi.advanceTimersByTime(100 * periodMs)
-    expect(wakeUps).toBeLessThanOrEqual(100 * phases + 1)
-    expect(wakeUps).toBeGreaterThan(80 * phases)
-    expect(Math.abs(rounds / nodes - 100.5)).toBeLessThan(1.5)
-  })
+  )
 
   test.each([
     ['at rest', { periodMs: 2000, nodes: 64 }, 8],
@@ -99,7 +102,7 @@ describe('SystemClock', () => {
     cancel()
   })
 
-  test('ends long waits together, late rather than early, each once and not when cancelled', () => {
+  test('coalesces long deadlines: each fires once, never early, and not if cancelled', () => {
     const clock = new SystemClock()
     const ended: number[] = []
     const wait = (ms: number) => clock.deadline(ms, () => ended.push(performance.now()))
@@ -119,7 +122,7 @@ describe('SystemClock', () => {
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  test('leaves no timer behind when every wait that ends together was cancelled', () => {
+  test('leaves no timer when all coalesced deadlines are cancelled', () => {
     const clock = new SystemClock()
     for (const cancel of [500, 501, 5000].map((ms) => clock.deadline(ms, () => undefined))) cancel()
     expect(vi.getTimerCount()).toBe(0)
@@ -142,7 +145,7 @@ describe('SystemClock', () => {
     expect(delayed).toHaveBeenCalledTimes(1)
   })
 
-  test('a change of rate counts only for the rest of a delay', () => {
+  test('applies a rate change only to the remainder of a delay', () => {
     const clock = new SystemClock()
     const task = vi.fn<() => void>()
     clock.schedule(100, task)
