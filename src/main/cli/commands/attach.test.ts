@@ -141,7 +141,7 @@ test('a key with copies in several processes counts once, and stays deleted whil
   await ok(lab, 'node.resume', { node })
 })
 
-test('no node is declared gone if all nodes are seen from outside', async () => {
+test('node.declareGone is refused if no running node accepts commands', async () => {
   const ring = await ringOf(2, 0)
   const lab = emptyLab()
   await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
@@ -224,7 +224,7 @@ test('a ring that requires tokens admits lab nodes, which then admit only its no
   expect(await errorOf(Credentials.ofRing(SECRET))).toBe('welcome')
 })
 
-test('a bad address, a missing node, another ring or a second ring is named, and the lab is unchanged', async () => {
+test('attach refuses a bad address, a missing node, another id width, or a lab that already has a ring', async () => {
   const lab = emptyLab()
   const errorOf = async (address: string): Promise<string> => (await refusal(lab, 'ring.attach', { address })).message
   expect(await errorOf('nowhere')).toBe('address is not host:port: nowhere')

@@ -4,7 +4,7 @@ import { textOf } from '../../scenario/report'
 import { playSimulated } from './scenario-run'
 import { shrunk } from './scenario-shrink'
 
-it('names the steps that a failure needs', async () => {
+it('shrinks a failed scenario to the steps that reproduce the failure', async () => {
   const scenario = readScenario(`{
     "name": "Too many go",
     "nodes": 5,

@@ -140,7 +140,7 @@ describe('a lab', () => {
     else process.env['TORUS_LAB_TOKEN'] = before
   })
 
-  test('answers like a node, and knows more', async () => {
+  test('serves put, get, lookup, delete and status as a node does', async () => {
     expect((await ran('put', 'k', 'v', '--ttl', '1h', ...atLab)).out).toMatch(/^stored 1 byte at [0-9a-f]{40} /)
     const get = JSON.parse((await ran('get', 'k', '--json', ...atLab)).out) as { expiresAt: number; value: string }
     expect([get.value, get.expiresAt > Date.now()]).toEqual(['dg==', true])
@@ -169,7 +169,7 @@ describe('a lab', () => {
     expect((await group('status')).out).toMatch(/leader +1/)
   })
 
-  test('and a node import a file of keys, and first report what it would overwrite', async () => {
+  test('imports a key file, as a node does, and first reports the keys that it would overwrite', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'cli-')), 'keys.txt')
     const load = (...args: string[]) => ran('import', ...args)
     for (const [where, key] of [
@@ -343,7 +343,7 @@ describe('bad input', () => {
       () => `id already on the ring: ${ring.ids[1]}`
     ]
   ]
-  test.each(cases)('case %#', async (args, expected) => {
+  test.each(cases)('is reported on stderr with exit code 2: case %#', async (args, expected) => {
     const { code, out, err } = await ran(...args())
     expect(err).toContain(expected())
     expect([code, out]).toEqual([2, ''])
@@ -377,7 +377,7 @@ describe('a node process', () => {
     for (let i = 0; i < 40; i++) expect((await ran('get', `of-all-${i}`, ...at)).out).toBe(String(i))
   })
 
-  test('says where it is and what it could not hand over, and ends with exit code 1', async () => {
+  test('gives Torus nodes its REST port, and exits with code 1 if SIGTERM leaves keys not handed off', async () => {
     const port = await freePort()
     const file = join(mkdtempSync(join(tmpdir(), 'torus-token-')), 'token')
     writeFileSync(file, 'secret\n')

@@ -57,7 +57,7 @@ async function start(): Promise<Running> {
 }
 
 test(
-  `${KILLS} times kill -9 in ${WRITES} writes: none that was acknowledged is lost`,
+  `no acknowledged write is lost when a node is killed ${KILLS} times in ${WRITES} writes`,
   async () => {
     const acknowledged = new Map<string, number>()
     let next = 0

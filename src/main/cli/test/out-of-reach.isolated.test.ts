@@ -19,7 +19,7 @@ afterEach(async () => {
   for (const close of closing.splice(0).reverse()) await close()
 })
 
-test('a ring that would not dial the node is named, with the address that it refuses', async () => {
+test('a join fails if the ring refuses the node’s address, and the error names both addresses', async () => {
   const ring = await cliRing(1)
   closing.push(() => ring.close())
   const [contact = ''] = ring.addresses

@@ -60,7 +60,7 @@ async function assemble({ through, at, path }: { through?: NodeRef; at?: NodeRef
 
 const started = async (...args: Parameters<typeof assemble>) => (await assemble(...args)).start()
 
-test('a node that never had the first one in --join calls it, and it joins instead of serving alone', async () => {
+test('a restarted first node rejoins when a peer calls it, even one that joined through another node', async () => {
   const first = await started()
   const second = await started({ through: first })
   const third = await started({ through: second })
@@ -87,7 +87,7 @@ test('a node with a folder returns from a new port, and does not warn after it w
   expect((await started({ path, at: first })).log).toEqual([])
 })
 
-test('a former peer whose address another ring has is not joined, and counts as gone in the end', async () => {
+test('a node does not join another ring at a former peer’s address, and its warning eventually expires', async () => {
   const path = newFolder()
   const first = await started({ path })
   const second = await started({ through: first })

@@ -92,7 +92,7 @@ test('the first node of a ring returns to it when the same user repeats its comm
   asAnotherUser.mockRestore()
 })
 
-test('a join address on another ring than the first is skipped', async () => {
+test('a join address is skipped with a warning if it is on a different ring than the earlier ones', async () => {
   const [first, second] = [await member(), await member()]
   const { err } = await withNode(['--join', first.address, second.address], () => expectRing(first, 2))
   expect(err).toBe(`join address is on another ring than the ones before it: ${second.address}\n`)

@@ -49,7 +49,7 @@ test.each([[[]], [['--group']]])('running out of time fails only below --min-see
   expect(await run(...mode, '--events', '200', '--seeds', '2', '--min-seeds', '2')).toMatchObject({ code: 0, err: '' })
 })
 
-test('one seed prints its trace, the same again', async () => {
+test('a run of one seed prints a trace hash, and the same output when repeated', async () => {
   const [first, second] = [await run('--seed', '5', '--events', '500'), await run('--seed', '5', '--events', '500')]
   expect(first.out).toMatch(/\ntrace [0-9a-f]{16}\n$/)
   expect(second).toEqual(first)
