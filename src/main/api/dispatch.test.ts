@@ -84,7 +84,7 @@ describe('assets', () => {
       expect(await readAsset(folder, path), path).toBeNull()
   })
 
-  it('has a policy without anything unsafe', () => {
+  it('the content security policy has no unsafe source and no wildcard', () => {
     expect(contentSecurityPolicy(['ws://127.0.0.1:1'])).not.toMatch(/unsafe|\*/)
   })
 })

@@ -13,7 +13,7 @@ function setUp() {
 }
 
 describe('Subscription', () => {
-  it('begins with a state and goes on with batches, numbered', () => {
+  it('sends a state and then numbered batches', () => {
     const { lab, sent } = setUp()
     lab.emit()
     expect(sent.map(({ n, update }) => [n, update.kind])).toEqual([

@@ -19,7 +19,7 @@ test('queues files in order until the window is ready', async () => {
   expect(await files.next()).toEqual({ name: 'b', text: 'text b' })
 })
 
-test('a page that was reloaded gets the file, the one before it does not', async () => {
+test('after a reload, an opened file goes to the new page and not to the old one', async () => {
   const files = new OpenedFiles()
   const before = files.next()
   const after = files.next()
@@ -59,7 +59,9 @@ test('a file that cannot be read arrives with the reason', async () => {
   })
 })
 
-test('a pipe, a device and other bytes than text arrive with the reason', async ({ skip }) => {
+test('opening a pipe, a device, a folder or a file that is not UTF-8 gives an error with the reason', async ({
+  skip
+}) => {
   skip(process.platform === 'win32', 'Windows has no named pipes in folders')
   const files = new OpenedFiles()
   execFileSync('mkfifo', [join(folder, 'pipe')])

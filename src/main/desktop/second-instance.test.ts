@@ -10,13 +10,13 @@ const sent = (data: unknown): unknown => {
   return zero === -1 ? deserialize(bytes) : undefined
 }
 
-test('a letter beyond Latin-1 and a space arrive', () => {
+test('a path with a space and a letter beyond Latin-1 reaches the first instance unchanged', () => {
   const message = { file: '/home/я/я 1.torus.json', link: null }
   expect(sent(message)).toBeUndefined()
   expect(unpacked(sent(packed(message)))).toEqual(message)
 })
 
-test('every path and link arrives', () => {
+test('any path and link reach the first instance unchanged', () => {
   const text = fc.option(fc.oneof(fc.string({ unit: 'binary', maxLength: 300 }), fc.constant('\ud800 1\0')))
   fc.assert(
     fc.property(text, text, (file, link) => {
@@ -25,7 +25,7 @@ test('every path and link arrives', () => {
   )
 })
 
-test('nothing is taken from what was not packed', () => {
+test('malformed data from a second instance gives no file and no link', () => {
   const nothing = { file: null, link: null }
   for (const data of [
     undefined,

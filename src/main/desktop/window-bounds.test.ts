@@ -24,23 +24,28 @@ test('saved bounds are read back; anything else gives null', () => {
 
 describe('bounds are fitted onto a screen', () => {
   const cases: [name: string, bounds: Partial<typeof PLACE>, screens: (typeof SCREEN)[], brought: object | null][] = [
-    ['stays where it is', {}, [SCREEN], {}],
-    ['may lie beside the edge in part', { x: 1820 }, [SCREEN], {}],
-    ['and below it', { y: 980 }, [SCREEN], {}],
-    ['is moved until enough of it is seen', { x: 1900 }, [SCREEN], { x: 1820 }],
-    ['on the left too', { x: -950 }, [SCREEN], { x: -900 }],
-    ['its top never lies above the screen', { y: -650 }, [SCREEN], { y: 0 }],
-    ['nor above one with a bar', { y: -5 }, [{ ...SCREEN, y: 30, height: 1050 }], { y: 30 }],
+    ['a window on the screen stays where it is', {}, [SCREEN], {}],
+    ['a window may extend past the right edge', { x: 1820 }, [SCREEN], {}],
+    ['a window may extend past the bottom edge', { y: 980 }, [SCREEN], {}],
+    ['a window too far right is moved until enough of it is visible', { x: 1900 }, [SCREEN], { x: 1820 }],
+    ['a window too far left is moved until enough of it is visible', { x: -950 }, [SCREEN], { x: -900 }],
+    ['a window above the screen is moved down', { y: -650 }, [SCREEN], { y: 0 }],
+    ['a window under a menu bar is moved below it', { y: -5 }, [{ ...SCREEN, y: 30, height: 1050 }], { y: 30 }],
     [
-      'is no larger than the screen',
+      'a window larger than the screen is shrunk',
       { x: -50, y: -50, width: 9000, height: 7000 },
       [SCREEN],
       { x: -50, y: 0, width: 1920, height: 1080 }
     ],
-    ['comes whole from where no screen is', { x: 5000, y: -4000 }, [SCREEN], { x: 920, y: 0 }],
-    ['to the first of several', { x: -9000, y: 9000 }, [SCREEN, { ...SCREEN, x: 1920 }], { x: 0, y: 380 }],
-    ['stays on the second screen', { x: 1900 }, [SCREEN, { ...SCREEN, x: 1920 }], {}],
-    ['needs a screen', {}, [], null]
+    ['a window off every screen is moved fully onto one', { x: 5000, y: -4000 }, [SCREEN], { x: 920, y: 0 }],
+    [
+      'a window off every screen is moved to the first screen',
+      { x: -9000, y: 9000 },
+      [SCREEN, { ...SCREEN, x: 1920 }],
+      { x: 0, y: 380 }
+    ],
+    ['a window on the second screen stays there', { x: 1900 }, [SCREEN, { ...SCREEN, x: 1920 }], {}],
+    ['the result is null without a screen', {}, [], null]
   ]
   test.each(cases)('%s', (_name, bounds, screens, brought) => {
     const from = { ...PLACE, ...bounds }

@@ -12,7 +12,7 @@ const id6 = (n: number): Id => toId(six, BigInt(n))
 const PAPER = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56].map(id6)
 const paper = new IdealRing(six, 3, PAPER)
 
-test('owners, successors, predecessors and fingers of the paper’s ring', () => {
+test('computes the owners, successors, predecessors and fingers of the paper’s ring', () => {
   expect([10, 24, 30, 38, 54, 60, 0].map((key) => paper.ownerOf(id6(key)))).toEqual([14, 32, 32, 38, 56, 1, 1].map(id6))
   expect(paper.successorsOf(id6(51))).toEqual([56, 1, 8].map(id6))
   expect(paper.predecessorOf(id6(1))).toBe(id6(56))
@@ -26,7 +26,7 @@ test('owners, successors, predecessors and fingers of the paper’s ring', () =>
   expect(fingers).toEqual([14, 14, 14, 21, 32, 42].map(id6))
 })
 
-test('small rings: empty, one node, fewer than r', () => {
+test('handles an empty ring, one node, and fewer than r nodes', () => {
   expect(new IdealRing(six, 3, []).ownerOf(id6(5))).toBeUndefined()
   const alone = new IdealRing(six, 3, [id6(9)])
   expect(alone.successorsOf(id6(9))).toEqual([id6(9)])
@@ -40,7 +40,7 @@ const ids = fc.uniqueArray(
   { minLength: 1, maxLength: 40 }
 )
 
-test('the ideal ring agrees with the definition of ownership, and with fingers folded the other way', () => {
+test('the ideal ring agrees with the definition of ownership, and with foldFingers', () => {
   fc.assert(
     fc.property(ids, fc.nat(), (live, pick) => {
       const truth = new IdealRing(SPACE_160, 8, live)
@@ -71,7 +71,7 @@ function view(changes: Partial<NodeView>): NodeView {
   }
 }
 
-test('a node is behind by the ids in its list, its predecessor and its fingers', () => {
+test('behindOf reports a node’s stale and missing successors, wrong predecessor and wrong fingers', () => {
   expect(behindOf(view({}), paper)).toBeNull()
   expect(behindOf(view({ successors: [14, 15, 21].map(id6) }), paper)).toMatchObject({
     stale: [id6(15)],

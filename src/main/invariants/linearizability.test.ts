@@ -15,8 +15,13 @@ function read(value: Value, startMs: number, endMs: number): Operation {
 
 const right: Record<string, Operation[]> = {
   'nothing was ever written': [read(null, 0, 1)],
-  'one after the other': [write('a', 0, 1), read('a', 2, 3), write(null, 4, 5), read(null, 6, 7)],
-  'a read beside a write sees the old': [write('a', 0, 1), write('b', 2, 9), read('a', 3, 4), read('b', 5, 6)],
+  'sequential operations': [write('a', 0, 1), read('a', 2, 3), write(null, 4, 5), read(null, 6, 7)],
+  'a read concurrent with a write sees the old value': [
+    write('a', 0, 1),
+    write('b', 2, 9),
+    read('a', 3, 4),
+    read('b', 5, 6)
+  ],
   'two writes at once, in either order': [write('a', 0, 5), write('b', 0, 5), read('a', 6, 7)],
   'the write that ended first is the later one': [write('a', 0, 9), write('b', 1, 2), read('b', 3, 4), read('a', 5, 6)],
   'an unknown write takes effect late': [

@@ -24,7 +24,7 @@ function broken(view: RingView): string[] {
   return brokenSafety(view, 2, 'full').map(({ predicate }) => predicate)
 }
 
-test('an Ideal ring breaks nothing, in any regime', () => {
+test('an Ideal ring of any size violates no safety predicate', () => {
   for (const live of [['0'], ['0', '1'], ids, [...ids, '4']]) {
     const view = idealRing(live, 2)
     expect(isIdeal(view, 2)).toBe(true)
@@ -33,7 +33,7 @@ test('an Ideal ring breaks nothing, in any regime', () => {
   expect(brokenSafety(new Map(), 2)).toEqual([])
 })
 
-test('the regime is full from r + 1 nodes with full lists on', () => {
+test('the regime is full once there are r + 1 nodes and all successor lists are full', () => {
   expect(regimeOf(new Map(), 2)).toBe('empty')
   expect(regimeOf(idealRing(['0', '1'], 2), 2)).toBe('bootstrap')
   expect(regimeOf(idealRing(ids, 2), 2)).toBe('full')
@@ -62,7 +62,7 @@ test('two cycles break D4, and a cycle that goes round twice breaks D5', () => {
   expect(broken(twice)).toContain('D5')
 })
 
-test('a node that a live list skips is no principal, and keeps the ring from Ideal', () => {
+test('a node that a live successor list skips is not a principal, and the ring is then not Ideal', () => {
   const view = new Map(idealRing(ids, 2)).set('2', { succ: ['3', '0'], pred: '1' })
   expect([...principals(view)].sort()).toEqual(ids)
   expect(notIdeal(view, 2)).toEqual(['0', '1', '3'])

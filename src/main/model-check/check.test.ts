@@ -11,12 +11,12 @@ test('every interleaving from {0,1,3} keeps the invariants and can heal, under t
   expect(report.states).toBe(knownCount(5, 2, START, 'principals', 'slot'))
 })
 
-test('every interleaving with at most r − 1 failures between Ideal states keeps them too', () => {
+test('every interleaving with at most r − 1 failures between Ideal states preserves the invariants', () => {
   const report = check({ ids: 5, r: 2, guard: 'window' })
   expect(report).toMatchObject({ outcome: 'clean', states: 184_136, stuck: 0, broken: [] })
 })
 
-test('rings of the same identifiers are all reached: the count does not depend on where it starts', () => {
+test('the search reaches the same number of states from a different initial ring', () => {
   const report = check({ ids: 5, r: 2, guard: 'window', start: [1, 2, 3, 4] })
   expect(report).toMatchObject({ outcome: 'clean', states: 184_136 })
 })

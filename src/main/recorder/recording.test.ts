@@ -64,20 +64,23 @@ function batchesOf(count: number): ReturnType<typeof batch>[] {
   return Array.from({ length: count }, (_, i) => batch(i + 1, log))
 }
 
-test.each([1, 7, 50, 99, 100])('batch %i of many blocks is the moment at its time and at its events', async (n) => {
-  const recording = filled(100, { blockMs: 700 })
-  await recording.settled()
-  for (const moment of [
-    recording.at(n * 100),
-    recording.at(n * 100 + 99),
-    recording.atSeq(2 * n),
-    recording.atSeq(2 * n - 1)
-  ]) {
-    expect(moment.detail).toBe('whole')
-    expect(moment.state).toMatchObject({ keys: n, seq: 2 * n, atMs: n * 100 })
-    expect(moment.state.nodes.find(({ id }) => id === `${n % 3}`)?.keys).toBe(n)
+test.each([1, 7, 50, 99, 100])(
+  'batch %i is found by its time and by its event numbers, in a recording of many blocks',
+  async (n) => {
+    const recording = filled(100, { blockMs: 700 })
+    await recording.settled()
+    for (const moment of [
+      recording.at(n * 100),
+      recording.at(n * 100 + 99),
+      recording.atSeq(2 * n),
+      recording.atSeq(2 * n - 1)
+    ]) {
+      expect(moment.detail).toBe('whole')
+      expect(moment.state).toMatchObject({ keys: n, seq: 2 * n, atMs: n * 100 })
+      expect(moment.state.nodes.find(({ id }) => id === `${n % 3}`)?.keys).toBe(n)
+    }
   }
-})
+)
 
 test('before its first batch the recording shows its initial state', () => {
   expect(filled(3, {}).at(50).state.keys).toBe(0)

@@ -99,7 +99,7 @@ const violations: [name: string, spoil: Spoil, message: string | RegExp][] = [
     `snapshot keys.1.id: not the hash of "k", which is ${hashId(SPACE_160, 'k')}: ${B}`
   ],
   ['a clock too fast', ({ clock }) => void (clock['rate'] = 2), /snapshot clock.rate: .*: 2$/],
-  ['a clock that stands', ({ clock }) => void (clock['rate'] = 0), /snapshot clock.rate: .*: 0$/],
+  ['a clock rate of 0', ({ clock }) => void (clock['rate'] = 0), /snapshot clock.rate: .*: 0$/],
   ['a latency too long', ({ latency }) => void (latency[0]!['ms'] = 70_000), /snapshot latency.0.ms: .*: 70000$/],
   [
     'a latency twice',
@@ -107,12 +107,12 @@ const violations: [name: string, spoil: Spoil, message: string | RegExp][] = [
     `snapshot latency.1: duplicate rule: ${A} → any`
   ],
   [
-    'a pace too quick',
+    'a maintenance interval that is too short',
     ({ settings }) => void (settings['stabilizeIntervalMs'] = 0.001),
     /stabilizeIntervalMs: .*0.001$/
   ],
   [
-    'a pace too slow',
+    'a maintenance interval that is too long',
     ({ settings }) => void (settings['stabilizeIntervalMs'] = 1e12),
     /stabilizeIntervalMs: .*: 1000000000000$/
   ],
@@ -124,8 +124,8 @@ const violations: [name: string, spoil: Spoil, message: string | RegExp][] = [
     key({ key: 'ä'.repeat(1000) }),
     /snapshot keys.0.key: key too long: 2000 bytes \(limit 1024\): "ä+…"$/
   ],
-  ['half a character', key({ key: '\ud800' }), 'snapshot keys.0.key: key is not valid Unicode: "\\ud800"'],
-  ['half a character in a value', key({ value: 'a\udc00' }), 'snapshot keys.0.value: value is not valid Unicode'],
+  ['a lone surrogate in a key', key({ key: '\ud800' }), 'snapshot keys.0.key: key is not valid Unicode: "\\ud800"'],
+  ['a lone surrogate in a value', key({ value: 'a\udc00' }), 'snapshot keys.0.value: value is not valid Unicode'],
   [
     'a large value',
     key({ value: 'v'.repeat(2 ** 20 + 1) }),
@@ -136,9 +136,13 @@ const violations: [name: string, spoil: Spoil, message: string | RegExp][] = [
     key({ encoding: 'base64', value: 'AAAA'.repeat(349_526) }),
     'value too large: 1048578 bytes'
   ],
-  ['an end beyond all dates', key({ expiresAt: 8.64e15 + 2 }), /snapshot keys.0.expiresAt: .*: 8640000000000002$/],
-  ['an end between two milliseconds', key({ expiresAt: 1.5 }), /snapshot keys.0.expiresAt: .*: 1.5$/],
-  ['a version that is none', key({ version: 'first' }), 'snapshot keys.0.version: not a version: "first"'],
+  [
+    'an expiry time beyond the range of dates',
+    key({ expiresAt: 8.64e15 + 2 }),
+    /snapshot keys.0.expiresAt: .*: 8640000000000002$/
+  ],
+  ['a fractional expiry time', key({ expiresAt: 1.5 }), /snapshot keys.0.expiresAt: .*: 1.5$/],
+  ['a malformed version', key({ version: 'first' }), 'snapshot keys.0.version: not a version: "first"'],
   ['a holder twice', key({ holders: [A, A] }), 'snapshot keys.0.holders: duplicate node'],
   [
     'fingers beyond the circle',
@@ -150,9 +154,13 @@ const violations: [name: string, spoil: Spoil, message: string | RegExp][] = [
     (d) => ({ ...d, nodes: Array(1025).fill(d.nodes[0]) }),
     /snapshot nodes: .*1024.*: \[\{"address".{60,70}…$/
   ],
-  ['a time that is none', (d) => ({ ...d, exportedAt: 'soon' }), 'snapshot exportedAt: not a time: "soon"'],
+  ['a malformed export time', (d) => ({ ...d, exportedAt: 'soon' }), 'snapshot exportedAt: not a time: "soon"'],
   ['an unknown holder', ({ keys }) => void keys[0]!.holders.push(B), `snapshot keys.0.holders: unknown node: ${B}`],
-  ['a bad end', ({ latency }) => void (latency[0]!['from'] = 'ff'), 'snapshot latency: not an id of 160 bits: ff']
+  [
+    'a latency rule with a malformed id',
+    ({ latency }) => void (latency[0]!['from'] = 'ff'),
+    'snapshot latency: not an id of 160 bits: ff'
+  ]
 ]
 
 test.each(violations)('%s is refused by name', (_name, spoil, message) => {

@@ -27,7 +27,7 @@ test('adding a node to a full ring fails with a message', async () => {
   expect({ outcome, failures }).toEqual({ outcome: 'failed', failures: ['step 1: all 8 positions are taken'] })
 })
 
-test('a ring of one node is a ring', async () => {
+test('a ring of one node counts as ideal and serves its keys', async () => {
   const alone = scenario({ nodes: 1, keys: { a: 'b' }, steps: [{ expect: { ring: 'ideal', value: { a: 'b' } } }] })
   expect(await new Engine(alone, virtualDriver()).run()).toMatchObject({ outcome: 'passed', failures: [] })
 })

@@ -78,7 +78,7 @@ describe('a scenario that cannot be played', () => {
   })
 })
 
-test('names are those of the ring as it is when they are used', () => {
+test('node names in a scenario resolve against the current ring', () => {
   const live = ['10', '40', '80', 'c0']
   const ring: NamedRing = {
     started: ['10', '40'],

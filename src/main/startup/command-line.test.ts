@@ -15,7 +15,7 @@ describe('command line of the installed program', () => {
     expect(read()).toEqual({ kind: 'window', ring: {}, file: null, link: null, profile: null, api: null })
   })
 
-  test('opens the REST API on request', () => {
+  test('reads the REST API options, which all need --api-port', () => {
     const api = { port: 8080, settings: { allowOrigins: ['http://localhost:3000'], nodePorts: true, otlp: null } }
     expect(read('--api-port', '8080', '--allow-origin=http://localhost:3000', '--node-ports')).toMatchObject({ api })
     expect(() => read('--otlp', 'http://127.0.0.1:4318')).toThrow(new OptionError('--otlp needs --api-port'))
@@ -47,7 +47,7 @@ describe('command line of the installed program', () => {
     })
   })
 
-  test('takes one file, named or as the system hands it over', () => {
+  test('takes one file, with --open or as a plain argument', () => {
     expect(read('--open', 'a.torus.json')).toMatchObject({ file: resolve('a.torus.json') })
     expect(read('a.torus.json', '--no-sandbox')).toMatchObject({ file: resolve('a.torus.json') })
     expect(() => read('--open=a', 'b')).toThrow(new OptionError('more than one file: b'))
@@ -91,7 +91,7 @@ describe('command line of the installed program', () => {
     })
   })
 
-  test('tells values from options', () => {
+  test('distinguishes values that start with a dash from options', () => {
     expect(read('--open=-a')).toMatchObject({ file: resolve('-a') })
     expect(read('--', '--nodes')).toMatchObject({ file: resolve('--nodes') })
     expect(() => read('--open', '--nodes=3')).toThrow(new OptionError('--open is missing its value'))

@@ -156,7 +156,7 @@ describe('a folder that cannot be used', () => {
     expect(readFileSync(join(parent, name), 'utf8')).toBe('dear')
   })
 
-  test('does not include one that holds only files of the operating system', async () => {
+  test('a folder with only system files, such as lost+found, opens as empty', async () => {
     const folder = newFolder()
     mkdirSync(join(folder, 'lost+found'), { recursive: true })
     expect((await opened(folder)).size).toBe(0)

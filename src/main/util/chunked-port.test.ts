@@ -37,7 +37,7 @@ test('a long message arrives complete, without blocking the event loop', async (
   expect(turns).toBeGreaterThan(5)
 })
 
-test('what follows a long message waits for it, or overtakes it', async () => {
+test('a short message waits for a long one if order is required, and otherwise overtakes it', async () => {
   const names = async (keepsOrder: boolean) =>
     (await travelled([LONG, SHORT, LONG], keepsOrder)).came.map(({ name }) => name)
   expect(await names(true)).toEqual(['long', 'short', 'long'])

@@ -39,7 +39,7 @@ describe('JSON with comments', () => {
     ])
   })
 
-  it('has bounds', () => {
+  it('is refused if it is too long or nested too deeply', () => {
     expect(() => readCommented('['.repeat(100_000))).toThrow('line 1, column 65: nested too deeply')
     expect(() => readCommented(' '.repeat(MAX_COMMENTED_CHARS + 1))).toThrow('text is too long')
   })

@@ -40,6 +40,6 @@ test('refuses with a line whatever JSON.parse refuses, and throws nothing else',
   )
 })
 
-test('a byte order mark is no part of the text', () => {
+test('a byte order mark is ignored', () => {
   expect(readJson('\ufeff{"a": [1]}').value).toEqual({ a: [1] })
 })

@@ -21,7 +21,7 @@ it('reports why a folder cannot be created', () => {
   expect(() => makeFolders(join(folder, 'file'))).toThrow('EEXIST')
 })
 
-it('ends where the system takes no folder', ({ skip }) => {
+it('throws instead of looping where the file system allows no folder, as in /proc', ({ skip }) => {
   skip(process.platform !== 'linux', 'only Linux has such a place, /proc')
   expect(() => makeFolders('/proc/torus-lab/reports')).toThrow('ENOENT')
 })

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { inParallel, spread } from './parallel'
 
-test('all items, never more than the limit at once', async () => {
+test('inParallel handles every item, and never more than the limit at once', async () => {
   let now = 0
   let most = 0
   const seen: number[] = []

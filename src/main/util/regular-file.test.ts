@@ -41,7 +41,7 @@ describe.each([
       await expect(read(path, 100)).rejects.toThrow(`not a regular file: ${path}`)
   })
 
-  test('a file that says it is empty is read up to its bound', async ({ skip }) => {
+  test('a file that reports size 0, as in /proc, is read up to the size limit', async ({ skip }) => {
     skip(process.platform !== 'linux', 'only Linux has such files, in /proc')
     await expect(read('/proc/self/maps', 10)).rejects.toThrow(/^file is too large: \d+ bytes \(limit 10\)$/)
     expect(await read('/proc/self/comm', 100)).not.toBe('')

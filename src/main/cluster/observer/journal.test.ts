@@ -54,7 +54,7 @@ test('replica changes are retained for a slow observer, however many there are',
   expect(one.taken()).toBe('1 2 3')
 })
 
-test('after a cut the stream resumes where it stopped, for half a minute', () => {
+test('a disconnected observer resumes where it stopped after 20 s, but gets the full state after 40 s', () => {
   const { journal, add, watch, wait } = journalOf()
   const first = watch()
   first.taken()

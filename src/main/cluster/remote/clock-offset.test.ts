@@ -7,7 +7,7 @@ test('the fastest probe gives the best estimate of the offset', () => {
   expect(offsetOf([slow, quick])).toEqual({ aheadMs: 5001, withinMs: 2 })
 })
 
-test('an offset within the error of its measurement is none, and one that agrees with the last changes nothing', () => {
+test('the clock correction ignores an offset, or a change of offset, within the measurement error', () => {
   expect(correctionOf({ aheadMs: 0.4, withinMs: 0.5 }, 0)).toBe(0)
   expect(correctionOf({ aheadMs: -5000, withinMs: 2 }, 0)).toBe(-5000)
   expect(correctionOf({ aheadMs: -5001, withinMs: 2 }, -5000)).toBe(-5000)

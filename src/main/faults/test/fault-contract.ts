@@ -30,7 +30,7 @@ export function faultContract(name: string, makePair: MakePair<FaultyPair>): voi
 }
 
 function losses(here: () => Bench): void {
-  test('a cut loses requests one way, and answers the other way', async () => {
+  test('a one-way cut drops requests or replies, depending on its direction', async () => {
     const bench = here()
     const { A, B, b } = bench
     await bench.set({ kind: 'cut', from: A, to: B })
@@ -92,7 +92,7 @@ function losses(here: () => Bench): void {
 }
 
 function delays(here: () => Bench): void {
-  test('a delay counts once each way, the most specific one', async () => {
+  test('the most specific delay applies, once in each direction', async () => {
     const bench = here()
     const { A, B } = bench
     await bench.set(

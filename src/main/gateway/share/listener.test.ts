@@ -25,7 +25,7 @@ describe('the link', () => {
     expect(await (await fetch(`${link}assets/index-1.js`)).text()).toBe('start()')
   })
 
-  it.each(['', 'assets/index-1.js', 'wrong/', `${SECRET}x/`, 'wrong/status'])('has nothing at /%s', async (path) => {
+  it.each(['', 'assets/index-1.js', 'wrong/', `${SECRET}x/`, 'wrong/status'])('answers 404 at /%s', async (path) => {
     const { origin } = await shared(new FakeLab())
     expect((await fetch(`${origin}/${path}`)).status).toBe(404)
     await expect(TestViewer.open(`${origin}/${path}`)).rejects.toThrow('404')

@@ -38,7 +38,7 @@ it('is off until started, reports viewers as they come, and disconnects them whe
   expect(secretOf(await start())).not.toBe(secretOf(link))
 })
 
-it('saves the secret across restarts, until the presenter declines', async () => {
+it('reuses the saved secret across restarts, until the presenter turns saving off', async () => {
   const folder = rendererFolder()
   const secrets: unknown[] = []
   for (const saveLink of [true, undefined, true, false, true]) {

@@ -47,7 +47,7 @@ const lines = (...list: string[]): string => [...list, '', ''].join('\r\n')
 
 describe('a malformed request', () => {
   it.each(['//[', 'http://[', '//:99999999/', '//%', '*', 'door', '/door/%ff', 'ws://127.0.0.1:99999999/door'])(
-    'an upgrade of %s is refused, and the lab lives',
+    'an upgrade of %s is refused, and the gateway keeps serving',
     async (target) => {
       const gateway = await opened()
       const host = `127.0.0.1:${gateway.port}`
@@ -86,7 +86,7 @@ describe('a malformed request', () => {
     }
   )
 
-  it('two hosts are one too many', async () => {
+  it('a request with two Host headers gets 400', async () => {
     const { port } = await opened()
     const host = `Host: 127.0.0.1:${port}`
     const answer = await raw(port, lines('GET / HTTP/1.1', host, 'Host: evil.example', 'Connection: close'))
@@ -198,7 +198,7 @@ describe('a window that asks and never reads', () => {
     }
   )
 
-  it('gets long answers whole, side by side, with updates of the lab between them', async () => {
+  it('gets concurrent long replies intact while the lab sends updates', async () => {
     const lab = new HeavyLab()
     const socket = await listening(await opened({ lab }))
     const got: string[] = []

@@ -15,7 +15,7 @@ test.each([
   expect(report.states).toBeGreaterThan(500)
 })
 
-test.each([...GROUP_MUTANTS])('%s breaks what it is said to break', (_name, mutant) => {
+test.each([...GROUP_MUTANTS])('the mutant %s violates its expected invariant', (_name, mutant) => {
   const { outcome, broken } = checkGroup(mutant)
   expect([outcome, broken.slice(0, 2)]).toEqual(['safety', mutant.predicate])
 })

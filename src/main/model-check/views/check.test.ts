@@ -9,7 +9,7 @@ test.each<[string, Partial<Budget>]>([
   ['a write and an answer that is lost', { writes: 1, losses: 1 }],
   ['a member that crashes and starts again, empty', { crashes: 1, restarts: 1 }]
 ])(
-  'one view follows on another with %s, and nothing acknowledged is left behind',
+  'view changes with %s lose no acknowledged write',
   (_name, more) => {
     const report = checkViews({ budget: { ...NOTHING, changes: 1, ...more } })
     expect(report).toMatchObject({ outcome: 'clean', broken: '' })

@@ -77,7 +77,7 @@ const EVIDENCE: ReportEvidence = {
   rpcs: RPCS
 }
 
-test('ShiViz: two lines an event, read by the documented expression; a receiver knows what the sender knew', () => {
+test('ShiViz: events match the documented expression, and a receiver’s vector clock includes the sender’s', () => {
   const [, expression = ''] =
     /its parser expression is `([^`]+)`/.exec(readFileSync('docs/learn/time-travel.md', 'utf8')) ?? []
   const text = [...shivizLog(EVIDENCE)].join('')

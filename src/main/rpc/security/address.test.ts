@@ -25,9 +25,12 @@ test.each([
   expect(() => checkAddress(address)).toThrow('address is not host:port')
 })
 
-test.each(['10.0.0.1:80', '169.254.169.254:80', 'dns:53', 'example.com:80'])('%j is foreign', (address) => {
-  expect(() => checkAddress(address)).toThrow(`${FOREIGN}: ${address}`)
-})
+test.each(['10.0.0.1:80', '169.254.169.254:80', 'dns:53', 'example.com:80'])(
+  '%j is refused as outside the ring’s networks',
+  (address) => {
+    expect(() => checkAddress(address)).toThrow(`${FOREIGN}: ${address}`)
+  }
+)
 
 test('loopback is allowed, and so is a node’s network once the node listens there', () => {
   for (const address of ['', '127.0.0.1:1', '127.9.8.7:65535', '[::1]:50051'])

@@ -328,7 +328,7 @@ describe('close', () => {
   })
 })
 
-test('the error table goes both ways, and every foreign status means something', () => {
+test('error codes map to gRPC statuses and back, and other statuses map to a code', () => {
   for (const code of ['unavailable', 'timeout', 'cancelled', 'invalid', 'refused', 'internal'] as const)
     expect(errorOf(statusOf(code), 'x').code).toBe(code)
   expect(errorOf(status.RESOURCE_EXHAUSTED, 'Received message larger than max (5 vs 4)').code).toBe('invalid')

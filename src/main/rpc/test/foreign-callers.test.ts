@@ -120,7 +120,7 @@ describe('a client that requests values and never reads', () => {
     return { handler: { handle: handle as Handler['handle'] }, callCount: () => pending }
   }
 
-  test('is given a few, and the others get theirs', async () => {
+  test('has a limited number of gets handled, while other clients are still served', async () => {
     const { handler, callCount: pending } = giver()
     const node = await started(handler)
     const to = session(node)
@@ -132,7 +132,7 @@ describe('a client that requests values and never reads', () => {
     expect(pending()).toBe(MAX_VALUES_PER_CONNECTION + 50)
   })
 
-  test('loses its connection after a while', async () => {
+  test('is disconnected after the read timeout', async () => {
     // A client that does read must get its megabyte within this time, even on a busy machine.
     const node = await started(giver().handler, { readMs: 500 })
     const socket = connect(node.server.port, '127.0.0.1').resume()

@@ -92,7 +92,7 @@ describe('links', () => {
     expect([...a.lost, ...b.lost]).toEqual([])
   })
 
-  test('lead a node to itself, too', async () => {
+  test('let a node call itself', async () => {
     const a = await node(LOW)
     expect(await ping(a, a)).toEqual({ node: a.ref, life: 'a1' })
   })
@@ -357,14 +357,14 @@ describe('an impostor that sends a hello as a node', () => {
     expect(await ping(target, victim)).toEqual({ node: victim.ref, life: 'a1' })
   })
 
-  test('or sends no hello is disconnected', async () => {
+  test('is disconnected if it never sends the hello', async () => {
     const target = await node(HIGH, { helloMs: 30 })
     const { ended } = rawClient(target)
     await ended
     expect(target.links.linkCount).toBe(0)
   })
 
-  test('twice is disconnected', async () => {
+  test('is disconnected if it sends a second hello', async () => {
     const target = await node(HIGH)
     const { send, ended } = rawClient(target)
     send((frames) => frames.hello({ id: LOW, address: '127.0.0.1:1' }, HIGH))

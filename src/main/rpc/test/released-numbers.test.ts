@@ -10,7 +10,7 @@ const numbersOf = (ranges: string): number[] =>
     return Array.from({ length: last - first + 1 }, (_, i) => first + i)
   })
 
-test('no number of a released message is free for something else', () => {
+test('every released field and enum number is still in use or reserved', () => {
   const root = new Root().loadSync(['ring', 'storage', 'replicas'].map((name) => `proto/${name}.proto`))
   root.resolveAll()
   const free = Object.entries(RELEASED).flatMap(([name, ranges]) => {

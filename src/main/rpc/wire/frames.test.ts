@@ -136,7 +136,7 @@ describe('frames', () => {
     )
   })
 
-  test('are what the proto file says', () => {
+  test('are encoded as the proto file specifies', () => {
     const link = (protos()['toruslab.Ring'] as ServiceDefinition).Link!
     const writer = new FrameWriter(WIDTH)
     fc.assert(

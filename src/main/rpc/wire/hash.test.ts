@@ -9,11 +9,11 @@ describe('ids from names', () => {
     ['127.0.0.1:8442', '602153ed7db294ecfe6ed4d01594b9da966c3a8a'],
     ['user:1', 'abc3a47b8ad18b855c687d9ca2c6091ee7312db5'],
     ['test', '9f86d081884c7d659a2feaa0c55ad015a3bf4f1b']
-  ])("Torus's id of %s", (text, id) => {
+  ])('the id of %s equals the one that Torus computes', (text, id) => {
     expect(hashId(SPACE_160, text)).toBe(id)
   })
 
-  test('leading zeros are kept: Torus drops them on the wire, we do not in an id', () => {
+  test('an id keeps the leading zeros that Torus drops on the wire', () => {
     expect(hashId(SPACE_160, '127.0.0.1:8408')).toBe('003d54a38c761bba393fec1f646a70fe4cffe5d9')
     expect(hashId(SPACE_160, 'key489')).toBe('001ecb4c7ad2834d57df415a665c290a8e8d89c1')
   })
@@ -31,7 +31,7 @@ describe('ids from names', () => {
     }
   })
 
-  test('what was hashed before has the same id, however many came since', () => {
+  test('the caching hasher returns the correct id, however many keys it has hashed since', () => {
     const hash = hasherOf(SPACE_160)
     for (let i = 0; i < 500; i++) {
       const key = `key ${i}`

@@ -66,7 +66,7 @@ describe.each(NAMES)('%s', (name) => {
       ]
     ]
 
-  test.each(sides)('%s: comes back as it went', (_side, shape, arbitrary) => {
+  test.each(sides)('%s: survives encoding and decoding', (_side, shape, arbitrary) => {
     fc.assert(
       fc.property(arbitrary, (value) => {
         expect(decode(SPACE_160, shape, encode(SPACE_160, shape, value))).toEqual(value)
@@ -75,7 +75,7 @@ describe.each(NAMES)('%s', (name) => {
     )
   })
 
-  test.each(sides)('%s: is what the proto file says, both ways', (side, shape, arbitrary, read, write) => {
+  test.each(sides)('%s: is encoded and decoded as the proto file specifies', (side, shape, arbitrary, read, write) => {
     fc.assert(
       fc.property(arbitrary, (value) => {
         const theirs = read(encode(SPACE_160, shape, value))
@@ -107,7 +107,7 @@ test('every unary method of the proto files is in the table, under the number of
   }
 })
 
-describe('what does not fit is refused by name', () => {
+describe('decoding and encoding refuse invalid input with a specific error', () => {
   const refusal = (run: () => unknown): string => {
     try {
       run()

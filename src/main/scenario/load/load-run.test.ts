@@ -52,7 +52,7 @@ it('judges the whole history, and the report explains a late violation', async (
   expect(htmlOf([run])).toMatch(/<figure class="lanes">.*node \w+ crashed<\/text>.*get: absent<\/text>/)
 })
 
-it('counts only the operations before the limit of a history, so that the rest is not judged', async () => {
+it('judges only the operations within the history’s size limit', async () => {
   const history = new History(2)
   for (const atMs of [0, 2, 4]) history.begin('k', atMs)('read', null, atMs + 1)
   expect(await verdictOf(history, 0, [])).toMatchObject({ operations: 2, wrongReads: 0 })

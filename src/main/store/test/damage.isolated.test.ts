@@ -110,7 +110,7 @@ describe('unrepairable damage is reported once, and not mistaken for a deletion'
     forgotten: 0
   })
 
-  test('an overwritten part of a log', async () => {
+  test('records in an overwritten part of a log are reported as missing', async () => {
     const { folder, file } = copyOf('log', '.log')
     change(file, 40_000, () => 0x55, 512)
     const { whole, ...rest } = await found(folder)
@@ -119,7 +119,7 @@ describe('unrepairable damage is reported once, and not mistaken for a deletion'
     expect(await found(folder)).toEqual({ whole, errors: [], forgotten: 0 })
   })
 
-  test('the end of a log, and all of it', async () => {
+  test('records in a truncated or deleted log are reported as missing', async () => {
     const half = copyOf('log', '.log')
     truncateSync(half.file, Math.floor(statSync(half.file).size / 2))
     const { whole, errors } = await found(half.folder)
@@ -130,33 +130,36 @@ describe('unrepairable damage is reported once, and not mistaken for a deletion'
     expect(await found(none.folder)).toEqual(reported(RECORDS))
   })
 
-  test.each([1, 3])('the write after one that failed %i times but reached the disk', async (times) => {
-    const folder = join(parent, `failed-${times}`)
-    const { store } = await openDiskStore(folder, 'a1', { onError: () => undefined })
-    const { batch } = ClassicLevel.prototype
-    const spy = vi.spyOn(ClassicLevel.prototype, 'batch')
-    store.set(recordAt(0))
-    for (let i = 0; i < times; i++) {
-      const isThereAllTheSame = async function (this: ClassicLevel, ...given: unknown[]): Promise<never> {
-        await Reflect.apply(batch, this, given)
-        throw new Error('IO error: 000003.log: Input/output error')
+  test.each([1, 3])(
+    'a lost write is reported after an earlier one failed %i times but reached the disk',
+    async (times) => {
+      const folder = join(parent, `failed-${times}`)
+      const { store } = await openDiskStore(folder, 'a1', { onError: () => undefined })
+      const { batch } = ClassicLevel.prototype
+      const spy = vi.spyOn(ClassicLevel.prototype, 'batch')
+      store.set(recordAt(0))
+      for (let i = 0; i < times; i++) {
+        const isThereAllTheSame = async function (this: ClassicLevel, ...given: unknown[]): Promise<never> {
+          await Reflect.apply(batch, this, given)
+          throw new Error('IO error: 000003.log: Input/output error')
+        }
+        spy.mockImplementationOnce(isThereAllTheSame as never)
+        await expect(store.flushed()).rejects.toMatchObject({ code: 'full' })
       }
-      spy.mockImplementationOnce(isThereAllTheSame as never)
-      await expect(store.flushed()).rejects.toMatchObject({ code: 'full' })
+      // A crash at this point loses nothing. Windows cannot copy a log that LevelDB has open.
+      if (process.platform !== 'win32') {
+        cpSync(folder, `${folder}-crashed`, { recursive: true })
+        expect(await found(`${folder}-crashed`)).toEqual({ whole: 1, errors: [], forgotten: 0 })
+      }
+      store.set(recordAt(1))
+      await store.flushed()
+      await store.end()
+      // Reopening moved the failed write into a table; only the next write is in the log.
+      for (const name of readdirSync(folder)) if (name.endsWith('.log')) rmSync(join(folder, name))
+      const errors = ['records missing on disk: 1 of 2; records with copies on other nodes will be restored']
+      expect(await found(folder)).toEqual({ whole: 1, errors, forgotten: 0 })
     }
-    // A crash at this point loses nothing. Windows cannot copy a log that LevelDB has open.
-    if (process.platform !== 'win32') {
-      cpSync(folder, `${folder}-crashed`, { recursive: true })
-      expect(await found(`${folder}-crashed`)).toEqual({ whole: 1, errors: [], forgotten: 0 })
-    }
-    store.set(recordAt(1))
-    await store.flushed()
-    await store.end()
-    // Reopening moved the failed write into a table; only the next write is in the log.
-    for (const name of readdirSync(folder)) if (name.endsWith('.log')) rmSync(join(folder, name))
-    const errors = ['records missing on disk: 1 of 2; records with copies on other nodes will be restored']
-    expect(await found(folder)).toEqual({ whole: 1, errors, forgotten: 0 })
-  })
+  )
 })
 
 test('a crash in the middle of a write raises no alarm', async () => {

@@ -48,7 +48,7 @@ export function storeContract(name: string, make: () => Store): void {
     }
     const idsOf = (records: Iterable<StoredRecord>): Id[] => Array.from(records, (record) => record.keyId)
 
-    test('keeps its notes on collected tombstones until it is cleared', () => {
+    test('stores its tombstone horizons until it is cleared', () => {
       const store = filled('4')
       expect(store.forgotten).toEqual([])
       const forgotten = [{ start: '1', end: '4', wallMs: 1_700_000_000_000 }]
@@ -58,7 +58,7 @@ export function storeContract(name: string, make: () => Store): void {
       expect(store.forgotten).toEqual([])
     })
 
-    test('holds what was set, newest last', () => {
+    test('returns the record that was set last for a key', () => {
       const store = filled('4')
       store.set(recordOf('4', 7))
       expect(store.get('4', 'key 4')).toEqual(recordOf('4', 7))
@@ -73,7 +73,7 @@ export function storeContract(name: string, make: () => Store): void {
       expect(store.size).toBe(1)
     })
 
-    test('deletes once', () => {
+    test('delete removes a record, and returns false if it is already gone', () => {
       const store = filled('4', '5')
       expect(store.delete('4', 'key 4')).toBe(true)
       expect(store.delete('4', 'key 4')).toBe(false)

@@ -29,7 +29,7 @@ describe("the paper's figures, the quick form", () => {
     expect(checksOf(results).filter((check) => !check.ok)).toEqual([])
   })
 
-  test('no lookup fails while nodes are dead, and memory spares timeouts', () => {
+  test('no lookup fails while nodes are dead, and remembering dead nodes reduces timeouts', () => {
     const dead = results.tableTwo.find((row) => row.fraction > 0)!
     expect(dead.forgetful.failed + dead.remembering.failed).toBe(0)
     expect(dead.forgetful.timeouts).toBeGreaterThan(1)
@@ -43,7 +43,7 @@ describe("the paper's figures, the quick form", () => {
     expect(Math.abs(forgetful.timeoutsToOwner / expected - 1)).toBeLessThan(0.3)
   })
 
-  test('a figure that is off is named', () => {
+  test('a figure outside its bounds is reported', () => {
     const [first, ...rest] = results.tableTwo
     const worse = { ...first!, forgetful: { ...first!.forgetful, path: 9.5, failed: 1 } }
     const bad = checksOf({ ...results, tableTwo: [worse, ...rest] }).filter((check) => !check.ok)

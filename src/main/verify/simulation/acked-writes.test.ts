@@ -13,8 +13,8 @@ function diskWith(wallMs: number): MemoryStore {
 }
 
 test.each([
-  ['stays owed where another disk has it, though a newer write is destroyed', 1, [1]],
-  ['is forgiven when its last copy is destroyed', 2, []]
+  ['must survive if another disk has it, although a newer write is destroyed', 1, [1]],
+  ['need not survive once its last copy is destroyed', 2, []]
 ])('an acknowledged write %s', (_, acknowledged, owed) => {
   const [before, after] = [new AckedWrites(), new AckedWrites()]
   before.acknowledge(KEY_ID, KEY, at(acknowledged))
@@ -24,7 +24,7 @@ test.each([
     expect([...debts.values()].map(({ version }) => version.wallMs)).toEqual(owed)
 })
 
-test('a late acknowledgement is forgiven though an older copy was destroyed last', () => {
+test('a write acknowledged after its last copy was destroyed is not expected to survive', () => {
   const ledger = new AckedWrites()
   ledger.destroy(diskWith(2), [diskWith(1)], 0)
   ledger.destroy(diskWith(1), [], 0)

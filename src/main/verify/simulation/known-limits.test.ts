@@ -27,7 +27,7 @@ test.each([
   ['told a node that lives', { sentAtMs: 1000, receiver: '80' }, false],
   ['held another range', { sentAtMs: 1000, end: '20' }, false]
 ])(
-  'an outranked write is a known limit only if no survivor could know better: the earlier writer %s',
+  'an outranked write is a known limit only if no survivor knew its ceiling: the earlier writer %s',
   (_, how, isLimit) => {
     const { sentAtMs, wasPaused, receiver, end } = { sentAtMs: 0, wasPaused: false, receiver: '', end: '40', ...how }
     const limits = new KnownLimits([slotOf('80')])

@@ -56,7 +56,7 @@ describe('a run', () => {
   })
 })
 
-describe('what the theorem does not allow', () => {
+describe('a violation caused by faults beyond the theorem’s assumptions', () => {
   test('is found, and shrunk to the faults that cause it', async () => {
     let found: RunResult | undefined
     for (let seed = 1; found === undefined && seed <= 60; seed++) {

@@ -71,7 +71,7 @@ test('a write that was refused was not applied, so the next attempt is not a ret
   expect(direct.retries).toBe(0)
 })
 
-test('a write in doubt ends; one rejected as invalid is reported', async () => {
+test('a write in doubt ends without an error, and one rejected as invalid is reported', async () => {
   const doubtful = new DirectWrites(nodesThat({ kind: 'doubtful' }).access, new Fixed(true))
   expect(await doubtful.write('k', '1')).toBe(false)
   expect(doubtful.errors).toEqual([])

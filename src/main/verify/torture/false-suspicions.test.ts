@@ -36,13 +36,13 @@ function counted(...events: [number, LabEvent][]) {
   return verdicts.count()
 }
 
-test('a verdict is wrong on a node that answers', () => {
+test('suspecting a running node counts as a false suspicion', () => {
   expect(counted([0, state('b', 'running')], [9, verdict('a', 'b')])).toEqual({ calls: 20, wrong: 1, excused: 0 })
   expect(counted([9, verdict('a', 'b', 'refused')])).toMatchObject({ wrong: 1 })
   expect(counted([9, verdict('a', 'b', 'told')])).toMatchObject({ wrong: 0, excused: 0 })
 })
 
-test('a verdict is right on a node that died, until a while after it is back', () => {
+test('suspecting a crashed node is not a false suspicion, until a while after it restarts', () => {
   const died: [number, LabEvent] = [10, state('b', 'crashed')]
   const back: [number, LabEvent] = [1000, state('b', 'joining')]
   expect(counted(died, [20, verdict('a', 'b')])).toMatchObject({ wrong: 0, excused: 0 })
@@ -50,7 +50,7 @@ test('a verdict is right on a node that died, until a while after it is back', (
   expect(counted(died, back, [9000, verdict('a', 'b')])).toMatchObject({ wrong: 1 })
 })
 
-test('silence excuses verdicts on the silent node and by it', () => {
+test('suspicions of or by a paused node, and of a hung one, are excused', () => {
   const paused: [number, LabEvent][] = [
     [10, pause('b', 'set')],
     [10, pause('b', 'began')],

@@ -35,9 +35,9 @@ const given = (change: string): Change => [GIVE, GIVE.replace('[record]', `[{ ..
 
 /** Correct nodes, including one that differs from the example wherever own-node.proto allows. */
 export const RIGHT: readonly { name: string; changes: readonly Change[] }[] = [
-  { name: 'is the example', changes: [] },
+  { name: 'is the unchanged example', changes: [] },
   {
-    name: 'differs wherever it may',
+    name: 'differs from the example where permitted',
     changes: [
       ["operation: randomBytes(12).toString('hex'), ", ''],
       [

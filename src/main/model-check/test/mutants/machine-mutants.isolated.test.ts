@@ -25,7 +25,7 @@ const MUTANTS: Readonly<Record<string, Mutant>> = {
     },
     breaks: 'M1 copies on different machines'
   },
-  'a leaving machine hands ranges to its own places': {
+  'a leaving machine hands ranges to its own virtual nodes': {
     file: 'replication/decommission',
     change: (original) => {
       const { prototype } = original.Decommission as typeof Decommission
@@ -34,7 +34,7 @@ const MUTANTS: Readonly<Record<string, Mutant>> = {
     },
     breaks: 'M2 a leaving machine gives to others'
   },
-  'an unknown life counts as the same machine': {
+  'an unknown incarnation counts as the same machine': {
     file: 'replication/plan-steps',
     change: (original) => {
       const planOf = original.planOf as typeof PlanSteps.planOf
@@ -74,10 +74,10 @@ async function found(mutant: Mutant | null): Promise<string | null> {
   }
 }
 
-test('machines crash and leave, and their keys have copies elsewhere', async () => {
+test('without a mutant, machine crashes and leaves violate no invariant', async () => {
   expect(await found(null)).toBeNull()
 })
 
-test.each(Object.entries(MUTANTS))('%s: found', async (_fault, mutant) => {
+test.each(Object.entries(MUTANTS))('the mutant is detected: %s', async (_fault, mutant) => {
   expect(await found(mutant)).toBe(mutant.breaks)
 })

@@ -20,7 +20,7 @@ test.each(caught)(
 )
 
 test.each(equivalent)(
-  '%s keeps every promise, as its explanation says',
+  'the harmless mutant %s violates no invariant',
   (_name, { rules }) => {
     expect(check({ ids: 5, r: 2, guard: 'window', rules })).toMatchObject({ outcome: 'clean', stuck: 0 })
   },

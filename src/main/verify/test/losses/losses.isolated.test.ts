@@ -23,10 +23,10 @@ async function play({ without, schedule }: Loss, hasRule: boolean): Promise<stri
 
 const rows = LOSSES.map((loss): [string, Loss] => [`${loss.name}: ${loss.how}`, loss])
 
-test.each(rows)('%s: not with its rule', async (_title, loss) => {
+test.each(rows)('%s: no wrong read occurs with the rule that prevents it', async (_title, loss) => {
   expect(await play(loss, true)).toBeNull()
 })
 
-test.each(rows)('%s: without its rule', async (_title, loss) => {
+test.each(rows)('%s: a wrong read occurs without that rule', async (_title, loss) => {
   expect(await play(loss, false)).toMatch(/ was read for /)
 })
