@@ -67,7 +67,7 @@ test('a partition heals, and ends when all nodes form one ring', () => {
   )
 })
 
-test('while a node joins its keys still belong to another one', () => {
+test('the caption of a join says that the old owner still serves the keys', () => {
   const events = eventsOf('join 1')
   const arrived = events.findIndex((event) => event.type === 'transfer' && event.phase === 'progress')
   expect(captionAfter(events.slice(0, arrived + 1))).toBe(

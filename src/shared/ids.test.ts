@@ -134,7 +134,7 @@ describe('arithmetic of the circle', () => {
     )
   })
 
-  test('distance is what must be added to get there', () => {
+  test('adding distance(a, b) to a gives b', () => {
     fc.assert(
       fc.property(id160, id160, (a, b) => {
         const steps = distance(SPACE_160, a, b)

@@ -37,13 +37,13 @@ afterEach(() => {
 
 const lastToast = () => windowStore.get().toasts.at(-1)?.text
 
-test('a snapshot whose recording is damaged opens alone, and the window says so', async () => {
+test('a snapshot with a damaged recording opens without it, with a warning', async () => {
   await openSnapshotFile(new File([text], 'a.torus.json'))
   expect(windowStore.get().snapshot).toMatchObject({ fileName: 'a.torus.json', record: null })
   expect(lastToast()).toBe('a.torus.json was opened without its recording: line 2: block is damaged')
 })
 
-test('a document that changed since it was written opens, and the window says so until it is closed', async () => {
+test('a document whose checksum does not match opens with a warning, which Restore repeats', async () => {
   warning = 'document checksum does not match'
   await openSnapshotFile(new File([text], 'a.torus.json'))
   expect(windowStore.get().toasts.map((one) => one.text)).toContain('a.torus.json: document checksum does not match')
@@ -52,7 +52,7 @@ test('a document that changed since it was written opens, and the window says so
   expect(windowStore.get().confirmation?.text).toMatch(/The file has changed since it was written\.$/)
 })
 
-test('Restore promises only the nodes and keys that will start', async () => {
+test('the Restore confirmation counts only the nodes and keys that will start', async () => {
   const file = JSON.parse(text)
   file.nodes[0].state = 'crashed'
   const [record] = file.keys

@@ -35,7 +35,7 @@ describe('a link', () => {
   })
 
   it.each(['', 'node', '#/node/', '#/node/xyz', '#/key/%', '#/event/many', '#/other/1', 'user:0013', 'torus-lab://'])(
-    'is not: %s',
+    'is not parsed from %s',
     (text) => expect(parseLink(text)).toBeNull()
   )
 
@@ -51,7 +51,9 @@ describe('a link', () => {
     }
   )
 
-  it.each(['#/key64/%', '#/key64/_w'])('is not malformed base64url: %s', (text) => expect(parseLink(text)).toBeNull())
+  it.each(['#/key64/%', '#/key64/_w'])('is rejected if its base64url is malformed: %s', (text) =>
+    expect(parseLink(text)).toBeNull()
+  )
 
   it('describes its target', () => {
     expect(linkWords({ kind: 'node', id: ID })).toBe('node 8f22')

@@ -15,7 +15,7 @@ describe('the visible arc', () => {
     expect(arcInSight(ringFrame(800, 600, 16), TRUE_SPACING, 160)).toBeNull()
   })
 
-  it('is what is on the stage, around the top too', () => {
+  it('covers only the ids on the stage, including across zero', () => {
     const [width, height, k] = [800, 600, 6]
     const frame = ringFrame(width, height, 16, {
       zoom: { k, x: width / 2 - (width / 2) * k, y: 1500 - (height / 2) * k }

@@ -115,7 +115,7 @@ describe('texts and remainders', () => {
     expect(filledIn('{lost} keys are lost', { ...MEASURED, numbers: { lost: 1 } })).toBe('1 key is lost')
   })
 
-  it('are those of whole ids', () => {
+  it('a remainder is computed from the full 160-bit id', () => {
     expect(remainder('ff'.padStart(40, '0'), 8)).toBe(7)
     expect(remainder('f'.repeat(40), 9)).toBe(Number((2n ** 160n - 1n) % 9n))
     expect(remainder('ff'.padStart(40, '0'), 0)).toBe(0)

@@ -57,7 +57,7 @@ test('a node that only one of them has differs, and so do settings', () => {
   ])
 })
 
-test('slow motion is no difference', () => {
+test('recordings that differ only in slow motion compare as equal', () => {
   const slow = { messageMs: 800, automatic: false, sinceMs: 0, atMs: 0, slowMs: 0, speed: 0 }
   const watched = record(0, [[0, { clock: { rate: 1, paused: true, slow } }]])
   expect(compareRecords(watched, record(0, [[0, {}]])).differences).toEqual([])

@@ -16,7 +16,7 @@ const CALL = {
   error: 'refused'
 } as const
 
-test('a call comes back with all that is known of it', () => {
+test('a call is read back from the columns with all its fields and timings', () => {
   const log = new RpcLog()
   log.add(CALL, 9, { hop: 1, lamportSent: 7, lamportReceived: 12, thereMs: 1.5, queueMs: 0.25, handlerMs: 0.5 })
   const columns = log.take()

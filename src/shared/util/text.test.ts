@@ -13,7 +13,7 @@ describe('decoding', () => {
     )
   })
 
-  test('names the line of anything else, for all bytes', () => {
+  test('rejects any invalid UTF-8, and names the line', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         const lenient = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes)

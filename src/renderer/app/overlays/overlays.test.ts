@@ -26,7 +26,7 @@ describe('dialog input', () => {
   })
 })
 
-it('ranks beginnings before middles and keeps the order otherwise', () => {
+it('ranks prefix matches first, and otherwise keeps the order', () => {
   const titles = ['Show nodes', 'Add node', 'Node table', 'Forget node']
   expect(rank(titles, 'node', (title) => title)).toEqual(['Node table', 'Show nodes', 'Add node', 'Forget node'])
   expect(rank(titles, 'add n', (title) => title)).toEqual(['Add node'])

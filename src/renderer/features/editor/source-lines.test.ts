@@ -10,7 +10,7 @@ test('an exception marks the innermost own line of the last traceback', () => {
   expect(faultIn(stderr, SOURCE)).toEqual({ line: 30, text: 'TypeError: no' })
 })
 
-test('without an own line it marks the plumbing, and without a stack nothing', () => {
+test('marks the starter’s support code if no frame is in the user’s code, and nothing without a traceback', () => {
   expect(faultIn(frames(60, 55), SOURCE)).toEqual({ line: 55, text: 'The node was stopped here.' })
   expect(faultIn('no handler for notify\n', SOURCE)).toBeNull()
 })

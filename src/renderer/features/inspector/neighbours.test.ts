@@ -35,7 +35,7 @@ it("shows no predecessor for a program's node that reports none", () => {
   expect(row).toMatchObject({ believes: null, truth: 'p', verdict: 'wrong' })
 })
 
-it('folds what agrees and keeps what does not', () => {
+it('collapses correct rows and keeps the wrong ones visible', () => {
   const { shown, folded } = foldAgreeing(neighbourRows(view, truth), 5)
   expect(folded).toBe(4)
   expect(shown.map((row) => row?.label ?? 'folded')).toEqual([
@@ -54,7 +54,7 @@ it('does not fold a single row', () => {
   expect(foldAgreeing(rows, 5)).toEqual({ shown: rows, folded: 0 })
 })
 
-it('splits finger rows wherever belief or truth changes, farthest first', () => {
+it('splits finger rows wherever the actual or the correct finger changes, farthest first', () => {
   const believed = [
     { from: 0, to: 3, node: 'a' },
     { from: 4, to: 5, node: 'b' }

@@ -72,7 +72,7 @@ test('a leftover member of an old group does not hide the next one', () => {
   expect(leaderOf(nodes)).toBe('aaaa')
 })
 
-test('an entry says why it stays, or what it waits for', () => {
+test('the text of a log entry explains why it is committed, or what it needs to commit', () => {
   expect(entryWords(group, 2)).toBe('entry of 1. 3 of 5 have it: it is committed and permanent.')
   expect(entryWords(group, 3)).toBe(
     'entry of 2. 2 of 5 have it. It is from term 2: only a later entry from term 4 can commit it. cccc has a conflicting entry, which will be overwritten.'
@@ -80,6 +80,6 @@ test('an entry says why it stays, or what it waits for', () => {
   expect(entryWords(group, 4)).toBe('entry of 4. 1 of 5 has it; it commits when 3 do.')
 })
 
-test('a ring without a group has none', () => {
+test('there is no figure if no node is in a Raft group', () => {
   expect(groupFigure([node('aaaa', null)])).toBeNull()
 })

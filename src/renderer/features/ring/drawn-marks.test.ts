@@ -43,7 +43,7 @@ const textBoxes = (shapes: readonly Shape[]): Box[] =>
 const overlap = (some: readonly Box[], others: readonly Box[]): boolean =>
   some.some((box) => others.some((other) => tooNear(box, other, 0, 0)))
 
-test('a ring at rest has only its keys to explain', () => {
+test('the legend of an idle ring lists only the key bars', () => {
   expect([...ringMarks(placed()), ...keyMarkNames(placed())]).toEqual(['bars'])
   expect(keyMarkNames(placed({ density: [] }))).toEqual([])
 })

@@ -16,7 +16,7 @@ describe('the filter', () => {
     expect(matches(node, ' ', new Map())).toBe(true)
   })
 
-  it('calls a stale node behind, as the list does', () => {
+  it('matches a node with stale pointers as “behind”, and one with only wrong fingers as “settling”', () => {
     expect(matches(node, 'behind', behind)).toBe(true)
     expect(matches(node, 'running', behind)).toBe(false)
     const fingers = { node: '8fb0f040', stale: [], missing: [], predecessorWrong: false, fingersWrong: 2 }

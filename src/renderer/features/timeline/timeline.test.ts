@@ -43,7 +43,7 @@ const transfer = (atMs: number, moved: number, phase: 'started' | 'progress' | '
 const scale: Scale = { fromMs: 0, toMs: 60_000, pxPerMs: 0.02, liveMs: 60_000 }
 
 describe('the timeline model', () => {
-  test('takes each event once, whatever is sent again', () => {
+  test('ignores events that it has already received', () => {
     const events = [user(1, 'put a'), user(2, 'put b')]
     const once = extended(EMPTY_MODEL, events)
     expect(extended(once, events)).toBe(once)

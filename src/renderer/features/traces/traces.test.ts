@@ -102,7 +102,7 @@ describe('the list', () => {
     expect(traces({ node: '8f22' })).toEqual([2, 1])
   })
 
-  it('gives the calls of one, without what events leave out', () => {
+  it('lists the calls of one trace, with null for timings that events lack', () => {
     expect(callsOf(log, 1).map(({ rpc, parent, thereMs }) => [rpc, parent, thereMs])).toEqual([
       [5, 0, null],
       [7, 0, null],

@@ -27,7 +27,7 @@ describe('frame', () => {
     expect(ringFrame(880, 516, 16, { covered: { left: 288, right: 0 } }).centre.x).toBe(584)
   })
 
-  test('bands and label line', () => {
+  test('the key band, label line and disc size scale with the stage', () => {
     const large = ringFrame(840, 644, 16)
     expect([large.bandInner - large.radius, large.bandHeight, large.labelLine - large.radius, large.disc]).toEqual([
       12, 24, 44, 6
@@ -62,7 +62,7 @@ describe('density', () => {
     expect(sum(foldDensity(density, 180, even))).toBe(5_000)
   })
 
-  test('eight source bins make one of 2 degrees', () => {
+  test('folding 1,440 bins into 180 sums eight into one', () => {
     const bins = new Array<number>(1440).fill(0)
     bins.splice(8, 8, 1, 1, 1, 1, 1, 1, 1, 1)
     const folded = foldDensity(bins, 180, [])
@@ -82,7 +82,7 @@ describe('density', () => {
     expect([1, 1.9, 2, 4, 8, 24].map(binCount)).toEqual([180, 180, 360, 720, 1440, 1440])
   })
 
-  test('an arc over the top, and the whole circle', () => {
+  test('arcHolds handles an arc across zero, and the whole circle', () => {
     expect(arcHolds({ from: 0.9, to: 0.1 }, 0.95)).toBe(true)
     expect(arcHolds({ from: 0.9, to: 0.1 }, 0.5)).toBe(false)
     expect(arcHolds({ from: 0.3, to: 0.3 }, 0.7)).toBe(true)
@@ -108,7 +108,7 @@ describe('discs', () => {
     expect(discSteps([0.3], frame)).toEqual([0])
   })
 
-  test('a pair over the top is one pair', () => {
+  test('two close discs on either side of zero are moved apart as a pair', () => {
     const steps = discSteps([0.001, 0.5, 0.999], frame)
     expect(steps[1]).toBe(0)
     expect(steps[0]).toBe(-(steps[2] ?? 0))
@@ -174,7 +174,7 @@ describe('arcs', () => {
     for (const [x = 0, y = 0] of numbers) expect([100, 145]).toContain(Math.round(Math.hypot(x - 300, y - 300)))
   })
 
-  test('turns and points agree', () => {
+  test('turnAt is the inverse of pointAt', () => {
     const point = pointAt({ x: 10, y: 20 }, 50, 0.83)
     expect(Math.abs(shortestTurn(0.83, turnAt({ x: 10, y: 20 }, point)))).toBeLessThan(1e-12)
     expect(pointAt({ x: 0, y: 0 }, 1, 0.25).x).toBeCloseTo(1)

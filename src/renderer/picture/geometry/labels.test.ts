@@ -46,7 +46,7 @@ describe.each([
 describe('labels', () => {
   const frame = ringFrame(840, 644, 256)
 
-  test('interesting labels win when not all fit', () => {
+  test('labels with a higher priority are placed when not all fit', () => {
     const special = new Set(['3', '4', '5', '200'])
     const placed = placeLabels(
       requests(256, (index) => ({ interest: special.has(String(index)) ? 50 + index : 0 })),

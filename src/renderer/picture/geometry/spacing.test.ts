@@ -9,7 +9,7 @@ const turns = fc
 const place = fc.integer({ min: 0, max: 99_999 }).map((n) => n / 100_000)
 
 describe('spacing', () => {
-  test('true spacing shows everything where it is', () => {
+  test('true spacing leaves every angle unchanged', () => {
     expect(shownTurn(TRUE_SPACING, 0.25)).toBe(0.25)
     expect(shownTurn(trueAnchors([0.1, 0.9]), 0.95)).toBeCloseTo(0.95, 12)
     expect(shownTurn(trueAnchors([0.1, 0.9]), 0.01)).toBeCloseTo(0.01, 12)
@@ -52,7 +52,7 @@ describe('spacing', () => {
     expect(shownTurn(start, 0.5)).toBeCloseTo(shownTurn(before, 0.5), 9)
   })
 
-  test('one node, or none, needs no stretching', () => {
+  test('even spacing is empty for one node or none', () => {
     expect(evenSpacing([])).toEqual([])
     expect(evenSpacing([0.4])).toEqual([])
   })

@@ -60,9 +60,9 @@ describe('a quiet batch', () => {
     ['a person', recorded([{ type: 'user', action: 'x', text: 'x', nodes: [] }])],
     ['another sentence', recorded([], { health: { ...view.health, sentence: 'Healing 0.1 s' } })],
     ['another state of a node', recorded([], { nodes: [{ ...view.nodes[0]!, state: 'crashed' }] })],
-    ['keys that came', recorded([], { nodes: [{ ...view.nodes[0]!, keys: 999 }] })],
-    ['a node that nobody knew', recorded([], { nodes: [{ ...view.nodes[0]!, id: 'f'.repeat(40) }] })],
-    ['a node that went', recorded([], { removedNodes: [first] })],
+    ['a changed key count', recorded([], { nodes: [{ ...view.nodes[0]!, keys: 999 }] })],
+    ['a new node', recorded([], { nodes: [{ ...view.nodes[0]!, id: 'f'.repeat(40) }] })],
+    ['a removed node', recorded([], { removedNodes: [first] })],
     ['events that were left out', recorded([], { droppedPulses: 1 })],
     ['another clock', recorded([], { clock: { rate: 0.25, paused: false } })]
   ])('is not %s', (_, batch) => {

@@ -35,7 +35,7 @@ it('knows the neighbours of a live node, and of one that is gone', async () => {
   expect(after.truth.successors[0]).toBe(c)
 })
 
-it('of a ring of one is its own neighbour', async () => {
+it('the only node of a ring is its own predecessor and owns the whole circle', async () => {
   const ring = await picturedRing(1, 0)
   const [only] = ring.views()
   if (only === undefined) throw new Error('no node')

@@ -168,14 +168,14 @@ describe('a request', () => {
     ['a key over its bound', { key: 'k'.repeat(1025) }, 'Key is over 1.0 KiB: 1.0 KiB'],
     ['a TTL below 0', { ttl: '-1' }, 'TTL is not a number of seconds above 0: -1'],
     ['a TTL in words', { ttl: 'soon' }, 'TTL is not a number of seconds above 0: soon'],
-    ['base64 that is none', { encoding: 'base64', value: '@' }, 'Value is not base64.'],
+    ['invalid base64', { encoding: 'base64', value: '@' }, 'Value is not base64.'],
     ['a file that is not chosen', { encoding: 'file' }, 'No file is chosen.'],
     ['a value over its bound', { value: 'v'.repeat(1024 * 1024 + 1) }, 'Value is over 1.0 MiB: 1.0 MiB']
-  ] as const)('names %s', (_, change, problem) => {
+  ] as const)('reports an error for %s', (_, change, problem) => {
     expect(requestProblem({ ...windowStore.get().request, op: 'put', key: 'k', ...change })).toBe(problem)
   })
 
-  it('of base64 or none is fine', () => {
+  it('is valid with a base64 value, and a get ignores the value field', () => {
     const form = { ...windowStore.get().request, op: 'put', key: 'k', encoding: 'base64', value: 'aGVsbG8=' } as const
     expect(requestProblem(form)).toBeNull()
     expect(requestProblem({ ...form, op: 'get', value: '@' })).toBeNull()
@@ -183,7 +183,7 @@ describe('a request', () => {
 })
 
 describe('a file that is open', () => {
-  it('is what is shown, and nothing can be changed', async () => {
+  it('is shown instead of the live ring, and commands are refused as read-only', async () => {
     const answer = await connection.call('snapshot.export', {})
     if (!answer.ok) throw new Error(answer.error.message)
     const lab = { ...live(), nodes: live().nodes.slice(0, 2) }

@@ -28,7 +28,7 @@ test.each(['node.add', 'node.crash', 'fault.set', 'fault.clear', 'snapshot.resto
   }
 )
 
-test('a pause or a Kademlia search leaves them', () => {
+test('a pause or a Kademlia search keeps the path and the error of a request', () => {
   expect(afterActions(FAILED, [user('clock.set', 200), user('node.order', 200)])).toBe(FAILED)
 })
 
