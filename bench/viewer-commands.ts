@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TestViewer } from '../src/main/gateway/share/test/test-viewer'
 import { VIEWER_COMMANDS, WALKTHROUGH_COMMAND } from '../src/shared/api/viewer'
-import { MAX_BULK_KEYS } from '../src/shared/limits'
+import { DEFAULT_REPLICAS, MAX_BULK_KEYS } from '../src/shared/limits'
 import { subjectsIn } from '../src/shared/walkthrough/subjects'
 import { median, quantile, type Report } from './figures'
 import { processorMs } from './processor'
@@ -43,9 +43,20 @@ export async function viewerCommandFigures(report: Report, app: string, nodes: n
 const put = (lab: ServedLab, n: number) =>
   lab.call('key.put', { key: `presenter:${n % 100}`, value: { encoding: 'utf8', data: 'x'.repeat(n % 97) } })
 
+/** Until the old owners have dropped their replicas, the largest store is full and refuses puts. */
+async function untilHandedOff(lab: ServedLab): Promise<void> {
+  for (let isOver = false; !isOver;) {
+    await sleep(2000)
+    const { nodes, keys, health } = await lab.call('lab.state', {})
+    const held = nodes.reduce((sum, node) => sum + node.keys + (node.copies ?? 0), 0)
+    isOver = health.joining === 0 && held <= keys * DEFAULT_REPLICAS
+  }
+}
+
 async function casesOf(lab: ServedLab): Promise<Case[]> {
   const { lookup, trace } = await put(lab, 0)
   const { node } = await lab.call('node.add', {})
+  await untilHandedOff(lab)
   const { events } = await lab.call('record.tape', { events: 5000 })
   const subject = subjectsIn(events)
     .reverse()

@@ -45,6 +45,13 @@ export async function eachPaced<T>(items: Iterable<T>, work: (item: T) => void):
   }
 }
 
+/** Like `filter`, but yields to the event loop periodically. */
+export async function filterPaced<T>(items: Iterable<T>, isWanted: (item: T) => boolean): Promise<T[]> {
+  const wanted: T[] = []
+  await eachPaced(items, (item) => isWanted(item) && wanted.push(item))
+  return wanted
+}
+
 /** Returns a sorted copy of `items`, yielding to the event loop periodically. It is a stable merge sort. */
 export async function sortPaced<T>(
   items: readonly T[],
@@ -56,7 +63,6 @@ export async function sortPaced<T>(
   const middle = items.length >>> 1
   const left = await sortPaced(items.slice(0, middle), order, pace)
   const right = await sortPaced(items.slice(middle), order, pace)
-  if (order(left.at(-1) as T, right[0] as T) <= 0) return left.concat(right)
   const merged: T[] = []
   let [i, j] = [0, 0]
   while (i < left.length && j < right.length) {

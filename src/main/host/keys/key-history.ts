@@ -193,7 +193,7 @@ function entryOf(holders: Id[], replicas: StoredRecord[], wallMs: number): KeyEn
   const record = newestOf(replicas)
   const { key, keyId } = record
   const live = isVisible(record, wallMs)
-  return { key, keyId, record, holders, replicas, newest: record, missing: null, live, gone: false }
+  return { key, keyId, record, holders, replicas, newest: record, missing: null, live, gone: false, listedSize: 0 }
 }
 
 function viewOf({ atMs, node, before, after }: Change): KeyChange {

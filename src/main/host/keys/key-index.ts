@@ -316,7 +316,8 @@ export class KeyIndex {
       newest,
       missing,
       live: false,
-      gone: false
+      gone: false,
+      listedSize: 0
     }
     this.#entries.set(key, entry)
     return entry

@@ -5,6 +5,7 @@ import type { LossCause } from '../../../shared/model'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { compareVersions } from '../../chord/records/records'
 import type { KeyPage, KeyQuery } from '../protocol/operations'
+import { filterPaced } from '../../util/pace'
 import { type Order, SortedEntries } from './sorted-entries'
 
 /** One key as the observer sees it. */
@@ -28,6 +29,8 @@ export interface KeyEntry {
   live: boolean
   /** No node holds it any more; the entry is dead. */
   gone: boolean
+  /** The size of its value when it took its position in the list by size. */
+  listedSize: number
 }
 
 /** Whether a replica has this write or a newer one. */
@@ -41,8 +44,8 @@ export function newestOf(replicas: readonly StoredRecord[]): StoredRecord {
 }
 
 const byKey: Order<KeyEntry> = (a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0)
-const byId: Order<KeyEntry> = (a, b) => (a.keyId < b.keyId ? -1 : a.keyId > b.keyId ? 1 : 0)
-const bySize: Order<KeyEntry> = (a, b) => a.record.value.length - b.record.value.length || byKey(a, b)
+const byId: Order<KeyEntry> = (a, b) => (a.keyId < b.keyId ? -1 : a.keyId > b.keyId ? 1 : byKey(a, b))
+const bySize: Order<KeyEntry> = (a, b) => a.listedSize - b.listedSize || byKey(a, b)
 const idOf = (entry: KeyEntry): Id => entry.keyId
 
 export class KeyLists {
@@ -54,7 +57,7 @@ export class KeyLists {
     this.#orders = {
       key: new SortedEntries(all, byKey),
       id: new SortedEntries(all, byId),
-      size: new SortedEntries(all, bySize)
+      size: new SortedEntries(all, bySize, (entry) => (entry.listedSize = entry.record.value.length))
     }
   }
 
@@ -76,11 +79,10 @@ export class KeyLists {
   }
 
   /** One page of the live keys. `liveNodes` are the sorted ids of the live nodes. */
-  page(query: KeyQuery, liveNodes: readonly Id[]): Promise<KeyPage> {
+  async page(query: KeyQuery, liveNodes: readonly Id[]): Promise<KeyPage> {
     const { sort } = query
-    return this.#orders[sort === 'owner' ? 'id' : sort].read((entries) =>
-      pageOf(sort === 'owner' ? inOwnerOrder(entries, liveNodes) : entries, query, liveNodes)
-    )
+    const entries = await this.#orders[sort === 'owner' ? 'id' : sort].entries()
+    return pageOf(sort === 'owner' ? inOwnerOrder(entries, liveNodes) : entries, query, liveNodes)
   }
 
   /** The highest number after `prefix` among the live keys, or 0. */
@@ -98,16 +100,16 @@ function inOwnerOrder(byIds: readonly KeyEntry[], liveNodes: readonly Id[]): Key
   return byIds.slice(wrap).concat(byIds.slice(0, wrap))
 }
 
-function pageOf(sorted: readonly KeyEntry[], query: KeyQuery, liveNodes: readonly Id[]): KeyPage {
+async function pageOf(sorted: readonly KeyEntry[], query: KeyQuery, liveNodes: readonly Id[]): Promise<KeyPage> {
   const { offset, limit, search, node } = query
-  const near = query.within === undefined ? sorted : within(sorted, query.sort === 'id', query.within)
-  const matches = search === '' && node === null ? near : near.filter(matcher(query))
+  const near = query.within === undefined ? sorted : await within(sorted, query.sort === 'id', query.within)
+  const matches = search === '' && node === null ? near : await filterPaced(near, matcher(query))
   const end = Math.max(0, matches.length - offset)
   const rows = query.descending
     ? matches.slice(Math.max(0, end - limit), end).reverse()
     : matches.slice(offset, offset + limit)
   const counts = query.owned
-    ? matches.filter(({ keyId, holders }) => holders.includes(ownerOf(liveNodes, keyId) ?? ''))
+    ? await filterPaced(matches, ({ keyId, holders }) => holders.includes(ownerOf(liveNodes, keyId) ?? ''))
     : null
   return {
     total: matches.length,
@@ -123,13 +125,13 @@ export function lastNumberOf(keys: readonly { key: string }[], prefix: string): 
 }
 
 /** The entries in the arc (after, upTo]. In id order they are contiguous, or wrap around the end of the list. */
-function within(
+async function within(
   entries: readonly KeyEntry[],
   byIds: boolean,
   { after, upTo }: { after: Id; upTo: Id }
-): readonly KeyEntry[] {
+): Promise<readonly KeyEntry[]> {
   if (after === upTo) return entries
-  if (!byIds) return entries.filter((entry) => inArc(after, entry.keyId, upTo))
+  if (!byIds) return filterPaced(entries, (entry) => inArc(after, entry.keyId, upTo))
   const from = firstAbove(entries, after, idOf)
   const to = firstAbove(entries, upTo, idOf)
   return after < upTo ? entries.slice(from, to) : entries.slice(from).concat(entries.slice(0, to))
