@@ -94,7 +94,7 @@ test('the list does not cover the term of a Raft group', async ({ win }) => {
   await expect(things).toBeVisible()
   await win.chooseFromMenu('View', 'Raft group')
   await win.button('Form a Raft group of 5').click()
-  await expect(win.page.getByTestId('ring-group')).toContainText('elected as the founder')
+  await expect(win.page.getByTestId('ring-group')).toContainText('elected as the first member')
   await expect(things).toBeHidden()
 })
 

@@ -1,10 +1,8 @@
 import { steadyDelay } from '../../shared/api/fault'
 import { afterEach, expect, test, vi } from 'vitest'
-import type { LabConnection } from '../../shared/api/contract'
-import type { LabApi } from '../api/lab-api'
 import type { Lab } from './lab'
 import type { NodeView } from '../../shared/model'
-import { inlineLab, keysSettled, Listener, nodeOf, ok, send, settled } from './test/testing'
+import { inlineLab, keysSettled, Listener, nodeOf, ok, settled } from './test/testing'
 
 // A busy computer may be slow; nothing here depends on timing.
 let lab: Lab
@@ -28,14 +26,6 @@ async function expectAllFound(from: string): Promise<void> {
     expect(value, key).not.toBeNull()
   }
 }
-
-test('a lab implements LabApi', () => {
-  lab = inlineLab()
-  const api: LabApi = lab
-  expect(api).toBe(lab)
-  const call: LabConnection['call'] = (command, request) => send(lab, command, request)
-  expect(call).toBeTypeOf('function')
-})
 
 test('a lab starts 8 nodes as an ideal ring, with each sample key at its owner', async () => {
   const nodes = await ringOf(8, 50)

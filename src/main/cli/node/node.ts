@@ -36,7 +36,9 @@ const MAX_LEAVE_MS = 3_600_000
 
 const OPTIONS = {
   listen: valued('ADDRESS', 'host:port, or a port of 127.0.0.1; port 0 picks a free one', { default: '127.0.0.1:0' }),
-  join: valued('ADDRESS', 'host:port of nodes in the ring to join (default: start a new ring)', { variadic: true }),
+  join: valued('ADDRESS', 'host:port of nodes in the ring to join (default: its former ring, or a new one)', {
+    variadic: true
+  }),
   peers: valued('NETWORK', 'also accept peers in these networks, such as 10.244.0.0/16 or *.ring.example', {
     variadic: true
   }),

@@ -80,7 +80,7 @@ export function votesSummary({ first, votes, members, majority }: GroupFigure): 
   if (first === null) return 'waiting for a leader'
   const voters = members.filter((one) => !one.isLearner).length
   // The initial member elects itself before the others join.
-  if (first.raft?.role === 'leader' && votes.length < majority) return 'elected as the founder'
+  if (first.raft?.role === 'leader' && votes.length < majority) return 'elected as the first member'
   return `${votes.length} of ${voters} votes${first.raft?.role === 'leader' ? ': elected' : ' so far'}`
 }
 
