@@ -8,7 +8,7 @@ import type { Storage } from '../records/storage'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
 import type { ViewChange } from './view-change'
-import { TIE_ROUND, MERGE_EPOCHS } from './acceptor-steps'
+import { anyAcceptorOf, MERGE_EPOCHS, TIE_ROUND, tiedTo } from './acceptor-steps'
 import type { Replica } from './replica'
 import { isMember, nameOf, type View } from './view'
 import { detach } from '../timers'
@@ -98,8 +98,16 @@ export class Merges {
   }
 
   async #merge(first: View, second: View): Promise<boolean> {
-    const { viewChange, storage } = this.#deps
-    return (await this.#tie(first, second)) && viewChange.change(second, [merged(first, second, storage.issuedMs)])
+    const { replica, viewChange, storage } = this.#deps
+    let isProposed = false
+    const isDecided =
+      (await this.#tie(first, second)) &&
+      (await viewChange.change(second, [merged(first, second, storage.issuedMs)], () => (isProposed = true)))
+    // Only this node proposes the merge. If it has not, it needs no proof that the merge failed; a promise ends its tie.
+    const acceptor = anyAcceptorOf(replica.state, first)
+    if (!isProposed && acceptor !== undefined && tiedTo(acceptor) !== undefined)
+      replica.prepare({ view: first, ballot: { round: TIE_ROUND + 1, proposer: replica.incarnation.id } })
+    return isDecided
   }
 
   /** Resolves to whether every member has tied the view, and so is fenced in it. */
@@ -114,10 +122,7 @@ export class Merges {
     }
     if (replica.accept(request).verdict !== 'granted') return false
     const calls = view.members.slice(1).map(({ id }) => peers.callUntilDead(id, 'accept', request).catch(() => null))
-    const isTied = (await Promise.all(calls)).every((answer) => answer?.verdict === 'granted')
-    // Only this node would propose the merge, so it need not wait for proof that it failed. A promise ends its tie.
-    if (!isTied) replica.prepare({ view, ballot: { round: TIE_ROUND + 1, proposer: incarnation.id } })
-    return isTied
+    return (await Promise.all(calls)).every((answer) => answer?.verdict === 'granted')
   }
 }
 

@@ -66,8 +66,11 @@ export class ViewChange {
     return this.#stuck.has(textOf(view))
   }
 
-  /** Proposes `wanted` as the next views, or completes an earlier proposal. Resolves to whether one was chosen. */
-  async change(view: View, wanted: readonly View[]): Promise<boolean> {
+  /**
+   * Proposes `wanted` as the next views, or completes an earlier proposal. Resolves to whether one was chosen.
+   * `onPropose` is called before any member can accept either.
+   */
+  async change(view: View, wanted: readonly View[], onPropose = (): void => {}): Promise<boolean> {
     const name = textOf(view)
     if (this.#closed || this.#running.has(name)) return false
     const { replica, clock } = this.#deps
@@ -75,7 +78,7 @@ export class ViewChange {
     if (broken !== null) violated(clock, broken)
     const promised = anyAcceptorOf(replica.state, view)?.promised?.round ?? 0
     const round = Math.max(promised, this.#rounds.get(name) ?? 0) + 1
-    const run = new Run(this.#deps, view, { round, proposer: replica.incarnation.id }, wanted)
+    const run = new Run(this.#deps, view, { round, proposer: replica.incarnation.id }, wanted, onPropose)
     this.#running.set(name, run)
     try {
       const isDecided = await run.start()
@@ -110,6 +113,7 @@ class Run {
   readonly view: View
   readonly #deps: ViewChangeDeps
   readonly #ballot: Ballot
+  readonly #onPropose: () => void
   /** Every reply that it receives counts as progress. */
   readonly #sync: AntiEntropy
   #state: ViewChangeState
@@ -125,7 +129,8 @@ class Run {
   /** Whether the attempt timed out while waiting for members. */
   isUnanswered = false
 
-  constructor(deps: ViewChangeDeps, view: View, ballot: Ballot, wanted: readonly View[]) {
+  constructor(deps: ViewChangeDeps, view: View, ballot: Ballot, wanted: readonly View[], onPropose: () => void) {
+    this.#onPropose = onPropose
     this.#deps = deps
     this.view = view
     this.#ballot = ballot
@@ -343,6 +348,7 @@ class Run {
   #accept(next: readonly View[]): void {
     const { replica } = this.#deps
     const request = { view: nameOf(this.view), from: replica.incarnation, ballot: this.#ballot, next }
+    this.#onPropose()
     if (!this.#checkGranted(replica.accept(request))) return
     this.#apply({ type: 'accepted', from: replica.incarnation })
     for (const one of this.#others) {

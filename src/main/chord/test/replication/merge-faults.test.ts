@@ -9,6 +9,7 @@ import type { Store } from '../../ports'
 import { pause } from '../../timers'
 import { MERGE_EPOCHS, TIE_ROUND } from '../../replication/acceptor-steps'
 import { RangeManager } from '../../replication/range-manager'
+import type { View } from '../../replication/view'
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -118,23 +119,26 @@ test('a tied view recovers when its last member has missed the other view', asyn
   expect(await missing(ring, [key])).toEqual([])
 })
 
-test('a tied view recovers when the other view was replaced long before the tie', async () => {
+test.each(['tie', 'prepare'])('a tied view recovers when the other view is outranked before the %s', async (step) => {
   const { ring, c, next } = await fourViews(3, ['a0', 'c0', 'e0', '01'])
   const keys = await fill(ring, 40)
   const guest = await joined(ring, '68')
-  let ties = 0
+  let other: View | undefined
+  let isOutranked = false
   intercept(next, async (method, request, answer) => {
     const { ballot, next: views } = request as RequestOf<'accept'>
-    // The coordinator has missed the epochs that would prove the merge failed.
-    if (method === 'accept' && ballot.round === TIE_ROUND && ++ties === 1) {
-      const later = views.map((view) => ({ ...view, epoch: view.epoch + MERGE_EPOCHS + 1 }))
-      for (const node of inOrder(ring)) await node.handle('install', { views: later }, 1000)
+    if (method === 'accept' && ballot.round === TIE_ROUND) other ??= views[0]
+    // The members never see the epochs that would prove the merge failed.
+    if (other && !isOutranked && (step === 'tie' || method === step)) {
+      isOutranked = true
+      const later = { ...other, epoch: other.epoch + MERGE_EPOCHS + 1 }
+      for (const node of inOrder(ring)) await node.handle('install', { views: [later] }, 500)
     }
     return answer()
   })
   await ring.leave(guest)
   await ring.clock.run(60_000)
-  expect(ties).toBeGreaterThan(0)
+  expect(isOutranked).toBe(true)
   expect(c.views()?.filter(({ state }) => state !== 'serving')).toEqual([])
   expect(await missing(ring, keys)).toEqual([])
 })
