@@ -29,9 +29,9 @@ export async function viewerCommandFigures(report: Report, app: string, nodes: n
     const missing = [...VIEWER_COMMANDS].filter((name) => !cases.some(([command]) => command === name))
     if (missing.length > 0) throw new Error(`commands without a case: ${missing.join(', ')}`)
     for (const one of [null, ...cases, null]) {
-      const { cores, puts, answered, refused } = await measure(lab, one)
+      const { cores, puts, failedPuts, answered, refused } = await measure(lab, one)
       const name = one === null ? 'none' : `${one[0]} ${one[1]}`.trim()
-      const latency = `put p50 ${median(puts).toFixed(0)} ms, p90 ${quantile(puts, 0.9).toFixed(0)} ms`
+      const latency = `put p50 ${median(puts).toFixed(0)} ms, p90 ${quantile(puts, 0.9).toFixed(0)} ms, ${failedPuts} failed`
       const note = `${latency}; ${answered} answered, ${refused} refused`
       report.add({ name: `viewer_commands/${nodes}/${name}`, value: cores, unit: 'cores', note })
     }
@@ -92,7 +92,7 @@ async function measure(lab: ServedLab, one: Case | null) {
   const { sharing } = await lab.call('share.start', { host: '127.0.0.1', port: 0 })
   const open = () => TestViewer.open(sharing?.links[0] ?? '', { keepsFrames: false })
   const viewers = await Promise.all(Array.from({ length: VIEWERS }, open))
-  const tally = { puts: [] as number[], answered: 0, refused: 0 }
+  const tally = { puts: [] as number[], failedPuts: 0, answered: 0, refused: 0 }
   let [count, isOver] = [0, false]
   const repeat = async (everyMs: number, act: () => Promise<void>): Promise<void> => {
     for (await sleep(Math.random() * everyMs); ; await sleep(everyMs)) {
@@ -109,7 +109,7 @@ async function measure(lab: ServedLab, one: Case | null) {
     ...(one === null ? [] : viewers.map((viewer) => repeat(REQUEST_EVERY_MS, () => send(viewer, one)))),
     repeat(PUT_EVERY_MS, async () => {
       const startMs = performance.now()
-      await put(lab, ++count)
+      await put(lab, ++count).catch(() => tally.failedPuts++)
       tally.puts.push(performance.now() - startMs)
     })
   ])
