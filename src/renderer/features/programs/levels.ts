@@ -11,11 +11,15 @@ import { BUILD_PANEL } from '../../state/window/preferences'
 import { returnToPresent } from '../../actions/rewind'
 import { IS_VIEWER } from '../../state/window/viewer'
 import { sendRequest } from '../../state/queries/session'
+import { IS_IN_TAB } from '../../ui/runtime'
 import { createStore } from '../../ui/store'
 import { playerStore } from '../../actions/player'
 import { openFailedRun } from './failed-run'
 
 const POLL_MS = 1000
+
+const isPanelOpen = (): boolean => windowStore.get().preferences.leftPanel === BUILD_PANEL
+const WAS_OPEN_AT_START = isPanelOpen()
 
 export type Level = Responses['level.list']['levels'][number]
 
@@ -51,8 +55,8 @@ let generation = 0
 /** In a lab with a program, opens the panel and plays the levels after each save, until the returned function is called. */
 export function startBuildChord(runsProgram: boolean): (() => void) | undefined {
   if (!runsProgram || IS_VIEWER) {
-    // The preference may be left from a lab that ran a program.
-    if (windowStore.get().preferences.leftPanel === BUILD_PANEL) showAtLeft('')
+    // The preference may be left from a lab that ran a program. In a tab, the user may open the panel before the lab loads.
+    if (isPanelOpen() && (!IS_IN_TAB || WAS_OPEN_AT_START)) showAtLeft('')
     return undefined
   }
   showAtLeft(BUILD_PANEL)
