@@ -24,7 +24,10 @@ test('a drag along the lanes shows what the ring was; L returns to the present',
   await win.page.mouse.down()
   await win.page.mouse.move(box.x + 20, box.y + 40, { steps: 8 })
   await win.page.mouse.up()
-  await expect(win.banner).toContainText(/Viewing \d\d:\d\d\.\d · .* ago — read-only\. L returns to live/)
+  // The drag may end in a burst of an earlier test, for which the banner counts the events that were not recorded.
+  await expect(win.banner).toContainText(
+    /Viewing \d\d:\d\d\.\d · .* ago — read-only( · [\d,]+ events? in this second not recorded)?\. L returns to live/
+  )
   await expect(win.page.getByTestId('live-pill')).toHaveText('PAST')
 
   await win.page.keyboard.press('l')
