@@ -34,6 +34,9 @@ export class MemoryNetwork {
   /** Selects the address pairs between which a firewall refuses connections. Default: none. */
   refuses: (from: string, to: string) => boolean = () => false
 
+  /** Selects the address pairs that a partition separates. Default: none. */
+  separates: (a: string, b: string) => boolean = () => false
+
   /** Throws for a message that the wire would refuse. */
   checkWire: WireCheck = () => {}
 
@@ -57,7 +60,7 @@ export class MemoryNetwork {
   }
 
   areApart(a: string, b: string): boolean {
-    return this.#unreachable.has(a) || this.#unreachable.has(b)
+    return this.#unreachable.has(a) || this.#unreachable.has(b) || this.separates(a, b)
   }
 
   isHung(address: string): boolean {
@@ -136,7 +139,8 @@ export class MemoryTransport implements Transport {
   }
 
   #isCut(to: NodeRef): boolean {
-    return this.#network.isHung(to.address) || this.#network.isHung(this.self.address)
+    const ends = [this.self.address, to.address] as const
+    return ends.some((address) => this.#network.isHung(address)) || this.#network.separates(...ends)
   }
 
   async probe(to: NodeRef, timeoutMs: number): Promise<'alive' | 'refused' | 'silent'> {

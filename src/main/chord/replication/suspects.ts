@@ -37,10 +37,26 @@ export class Suspects {
 
   /** Queries the suspects for their views. Returns whether any remain, so that the caller can try again later. */
   probe(): boolean {
-    const { membership, peers, clock } = this.#deps
-    const open = membership.silent.filter((id) => !peers.gone.has(id) && (this.#settled.get(id) ?? 0) <= clock.now())
+    const { clock } = this.#deps
+    const open = this.#suspects.filter((id) => (this.#settled.get(id) ?? 0) <= clock.now())
     for (const id of open) detach(this.#deps.clock, this.#query(id))
     return open.length > 0
+  }
+
+  /**
+   * Asks each suspect for its views once, and resolves when all have answered or timed out. A suspect may be reachable
+   * again since it was last tried.
+   */
+  async queryOnce(): Promise<void> {
+    const { peers, self, onViews } = this.#deps
+    const request = { start: self.id, end: self.id }
+    const calls = this.#suspects.map((id) => peers.callAt(peers.ref(id), 'viewsOf', request, peers.timeoutMs))
+    for (const call of await Promise.allSettled(calls)) if (call.status === 'fulfilled') onViews(call.value.views)
+  }
+
+  get #suspects(): Id[] {
+    const { membership, peers } = this.#deps
+    return membership.silent.filter((id) => !peers.gone.has(id))
   }
 
   async #query(id: Id): Promise<void> {

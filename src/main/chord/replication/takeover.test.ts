@@ -1,6 +1,7 @@
 /** A range is taken over only if no node serves it. */
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
+import { fill, missing, until } from '../test/ring-keys'
 import type { ChordNode } from '../node'
 import { type ViewMember, NO_PAST, type View } from './view'
 
@@ -27,4 +28,43 @@ test('a joining node does not claim the range of a leaving node whose successor 
   await ring.clock.run(3000)
   expect(ring.events.filter((event) => event.type === 'view-changed' && event.lossy)).toEqual([])
   expect(joiner.epochAt(joiner.self.id)).toBeGreaterThanOrEqual(2)
+})
+
+/** Four nodes with one copy of each key. */
+async function fourNodes(): Promise<[MemoryRing, ChordNode, ChordNode, ChordNode, ChordNode]> {
+  const ring = new MemoryRing({ latencyMs: 1 })
+  const nodes = ['1', '5', '9', 'd'].map((digit) => ring.make(`node-${digit}`, digit.repeat(40)))
+  await ring.startAll(nodes)
+  return [ring, ...(nodes as [ChordNode, ChordNode, ChordNode, ChordNode])]
+}
+
+// The outcome depends on where the heal falls between two probes of the other side.
+test.each([500, 750, 1000, 1250, 1500])(
+  'a range that a node handed over during a partition is not restarted when the partition heals %i ms later',
+  async (healMs) => {
+    const [ring, before, leaver, next, newOwner] = await fourNodes()
+    const keys = await fill(ring, 20)
+    const side = [leaver, newOwner].map(({ self }) => self.address)
+    ring.network.separates = (a, b) => side.includes(a) !== side.includes(b)
+    await until(ring, () => next.beliefs().successors[0] === before.self.id)
+    await until(ring, () => leaver.beliefs().successors[0] === newOwner.self.id)
+    expect(await ring.finish(leaver.leave(5000))).toMatchObject({ complete: true })
+    await ring.clock.run(healMs)
+    ring.network.separates = () => false
+    ring.crash(leaver)
+    await ring.settle()
+    expect(ring.events.filter((event) => event.type === 'view-changed' && event.lossy)).toEqual([])
+    expect(await missing(ring, keys)).toEqual([])
+  }
+)
+
+test('the range of a crashed node is restarted while another node is unreachable', async () => {
+  const [ring, before, crashed, next, unreachable] = await fourNodes()
+  ring.network.cutOff(unreachable.self.address)
+  await until(ring, () => next.beliefs().successors[0] === before.self.id)
+  ring.crash(crashed)
+  await until(ring, () => next.beliefs().servedFrom === before.self.id)
+  expect(ring.events.filter((event) => event.type === 'view-changed' && event.lossy)).toMatchObject([
+    { node: next.self.id, start: before.self.id, end: crashed.self.id }
+  ])
 })

@@ -189,10 +189,14 @@ export class Takeover {
     const isDead = (id: Id): boolean => isProof(peers.evidenceOf(id)) || peers.gone.has(id)
     const isSure = [...around].every((id, i) => answers[i] !== undefined && (answers[i] !== null || isDead(id)))
     if (!mayClaim() || !isSure) return
-    for (const one of this.#abandoned()) {
+    const abandoned = this.#abandoned()
+    // The members may have handed the range to a node across a partition. Waiting until all suspects answer would let one
+    // hung node block the takeover of every other range, so each is asked once.
+    if (abandoned.length > 0) await suspects.queryOnce()
+    for (const one of abandoned) {
       if (!(await liveness.areDead(one.view.members))) continue
       await this.#queryNextHolders(one)
-      if (!(await this.#isNext()) || !this.#abandoned().includes(one)) continue
+      if (!(await this.#isNext()) || !mayClaim() || !this.#abandoned().includes(one)) continue
       // Claim only the part in this node's range. The rest would have to be passed from node to node around the ring.
       const arcs = common(one, this.#ownRange)
       // A foreign node has taken over the range by its own rules, and will hand it over once it learns of this node.
