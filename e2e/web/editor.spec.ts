@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium, type Page } from '@playwright/test'
 import { ROOT, startProgram } from '../harness/process'
-import { EDITOR_FILE, EDITOR_URL, WEB_URL } from '../harness/web'
+import { EDITOR_FILE, EDITOR_URL, tapLab, WEB_URL } from '../harness/web'
 import { expectClean } from '../window/axe'
 import { EditorWindow, onTick, REFERENCE, STARTER } from '../window/editor'
 import { expect, test } from './test'
@@ -103,6 +103,17 @@ test('the code outlasts a reload, and two tabs share it', { tag: '@ci' }, async 
   expect(await first.download()).toBe(STARTER)
   await first.choose('Restore the replaced code')
   await expect(first.code).toHaveText('# one two')
+})
+
+test('a menu that was opened before the lab is ready stays open', { tag: '@ci' }, async ({ page }) => {
+  await tapLab(page, { isHeld: true })
+  const editor = await open(page)
+  await editor.button('More editor commands').click()
+  const item = page.getByRole('menuitem', { name: 'Replace with the starter' })
+  await expect(item).toBeVisible()
+  await page.evaluate(() => window.labTap.release())
+  await expect(editor.button(/^Run Ctrl|^Run$/)).toBeEnabled()
+  await expect(item).toBeVisible()
 })
 
 test('the code outlasts a crash of the browser', async ({ launchOptions }) => {

@@ -37,12 +37,17 @@ function runOnShortcut(event: KeyboardEvent): void {
 /** In a compact layout the workspace is the Build Chord panel. Otherwise it is always open, so that button focuses it. */
 function placeWorkspace(): void {
   const isDocked = (): boolean => layoutStore.get() === 'desktop'
-  const show = (): void => showAtLeft(BUILD_PANEL)
+  // In a course page, taking the focus would scroll to the frame.
+  const focus = (): void => (document.hasFocus() ? view.focus() : undefined)
+  const show = (): void => {
+    showAtLeft(isDocked() ? '' : BUILD_PANEL)
+    // The user may have opened a menu or a dialog before the lab was ready.
+    if (isDocked() && document.activeElement === document.body) focus()
+  }
   windowStore.subscribe(() => {
     if (!isDocked() || windowStore.get().preferences.leftPanel !== BUILD_PANEL) return
     showAtLeft('')
-    // In a course page, taking the focus would scroll to the frame.
-    if (document.hasFocus()) view.focus()
+    focus()
   })
   layoutStore.subscribe(show)
   show()
