@@ -61,6 +61,12 @@ const between = (least: number, most: number) => expect.toSatisfy((value) => val
 const perNode = (name: string, nodes: string[], value: (node: string) => unknown) =>
   Object.fromEntries(nodes.map((node) => [`${name}{node="${node}"`, value(node)]))
 
+/** A round that is in progress runs to its end, and would repair a fault that it meets. */
+async function pauseClock(): Promise<void> {
+  await ok(lab, 'clock.set', { paused: true })
+  await expectMetrics({ torus_node_rpcs_per_second: 0 })
+}
+
 it('count keys, copies and requests', async () => {
   expect(hops).toBeGreaterThan(0)
   await expectMetrics({
@@ -123,7 +129,7 @@ it('count what a join and a leave move', async () => {
 it('describe a crash while the clock is paused, and the ring after its repair', async () => {
   const [, crashed = ''] = IDS
   const rest = IDS.filter((node) => node !== crashed)
-  await ok(lab, 'clock.set', { paused: true })
+  await pauseClock()
   await ok(lab, 'node.crash', { node: crashed })
   await expectMetrics({
     torus_node_up: 4,
@@ -150,7 +156,7 @@ it("count a hand-off that its sender's crash ends as failed", async () => {
 
 it('leave out the copies of a hung node', async () => {
   const [hung = ''] = IDS
-  await ok(lab, 'clock.set', { paused: true })
+  await pauseClock()
   await ok(lab, 'node.hang', { node: hung })
   await expectMetrics({
     torus_copies: 120 - heldBy(hung),

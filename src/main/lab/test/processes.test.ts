@@ -195,7 +195,9 @@ test('a start reports the keys that only a crashed process holds', async () => {
   lab = open()
   await ok(lab, 'lab.start', { count: 1, ids: ['0'.repeat(40)], sampleKeys: 20 })
   const { id } = (await ok(lab, 'node.add', { id: 'f'.repeat(40), process: true })).node
-  await vi.waitFor(() => expect(nodeOf(lab, '0'.repeat(40)).keys).toBe(0))
+  // The first node drops its copies some time after it stops owning them.
+  const holders = async () => (await ok(lab, 'key.list', {})).rows.flatMap((row) => row.holders)
+  await expect.poll(holders).toEqual(Array(20).fill(id))
   await ok(lab, 'node.crash', { node: id, confirm: true })
   await lab.close()
   lab = open()
