@@ -21,10 +21,14 @@ const POLL = { interval: 100 }
 
 export type Signal = 'SIGTERM' | 'SIGKILL'
 
-/** A port below the ephemeral range, so that the system gives it to no other socket while its node is down. */
+/**
+ * A port that no other socket gets while its node is down: it is below the ephemeral range, and test files that run in
+ * parallel draw from separate blocks.
+ */
 async function fixedPort(taken: readonly Member[]): Promise<number> {
+  const first = 20_000 + (Number(process.env['VITEST_POOL_ID'] ?? 0) % 120) * 100
   for (;;) {
-    const port = randomInt(20_000, 32_000)
+    const port = randomInt(first, first + 100)
     const isFree = await new Promise((resolve) => {
       const server = createServer().on('error', () => resolve(false))
       server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)))
