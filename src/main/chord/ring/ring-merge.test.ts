@@ -55,3 +55,19 @@ test('a paused node stays lost until it replies, although its port accepts conne
     expect((await next.handle('viewsOf', arc, 100)).hasSilent).toBe(true)
   }
 })
+
+test('the last node becomes a ring of one while its peer restarts, and merges with it afterwards', async () => {
+  const ring = new MemoryRing()
+  const [survivor, peer] = (await ring.start(2)) as [ChordNode, ChordNode]
+  ring.crash(peer)
+  const { address, id } = peer.self
+  // A restarted process listens before it enters a ring.
+  ring.network.serve(address, { handle: () => Promise.reject(new ChordError('off-ring', 'not serving yet')) })
+  await ring.clock.run(5000)
+  const seen = ring.events.length
+  await ring.clock.run(20_000)
+  expect(ring.events.slice(seen).filter(({ type }) => type === 'successors-changed').length).toBe(0)
+  expect(survivor.beliefs()).toMatchObject({ predecessor: survivor.self.id, successors: [survivor.self.id] })
+  ring.make(address, id).bootstrap()
+  await ring.settle()
+})

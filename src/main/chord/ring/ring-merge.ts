@@ -76,7 +76,7 @@ export class RingMerge {
 
   /**
    * Rebuilds the successor list when no successor replies: from the live peers, or else from the silent ones. The node
-   * becomes a ring of one only if every probed peer refuses. Returns whether it found a live peer.
+   * becomes a ring of one only if every probed peer is dead. Returns whether it found a live peer.
    */
   async seek(): Promise<boolean> {
     const { ring, self, peers } = this.#deps
@@ -86,9 +86,9 @@ export class RingMerge {
     const candidates = [...this.#known, peers.ref(ring.state.pred), ...this.#lost.values(), ...peers.known()]
       .filter((ref) => ref.address !== '' && ref.id !== self.id)
       .slice(0, MAX_PROBED)
-    // A hung process still accepts connections, so a probe cannot confirm that a peer is gone.
-    const probed = (await this.#probe(new Map(candidates.map((ref) => [ref.id, ref])).values())).map((one) =>
-      peers.gone.has(one.ref.id) ? { ...one, found: 'refused' } : one
+    const distinct = new Map(candidates.map((ref) => [ref.id, ref]))
+    const probed = await Promise.all(
+      [...distinct.values()].map(async (ref) => ({ ref, found: await this.#probeCandidate(ref) }))
     )
     const clockwise = clockwiseFrom(self.id)
     const withResult = (found: ProbeResult): NodeRef[] =>
@@ -109,6 +109,19 @@ export class RingMerge {
     // The live peers may all lie far beyond this node's true successor.
     await within(() => this.#joinVia(nearest)).catch(() => {})
     return true
+  }
+
+  /** Like a probe, but an open port counts as refused if its node is declared gone, or still says that it is off the ring. */
+  async #probeCandidate(ref: NodeRef): Promise<ProbeResult> {
+    const { transport, peers } = this.#deps
+    const activity = peers.tracing.current
+    const found = await transport.probe(ref, peers.timeoutMs)
+    if (peers.gone.has(ref.id)) return 'refused'
+    if (found !== 'alive' || !peers.isDead(ref.id)) return found
+    return peers.callAt(ref, 'neighbours', {}, peers.timeoutMs, activity).then(
+      () => found,
+      (cause) => (ChordError.from(cause).code === 'off-ring' ? 'refused' : found)
+    )
   }
 
   /** Probes some lost peers and merges with the ring of any that is back. Returns whether the list changed. */
@@ -136,9 +149,11 @@ export class RingMerge {
 
   /** Merges with the ring of a live peer, unless this ring already contains it. Returns whether the list changed. */
   async #mergeWith(ref: NodeRef): Promise<boolean> {
-    const { peers } = this.#deps
+    const { peers, ring } = this.#deps
     const activity = peers.tracing.current
     const isThere = await this.#isAtAddress(ref)
+    // It may be restarting, and a lone node has no other way back to a ring.
+    if (!isThere && ring.isAlone) return false
     // Forget it only after a reply: a paused process accepts connections, and may know views that no other node does.
     this.#forget(ref.id)
     if (!isThere) return false
