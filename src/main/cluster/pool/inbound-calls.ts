@@ -3,6 +3,7 @@ import type { RpcRow } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
+import { CallRate, LARGE_RING_NODES } from '../../host/metrics/call-rate'
 
 /** The minimum number of recent calls that are retained for per-node queries. */
 const RETAINED_CALLS = 50_000
@@ -11,8 +12,9 @@ export class InboundCalls {
   readonly #isRemote: (from: Id, to: Id) => boolean
   #recent: RpcColumns[] = []
   #recentCalls = 0
-  #now = new Map<Id, number>()
-  #last = new Map<Id, number>()
+  /** Only nodes that were called recently have an entry. */
+  readonly #rates = new Map<Id, CallRate>()
+  #hasCalled = false
   /** Nodes whose rate has changed since it was last reported. */
   readonly #rated = new Set<Id>()
 
@@ -22,6 +24,7 @@ export class InboundCalls {
   }
 
   take(calls: RpcColumns): void {
+    this.#hasCalled = true
     this.#recent.push(calls)
     this.#recentCalls += calls.atMs.length
     while (this.#recentCalls - (this.#recent[0]?.atMs.length ?? 0) > RETAINED_CALLS)
@@ -38,27 +41,31 @@ export class InboundCalls {
     }
     counts.forEach((count, i) => {
       const node = nodes[i] as Id
-      if (count > 0) this.#now.set(node, (this.#now.get(node) ?? 0) + count)
+      if (count === 0) return
+      const rate = this.#rates.get(node) ?? new CallRate()
+      this.#rates.set(node, rate)
+      rate.add(count)
     })
   }
 
   /** Ends the current second. A changed rate triggers no batch; it goes out with the next one. */
-  closeSecond(): void {
-    const before = this.#last
-    this.#last = this.#now
-    this.#now = new Map()
-    for (const node of [...before.keys(), ...this.#last.keys()])
-      if (before.get(node) !== this.#last.get(node)) this.#rated.add(node)
+  closeSecond(ringNodes: number): void {
+    const isMean = ringNodes > LARGE_RING_NODES && this.#hasCalled
+    this.#hasCalled = false
+    for (const [node, rate] of this.#rates) {
+      if (rate.closeSecond(isMean)) this.#rated.add(node)
+      if (rate.isIdle) this.#rates.delete(node)
+    }
   }
 
-  /** The changed views, plus those whose rate changed, with the inbound calls of the last full second added. */
+  /** The changed views, plus those whose rate changed, with the rate of inbound calls added. */
   withRates(changed: readonly NodeView[], views: ReadonlyMap<Id, NodeView>): NodeView[] {
     for (const { id } of changed) this.#rated.delete(id)
     const others = [...this.#rated].flatMap((id) => views.get(id) ?? [])
     this.#rated.clear()
     return [...changed, ...others].map((node) => ({
       ...node,
-      rpcPerSecond: node.rpcPerSecond + (this.#last.get(node.id) ?? 0)
+      rpcPerSecond: node.rpcPerSecond + (this.#rates.get(node.id)?.perSecond ?? 0)
     }))
   }
 

@@ -240,7 +240,7 @@ export class PoolStream {
   #tick(): void {
     if (this.spread === null) return
     const { inbound, index } = this.spread
-    inbound.closeSecond()
+    inbound.closeSecond(this.#deps.directory.live.length)
     index.keys.sweep()
     if (index.keys.hasChanges) this.#emit(this.#emptyBatch())
   }

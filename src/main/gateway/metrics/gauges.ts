@@ -34,7 +34,7 @@ export function nodeGauges(nodes: () => readonly NodeView[]): Metric[] {
     gauge('torus_node_keys', 'Live keys that the node holds, as their owner or as a replica.', NODE, perNode(heldBy)),
     gauge(
       'torus_node_rpcs_per_second',
-      'Calls that the node made and served in the last second; in an idle ring, the mean of ten seconds.',
+      'Calls that the node made and served in the last second; in an idle or large ring, the mean of ten seconds.',
       NODE,
       perNode(({ rpcPerSecond }) => rpcPerSecond)
     ),

@@ -10,13 +10,12 @@ import { RingBuffer } from '../../util/ring-buffer'
 import type { RunningNode } from './running-node'
 import type { Random } from '../../chord/ports'
 import { randomUuid } from './trace-ids'
+import { CallRate } from '../metrics/call-rate'
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 
 /** How many recent RPCs are retained per node. */
 const RECENT_RPCS = 64
-/** The period over which a calm ring's RPC rates are averaged. */
-const CALM_RATE_SECONDS = 10
 
 interface Beliefs {
   predecessor: Id
@@ -33,7 +32,7 @@ export class NodeEntry {
   sinceMs: number
   startedAtMs: number
   running: RunningNode | null = null
-  rpcPerSecond = 0
+  readonly callRate = new CallRate()
   /** Live keys in its folder; undefined if it does not store keys on disk. */
   savedKeys: number | undefined
   /** Lets the durable state of services survive a crash when the node has no disk. */
@@ -46,9 +45,6 @@ export class NodeEntry {
   /** The views that it coordinates; null without replication. */
   #views: RangeView[] | null = null
   #beliefsAreOld = false
-  #rpcs = 0
-  /** The RPCs and seconds since the rate was last updated. */
-  #pending = { rpcs: 0, seconds: 0 }
   readonly #recent = new RingBuffer<RpcEvent>(RECENT_RPCS)
 
   constructor(ref: NodeRef, port: number, atMs: number, random: Random) {
@@ -99,34 +95,14 @@ export class NodeEntry {
     this.#refresh()
     this.#beliefs = { ...this.#beliefs, servedFrom: null }
     if (this.#views !== null) this.#views = []
-    this.rpcPerSecond = 0
+    this.callRate.perSecond = 0
     this.running = null
-  }
-
-  countRpc(): void {
-    this.#rpcs++
   }
 
   /** Counts an RPC that this node sent or served, and keeps it among the recent ones. */
   sawRpc(event: RpcEvent): void {
-    this.countRpc()
+    this.callRate.add(1)
     this.#recent.push(event)
-  }
-
-  /**
-   * Ends the current second. Returns whether the RPC rate changed. In a calm ring the rate is an average: maintenance
-   * runs less than once a second, so every node's count, and with it its whole view, would change every second.
-   */
-  closeSecond(isCalm: boolean): boolean {
-    const earlier = isCalm ? this.#pending : { rpcs: 0, seconds: 0 }
-    const [rpcs, seconds] = [earlier.rpcs + this.#rpcs, earlier.seconds + 1]
-    this.#rpcs = 0
-    const waits = isCalm && seconds < CALM_RATE_SECONDS
-    this.#pending = waits ? { rpcs, seconds } : { rpcs: 0, seconds: 0 }
-    if (waits) return false
-    const before = this.rpcPerSecond
-    this.rpcPerSecond = Math.round(rpcs / seconds)
-    return before !== this.rpcPerSecond
   }
 
   /** The latest RPCs, newest first. */
@@ -143,7 +119,8 @@ export class NodeEntry {
   /** The node owns `keys` of the `held` keys that it stores. */
   view(keys: number, held: number): NodeView {
     this.#refresh()
-    const { ref, port, state, sinceMs, startedAtMs, rpcPerSecond } = this
+    const { ref, port, state, sinceMs, startedAtMs } = this
+    const rpcPerSecond = this.callRate.perSecond
     const view: NodeView = { ...ref, port, state, sinceMs, startedAtMs, ...this.#beliefs, keys, rpcPerSecond }
     if (this.reason !== undefined) view.reason = this.reason
     if (this.savedKeys !== undefined) view.kept = this.running === null ? this.savedKeys : held

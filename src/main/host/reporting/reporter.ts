@@ -7,6 +7,7 @@ import type { EventStamps, LabEvent, NodeEvent } from '../../../shared/events'
 import type { NodeState, NodeView } from '../../../shared/model'
 import { RpcLog } from '../../../shared/recording/rpc-columns'
 import type { CallTrace } from '../../chord/tracing'
+import { LARGE_RING_NODES } from '../metrics/call-rate'
 import { timingOf, toLabTime } from '../metrics/call-timing'
 import type { KeyIndex } from '../keys/key-index'
 import type { LinkStats } from '../metrics/link-stats'
@@ -237,10 +238,10 @@ export class Reporter {
     if (meter.closeSecond(this.isAtRest).maxMs > LATE_MS) this.batcher.sendSoon()
     index.sweep()
     // A ring without any call, such as a paused one, shows its rate of zero at once.
-    const isCalm = this.batcher.isCalm && this.#hasCalled
+    const isMean = (this.batcher.isCalm || nodeTable.size > LARGE_RING_NODES) && this.#hasCalled
     this.#hasCalled = false
     for (const entry of nodeTable.entries) {
-      if (!entry.closeSecond(isCalm)) continue
+      if (!entry.callRate.closeSecond(isMean)) continue
       this.#dirty.add(entry)
       this.batcher.canWait()
     }

@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest'
+import type { NodeView } from '../../../shared/model'
+import type { RpcColumns } from '../../../shared/recording/rpc-columns'
+import { InboundCalls } from './inbound-calls'
+
+const VIEWS = new Map([['b', { id: 'b', rpcPerSecond: 1 } as NodeView]])
+
+/** The rates that are reported for node b, if it gets this many calls from another thread in each second. */
+function reportedRates(ringNodes: number, seconds: number[]): number[] {
+  const inbound = new InboundCalls(() => true)
+  return seconds.flatMap((count) => {
+    const [from, to] = [Array(count).fill(0), Array(count).fill(1)]
+    if (count > 0) inbound.take({ nodes: ['a', 'b'], from, to, atMs: from } as unknown as RpcColumns)
+    inbound.closeSecond(ringNodes)
+    return inbound.withRates([], VIEWS).map((view) => view.rpcPerSecond)
+  })
+}
+
+test('calls from other threads are added to the rate of a node each second', () => {
+  expect(reportedRates(16, [2, 6, 6, 0, 0])).toEqual([3, 7, 1])
+})
+
+test('a large ring reports the mean of ten seconds, and zero as soon as all calls end', () => {
+  expect(reportedRates(1000, [2, 6, 2, 6, 2, 6, 2, 6, 2, 6, 0])).toEqual([5, 1])
+})
