@@ -9,7 +9,7 @@ import { quantile } from '../../shared/util/quantile'
 import type { CallStatistics, History, TraceView } from '../../shared/recording/types'
 import { type RpcColumns, type TracedRpc, tracedRpcAt } from '../../shared/recording/rpc-columns'
 import type { TraceKind } from '../../shared/recording/trace'
-import { paced } from '../util/pace'
+import { paced, Pacer } from '../util/pace'
 
 /** A block as these queries see it. */
 export interface SearchedBlock {
@@ -234,7 +234,8 @@ export async function historyIn(blocks: Searched, query: HistoryQuery): Promise<
   const counts = { events: 0, rpcs: 0 }
   const isMeant = (event: Recorded): boolean =>
     event.atMs >= fromMs && event.atMs <= toMs && (node === undefined ? event.by?.rpc === rpc : concerns(event, node))
-  for await (const block of paced([...blocks].reverse())) {
+  // On a large ring this parses hundreds of megabytes.
+  for await (const block of paced([...blocks].reverse(), new Pacer({ pauses: true }))) {
     if (block.bounds.toMs < fromMs || block.bounds.fromMs > toMs) continue
     if (counts.events > limit && counts.rpcs > limit) break
     const found = block.events().filter(isMeant)

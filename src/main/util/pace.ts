@@ -2,6 +2,9 @@
 
 /** How long to work before yielding. A request takes several turns of the event loop, and waits this long in each. */
 const WORK_MS = 3
+/** A step that takes longer than this is followed by a pause, if the pacer allows pauses. */
+const LONG_STEP_MS = 25
+const MAX_PAUSE_MS = 1000
 /** This many items are sorted or merged without reading the clock. */
 const SORTED_AT_ONCE = 2048
 
@@ -24,12 +27,23 @@ export const turn = (): Promise<void> =>
   isPacingSuspended() ? Promise.resolve() : new Promise((resolve) => setImmediate(resolve))
 
 export class Pacer {
+  readonly #pauses: boolean
   #sinceMs = performance.now()
+
+  /**
+   * `pauses` is for steps that cannot be split, such as parsing a large text. A request would wait for one such step in
+   * each of its turns, so a long step is followed by a pause of twice its length.
+   */
+  constructor({ pauses = false } = {}) {
+    this.#pauses = pauses
+  }
 
   /** Yields if the work has run for a few ms since the last yield. */
   async rest(): Promise<void> {
-    if (isPacingSuspended() || performance.now() - this.#sinceMs < WORK_MS) return
-    await turn()
+    const workedMs = performance.now() - this.#sinceMs
+    if (isPacingSuspended() || workedMs < WORK_MS) return
+    if (!this.#pauses || workedMs < LONG_STEP_MS) await turn()
+    else await new Promise((resolve) => setTimeout(resolve, Math.min(2 * workedMs, MAX_PAUSE_MS)))
     this.#sinceMs = performance.now()
   }
 }
@@ -73,8 +87,7 @@ export async function sortPaced<T>(
 }
 
 /** Passes `parts` through, yielding to the event loop periodically. */
-export async function* paced<T>(parts: Iterable<T>): AsyncGenerator<T> {
-  const pace = new Pacer()
+export async function* paced<T>(parts: Iterable<T>, pace = new Pacer()): AsyncGenerator<T> {
   for (const part of parts) {
     yield part
     await pace.rest()

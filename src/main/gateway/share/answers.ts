@@ -5,6 +5,7 @@ import { VIEWER_COMMANDS, WALKTHROUGH_COMMAND } from '../../../shared/api/viewer
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { CallLab } from '../../../shared/walkthrough/reader'
 import type { LabApi } from '../../api/lab-api'
+import { Pacer, turn } from '../../util/pace'
 import { echo } from '../guard'
 import type { Rate, TokenBucket } from '../token-bucket'
 import { encode, encodeFailure, encodeRetry } from './frames'
@@ -93,8 +94,12 @@ export class Answers {
     return refused(reply.error.code, withoutDetails(reply.error.message))
   }
 
+  /** A walkthrough takes many commands, and the presenter's requests must get through between them. */
   readonly #call: CallLab = async (command, request) => {
+    await turn()
+    const pace = new Pacer({ pauses: true })
     const reply = await this.#run(command, request)
+    await pace.rest()
     if (!reply.ok) throw new Error(reply.error.message)
     return reply.value as never
   }
