@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { NodeProcess, STEP_LIMIT_MS, usedMsOf } from './node-process.web'
 
-const { request } = vi.hoisted(() => ({ request: vi.fn() }))
+const { request } = vi.hoisted(() => ({ request: vi.fn<() => Promise<unknown>>() }))
 vi.mock('./python/code', () => ({
   currentCode: () => ({ interpreter: () => ({ request }), log: () => {} }),
   newNodeNumber: () => 1
