@@ -49,3 +49,10 @@ test('timers fire at their scaled time across changes of speed and a stop, and r
   expect([20, 60, 70, 100].map((ms) => time.sourceMs(ms))).toEqual([20, 90, 1000, 1030])
   expect(time.lagMs).toBe(930)
 })
+
+test('a deadline that has passed sets a timer without delay', () => {
+  const delaysMs: number[] = []
+  const deadline = (delayMs: number) => (delaysMs.push(delayMs), () => {})
+  new ScaledTime({ now: () => 0, deadline }).deadline(-116, () => {})
+  expect(delaysMs).toEqual([0])
+})

@@ -86,7 +86,8 @@ export class ScaledTime implements Source {
       if (armedIn.speed < 1) this.#slowed.delete(rearm)
       task()
     }
-    arm(delayMs)
+    // Node prints a warning for a negative delay.
+    arm(Math.max(0, delayMs))
     return cancel
   }
 }
