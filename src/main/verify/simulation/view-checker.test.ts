@@ -41,3 +41,20 @@ test.each([
   const begun = { start: '00', end: '40', epoch: 3, members: ['80'], lossy: true }
   expect(watch.began({ type: 'view-changed', node: '80', ...begun })?.predicate).toBe(predicate)
 })
+
+test.each([
+  ['both follow the last view', 4, 4, true],
+  ['the first missed the last view, which the second follows', 2, 4, true],
+  ['the second follows the first', 4, 5, false],
+  ['the second follows a successor of the first', 2, 6, false]
+])('two restarts after epoch 3 are two lineages unless one follows the other: %s', (_, first, second, isTwice) => {
+  const slots = ['40', '80', 'c0'].map((id) => slotOf(id, false))
+  const watch = new ViewChecker(slots, { replicas: 1, successors: 2, faults: [] } as unknown as Profile)
+  const arc = { start: '00', end: '40' }
+  const begin = (node: string, epoch: number, lossy: boolean) =>
+    watch.began({ type: 'view-changed', node, ...arc, epoch, members: [node], lossy })
+  begin('40', 3, false)
+  begin('80', first, true)
+  begin('c0', second, true)
+  expect(watch.wasBegunTwice(arc)).toBe(isTwice)
+})

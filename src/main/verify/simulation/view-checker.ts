@@ -156,8 +156,18 @@ export class ViewChecker {
     return lossy.some((second, i) =>
       lossy
         .slice(0, i)
-        .some((first) => first.epoch >= second.epoch && first.node !== second.node && overlaps(first, second))
+        .some((first) => first.node !== second.node && overlaps(first, second) && this.#missed(second, first))
     )
+  }
+
+  /**
+   * Whether the epochs show that a restart did not follow an earlier one: its epoch is no higher, or it follows a view
+   * that the earlier one had missed.
+   */
+  #missed(second: ViewChanged, first: ViewChanged): boolean {
+    if (first.epoch >= second.epoch) return true
+    const before = this.#seen.slice(0, this.#seen.indexOf(first))
+    return before.some((one) => one.epoch === second.epoch - 1 && overlaps(one, first) && overlaps(one, second))
   }
 
   /** An earlier view that still has enough live members to hold every acknowledged write. */
