@@ -27,8 +27,10 @@ const downWithHost = (nodes: readonly NodeView[]): NodeView[] =>
 /** Starts a new thread and restarts the nodes of the one that exited, in waves that double in size. */
 export async function restartHost(): Promise<void> {
   const rest = downWithHost(windowStore.get().live.nodes)
+  // In slow motion, each wave would take up to a minute.
+  const restart = ({ id }: NodeView) => requestOrToast('node.restart', { node: id }, { isBulk: true })
   for (let wave = 1; rest.length > 0; wave *= 2) {
-    const back = await Promise.all(rest.splice(0, wave).map(({ id }) => requestOrToast('node.restart', { node: id })))
+    const back = await Promise.all(rest.splice(0, wave).map(restart))
     if (back.every((reply) => reply === null)) return
   }
 }
