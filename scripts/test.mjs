@@ -54,6 +54,8 @@ const PARTS = {
 }
 /** In CI, a missing tool fails a suite instead of skipping it. */
 const isCi = Boolean(process.env.CI)
+/** A build in this process sets it to `production`, with which a test's `npm ci` would omit the development packages. */
+const { NODE_ENV } = process.env
 
 async function unitSuite({ projects, node }, more) {
   // An empty list means all projects.
@@ -103,7 +105,7 @@ async function playwright(projects, { wrap = [], env = {} }, { node, tag }, more
     ...more
   ]
   const { code } = await run(args[0], args.slice(1), {
-    env: { ...process.env, ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report }
+    env: { ...process.env, NODE_ENV, ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report }
   })
   return settled(playwrightResults(report), code)
 }
