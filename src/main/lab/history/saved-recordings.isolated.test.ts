@@ -40,8 +40,11 @@ async function killed(): Promise<{ crashed: string; before: LabState; after: Lab
   await settled(lab, 2)
   await lab.model.record.packed(0, Infinity)
   await ok(lab, 'key.put', { key: 'last', value: { encoding: 'utf8', data: 'x' } })
+  // The second copy may be stored after the reply, and must be saved too.
+  const changes = async () => (await ok(lab, 'key.history', { key: 'last' })).changes
+  await expect.poll(async () => new Set((await changes()).map(({ node }) => node)).size).toBe(2)
+  const putMs = Math.max(...(await changes()).map(({ atMs }) => atMs))
   const after = lab.model.state()
-  const putMs = (await ok(lab, 'key.history', { key: 'last' })).changes[0]?.atMs as number
   const keys = (await ok(lab, 'key.list', { atMs: after.atMs })).rows
   const crashed = join(folder, 'crashed')
   const own = runFolder(join(folder, 'first'))
