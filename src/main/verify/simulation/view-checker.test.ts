@@ -43,6 +43,19 @@ test.each([
 })
 
 test.each([
+  ['a violation', false, 'V3 nothing given up while enough members live'],
+  ['a second restart if the live view is lossy too', true, undefined]
+])('restarting a range below the epoch of its live view is %s', (_, lossy, predicate) => {
+  const slots = [slotOf('40', true, 2), slotOf('80', true, 5), slotOf('c0', true, 5)]
+  for (const { node } of slots) Object.assign(node!, { beliefs: () => ({ predecessor: 'c0', successors: [] }) })
+  const watch = new ViewChecker(slots, { replicas: 1, successors: 2, faults: [] } as unknown as Profile)
+  const begin = (node: string, epoch: number, isLossy: boolean) =>
+    watch.began({ type: 'view-changed', node, start: '00', end: '40', epoch, members: [node], lossy: isLossy })
+  begin('80', 5, lossy)
+  expect(begin('40', 2, true)?.predicate).toBe(predicate)
+})
+
+test.each([
   ['both follow the last view', 4, 4, true],
   ['the first missed the last view, which the second follows', 2, 4, true],
   ['the second follows the first', 4, 5, false],

@@ -124,7 +124,8 @@ export class ViewChecker {
       members: event.members.map((id) => ({ id, life: this.#slot(id)?.node?.incarnationId ?? '' }))
     })
     const liveIds = unlost?.members.filter((one) => this.#isLive(one)).map(({ id }) => id) ?? []
-    if (unlost !== undefined && this.#limits.hides(liveIds, unlost, epoch, event.node)) this.#hidden.push(unlost)
+    if (unlost !== undefined && this.#limits.hides(liveIds, unlost, nextEpoch(unlost, event), event.node))
+      this.#hidden.push(unlost)
     else if (unlost !== undefined) {
       const detail = `${shown(event)} gives up (${unlost.start.slice(-4)}, ${unlost.end.slice(-4)}] epoch ${unlost.epoch}`
       const live = liveIds.map((id) => this.#name(id))
@@ -172,11 +173,21 @@ export class ViewChecker {
 
   /** An earlier view that still has enough live members to hold every acknowledged write. */
   #unlost(event: ViewChanged): OpenView | undefined {
-    return this.#open.find(({ members, epoch, ...arc }) => {
-      const dead = members.filter((one) => !this.#isLive(one))
-      const isBefore = epoch < event.epoch && overlaps(arc, event)
-      return isBefore && dead.length < majorityOf(members.length) && this.#isKnown(arc.end, epoch, event.epoch)
+    return this.#open.find((view) => {
+      const dead = view.members.filter((one) => !this.#isLive(one))
+      if (!overlaps(view, event) || dead.length >= majorityOf(view.members.length)) return false
+      const isBefore = view.epoch < event.epoch || this.#isMissedBy(view, event)
+      return isBefore && this.#isKnown(view.end, view.epoch, nextEpoch(view, event))
     })
+  }
+
+  /**
+   * Whether a lossy view continues from an outdated one, and so has no higher epoch than the open view. If the open view
+   * may itself follow a lossy one, `wasBegunTwice` applies instead.
+   */
+  #isMissedBy(view: OpenView, event: ViewChanged): boolean {
+    if (view.members.some(({ id }) => id === event.node)) return false
+    return !this.#seen.some((one) => one !== event && one.lossy && overlaps(one, view) && overlaps(one, event))
   }
 
   /**
@@ -297,6 +308,11 @@ function rest(view: OpenView, arcs: readonly Arc[]): OpenView[] {
   const cut = (left: OpenView[], arc: Arc): OpenView[] =>
     left.flatMap((one) => without(one, arc).map(({ start, end }) => ({ ...one, start, end })))
   return arcs.reduce(cut, [view])
+}
+
+/** The lowest epoch at which a node may have forgotten `view` for the lossy view of `event`. */
+function nextEpoch(view: OpenView, event: ViewChanged): number {
+  return view.epoch < event.epoch ? event.epoch : Number.POSITIVE_INFINITY
 }
 
 function isSame(a: ViewChanged, b: ViewChanged): boolean {
