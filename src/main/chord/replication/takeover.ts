@@ -16,6 +16,7 @@ import type { MemberLiveness } from './member-liveness'
 import { acceptorOf, type Known } from './acceptor-steps'
 import { OutdatedViews, reportOf, servesPartOf } from './foreign-reports'
 import type { Suspects } from './suspects'
+import { queryPeer, walkRing } from './ring-walk'
 import type { Replica } from './replica'
 import { coordinatorOf, epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
 import { detach } from '../timers'
@@ -28,8 +29,6 @@ const HELD_BY_OTHERS_MS = 500
 const NEAR_MS = 500
 /** How long a range must have no known view before it is claimed, since an announcement may be in flight. */
 const UNKNOWN_MS = 3000
-/** How many nodes are queried in each direction before such a claim. */
-const FURTHEST = 64
 
 export interface TakeoverDeps {
   readonly self: NodeRef
@@ -195,6 +194,7 @@ export class Takeover {
     if (abandoned.length > 0) await suspects.queryOnce()
     for (const one of abandoned) {
       if (!(await liveness.areDead(one.view.members))) continue
+      await this.#queryPastEnd(one)
       await this.#queryNextHolders(one)
       if (!(await this.#isNext()) || !mayClaim() || !this.#abandoned().includes(one)) continue
       // Claim only the part in this node's range. The rest would have to be passed from node to node around the ring.
@@ -213,6 +213,24 @@ export class Takeover {
   }
 
   /**
+   * Walks the ring until it has passed the end of an abandoned view and knows the view that follows. While many nodes
+   * join at one position, a newer view may be known only beyond this node's successor list.
+   */
+  async #queryPastEnd(one: Known): Promise<void> {
+    const { peers, ring, self } = this.#deps
+    const { start, end } = one.view
+    const continuesAfter = (id: Id): boolean =>
+      (between(start, id, end) || this.#viewAfter(end) === undefined) && this.#abandoned().includes(one)
+    if (!continuesAfter(self.id)) return
+    const successors = ring.state.succ.map((id) => peers.ref(id))
+    await walkRing(self.id, peers, successors, async (id) => {
+      const [known, around] = await queryPeer(peers, id, { start: self.id, end: self.id }).catch(() => [null, null])
+      this.#learn(id, known)
+      return around !== null && continuesAfter(id) ? around.successors : []
+    })
+  }
+
+  /**
    * Queries the holder of the following range, which is notified of every view of this one. Usually that is this node,
    * but while many nodes join at one position it may be a node that the local pointers skip.
    */
@@ -226,12 +244,14 @@ export class Takeover {
     }
   }
 
-  /** A live member of the known view just after an id. If there is no such view, the successor, which may know one. */
+  #viewAfter(id: Id): View | undefined {
+    return this.#deps.replica.state.known.find(({ start, end }) => start === id || between(start, id, end))?.view
+  }
+
+  /** A live member of the known view just after an id, or else this node. */
   #holderAfter(id: Id): Id {
-    const { replica, ring, peers, liveness, self } = this.#deps
-    const known = replica.state.known.find(({ start, end }) => start === id || between(start, id, end))
-    if (known === undefined) return ring.head
-    const member = known.view.members.find((one) => !liveness.isDead(one) && !peers.isDown(one.id))
+    const { peers, liveness, self } = this.#deps
+    const member = this.#viewAfter(id)?.members.find((one) => !liveness.isDead(one) && !peers.isDown(one.id))
     if (member !== undefined && !peers.isKnown(member.id)) peers.learn(member)
     return member?.id ?? self.id
   }
@@ -270,11 +290,7 @@ export class Takeover {
    * fails. Null if it is down; unless it is dead, it then counts as unresponsive.
    */
   async #queryNode(id: Id, own: Arc): Promise<Neighbours | false | null> {
-    const { peers } = this.#deps
-    const answers = await Promise.all([
-      peers.callUntilDead(id, 'viewsOf', own),
-      peers.callUntilDead(id, 'neighbours', {})
-    ]).catch(() => null)
+    const answers = await queryPeer(this.#deps.peers, id, own).catch(() => null)
     if (answers === null) return false
     const [known, around] = answers
     if (known === null || around === null) return null
@@ -297,19 +313,11 @@ export class Takeover {
   async #isUnlisted(): Promise<boolean> {
     const { peers, ring, self } = this.#deps
     const own = this.#ownRange
-    const walk = async (first: readonly NodeRef[], next: (around: Neighbours) => NodeRef[]): Promise<boolean> => {
-      const queried = new Set([self.id])
-      const query = async (ref: NodeRef): Promise<boolean> => {
-        if (ref.address === '' || queried.has(ref.id) || queried.size > FURTHEST) return true
-        if (this.#unknown().length === 0) return false
-        queried.add(ref.id)
-        peers.learn(ref)
-        const around = await this.#queryNode(ref.id, own)
-        if (around === null) return true
-        return around !== false && (await Promise.all(next(around).map(query))).every((isClear) => isClear)
-      }
-      return (await Promise.all(first.map(query))).every((isClear) => isClear)
-    }
+    const walk = (first: readonly NodeRef[], next: (around: Neighbours) => NodeRef[]): Promise<boolean> =>
+      walkRing(self.id, peers, first, async (id) => {
+        const around = this.#unknown().length > 0 && (await this.#queryNode(id, own))
+        return around === null ? [] : around && next(around)
+      })
     const refs = (ids: readonly Id[]): NodeRef[] => ids.map((id) => peers.ref(id))
     const ahead = walk(refs(ring.state.succ), ({ successors }) => successors)
     const behind = walk(refs([ring.state.pred]), ({ predecessor }) => [predecessor])

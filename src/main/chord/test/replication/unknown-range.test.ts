@@ -1,6 +1,7 @@
 /**
- * A node that knows no view of its range restarts that range empty after a while. If another node still holds the range,
- * this hides acknowledged writes, so the node must first look for a holder. Each test hides the holder in another way.
+ * A node that knows no view of its range, or only one with dead members, restarts that range empty. If another node holds
+ * the range, this hides acknowledged writes, so the node must first look for a holder. Each test hides the holder in
+ * another way.
  */
 import { expect, test } from 'vitest'
 import type { ChordNode } from '../../node'
@@ -22,12 +23,12 @@ function setUp(witness = 0) {
     nodes.set(digit, node)
     return node
   }
-  const view = (from: number, to: number, holder = to): View => {
+  const view = (from: number, to: number, holder = to, epoch = 1): View => {
     const { self, incarnationId } = at(holder)
     return {
       start: at(from).self.id,
       end: at(to).self.id,
-      epoch: 1,
+      epoch,
       members: [{ ...self, life: incarnationId }],
       ...NO_PAST
     }
@@ -118,5 +119,23 @@ test.each([
   place(6, 5, lister === 7 ? [1] : [7, 1], [view(5, 6)])
   place(7, 6, succ(7, [1, 3]), [view(6, 7)])
   ring.network.hang(at(2).self.address)
+  expect(await restarts()).toEqual([])
+})
+
+test.each([
+  ['inside', 8],
+  ['just after', 2]
+])('a new node %s the view of a dead node finds a newer view beyond its successor list', async (_, end) => {
+  const { ring, at, view, place, restarts } = setUp()
+  // Nodes 3 to 6 are new. Node 7 has the part that the dead node handed over, and only 7 knows of that.
+  const old = view(1, end)
+  place(1, 9, [3, 4], [view(9, 1), old])
+  place(3, 1, [4, 5], [view(9, 1), old], true)
+  place(4, 3, [5, 6], [old])
+  place(5, 4, [6, 7], [old])
+  place(6, 5, [7, 9], [old])
+  place(7, 6, [9, 1], [view(1, 7, 7, 2)])
+  place(9, 7, [1, 3], [view(8, 9)])
+  ring.crash(at(end))
   expect(await restarts()).toEqual([])
 })
