@@ -92,12 +92,15 @@ describe('membership', () => {
     expect(again.state).toBe('running')
   })
 
-  test('a duplicate id is refused with an error that names it', async () => {
+  test.each([
+    ['another node', 2],
+    ['the contact', 0]
+  ])('the id of %s is refused with an error that names it', async (_, holder) => {
     const ring = new MemoryRing()
     await ring.start(4)
-    const taken = pick(ring, 2).self.id
+    const [taken, contact] = [pick(ring, holder).self.id, pick(ring, 0).self]
     const node = ring.make('elsewhere', taken)
-    await expect(ring.finish(node.join([pick(ring, 0).self]))).rejects.toThrow(`id already on the ring: ${taken}`)
+    await expect(ring.finish(node.join([contact]))).rejects.toThrow(`id already on the ring: ${taken}`)
   })
 })
 

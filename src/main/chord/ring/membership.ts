@@ -79,6 +79,7 @@ export class Membership {
     const deadlineMs = clock.now() + JOIN_TIMEOUT_MS
     let last = new ChordError('unavailable', 'no contact given')
     const others = contacts.filter((ref) => ref.id !== this.#deps.self.id)
+    if (others.length === 0) for (const contact of contacts) await this.#rejectDuplicate(contact)
     for (let retryMs = FIRST_RETRY_MS; clock.now() < deadlineMs; retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)) {
       for (const contact of others) {
         try {
@@ -97,14 +98,10 @@ export class Membership {
 
   /** Finds this node's predecessor and joins after it. False if the ring changed in the meantime. */
   async #joinThrough(contact: NodeRef): Promise<boolean> {
-    const { self, lookup, peers, ring, transport, policy } = this.#deps
+    const { self, lookup, peers, ring, policy } = this.#deps
     const search = (): Promise<Found> => find(lookup, self.id, [], contact, JOIN_TIMEOUT_MS, { near: true })
     const found = await this.unlessStopped(this.#within(search))
-    if (found.owner.id === self.id && found.owner.address !== self.address) {
-      if ((await this.unlessStopped(transport.probe(found.owner, peers.timeoutMs))) === 'alive') {
-        throw new ChordError('invalid', `id already on the ring: ${exactLabel(self.id)} at ${found.owner.address}`)
-      }
-    }
+    if (found.owner.id === self.id) await this.#rejectDuplicate(found.owner)
     const member = found.predecessor
     if (member === self.id) return false
     const answer: Neighbours | null = await this.unlessStopped(this.#queryPredecessor(found))
@@ -116,6 +113,14 @@ export class Membership {
       if (!policy.periodicOnly) peers.send(answer.node.id, 'nudge', {})
       return hasJoined
     })
+  }
+
+  /** Throws if `peer`, which has this node's id, is alive at another address. */
+  async #rejectDuplicate(peer: NodeRef): Promise<void> {
+    const { self, peers, transport } = this.#deps
+    if (peer.address === self.address) return
+    if ((await this.unlessStopped(transport.probe(peer, peers.timeoutMs))) === 'alive')
+      throw new ChordError('invalid', `id already on the ring: ${exactLabel(self.id)} at ${peer.address}`)
   }
 
   /** Queries the future predecessor. If its address is unknown, gets it from `from` or from the owner. */

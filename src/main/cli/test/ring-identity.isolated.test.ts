@@ -32,7 +32,8 @@ interface Member extends NodeRef {
 /** A node that outlives the commands. By default it gets its identity as the command's node does. */
 async function member(through: readonly NodeRef[] = [], own?: RingIdentity, port = 0): Promise<Member> {
   const server = await RingServer.bind({ space: SPACE_160, port })
-  const self = { id: hashId(SPACE_160, server.address), address: server.address }
+  // The released folder's id is the hash of a loopback address, whose port the system may assign to this server.
+  const self = { id: hashId(SPACE_160, `member at ${server.address}`), address: server.address }
   const addresses = through.map(({ address }) => address)
   const { refs, ringId } = await findContacts(addresses, self, SPACE_160)
   const ring = own ?? identityOf({ joined: ringId })
