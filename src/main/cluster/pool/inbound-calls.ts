@@ -4,6 +4,7 @@ import type { Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { CallRate, LARGE_RING_NODES } from '../../host/metrics/call-rate'
+import { DEAD_STATES } from '../../host/protocol/operations'
 
 /** The minimum number of recent calls that are retained for per-node queries. */
 const RETAINED_CALLS = 50_000
@@ -63,10 +64,11 @@ export class InboundCalls {
     for (const { id } of changed) this.#rated.delete(id)
     const others = [...this.#rated].flatMap((id) => views.get(id) ?? [])
     this.#rated.clear()
-    return [...changed, ...others].map((node) => ({
-      ...node,
-      rpcPerSecond: node.rpcPerSecond + (this.#rates.get(node.id)?.perSecond ?? 0)
-    }))
+    return [...changed, ...others].map((node) =>
+      DEAD_STATES.includes(node.state)
+        ? node
+        : { ...node, rpcPerSecond: node.rpcPerSecond + (this.#rates.get(node.id)?.perSecond ?? 0) }
+    )
   }
 
   /** The latest calls that a node received from other threads, newest first. */

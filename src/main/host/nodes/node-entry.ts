@@ -5,7 +5,7 @@ import type { Id } from '../../../shared/ids'
 import type { FingerSpan, NodeRef, NodeState, NodeView, RangeView, ForeignNodeRef } from '../../../shared/model'
 import type { ServicesView } from '../../../shared/services/views'
 import { MemoryDurableState } from '../../chord/services/durable-state'
-import type { DeadNode } from '../protocol/operations'
+import { DEAD_STATES, type DeadNode } from '../protocol/operations'
 import { RingBuffer } from '../../util/ring-buffer'
 import type { RunningNode } from './running-node'
 import type { Random } from '../../chord/ports'
@@ -120,7 +120,7 @@ export class NodeEntry {
   view(keys: number, held: number): NodeView {
     this.#refresh()
     const { ref, port, state, sinceMs, startedAtMs } = this
-    const rpcPerSecond = this.callRate.perSecond
+    const rpcPerSecond = DEAD_STATES.includes(state) ? 0 : this.callRate.perSecond
     const view: NodeView = { ...ref, port, state, sinceMs, startedAtMs, ...this.#beliefs, keys, rpcPerSecond }
     if (this.reason !== undefined) view.reason = this.reason
     if (this.savedKeys !== undefined) view.kept = this.running === null ? this.savedKeys : held

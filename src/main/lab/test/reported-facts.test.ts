@@ -54,3 +54,18 @@ test('the lab reports the details that the window shows of transfers, requests, 
   expect(await ok(lab, 'node.forgetAll', {})).toEqual({ forgotten: 1 })
   expect(lab.model.state().nodes).toHaveLength(4)
 })
+
+test('a crashed node reports no call rate, although its peers still call it', async () => {
+  const virtual = (lab = virtualLab({ replicas: 3 }))
+  await ok(lab, 'lab.start', { count: 4, sampleKeys: 20 })
+  await settled(lab, 4)
+  const node = lab.model.live()[0]?.id ?? ''
+  const rates: number[] = []
+  lab.subscribe(() => {
+    const view = lab.model.nodes.get(node)
+    if (view?.state === 'crashed') rates.push(view.rpcPerSecond)
+  })
+  await ok(lab, 'node.crash', { node })
+  await virtual.time.pass(3000)
+  expect(new Set(rates)).toEqual(new Set([0]))
+})
