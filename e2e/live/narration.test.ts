@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from 'vitest'
 import { ok, send } from '../../src/main/lab/test/testing'
 import { VirtualLab } from '../../src/main/lab/virtual-lab'
-import { narrate } from '../../src/renderer/features/slow-motion/narration'
+import { narrate, readingMs } from '../../src/renderer/features/slow-motion/narration'
 import { classifiedFlights } from '../../src/renderer/state/stage/flights'
 import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
 import { focusOf } from '../../src/renderer/state/stage/live-focus'
@@ -30,6 +30,7 @@ async function watch({ showsRaft = false, prepare = async () => {} } = {}) {
       columns: focus?.nodes.map(({ id }) => nodeLabel(id)).join(' '),
       pointers: pointers.map(({ node, target, state }) => `${nodeLabel(node)} ${state} ${nodeLabel(target)}`),
       labels: flights.flatMap(({ label }) => label ?? []),
+      narration,
       headline: narration?.headline.text ?? '',
       stopped: view.nodes.filter(({ state }) => state === 'crashed').map(({ id }) => nodeLabel(id))
     }
@@ -59,6 +60,16 @@ test('a join is narrated in order, and its pointers go from steady through stale
   const ofPredecessor = frames.flatMap(({ pointers }) => pointers.filter((one) => one.startsWith('5e91')))
   expect([...new Set(ofPredecessor)]).toEqual(['5e91 steady 8f22', '5e91 stale 8f22', '5e91 old 8f22', '5e91 new 7000'])
   expect(frames.at(-1)?.headline).toMatch(/^7000 is on the ring and owns \d+ keys\.$/)
+})
+
+test('a headline gives way at once when its caller makes the same call to another node', async () => {
+  const frames = await watch()
+  void send(lab, 'node.add', { id: idOf('7000') })
+  await untilRealTime()
+  const saying = (start: string) => frames.find(({ headline }) => headline.startsWith(start))!.narration!
+  const first = saying('5e91 stabilizes: it asks 8f22')
+  expect(readingMs(first, saying('5e91 stabilizes: it asks 7000'))).toBe(0)
+  expect(readingMs(first, saying('7000 notifies'))).toBeGreaterThan(1000)
 })
 
 test.each(['route', 'notify', 'push'])(

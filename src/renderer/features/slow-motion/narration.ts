@@ -12,6 +12,8 @@ export interface Headline {
   readonly text: string
   /** Lower numbers are more important, and replace another headline sooner. */
   readonly rank: number
+  /** The text without the callee, for a headline about a call. */
+  readonly action?: string
 }
 
 export interface Narration {
@@ -24,6 +26,9 @@ export interface Narration {
 
 const STATE_RANK = 100
 const LONG_WAIT_MS = 1500
+/** A headline stays this long, plus `WORD_MS` a word. A more important one may replace it after `MIN_MS`. */
+const MIN_MS = 1200
+const WORD_MS = 150
 
 /** Null if there is nothing to narrate. `flights` are in order of priority. */
 export function narrate(
@@ -36,7 +41,8 @@ export function narrate(
   const isOver = focus !== null && focus.subjects.length > 0 && isSettled(focus) && lab.settings.program !== true
   const [step] = flights.flatMap((flight) => {
     const text = isOver && flight.message.trace?.kind !== 'request' ? null : stepOf(flight, lab, focus)
-    return text === null ? [] : [{ text, rank: rankOf(flight.message) }]
+    const [, callee] = endsOf(flight.message)
+    return text === null ? [] : [{ text, rank: rankOf(flight.message), action: text.replace(nodeLabel(callee), '') }]
   })
   const state = showsRaft ? electionState(lab) : focus === null ? null : focusState(focus, lab)
   const headline = step ?? (state === null ? null : { text: state, rank: STATE_RANK })
@@ -48,6 +54,15 @@ export function narrate(
   ]
   const down = (focus?.nodes ?? lab.nodes).filter((node) => !isLive(node) && node.state !== 'starting')
   return { headline, detail: details.join(' ').trim(), scene: down.map(({ id }) => id).join() }
+}
+
+/** How long the `shown` headline must have been up before `next` replaces it. */
+export function readingMs({ headline, scene }: Narration, next: Narration | null): number {
+  if (next !== null && next.scene !== scene) return 0
+  // A reader would take the old callee for that of the call now in flight.
+  if (headline.action !== undefined && headline.action === next?.headline.action) return 0
+  const outranks = next !== null && next.headline.rank < headline.rank
+  return MIN_MS + (outranks ? 0 : WORD_MS * headline.text.split(' ').length)
 }
 
 /** Whether the clock has been running fast for a while. Words for every short wait would flicker. */
