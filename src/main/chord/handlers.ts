@@ -72,6 +72,8 @@ function ringHandlers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
     changed: (position) => {
       peers.admit(position.node)
       peers.learn(position.node)
+      // A node that restarted sends this when it joins, possibly just after its earlier incarnation was found silent.
+      peers.mayBeBack(position.node.id)
       ring.announced(position)
       maintenance.wake()
       return {}

@@ -147,7 +147,7 @@ export class Peers {
     return this.#transport.isForeign?.(this.ref(id)) ?? false
   }
 
-  /** Clears a timeout verdict, because other nodes have heard from the peer. */
+  /** Clears a timeout verdict, because the peer has sent a message to this node or another. */
   mayBeBack(id: Id): void {
     if (this.#down.get(id)?.evidence === 'timeout') this.#down.delete(id)
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
-import { after, inOrder } from '../test/ring-keys'
+import { after, inOrder, until } from '../test/ring-keys'
 import type { ChordNode } from '../node'
 
 test('a node that leaves during a round does not send notify at the end of it', async () => {
@@ -24,4 +24,19 @@ test('a node that leaves during a round does not send notify at the end of it', 
     .filter((one) => one.type === 'predecessor-changed' && one.after === leaver.self.id)
   expect(taken).toEqual([])
   await ring.settle()
+})
+
+test('a node that restarts just after it was found silent is adopted without waiting for a timeout', async () => {
+  const ring = new MemoryRing({ successors: 2 })
+  const [before] = await ring.start(6)
+  const { self } = after(ring, before!)
+  ring.network.hang(self.address)
+  await until(ring, () => before!.beliefs().successors[0] !== self.id)
+  ring.crash(ring.nodes.get(self.id)!)
+  ring.network.resume(self.address)
+  // An answer to a call of the replication layer would clear the verdict too.
+  ring.network.lose = (method, to) => to === self.address && method !== 'neighbours'
+  await ring.finish(ring.make(self.address).join([before!.self]))
+  await ring.clock.run(100)
+  expect(before!.beliefs().successors[0]).toBe(self.id)
 })
