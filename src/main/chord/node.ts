@@ -140,6 +140,11 @@ export class ChordNode implements Handler {
     return this.#parts.ranges.coordinates(keyId)
   }
 
+  /** Whether this node is a member of the view that covers `keyId`. */
+  holds(keyId: Id): boolean {
+    return this.#parts.ranges.holds(keyId)
+  }
+
   /** Epoch of the newest known view that covers `keyId`, or 0 if none is known. */
   epochAt(keyId: Id): number {
     return this.#parts.ranges.replica.knownAt(keyId)?.epoch ?? 0
@@ -408,7 +413,7 @@ export class ChordNode implements Handler {
 
   /** Whether the owner can be bypassed: the request asks for a fixed number of replicas, and this node is one. */
   #mayAnswerHere(keyId: Id, consistency: Consistency): boolean {
-    return countOf(consistency) !== null && this.#parts.ranges.holds(keyId)
+    return countOf(consistency) !== null && this.holds(keyId)
   }
 }
 

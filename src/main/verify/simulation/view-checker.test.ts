@@ -71,3 +71,14 @@ test.each([
   begin('c0', second, true)
   expect(watch.wasBegunTwice(arc)).toBe(isTwice)
 })
+
+test.each([
+  ['has yet to hand it off', [{ keyId: '20' }], false],
+  ['has handed it off', [], true]
+])('a write of a replaced lineage is safe only after its hand-off: the writer %s', (_, records, survives) => {
+  const writer = { id: '80', node: { holds: () => false, views: () => [] }, store: { range: () => records } }
+  const slots = [slotOf('40', true), writer as unknown as Slot]
+  const watch = new ViewChecker(slots, { replicas: 1, successors: 2, faults: [] } as unknown as Profile)
+  watch.decided([{ start: '00', end: '40', epoch: 2, forgottenMs: 0, members: [{ id: '40', life: '40' }] }])
+  expect(watch.survives('20', ['80'], '80')).toBe(survives)
+})

@@ -8,7 +8,7 @@ import { majorityOf } from '../../../shared/consistency'
 import { type Id, inArc, arcLabel, nodeLabel } from '../../../shared/ids'
 import type { RangeView } from '../../../shared/model'
 import type { NodeEvent } from '../../../shared/events'
-import { type Arc, covered, overlaps, without } from '../../chord/arcs'
+import { type Arc, covered, idBefore, overlaps, without } from '../../chord/arcs'
 import { digestOf } from '../../chord/records/records'
 import { sameView, type View, type ViewName } from '../../chord/replication/view'
 import type { Incarnation } from '../../chord/incarnation'
@@ -202,10 +202,14 @@ export class ViewChecker {
     })
   }
 
-  /** Whether the view of an id still has enough live members without these nodes. A view of `coordinator` comes first. */
+  /**
+   * Whether the view of an id still has enough live members without these nodes. A view of `coordinator` comes first.
+   * If another lineage has replaced that view, its records are in no view until `coordinator` has handed them off.
+   */
   survives(keyId: Id, gone: readonly Id[], coordinator: Id | null): boolean {
-    const own = coordinator === null ? null : this.#slot(coordinator)?.node?.views()
-    const view = [...(own ?? []), ...this.#open].find(({ start, end }) => inArc(start, keyId, end))
+    const slot = coordinator === null ? undefined : this.#slot(coordinator)
+    if (slot?.node?.holds(keyId) === false && [...slot.store.range(idBefore(keyId), keyId)].length > 0) return false
+    const view = [...(slot?.node?.views() ?? []), ...this.#open].find(({ start, end }) => inArc(start, keyId, end))
     if (view === undefined) return false
     const dead = view.members.filter((one) => gone.includes(one.id) || !this.#isLive(one))
     return dead.length < majorityOf(view.members.length)
