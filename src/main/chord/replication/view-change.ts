@@ -17,7 +17,7 @@ import type { ForeignExport } from './foreign-export'
 import { brokenByProposal } from './invariants'
 import type { MemberLiveness } from './member-liveness'
 import { anyAcceptorOf, tiedTo, type Ballot } from './acceptor-steps'
-import { discoverViews, type ViewDiscoveryDeps } from './view-discovery'
+import { discoverViews, hasMergeFailed, type ViewDiscoveryDeps } from './view-discovery'
 import type { Suspects } from './suspects'
 import type { AntiEntropy } from './anti-entropy'
 import { coordinatorOf, isMember, type ViewMember, nameOf, textOf, type View } from './view'
@@ -146,10 +146,12 @@ class Run {
   async start(): Promise<boolean> {
     const { replica } = this.#deps
     const acceptor = anyAcceptorOf(replica.state, this.view)
-    if (acceptor !== undefined && tiedTo(acceptor) !== undefined) {
+    const second = acceptor && tiedTo(acceptor)
+    if (second !== undefined) {
       // The merge may have completed without this node learning of it.
       await this.#discoverViews()
-      return false
+      // If it has failed, this node's own promise ends the tie.
+      if (!(await hasMergeFailed(this.#deps, this.view, second)) || this.#isOver) return false
     }
     this.#resetTimeout()
     const own = replica.prepare({ view: this.view, ballot: this.#ballot })

@@ -119,29 +119,38 @@ test('a tied view recovers when its last member has missed the other view', asyn
   expect(await missing(ring, [key])).toEqual([])
 })
 
-test.each(['tie', 'prepare'])('a tied view recovers when the other view is outranked before the %s', async (step) => {
-  const { ring, c, next } = await fourViews(3, ['a0', 'c0', 'e0', '01'])
-  const keys = await fill(ring, 40)
-  const guest = await joined(ring, '68')
-  let other: View | undefined
-  let isOutranked = false
-  intercept(next, async (method, request, answer) => {
-    const { ballot, next: views } = request as RequestOf<'accept'>
-    if (method === 'accept' && ballot.round === TIE_ROUND) other ??= views[0]
-    // The members never see the epochs that would prove the merge failed.
-    if (other && !isOutranked && (step === 'tie' || method === step)) {
-      isOutranked = true
-      const later = { ...other, epoch: other.epoch + MERGE_EPOCHS + 1 }
-      for (const node of inOrder(ring)) await node.handle('install', { views: [later] }, 500)
-    }
-    return answer()
-  })
-  await ring.leave(guest)
-  await ring.clock.run(60_000)
-  expect(isOutranked).toBe(true)
-  expect(c.views()?.filter(({ state }) => state !== 'serving')).toEqual([])
-  expect(await missing(ring, keys)).toEqual([])
-})
+test.each(['tie', 'prepare', 'accept'])(
+  'a tied view recovers when the other view is outranked before the %s',
+  async (step) => {
+    const { ring, c, next } = await fourViews(3, ['a0', 'c0', 'e0', '01'])
+    const keys = await fill(ring, 40)
+    const guest = await joined(ring, '68')
+    let other: View | undefined
+    let isOutranked = false
+    intercept(next, async (method, request, answer) => {
+      const { ballot, next: views } = request as RequestOf<'accept'>
+      const isTie = method === 'accept' && ballot.round === TIE_ROUND
+      if (isTie) other ??= views[0]
+      // The members never see the epochs that would prove the merge failed.
+      if (other && !isOutranked && step === (isTie ? 'tie' : method)) {
+        isOutranked = true
+        const later = { ...other, epoch: other.epoch + MERGE_EPOCHS + 1 }
+        for (const node of inOrder(ring)) await node.handle('install', { views: [later] }, 500)
+      }
+      return answer()
+    })
+    // The third member would otherwise complete the merge.
+    intercept(ring.nodes.get(id('c0'))!, async (_, __, answer) => {
+      await pause(ring.clock, 1)
+      return answer()
+    })
+    await ring.leave(guest)
+    await ring.clock.run(60_000)
+    expect(isOutranked).toBe(true)
+    expect(c.views()?.filter(({ state }) => state !== 'serving')).toEqual([])
+    expect(await missing(ring, keys)).toEqual([])
+  }
+)
 
 test('a deletion whose tombstone was collected for a merge holds after all nodes restart', async () => {
   const { ring, c } = await fourViews(3, ['a0', 'c0', 'e0', '01'])
