@@ -63,6 +63,15 @@ test.describe('at the default speed', () => {
     await expect(win.health).toContainText('Paused')
   })
 
+  test('the caption keeps to two lines beside a panel in a small window', async ({ win, lab, page }) => {
+    await joinUntilNotify(win, lab)
+    await page.locator(`[data-close-up="${idOf('8f22')}"]`).click()
+    await page.setViewportSize({ width: 880, height: 600 })
+    await expect(win.outcome).toHaveAttribute('data-wraps')
+    await expect(win.outcome).toContainText('7000 notifies 8f22')
+    await expect.poll(async () => (await win.outcome.locator('p').boundingBox())!.height).toBeLessThan(40)
+  })
+
   test('messages move on every frame', async ({ win }) => {
     await win.button('Add node').click()
     await expect(closeUpOf(win)).toBeVisible()
