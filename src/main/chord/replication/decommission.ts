@@ -97,7 +97,7 @@ export class Decommission {
   }
 
   async #leave(timeoutMs: number, maxMs: number, abandonKeys: boolean): Promise<LeaveOutcome> {
-    const { membership, storage, clock, ring, peers, router, wake } = this.#deps
+    const { membership, storage, clock, router, wake } = this.#deps
     const before = storage.liveKeys()
     const startedMs = clock.now()
     await this.#awaitFirstView(startedMs + timeoutMs / 2)
@@ -110,9 +110,8 @@ export class Decommission {
     const reason = this.#reason()
     const keysAtRisk = reason === null ? 0 : this.#keysAtRisk(shared)
     const handedOver = Math.max(0, before - keysAtRisk)
-    // Tombstones count too. A node that is alone only because its peers are unresponsive is not the last node.
-    const others = !ring.isAlone || peers.hasSilent
-    if (reason !== null && !abandonKeys && (keysAtRisk > 0 || (others && !this.#isHeldByOthers(shared)))) {
+    // Tombstones count too, even on a lone node: its peers may be cut off, or return with the deleted keys on disk.
+    if (reason !== null && !abandonKeys && (keysAtRisk > 0 || !this.#isHeldByOthers(shared))) {
       this.#leaves = false
       membership.enter('stays')
       wake()

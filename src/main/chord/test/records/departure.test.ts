@@ -71,7 +71,7 @@ describe('a leave', () => {
     expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
   })
 
-  test('drops no tombstone while the other nodes are only silent, and drops them when no node is left', async () => {
+  test('drops no tombstone while the other nodes are silent', async () => {
     const ring = new MemoryRing()
     await ring.start(2)
     const keys = await fill(ring, 20)
@@ -84,8 +84,18 @@ describe('a leave', () => {
     ring.network.resume(other.self.address)
     await ring.settle()
     expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: true, stays: false })
-    // The last node takes its tombstones with it.
-    expect(await ring.finish(other.leave(3000))).toMatchObject({ keysAtRisk: 0, stays: false })
+  })
+
+  test('drops no tombstone while the other nodes refuse connections, unless told to', async () => {
+    const ring = new MemoryRing()
+    await ring.start(2)
+    const keys = await fill(ring, 20)
+    const [leaver, other] = inOrder(ring) as [ChordNode, ChordNode]
+    for (const key of keys) await ring.finish(leaver.delete(key))
+    ring.crash(other)
+    await ring.settle()
+    expect(await ring.finish(leaver.leave(3000))).toMatchObject({ complete: false, keysAtRisk: 0, stays: true })
+    expect(await ring.finish(leaver.leave(3000, { abandonKeys: true }))).toMatchObject({ keysAtRisk: 0, stays: false })
   })
 
   test('abandons its records when told to', async () => {
