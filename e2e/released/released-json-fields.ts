@@ -2,8 +2,9 @@
 import type * as Ofd537b15 from './d537b15/json-fields'
 import type * as Of31e4240 from './31e4240/json-fields'
 import type * as Of272f08e from './272f08e/json-fields'
+import type * as Ofc40eea4 from './c40eea4/json-fields'
 
-export type Batch = Ofd537b15.Batch | Of31e4240.Batch | Of272f08e.Batch
-export type Commands = Ofd537b15.Commands | Of31e4240.Commands | Of272f08e.Commands
-export type RaftState = Ofd537b15.RaftState | Of31e4240.RaftState | Of272f08e.RaftState
-export type Manifest = Ofd537b15.Manifest | Of31e4240.Manifest | Of272f08e.Manifest
+export type Batch = Ofd537b15.Batch | Of31e4240.Batch | Of272f08e.Batch | Ofc40eea4.Batch
+export type Commands = Ofd537b15.Commands | Of31e4240.Commands | Of272f08e.Commands | Ofc40eea4.Commands
+export type RaftState = Ofd537b15.RaftState | Of31e4240.RaftState | Of272f08e.RaftState | Ofc40eea4.RaftState
+export type Manifest = Ofd537b15.Manifest | Of31e4240.Manifest | Of272f08e.Manifest | Ofc40eea4.Manifest
