@@ -139,11 +139,6 @@ test.each(['tie', 'prepare', 'accept'])(
       }
       return answer()
     })
-    // The third member would otherwise complete the merge.
-    intercept(ring.nodes.get(id('c0'))!, async (_, __, answer) => {
-      await pause(ring.clock, 1)
-      return answer()
-    })
     await ring.leave(guest)
     await ring.clock.run(60_000)
     expect(isOutranked).toBe(true)
