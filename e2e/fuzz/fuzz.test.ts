@@ -11,14 +11,15 @@ import { afterEach, expect, it } from 'vitest'
 import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { type Gateway, openGateway } from '../../src/main/gateway/server'
+import { MIB, residentBytes } from '../../src/main/util/test/memory'
 import { attack } from './attack'
 
 const NODES = 6
 const KEYS = 100
 const MESSAGES = Number(process.env['FUZZ_MESSAGES'] ?? (process.env['CI'] ? 6000 : 2000))
 const SEED = Number(process.env['FUZZ_SEED'] ?? 20_011)
-/** More than the ring, its keys and pending garbage need. A per-message leak soon exceeds it. */
-const MAX_GROWTH_BYTES = 400 * 1024 * 1024
+/** More than the ring, its keys and the allocator need. A per-message leak soon exceeds it. */
+const MAX_GROWTH_BYTES = 300 * MIB
 /** The longest that a message may block the event loop, in ms. Far more than a busy machine adds. */
 const MAX_LAG_MS = 5000
 
@@ -45,16 +46,16 @@ it(
     const faults: string[] = []
     gateway = await openGateway({ lab, rendererDir: folder, port: 0, onFault: (fault) => faults.push(fault) })
 
+    const bytesBefore = await residentBytes()
     const lag = monitorEventLoopDelay({ resolution: 20 })
     lag.enable()
-    const bytesBefore = process.memoryUsage().rss
     const nodes = before.nodes.map(({ id, address }) => ({ id, address }))
     const counts = await attack({ nodes, keyIds: rows.map(({ id }) => id), httpPorts: [gateway.port] }, SEED, MESSAGES)
     lag.disable()
 
     for (const [what, count] of counts) expect(count, what).toBeGreaterThan(0)
     expect(lag.max / 1e6, 'event loop, ms').toBeLessThan(MAX_LAG_MS)
-    expect(process.memoryUsage().rss - bytesBefore, 'memory').toBeLessThan(MAX_GROWTH_BYTES)
+    expect((await residentBytes()) - bytesBefore, 'memory').toBeLessThan(MAX_GROWTH_BYTES)
     const after = await settled(lab, NODES)
     const pointers = (state: typeof before): object[] =>
       state.nodes.map(({ id, address, state: is, predecessor, successors }) => ({

@@ -18,3 +18,10 @@ export async function usedBytes(): Promise<number> {
   const { heapUsed, arrayBuffers } = process.memoryUsage()
   return heapUsed + arrayBuffers
 }
+
+/** The resident memory after a collection, without the heap's free space. Unlike `usedBytes`, it includes native memory. */
+export async function residentBytes(): Promise<number> {
+  await usedBytes()
+  const { rss, heapTotal, heapUsed } = process.memoryUsage()
+  return rss - (heapTotal - heapUsed)
+}
