@@ -90,10 +90,12 @@ async function crashes(win: LabWindow, readState: ReadState): Promise<void> {
 
 async function goesBack(win: LabWindow, readState: ReadState): Promise<void> {
   const { page } = win
-  const { nodes } = await readState()
-  const id = nodes.find(({ state }) => state === 'crashed')?.id ?? ''
+  const { nodes, atMs } = await readState()
+  const { id = '', sinceMs = atMs } = nodes.find(({ state }) => state === 'crashed') ?? {}
   await win.escape()
-  // Rewind a second at a time: the node ran for a while before it crashed.
+  // Each press rewinds a second. The node is still down after these, so there is nothing to wait for.
+  for (let backMs = 1000; backMs < atMs - sinceMs; backMs += 1000) await page.keyboard.press('Shift+ArrowLeft')
+  // It ran for a while before it crashed.
   await expect(async () => {
     await page.keyboard.press('Shift+ArrowLeft')
     await expect(win.row(id)).toHaveAccessibleName(/, running\b/, { timeout: 1000 })
