@@ -9,7 +9,9 @@ export const cliOf = (checkout: string): string => join(checkout, 'out/main/cli.
 
 /** Runs a command to its end, and returns its output. Rejects if it fails. */
 export async function runCli(checkout: string, args: string[], cwd?: string): Promise<string> {
-  const { ended, output } = startProgram(process.execPath, [cliOf(checkout), ...args], {}, cwd)
+  // `grade` starts many Node processes, and Node 20 takes four times as long to start if it must read certificates.
+  const env = { NODE_EXTRA_CA_CERTS: undefined }
+  const { ended, output } = startProgram(process.execPath, [cliOf(checkout), ...args], env, cwd)
   if ((await ended) !== 0) throw new Error(`torus-lab ${args.join(' ')} failed:\n${output()}`)
   return output()
 }
