@@ -43,6 +43,8 @@ const FULL = [
 const LONG = [
   'e2e/restarts/table.test.ts',
   'e2e/install/install.test.ts',
+  'e2e/api/go-client.test.ts',
+  'e2e/api/custom-node.test.ts',
   'src/main/lab/test/scenarios.test.ts',
   'src/main/lab/test/small-disks.test.ts',
   'src/main/interop/conformance/test/mutants.test.ts',
