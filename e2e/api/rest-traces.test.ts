@@ -93,7 +93,9 @@ afterEach(async () => {
 
 it('are a span for each request with its hops, and for each hand-off; export to a busy collector is retried', async () => {
   status = 503
-  const before = Date.now()
+  // The lab's clock is monotonic. `Date.now` leaves it behind if the machine sleeps or its clock is set.
+  const now = () => performance.timeOrigin + performance.now()
+  const before = now()
   await ok(lab, 'node.add', {})
   await httpRequest(api.port, 'POST', '/api/keys', { body: '{"key":"traced","value":"YQ=="}' })
   const lookup = await ok(lab, 'key.lookup', { key: 'traced' })
@@ -111,7 +113,7 @@ it('are a span for each request with its hops, and for each hand-off; export to 
   expect(put.status).toEqual({ code: 1 })
   const startMs = Number(BigInt(put.startTimeUnixNano) / 1_000_000n)
   expect(startMs).toBeGreaterThanOrEqual(before - 5)
-  expect(startMs).toBeLessThanOrEqual(Date.now() + 5)
+  expect(startMs).toBeLessThanOrEqual(now() + 5)
   expect(BigInt(put.endTimeUnixNano)).toBeGreaterThanOrEqual(BigInt(put.startTimeUnixNano))
 
   const root = spans.find(({ name }) => name === 'lookup') as Span

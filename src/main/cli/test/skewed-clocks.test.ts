@@ -28,10 +28,12 @@ afterEach(async () => {
 /** A node in a process whose clocks are ahead of ours. */
 async function nodeAhead(aheadMs: number, ...args: string[]): Promise<string> {
   const skew = join(outDir, `ahead${aheadMs}.cjs`)
+  // Our monotonic clock has left the system's if the machine has slept, or its clock was set, since we started.
+  const offsetMs = aheadMs + Math.round(performance.timeOrigin + performance.now() - Date.now())
   await writeFile(
     skew,
-    `const now = Date.now; Date.now = () => now() + ${aheadMs};
-     const value = performance.timeOrigin + ${aheadMs}; Object.defineProperty(performance, 'timeOrigin', { value })`
+    `const now = Date.now; Date.now = () => now() + ${offsetMs};
+     const value = performance.timeOrigin + ${offsetMs}; Object.defineProperty(performance, 'timeOrigin', { value })`
   )
   const program = { command: process.execPath, args: ['--require', skew, join(outDir, 'cli.cjs')] }
   const child = new NodeChild(program, ['--replicas', '2', ...args], SECRET)

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { threadedHost, WorkerHost } from '../../cluster/thread/worker-host'
+import { labStart, labTime } from '../../host/time/lab-time'
 import { createLab } from '../create-lab'
 import { DEFAULT_SETTINGS } from '../settings-store'
 import { Lab } from '../lab'
@@ -78,9 +79,9 @@ test('a threaded lab runs commands as an inline one does, and its update stream 
 
 test('when a host exits, its nodes count as crashed and their keys as lost, and the lab keeps working', async () => {
   const hosts: WorkerHost[] = []
-  const startedAt = Date.now()
+  const start = labStart()
   const connect = (settings: typeof DEFAULT_SETTINGS): WorkerHost => {
-    const host = new WorkerHost(hostEntry, { settings, startedAt, protoDir: PROTO_DIR })
+    const host = new WorkerHost(hostEntry, { settings, ...start, protoDir: PROTO_DIR })
     hosts.push(host)
     return host
   }
@@ -88,9 +89,9 @@ test('when a host exits, its nodes count as crashed and their keys as lost, and 
     timers: REAL_TIME,
     random: { next: Math.random },
     settings: DEFAULT_SETTINGS,
-    startedAt,
+    startedAt: start.startedAt,
     version: 'test',
-    atMs: () => Date.now() - startedAt,
+    atMs: labTime(start),
     connect
   })
   const { nodes } = await ok(lab, 'lab.start', { count: 3, sampleKeys: 10 })
