@@ -46,13 +46,13 @@ test('node.add with mostKeys finds the last free id of a small ring', async () =
   expect((await ok(lab, 'node.add', { mostKeys: true })).node.id).toBe('7')
 })
 
-test.each([1, 2, 3])(
-  'a spaced ring keeps a minimum gap between nodes after simultaneous adds with mostKeys, seed %i',
-  async (seed) => {
+test.each([1, 3].flatMap((adds) => [1, 2, 3].map((seed) => ({ adds, seed }))))(
+  'a spaced ring keeps a minimum gap between nodes when mostKeys adds $adds at once, seed $seed',
+  async ({ adds, seed }) => {
     const lab = new VirtualLab({ seed, settings: { replicas: 1 } })
     onTestFinished(() => lab.close())
     await ok(lab, 'lab.start', { count: 16, sampleKeys: 50, spaced: true })
-    await Promise.all([1, 2, 3].map(() => ok(lab, 'node.add', { mostKeys: true })))
+    await Promise.all(Array.from({ length: adds }, () => ok(lab, 'node.add', { mostKeys: true })))
     const { nodes } = lab.model.state()
     expect(nodes.map(({ id }) => id)).toEqual(nodes.map(({ address }) => hashId(SPACE_160, address)))
     const turns = nodes.map(({ id }) => turnOf(SPACE_160, id))
