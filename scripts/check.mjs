@@ -1,13 +1,17 @@
 // npm run check: everything that must pass before a commit. `--no-tests` skips the unit tests.
+import { availableParallelism } from 'node:os'
 import { ensureInstalled } from './lib/install.mjs'
 import { complain, inRoot, run, runNpm, runScript, print } from './lib/project.mjs'
+
+/** Each further checker repeats much of the work, and two steps run at a time. */
+const CHECKERS = ['--checkers', `${Math.min(4, Math.ceil(availableParallelism() / 2))}`]
 
 const STEPS = [
   { name: 'format', tool: 'oxfmt/bin/oxfmt', args: ['--check', '.'], hint: 'npm run format fixes it' },
   { name: 'lint', tool: 'oxlint/bin/oxlint', args: ['--deny-warnings'] },
-  { name: 'types', tool: 'typescript/bin/tsc', args: ['-p', '.'] },
-  { name: 'types of the window', tool: 'typescript/bin/tsc', args: ['-p', 'src/renderer'] },
-  { name: 'types of the end-to-end tests', tool: 'typescript/bin/tsc', args: ['-p', 'e2e'] },
+  { name: 'types', tool: 'typescript/bin/tsc', args: ['-p', '.', ...CHECKERS] },
+  { name: 'types of the window', tool: 'typescript/bin/tsc', args: ['-p', 'src/renderer', ...CHECKERS] },
+  { name: 'types of the end-to-end tests', tool: 'typescript/bin/tsc', args: ['-p', 'e2e', ...CHECKERS] },
   { name: 'types of the protocol', script: 'scripts/proto-types.mjs', args: ['--check'] },
   {
     name: 'pins of packages and actions',
