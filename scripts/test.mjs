@@ -48,7 +48,7 @@ const PARTS = {
     suites: ['unit', 'browser', 'electron'],
     projects: ['pure', 'ring'],
     tag: ['--grep=@first'],
-    onOwnNode: true
+    onCurrentNode: true
   },
   rest: { suites: FULL, projects: ['searches', 'rings', 'programs', 'full'], tag: ['--grep-invert=@first'] },
   ci: {
@@ -206,12 +206,19 @@ const SUITES = {
   }
 }
 
+/** Finds or installs the Nodes that a part's suites run on, by version. */
+async function nodesFor({ onCurrentNode }) {
+  const nodes = {}
+  if (!onCurrentNode) for (const version of Object.values(NODES)) nodes[version] = await setUpNode(version)
+  return nodes
+}
+
 /** Runs a suite on the Node that fits it. Outside CI, this process's Node stands in for one that cannot be installed. */
-async function runSuite(name, part, more) {
+async function runSuite(name, part, nodes, more) {
   const version = ['unit', 'simulator'].includes(name) ? NODES.shipped : NODES.oldest
-  const { path: node = process.execPath, missing } = part.onOwnNode ? {} : await setUpNode(version)
+  const { path: node = process.execPath, missing } = nodes[version] ?? {}
   if (missing !== undefined && isCi) return withoutTools(name, missing)
-  print(missing ?? `Node ${part.onOwnNode ? process.versions.node : version}`)
+  print(missing ?? `Node ${part.onCurrentNode ? process.versions.node : version}`)
   return SUITES[name]({ ...part, node }, more)
 }
 
@@ -228,21 +235,21 @@ function readArgs() {
   if (values.only === undefined) return { part: PARTS[given[0] ?? 'first'], more: positionals }
   const suites = GROUPS[values.only]
   if (suites === undefined) throw new Error(`unknown suite: ${values.only} (one of ${Object.keys(GROUPS).join(', ')})`)
-  return { part: { ...PARTS.all, suites, onOwnNode: true }, more: positionals }
+  return { part: { ...PARTS.all, suites, onCurrentNode: true }, more: positionals }
 }
 
 async function main() {
   const { part, more } = readArgs()
   requireUsablePath()
   await ensureInstalled()
-  await ensureBuilt()
+  const [nodes] = await Promise.all([nodesFor(part), ensureBuilt()])
   rmSync(REPORTS, { recursive: true, force: true })
   mkdirSync(REPORTS, { recursive: true })
   let sum = noResults()
   for (const name of part.suites) {
     print(`\n== ${name} ==`)
     const startedMs = performance.now()
-    const results = await runSuite(name, part, more)
+    const results = await runSuite(name, part, nodes, more)
     const took = ((performance.now() - startedMs) / 1000).toFixed(0)
     print(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
     sum = addResults(sum, results)
