@@ -60,3 +60,13 @@ test('every test file belongs to a project', async () => {
   const files = execFileSync('git', ['ls-files', '*.test.ts', '*.test.tsx'], { cwd: ROOT, encoding: 'utf8' })
   expect(included).toEqual(expect.arrayContaining(files.trim().split('\n')))
 })
+
+// Timers of closed sockets outlive their test. One that fires under a false clock can disable timeouts in later files.
+test('a test that shares its process with real sockets does not replace a clock', async () => {
+  const vitest = await createVitest('test', { root: ROOT, watch: false, project: ['rings'] })
+  const files = (await vitest.globTestSpecifications()).map(({ moduleId }) => relative(ROOT, moduleId))
+  await vitest.close()
+  expect(files).toContain('src/main/gateway/rest/stream.test.ts')
+  const replacesClock = /spyOn\((performance|Date)\b|useFakeTimers|setSystemTime/
+  expect(withSupport(files).filter((file) => replacesClock.test(read(file)))).toEqual([])
+})
