@@ -31,7 +31,7 @@ const QUICK_ISOLATED = ['src/main/lab/lab.test.ts', `src/main/${PURE_MODULES}/**
 /** Only `npm run test:full` runs these, because each takes more than a minute. */
 const FULL = [
   'e2e/install/install.test.ts',
-  'e2e/restarts/{table,upgrades}.test.ts',
+  'e2e/restarts/{three-nodes,five-nodes,upgrades}.test.ts',
   'e2e/compose/compose.test.ts',
   'e2e/programs/{fairness,references}.test.ts',
   'src/main/cli/test/machines.isolated.test.ts',
@@ -41,7 +41,8 @@ const FULL = [
 
 /** What takes longest. Begun last, as small files are, it would keep one processor busy and leave the others idle. */
 const LONG = [
-  'e2e/restarts/table.test.ts',
+  'e2e/restarts/five-nodes.test.ts',
+  'e2e/restarts/three-nodes.test.ts',
   'e2e/install/install.test.ts',
   'e2e/api/go-client.test.ts',
   'e2e/api/custom-node.test.ts',

@@ -1,0 +1,3 @@
+import { testEveryRestart } from './every-restart'
+
+testEveryRestart(3)
