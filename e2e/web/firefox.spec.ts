@@ -74,8 +74,10 @@ test('the main job in Firefox', async () => {
     await expectText(page, HEALTH, USUAL_HEALTH)
 
     await test.step('a node joins, and another crashes', async () => {
-      await page.keyboard.press('n')
-      await expectText(page, CAPTION, 'I may be your predecessor')
+      // This caption lasts about a second, so polling from outside the page can miss it.
+      const isNotifying = (selector: string) =>
+        document.querySelector(selector)?.textContent?.includes('I may be your predecessor')
+      await Promise.all([page.waitForFunction(isNotifying, { polling: 'mutation' }, CAPTION), page.keyboard.press('n')])
       await expectText(page, HEALTH, '17 nodes · ring ideal')
       await page.keyboard.press('ArrowDown')
       await page.waitForSelector('[aria-label=Inspector]')
