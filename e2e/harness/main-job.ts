@@ -95,7 +95,7 @@ async function goesBack(win: LabWindow, readState: ReadState): Promise<void> {
   await win.escape()
   // Each press rewinds a second. The node is still down after these, so there is nothing to wait for.
   for (let backMs = 1000; backMs < atMs - sinceMs; backMs += 1000) await page.keyboard.press('Shift+ArrowLeft')
-  // It ran for a while before it crashed.
+  // Rewind further, until the node is shown as running.
   await expect(async () => {
     await page.keyboard.press('Shift+ArrowLeft')
     await expect(win.row(id)).toHaveAccessibleName(/, running\b/, { timeout: 1000 })
