@@ -8,6 +8,7 @@ import type { Departure } from './departure'
 import { episodeTitle } from './episodes'
 import { type Id, keyLabel, nodeLabel } from './ids'
 import { keyText } from './key-text'
+import { hopCount, isShortcut } from './hops'
 import type { LookupView } from './model'
 import { SERVICE_WORDS } from './services'
 import type { Newcomer, Narrative } from './narrative'
@@ -284,11 +285,13 @@ function request({ lookup }: NarrativeOf<'request'>): Words {
       nodes
     }
   }
-  const contacted = new Set(path.map(({ to }) => to)).size
+  const [from, time] = [nodeLabel(origin), shortTime(tookMs)]
   const why =
-    contacted === 0
-      ? `${nodeLabel(origin)} answered locally, in ${shortTime(tookMs)}.`
-      : `${NUMBERS[contacted] ?? contacted} ${contacted === 1 ? 'node was' : 'nodes were'} asked, in ${shortTime(tookMs)}.`
+    path.length === 0
+      ? `${from} answered locally, in ${time}.`
+      : isShortcut(lookup)
+        ? `${from} had the owner in its successor list, and got the answer in ${time}.`
+        : `It took ${plural(hopCount(lookup), 'hop')} from ${from}, and ${time}.`
   if (result === 'not found')
     return {
       what: `${name} was not found.`,

@@ -40,7 +40,10 @@ const RING = {
   range: { meaning: 'The arcs of ids that a node serves.' },
   owner: { meaning: 'The first node clockwise at or after a key’s id.', pattern: 'owners?' },
   lookup: { meaning: 'The search for the owner of an id, from node to node.', pattern: 'lookups?' },
-  hop: { meaning: 'One step of a lookup: a call to a node that is closer to the key.', pattern: 'hops?' },
+  hop: {
+    meaning: 'One step of a lookup: a call to a node that is closer to the key, not counting the call to the owner.',
+    pattern: 'hops?'
+  },
   stabilize: {
     meaning: 'The periodic step in which a node asks its successor for its neighbours and corrects its own pointers.',
     pattern: 'stabiliz(?:es?|ed|ing|ation)',

@@ -8,14 +8,16 @@ import { focusFirst, openAndFocus, returnFocus } from '../ui/focus'
 import { bytes } from '../state/text/format'
 import { sendRequest } from '../state/queries/session'
 import { readOnlyReason, windowStore } from '../state/window/lab'
-import { exampleOrigin } from '../state/queries/use-example-key'
+import { originFor } from '../state/model/origin'
+import { idOfKey } from '../state/model/route'
 import { failureMessage, requestOrToast } from './lab'
 import { choiceFor, labelChoice, type Meaning } from './label-choice'
+import { showRequest } from './route-drawing'
 import { slowDown } from './slow-down'
 import { labelIn } from '../state/queries/typed-label'
 import { hidePath } from '../state/stage/scene'
 import { subscribeTraffic } from '../state/queries/traffic'
-import { openSheet, selectLookup, selectNode } from './window'
+import { openSheet, selectNode } from './window'
 import type { RequestForm, RequestOp, ShownRequest } from '../state/window/window-state'
 
 /** Changes fields of the form. */
@@ -97,7 +99,7 @@ export async function runRequest(): Promise<void> {
     return refuse(answer.message, answer.isInDoubt)
   }
   settle({ state: 'done', lookup: answer.lookup, value: answer.value })
-  selectLookup(answer.lookup)
+  showRequest(answer.lookup)
 }
 
 /** Continues a request with the meaning that the user chose for its label. */
@@ -114,9 +116,15 @@ export async function runMeaning(meaning: Meaning): Promise<void> {
 export async function lookUpId(id: Id): Promise<void> {
   const { request, selection, live } = windowStore.get()
   const isRunning = selection?.kind === 'node' && live.byId.get(selection.id)?.state === 'running'
-  const from = request.from ?? (isRunning ? selection.id : null)
+  const from = request.from ?? (isRunning ? selection.id : anyNode(id, 'lookup'))
   const lookup = await requestOrToast('key.lookup', from === null ? { id } : { id, from })
-  if (lookup !== null) selectLookup(lookup)
+  if (lookup !== null) showRequest(lookup)
+}
+
+/** The origin for "any node". In a partition the side decides the answer, so the lab draws one at random. */
+function anyNode(target: Id, op: LookupView['op']): Id | null {
+  const { live } = windowStore.get()
+  return live.health.sides === undefined ? originFor(live, target, op) : null
 }
 
 let unsubscribeLast = (): void => undefined
@@ -131,7 +139,7 @@ function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => v
     )
     if (failed?.type !== 'lookup') return
     unsubscribeLast()
-    if (isLatest()) selectLookup(failed.lookup)
+    if (isLatest()) showRequest(failed.lookup)
   })
   return unsubscribeLast
 }
@@ -149,7 +157,7 @@ type Sent =
 async function send(form: RequestForm): Promise<Sent> {
   const { writes, reads } = form.consistency ?? {}
   const key = keyOf(form.key)
-  const from = form.from ?? (form.op === 'get' ? exampleOrigin(key) : null)
+  const from = form.from ?? anyNode(idOfKey(key, windowStore.get().live.settings.bits), form.op)
   const where = from === null ? { key } : { key, from }
   if (form.op === 'get') {
     const answer = await sendRequest('key.get', { ...where, consistency: reads })
@@ -178,7 +186,7 @@ export async function repeatLookup(lookup: LookupView): Promise<string | null> {
       ? await sendRequest('key.lookup', { from: lookup.origin, id: lookup.target })
       : await sendRequest('key.lookup', { from: lookup.origin, key: lookup.key })
   if (!answer.ok) return failureMessage(answer.error)
-  selectLookup(answer.value)
+  showRequest(answer.value)
   return null
 }
 

@@ -3,16 +3,16 @@ import type { Id } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import { shownLab, windowStore } from '../state/window/lab'
 import { routeOf } from '../state/model/route'
-import { farthestOrigin } from '../state/queries/use-example-key'
+import { originFor } from '../state/model/origin'
 
 /**
- * The route to an id on the displayed ring; null if no node is running. It starts at the selected node, or else as far
- * from the owner as possible, which gives a route worth looking at.
+ * The route to an id on the displayed ring; null if no node is running. It starts at the selected node, or else at one
+ * whose route is worth watching.
  */
 export function computeRoute(target: Id, key: string | null): LookupView | null {
   const state = windowStore.get()
   const lab = shownLab(state)
   const selected = state.selection?.kind === 'node' ? lab.byId.get(state.selection.id) : undefined
-  const origin = selected?.state === 'running' ? selected.id : farthestOrigin(lab, target)
+  const origin = selected?.state === 'running' ? selected.id : originFor(lab, target, 'lookup')
   return origin === null ? null : routeOf(lab, origin, target, key)
 }

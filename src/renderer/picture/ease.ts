@@ -23,6 +23,7 @@ export const easeMove = cubicBezier(0.2, 0, 0, 1)
 /** Animation durations, ms. */
 export const MOVE_MS = 240
 export const HOP_MS = 180
+export const STEPPED_HOP_MS = 350
 export const PATH_MS = 900
 export const KEY_DOT_MS = 400
 export const KEY_DOT_GAP_MS = 30

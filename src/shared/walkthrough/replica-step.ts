@@ -1,20 +1,21 @@
-/** The step in which a node serves a get, a put or a delete, together with the key's other replicas. */
+/** The step in which a node serves a get, a put or a delete, together with the key's other holders. */
 import { clockwiseFrom, type Id, inArc, nodeLabel } from '../ids'
 import type { LookupView } from '../model'
 import { keyName } from '../narration/fold'
 import { columnOf, holdsAt } from './close-ups'
 import { code } from './pseudocode'
+import { acknowledgement, confirmation, writeSummary } from './route-words'
 import type { Draft, Script } from './script'
 import type { Arrow, Call, Chip, CloseUp } from './types'
-import { nodesListed, unique, verb } from './words'
+import { nodesListed, unique } from './words'
 
 type Words = Pick<Draft, 'what' | 'why' | 'code'>
 
-/** The methods by which a write and a read reach the other replicas. The second of each serves a replica count. */
+/** The methods by which a write and a read reach the other holders. The second of each serves a fixed number of copies. */
 const COPYING = ['replicate', 'push']
 const CHECKING = ['confirm', 'fetch']
 
-/** `server` is the owner or, for a request with a replica count, any replica. `traced` are the request's calls. */
+/** `server` is the owner or, for a request with a fixed number of copies, any holder. `traced` are the request's calls. */
 export function replicaStep(script: Script, lookup: LookupView, server: Id, traced: readonly Call[]): void {
   const { op, target } = lookup
   const isRead = op === 'get'
@@ -67,7 +68,7 @@ interface Replicas {
 
 const MAX_COLUMNS = 5
 
-/** One column for each replica, with a chip for the key. A narrow close-up shows only the first three. */
+/** One column for each holder, with a chip for the key. A narrow close-up shows only the first three. */
 function replicaCloseUp(script: Script, { nodes: ranked, owner, atMs, calls, isRead }: Replicas): CloseUp {
   const [server = owner] = ranked
   const { start = server, keys = [] } = script.keys ?? {}
@@ -95,36 +96,32 @@ function replicaCloseUp(script: Script, { nodes: ranked, owner, atMs, calls, isR
 }
 
 function readWords(server: Id, calls: readonly Call[], hasReplicas: boolean): Words {
-  const [me, peers] = [nodeLabel(server), nodesListed(calls.map(({ to }) => to))]
+  const [me, nodes] = [nodeLabel(server), calls.map(({ to }) => to)]
   if (calls.length === 0)
     return {
       what: `${me} reads the key from its own store.`,
       why: hasReplicas
-        ? 'Without an answer from another replica, it could miss a newer write.'
+        ? 'Without an answer from another holder, it could miss a newer write.'
         : 'Every write goes through the owner, so the owner has the newest value.',
       code: code(hasReplicas ? 'readReplica' : 'read', server, ['reply'])
     }
   if (calls.some(({ method }) => method === 'fetch'))
     return {
-      what: `${me} fetches the key from ${peers}, and returns the newest version.`,
-      why: 'The request names how many replicas must answer, so any replica can serve it.',
+      what: `${me} fetches the key from ${nodesListed(nodes)}, and returns the newest version.`,
+      why: 'The request names how many holders must answer, so any holder can serve it.',
       code: code('readReplica', server, ['fetch', 'reply'])
     }
   return {
-    what: `${me} checks with ${peers} that it still owns the key, and reads it.`,
+    what: `${confirmation(server, nodes)}, and reads it.`,
     why: 'An owner that has been replaced could otherwise return an old value.',
     code: code('read', server, ['confirm', 'reply'])
   }
 }
 
-function writeWords({ op, copies }: LookupView, server: Id, peers: readonly Id[]): Words {
-  const stored = `${nodeLabel(server)} stores ${op === 'put' ? 'the value' : 'a tombstone'}`
+function writeWords(lookup: LookupView, server: Id, peers: readonly Id[]): Words {
   return {
-    what: peers.length === 0 ? `${stored}.` : `${stored}, and copies it to ${nodesListed(peers)}.`,
-    why:
-      copies === undefined
-        ? 'This ring keeps one copy of each key, so a crash of the owner loses it.'
-        : `It acknowledges the write when ${copies.held} of ${copies.of} replicas ${verb(copies.held, 'have', 'has')} it.`,
+    what: writeSummary(lookup, server, peers),
+    why: acknowledgement(lookup),
     code: code('write', server, peers.length === 0 ? ['store'] : ['store', 'replicate'])
   }
 }

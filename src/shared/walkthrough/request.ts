@@ -1,11 +1,13 @@
 /** The steps of a get, a put, a delete or a lookup: the hash, one step per hop, the replicas, and the answer. */
-import { arcLabel, between, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ids'
+import { isRouting } from '../hops'
+import { type Id, keyLabel, nodeLabel } from '../ids'
 import { keyText } from '../key-text'
 import type { Hop, LookupView } from '../model'
 import { plural, shortTime } from '../util/words'
 import { replyTo, requestOf } from './close-ups'
 import { code } from './pseudocode'
 import { replicaStep } from './replica-step'
+import { callWords, hashWords, isListed, isRepeated, type Naming, namingAt, ownerWords } from './route-words'
 import type { Draft, Script } from './script'
 import type { Call, Code, Message, Scene } from './types'
 
@@ -24,27 +26,18 @@ export function requestTitle({ op, origin, key, target }: LookupView): string {
 
 /** Adds the steps of a request. */
 export function requestSteps(script: Script, lookup: LookupView): void {
-  const { origin, target, key, path } = lookup
+  const { origin, owner, path } = lookup
   const calls = script.span.calls.filter(({ trace }) => trace !== undefined && trace === lookup.trace)
   script.add({
     id: 'hash',
-    title: key === null ? 'Find the id' : 'Hash the key',
-    what:
-      key === null
-        ? `${nodeLabel(origin)} looks for the owner of ${keyLabel(target)}.`
-        : `${nodeLabel(origin)} hashes ${keyText(key)} to position ${idLabel(target)}.`,
-    why: 'The owner is the first node at or after that position, clockwise.',
+    ...hashWords(lookup),
     scene: routeScene(lookup, []),
     code: originCode(lookup, lookup.op === 'lookup' ? 'start' : 'hash')
   })
   const answered = hopSteps(script, lookup, calls)
-  const { owner, predecessor: start } = lookup
-  const last = path.at(-1)
-  if (lookup.op === 'lookup' && owner !== null && last?.via !== 'owner') {
-    const by = last?.ok === true ? last.to : origin
-    ownerStep(script, lookup, { id: 'owner', by, owner, start }, answered.get(by))
-  } else if (path.length === 0 && owner === origin && start !== null)
-    ownerStep(script, lookup, { id: 'owner', by: origin, owner, start }, undefined)
+  const naming = namingAt(lookup, path.length)
+  if (naming !== null)
+    ownerStep(script, lookup, 'owner', naming, naming.by === origin ? undefined : answered.get(naming.by))
   if (lookup.ok && owner !== null && lookup.op !== 'lookup') replicaStep(script, lookup, owner, calls)
   answerStep(script, lookup)
 }
@@ -52,8 +45,6 @@ export function requestSteps(script: Script, lookup: LookupView): void {
 /** The origin's routine, with the lines of one label marked. */
 const originCode = ({ op, origin }: LookupView, label: string): Code =>
   code(op === 'lookup' ? 'lookup' : 'request', origin, [label])
-
-const isRouting = ({ via }: Hop): boolean => via === 'finger' || via === 'successor'
 
 /** Adds a step for each of the first hops. Returns the latest answered call to each node. */
 function hopSteps(script: Script, lookup: LookupView, calls: readonly Call[]): ReadonlyMap<Id, Call> {
@@ -67,17 +58,14 @@ function hopSteps(script: Script, lookup: LookupView, calls: readonly Call[]): R
     const startedMs = recorded?.startedMs ?? nextMs
     nextMs = startedMs + hop.tookMs
     const call = hop.ok || recorded?.ok === false ? recorded : abandonedCall(lookup, hop, index, startedMs)
-    const isRepeat = isRouting(hop) && answered.get(hop.to)?.method === 'route'
+    const isRepeat = isRepeated(lookup, index)
     const earlier = isRepeat ? undefined : answered.get(hop.from)
     if (call?.ok === true) answered.set(hop.to, call)
     if (index >= MAX_HOP_STEPS) return
     // Pointers can change while a request is retried.
     script.apply(script.pending.filter(({ type, atMs }) => POINTER_EVENTS.includes(type) && atMs <= startedMs))
-    if (hop.via === 'owner') {
-      const start = index === path.length - 1 ? lookup.predecessor : null
-      const failed = path.slice(0, index).flatMap(({ to, ok }) => (ok ? [] : [to]))
-      ownerStep(script, lookup, { id: `owner-${index + 1}`, by: hop.from, owner: hop.to, start, failed }, earlier)
-    }
+    const naming = namingAt(lookup, index)
+    if (naming !== null) ownerStep(script, lookup, `owner-${index + 1}`, naming, earlier)
     const label = `${isRouting(hop) ? 'ask' : 'moved to'} ${nodeLabel(hop.to)}`
     const reply = hop.via === 'owner' ? undefined : earlier
     const messages = [
@@ -87,7 +75,8 @@ function hopSteps(script: Script, lookup: LookupView, calls: readonly Call[]): R
     const choice = { fingers: { node: hop.from, chosen: hop.exponent ?? null }, pointer: [hop.from, hop.to] as const }
     script.add({
       id: `hop-${index + 1}`,
-      ...(isRepeat && hop.ok ? repeatWords(lookup, hop, index) : hopWords(script, lookup, hop, index)),
+      ...callWords(lookup, index, script.last.settings.bits),
+      code: callCode(lookup, hop, isRepeat),
       ...(call === undefined ? {} : { atMs: call.startedMs }),
       scene: {
         ...routeScene(lookup, messages, hop.via === 'owner' ? hop.to : null),
@@ -135,114 +124,34 @@ function routeScene(lookup: LookupView, messages: readonly Message[], owner: Id 
   return { marked, messages, route: { ...lookup, path: [], owner } }
 }
 
-/** The node `by` finds the owner in its own pointers. `start` is where the owner's range begins, if that is known. */
-interface Naming {
-  readonly id: string
-  readonly by: Id
-  readonly owner: Id
-  readonly start: Id | null
-  /** The nodes that have failed this request so far. */
-  readonly failed?: readonly Id[]
-}
-
-function ownerStep(
-  script: Script,
-  lookup: LookupView,
-  { id, by, owner, start, failed = [] }: Naming,
-  call: Call | undefined
-): void {
-  const [me, name] = [nodeLabel(by), nodeLabel(owner)]
-  const isOrigin = by === lookup.origin
-  const reason =
-    start === null
-      ? `${name} owns ${keyLabel(lookup.target)}`
-      : `${idLabel(lookup.target)} is in ${arcLabel(start, owner)}`
-  const skipsFailed = by !== owner && failed.some((node) => between(by, node, owner))
-  const isListed = isOrigin && lookup.op !== 'lookup' && !skipsFailed
-  const isSuccessor = script.ring.get(by)?.successors[0] === owner
-  const relation = isSuccessor ? 'its successor' : isListed ? 'in its successor list' : 'its first live successor'
+function ownerStep(script: Script, lookup: LookupView, id: string, naming: Naming, call: Call | undefined): void {
+  const { by, owner, start } = naming
   script.add({
     id,
-    title: 'The owner is found',
-    what: isOrigin ? `${me} sees that ${reason}.` : `${me} sees that ${reason}, and replies ${name}.`,
-    why: by === owner ? `That is its own range.` : `${name} is ${relation}, so the lookup ends here.`,
+    ...ownerWords(lookup, naming, script.ring.get(by)?.successors[0]),
     ...(call === undefined ? {} : { atMs: call.atMs }),
     scene: {
-      ...routeScene(lookup, call === undefined ? [] : [replyTo(call, `owner ${name}`)], owner),
+      ...routeScene(lookup, call === undefined ? [] : [replyTo(call, `owner ${nodeLabel(owner)}`)], owner),
       pointer: [by, owner],
       ...(start === null ? {} : { ranges: [[start, owner]] })
     },
-    code: isListed ? code('request', by, ['known']) : code('route', by, [by === owner ? 'self' : 'owner']),
+    code: isListed(lookup, naming)
+      ? code('request', by, ['known'])
+      : code('route', by, [by === owner ? 'self' : 'owner']),
     calls: call === undefined ? [] : [call]
   })
 }
 
+function callCode(lookup: LookupView, { ok, via, from }: Hop, isRepeat: boolean): Code {
+  const { origin } = lookup
+  if (!ok) return originCode(lookup, 'retry')
+  if (via === 'predecessor') return code('request', origin, ['retry'])
+  if (via === 'owner' || isRepeat) return originCode(lookup, isRepeat ? 'route' : 'send')
+  const note = `${nodeLabel(from)} only names the next node. ${nodeLabel(origin)} makes every call.`
+  return code('route', from, ['closer'], from === origin ? undefined : note)
+}
+
 type Words = Pick<Draft, 'title' | 'what' | 'why' | 'code'>
-
-function repeatWords(lookup: LookupView, { to }: Hop, index: number): Words {
-  return {
-    title: `Hop ${index + 1}: ${nodeLabel(to)}`,
-    what: `${nodeLabel(lookup.origin)} asks ${nodeLabel(to)} again.`,
-    why: 'Its earlier answer did not lead to the owner. The request names the nodes to avoid.',
-    code: originCode(lookup, 'route')
-  }
-}
-
-function hopWords(script: Script, lookup: LookupView, hop: Hop, index: number): Words {
-  const { origin, target, op } = lookup
-  const [me, from, to, id] = [nodeLabel(origin), nodeLabel(hop.from), nodeLabel(hop.to), keyLabel(target)]
-  if (!hop.ok)
-    return {
-      title: `${to} does not answer`,
-      what: `${me} calls ${to}, ${hop.end === 'gone' ? 'but cannot connect' : `but gets no answer in ${shortTime(hop.tookMs)}`}.`,
-      why: `The pointer of ${from} leads nowhere for now, so the request needs another route.`,
-      code: originCode(lookup, 'retry')
-    }
-  if (hop.via === 'predecessor')
-    return {
-      title: `Redirect to ${to}`,
-      what:
-        hop.from === origin
-          ? `${me} does not serve ${id} itself, so ${me} sends the ${op} to ${to}.`
-          : `${from} does not serve ${id}, and redirects ${me} to ${to}.`,
-      why: 'Pointers can lag behind ownership. A redirect costs a hop, but never gives a wrong answer.',
-      code: code('request', origin, ['retry'])
-    }
-  if (hop.via === 'owner')
-    return {
-      title: 'Call the owner',
-      what:
-        hop.to === origin
-          ? `${me} is the owner itself.`
-          : op === 'lookup'
-            ? `${me} asks ${to} whether it is alive.`
-            : `${me} sends the ${op} to ${to}.`,
-      why: 'The request goes straight to the owner, not along the path of the lookup.',
-      code: originCode(lookup, 'send')
-    }
-  const space = idSpace(script.last.settings.bits)
-  const [left, after] = [distance(space, hop.from, target), distance(space, hop.to, target)]
-  const share = (steps: bigint): string => `${(Number((steps * 1000n) / space.size) / 10).toFixed(1)} %`
-  // After a failure, a node falls back to its next best pointer.
-  const last = lookup.path.slice(0, index).every(({ ok }) => ok) ? 'last' : 'last usable'
-  const pointer = hop.via === 'finger' ? `its ${last} finger` : `the ${last} entry of its successor list`
-  return {
-    title: `Hop ${index + 1}: ${to}`,
-    what:
-      hop.from === origin
-        ? `${me} asks ${to}, ${pointer} before ${id}.`
-        : `${from} suggests ${to}, ${pointer} before ${id}, so ${me} asks ${to}.`,
-    why: isDecimal(target)
-      ? `The distance left falls from ${left} to ${after}.`
-      : `The distance left falls from ${share(left)} of the ring to ${share(after)}.`,
-    code: code(
-      'route',
-      hop.from,
-      ['closer'],
-      hop.from === origin ? undefined : `${from} only names the next node. ${me} makes every call.`
-    )
-  }
-}
 
 function answerWords(lookup: LookupView): Words {
   const { origin, owner, op, ok, result, path, stopped, tookMs, target } = lookup

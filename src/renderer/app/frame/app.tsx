@@ -9,6 +9,7 @@ import { confirmFirst, openSheet, toast } from '../../actions/window'
 import { useWindow } from '../../state/window/lab'
 import { followAddress } from '../open-link'
 import { recallBookmarks } from '../../actions/rewind'
+import { watchRoutes } from '../../actions/route-drawing'
 import { watchScenes } from '../../state/stage/scene'
 import { readSettings } from '../../actions/settings'
 import { Banner } from './banner'
@@ -40,6 +41,7 @@ export function App() {
   useEffect(closeWalkthroughsOnAction, [])
   useSlowMotionAtStart()
   useEffect(watchScenes, [])
+  useEffect(watchRoutes, [])
   const open = useWindow((state) => state.connection.state === 'open')
   useEffect(() => {
     if (open) void readSettings()

@@ -12,7 +12,8 @@ import { sendRequest } from '../../state/queries/session'
 import { addNode, failureMessage } from '../../actions/lab'
 import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { beginRequest, editRequest } from '../../actions/request'
-import { openSheet, closeContextMenu, openAddAt, selectLookup, selectNode, toast } from '../../actions/window'
+import { showRequest } from '../../actions/route-drawing'
+import { openSheet, closeContextMenu, openAddAt, selectNode, toast } from '../../actions/window'
 import type { MenuTarget } from '../../state/window/window-state'
 
 /** The context menu of a node, an empty ring position or a key, shown where the user opened it. */
@@ -138,7 +139,7 @@ function ArcItems({ id }: { id: Id }) {
   )
   const lookUp = async () => {
     const answer = await sendRequest('key.lookup', { id })
-    if (answer.ok) selectLookup(answer.value)
+    if (answer.ok) showRequest(answer.value)
     else toast('bad', failureMessage(answer.error))
   }
   return (

@@ -1,7 +1,8 @@
 import { type FormEvent, useState } from 'react'
 import { idSpace, nodeLabel, parseLabel } from '../../../shared/ids'
 import { requestOrToast } from '../../actions/lab'
-import { openSheet, selectLookup } from '../../actions/window'
+import { showRequest } from '../../actions/route-drawing'
+import { openSheet } from '../../actions/window'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
 import { shallowEqual, useLab, useWindow } from '../../state/window/lab'
@@ -36,7 +37,7 @@ function LookUpForm() {
     if (problem !== null) return
     close()
     const lookup = await requestOrToast('key.lookup', { id: parseLabel(idSpace(bits), text), from })
-    if (lookup !== null) selectLookup(lookup)
+    if (lookup !== null) showRequest(lookup)
   }
   return (
     <form onSubmit={(event) => void submit(event)} noValidate>

@@ -6,6 +6,8 @@ import { isPlacing, setPlacing } from '../../state/stage/place-mode'
 import { clearChoice } from '../../actions/multi-select'
 import { readOnlyReason, windowStore } from '../../state/window/lab'
 import { openFlightStore } from '../../state/stage/slow-motion'
+import { endRouteDrawing } from '../../actions/route-drawing'
+import { routeDrawing } from '../../state/stage/route-drawing'
 import { hidePath } from '../../state/stage/scene'
 import { abandonRequest, leaveRequest } from '../../actions/request'
 import { select, showAtLeft, togglePin } from '../../actions/window'
@@ -117,6 +119,7 @@ function stepBack(event: KeyboardEvent): void {
   if (openFlightStore.get() !== null) return void closeFlight()
   if (isPlacing()) return setPlacing(false)
   if (isLassoArmed()) return armLasso(false)
+  if (routeDrawing.get().step !== null) return endRouteDrawing()
   if (state.live.clock.slow?.automatic === true && readOnlyReason(state) === null) return void returnToRealTime()
   if (state.outcome.state === 'running') return abandonRequest()
   if (state.chosen.size > 0) return clearChoice()

@@ -1,5 +1,6 @@
 import { RotateCw } from 'lucide-react'
 import { type ComponentProps, useMemo, useState } from 'react'
+import { hopCount, isRouting, isShortcut } from '../../../shared/hops'
 import { keyLabel, ownerOf } from '../../../shared/ids'
 import type { LabState, LookupView } from '../../../shared/model'
 import { programAnswer } from '../../../shared/program-caption'
@@ -10,15 +11,7 @@ import { useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { repeatLookup } from '../../actions/request'
 import { selectKey, showTrace } from '../../actions/window'
 import { groupId } from '../../state/text/format'
-import {
-  contacts,
-  farthestPath,
-  hopReason,
-  localReason,
-  lookupTitle,
-  ownerReason,
-  resultSummary
-} from '../../state/text/lookups'
+import { farthestPath, hopReason, localReason, lookupTitle, ownerReason, resultSummary } from '../../state/text/lookups'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
 import { LookupReplicas, Stopped, useContacted } from './lookup-replicas'
@@ -132,11 +125,14 @@ function ProgramLookup(props: {
   )
 }
 
-/** "3 nodes asked", or the total number of messages that a failed request sent. */
-const howOften = (whole: LookupView, route: LookupView): string =>
-  whole.path.length === route.path.length
-    ? `${plural(contacts(route), 'node')} asked`
-    : `the best of ${plural(whole.path.length, 'message')}`
+/** "2 hops, then the owner", or the total number of messages that a failed request sent. */
+function howOften(whole: LookupView, route: LookupView): string {
+  if (whole.path.length !== route.path.length) return `the best of ${plural(whole.path.length, 'message')}`
+  const last = route.path.at(-1)
+  const hops = plural(hopCount(route), 'hop')
+  if (isShortcut(route)) return 'straight to the owner'
+  return route.ok && last !== undefined && !isRouting(last) ? `${hops}, then the owner` : hops
+}
 
 function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
   const hop = lookup.path[index]
@@ -229,10 +225,8 @@ function LookupFacts({ lookup }: { lookup: LookupView }) {
       </Fact>
       <Fact name="Owner">{lookup.owner === null ? 'not found' : <NodeLink id={lookup.owner} />}</Fact>
       <Fact name="Hops">
-        {contacts(lookup)}
-        <span className="hint">
-          {` · ${lookup.hops} to the key's predecessor${lookup.timeouts === 0 ? '' : ` · ${plural(lookup.timeouts, 'timeout')}`}`}
-        </span>
+        {hopCount(lookup)}
+        {lookup.timeouts === 0 ? null : <span className="hint">{` · ${plural(lookup.timeouts, 'timeout')}`}</span>}
       </Fact>
       <Fact name="At">
         <MomentLink atMs={lookup.atMs} />

@@ -45,7 +45,7 @@ export function LookupReplicas({ lookup, contacted }: { lookup: LookupView; cont
           return (
             <li key={`${node} ${i}`}>
               <NodeLink id={node} />
-              <span className="soft">{role === 'owner' ? 'owner' : 'copy'}</span>
+              <span className="soft">{role === 'owner' ? 'owner' : 'replica'}</span>
               <span className={`num ${tone}`}>{words}</span>
             </li>
           )
@@ -74,7 +74,7 @@ export function Stopped({ lookup }: { lookup: LookupView }) {
             {stopped.copies.map(({ node, inReach }, i) => (
               <li key={node}>
                 <NodeLink id={node} />
-                <span className="soft">{i === 0 ? 'owner' : `copy ${i + 1}`}</span>
+                <span className="soft">{i === 0 ? 'owner' : 'replica'}</span>
                 <span className={`num ${inReach ? 'tone-ok' : 'tone-bad'}`}>
                   {inReach ? 'reachable' : 'unreachable'}
                 </span>

@@ -1,16 +1,18 @@
+import { hopCount, hopNumbers } from '../../../shared/hops'
 import type { LookupView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
-import { contacts, lookupTitle, ownerReason } from '../../state/text/lookups'
+import { lookupTitle, ownerReason } from '../../state/text/lookups'
 import { selectLookup } from '../../actions/window'
 import { NodeLink } from '../../widgets/node-link'
 
-/** The hops of a lookup, one per row, on a time axis. */
+/** The calls of a lookup, one per row, on a time axis. Only hops have a number. */
 export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (index: number) => React.ReactNode }) {
   const total = lookup.path.reduce((sum, hop) => sum + hop.tookMs, 0)
   const share = (ms: number) => (total === 0 ? 0 : (ms / total) * 100)
   const starts = lookup.path.map((_, i) => lookup.path.slice(0, i).reduce((sum, hop) => sum + hop.tookMs, 0))
+  const numbers = hopNumbers(lookup)
   return (
     <ol className="waterfall" aria-label="Hops">
       {lookup.path.map((hop, i) => {
@@ -18,7 +20,7 @@ export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (
         const width = share(hop.tookMs)
         return (
           <li key={i} data-ok={hop.ok}>
-            <span className="hop-number">{i + 1}</span>
+            <span className="hop-number">{numbers[i] ?? <span aria-hidden="true">{hop.ok ? '→' : '×'}</span>}</span>
             <span className="mono hop-pair">
               <NodeLink id={hop.from} /> <span className="soft">→</span> <NodeLink id={hop.to} />
             </span>
@@ -43,7 +45,7 @@ export function LookupSummary({ lookup }: { lookup: LookupView }) {
         <button type="button" onClick={() => selectLookup(lookup)} title="Show the whole lookup">
           <span className="strong">{op}</span>
           <span className="mono strong cut">{lookupTitle(lookup).slice(op.length + 1)}</span>
-          <span className="end">{`${plural(contacts(lookup), 'hop')} · ${millis(lookup.tookMs)}`}</span>
+          <span className="end">{`${plural(hopCount(lookup), 'hop')} · ${millis(lookup.tookMs)}`}</span>
         </button>
       </h3>
       <Waterfall lookup={lookup} />

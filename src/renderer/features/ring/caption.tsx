@@ -12,6 +12,7 @@ import { seconds } from '../../state/text/format'
 import { ReplayButton } from '../../widgets/replay-button'
 import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
 import { stageScale } from '../../picture/geometry/stage-scale'
+import { useIsDrawingRoute } from '../../state/stage/route-drawing'
 import { useIsSlow } from '../../state/stage/slow-motion'
 import { withKeyboard } from '../../ui/layout'
 import { useMedia } from '../../state/window/use-media'
@@ -38,14 +39,15 @@ const MOST_CELLS = 40
 /** Shows its own caption, or else its children. */
 export type CaptionWrapper = ComponentType<{ frame: RingFrame; maxWidth: number; children: ReactNode }>
 
-/** The caption under the ring. In slow motion, `Slow` narrates the present instead. */
+/** The caption under the ring. In slow motion and while a route is drawn, `Slow` narrates the present instead. */
 export function Caption({ frame, Slow }: { frame: RingFrame; Slow: CaptionWrapper }) {
   // A program's fault fills the line, next to the legend's longest row.
   const listPx = useIsProgram() ? LEGEND_PX + 32 : LEGEND_PX
   const legendPx = useMedia(NARROW_STAGE) && frame.tiny ? LEGEND_ICON_PX : listPx
   const free = 2 * Math.min(frame.middle - frame.from - legendPx / stageScale(), frame.to - frame.middle - EDGE_PX)
   const latest = <LatestCaption frame={frame} free={free} />
-  return useIsSlow() ? (
+  const [isSlow, isDrawingRoute] = [useIsSlow(), useIsDrawingRoute()]
+  return isSlow || isDrawingRoute ? (
     <Slow frame={frame} maxWidth={free}>
       {latest}
     </Slow>
@@ -107,7 +109,10 @@ const SOON_MS = 500
 function useWaiting(): string | null {
   const waitedMs = useWaitedMs(useWindow(({ outcome }) => (outcome.state === 'running' ? outcome.startedAtMs : null)))
   const key = useWindow(({ request }) => `${request.op} ${request.key}`)
-  return waitedMs < SOON_MS ? null : `No answer to ${key} after ${seconds(waitedMs)}.`
+  const isSlow = useIsSlow()
+  if (waitedMs < SOON_MS) return null
+  // In slow motion, even a healthy request takes seconds.
+  return isSlow ? `The request to ${key} is under way.` : `No answer to ${key} after ${seconds(waitedMs)}.`
 }
 
 /** The failure of a request that left no event: it was never sent, or its outcome is unknown. */

@@ -1,6 +1,7 @@
 /** Finds out which marks the ring draws. It inspects the figures where it can, so that the legend cannot disagree. */
 import type { FaultView } from '../../../shared/api/fault'
 import type { HeldView } from '../../../shared/api/held-messages'
+import { isRouting } from '../../../shared/hops'
 import { faultsDrawn } from '../../picture/figure/faults'
 import { litArc, pointersFigure } from '../../picture/figure/focus'
 import { linkFigure } from '../../picture/figure/links'
@@ -32,8 +33,11 @@ export function ringMarks(ring: PlacedRing): MarkName[] {
     neighbour: hasStroke(pointers, 'fg-2'),
     stale: hasStroke(pointers, 'warn') || hasStroke(linkFigure(ring), 'warn'),
     hop: hops.some(({ ok }) => ok),
+    // The row stays until the drawing ends, because rows that came and went would distract.
+    unchosen: ring.model.routeStep?.route.path.some(isRouting) === true,
     lostHop: hops.some(({ ok }) => !ok),
     key: lookup !== null,
+    stored: ring.model.stored !== null,
     handedOver: isWhole && moves.some(({ isHandedOver }) => isHandedOver),
     keyInTransit: moves.some(({ isHandedOver }) => isHandedOver),
     copyInTransit: moves.some(({ isHandedOver }) => !isHandedOver),

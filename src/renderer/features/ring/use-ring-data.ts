@@ -17,6 +17,8 @@ import {
 import { hasEnded, isOnRing, membersOf } from '../../state/model/members'
 import type { LabView } from '../../state/model/lab-view'
 import { useHasNarration } from '../../state/stage/slow-motion'
+import { type Stored, useRouteStep, useStored } from '../../state/stage/route-drawing'
+import type { RouteStep } from '../../state/stage/route-steps'
 import { useNarrativeFact } from '../../state/stage/narrative'
 import type { Labels, Layers, Spacing } from '../../state/window/preferences'
 import { farthestPath } from '../../state/text/lookups'
@@ -35,6 +37,8 @@ export interface RingData {
   holders: ReadonlySet<Id>
   hovered: Id | null
   lookup: LookupView | null
+  routeStep: RouteStep | null
+  stored: Stored | null
   takeover: Takeover | null
   sides: readonly SideView[]
   layers: Layers
@@ -72,7 +76,7 @@ export function useRingData(): RingData {
     chosen: useWindow((state) => state.chosen),
     holders: useHolders(),
     hovered: useWindow((state) => state.hovered),
-    lookup: useRoute(),
+    ...useRoute(hasCloseUp),
     takeover: isRaft ? null : takeover,
     sides: useLab((lab) => lab.health.sides ?? NO_SIDES),
     layers: isRaft ? NO_LAYERS : layers,
@@ -94,10 +98,13 @@ function nodesSelector(): (lab: LabView) => readonly RingNode[] {
   }
 }
 
-/** The path of the displayed request. */
-function useRoute(): LookupView | null {
-  const lookup = useShownLookup()
-  return useMemo(() => (lookup === null ? null : farthestPath(lookup)), [lookup])
+/** The route of the displayed request, as far as it is drawn. Its arrows would cross a close-up. */
+function useRoute(hasCloseUp: boolean): Pick<RingData, 'lookup' | 'routeStep' | 'stored'> {
+  const [whole, routeStep, stored] = [useShownLookup(), useRouteStep(), useStored()]
+  return useMemo(() => {
+    const lookup = routeStep?.route ?? (whole === null ? null : farthestPath(whole))
+    return hasCloseUp ? { lookup: null, routeStep: null, stored: null } : { lookup, routeStep, stored }
+  }, [whole, routeStep, stored, hasCloseUp])
 }
 
 /** The node that recently took over from a departed one. The object changes only when the nodes do. */

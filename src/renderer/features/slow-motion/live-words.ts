@@ -6,6 +6,7 @@ import { endsOf, purposeOf } from '../../../shared/slow-motion'
 import { type Caption, captionOf } from '../../../shared/narration/caption'
 import { isLive, stalePointers } from '../../../shared/narration/frame'
 import { hasEntries, type ShownFlight } from '../../state/stage/flights'
+import type { RouteStep } from '../../state/stage/route-steps'
 import type { LabView } from '../../state/model/lab-view'
 
 export interface LiveWords {
@@ -19,8 +20,12 @@ export function narrate(
   lab: LabView,
   narration: Narration | null,
   flights: readonly ShownFlight[],
-  showsRaft: boolean
+  showsRaft: boolean,
+  routeStep: RouteStep | null = null
 ): LiveWords | null {
+  // A request can wait for the very repair that the narration is about.
+  const isInFlight = narration === null || flights.some(({ message }) => message.progress !== undefined)
+  if (routeStep !== null && isInFlight && !showsRaft) return requestWords(routeStep, lab, narration !== null)
   const [step] = flights.flatMap((flight) =>
     narration?.drawn.includes(flight.message.flight) === true ? [] : (stepOf(flight, lab) ?? [])
   )
@@ -29,6 +34,14 @@ export function narrate(
   if (narration !== null) return { caption: captionOf(narration), isOfMessage: false }
   const state = (showsRaft ? electionState(lab) : null) ?? dropState(lab)
   return state === null ? null : { caption: [state, ''], isOfMessage: false }
+}
+
+/** The lab knows before the origin does that a call will get no answer. */
+function requestWords({ what, why, route }: RouteStep, lab: LabView, isOfMessage: boolean): LiveWords {
+  const callee = route.path.at(-1)?.to ?? route.origin
+  const state = route.result === '' ? lab.byId.get(callee)?.state : undefined
+  const isDown = state === 'crashed' || state === 'left' || state === 'hung'
+  return { caption: [what, isDown ? `But ${nodeLabel(callee)} ${unreachable(lab, callee)}.` : why], isOfMessage }
 }
 
 function outstanding(narration: Narration): string {
@@ -48,17 +61,7 @@ function stepOf({ message, isMain, isLost }: ShownFlight, lab: LabView): string 
   if (isLost && !isAnswer) return `${caller} calls ${callee}, which ${unreachable(lab, calleeId)}.`
   if (lab.settings.program === true)
     return isAnswer ? `${callee} replies to ${caller}.` : `${caller} sends ${method} to ${callee}.`
-  switch (method) {
-    case 'route':
-      return `${caller} looks up the key’s owner.`
-    case 'write':
-    case 'read':
-      return isAnswer ? `${callee} replies to ${caller}.` : `${caller} sends the ${method} to ${callee}.`
-    case 'confirm':
-      return `${caller} checks with its replicas that it still owns the key.`
-    default:
-      return null
-  }
+  return null
 }
 
 /** Outside a narration, a dropped message leaves nothing to watch until its call times out. */

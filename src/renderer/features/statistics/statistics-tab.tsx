@@ -77,6 +77,7 @@ export function Card({ card, form }: { card: Figures; form: Form }) {
       ) : (
         <Bars bars={bars} card={card} />
       )}
+      {card.explanation ? <p className="hint">{card.explanation}</p> : null}
     </section>
   )
 }

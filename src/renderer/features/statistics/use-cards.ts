@@ -1,24 +1,28 @@
 /** The cards of the Statistics tab, recomputed at most once per second of lab time. */
 import { useMemo } from 'react'
-import type { ReplicaCountsView, LagView, LookupView, NodeView } from '../../../shared/model'
+import type { ReplicaCountsView, LabSettings, LagView, LookupView, NodeView } from '../../../shared/model'
 import { useLab } from '../../state/window/lab'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count, plural } from '../../../shared/util/words'
 import { bytes, millis } from '../../state/text/format'
 import {
   expectedHops,
+  hopCounts,
   hopHistogram,
   keysPerNode,
   lastSeconds,
   mean,
   percentile,
-  type Bar
+  type Bar,
+  whyHopsDiffer
 } from '../../state/model/statistics'
 
 /** A card's content: rows for its table and CSV, and bars for its chart. Without bars, it is shown as a list. */
 export interface Figures {
   title: string
   note: string
+  /** A sentence under the chart. */
+  explanation?: string
   heads: string[]
   rows: string[][]
   bars: readonly Bar[] | null
@@ -43,7 +47,7 @@ export function useCards(): { cards: Figures[]; sample: string } {
   const lookups = useLab((lab) => lab.lookups)
   const nodes = useLab((lab) => lab.nodes)
   const keys = useLab((lab) => lab.keys)
-  const bits = useLab((lab) => lab.settings.bits)
+  const settings = useLab((lab) => lab.settings)
   const seconds = useLab((lab) => lab.seconds)
   const lags = useLab((lab) => lab.lags)
   const total = useLab((lab) => lab.load.bytes)
@@ -59,8 +63,8 @@ export function useCards(): { cards: Figures[]; sample: string } {
       nowCard({ recent: recent.slice(-RATE_SECONDS), lags, total, dropped, gaps, second }),
       ...(replicaCounts === undefined || replicaCounts.wanted === 1 ? [] : [replicasCard(replicaCounts, lost)]),
       latencyCard(lookups),
-      hopsCard(lookups, live),
-      keysCard(nodes, keys, bits),
+      hopsCard(lookups, live, settings),
+      keysCard(nodes, keys, settings.bits),
       secondsCard(['Requests per second', 'requests'], recent, (sample) => sample.requests, count),
       secondsCard(['Calls per second', 'calls'], recent, (sample) => sample.rpcs, count),
       secondsCard(['Bytes per second', 'bytes'], recent, (sample) => sample.bytes, bytes),
@@ -68,7 +72,7 @@ export function useCards(): { cards: Figures[]; sample: string } {
       secondsCard(['Events not sent', 'events'], recent, (sample) => sample.dropped, count)
     ]
     return { cards, sample: lookups.length === 1 ? 'request' : plural(lookups.length, 'request') }
-  }, [lookups, nodes, keys, bits, seconds, lags, total, dropped, gaps, replicaCounts, lost, second])
+  }, [lookups, nodes, keys, settings, seconds, lags, total, dropped, gaps, replicaCounts, lost, second])
 }
 
 function nowCard(now: {
@@ -127,13 +131,14 @@ function latencyCard(lookups: readonly LookupView[]): Figures {
   }
 }
 
-function hopsCard(lookups: readonly LookupView[], live: number): Figures {
+function hopsCard(lookups: readonly LookupView[], live: number, settings: LabSettings): Figures {
   const bars = hopHistogram(lookups)
-  const hops = lookups.filter((lookup) => lookup.ok).map((lookup) => lookup.hops)
+  const hops = hopCounts(lookups)
   const expected = expectedHops(live)
   return {
     title: 'Forward hops',
     note: hops.length === 0 ? '' : `mean ${mean(hops).toFixed(2)}; ½·log2 ${count(live)} = ${expected.toFixed(2)}`,
+    explanation: whyHopsDiffer(lookups, settings),
     heads: ['hops', 'lookups'],
     rows: bars.map((bar) => [bar.label, String(bar.value)]),
     bars,

@@ -1,4 +1,5 @@
 /** A histogram of lookup hops against Chord's expectation for the ring size, and the longest lookups. Pure. */
+import { hopCount } from '../../../shared/hops'
 import type { LookupView } from '../../../shared/model'
 import { count } from '../../../shared/util/words'
 import { filled, type Shape, stroked, text } from '../../picture/figure/shape'
@@ -19,11 +20,12 @@ const OUTLIERS = 8
 /** The hop distribution of the successful lookups. */
 export function hopsOf(lookups: readonly LookupView[], liveNodes: number): HopsView {
   const found = lookups.filter((lookup) => lookup.ok)
-  const bins: number[] = Array.from({ length: Math.max(0, ...found.map(({ hops }) => hops)) + 1 }, () => 0)
-  for (const { hops } of found) bins[hops] = (bins[hops] ?? 0) + 1
-  const sum = found.reduce((all, { hops }) => all + hops, 0)
+  const counts = found.map(hopCount)
+  const bins: number[] = Array.from({ length: Math.max(0, ...counts) + 1 }, () => 0)
+  for (const hops of counts) bins[hops] = (bins[hops] ?? 0) + 1
+  const sum = counts.reduce((all, hops) => all + hops, 0)
   const outliers = [...found]
-    .sort((a, b) => b.hops - a.hops || b.timeouts - a.timeouts || b.tookMs - a.tookMs)
+    .sort((a, b) => hopCount(b) - hopCount(a) || b.timeouts - a.timeouts || b.tookMs - a.tookMs)
     .slice(0, OUTLIERS)
   return {
     bins: found.length === 0 ? [] : bins,

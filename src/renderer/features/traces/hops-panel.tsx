@@ -1,9 +1,11 @@
 import { useMemo, useRef, useState } from 'react'
+import { hopCount } from '../../../shared/hops'
 import { plural, count } from '../../../shared/util/words'
 import { Shapes } from '../../picture/shapes'
 import { useSize } from '../../state/window/use-media'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { selectLookup } from '../../actions/window'
+import { whyHopsDiffer } from '../../state/model/statistics'
 import { lookupTitle } from '../../state/text/lookups'
 import { millis } from '../../state/text/format'
 import { hopsFigure, hopsOf } from './hops-figure'
@@ -15,6 +17,7 @@ const LEAST_HEIGHT = 150
 export function HopsPanel() {
   const lookups = useLab((lab) => lab.lookups)
   const live = useLab((lab) => lab.health.live)
+  const settings = useLab((lab) => lab.settings)
   const readOnly = useReadOnlyReason()
   const box = useRef<HTMLDivElement>(null)
   const size = useSize(box)
@@ -50,12 +53,13 @@ export function HopsPanel() {
         >
           {done === null ? `Look up ${count(LOOKUPS)} ids` : `${count(done)} of ${count(LOOKUPS)}`}
         </button>
+        <p className="hint">{whyHopsDiffer(lookups, settings)}</p>
         <h3 className="strong">Most hops</h3>
         <ul aria-label="Lookups with the most hops">
           {view.outliers.map((lookup) => (
             <li key={lookup.lookup}>
               <button type="button" className="link" onClick={() => selectLookup(lookup)}>
-                {`${lookupTitle(lookup)} · ${plural(lookup.hops, 'hop')} · ${millis(lookup.tookMs)}`}
+                {`${lookupTitle(lookup)} · ${plural(hopCount(lookup), 'hop')} · ${millis(lookup.tookMs)}`}
               </button>
             </li>
           ))}

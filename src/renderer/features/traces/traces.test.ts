@@ -5,6 +5,7 @@ import type { LookupView } from '../../../shared/model'
 import { standaloneSvg } from '../../picture/figure/standalone'
 import type { Shape } from '../../picture/figure/shape'
 import { DARK, LIGHT } from '../../picture/test/palettes'
+import { pathOfHops } from '../../test/hop-path'
 import { hopsFigure, hopsOf } from './hops-figure'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
 import { callsOf, nextTrace, tracesOf, underRequest } from '../../state/model/trace-list'
@@ -169,7 +170,7 @@ describe('space and time', () => {
 })
 
 const lookup = (hops: number, tookMs = 1): LookupView =>
-  ({ ok: true, hops, timeouts: 0, tookMs, lookup: `${hops}/${tookMs}` }) as LookupView
+  ({ ok: true, hops, path: pathOfHops(hops), timeouts: 0, tookMs, lookup: `${hops}/${tookMs}` }) as LookupView
 
 it('counts hops beside ½·log₂ N, and names those that took the most', () => {
   const view = hopsOf(

@@ -1,28 +1,13 @@
 /** Closes a walkthrough when the user turns to something else. */
 import { closeWalkthrough } from '../../actions/player'
 import { windowStore } from '../../state/window/lab'
-import { subscribeCommands } from '../../state/queries/session'
+import { subscribeActions } from '../../state/queries/session'
 import type { WindowState } from '../../state/window/window-state'
-
-/** The commands that act on the live ring, which the walkthrough would hide. */
-const ACTIONS = new RegExp(
-  `^(${[
-    /lab\.(start|reset|reopen)/,
-    /node\.(?!detail|stake)/,
-    /key\.(get|put|delete|lookup|generate|import)$/,
-    /fault\.(set|preset|clear)/,
-    /clock\.|ring\.|held\.decide|load\.start|scenario\.run|\w+\.restore/
-  ]
-    .map(({ source }) => source)
-    .join('|')})`
-)
 
 /** Runs until the returned function is called. */
 export function closeWalkthroughsOnAction(): () => void {
   let last = windowStore.get()
-  const stopCommands = subscribeCommands((command) => {
-    if (ACTIONS.test(command)) closeWalkthrough()
-  })
+  const stopCommands = subscribeActions(closeWalkthrough)
   const stopStates = windowStore.subscribe(() => {
     const before = last
     last = windowStore.get()

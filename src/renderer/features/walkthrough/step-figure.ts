@@ -2,11 +2,10 @@
 import type { Id } from '../../../shared/ids'
 import type { Scene, Step, Walkthrough } from '../../../shared/walkthrough/types'
 import { ringFigure } from '../../picture/figure/ring-figure'
-import { clearance, type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'
+import { type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'
 import { ringNodes } from '../../picture/figure/ring-node'
 import { circle, filled, type Shape, stroked, text } from '../../picture/figure/shape'
 import { arcArrow, circlePath, sectorPath } from '../../picture/geometry/arcs'
-import { arrowChord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
 import type { RingFrame } from '../../picture/geometry/frame'
 import { clockwise, pointAt, px } from '../../picture/geometry/polar'
 import { evenSpacing, TRUE_SPACING } from '../../picture/geometry/spacing'
@@ -21,7 +20,7 @@ import {
   narrationLayout,
   narrationSpaceIn
 } from '../../picture/figure/narration-layout'
-import { flightFigure, messageFigure, rangeFigure, turnOn } from './ring-marks'
+import { fingerFigure, flightFigure, messageFigure, rangeFigure, turnOn } from '../../picture/figure/scene-marks'
 
 /** In a smaller ring, nothing is legible. The close-up then takes the whole stage, beside a thumbnail of the ring. */
 export const MIN_CLOSE_UP_RADIUS_PX = 140
@@ -187,24 +186,6 @@ function marks(ring: PlacedRing, { marked, route, sides, closeUp }: Scene): Shap
   return [...new Set(marked)].flatMap((id) => {
     const placed = ring.byId.get(id)
     return placed?.glyph === 'running' ? [circle(placed.point, placed.r + 1, { fill: 'fg' })] : []
-  })
-}
-
-/** The fingers that a node did not choose. `messageFigure` draws the chosen one. */
-function fingerFigure(ring: PlacedRing, { fingers, pointer }: Scene): Shape[] {
-  const from = ring.byId.get(fingers?.node ?? '')
-  if (from === undefined) return []
-  const targets = new Set<Id>(from.node.fingers.map(({ node }) => node))
-  return [...targets].flatMap((id) => {
-    const to = ring.byId.get(id)
-    if (to === undefined || to === from || id === pointer?.[1]) return []
-    const chord = trimmedChord(
-      chordBetween(ring.frame.centre, from.point, to.point),
-      clearance(ring, from),
-      clearance(ring, to) + 2
-    )
-    const { line, head } = arrowChord(chord, 7)
-    return [stroked(line, 'line-3', 1), filled(head, 'line-3')]
   })
 }
 

@@ -1,10 +1,11 @@
 /** The picture of a walkthrough's step, as one drawing or, on a phone, as two. */
-import { type CSSProperties, type ReactNode, useMemo, useRef } from 'react'
+import { type ReactNode, useMemo, useRef } from 'react'
 import type { Step, Walkthrough } from '../../../shared/walkthrough/types'
 import { closeWalkthrough } from '../../actions/player'
 import { openContextMenu, selectNode } from '../../actions/window'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import { CAPTION_PX, type RingFrame, ringFrame } from '../../picture/geometry/frame'
+import { Entrances } from '../../picture/entrances'
 import { Shapes } from '../../picture/shapes'
 import { usePreference } from '../../state/window/lab'
 import { useKeyIds } from '../../state/queries/use-key-ids'
@@ -86,23 +87,7 @@ function Drawing(props: StepProps & { figure: Figure; size: Size; testId: string
   return (
     <svg className="ring-svg" data-testid={testId} width={size.width} height={size.height} aria-hidden="true">
       <Shapes shapes={figure.still} />
-      {figure.entering.map(({ shapes, dx, order, orbit }, index) => (
-        <g
-          key={`${walkthrough.fromMs} ${step.id} ${index}`}
-          className="entering"
-          style={
-            {
-              '--dx': `${-dx}px`,
-              '--order': order,
-              ...(orbit === undefined
-                ? {}
-                : { '--turn': `${-orbit.turns}turn`, transformOrigin: `${orbit.centre.x}px ${orbit.centre.y}px` })
-            } as CSSProperties
-          }
-        >
-          <Shapes shapes={shapes} />
-        </g>
-      ))}
+      <Entrances entering={figure.entering} scene={`${walkthrough.fromMs} ${step.id}`} />
       {children}
     </svg>
   )

@@ -1,4 +1,5 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
+import { hopNumbers } from '../../../shared/hops'
 import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
@@ -9,11 +10,12 @@ import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '
 import { placeOnChords } from '../geometry/pills'
 import { distanceBetween, type Point, pointAt, px } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
-import { clearance, type PlacedRing, type Marked } from './ring-model'
+import { clearance, type PlacedRing, type Marked, type RingScene } from './ring-model'
 import { circle, filled, type Shape, stroked, text } from './shape'
 
 /** A hop ready to draw. An unanswered hop ends partway, with a cross instead of an arrowhead. */
 export interface HopFigure {
+  /** Its place in the path, from 1. The pill shows the number of the hop, which counts fewer calls. */
   number: number
   ok: boolean
   line: string
@@ -22,7 +24,7 @@ export interface HopFigure {
 }
 
 /** The inputs of the lookup's figures. */
-export const LOOKUP_INPUTS = ['lookup', 'selected', 'chosen', 'spacing', 'bits'] as const
+export const LOOKUP_INPUTS = ['lookup', 'routeStep', 'stored', 'selected', 'chosen', 'spacing', 'bits'] as const
 export type LookupInput = (typeof LOOKUP_INPUTS)[number]
 
 /** The whole path, without animation. */
@@ -44,23 +46,28 @@ const PILL_HEIGHT = 22
 const MIN_RADIUS_FOR_TIMES_PX = 160
 
 /** The hops of the displayed lookup, in order, except those from or to a node that is no longer on the ring. */
-export function hopFigures(ring: PlacedRing<Marked | 'lookup'>): HopFigure[] {
-  const { lookup } = ring.model
+export function hopFigures(ring: PlacedRing<Marked | 'lookup' | 'routeStep' | 'stored'>): HopFigure[] {
+  const { lookup, routeStep, stored } = ring.model
   if (lookup === null) return []
+  // A computed route has no times to show.
+  const isCrowded = lookup.path.length > 12 || ring.frame.radius < MIN_RADIUS_FOR_TIMES_PX || isComputed(lookup)
+  const numbers = hopNumbers(lookup)
   const drawn = lookup.path.flatMap((hop, index) => {
     const chord = hopChord(ring, hop)
-    return chord === null ? [] : [{ hop, chord, number: index + 1 }]
+    const isCurrent = index === lookup.path.length - 1 && routeStep?.pointer !== undefined
+    // The time of the call to the owner would cover the owner's copy of the key.
+    const hasTime = !isCrowded && (stored === null || index < lookup.path.length - 1)
+    const words = routeStep !== null ? (isCurrent ? pointerName(hop) : '') : hasTime ? hopText(hop) : ''
+    return chord === null ? [] : [{ hop, chord, index, label: { number: numbers[index] ?? null, words, ok: hop.ok } }]
   })
-  // A computed route has no times to show.
-  const small = drawn.length > 12 || ring.frame.radius < MIN_RADIUS_FOR_TIMES_PX || isComputed(lookup)
   const points = placeOnChords(
     drawn.map((entry) => entry.chord),
-    (index) => ({ width: small ? 20 : pillWidth(drawn[index]?.hop), height: PILL_HEIGHT })
+    (index) => ({ width: pillWidth(drawn[index]?.label), height: PILL_HEIGHT })
   )
-  return drawn.map(({ hop, chord, number }, index) => {
+  return drawn.map(({ hop, chord, index, label }, at) => {
     const arrow = hop.ok ? arrowChord(chord, HEAD) : lostOn(chord)
-    const spot = hop.ok ? points[index] : alongChord(chord, LOST_AT / 2)
-    return { number, ok: hop.ok, ...arrow, pill: spot ? pillFigure(spot, number, hop, small) : [] }
+    const spot = hop.ok ? points[at] : alongChord(chord, LOST_AT / 2)
+    return { number: index + 1, ok: hop.ok, ...arrow, pill: spot ? pillFigure(spot, label) : [] }
   })
 }
 
@@ -100,31 +107,40 @@ function bowed(chord: Chord, centre: Point, radius: number): Chord {
 /** The text on a hop's pill. */
 export const hopText = (hop: Hop): string => (hop.ok ? millis(hop.tookMs) : 'no answer')
 
-const pillWidth = (hop: Hop | undefined): number => Math.max(80, 30 + (hop === undefined ? 0 : hopText(hop).length) * 7)
+/** While a route is drawn, the newest hop says which kind of pointer it follows. */
+const pointerName = (hop: Hop): string => (!hop.ok ? hopText(hop) : hop.via === 'finger' ? 'finger' : 'successor list')
 
-function pillFigure(middle: Point, number: number, hop: Hop, small: boolean): Shape[] {
-  const tone = hop.ok ? 'accent' : 'bad'
-  const digit = text({ x: 0, y: 4 }, String(number), { tone: hop.ok ? 'on-accent' : 'bg', size: 11, weight: 600 })
-  const at = (shape: Shape, x: number): Shape => ({
-    tag: 'g',
-    attrs: { transform: `translate(${x} 0)` },
-    children: [shape]
-  })
-  const width = pillWidth(hop)
-  const disc = small ? 0 : 12 - width / 2
-  const children: Shape[] = small
-    ? []
-    : [
-        {
-          tag: 'rect',
-          fill: 'panel',
-          stroke: tone,
-          attrs: { x: -width / 2, y: -PILL_HEIGHT / 2, width, height: PILL_HEIGHT, rx: 11, 'stroke-width': 1 }
-        },
-        text({ x: 24 - width / 2, y: 4.5 }, hopText(hop), { tone: 'fg', anchor: 'start' })
-      ]
-  children.push(at(circle({ x: 0, y: 0 }, 8, { fill: tone }), disc), at(digit, disc))
-  return [{ tag: 'g', attrs: { transform: `translate(${Math.round(middle.x)} ${Math.round(middle.y)})` }, children }]
+/** What a pill shows. A call that is not a hop has no number. */
+interface HopLabel {
+  number: number | null
+  words: string
+  ok: boolean
+}
+
+const DISC_PX = 20
+
+const pillWidth = (label: HopLabel | undefined): number =>
+  label === undefined || label.words === '' ? DISC_PX : (label.number === null ? 10 : 30) + label.words.length * 7
+
+function pillFigure(middle: Point, label: HopLabel): Shape[] {
+  const { number, words, ok } = label
+  const tone = ok ? 'accent' : 'bad'
+  const width = pillWidth(label)
+  const box = { x: -width / 2, y: -PILL_HEIGHT / 2, width, height: PILL_HEIGHT, rx: 11, 'stroke-width': 1 }
+  const x = words === '' ? 0 : 12 - width / 2
+  const children: Shape[] = []
+  if (words !== '')
+    children.push(
+      { tag: 'rect', fill: 'panel', stroke: tone, attrs: box },
+      text({ x: number === null ? 0 : 9, y: 4.5 }, words, { tone: 'fg' })
+    )
+  if (number !== null)
+    children.push(
+      circle({ x, y: 0 }, 8, { fill: tone }),
+      text({ x, y: 4 }, String(number), { tone: 'on-accent', size: 11, weight: 600 })
+    )
+  const transform = `translate(${Math.round(middle.x)} ${Math.round(middle.y)})`
+  return children.length === 0 ? [] : [{ tag: 'g', attrs: { transform }, children }]
 }
 
 /** The display position of the lookup's key. */
@@ -156,9 +172,14 @@ export function keyWords(lookup: LookupView): { name: string; note: string | nul
   return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: isDecimal(lookup.target) ? id : `key ${id}` }
 }
 
-/** The nodes on the path, which get the accent colour. */
-export function pathNodes(lookup: LookupView | null): ReadonlySet<string> {
+/** The nodes on the path and those that have stored the write, which get the accent colour. */
+export function pathNodes({ lookup, stored }: Pick<RingScene, 'lookup' | 'stored'>): ReadonlySet<string> {
   if (lookup === null) return new Set()
   const answered = lookup.path.filter((hop) => hop.ok).flatMap((hop) => [hop.from, hop.to])
-  return new Set([lookup.origin, ...answered, ...(lookup.owner === null ? [] : [lookup.owner])])
+  return new Set([
+    lookup.origin,
+    ...answered,
+    ...(lookup.owner === null ? [] : [lookup.owner]),
+    ...(stored?.peers ?? [])
+  ])
 }

@@ -20,12 +20,12 @@ export interface NodeMark {
 }
 
 /** The inputs of the nodes' discs. */
-export const NODE_INPUTS = ['selected', 'chosen', 'hovered', 'focused', 'holders', 'lookup', 'sides'] as const
+export const NODE_INPUTS = ['selected', 'chosen', 'hovered', 'focused', 'holders', 'lookup', 'stored', 'sides'] as const
 export type NodeInput = (typeof NODE_INPUTS)[number]
 
 /** How each node of the ring is drawn. */
 export function nodeMarks({ nodes, model }: PlacedRing<NodeInput>): { placed: PlacedNode; mark: NodeMark }[] {
-  const path = pathNodes(model.lookup)
+  const path = pathNodes(model)
   const sides = sideTones(model.sides)
   return nodes.map((placed) => {
     const {

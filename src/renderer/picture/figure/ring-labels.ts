@@ -1,5 +1,6 @@
 /** Chooses the ring's labels and draws them once they are placed. */
-import { nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
+import { isServedFromCopy } from '../../../shared/hops'
+import { inArc, nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
 import { pointAt } from '../geometry/polar'
@@ -29,6 +30,7 @@ export const LABEL_INPUTS = [
   'labels',
   'keyIds',
   'lookup',
+  'stored',
   'moves',
   'takeover',
   'sides',
@@ -68,7 +70,7 @@ type Words = Omit<RingLabel, 'place'> & { turn: number; interest: number; leader
 
 function wordsOf(ring: PlacedRing<LabelInput>): Words[] {
   const sides = sideTones(ring.model.sides)
-  const path = pathNodes(ring.model.lookup)
+  const path = pathNodes(ring.model)
   const near = nearSelected(ring)
   const labels = ring.nodes.map((placed) =>
     nodeWords(ring, placed, { onPath: path.has(placed.node.id), near, side: sides.get(placed.node.id) })
@@ -179,13 +181,18 @@ function nearSelected(ring: PlacedRing<'selected'>): ReadonlySet<string> {
 
 /** A node's role in the current lookup or transfer. Only a short word fits beside a panel. */
 function roleOf(
-  { model, frame }: PlacedRing<'lookup' | 'moves' | 'takeover'>,
-  { node: { id, state }, turn }: PlacedNode
+  { model, frame }: PlacedRing<'lookup' | 'stored' | 'moves' | 'takeover'>,
+  { node: { id, state, servedFrom }, turn }: PlacedNode
 ): string | null {
-  const { lookup, moves, takeover } = model
+  const { lookup, stored, moves, takeover } = model
   const isTight = turn < 0.5 ? frame.to < frame.width : frame.from > 0
   if (lookup !== null) {
-    if (lookup.owner === id) return lookup.origin === id && !isTight ? 'asks, owner' : 'owner'
+    const isHolder = lookup.owner === id || stored?.peers.includes(id) === true
+    const isOwner = isServedFromCopy(lookup)
+      ? servedFrom !== null && inArc(servedFrom, lookup.target, id)
+      : lookup.owner === id
+    const role = isOwner ? 'owner' : 'replica'
+    if (isHolder) return lookup.origin === id && !isTight ? `asks, ${role}` : role
     if (lookup.origin === id) return 'asks'
   }
   if (takeover?.id === id && !frame.small) return isTight ? 'serves' : 'serves both'

@@ -7,6 +7,7 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { between, type Id, idSpace, inArc, toId } from '../../../shared/ids'
 import { MAX_BITS } from '../../../shared/limits'
 import { type Hop, type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
+import type { RingVariant } from '../../../shared/ring-variant'
 
 type Ring = Pick<LabState, 'settings' | 'health' | 'atMs'> & { nodes: readonly NodeView[] }
 type Pointers = Pick<NodeView, 'id' | 'successors' | 'fingers'> & { predecessor: Id | null }
@@ -24,8 +25,14 @@ export function idOfKey(key: string, bits: number): Id {
   return toId(idSpace(bits), BigInt(`0x${digest}`) >> BigInt(MAX_BITS - bits))
 }
 
-/** The route that a lookup of `target` would take from `origin`, including the hops to nodes that would not answer. */
-export function routeOf(ring: Ring, origin: Id, target: Id, key: string | null): LookupView {
+/** The route that a request for `target` would take from `origin`, including the calls to nodes that would not answer. */
+export function routeOf(
+  ring: Ring,
+  origin: Id,
+  target: Id,
+  key: string | null,
+  op: LookupView['op'] = 'lookup'
+): LookupView {
   const reachable = reachableFrom(ring, origin)
   const path: Hop[] = []
   const avoid = new Set<Id>()
@@ -33,8 +40,10 @@ export function routeOf(ring: Ring, origin: Id, target: Id, key: string | null):
     const timeouts = path.filter(({ ok }) => !ok).length
     const cost = { path, hops: path.length - timeouts, timeouts, tookMs: 0, atMs: ring.atMs }
     const outcome = { owner, predecessor, ok: owner !== null, result: owner === null ? 'no route' : 'found' }
-    return { lookup: `${COMPUTED}${origin} ${target}`, op: 'lookup', key, target, origin, ...cost, ...outcome }
+    return { lookup: `${COMPUTED}${origin} ${target}`, op, key, target, origin, ...cost, ...outcome }
   }
+  const listed = listedOwner(reachable.get(origin), target, op, ring.settings)
+  if (listed !== null) return ended(listed.owner, listed.start)
   // Every hop either gets closer to the target or rules out a node, so the loop ends.
   for (let at = reachable.get(origin); at !== undefined;) {
     const { id: from, predecessor } = at
@@ -51,6 +60,19 @@ export function routeOf(ring: Ring, origin: Id, target: Id, key: string | null):
     else avoid.add(to)
   }
   return ended(null, null)
+}
+
+/** A get, a put or a delete needs no lookup if its origin finds the owner in its successor list. Null if it does not. */
+export function listedOwner(
+  origin: Pick<Pointers, 'id' | 'successors'> | undefined,
+  target: Id,
+  op: LookupView['op'],
+  { fingersOnly }: RingVariant
+): { owner: Id; start: Id } | null {
+  if (origin === undefined || op === 'lookup' || fingersOnly === true) return null
+  const starts = [origin.id, ...origin.successors]
+  const at = origin.successors.findIndex((id, i) => inArc(starts[i] as Id, target, id))
+  return at < 0 ? null : { owner: origin.successors[at] as Id, start: starts[at] as Id }
 }
 
 /** The nodes that would answer `origin`. */

@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
-import type { LookupView, NodeView } from '../../../shared/model'
-import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile } from './statistics'
+import { pathOfHops } from '../../test/hop-path'
+import type { LabSettings, LookupView, NodeView } from '../../../shared/model'
+import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile, whyHopsDiffer } from './statistics'
 
-const lookup = (hops: number, ok = true) => ({ hops, ok }) as LookupView
+const lookup = (hops: number, ok = true) => ({ path: pathOfHops(hops), ok }) as LookupView
 
 it('counts lookups by hops, ignoring failed ones', () => {
   expect(hopHistogram([lookup(0), lookup(2), lookup(2), lookup(5, false)])).toEqual([
@@ -50,4 +51,12 @@ it('spreads keys over live nodes only', () => {
     most: 10,
     least: 0
   })
+})
+
+it('says why the mean differs from ½·log₂ N under the ring’s routing rule', () => {
+  const settings: LabSettings = { bits: 160, successors: 8, stabilizeIntervalMs: 2000 }
+  const lookups = [lookup(0), lookup(0), lookup(2), lookup(0, false)]
+  expect(whyHopsDiffer(lookups, settings)).toMatch(/successor lists save hops: in 2 of 3,/)
+  expect(whyHopsDiffer(lookups, { ...settings, fingersOnly: true })).not.toMatch(/successor/)
+  expect(whyHopsDiffer([], settings)).toBe('')
 })

@@ -1,8 +1,10 @@
 /** Computes the Statistics tab's numbers from the events that the window has received. Pure. */
-import type { LookupView, NodeView } from '../../../shared/model'
+import { hopCount, isShortcut } from '../../../shared/hops'
+import type { LabSettings, LookupView, NodeView } from '../../../shared/model'
 import { LIVE_STATES } from '../../../shared/model'
 import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
 import type { SecondSample } from '../../../shared/recording/types'
+import { count } from '../../../shared/util/words'
 
 export interface Bar {
   label: string
@@ -13,17 +15,30 @@ export interface Bar {
 
 /** Lookups by hop count, from 0 to the highest seen. */
 export function hopHistogram(lookups: readonly LookupView[]): Bar[] {
-  const done = lookups.filter((lookup) => lookup.ok)
-  if (done.length === 0) return []
-  const most = Math.max(...done.map((lookup) => lookup.hops))
-  return Array.from({ length: most + 1 }, (_, hops) => ({
+  const counts = hopCounts(lookups)
+  if (counts.length === 0) return []
+  return Array.from({ length: Math.max(...counts) + 1 }, (_, hops) => ({
     label: String(hops),
-    value: done.filter((lookup) => lookup.hops === hops).length
+    value: counts.filter((one) => one === hops).length
   }))
 }
 
-/** Mean forward hops to the key's predecessor according to the Chord paper: ½·log2 N. */
+/** The hop count of each lookup that succeeded. */
+export const hopCounts = (lookups: readonly LookupView[]): number[] => lookups.filter(({ ok }) => ok).map(hopCount)
+
+/** Mean hops to the key's predecessor according to the Chord paper: ½·log2 N. */
 export const expectedHops = (nodes: number): number => (nodes < 2 ? 0 : Math.log2(nodes) / 2)
+
+/** Why the mean of these lookups can differ from `expectedHops`. */
+export function whyHopsDiffer(lookups: readonly LookupView[], { fingersOnly, program }: LabSettings): string {
+  const done = lookups.filter(({ ok }) => ok)
+  if (done.length === 0) return ''
+  if (fingersOnly === true || program === true) return '½·log₂ N is an estimate for many lookups between random ids.'
+  const shortcuts = done.filter(isShortcut).length
+  const share =
+    shortcuts === 0 ? '' : `: in ${count(shortcuts)} of ${count(done.length)}, the origin’s list had the owner`
+  return `½·log₂ N assumes random origins, and fingers only. Here successor lists save hops${share}.`
+}
 
 export const mean = (values: readonly number[]): number =>
   values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length

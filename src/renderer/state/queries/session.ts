@@ -103,13 +103,25 @@ async function readTimeline(isCurrent: () => boolean, events = 0): Promise<void>
 /** The lab's reply to a command. */
 export type Answer<C extends CommandName> = { ok: true; value: Responses[C] } | { ok: false; error: Failure }
 
-type CommandListener = (command: CommandName) => void
-const commandListeners = new Set<CommandListener>()
+/** The commands that act on the live ring. */
+const ACTIONS = new RegExp(
+  `^(${[
+    /lab\.(start|reset|reopen)/,
+    /node\.(?!detail|stake)/,
+    /key\.(get|put|delete|lookup|generate|import)$/,
+    /fault\.(set|preset|clear)/,
+    /clock\.|ring\.|held\.decide|load\.start|scenario\.run|\w+\.restore/
+  ]
+    .map(({ source }) => source)
+    .join('|')})`
+)
 
-/** Calls `listener` for each command that this window sends, until the returned function is called. */
-export function subscribeCommands(listener: CommandListener): () => void {
-  commandListeners.add(listener)
-  return () => void commandListeners.delete(listener)
+const actionListeners = new Set<() => void>()
+
+/** Calls `listener` for each action on the ring that this window sends, until the returned function is called. */
+export function subscribeActions(listener: () => void): () => void {
+  actionListeners.add(listener)
+  return () => void actionListeners.delete(listener)
 }
 
 /**
@@ -123,7 +135,7 @@ export async function sendRequest<C extends CommandName>(
 ): Promise<Answer<C>> {
   if (connection === null) return { ok: false, error: { code: 'unavailable', message: 'the lab is not connected' } }
   try {
-    for (const listener of isSilent ? [] : commandListeners) listener(command)
+    if (!isSilent && ACTIONS.test(command)) for (const listener of actionListeners) listener()
     return await connection.call(command, request)
   } catch (error) {
     return {

@@ -1,4 +1,5 @@
 /** Descriptions of lookups and key requests. */
+import { hopCount, isServedFromCopy, isShortcut } from '../../../shared/hops'
 import { arcLabel, keyLabel, nodeLabel, isDecimal } from '../../../shared/ids'
 import type { Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
@@ -6,7 +7,7 @@ import { plural } from '../../../shared/util/words'
 import { millis } from './format'
 import { isComputed } from '../model/route'
 
-/** The number of nodes that answered, including the owner. The window shows this as the hop count. */
+/** The number of calls that were answered, including the owner's. */
 export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length
 
 /**
@@ -25,11 +26,11 @@ export function farthestPath(lookup: LookupView): LookupView {
   return { ...lookup, path: candidates.findLast((attempt) => attempt.length === most) ?? [] }
 }
 
-/** The result in three parts, so that the node id can be styled: "found at", "f360", "3 hops · 0.21 ms". */
+/** The result in three parts, so that the node id can be styled: "found at", "f360", "2 hops · 0.21 ms". */
 export function resultParts(lookup: LookupView): { ok: boolean; head: string; node: string | null; tail: string } {
   const { copies } = lookup
   const held = copies === undefined ? '' : `${copies.held} of ${plural(copies.of, 'copy', 'copies')} · `
-  const cost = `${held}${plural(contacts(lookup), 'hop')}${isComputed(lookup) ? '' : ` · ${millis(lookup.tookMs)}`}`
+  const cost = `${held}${plural(hopCount(lookup), 'hop')}${isComputed(lookup) ? '' : ` · ${millis(lookup.tookMs)}`}`
   const timeouts = lookup.timeouts > 0 ? ` · ${plural(lookup.timeouts, 'timeout')}` : ''
   if (lookup.result === 'not found')
     return {
@@ -44,7 +45,7 @@ export function resultParts(lookup: LookupView): { ok: boolean; head: string; no
   return { ok: true, head: verb, node: nodeLabel(lookup.owner), tail: `${cost}${timeouts}` }
 }
 
-/** The result in one line: "found at f360 · 3 hops · 0.21 ms". */
+/** The result in one line: "found at f360 · 2 hops · 0.21 ms". */
 export function resultLine(lookup: LookupView): string {
   const { head, node, tail } = resultParts(lookup)
   return `${node === null ? head : `${head} ${node}`} · ${tail}`
@@ -59,10 +60,8 @@ export function resultSummary(lookup: LookupView): string {
 }
 
 /** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
-export function hopReason(
-  hop: Hop,
-  { ok, owner }: LookupView
-): { text: string; exponent: number | null; rest: string } {
+export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponent: number | null; rest: string } {
+  const { ok, owner } = lookup
   const from = nodeLabel(hop.from)
   const rest = ', the closest before the key'
   switch (hop.via) {
@@ -73,6 +72,7 @@ export function hopReason(
     case 'predecessor':
       return { text: `predecessor of ${from}`, exponent: null, rest: '' }
     case 'owner':
+      if (isShortcut(lookup)) return { text: 'the owner is in its successor list', exponent: null, rest: '' }
       return {
         text: ok && hop.to === owner ? 'it owns the key' : `${from} takes it for the owner`,
         exponent: null,
@@ -82,9 +82,11 @@ export function hopReason(
 }
 
 /** Why a request contacted no other node. */
-export function localReason({ origin, owner }: LookupView): string {
+export function localReason(lookup: LookupView): string {
+  const { origin, owner } = lookup
   const name = nodeLabel(origin)
   if (owner === null) return `${name} received the request and reached no other node.`
+  if (isServedFromCopy(lookup)) return `${name} received the request and served it from its own copy.`
   return `${name} received the request and ${owner === origin ? 'owns the key' : 'knew the owner'}.`
 }
 
@@ -92,6 +94,7 @@ export function localReason({ origin, owner }: LookupView): string {
 export function ownerReason(lookup: LookupView): string {
   if (lookup.owner === null) return `No owner of ${keyLabel(lookup.target)} was found.`
   const owner = nodeLabel(lookup.owner)
+  if (isServedFromCopy(lookup)) return 'Any holder can serve a request that names a number of copies.'
   if (lookup.predecessor === null) return `${owner} owns ${keyLabel(lookup.target)}.`
   return `${isDecimal(lookup.target) ? '' : 'Key '}${keyLabel(lookup.target)} lies in ${arcLabel(lookup.predecessor, lookup.owner)}, so ${owner} owns it.`
 }

@@ -86,17 +86,17 @@ describe('numbers', () => {
 
 describe('a request', () => {
   it('is summarized in one line with its result, hops and duration', () => {
-    expect(resultLine(LOOKUP)).toBe('found at f360 · 3 hops · 0.21 ms')
-    expect(resultLine({ ...LOOKUP, op: 'put', result: 'stored' })).toBe('stored at f360 · 3 hops · 0.21 ms')
+    expect(resultLine(LOOKUP)).toBe('found at f360 · 2 hops · 0.21 ms')
+    expect(resultLine({ ...LOOKUP, op: 'put', result: 'stored' })).toBe('stored at f360 · 2 hops · 0.21 ms')
     expect(resultLine({ ...LOOKUP, op: 'put', result: 'stored', copies: { held: 2, of: 3 } })).toBe(
-      'stored at f360 · 2 of 3 copies · 3 hops · 0.21 ms'
+      'stored at f360 · 2 of 3 copies · 2 hops · 0.21 ms'
     )
-    expect(resultLine({ ...LOOKUP, op: 'lookup' })).toBe('owned by f360 · 3 hops · 0.21 ms')
+    expect(resultLine({ ...LOOKUP, op: 'lookup' })).toBe('owned by f360 · 2 hops · 0.21 ms')
     expect(resultLine({ ...LOOKUP, ok: false, result: 'not found' })).toBe(
-      'not found: no copy of user:0013 · 3 hops · 0.21 ms'
+      'not found: no copy of user:0013 · 2 hops · 0.21 ms'
     )
     expect(resultLine({ ...LOOKUP, ok: false, owner: null, result: 'timeout', timeouts: 2 })).toBe(
-      'timeout · 3 hops · 0.21 ms · 2 timeouts'
+      'timeout · 2 hops · 0.21 ms · 2 timeouts'
     )
   })
 

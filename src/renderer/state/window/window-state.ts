@@ -113,7 +113,7 @@ export type Sheet =
 /** The request form. It is in the store so that shortcuts and menus can fill it. */
 export interface RequestForm {
   op: RequestOp
-  /** Null lets the lab choose the node. */
+  /** Null stands for any node. */
   from: Id | null
   key: string
   value: string

@@ -85,9 +85,9 @@ const PAPER = [1, 8, 14, 21, 32, 38, 42, 48, 51, 56].map((id) => id.toString(16)
 const settings = { bits: 6, successors: 1, stabilizeIntervalMs: 2000 }
 
 it('takes the route of the paper when all pointers are correct', () => {
-  const path = bestPath(PAPER, '08', '36', settings)
+  const path = bestPath(PAPER, { op: 'get', origin: '08', target: '36' }, settings)
   expect(path.map((id) => Number.parseInt(id, 16))).toEqual([42, 51, 56])
-  expect(bestPath(PAPER, '38', '36', settings)).toEqual([])
+  expect(bestPath(PAPER, { op: 'get', origin: '38', target: '36' }, settings)).toEqual([])
 })
 
 it('compares the pointer that each hop used with the correct one', () => {

@@ -1,6 +1,9 @@
 /** Compares each hop of a lookup with the ideal ring of that moment: the pointer used and the correct one. Pure. */
+import { isRouting, isServedFromCopy, isShortcut } from '../../../../shared/hops'
 import { between, nodeLabel, type Id } from '../../../../shared/ids'
 import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../../../shared/model'
+import { plural } from '../../../../shared/util/words'
+import { listedOwner } from '../../../state/model/route'
 import { successorOf, trueFingers } from '../../../state/model/truth'
 
 export interface HopTruth {
@@ -91,16 +94,32 @@ export function bestFrom(live: readonly Id[], from: Id, target: Id, settings: Se
   return best === from ? successorOf(live, target) : best
 }
 
-/** The route of a lookup when all pointers are correct, without the origin. */
-export function bestPath(live: readonly Id[], origin: Id, target: Id, settings: Settings): Id[] {
+type Request = Pick<LookupView, 'op' | 'origin' | 'target'>
+
+/** The route of a request when all pointers are correct, under the ring's routing rule. It ends at the owner. */
+export function bestPath(live: readonly Id[], { op, origin, target }: Request, settings: Settings): Id[] {
   const path: Id[] = []
   const owner = successorOf(live, target)
+  const successors = successorsOf(live, origin, settings.successors)
+  if (listedOwner({ id: origin, successors }, target, op, settings) !== null) return [owner]
   let at = origin
   while (at !== owner && path.length <= live.length) {
     at = bestFrom(live, at, target, settings)
     path.push(at)
   }
   return path
+}
+
+/** Compares a route with `best`, its `bestPath`. `why` is empty unless the request needed no lookup. */
+export function routeVerdict(lookup: LookupView, best: readonly Id[]): { verdict: string; why: string } {
+  const origin = nodeLabel(lookup.origin)
+  if (isServedFromCopy(lookup)) return { verdict: 'no lookup', why: `${origin} holds a copy, and serves the request.` }
+  const hops = best.slice(0, -1)
+  const called = lookup.path.filter(isRouting).map(({ to }) => to)
+  const isBest = lookup.timeouts === 0 && called.join() === hops.join()
+  const verdict = isBest ? 'as with correct pointers' : `${plural(hops.length, 'hop')} with correct pointers`
+  if (isShortcut(lookup)) return { verdict, why: `${origin} needs no lookup: the owner is in its successor list.` }
+  return { verdict, why: best.length === 0 ? `${origin} is the owner.` : '' }
 }
 
 /** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */

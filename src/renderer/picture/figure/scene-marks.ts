@@ -1,13 +1,13 @@
-/** What a step draws on the ring itself: a range of ids, keys in flight, and messages. */
+/** What a step of a walkthrough or a route draws on the ring itself: ranges, fingers, keys in flight and messages. */
 import { type Id, idSpace, turnOf } from '../../../shared/ids'
 import type { Scene } from '../../../shared/walkthrough/types'
-import { clearance, type PlacedRing } from '../../picture/figure/ring-model'
-import { circle, filled, type Shape, stroked } from '../../picture/figure/shape'
-import { arcArrow, sectorPath } from '../../picture/geometry/arcs'
-import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
-import { clockwise, pointAt, shortestTurn } from '../../picture/geometry/polar'
-import { shownTurn } from '../../picture/geometry/spacing'
-import { type Entering, pill } from '../../picture/figure/close-up'
+import { clearance, type PlacedRing } from './ring-model'
+import { circle, filled, type Shape, stroked } from './shape'
+import { arcArrow, diamondPath, sectorPath } from '../geometry/arcs'
+import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
+import { clockwise, pointAt, shortestTurn } from '../geometry/polar'
+import { shownTurn } from '../geometry/spacing'
+import { type Entering, pill } from './close-up'
 
 const MAX_DOTS = 5
 
@@ -26,7 +26,7 @@ export function rangeFigure(ring: PlacedRing, { ranges = [] }: Scene): Shape[] {
 }
 
 /** An arrow along the ring for each transfer, and dots that follow it. */
-export function flightFigure(ring: PlacedRing, { flights = [] }: Scene): Entering[] {
+export function flightFigure(ring: PlacedRing, { flights = [] }: Pick<Scene, 'flights'>): Entering[] {
   const { centre } = ring.frame
   return flights.flatMap(({ from, to, keys }, lane) => {
     const [start, end] = [turnOn(ring, from), turnOn(ring, to)]
@@ -52,7 +52,10 @@ function chordOf(ring: PlacedRing, ends: readonly [Id, Id], depth: number): Chor
 }
 
 /** The pointer that the step follows, in green, and its messages. A reply is dashed, and bends more than a request. */
-export function messageFigure(ring: PlacedRing, { pointer, messages = [] }: Scene): Shape[] {
+export function messageFigure(
+  ring: PlacedRing,
+  { pointer, messages = [] }: Pick<Scene, 'pointer' | 'messages'>
+): Shape[] {
   const followed = pointer === undefined ? null : chordOf(ring, pointer, 1)
   const green = followed === null ? null : arrowChord(followed, 10)
   const drawn = messages.flatMap(({ from, to, label, kind }) => {
@@ -68,4 +71,35 @@ export function messageFigure(ring: PlacedRing, { pointer, messages = [] }: Scen
     ...drawn.flatMap(({ arrow }) => arrow),
     ...drawn.flatMap(({ name }) => name)
   ]
+}
+
+/** The fingers that a node did not choose. */
+export function fingerFigure(ring: PlacedRing, { fingers, pointer }: Pick<Scene, 'fingers' | 'pointer'>): Shape[] {
+  const from = ring.byId.get(fingers?.node ?? '')?.node
+  if (from === undefined) return []
+  return [...new Set(from.fingers.map(({ node }) => node))].flatMap((id) => {
+    const chord = id === pointer?.[1] ? null : chordOf(ring, [from.id, id], 1)
+    if (chord === null) return []
+    const { line, head } = arrowChord(chord, 7)
+    return [stroked(line, 'line-3', 1), filled(head, 'line-3')]
+  })
+}
+
+/** How far inside the ring the copies of a written key lie, px. */
+const COPY_INSET_PX = 22
+
+/** A copy of the written key beside each node that has stored it. The copies travel there from the node that served it. */
+export function storedFigure(ring: PlacedRing): Entering[] {
+  const { stored } = ring.model
+  if (stored === null) return []
+  const { centre, radius } = ring.frame
+  const start = turnOn(ring, stored.server)
+  return [stored.server, ...stored.peers].map((node, order) => {
+    const turn = turnOn(ring, node)
+    const point = pointAt(centre, radius - COPY_INSET_PX, turn)
+    const diamond = diamondPath(point, 14)
+    const copy = stored.lookup.op === 'put' ? filled(diamond, 'accent') : stroked(diamond, 'accent', 1.5)
+    const shapes = [filled(diamondPath(point, 20), 'bg'), copy]
+    return { shapes, dx: 0, order, orbit: { centre, turns: shortestTurn(start, turn) } }
+  })
 }

@@ -1,0 +1,132 @@
+/** The steps in which the ring draws a request's route, from its answer or from its messages in flight. Pure. */
+import { isRouting } from '../../../shared/hops'
+import { type Id, nodeLabel } from '../../../shared/ids'
+import type { Hop, LookupView } from '../../../shared/model'
+import type { RequestProgress, Route } from '../../../shared/request-path'
+import {
+  acknowledgement,
+  callWords,
+  confirmation,
+  hashWords,
+  isRepeated,
+  keyNameOf,
+  type Naming,
+  namingAt,
+  ownerWords,
+  writeSummary
+} from '../../../shared/walkthrough/route-words'
+import type { Scene } from '../../../shared/walkthrough/types'
+import { nodesListed } from '../../../shared/walkthrough/words'
+import type { LabView } from '../model/lab-view'
+
+/** One picture of a route, with its caption. */
+export interface RouteStep extends Pick<Scene, 'fingers' | 'pointer' | 'messages'> {
+  /** Unique within the route. The ids are those of the walkthrough's steps. */
+  readonly id: string
+  readonly what: string
+  readonly why: string
+  /** The route so far. */
+  readonly route: LookupView
+}
+
+/** The ring as it was when the request ran. */
+export type RouteRing = Pick<LabView, 'byId' | 'settings'>
+
+/** A request that is retried while the ring heals can make dozens of calls. The whole route shows the rest. */
+const MAX_CALLS = 8
+
+/** The steps of an answered request, up to the call to the owner. */
+export function routeSteps(lookup: LookupView, ring: RouteRing): RouteStep[] {
+  const calls = lookup.path.slice(0, MAX_CALLS)
+  if (ring.settings.program === true) return calls.map((_, index) => programStep(lookup, index))
+  const { what, why } = hashWords(lookup)
+  const steps: RouteStep[] = [{ id: 'hash', what, why, route: upTo(lookup, 0, null) }]
+  for (let index = 0; index <= calls.length; index++) {
+    const naming = namingAt(lookup, index)
+    if (naming !== null) steps.push(ownerStep(lookup, index, naming, ring))
+    if (index < calls.length) steps.push(withMessage(callStep(lookup, index, ring), lookup.path[index] as Hop))
+  }
+  return steps
+}
+
+const upTo = (lookup: LookupView, calls: number, owner: Id | null): LookupView => ({
+  ...lookup,
+  path: lookup.path.slice(0, calls),
+  owner
+})
+
+function callStep(lookup: LookupView, index: number, { settings }: RouteRing): RouteStep {
+  const hop = lookup.path[index] as Hop
+  const { what, why } = callWords(lookup, index, settings.bits)
+  const route = upTo(lookup, index + 1, isRouting(hop) || !hop.ok ? null : hop.to)
+  return { id: `hop-${index + 1}`, what, why, route, ...(isRepeated(lookup, index) ? {} : choiceOf(hop)) }
+}
+
+const choiceOf = (hop: Hop): Pick<RouteStep, 'fingers' | 'pointer'> =>
+  isRouting(hop) ? { fingers: { node: hop.from, chosen: hop.exponent ?? null }, pointer: [hop.from, hop.to] } : {}
+
+/** The request itself does not travel along the pointers, so it gets an arrow of its own. */
+function withMessage(step: RouteStep, hop: Hop): RouteStep {
+  if (isRouting(hop) || !hop.ok) return step
+  const { route } = step
+  const label = `${route.op} ${keyNameOf(route)}`
+  return { ...step, messages: [{ from: route.origin, to: hop.to, label, kind: 'request' }] }
+}
+
+function ownerStep(lookup: LookupView, index: number, naming: Naming, { byId }: RouteRing): RouteStep {
+  const { by, owner, earlier } = naming
+  const { what, why } = ownerWords(lookup, naming, byId.get(by)?.successors[0])
+  // The arrow is only a pointer so far. Whether the owner answers is the next step.
+  const pointer: Hop = { from: by, to: owner, via: 'owner', tookMs: 0, ok: true }
+  return { id: `owner-${index + 1}`, what, why, route: { ...lookup, path: [...earlier, pointer], owner } }
+}
+
+/** The lab sees the messages of a student's program and the pointers that it reports, but not its reasons. */
+function programStep(lookup: LookupView, index: number): RouteStep {
+  const hop = lookup.path[index] as Hop
+  const [from, to] = [nodeLabel(hop.from), nodeLabel(hop.to)]
+  return {
+    id: `hop-${index + 1}`,
+    what: `${from} sends a message to ${to}${hop.ok ? '' : ', which does not arrive'}.`,
+    why: hop.via === 'finger' ? `${to} is one of its fingers.` : '',
+    route: upTo(lookup, index + 1, null),
+    ...choiceOf(hop)
+  }
+}
+
+/** The last step of a put or a delete. `server` has stored the write, and `peers` have received it. */
+export function storedStep(lookup: LookupView, server: Id, peers: readonly Id[]): RouteStep {
+  const what = writeSummary(lookup, server, peers)
+  return { id: 'replicas', what, why: lookup.op === 'put' ? acknowledgement(lookup) : '', route: lookup }
+}
+
+/** The step that a request in slow motion has reached. Its messages are in flight, so the step draws none. */
+export function liveStep(progress: RequestProgress, ring: RouteRing): RouteStep {
+  const { stage, path, origin, replicas } = progress
+  const route = pendingLookup(progress)
+  const server = progress.owner ?? origin
+  const index = stage === 'named' ? path.length : path.length - 1
+  const naming = namingAt(route, index)
+  const stepSaying = (what: string): RouteStep => ({ id: stage, what, why: '', route })
+  switch (stage) {
+    case 'check':
+      return stepSaying(`${confirmation(server, replicas)}.`)
+    case 'fetch':
+      return stepSaying(`${nodeLabel(server)} fetches ${keyNameOf(route)} from ${nodesListed(replicas)}.`)
+    case 'copy':
+      return stepSaying(writeSummary(route, server, replicas))
+    case 'reply':
+      return stepSaying(`${nodeLabel(server)} replies to ${nodeLabel(origin)}.`)
+    case 'named':
+    case 'call':
+      // No reply has named an owner that the origin knows by itself.
+      if (naming !== null && (stage === 'named' || naming.by === origin)) return ownerStep(route, index, naming, ring)
+      return callStep(route, index, ring)
+  }
+}
+
+/** A request without an answer, in the form that the ring's figures take. */
+function pendingLookup({ op, key, target, origin, owner, predecessor, path, trace }: RequestProgress): LookupView {
+  const route: Route = { op, key, target, origin, owner, predecessor, path }
+  return { ...route, lookup: `trace ${trace}`, trace, hops: 0, timeouts: 0, tookMs: 0, atMs: 0, ok: true, result: '' }
+}

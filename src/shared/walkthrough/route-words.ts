@@ -1,0 +1,167 @@
+/** The sentences about each step of a request. The walkthrough, the drawing of a route and slow motion all use them. */
+import { hopNumbers, isRouting } from '../hops'
+import { arcLabel, between, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ids'
+import { keyText } from '../key-text'
+import type { Hop, LookupView } from '../model'
+import type { Route } from '../request-path'
+import { shortTime } from '../util/words'
+import type { Step } from './types'
+import { nodesListed, verb } from './words'
+
+export type RouteWords = Pick<Step, 'title' | 'what' | 'why'>
+
+/** Longer keys are truncated. */
+const MAX_KEY_CHARS = 24
+
+/** The key by its name, or the id that is looked up. */
+export function keyNameOf({ key, target }: Pick<Route, 'key' | 'target'>): string {
+  if (key === null) return keyLabel(target)
+  const characters = [...keyText(key)]
+  return characters.length > MAX_KEY_CHARS ? `${characters.slice(0, MAX_KEY_CHARS).join('')}…` : keyText(key)
+}
+
+/** On a small ring the reader can compare the numbers, as in the Chord paper. */
+const positionOf = (route: Route): string => (isDecimal(route.target) ? keyLabel(route.target) : keyNameOf(route))
+
+/** The origin turns the key into a position. */
+export function hashWords(route: Route): RouteWords {
+  const [me, name] = [nodeLabel(route.origin), keyNameOf(route)]
+  const why = 'The owner is the first node at or after that position, clockwise.'
+  return route.key === null
+    ? { title: 'Find the id', what: `${me} looks for the owner of ${name}.`, why }
+    : { title: 'Hash the key', what: `${me} hashes ${name} to position ${idLabel(route.target)}.`, why }
+}
+
+/** Whether the call at `index` asks a node for the way that has answered before. */
+export function isRepeated(route: Route, index: number): boolean {
+  const hop = route.path[index] as Hop
+  return isRouting(hop) && route.path.slice(0, index).some((one) => isRouting(one) && one.ok && one.to === hop.to)
+}
+
+/** The call at `index` of the path, on a ring whose ids have `bits`. */
+export function callWords(route: Route, index: number, bits: number): RouteWords {
+  const { origin, op } = route
+  const hop = route.path[index] as Hop
+  const [me, from, to, key] = [nodeLabel(origin), nodeLabel(hop.from), nodeLabel(hop.to), positionOf(route)]
+  if (!hop.ok)
+    return {
+      title: `${to} does not answer`,
+      what: `${me} calls ${to}, ${hop.end === 'gone' ? 'but cannot connect' : `but gets no answer in ${shortTime(hop.tookMs)}`}.`,
+      why: `The pointer of ${from} leads nowhere for now, so the request needs another route.`
+    }
+  if (hop.via === 'predecessor')
+    return {
+      title: `Redirect to ${to}`,
+      what:
+        hop.from === origin
+          ? `${me} does not serve ${key} itself, so ${me} sends the ${op} to ${to}.`
+          : `${from} does not serve ${key}, and redirects ${me} to ${to}.`,
+      why: 'Pointers can lag behind ownership. A redirect costs a call, but never gives a wrong answer.'
+    }
+  if (hop.via === 'owner')
+    return {
+      title: 'Call the owner',
+      what:
+        hop.to === origin
+          ? `${me} is the owner itself.`
+          : op === 'lookup'
+            ? `${me} asks ${to} whether it is alive.`
+            : `${me} sends the ${op} to ${to}.`,
+      why: `The request goes straight to the owner${hop.from === origin ? '' : ', not along the path of the lookup'}.`
+    }
+  if (isRepeated(route, index))
+    return {
+      title: `${to} again`,
+      what: `${me} asks ${to} again.`,
+      why: 'Its earlier answer did not lead to the owner. The request names the nodes to avoid.'
+    }
+  // After a failure, a node falls back to its next best pointer.
+  const last = route.path.slice(0, index).every(({ ok }) => ok) ? 'last' : 'last usable'
+  const pointer = hop.via === 'finger' ? `its ${last} finger` : `the ${last} entry of its successor list`
+  return {
+    title: `Hop ${hopNumbers(route)[index]}: ${to}`,
+    what:
+      hop.from === origin
+        ? `${me} asks ${to}, ${pointer} before ${key}.`
+        : `${from} suggests ${to}, ${pointer} before ${key}, so ${me} asks ${to}.`,
+    why: distanceSummary(hop, route.target, bits)
+  }
+}
+
+function distanceSummary({ from, to }: Hop, target: Id, bits: number): string {
+  const space = idSpace(bits)
+  const [left, after] = [distance(space, from, target), distance(space, to, target)]
+  const share = (steps: bigint): string => {
+    const percent = Number((steps * 100_000n) / space.size) / 1000
+    return `${percent < 10 ? Number(percent.toPrecision(2)) : Math.round(percent)} %`
+  }
+  return isDecimal(target)
+    ? `The distance left falls from ${left} to ${after}.`
+    : `The distance left falls from ${share(left)} of the ring to ${share(after)}.`
+}
+
+/** The node `by` finds the owner in its own pointers. */
+export interface Naming {
+  readonly by: Id
+  readonly owner: Id
+  /** Where the owner's range begins, if that is known. */
+  readonly start: Id | null
+  /** The calls that the request has made so far. */
+  readonly earlier: readonly Hop[]
+}
+
+/** The naming that leads to the call at `index`, or that ends a path without a call to the owner. Null if there is none. */
+export function namingAt({ origin, owner, predecessor, path, op }: Route, index: number): Naming | null {
+  const [hop, last, earlier] = [path[index], path.at(-1), path.slice(0, index)]
+  if (hop !== undefined) {
+    const start = index === path.length - 1 ? predecessor : null
+    return hop.via === 'owner' ? { by: hop.from, owner: hop.to, start, earlier } : null
+  }
+  if (owner === null || (last !== undefined && !isRouting(last))) return null
+  if (op !== 'lookup' && predecessor === null) return null
+  return { by: last?.ok === true ? last.to : origin, owner, start: predecessor, earlier }
+}
+
+/** Whether the origin of a get, a put or a delete takes the owner from its successor list. */
+export const isListed = ({ origin, op }: Route, { by, owner, earlier }: Naming): boolean =>
+  by === origin && op !== 'lookup' && (by === owner || !earlier.some(({ to, ok }) => !ok && between(by, to, owner)))
+
+/** A node finds the owner. `successor` is that node's successor. */
+export function ownerWords(route: Route, naming: Naming, successor: Id | undefined): RouteWords {
+  const { by, owner, start, earlier } = naming
+  const [me, name] = [nodeLabel(by), nodeLabel(owner)]
+  const reason =
+    start === null || start === owner
+      ? `${name} owns ${positionOf(route)}`
+      : isDecimal(route.target)
+        ? `${idLabel(route.target)} is in ${arcLabel(start, owner)}`
+        : `${keyNameOf(route)} lies between ${nodeLabel(start)} and ${name}`
+  const isKnown = isListed(route, naming)
+  const relation =
+    successor === owner ? 'its successor' : isKnown ? 'in its successor list' : 'its first live successor'
+  const why =
+    by === owner
+      ? 'That is its own range.'
+      : isKnown && earlier.length === 0
+        ? `The owner is ${relation}, so no lookup is needed.`
+        : `${name} is ${relation}, so the lookup ends here.`
+  const reply = by === route.origin ? '' : `, and names ${name} as the owner`
+  return { title: 'The owner is found', what: `${me} sees that ${reason}${reply}.`, why }
+}
+
+/** `server` stores a put or a delete, and copies it to `peers`. */
+export function writeSummary(route: Pick<Route, 'op' | 'key' | 'target'>, server: Id, peers: readonly Id[]): string {
+  const name = keyNameOf(route)
+  const stored = `${nodeLabel(server)} stores ${route.op === 'put' ? name : `a tombstone for ${name}`}`
+  return peers.length === 0 ? `${stored}.` : `${stored}, and copies it to ${nodesListed(peers)}.`
+}
+
+/** When a write is acknowledged. */
+export function acknowledgement({ copies }: Pick<LookupView, 'copies'>): string {
+  if (copies === undefined || copies.of < 2) return 'It has the only copy, so its crash would lose the key.'
+  return `It acknowledges the write when ${copies.held} of the ${copies.of} holders ${verb(copies.held, 'have', 'has')} it.`
+}
+
+/** `server` asks its replicas whether it may still serve the key. */
+export const confirmation = (server: Id, peers: readonly Id[]): string =>
+  `${nodeLabel(server)} checks with ${nodesListed(peers)} that it still owns the key`
