@@ -25,6 +25,8 @@ test('a scenario, a recording and a lesson open, and other files are explained',
   await expect(win.panel('Scenarios')).toContainText('The owner of apple hangs.')
   await dropFile(frame, 'node.py', 'import json')
   await expect(win.messages.getByRole('button', { name: 'Build Chord' })).toBeVisible()
+  await dropFile(frame, 'users.json', '{"ada": {"born": 1815}}')
+  await expect(win.messages).toContainText('users.json looks like a key file, but the value of "ada" is an object')
   await dropFile(frame, 'notes.pdf', '%PDF')
   await expect(win.messages).toContainText('notes.pdf is not a snapshot')
   await dropFile(frame, 'run.json', (await lab.call('record.export', { format: 'snapshot' })).text)

@@ -102,8 +102,9 @@ function migrate(document: unknown): unknown {
   if (typeof document !== 'object' || document === null || Array.isArray(document))
     throw new SnapshotError(`snapshot is not an object${shown(document)}`)
   let current = document as Record<string, unknown>
+  if (current['format'] === undefined) throw new SnapshotError('not a snapshot: no "format" field')
   if (current['format'] !== SNAPSHOT_FORMAT)
-    throw new SnapshotError(`snapshot format is not ${SNAPSHOT_FORMAT}${shown(current['format'] ?? null)}`)
+    throw new SnapshotError(`snapshot format is not ${SNAPSHOT_FORMAT}${shown(current['format'])}`)
   const version = current['version']
   if (typeof version !== 'number' || !Number.isInteger(version) || version < 1)
     throw new SnapshotError(`snapshot version is not a number above 0${shown(version ?? null)}`)

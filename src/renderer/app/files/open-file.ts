@@ -1,6 +1,6 @@
 /** Sends a file that the user dropped or opened to the part of the window that can read it. */
 import type { OpenedFile } from '../../../shared/api/contract'
-import { utf16Of } from '../../../shared/util/text'
+import { shortened, utf16Of } from '../../../shared/util/text'
 import { type Command, runCommand } from '../../actions/commands/command'
 import { command } from '../../actions/commands/commands'
 import { chooseFile, openSnapshotFile } from '../../actions/file'
@@ -11,7 +11,7 @@ import { windowStore } from '../../state/window/lab'
 import { isOffered, NOT_OFFERED } from '../../state/window/offered'
 import { EDITOR } from '../editor'
 import { droppedKeyFile } from '../overlays/key-dialogs'
-import { type FileKind, fileKind } from './file-kind'
+import { type FileKind, fileKind, nestedValue } from './file-kind'
 
 /** Enough for a whole lesson or scenario. */
 const HEAD_BYTES = 2 ** 20
@@ -26,17 +26,22 @@ const READERS: Record<FileKind, string> = {
   unknown: 'file.open'
 }
 
-async function kindOf(file: File): Promise<FileKind> {
-  const head = new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer())
-  const kind = fileKind(file.name, new TextDecoder(utf16Of(head) ?? 'utf-8').decode(head))
+async function headOf(file: File): Promise<string> {
+  const bytes = new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer())
+  return new TextDecoder(utf16Of(bytes) ?? 'utf-8').decode(bytes)
+}
+
+function kindOf(file: File, head: string): FileKind {
+  const kind = fileKind(file.name, head)
   if (windowStore.get().sheet === 'import') return kind === 'unknown' ? 'keys' : kind
   return EDITOR !== null && kind === 'keys' && /\.txt$/i.test(file.name) ? 'program' : kind
 }
 
 /** Opens a file of any kind. Keys and scenarios wait for the user to import or run them. */
 export async function openFile(file: File): Promise<void> {
-  const kind = await kindOf(file).catch(() => null)
-  if (kind === null) return toast('bad', `${file.name} cannot be read. If it is a folder, drop a file from inside it.`)
+  const head = await headOf(file).catch(() => null)
+  if (head === null) return toast('bad', `${file.name} cannot be read. If it is a folder, drop a file from inside it.`)
+  const kind = kindOf(file, head)
   if (!isOffered(READERS[kind], windowStore.get())) return toast('info', `${file.name}: ${NOT_OFFERED}`)
   switch (kind) {
     case 'snapshot':
@@ -49,14 +54,23 @@ export async function openFile(file: File): Promise<void> {
       showInDrawer('scenarios')
       return openScenarioFile(file)
     case 'keys':
-      runCommand(command('key.import'))
-      if (windowStore.get().sheet === 'import') droppedKeyFile.update(() => file)
-      return
+      return offerImport(file, head)
     case 'program':
       return EDITOR?.openFile(file) ?? offerEditor(file.name)
     case 'unknown':
       return toast('bad', `${file.name} is not a snapshot, recording, lesson, scenario, key file or Python program.`)
   }
+}
+
+function offerImport(file: File, head: string): void {
+  const nested = nestedValue(head)
+  // The import dialog, if it is open, covers toasts and reports errors itself.
+  if (nested !== null && windowStore.get().sheet !== 'import') {
+    const problem = `the value of ${shortened(nested.quotedKey)} is ${nested.type}`
+    return toast('bad', `${file.name} looks like a key file, but ${problem}. Every value must be a string.`)
+  }
+  runCommand(command('key.import'))
+  if (windowStore.get().sheet === 'import') droppedKeyFile.update(() => file)
 }
 
 /** The editor is a page of its own, which this one cannot pass a file to. */
