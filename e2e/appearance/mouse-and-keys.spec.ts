@@ -16,19 +16,16 @@ async function listedKeys(page: Page): Promise<string[]> {
     '←': 'ArrowLeft',
     '→': 'ArrowRight'
   }
-  const shifted: Record<string, string> = { 'Shift .': '>', 'Shift [': '{', 'Shift ]': '}' }
   await page.keyboard.press('?')
   const keys = page.getByRole('dialog').locator('kbd')
   await expect(keys.first()).toBeVisible()
   return (await keys.allTextContents())
     .filter((label) => label !== 'Esc')
-    .map(
-      (label) =>
-        shifted[label] ??
-        label
-          .split(' ')
-          .map((part) => names[part] ?? part)
-          .join('+')
+    .map((label) =>
+      label
+        .split(' ')
+        .map((part) => names[part] ?? part)
+        .join('+')
     )
 }
 
@@ -131,4 +128,19 @@ test('a Mac shows its own keys, and Control with a letter edits text there', asy
   await win.chooseFromMenu('More', 'Keyboard shortcuts')
   await expect(win.dialog('Keyboard shortcuts')).toContainText('⌘ E')
   expect(await page.content()).not.toMatch(/Ctrl|Control\+/)
+})
+
+test('Enter starts the empty lab after a click on the slider, a button or a tab', async ({ win, lab }) => {
+  const { page } = win
+  const controls = [page.getByRole('slider', { name: 'Speed of slow motion' }), win.button('Tables')]
+  for (const control of [...controls, page.getByRole('tab').last()]) {
+    await lab.call('lab.reset', { confirm: true })
+    const start = win.button(/^Start \d+ nodes/)
+    await expect(start).toBeEnabled()
+    const nodes = Number(/\d+/.exec(await start.innerText()))
+    await control.click()
+    await page.keyboard.press('Enter')
+    await win.expectIdeal(nodes)
+    await expect.poll(async () => (await lab.call('lab.state', {})).tasks[0]?.state).toBe('done')
+  }
 })

@@ -285,3 +285,16 @@ test('the file without Python links to the editor', async ({ page, win }) => {
   await page.getByRole('region', { name: 'How to start' }).getByRole('link').click()
   await expect(new EditorWindow(await opened).code).toContainText('TODO level 1')
 })
+
+test('Ctrl S never reaches the browser, wherever the focus is', async ({ page }) => {
+  const editor = await open(page)
+  const prevented = await page.evaluateHandle(() => {
+    const seen: boolean[] = []
+    addEventListener('keydown', (event) => event.key === 's' && seen.push(event.defaultPrevented))
+    return seen
+  })
+  await editor.code.press('ControlOrMeta+s')
+  await editor.button(/^Run Ctrl|^Run$/).click()
+  await page.keyboard.press('ControlOrMeta+s')
+  expect(await prevented.jsonValue()).toEqual([true, true])
+})

@@ -8,7 +8,7 @@ it.each([
   ['ctrl+enter', 'Ctrl ↵', '⌘ ↵'],
   ['shift+n', 'Shift N', '⇧ N'],
   ['alt+1', 'Alt 1', '⌥ 1'],
-  ['>', 'Shift .', '⇧ .'],
+  ['>', '>', '>'],
   ['space', 'Space', 'Space'],
   ['+', '+', '+']
 ])('labels %s as %s, and on a Mac as %s', (combo, label, macLabel) => {

@@ -15,15 +15,16 @@ const LABELS: Names = {
   '-': '−'
 }
 const MAC_MODIFIERS: Names = { ctrl: '⌘', alt: '⌥', shift: '⇧' }
-/** These signs are easier to find by the key that they share. */
-const SHIFTED: Names = { '>': 'shift+.', '{': 'shift+[', '}': 'shift+]' }
 
 const partsOf = (combo: string): string[] => combo.split(/\+(?!$)/)
 const capitalize = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1)
 
-/** The label of a combination: "Ctrl K" and "Shift N", or on a Mac "⌘ K" and "⇧ N". */
+/**
+ * The label of a combination: "Ctrl K" and "Shift N", or on a Mac "⌘ K" and "⇧ N". A sign is shown as itself, because
+ * the keys that type it depend on the layout.
+ */
 export function keyLabel(combo: string, isMac: boolean = IS_MAC): string {
-  return partsOf(SHIFTED[combo] ?? combo)
+  return partsOf(combo)
     .map((part) => (isMac ? MAC_MODIFIERS[part] : undefined) ?? LABELS[part] ?? capitalize(part))
     .join(' ')
 }

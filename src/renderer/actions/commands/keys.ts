@@ -1,4 +1,5 @@
 /** Maps keyboard events to key combinations, and decides whether a shortcut applies at the current focus. */
+import { wasClicked } from '../../ui/focus-origin'
 
 export interface KeyPress {
   key: string
@@ -16,8 +17,8 @@ export interface KeyPress {
 export function comboOf(event: KeyPress): string {
   if (isTypedWithAlt(event)) return event.key
   // With Alt, some layouts type a different character, so use the physical key.
-  const raw =
-    event.altKey || isNonAscii(event.key) || isOnNumberRow(event) ? (physicalKey(event) ?? event.key) : event.key
+  const isByPosition = event.altKey || isNonAscii(event.key) || isOnNumberRow(event) || isShiftedPeriod(event)
+  const raw = isByPosition ? (physicalKey(event) ?? event.key) : event.key
   const key = raw === ' ' ? 'space' : raw.toLowerCase()
   const named = key.length > 1 || /^[a-z]$/.test(key)
   const parts = [
@@ -35,15 +36,21 @@ export function comboOf(event: KeyPress): string {
  */
 function isTypedWithAlt(event: KeyPress): boolean {
   if (!event.altKey || event.metaKey || event.key === physicalKey(event)) return false
-  return (event.ctrlKey ? /^[!-/:-@[-`{-~]$/ : /^[[\]{}]$/).test(event.key)
+  return (event.ctrlKey ? /^[!-/:-@[-`{-~]$/ : BRACKET).test(event.key)
 }
+
+const BRACKET = /^[[\]{}]$/
 
 /**
  * Whether the key is an unshifted digit, where AZERTY and Czech layouts type signs. AZERTY's minus sign shares the key 6,
- * so the `)` to the right of 0 stands in for it.
+ * so the `)` to the right of 0 stands in for it. A bracket there was typed with AltGr, which Linux reports as neither
+ * Ctrl nor Alt.
  */
 const isOnNumberRow = ({ key, code, shiftKey }: KeyPress): boolean =>
-  !shiftKey && (code.startsWith('Digit') || (code === 'Minus' && key === ')'))
+  !shiftKey && !BRACKET.test(key) && (code.startsWith('Digit') || (code === 'Minus' && key === ')'))
+
+/** Shift with the period types `>` on the US layout, but a colon on the German one and most others in Europe. */
+const isShiftedPeriod = ({ key, code, shiftKey }: KeyPress): boolean => shiftKey && code === 'Period' && key === ':'
 
 /** On a Mac, Control with a letter edits text: Control E moves to the end of the line, for example. */
 export const isMacEditingKey = (event: KeyPress): boolean =>
@@ -108,6 +115,12 @@ const OPEN_OVERLAY =
 export function yieldsAfterClick(element: Element, combo: string): boolean {
   if (element.closest(`${TEXT_FIELD}, ${OPEN_OVERLAY}`) !== null) return false
   return combo === 'space' || element.matches(`${CONTROL}, ${BUTTON}, [role=slider], [role=dialog]`)
+}
+
+/** Whether Enter is free for the window's default action: nothing has the focus, or only a click put it there. */
+export function isEnterFree(target: EventTarget | null): boolean {
+  if (target === document.body) return true
+  return wasClicked(target) && target.closest(`form, ${MODAL}, ${TEXT_FIELD}, ${OPEN_OVERLAY}`) === null
 }
 
 /** Keys that the focused element handles itself. */

@@ -7,6 +7,7 @@ import { Transaction } from '@codemirror/state'
 import { EditorView, highlightActiveLineGutter, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view'
 import { classHighlighter } from '@lezer/highlight'
 import STARTER from '../../../../resources/starters/node.py?raw'
+import { comboOf } from '../../actions/commands/keys'
 import { createStore } from '../../ui/store'
 import { indentation } from './indentation'
 import { type Marks, marksField, NO_MARKS, positionOf, resetMarks, setMarks } from './marks'
@@ -34,8 +35,7 @@ export const view = new EditorView({
     pythonLanguage,
     syntaxHighlighting(classHighlighter),
     marksField,
-    // The code is saved already, and the browser would offer to save the page.
-    keymap.of([{ key: 'Mod-s', run: () => true }, ...searchKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab]),
+    keymap.of([...searchKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab]),
     EditorView.lineWrapping,
     EditorView.contentAttributes.of({ 'aria-label': 'node.py', tabindex: '0' }),
     // The window opens a dropped file.
@@ -49,6 +49,9 @@ export const view = new EditorView({
     })
   ]
 })
+
+// The code is saved already, and the browser would offer to save the page, wherever the focus is.
+addEventListener('keydown', (event) => void (comboOf(event) === 'ctrl+s' && event.preventDefault()), { capture: true })
 
 /** The text in the editor. */
 export const codeStore = createStore(view.state.doc.toString())

@@ -6,8 +6,7 @@ import { useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { shallowEqual } from '../../ui/store'
 import { startUsualRing, usualRing } from '../../actions/settings'
 import { useIsProgram } from '../../state/window/offered'
-import { focusAt } from '../../actions/commands/keys'
-import { wasClicked } from '../../ui/focus-origin'
+import { isEnterFree } from '../../actions/commands/keys'
 
 /** The welcome text inside the ring before the first node starts. */
 export function EmptyStage() {
@@ -24,10 +23,7 @@ export function EmptyStage() {
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
       const { key, target, ctrlKey, metaKey } = event
-      const isFree =
-        target === document.body ||
-        (wasClicked(target) && focusAt(target) === 'button' && target.closest('form') === null)
-      if (key !== 'Enter' || !isFree || ctrlKey || metaKey || event.defaultPrevented) return
+      if (key !== 'Enter' || !isEnterFree(target) || ctrlKey || metaKey || event.defaultPrevented) return
       event.preventDefault()
       button.current?.click()
     }
