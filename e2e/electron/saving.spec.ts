@@ -1,7 +1,10 @@
 /** The desktop app announces only files that it has written, and asks before closing discards the user's ring. */
+import { execFile } from 'node:child_process'
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { closeDesktop, type DesktopApp, expect, launchDesktop, test } from '../harness/electron'
+import { promisify } from 'node:util'
+import { closeDesktop, type DesktopApp, expect, labState, launchDesktop, test } from '../harness/electron'
+import { ROOT } from '../harness/process'
 import { LabWindow } from '../window/lab-window'
 
 test.use({ nodes: 2, sampleKeys: 5 })
@@ -20,6 +23,20 @@ async function answerWith({ app }: DesktopApp, button: string): Promise<() => Pr
     return messages
   }, button)
   return () => questions.jsonValue()
+}
+
+/** No folder can be created inside a file. */
+const UNWRITABLE = join(import.meta.filename, 'ring.torus.json')
+
+/** Answers the next save dialogs with these paths. Null cancels. */
+function typeInSaveDialogs({ app }: DesktopApp, paths: (string | null)[]): Promise<void> {
+  return app.evaluate(({ dialog }, answers) => {
+    delete process.env['TORUS_LAB_DOWNLOADS']
+    dialog.showSaveDialog = async () => {
+      const filePath = answers.shift() ?? ''
+      return { canceled: filePath === '', filePath }
+    }
+  }, paths)
 }
 
 /** The app may exit before it replies. */
@@ -41,15 +58,9 @@ function savedNodes({ downloads }: DesktopApp): number[] {
 }
 
 test('closing asks after a cancelled or failed export, and can save the ring', { tag: '@ci' }, async ({ desktop }) => {
-  const { app, page } = desktop
+  const { page } = desktop
   const win = await addNode(desktop)
-  // A cancelled save dialog leaves the download without a path.
-  await app.evaluate(({ session }) => {
-    session.defaultSession.once('will-download', (_event, item) => {
-      item.setSavePath('')
-      item.cancel()
-    })
-  })
+  await typeInSaveDialogs(desktop, [null, UNWRITABLE])
   const reported = await page.evaluateHandle(() => ({
     done: new Promise((resolve) => addEventListener('torus-lab:download', resolve))
   }))
@@ -57,13 +68,8 @@ test('closing asks after a cancelled or failed export, and can save the ring', {
   await reported.evaluate(async ({ done }) => void (await done))
   await expect(page.getByText(/Export(ed| failed)/)).toHaveCount(0)
 
-  // No folder can be created inside a file.
-  const unwritable = join(import.meta.filename, 'ring.torus.json')
-  await app.evaluate(({ session }, path) => {
-    session.defaultSession.once('will-download', (_event, item) => item.setSavePath(path))
-  }, unwritable)
   await page.keyboard.press('ControlOrMeta+e')
-  await expect(win.messages).toContainText(`Export failed: could not write ${unwritable}`)
+  await expect(win.messages).toContainText(`Export failed: could not write ${UNWRITABLE}`)
   await expect(win.messages).not.toContainText('Exported')
 
   const questions = await answerWith(desktop, 'Cancel')
@@ -71,9 +77,49 @@ test('closing asks after a cancelled or failed export, and can save the ring', {
   await expect.poll(questions).toEqual([expect.stringContaining('3 nodes and 5 keys')])
   await addNode(desktop, 4)
   await answerWith(desktop, 'Save snapshot…')
+  await typeInSaveDialogs(desktop, [join(desktop.downloads, 'lecture 3')])
   await closeWindow(desktop)
   expect(await desktop.ended).toBe(0)
+  expect(readdirSync(desktop.downloads)).toEqual(['lecture 3.torus.json'])
   expect(savedNodes(desktop)).toEqual([4])
+})
+
+test('closing asks about a value written through a node’s port, in a restored window', async ({ desktop }) => {
+  await new LabWindow(desktop.page).expectIdeal(2)
+  await expect.poll(async () => (await labState(desktop.page)).tasks.map(({ state }) => state)).toEqual(['done'])
+  const [node] = (await labState(desktop.page)).nodes
+  const put = ['out/main/cli.cjs', 'put', 'user:0001', 'another value', `--at=${node?.address}`]
+  await promisify(execFile)(process.execPath, put, { cwd: ROOT })
+  // Without a window manager, a window cannot be minimized.
+  const window = await desktop.app.browserWindow(desktop.page)
+  await window.evaluate((one: Electron.BrowserWindow) => {
+    one.isMinimized = () => true
+    one.restore = () => void (one.isMinimized = () => false)
+  })
+  const questions = await answerWith(desktop, 'Cancel')
+  await closeWindow(desktop)
+  await expect.poll(questions).toEqual([expect.stringContaining('2 nodes and 5 keys')])
+  expect(await window.evaluate((one: Electron.BrowserWindow) => one.isMinimized())).toBe(false)
+})
+
+test('Windows may end the session only once the ring is saved', async ({ desktop }) => {
+  const isSessionEndBlocked = (): Promise<boolean> =>
+    desktop.app.evaluate(({ BrowserWindow }) => {
+      let isBlocked = false
+      BrowserWindow.getAllWindows()[0]?.emit('query-session-end', { preventDefault: () => (isBlocked = true) })
+      return isBlocked
+    })
+  const win = await addNode(desktop)
+  const questions = await answerWith(desktop, 'Cancel')
+  expect(await isSessionEndBlocked()).toBe(true)
+  await expect.poll(questions).toHaveLength(1)
+  await desktop.page.keyboard.press('ControlOrMeta+e')
+  await expect(win.messages).toContainText('Exported')
+  expect(await isSessionEndBlocked()).toBe(false)
+  await desktop.app
+    .evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.emit('session-end'))
+    .catch(() => {})
+  expect(await desktop.ended).toBe(0)
 })
 
 test('Quit asks too, stays open if saving fails, and can discard the ring', async ({ desktop }) => {
@@ -106,8 +152,12 @@ test('closing during a lesson saves the ring that the lesson set aside', async (
 })
 
 // A question would be answered with Cancel, and the app would not end.
-test('closing an untouched ring asks nothing', async ({ desktop }) => {
-  await new LabWindow(desktop.page).expectIdeal(2)
+test('closing a ring that was only read asks nothing', async ({ desktop }) => {
+  const win = new LabWindow(desktop.page)
+  await win.expectIdeal(2)
+  await win.command('Slow motion: off')
+  await win.request('Get', 'user:0001')
+  await expect(win.outcome).toContainText('found at')
   await answerWith(desktop, 'Cancel')
   await closeWindow(desktop)
   expect(await desktop.ended).toBe(0)

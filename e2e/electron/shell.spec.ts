@@ -144,10 +144,9 @@ together('a download lands where it was asked to', async ({ page, desktop }) => 
     link.download = '../../ring.txt'
     link.click()
   })
-  const read = () =>
-    readdirSync(desktop.downloads).map((name) => [name, readFileSync(join(desktop.downloads, name), 'utf8')])
-  await expect.poll(() => read().map(([, text]) => text)).toEqual(['a ring'])
-  expect(read()[0]?.[0]).toMatch(/ring\.txt$/)
+  const names = () => readdirSync(desktop.downloads)
+  await expect.poll(names).toEqual([expect.stringMatching(/ring\.txt$/)])
+  expect(readFileSync(join(desktop.downloads, names()[0] ?? ''), 'utf8')).toBe('a ring')
 })
 
 together('the window keeps its smallest size, and takes others exactly', async ({ desktop, page }) => {

@@ -70,6 +70,7 @@ test('it hides processes, disks and ports, saves its settings, and asks before a
   await win.escape()
   expect(await lab.reply('node.add', { process: true })).toMatchObject({ ok: false })
   await lab.call('settings.set', { nodes: 3, sampleKeys: 0 })
+  await lab.call('node.add', {})
 
   await page.reload()
   await win.expectIdeal(3)

@@ -37,12 +37,11 @@ function labOf(settingsFolder: string, start: LabStart): Lab {
 }
 
 runProgram({
-  createLab: (settingsFolder, start) =>
-    shareableLab((created = labOf(settingsFolder, start)), {
-      rendererDir: BUNDLE.rendererDir,
-      settingsFolder,
-      onSharing: stayAwake
-    }),
+  createLab: (settingsFolder, start) => {
+    const lab = (created = labOf(settingsFolder, start))
+    const sharing = { rendererDir: BUNDLE.rendererDir, settingsFolder, onSharing: stayAwake }
+    return { ...shareableLab(lab, sharing), unsavedWork: lab.unsavedWork }
+  },
   // Loaded on demand, so that the window opens sooner.
   openApi: async (lab, { port, settings }) => {
     const { labRest } = await import('./gateway/rest/lab-rest')

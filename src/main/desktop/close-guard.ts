@@ -1,67 +1,68 @@
 /** Asks before closing the app discards a ring that the user has changed, and offers to save it. */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type BrowserWindow, dialog } from 'electron'
 import type { Accepted, CommandName, Responses } from '../../shared/api/contract'
-import type { Snapshot } from '../../shared/formats/snapshot'
-import { type LabState, LIVE_STATES } from '../../shared/model'
 import { messageOf } from '../../shared/util/errors'
 import { fileName } from '../../shared/util/file-name'
 import { plural } from '../../shared/util/words'
 import type { LabApi } from '../api/lab-api'
-import { UnsavedWork } from '../api/unsaved-work'
 import { writeNamed } from '../util/write-whole'
-import { presetPath, saveDialogFor } from './downloads'
+import { chooseSavePath } from './save-dialog'
+import { bringToFront } from './show-window'
 
 const BUTTONS = ['Save snapshot…', 'Cancel', 'Quit without saving']
 const [SAVE, CANCEL] = [0, 1]
+/** An overloaded ring must not keep the window from closing. */
+const SYNC_BOUND_MS = 2000
+
+/** A lab that knows whether its ring is saved (`lab/unsaved-work.ts`). */
+export interface GuardedLab extends LabApi {
+  readonly unsavedWork: {
+    atRisk(): { nodes: number; keys: number } | null
+    sync(): Promise<void>
+    beginSave(): Promise<() => void>
+  }
+}
 
 export class CloseGuard {
-  readonly #lab: LabApi
-  readonly #work = new UnsavedWork()
-  /** The `seq` of a snapshot that the window has fetched and is about to download. */
-  #exportedSeq: number | null = null
-  #hasDataFolder = false
-  #isAttached = false
+  readonly #lab: GuardedLab
+  /** Set while the window has fetched a snapshot and is about to download it. */
+  #markSaved: (() => void) | undefined
 
   /** The lab for the window, whose snapshots count as saved once they are written. */
   readonly windowLab: LabApi
 
-  constructor(lab: LabApi) {
+  constructor(lab: GuardedLab) {
     this.#lab = lab
     this.windowLab = {
       subscribe: (listener) => lab.subscribe(listener),
       handle: async (command, request, caller) => {
+        const markSaved = command === 'snapshot.export' ? await lab.unsavedWork.beginSave() : undefined
         const reply = await lab.handle(command, request, caller)
-        if (command === 'snapshot.export' && reply.ok) await this.#noteExport(reply.value as Snapshot)
+        if (markSaved !== undefined && reply.ok) this.#markSaved = markSaved
         return reply
       }
     }
   }
 
-  /** Call it when the first ring has started. `dataFolder` is that of the command line. */
-  async watch(dataFolder: string | undefined): Promise<void> {
-    this.#work.watch(this.#lab)
-    this.#lab.subscribe((update) => {
-      for (const event of update.kind === 'batch' ? update.events : [])
-        if (event.type === 'user' && /^(ring\.attach|lab\.(start|reset)|snapshot\.restore)$/.test(event.action))
-          this.#isAttached = event.action === 'ring.attach'
-    })
-    // The setting takes effect at the next start, so only its present value counts.
-    const settings = await this.#lab.handle('settings.get', {})
-    this.#hasDataFolder = dataFolder !== undefined || (settings.ok && settings.value.kept.keepData)
-  }
-
   /** For `handleDownloads`: the first download after an export is that snapshot. */
   readonly onDownload = (): (() => void) | undefined => {
-    const seq = this.#exportedSeq
-    this.#exportedSeq = null
-    return seq === null ? undefined : () => this.#work.markSaved(seq)
+    const markSaved = this.#markSaved
+    this.#markSaved = undefined
+    return markSaved
+  }
+
+  hasUnsavedWork(): boolean {
+    return this.#lab.unsavedWork.atRisk() !== null
   }
 
   /** Whether the app may quit. Asks the user if work would be lost. */
   async mayQuit(window: BrowserWindow): Promise<boolean> {
-    const state = this.#work.exists ? await this.#lab.handle('lab.state', {}) : null
-    const ring = state?.ok === true ? this.#ringAtRisk(state.value) : null
-    if (ring === null) return true
+    await Promise.race([this.#lab.unsavedWork.sync(), sleep(SYNC_BOUND_MS)])
+    const ring = this.#lab.unsavedWork.atRisk()
+    if (ring === null || window.isDestroyed()) return true
+    // On macOS the question is a sheet of the window, and would be minimized or hidden with it.
+    bringToFront(window)
     const { response } = await dialog.showMessageBox(window, {
       type: 'question',
       title: 'Torus Lab',
@@ -82,32 +83,15 @@ export class CloseGuard {
     }
   }
 
-  /** The size of the user's ring, or null if it is empty, is on disk, outlives the app or cannot be restored. */
-  #ringAtRisk({ nodes, keys, aside, settings }: LabState): { nodes: number; keys: number } | null {
-    if (this.#isAttached || settings.program === true) return null
-    if (aside !== undefined) return this.#hasDataFolder || aside.nodes === 0 ? null : aside
-    const inMemory = nodes.filter(
-      (node) => node.kept === undefined && (LIVE_STATES.includes(node.state) || node.state === 'hung')
-    )
-    return inMemory.length === 0 ? null : { nodes: inMemory.length, keys }
-  }
-
   /** Resolves to false if the user cancels. */
   async #save(window: BrowserWindow): Promise<boolean> {
-    const name = fileName(new Date(), 'torus.json')
-    const path = presetPath(name) ?? (await dialog.showSaveDialog(window, saveDialogFor(name))).filePath
-    if (!path) return false
+    const path = await chooseSavePath(window, fileName(new Date(), 'torus.json'))
+    if (path === null) return false
     // A lesson or scenario may have set the user's ring aside.
     if ((await this.#call('lab.state', {})).scenario?.state === 'running') await this.#call('scenario.stop', {})
     if ((await this.#call('lab.state', {})).aside !== undefined) await this.#call('lab.reopen', {})
     writeNamed(path, `${JSON.stringify(await this.#call('snapshot.export', {}), null, 2)}\n`)
     return true
-  }
-
-  async #noteExport(snapshot: Snapshot): Promise<void> {
-    const state = await this.#lab.handle('lab.state', {})
-    // A snapshot of a temporary ring does not save the user's own.
-    this.#exportedSeq = state.ok && state.value.aside === undefined ? snapshot.lab.seq : null
   }
 
   async #call<C extends CommandName>(command: C, request: Accepted<C>): Promise<Responses[C]> {

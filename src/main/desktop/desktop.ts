@@ -21,11 +21,12 @@ import { OpenedFiles } from './opened-files'
 import { prepareProfile } from './profile'
 import { declareAppScheme, isOwnPage, serveAppScheme } from './protocol'
 import { quitInOrder, quitWithWindow } from './quit'
+import { bringToFront } from './show-window'
 import { openWindow, watchWindow } from './window'
-import { CloseGuard } from './close-guard'
+import { CloseGuard, type GuardedLab } from './close-guard'
 
 /** The lab, as the desktop app uses it. */
-export interface DesktopLab extends LabApi {
+export interface DesktopLab extends GuardedLab {
   close(): Promise<void>
 }
 
@@ -77,7 +78,7 @@ export function runDesktop(start: WindowStart, { createLab, openApi }: DesktopPa
   if (file !== null) void files.open(file)
   if (link !== null) files.follow(link)
   claimLinks()
-  void startLab(lab, start, log).then(() => guard.watch(start.data))
+  void startLab(lab, start, log)
   const shown = whenReady(guard, log, devServer, onShown)
   comeForward(shown, files)
 }
@@ -123,7 +124,7 @@ function whenReady(
     const boundsFile = join(app.getPath('userData'), 'window.json')
     const window = openWindow({ preload: BUNDLE.preload, iconFile: BUNDLE.iconFile, devServer, boundsFile })
     watchWindow(window, log)
-    quitWithWindow(window, () => guard.mayQuit(window))
+    quitWithWindow(window, guard)
     app.on('child-process-gone', (_event, { type, reason, exitCode }) => {
       if (reason !== 'clean-exit') log.error(`${type} process is gone: ${reason} (exit code ${exitCode})`)
     })
@@ -137,11 +138,7 @@ function whenReady(
 
 /** Brings the window to the front on a second start, or when the system opens a file or link. */
 function comeForward(shown: Promise<BrowserWindow>, files: OpenedFiles): void {
-  const focus = () =>
-    void shown.then((window) => {
-      if (window.isMinimized()) window.restore()
-      window.focus()
-    })
+  const focus = (): void => void shown.then(bringToFront)
   app.on('second-instance', (_event, _argv, _folder, data) => {
     const { file, link } = unpacked(data)
     if (file !== null) void files.open(file)

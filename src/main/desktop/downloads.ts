@@ -1,29 +1,17 @@
 /** Saves what the windows export, and tells them the result. */
-import { basename, join, resolve } from 'node:path'
-import { type DownloadItem, type SaveDialogOptions, type Session, app } from 'electron'
+import { mkdtempSync } from 'node:fs'
+import { readFile, rm } from 'node:fs/promises'
+import { basename, join } from 'node:path'
+import { BrowserWindow, type DownloadItem, type Session, type WebContents, app } from 'electron'
 import { DOWNLOAD_EVENT, type DownloadResult } from '../../shared/api/downloads'
-
-/** Where a file goes without a save dialog, if `TORUS_LAB_DOWNLOADS` names a folder. */
-export function presetPath(name: string): string | undefined {
-  const folder = process.env['TORUS_LAB_DOWNLOADS']
-  return folder ? resolve(folder, name) : undefined
-}
-
-/** The save dialog for a file of this name. */
-export const saveDialogFor = (name: string): SaveDialogOptions => ({
-  title: 'Export',
-  defaultPath: join(app.getPath('downloads'), name)
-})
+import { writeNamed } from '../util/write-whole'
+import { chooseSavePath } from './save-dialog'
 
 /** Handles a session's downloads. `onStart` may return a function to call if that download is written. */
 export function handleDownloads(session: Session, onStart?: () => (() => void) | undefined): void {
   session.on('will-download', (_event, item, contents) => {
-    const name = basename(item.getFilename()) || 'torus-lab-export'
-    const preset = presetPath(name)
-    if (preset === undefined) item.setSaveDialogOptions(saveDialogFor(name))
-    else item.setSavePath(preset)
     const onSaved = onStart?.()
-    void resultOf(item).then((detail) => {
+    void save(item, contents).then((detail) => {
       if (detail.state === 'saved') onSaved?.()
       if (contents.isDestroyed()) return
       const script = `dispatchEvent(new CustomEvent(${JSON.stringify(DOWNLOAD_EVENT)}, ${JSON.stringify({ detail })}))`
@@ -33,18 +21,46 @@ export function handleDownloads(session: Session, onStart?: () => (() => void) |
   })
 }
 
-function resultOf(item: DownloadItem): Promise<DownloadResult> {
+async function save(item: DownloadItem, contents: WebContents): Promise<DownloadResult> {
   const url = item.getURL()
-  return new Promise((settle) => {
-    // Chromium keeps some failed downloads open, in case they can be resumed.
-    item.on('updated', (_event, state) => {
-      if (state === 'interrupted') setImmediate(() => item.cancel())
-    })
-    item.once('done', (_event, state) => {
-      const path = item.getSavePath()
-      // The user can cancel only in the save dialog, before there is a path.
-      const isCancelled = state === 'cancelled' && path === ''
-      settle({ url, path, state: state === 'completed' ? 'saved' : isCancelled ? 'cancelled' : 'failed' })
-    })
+  const name = basename(item.getFilename()) || 'torus-lab-export'
+  let path: string | null = null
+  try {
+    const bytes = await contentOf(item)
+    const window = BrowserWindow.fromWebContents(contents)
+    if (window !== null) path = await chooseSavePath(window, name)
+    if (path === null) return { url, path: '', state: 'cancelled' }
+    writeNamed(path, bytes, { makesFolder: true })
+    return { url, path, state: 'saved' }
+  } catch {
+    return { url, path: path ?? '', state: 'failed' }
+  }
+}
+
+/**
+ * Receives a download through a temporary file. Electron's own dialog would write to the name as typed, with no chance
+ * to add the extension. Must be called during `will-download`.
+ */
+async function contentOf(item: DownloadItem): Promise<Buffer> {
+  let folder: string
+  try {
+    folder = mkdtempSync(join(app.getPath('temp'), 'torus-lab-'))
+  } catch (cause) {
+    item.cancel()
+    throw cause
+  }
+  const file = join(folder, 'download')
+  item.setSavePath(file)
+  // Chromium keeps some failed downloads open, in case they can be resumed.
+  item.on('updated', (_event, state) => {
+    if (state === 'interrupted') setImmediate(() => item.cancel())
   })
+  try {
+    const state = await new Promise<string>((resolve) => item.once('done', (_event, ended) => resolve(ended)))
+    if (state !== 'completed') throw new Error(`download did not complete: ${state}`)
+    return await readFile(file)
+  } finally {
+    // A virus scanner may still hold the file.
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined)
+  }
 }

@@ -1,5 +1,6 @@
 import { type BrowserWindow, app } from 'electron'
 import { messageOf } from '../../shared/util/errors'
+import type { CloseGuard } from './close-guard'
 import type { Logger } from './log'
 
 /**
@@ -23,13 +24,13 @@ function quitNow(): void {
 /** Quits on behalf of the user, who is asked first if work would be lost. */
 export const quitByUser = (): void => (confirmAndQuit ?? quitNow)()
 
-/** Makes the app end with its main window, which closes only if `mayQuit` agrees. */
-export function quitWithWindow(window: BrowserWindow, mayQuit: () => Promise<boolean>): void {
+/** Makes the app end with its main window, which closes only if the guard agrees. */
+export function quitWithWindow(window: BrowserWindow, guard: Pick<CloseGuard, 'hasUnsavedWork' | 'mayQuit'>): void {
   let isConfirming = false
   const confirm = async (): Promise<void> => {
     if (isConfirming || isDecided) return
     isConfirming = true
-    const isAgreed = await mayQuit().finally(() => (isConfirming = false))
+    const isAgreed = await guard.mayQuit(window).finally(() => (isConfirming = false))
     if (!isAgreed || window.isDestroyed()) return
     isDecided = true
     window.close()
@@ -40,6 +41,13 @@ export function quitWithWindow(window: BrowserWindow, mayQuit: () => Promise<boo
     event.preventDefault()
     quitByUser()
   })
+  // Windows emits neither `close` nor `before-quit` on shutdown or logoff, and needs its answer at once.
+  window.on('query-session-end', (event) => {
+    if (isDecided || !guard.hasUnsavedWork()) return
+    event.preventDefault()
+    quitByUser()
+  })
+  window.on('session-end', quitNow)
   // The lab has no window to return to. The editor saves every change.
   window.on('closed', quitNow)
 }

@@ -19,3 +19,10 @@ export function showWhenReady(window: BrowserWindow): void {
   window.once('ready-to-show', show)
   window.webContents.once('did-finish-load', show)
 }
+
+/** Restores a minimized or hidden window, and focuses it. */
+export function bringToFront(window: BrowserWindow): void {
+  if (window.isMinimized()) window.restore()
+  window.show()
+  window.focus()
+}

@@ -11,9 +11,11 @@ import { PartitionKeys } from './health/partition-keys'
 import { labClient } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
 import type { LabModel } from './state/model'
+import type { UnsavedWork } from './unsaved-work'
 
 export class Lab {
   readonly model: LabModel
+  readonly unsavedWork: UnsavedWork
   readonly #context: LabContext
   readonly #monitors: readonly ({ close(): void } | undefined)[]
   readonly #commands: CommandTable
@@ -25,6 +27,7 @@ export class Lab {
     this.#context = new LabContext(options)
     const { model, host } = this.#context
     this.model = model
+    this.unsavedWork = this.#context.unsavedWork
     this.#monitors = [options.system?.monitorForeignNodes(model), new PartitionKeys(model, host)]
     const table = commandTable(this.#context, labClient(this))
     this.#commands = { ...table, ...overrides(table) }

@@ -17,6 +17,7 @@ import { type BulkEntry, DEAD_STATES } from '../host/protocol/operations'
 export interface StoppedRing {
   state: LabState
   records: SnapshotRecord[]
+  keyDigest: number
 }
 
 /** The size of a parked ring, as windows show it. */

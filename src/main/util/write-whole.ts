@@ -51,10 +51,10 @@ export function writeWhole(file: string, text: string): void {
  * Writes a file that the user named, in the same way, but follows symbolic links, preserves the permissions, and writes
  * directly to a pipe or device. Throws FileError.
  */
-export function writeNamed(file: string, text: string, { makesFolder = false } = {}): void {
+export function writeNamed(file: string, content: string | Buffer, { makesFolder = false } = {}): void {
   withFileError(file, () => {
     if (makesFolder) makeFolders(dirname(file))
-    const bytes = Buffer.from(text)
+    const bytes = typeof content === 'string' ? Buffer.from(content) : content
     const before = statSync(file, { throwIfNoEntry: false })
     const isNew = before === undefined && lstatSync(file, { throwIfNoEntry: false }) === undefined
     if (isNew) replace(file, bytes)

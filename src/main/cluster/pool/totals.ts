@@ -8,10 +8,10 @@ import {
 } from '../../../shared/model'
 import type { HostBatch } from '../../host/protocol/batch'
 
-type Reported = Partial<Pick<HostBatch, 'keys' | 'density' | 'losses' | 'copies'>>
+type Reported = Partial<Pick<HostBatch, 'keys' | 'keyDigest' | 'density' | 'losses' | 'copies'>>
 type Counts = Required<Omit<Reported, 'copies'>>
 
-const NOTHING: Counts = { keys: 0, density: [], losses: {} }
+const NOTHING: Counts = { keys: 0, keyDigest: 0, density: [], losses: {} }
 
 export class Totals {
   /** The counts by source: all lab nodes are one part of the ring, and each external process is another. */
@@ -29,7 +29,7 @@ export class Totals {
     if (before === NOTHING || copies !== undefined) this.#hasOtherReplicaCounts = true
     if (reported.keys !== undefined || reported.density !== undefined) this.#hasOtherKeys = true
     this.#replicaCounts = copies ?? this.#replicaCounts
-    this.#parts.set(part, { keys, density, losses })
+    this.#parts.set(part, { keys, keyDigest: reported.keyDigest ?? before.keyDigest, density, losses })
   }
 
   /** Drops a part and its counts. */
@@ -40,7 +40,8 @@ export class Totals {
   /** The ring's losses, and the counts that changed since the last call. `nodes` are all of the ring's nodes. */
   changes(nodes: readonly NodeView[]): Reported {
     const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
-    const changes: Reported = { losses: this.#losses() }
+    const keyDigest = [...this.#parts.values()].reduce((sum, part) => (sum + part.keyDigest) | 0, 0)
+    const changes: Reported = { keyDigest, losses: this.#losses() }
     if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(changes, this.#keys(owned))
     if (this.#hasOtherReplicaCounts) changes.copies = this.#replicaCountsView()
     this.#owned = owned

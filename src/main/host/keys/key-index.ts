@@ -18,6 +18,7 @@ import { Losses } from './losses'
 import { noWrite, PendingWrites } from './pending-writes'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import type { ChangeFeed } from './change-feed'
+import { recordDigest } from './record-digest'
 import { Write } from './write'
 
 const NO_BYTES = new Uint8Array(0)
@@ -57,6 +58,8 @@ export class KeyIndex {
   readonly #expiring = new Set<KeyEntry>()
   #nextExpiryMs = Infinity
   #liveKeys = 0
+  #digest = 0
+  #reportedDigest = 0
   readonly #dirtyNodes = new Set<Id>()
   #dirtyKeys = false
 
@@ -74,6 +77,11 @@ export class KeyIndex {
   /** The number of distinct live keys. */
   get keys(): number {
     return this.#liveKeys
+  }
+
+  /** A hash of the live keys with their values and expiry times. */
+  get digest(): number {
+    return this.#digest
   }
 
   /** The number of distinct keys, including tombstones. */
@@ -154,7 +162,7 @@ export class KeyIndex {
     else if (holds(record, entry.newest)) entry.newest = record
     if (record.deleted && (entry.deleted === undefined || compareVersions(record.version, entry.deleted) > 0))
       entry.deleted = record.version
-    entry.record = entry.replicas.length === 1 ? record : newestOf(entry.replicas)
+    this.#setRecord(entry, entry.replicas.length === 1 ? record : newestOf(entry.replicas))
     if (record.expiresAtMs !== 0) this.#watchExpiry(entry)
     this.#judge(entry)
     if (before === undefined) this.replicaCounts.update(entry)
@@ -251,6 +259,7 @@ export class KeyIndex {
   }
 
   get hasChanges(): boolean {
+    if (this.#digest !== this.#reportedDigest) return true
     return this.#dirtyKeys || this.#dirtyNodes.size > 0 || this.losses.hasChanges || this.feed?.isWaiting === true
   }
 
@@ -259,6 +268,7 @@ export class KeyIndex {
     const changes = { nodes: new Set(this.#dirtyNodes), keys: this.#dirtyKeys }
     this.#dirtyNodes.clear()
     this.#dirtyKeys = false
+    this.#reportedDigest = this.#digest
     return changes
   }
 
@@ -297,6 +307,7 @@ export class KeyIndex {
     this.#expiring.clear()
     this.density.fill(0)
     this.#liveKeys = 0
+    this.#digest = 0
     this.#nextExpiryMs = Infinity
     this.#dirtyKeys = true
   }
@@ -337,7 +348,7 @@ export class KeyIndex {
     if (entry.live) this.#count(node, entry.keyId, -1)
     if (entry.replicas.length === 0) this.#forget(entry)
     else {
-      entry.record = newestOf(entry.replicas)
+      this.#setRecord(entry, newestOf(entry.replicas))
       this.#judge(entry)
     }
     this.replicaCounts.update(entry, true)
@@ -404,6 +415,12 @@ export class KeyIndex {
     this.#expiring.delete(entry)
   }
 
+  #setRecord(entry: KeyEntry, record: StoredRecord): void {
+    if (entry.live && record !== entry.record)
+      this.#digest = (this.#digest - recordDigest(entry.record) + recordDigest(record)) | 0
+    entry.record = record
+  }
+
   #judge(entry: KeyEntry): void {
     this.lists.recordChanged(entry)
     this.#setLive(entry, isVisible(entry.record, this.#deps.wall()))
@@ -418,6 +435,7 @@ export class KeyIndex {
     const bin = Math.min(DENSITY_BINS - 1, Math.floor(turnOf(this.#space, entry.keyId) * DENSITY_BINS))
     this.density[bin] = (this.density[bin] as number) + by
     this.#liveKeys += by
+    this.#digest = (this.#digest + by * recordDigest(entry.record)) | 0
     this.#dirtyKeys = true
     for (const holder of entry.holders) this.#count(holder, entry.keyId, by)
   }

@@ -278,6 +278,7 @@ export class Reporter {
       losses: index.losses.byCause(),
       starting: this.#starting,
       load: meter.take(),
+      keyDigest: index.digest,
       copies: this.#replicaCounts(),
       calls: this.#calls.take(),
       copyNews: index.takeFeed(),

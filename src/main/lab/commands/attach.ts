@@ -35,6 +35,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
       const work = async () => {
         const { nodes, settings } = await lab.host.call('attach', { address, token, tls })
         model.setSettings(settings)
+        lab.unsavedWork.isAttached = true
         const outside = nodes.filter((node) => node.outside === true)
         return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }
       }

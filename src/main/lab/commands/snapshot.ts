@@ -9,6 +9,7 @@ import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { ringNow } from '../history/moments'
 import { replaceRing } from '../parked-ring'
+import { isUp } from '../ring-plan'
 
 /** How many of the latest events a snapshot includes. */
 export const SNAPSHOT_EVENTS = 5000
@@ -29,7 +30,9 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
         throw new LabFailure('conflict', `too many nodes: ${plan.nodes.length} (limit ${lab.maxNodes})`)
       // The RPC timeout is a setting of this computer, not of the ring.
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
-      return lab.exclusive.run('restoring a snapshot', () => replaceRing(lab, { ...plan, settings }, aside))
+      const replace = () => replaceRing(lab, { ...plan, settings }, aside)
+      const size = { nodes: plan.nodes.filter(isUp).length, keys: plan.entries.length }
+      return lab.exclusive.run('restoring a snapshot', aside ? replace : () => lab.unsavedWork.build(size, replace))
     }
   }
 }

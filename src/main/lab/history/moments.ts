@@ -100,8 +100,9 @@ export async function ringNow(lab: LabHistory): Promise<StoppedRing> {
   // Once `sync` returns, the host has reported every earlier event.
   const { atMs } = await lab.host.call('sync', {})
   const state = lab.model.state()
+  const { keyDigest } = lab.host
   const { records } = await lab.host.call('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
-  return { state, records }
+  return { state, records, keyDigest }
 }
 
 /** Every record that a node held at a lab time. Throws LabFailure if there are too many for a snapshot. */

@@ -1,7 +1,6 @@
 /** A lab in a tab ends with its page. This asks before that loses work, and says so afterwards. */
 import { withKeyboard } from '../../ui/layout'
 import { parseLink } from '../../actions/links'
-import { windowStore } from '../../state/window/lab'
 import { toast } from '../../actions/window'
 import { readStored, writeStored } from '../../ui/storage'
 import { keyLabel } from '../../ui/key-label'
@@ -13,10 +12,7 @@ const LOST = `The page was reloaded, so the previous ring is gone. To keep a rin
 /** A reload returns to the same step of a lesson. */
 const isInLesson = (): boolean => parseLink(location.hash)?.kind === 'lesson'
 
-/** The user's own ring, if a lesson has parked it, is still lost. */
-function confirmLeaving(event: BeforeUnloadEvent): void {
-  if (!isInLesson() || (windowStore.get().live.aside?.nodes ?? 0) > 0) event.preventDefault()
-}
+const confirmLeaving = (event: BeforeUnloadEvent): void => event.preventDefault()
 
 /** Reports work that the previous page in this tab lost. Returns the function to call when work is done or saved. */
 export function guardUnsavedWork(): (isUnsaved: boolean) => void {

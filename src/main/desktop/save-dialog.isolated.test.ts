@@ -1,0 +1,72 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { BrowserWindow, SaveDialogOptions } from 'electron'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { chooseSavePath } from './save-dialog'
+
+let home: string
+/** The user's next answers: paths typed in the save dialog, and buttons of the question. */
+let typed: string[]
+let buttons: string[]
+let dialogs: SaveDialogOptions[]
+
+vi.mock('electron', () => ({
+  app: { getPath: (name: string) => join(home, name) },
+  dialog: {
+    showSaveDialog: async (_window: unknown, options: SaveDialogOptions) => {
+      dialogs.push(options)
+      const name = typed.shift()
+      return name === undefined ? { canceled: true, filePath: '' } : { canceled: false, filePath: join(home, name) }
+    },
+    showMessageBox: async (_window: unknown, question: { buttons: string[] }) => ({
+      response: question.buttons.indexOf(buttons.shift() ?? 'Cancel')
+    })
+  }
+}))
+
+beforeEach(() => void (home = mkdtempSync(join(tmpdir(), 'torus-lab-save-'))))
+afterEach(() => rmSync(home, { recursive: true }))
+
+function save(suggested: string, names: string[], answers: string[] = []): Promise<string | null> {
+  typed = names
+  buttons = answers
+  dialogs = []
+  return chooseSavePath({} as BrowserWindow, suggested)
+}
+
+test.each([
+  ['ring.torus.json', 'lecture 3', 'lecture 3.torus.json'],
+  ['ring.torus.json', 'lecture 3.1', 'lecture 3.1.torus.json'],
+  ['ring.torus.json', 'lecture 3.', 'lecture 3.torus.json'],
+  ['ring.torus.json', 'lecture.torus', 'lecture.torus.json'],
+  ['ring.torus.json', 'lecture.JSON', 'lecture.JSON'],
+  ['ring.png', 'slide.txt', 'slide.txt.png'],
+  ['node.py', 'mine', 'mine.py'],
+  ['export', 'mine', 'mine']
+])('%s, renamed to %j, is saved as %j', async (suggested, name, saved) => {
+  expect(await save(suggested, [name])).toBe(join(home, saved))
+})
+
+test('the dialog filters by the last extension', async () => {
+  expect(await save('ring.torus.json', [])).toBeNull()
+  expect(dialogs).toMatchObject([{ filters: [{ name: 'JSON files', extensions: ['json'] }] }])
+})
+
+test('an added extension never replaces a file without asking', async () => {
+  writeFileSync(join(home, 'old.png'), '')
+  expect(await save('ring.png', ['old', 'new'], ['Cancel'])).toBe(join(home, 'new.png'))
+  expect(await save('ring.png', ['old'], ['Replace'])).toBe(join(home, 'old.png'))
+  // The system's dialog has asked about this name.
+  expect(await save('ring.png', ['old.png'])).toBe(join(home, 'old.png'))
+})
+
+test('the dialog opens in the folder of the last save while that exists', async () => {
+  const suggestion = (): Promise<unknown> => save('ring.png', []).then(() => dialogs[0]?.defaultPath)
+  expect(await suggestion()).toBe(join(home, 'downloads', 'ring.png'))
+  mkdirSync(join(home, 'course'))
+  await save('node.py', ['course/mine'])
+  expect(await suggestion()).toBe(join(home, 'course', 'ring.png'))
+  rmSync(join(home, 'course'), { recursive: true })
+  expect(await suggestion()).toBe(join(home, 'downloads', 'ring.png'))
+})
