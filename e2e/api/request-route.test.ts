@@ -82,13 +82,13 @@ it('a route is drawn call by call, and names the owner only once a node has foun
 })
 
 it.each([
-  [1, /^That is its own range\.$/],
-  [2, /^The owner is its successor, so no lookup is needed\.$/],
-  [3, /^The owner is in its successor list, so no lookup is needed\.$/]
-])('a ring of %i nodes needs no lookup, and says why', async (count, why) => {
+  [1, / owns missing\.$/],
+  [2, / needs no lookup: the owner is its successor\.$/],
+  [3, / needs no lookup: the owner is in its successor list\.$/]
+])('a ring of %i nodes needs no lookup, and says why', async (count, what) => {
   const { lab, view, originOf } = await started(count, { replicas: 1 })
   const lookup = await ok(lab, 'key.get', { key: 'missing', from: originOf('missing') })
-  expect(routeSteps(lookup, view())[1]!.why).toMatch(why)
+  expect(routeSteps(lookup, view())[1]!.what).toMatch(what)
 })
 
 it('in slow motion, the messages carry the route that the origin reports afterwards', async () => {

@@ -68,6 +68,11 @@ test(JOURNEY, { tag: '@ci' }, async ({ page }) => {
     await expect(screen.getByTestId('step-position')).toContainText(/\b2 of \d/)
     await walkthrough.getByRole('button', { name: 'Skip to live' }).tap()
 
+    // The viewer's ring draws the presenter's request, although the viewer sent none.
+    await presenter.request('Put', 'watermelon', { value: 'green' })
+    await expect(screen.getByTestId('stored-key').locator('.entering')).toHaveCount(3)
+    await expect(phone.outcome).toContainText('watermelon was stored')
+
     await screen.getByRole('form', { name: 'Lookup' }).getByLabel('Key').fill('only-on-this-phone')
     await phone.button('Look up').tap()
     await expect(phone.inspector).toContainText('lookup only-on-this-phone')

@@ -5,6 +5,8 @@ import { VirtualLab } from '../../src/main/lab/virtual-lab'
 import { narrate } from '../../src/renderer/features/slow-motion/live-words'
 import { classifiedFlights } from '../../src/renderer/state/stage/flights'
 import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
+import { followedRequest, liveStep } from '../../src/renderer/state/stage/route-steps'
+import type { RequestProgress } from '../../src/shared/request-path'
 import { leaderOf } from '../../src/shared/services/raft-members'
 import { idOf, RING_8 } from '../window/ring'
 
@@ -21,12 +23,15 @@ async function watch({ showsRaft = false, prepare = async () => {} } = {}) {
   await lab.time.pass(5000)
   const shown = { labels: new Set<string>(), headlines: '' }
   let view = EMPTY_LAB
+  let request: RequestProgress | null = null
   lab.subscribe((update) => {
     view = applyUpdate(view, update, 0).view
     const narration = showsRaft ? null : (view.clock.slow?.narration ?? null)
     const flights = classifiedFlights(view, narration, showsRaft)
     for (const { label } of flights) if (label !== null) shown.labels.add(label.replace(/\b[\da-f]{4}\b/, 'N'))
-    const line = `${narrate(view, narration, flights, showsRaft)?.caption[0] ?? ''}\n`
+    request = followedRequest(view, request)
+    const step = request === null ? null : liveStep(request, view)
+    const line = `${narrate(view, narration, flights, showsRaft, step)?.caption[0] ?? ''}\n`
     if (!shown.headlines.endsWith(line)) shown.headlines += line
   })
   await ok(lab, 'clock.slow', { automatic: true, paced: !showsRaft })
@@ -50,7 +55,7 @@ test('a put during a join is labelled and narrated', async () => {
   await lab.time.pass(3000)
   await ok(lab, 'key.put', PUT)
   await untilRealTime()
-  expect(shown.headlines).toMatch(/sends the write to[^]*replies to 0a1f[^]*7000 now owns/)
+  expect(shown.headlines).toMatch(/0a1f needs no lookup[^]*stores a, and copies it[^]*replies to 0a1f[^]*7000 now owns/)
 })
 
 test('a dropped message of a request is said to be lost', async () => {
@@ -60,7 +65,7 @@ test('a dropped message of a request is said to be lost', async () => {
   await until(() => write() !== undefined)
   await ok(lab, 'clock.decide', { flight: write()!.flight, decision: 'drop' })
   await put
-  expect(shown.headlines).toMatch(/sends the write to[^]*The message is lost[^]*sends the write to/)
+  expect(shown.headlines).toMatch(/needs no lookup[^]*The message is lost[^]*0a1f sends the put to/)
 })
 
 test('a Raft election is labelled and narrated', async () => {

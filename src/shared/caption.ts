@@ -285,13 +285,13 @@ function request({ lookup }: NarrativeOf<'request'>): Words {
       nodes
     }
   }
-  const [from, time] = [nodeLabel(origin), shortTime(tookMs)]
+  const from = nodeLabel(origin)
   const why =
     path.length === 0
-      ? `${from} answered locally, in ${time}.`
+      ? `${from} answered locally, in ${shortTime(tookMs)}.`
       : isShortcut(lookup)
-        ? `${from} had the owner in its successor list, and got the answer in ${time}.`
-        : `It took ${plural(hopCount(lookup), 'hop')} from ${from}, and ${time}.`
+        ? `${from} had the owner in its successor list.`
+        : `The route from ${from} took ${plural(hopCount(lookup), 'hop')}.`
   if (result === 'not found')
     return {
       what: `${name} was not found.`,

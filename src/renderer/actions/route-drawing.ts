@@ -3,14 +3,13 @@ import type { Recorded } from '../../shared/events'
 import { clockwiseFrom } from '../../shared/ids'
 import type { LookupView } from '../../shared/model'
 import type { RequestProgress } from '../../shared/request-path'
-import type { LabView } from '../state/model/lab-view'
 import { subscribeActions } from '../state/queries/session'
 import { keyHistory } from '../state/queries/sources'
 import { subscribeTraffic } from '../state/queries/traffic'
 import { clearCaptions } from '../state/stage/narrative'
 import { routeDrawing, type Stored } from '../state/stage/route-drawing'
-import { type RouteStep, routeSteps, storedStep } from '../state/stage/route-steps'
-import { flightsOf, shownNarration } from '../state/stage/slow-motion'
+import { answerTo, followedRequest, type RouteStep, routeSteps, storedStep } from '../state/stage/route-steps'
+import { shownNarration } from '../state/stage/slow-motion'
 import { isPast, shownLab, windowStore } from '../state/window/lab'
 import { IS_VIEWER } from '../state/window/viewer'
 import type { WindowState } from '../state/window/window-state'
@@ -91,25 +90,13 @@ async function readStored(lookup: LookupView): Promise<Stored | null> {
   return stored
 }
 
-const answerTo = ({ trace }: Pick<RequestProgress, 'trace'>, { lookups }: LabView): LookupView | undefined =>
-  lookups.findLast((lookup) => lookup.trace === trace)
-
 const showRoute = (shownLookup: LookupView): void => windowStore.update((state) => ({ ...state, shownLookup }))
-
-/** The newest request among the messages in flight, or else the one that was followed, until it is answered. */
-function progressOf(state: WindowState, before: RequestProgress | null): RequestProgress | null {
-  const lab = shownLab(state)
-  if (lab.clock.slow === undefined) return null
-  const isRunning = ({ trace }: RequestProgress): boolean =>
-    (isPast(state) || trace !== answeredTrace) && answerTo({ trace }, lab) === undefined
-  const held = before === null || isPast(state) ? [] : [before]
-  const all = [...held, ...flightsOf(lab).flatMap(({ progress }) => progress ?? [])].filter(isRunning)
-  return all.reduce<RequestProgress | null>((best, one) => (best && best.sinceMs > one.sinceMs ? best : one), null)
-}
 
 function onStateChange(before: WindowState, state: WindowState): void {
   const followed = routeDrawing.get().progress
-  const progress = progressOf(state, followed)
+  const newest = followedRequest(shownLab(state), isPast(state) ? null : followed)
+  // The reply can overtake the last messages and the answer's event.
+  const progress = newest?.trace === answeredTrace && !isPast(state) ? null : newest
   followedTrace = progress?.trace ?? followedTrace
   showProgress(progress)
   // The answer's event can come before the reply, and neither an older route nor its caption may show in between.

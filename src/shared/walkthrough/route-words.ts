@@ -139,14 +139,13 @@ export function ownerWords(route: Route, naming: Naming, successor: Id | undefin
   const isKnown = isListed(route, naming)
   const relation =
     successor === owner ? 'its successor' : isKnown ? 'in its successor list' : 'its first live successor'
-  const why =
-    by === owner
-      ? 'That is its own range.'
-      : isKnown && earlier.length === 0
-        ? `The owner is ${relation}, so no lookup is needed.`
-        : `${name} is ${relation}, so the lookup ends here.`
+  const title = 'The owner is found'
+  // A narrow caption shows only `what`, which must still explain the shortcut.
+  if (isKnown && by !== owner && earlier.length === 0)
+    return { title, what: `${me} needs no lookup: the owner is ${relation}.`, why: `It sees that ${reason}.` }
+  const why = by === owner ? 'That is its own range.' : `${name} is ${relation}, so the lookup ends here.`
   const reply = by === route.origin ? '' : `, and names ${name} as the owner`
-  return { title: 'The owner is found', what: `${me} sees that ${reason}${reply}.`, why }
+  return { title, what: `${me} sees that ${reason}${reply}.`, why }
 }
 
 /** `server` stores a put or a delete, and copies it to `peers`. */

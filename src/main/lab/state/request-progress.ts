@@ -119,9 +119,15 @@ function afterCall(followed: Followed, flight: FlightView, nodes: Nodes): Reques
   const isRoute = method === 'route'
   // The owner has asked for the same write again, with a ticket.
   if (!isRoute && progress.stage === 'reply' && last?.to === to) return { ...progress, stage: 'call', path }
+  // An origin that is named as the owner calls itself without a message, and may redirect itself.
+  const toSelf = offered.find((one) => one.to === progress.origin && !isRouting(one))
+  if (toSelf !== undefined) {
+    path.push(toSelf)
+    followed.offered = isRoute ? [] : [pointer(progress.origin, to, 'predecessor')]
+  }
   const leadsThere = (hop: Hop): boolean => hop.to === to && isRouting(hop) === isRoute
   const origin = nodes.get(progress.origin)
-  const known = offered.find(leadsThere) ?? (isRoute ? path.find(leadsThere) : undefined)
+  const known = followed.offered.find(leadsThere) ?? (isRoute ? path.find(leadsThere) : undefined)
   const hop = known ?? ownPointer(progress.origin, to, isRoute, origin)
   const listed = [progress.origin, ...(origin?.successors ?? [])]
   const start = known === undefined ? (listed[listed.indexOf(to) - 1] ?? null) : progress.predecessor

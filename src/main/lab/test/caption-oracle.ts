@@ -207,15 +207,15 @@ const REQUESTS: readonly Rule[] = [
   [`Its owner, ${NODE}, has no such key`, (f, who) => who === f.ownerOf(f.scene.lookup?.key ?? '')],
   [`${NODE} answered locally, in .*s`, (f, who) => f.node(who)?.id === f.scene.lookup?.origin],
   [
-    `${NODE} had the owner in its successor list, and got the answer in .*s`,
+    `${NODE} had the owner in its successor list`,
     (f, who) => {
       const { origin, owner, hops } = f.scene.lookup!
       return f.node(who)?.id === origin && hops === 0 && f.node(who)?.successors.includes(owner!) === true
     }
   ],
   [
-    `It took (\\d+) hops? from ${NODE}, and .*s`,
-    (f, n, who) => Number(n) === f.scene.lookup?.hops && f.node(who)?.id === f.scene.lookup.origin
+    `The route from ${NODE} took (\\d+) hops?`,
+    (f, who, n) => Number(n) === f.scene.lookup?.hops && f.node(who)?.id === f.scene.lookup.origin
   ],
   ['The reply waited for 2 of 3 copies', (f) => f.scene.now.settings.replicas === 3],
   [`(?:Get|Put) ${KEY} stopped at ${NODE}`, (f, _, who) => f.scene.lookup?.ok === false && !f.isCutOff(who)],

@@ -21,11 +21,12 @@ export function narrate(
   narration: Narration | null,
   flights: readonly ShownFlight[],
   showsRaft: boolean,
-  routeStep: RouteStep | null = null
+  routeStep: RouteStep | null
 ): LiveWords | null {
   // A request can wait for the very repair that the narration is about.
-  const isInFlight = narration === null || flights.some(({ message }) => message.progress !== undefined)
-  if (routeStep !== null && isInFlight && !showsRaft) return requestWords(routeStep, lab, narration !== null)
+  const isFollowed = narration === null || flights.some(({ message }) => message.progress !== undefined)
+  if (routeStep !== null && isFollowed && !showsRaft)
+    return { caption: requestCaption(routeStep, flights, lab), isOfMessage: narration !== null }
   const [step] = flights.flatMap((flight) =>
     narration?.drawn.includes(flight.message.flight) === true ? [] : (stepOf(flight, lab) ?? [])
   )
@@ -37,11 +38,14 @@ export function narrate(
 }
 
 /** The lab knows before the origin does that a call will get no answer. */
-function requestWords({ what, why, route }: RouteStep, lab: LabView, isOfMessage: boolean): LiveWords {
-  const callee = route.path.at(-1)?.to ?? route.origin
-  const state = route.result === '' ? lab.byId.get(callee)?.state : undefined
-  const isDown = state === 'crashed' || state === 'left' || state === 'hung'
-  return { caption: [what, isDown ? `But ${nodeLabel(callee)} ${unreachable(lab, callee)}.` : why], isOfMessage }
+function requestCaption({ what, why, awaited }: RouteStep, flights: readonly ShownFlight[], lab: LabView): Caption {
+  const own = flights.filter(({ message }) => message.progress !== undefined)
+  const dropped = own.length === 0 && lab.clock.slow !== undefined ? dropState(lab) : null
+  if (dropped !== null) return [dropped, '']
+  if (awaited === undefined) return [what, why]
+  const isDown = ['crashed', 'left', 'hung'].includes(lab.byId.get(awaited)?.state ?? '')
+  const isLost = own.some((flight) => flight.isLost && flight.message.to === awaited)
+  return [what, isDown || isLost ? `But ${nodeLabel(awaited)} ${unreachable(lab, awaited)}.` : why]
 }
 
 function outstanding(narration: Narration): string {

@@ -6,7 +6,7 @@ import { keyText } from '../../../shared/key-text'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
 import { diamondPath, trimmedArc } from '../geometry/arcs'
-import { alongChord, arrowChord, type Chord, chordBetween, trimmedChord } from '../geometry/chords'
+import { alongChord, arrowChord, type Chord, chordBetween, chordLength, trimmedChord } from '../geometry/chords'
 import { placeOnChords } from '../geometry/pills'
 import { distanceBetween, type Point, pointAt, px } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
@@ -54,11 +54,12 @@ export function hopFigures(ring: PlacedRing<Marked | 'lookup' | 'routeStep' | 's
   const numbers = hopNumbers(lookup)
   const drawn = lookup.path.flatMap((hop, index) => {
     const chord = hopChord(ring, hop)
-    const isCurrent = index === lookup.path.length - 1 && routeStep?.pointer !== undefined
+    if (chord === null) return []
+    const hasName = index === lookup.path.length - 1 && routeStep?.pointer !== undefined && fitsOn(chord, hop)
     // The time of the call to the owner would cover the owner's copy of the key.
     const hasTime = !isCrowded && (stored === null || index < lookup.path.length - 1)
-    const words = routeStep !== null ? (isCurrent ? pointerName(hop) : '') : hasTime ? hopText(hop) : ''
-    return chord === null ? [] : [{ hop, chord, index, label: { number: numbers[index] ?? null, words, ok: hop.ok } }]
+    const words = routeStep !== null ? (hasName ? pointerName(hop) : '') : hasTime ? hopText(hop) : ''
+    return [{ hop, chord, index, label: { number: numbers[index] ?? null, words, ok: hop.ok } }]
   })
   const points = placeOnChords(
     drawn.map((entry) => entry.chord),
@@ -109,6 +110,10 @@ export const hopText = (hop: Hop): string => (hop.ok ? millis(hop.tookMs) : 'no 
 
 /** While a route is drawn, the newest hop says which kind of pointer it follows. */
 const pointerName = (hop: Hop): string => (!hop.ok ? hopText(hop) : hop.via === 'finger' ? 'finger' : 'successor list')
+
+/** On a short arrow, the name would cover the arrow and its nodes. */
+const fitsOn = (chord: Chord, hop: Hop): boolean =>
+  chordLength(chord) > pillWidth({ number: 1, words: pointerName(hop), ok: true }) + 2 * HEAD
 
 /** What a pill shows. A call that is not a hop has no number. */
 interface HopLabel {

@@ -27,6 +27,8 @@ export interface RouteStep extends Pick<Scene, 'fingers' | 'pointer' | 'messages
   readonly why: string
   /** The route so far. */
   readonly route: LookupView
+  /** In slow motion, the node whose reply the origin waits for. */
+  readonly awaited?: Id
 }
 
 /** The ring as it was when the request ran. */
@@ -100,6 +102,18 @@ export function storedStep(lookup: LookupView, server: Id, peers: readonly Id[])
   return { id: 'replicas', what, why: lookup.op === 'put' ? acknowledgement(lookup) : '', route: lookup }
 }
 
+/** The answer to a request in slow motion, once the lab has reported it. */
+export const answerTo = ({ trace }: RequestProgress, { lookups }: LabView): LookupView | undefined =>
+  lookups.findLast((lookup) => lookup.trace === trace)
+
+/** The newest request in slow motion that has no answer yet. `before` stays while none of its messages is in flight. */
+export function followedRequest(lab: LabView, before: RequestProgress | null): RequestProgress | null {
+  if (lab.clock.slow === undefined) return null
+  return [...(before === null ? [] : [before]), ...(lab.flights ?? []).flatMap(({ progress }) => progress ?? [])]
+    .filter((progress) => answerTo(progress, lab) === undefined)
+    .reduce<RequestProgress | null>((best, one) => (best !== null && best.sinceMs > one.sinceMs ? best : one), null)
+}
+
 /** The step that a request in slow motion has reached. Its messages are in flight, so the step draws none. */
 export function liveStep(progress: RequestProgress, ring: RouteRing): RouteStep {
   const { stage, path, origin, replicas } = progress
@@ -118,10 +132,12 @@ export function liveStep(progress: RequestProgress, ring: RouteRing): RouteStep 
     case 'reply':
       return stepSaying(`${nodeLabel(server)} replies to ${nodeLabel(origin)}.`)
     case 'named':
-    case 'call':
+    case 'call': {
       // No reply has named an owner that the origin knows by itself.
-      if (naming !== null && (stage === 'named' || naming.by === origin)) return ownerStep(route, index, naming, ring)
-      return callStep(route, index, ring)
+      const isNaming = naming !== null && (stage === 'named' || naming.by === origin)
+      const step = isNaming ? ownerStep(route, index, naming, ring) : callStep(route, index, ring)
+      return stage === 'call' ? { ...step, awaited: (path[index] as Hop).to } : step
+    }
   }
 }
 
