@@ -91,6 +91,16 @@ it.each([
   expect(routeSteps(lookup, view())[1]!.what).toMatch(what)
 })
 
+it('the route of a student’s program is drawn without the reasons of the lab’s own protocol', async () => {
+  const { lab, view, originOf } = await started(16)
+  const lookup = await ok(lab, 'key.lookup', { key: 'watermelon', from: originOf('watermelon') })
+  const steps = routeSteps(lookup, { ...view(), settings: { ...view().settings, program: true } })
+  expect(steps.map(({ what }) => what)).toEqual(
+    lookup.path.map(({ from, to }) => `${nodeLabel(from)} sends a message to ${nodeLabel(to)}.`)
+  )
+  expect(steps.length).toBeGreaterThan(0)
+})
+
 it('in slow motion, the messages carry the route that the origin reports afterwards', async () => {
   const { lab, nodes, view, progress } = await started(16)
   await ok(lab, 'clock.slow', { messageMs: 100 })

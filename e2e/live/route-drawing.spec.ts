@@ -83,6 +83,17 @@ test.describe('at the slowest speed', () => {
     await win.button('Add node').click()
     expect(await stepOf(win).count()).toBe(0)
   })
+
+  test('a request during a join is narrated, and its route keeps out of the close-up', async ({ win, page }) => {
+    await win.button('Add node').click()
+    await expect(page.getByTestId('live-close-up')).toBeVisible()
+    await win.request('Get', 'missing')
+    await expect(win.outcome).toContainText('before missing')
+    await expect(page.getByTestId('live-close-up')).toBeVisible()
+    expect(await win.ring.locator('[data-hop]').count()).toBe(0)
+    await win.button(/^Skip/).click()
+    await expect(win.inspector).toContainText('no copy of missing')
+  })
 })
 
 test.describe('with slow motion off', () => {
