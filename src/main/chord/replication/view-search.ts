@@ -18,7 +18,7 @@ import { textOf, type View } from './view'
 
 /** How many nodes a search finds by following ring pointers. Their suspects come on top. */
 const MAX_NEIGHBOURS = 32
-/** How many addresses a search contacts in all. */
+/** How many addresses a search contacts in all. Any further node counts as silent. */
 const MAX_CONTACTS = 256
 /** How often a search queries a node. It needs an answer from every one, so on lossy links one attempt would never do. */
 const ATTEMPTS = 4
@@ -118,7 +118,11 @@ class Search {
     const { self, peers } = this.#deps
     const name = `${node.id} ${node.address}`
     if (node.id === self.id || node.address === '' || !peers.isGenuine(node)) return false
-    if (this.#contacted.has(name) || this.#contacted.size === MAX_CONTACTS) return false
+    if (this.#contacted.has(name)) return false
+    if (this.#contacted.size === MAX_CONTACTS) {
+      this.#silent.set(node.id, { id: node.id, address: node.address })
+      return false
+    }
     this.#contacted.add(name)
     return true
   }

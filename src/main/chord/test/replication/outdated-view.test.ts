@@ -210,3 +210,19 @@ test('the survivor of a view recovers its range although one call in ten is lost
   await until(ring, () => m.coordinates(ring.hash(KEY)), 15_000)
   expect(await all.read(m)).toBe('old')
 })
+
+test('a survivor waits for the nodes that exceed the limit of its search', async () => {
+  const { ring, c, p, m, reader } = await setting()
+  // All their ports are closed, but the search cannot try so many.
+  const named = Array.from({ length: 300 }, (_, i) => ({ id: ring.hash(`closed-${i}`), address: `closed-${i}` }))
+  ring.network.serve(reader.self.address, {
+    handle: async (method, request, timeoutMs) => {
+      const reply = await reader.handle(method, request, timeoutMs)
+      return method === 'viewsOf' ? { ...reply, hasSilent: true, silent: named } : reply
+    }
+  })
+  for (const node of [p, m]) ring.crash(node)
+  await ring.clock.run(3000)
+  expect(awaited(c)).toContain(named.at(-1)?.id)
+  expect(lossyViews(ring)).toEqual([])
+})
