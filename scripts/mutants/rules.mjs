@@ -61,8 +61,8 @@ export const RULES = [
   ),
   rule(
     'survivors wait for silent nodes before they decide without a majority',
-    'replication/view-change.ts',
-    "if (isMajority(this.view, dead)) return 'all'",
+    'replication/recovery-steps.ts',
+    "if (isMajority(view, dead)) return 'all'",
     ''
   )
 ]

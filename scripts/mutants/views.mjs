@@ -135,17 +135,17 @@ export const VIEWS = [
       'replication/view-change-steps'
     ]
   ]),
-  ...rowsOf('replication/takeover.ts', [
+  ...rowsOf('replication/takeover-queries.ts', [
     [
       'a node that restarts a lost range claims arcs of other owners',
-      'for (const arc of arcs) this.#claim(arc, one.view)',
-      'this.#claim(one, one.view)',
+      'common(one, this.#range.arc)',
+      '[one]',
       'test/replication/versions'
     ],
     [
       'a range is restarted while a silent node may know a newer view',
-      'return search.search(view)',
-      'return true',
+      'else if (!(await search.search(view))) return false',
+      '',
       'test/replication/outdated-view'
     ],
     [
@@ -153,7 +153,9 @@ export const VIEWS = [
       'await this.#queryNextHolders(one)',
       '',
       'replication/takeover'
-    ],
+    ]
+  ]),
+  ...rowsOf('replication/takeover.ts', [
     [
       'a range is restarted below the versions that its members issued',
       'unknownPast(clock.wall(), Math.max(before?.floorMs ?? 0, replica.ceilingMs))',

@@ -1,4 +1,4 @@
-/** Follows ring pointers from node to node, for a node that looks for the holder of its range (takeover.ts). */
+/** Follows ring pointers from node to node, for a node that looks for the holder of its range (takeover-queries.ts). */
 import type { Id } from '../../../shared/ids'
 import type { NodeRef } from '../../../shared/model'
 import type { Arc } from '../arcs'

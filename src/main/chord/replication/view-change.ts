@@ -2,24 +2,16 @@
 import type { Id } from '../../../shared/ids'
 import { violated } from '../assert'
 import { ChordError } from '../errors'
-import type { Incarnation } from '../incarnation'
 import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'
 import type { Clock } from '../ports'
 import { detach, withTimeout, pause } from '../timers'
-import {
-  begin,
-  type ViewChangeState,
-  type ChangeEffect,
-  type ChangeInput,
-  isMajority,
-  lacksMajority,
-  step
-} from './view-change-steps'
+import { begin, type ViewChangeState, type ChangeEffect, type ChangeInput, step } from './view-change-steps'
 import type { ForeignExport } from './foreign-export'
 import { brokenByProposal } from './invariants'
 import type { MemberLiveness } from './member-liveness'
 import { anyAcceptorOf, tiedTo, type Ballot, unknownAfter } from './acceptor-steps'
 import { discoverViews, hasMergeFailed, type ViewDiscoveryDeps } from './view-discovery'
+import { type Discovery, discoveryFor } from './recovery-steps'
 import type { Suspects } from './suspects'
 import type { ViewSearch } from './view-search'
 import type { AntiEntropy } from './anti-entropy'
@@ -112,9 +104,6 @@ export class ViewChange {
   }
 }
 
-/** Which nodes are asked for newer views before a decision: none, the neighbours that answer, or all (view-search.ts). */
-type Discovery = 'none' | 'neighbours' | 'all'
-
 /** One attempt at a view change, with one ballot. */
 class Run {
   readonly view: View
@@ -180,19 +169,10 @@ class Run {
 
   checkDeadMembers(): void {
     const dead = this.#others.filter((one) => this.#deps.liveness.isDead(one))
-    const needed = this.#discoveryFor([...dead, ...this.#state.dead])
+    const needed = discoveryFor(this.view, [...dead, ...this.#state.dead])
     if (needed !== 'none' && needed !== this.#discovery && this.#discovery !== 'all')
       return detach(this.#deps.clock, this.#discoverBeforeDeciding(needed))
     for (const one of dead) this.#apply({ type: 'dead', incarnation: one })
-  }
-
-  /**
-   * A dead majority may have chosen a view that no survivor heard of. If just half are dead, a survivor took part in
-   * every majority, and the others can have decided only by taking the survivors for dead.
-   */
-  #discoveryFor(dead: readonly Incarnation[]): Discovery {
-    if (isMajority(this.view, dead)) return 'all'
-    return lacksMajority(this.view, dead) ? 'neighbours' : 'none'
   }
 
   async #discoverBeforeDeciding(discovery: Discovery): Promise<void> {
