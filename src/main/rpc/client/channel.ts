@@ -15,6 +15,10 @@ const CLIENT_OPTIONS: ChannelOptions = {
   // The whole process shares a connection and its back-off, so one failed dial must not delay other callers.
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1000,
+  // A new client must not inherit a connection that has stopped answering.
+  'grpc.use_local_subchannel_pool': 1,
+  // A node may return under its name at another IP address. The default is 30 s.
+  'grpc.dns_min_time_between_resolutions_ms': 1000,
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
   'grpc.max_send_message_length': MAX_MESSAGE_BYTES
 }
@@ -35,13 +39,15 @@ export interface SharedClient {
 
 const shared = new Map<string, { client: Client; users: number }>()
 
+const keyOf = (address: string, credentials: Credentials): string => `${credentials.key} ${address}`
+
 /**
  * Returns a client for `address` that connects on its first call. Creating one costs as much as the rest of a link, so
  * all nodes of a process share it. The last release closes it, because it would keep dialling a dead peer.
  */
 export function sharedClientTo(address: string, credentials = Credentials.none): SharedClient {
   checkAddress(address)
-  const key = `${credentials.key} ${address}`
+  const key = keyOf(address, credentials)
   const one = shared.get(key) ?? { client: clientTo(address, credentials), users: 0 }
   shared.set(key, one)
   one.users++
@@ -50,10 +56,15 @@ export function sharedClientTo(address: string, credentials = Credentials.none):
     if (released) return
     released = true
     if (--one.users > 0) return
-    shared.delete(key)
+    if (shared.get(key) === one) shared.delete(key)
     one.client.close()
   }
   return { client: one.client, release }
+}
+
+/** Leaves the shared client for `address` to its current users, so that the next user gets a new connection. */
+export function stopSharing(address: string, credentials = Credentials.none): void {
+  shared.delete(keyOf(address, credentials))
 }
 
 /** Returns an unshared client for `address` that connects on its first call. */

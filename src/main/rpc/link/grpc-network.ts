@@ -1,6 +1,7 @@
 /** The real network: gRPC over TCP. */
 import { randomBytes } from 'node:crypto'
 import { REAL_TIME } from '../../util/timers'
+import { stopSharing } from '../client/channel'
 import { reservePort } from '../server/reserve-port'
 import { RingServer } from '../server/server'
 import { flusher } from './flush-soon'
@@ -14,6 +15,7 @@ export const GRPC_NETWORK: Network = {
   listen: (options) => RingServer.bind(options),
   reserve: reservePort,
   dial: dialStream,
+  reconnect: stopSharing,
   probe: probeAddress,
   newNonce: () => randomBytes(NONCE_BYTES).toString('base64url'),
   flushSoon: flusher(REAL_TIME)

@@ -80,7 +80,11 @@ function greet(
       settle()
     }
     const fail = (error: ChordError): void => finish(() => reject(error))
-    const late = (): void => fail(new ChordError('timeout', 'no hello in time'))
+    const late = (): void => {
+      // Overlapping questions would otherwise keep a dead connection in use.
+      network.reconnect?.(peer.address, credentials)
+      fail(new ChordError('timeout', 'no hello in time'))
+    }
     const message = (bytes: Buffer): void => {
       try {
         reader.each(bytes, ({ kind, hello }) => {

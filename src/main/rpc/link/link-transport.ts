@@ -1,4 +1,4 @@
-/** The Transport of a lab node: one link per peer, opened on first use and closed when idle. */
+/** The Transport of a lab node: one link per peer, opened on first use, and closed when idle or silent. */
 import type { Id, IdSpace } from '../../../shared/ids'
 import { HALF_MESSAGE_TIMEOUT_MS, MAX_LINKS, READ_TIMEOUT_MS } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
@@ -47,6 +47,8 @@ export interface LinkTransportOptions {
 
 /** How long `close` waits for peers to acknowledge the end of a link. */
 const CLOSE_GRACE_MS = 200
+/** A link is replaced after this long without an answer. That leaves TCP time for three attempts to connect. */
+const SILENT_MS = 5000
 
 /**
  * Keeps one link per pair of nodes: the first caller dials, and the other end calls back over the same link. If both
@@ -305,6 +307,22 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
 
   late(peer: NodeRef, tookMs: number): void {
     for (const listener of this.#lateListeners) listener(peer, tookMs)
+  }
+
+  /**
+   * A lost machine closes no connection, and TCP retries for minutes, while the peer may be back under its name at
+   * another IP address. So new calls use a new connection. Pending calls time out as usual: this proves no death.
+   */
+  silent(link: Link, forMs: number): void {
+    if (forMs < SILENT_MS || this.network.reconnect === undefined) return
+    if (link.goodbyeAtMs === null) {
+      this.network.reconnect(link.peer!.address, this.credentials)
+      link.sendGoodbye()
+    }
+    if (!link.idle) return
+    // The failure detector has already seen the timeouts, so the end of the link is no news to it.
+    link.open = false
+    this.abort(link, lost(link))
   }
 
   retired(link: Link): void {

@@ -37,6 +37,8 @@ export interface LinkOwner {
   opened(link: Link): void
   /** Whether this node dialled `by` on a link with this nonce. */
   vouches(by: NodeRef, nonce: string): boolean
+  /** Reports that calls have been timing out for this long, and that the peer has sent nothing meanwhile. */
+  silent(link: Link, forMs: number): void
   /** Reports that the link takes no more requests. */
   retired(link: Link): void
   /** Whether the node that the link claims to come from confirms that it dialled. */
@@ -168,6 +170,7 @@ export class Link {
       this.#wrote()
     })
     if (this.goodbyeAtMs !== null) this.#finish()
+    if (this.#calls.silentForMs > 0) this.#owner.silent(this, this.#calls.silentForMs)
     return earliest
   }
 
@@ -191,6 +194,7 @@ export class Link {
   /** Handles a message from the peer. Throws ChordError if it is malformed; the link is then unusable. */
   receive(message: Buffer): void {
     this.lastUsedMs = this.#owner.now()
+    this.#calls.onMessage()
     this.#reader.each(message, this.#visit)
   }
 

@@ -4,13 +4,14 @@ import { afterEach, describe, expect, test, vi } from 'vitest'
 import { SPACE_160 } from '../../../shared/ids'
 import { MAX_LINK_BUFFER_BYTES } from '../../../shared/limits'
 import type { NodeRef } from '../../../shared/model'
-import type { Cancel, Handler } from '../../chord/ports'
+import type { Handler } from '../../chord/ports'
 import { FrameReader, FrameWriter, KIND } from '../wire/frames'
 import { SystemClock } from '../../host/time/system-clock'
 import { LinkTransport } from '../link/link-transport'
 import { METHODS } from '../wire/messages'
 import { asIs, LINK_PATH, rawService } from '../wire/protos'
 import { RingServer } from '../server/server'
+import { SkippedClock } from './skipped-clock'
 import { pingHandler, testNode } from './test-nodes'
 import type { TestNode } from './test-nodes'
 import { idWidth } from '../wire/protobuf'
@@ -23,38 +24,6 @@ const cleanups: (() => unknown)[] = []
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
 })
-
-/** A real clock with controllable deadlines: `skip` advances it and runs what is due. */
-class SkippedClock extends SystemClock {
-  #skippedMs = 0
-  readonly #timers = new Map<() => void, number>()
-  /** Whether only `skip` ends a deadline, so that a busy machine cannot. */
-  isManual = false
-
-  override now(): number {
-    return super.now() + this.#skippedMs
-  }
-
-  override deadline(delayMs: number, task: () => void): Cancel {
-    const cancel = super.deadline(delayMs, () => {
-      if (!this.isManual) this.#run(task)
-    })
-    this.#timers.set(task, this.now() + delayMs)
-    return () => {
-      cancel()
-      this.#timers.delete(task)
-    }
-  }
-
-  skip(ms: number): void {
-    this.#skippedMs += ms
-    for (const [task, atMs] of [...this.#timers]) if (atMs <= this.now()) this.#run(task)
-  }
-
-  #run(task: () => void): void {
-    if (this.#timers.delete(task)) task()
-  }
-}
 
 async function node(
   id: string,
