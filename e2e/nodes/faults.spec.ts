@@ -102,3 +102,21 @@ test('a held message shows in the list and on the ring, with its fields, until i
   await heldList.getByRole('button', { name: 'Deliver all' }).click()
   await lab.call('clock.set', { paused: false })
 })
+
+test.describe('with three copies', () => {
+  test.use({ seed: { ...RING_8, replicas: 3 } })
+
+  test('the list of invariants names a silent node, and declares it gone', { tag: '@ci' }, async ({ win, lab }) => {
+    const { page } = win
+    const sizes = async () => (await lab.call('lab.state', {})).nodes.map(({ views }) => views?.[0]?.members.length)
+    await expect.poll(sizes).toEqual(Array(8).fill(3))
+    await lab.call('node.hang', { node: B })
+    await win.expectIdeal(7)
+    await win.health.click()
+    await expect(page.getByTestId('silent')).toContainText(/is still silent.*declare it gone/)
+    await expectClean(win, 'a silent node')
+    await page.getByRole('button', { name: `Declare ${short(B)} gone` }).click()
+    await page.getByRole('button', { name: 'Declare gone', exact: true }).click()
+    await expect.poll(async () => (await lab.call('lab.state', {})).health.silent).toBeUndefined()
+  })
+})

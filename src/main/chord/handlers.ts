@@ -2,7 +2,6 @@
 import { exactLabel } from '../../shared/ids'
 import type { Consistency } from '../../shared/consistency'
 import type { NodeRef } from '../../shared/model'
-import { waitsText } from '../../shared/range-waits'
 import { formatVersion } from './records/records'
 import { checkExpiry, checkOperation, checkKeyAndId, checkValue } from './records/validation'
 import { ChordError } from './errors'
@@ -62,10 +61,7 @@ function requireOnRing<A, B>(
 function ringHandlers(parts: NodeParts): Pick<RpcHandlers, RingMethod> {
   const { self, life, peers, ring, fingers, lookup, membership, maintenance } = parts
   return {
-    ping: () => {
-      const { waits } = parts.ranges
-      return { node: self, life, ...(waits.length > 0 && { unserved: waitsText(waits, 'process') }) }
-    },
+    ping: () => ({ node: self, life }),
     neighbours: requireOnRing(parts, () => positionOf(parts)),
     notify: requireOnRing(parts, ({ node, life: peerLife, copies }: RequestOf<'notify'>) => {
       peers.admit(node)

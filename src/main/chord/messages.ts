@@ -141,12 +141,22 @@ export interface PushRequest {
   replaced: readonly ReplacedWrite[]
 }
 
+/** What a node's operator should know. The host adds it to the reply to a ping; see `PingResponse` in ring.proto. */
+export interface OperatorReport {
+  warning?: string | undefined
+  unserved?: string | undefined
+  silent?: SilentPeer[] | undefined
+}
+
+/** A peer that is still silent, and what to do about it. */
+export interface SilentPeer {
+  node: NodeRef
+  notice: string
+}
+
 /** Request and response of every unary method. */
 export interface Methods extends ServiceMethods {
-  ping: {
-    request: Record<string, never>
-    response: { node: NodeRef; life: string; warning?: string | undefined; unserved?: string | undefined }
-  }
+  ping: { request: Record<string, never>; response: { node: NodeRef; life: string } & OperatorReport }
   /** Returns the predecessor, successor list and served range (stabilize, join). */
   neighbours: { request: Record<string, never>; response: Neighbours }
   /** The caller may be the callee's predecessor (rectify). `copies` is as in Neighbours. */

@@ -140,6 +140,11 @@ export class ChordNode implements Handler {
     return this.#parts.ranges.waits
   }
 
+  /** The peers that do not answer, and are neither proven dead nor declared gone. */
+  get silentPeers(): readonly NodeRef[] {
+    return this.#parts.ranges.silentPeers
+  }
+
   /** Whether this node coordinates the view that covers `keyId`. */
   coordinates(keyId: Id): boolean {
     return this.#parts.ranges.coordinates(keyId)

@@ -90,8 +90,10 @@ export function makeParts(
   const membership = new Membership({ self, lookup, ring, peers, prober, clock, policy, emit, wake })
   const storage = new Storage(self.id, store, clock, emit)
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
+  const silentPeersChanged = (): void => environment.silentPeersChanged?.()
   const shared = { self, life, peers, ring, lookup, membership, storage, prober, clock, random }
-  const ranges = new RangeManager({ ...shared, check, emit, wake, tombstoneMs, maxViews, batchRecords, giveAhead })
+  const hooks = { check, emit, wake, giveAhead, silentPeersChanged }
+  const ranges = new RangeManager({ ...shared, ...hooks, tombstoneMs, maxViews, batchRecords })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })
   const routing = { policy, tracing, peers, ring, fingers, fingerInvalidation, lookup, tickets: new Tickets(clock) }

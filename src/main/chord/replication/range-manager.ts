@@ -64,6 +64,7 @@ export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   emit(event: NodeEvent): void
   /** Schedules a maintenance round soon. */
   wake(): void
+  silentPeersChanged(): void
 }
 
 export class RangeManager {
@@ -86,6 +87,7 @@ export class RangeManager {
   /** One for each view that this node coordinates. */
   #coordinators: readonly Coordinator[] = []
   #waits: readonly RangeWait[] = []
+  #silentPeers: readonly NodeRef[] = []
   #closed = false
 
   constructor(deps: RangeManagerDeps) {
@@ -203,6 +205,7 @@ export class RangeManager {
     this.#takeover.check()
     this.#notices.check()
     this.#reportWaits()
+    this.#reportSilentPeers()
     if (calm) detach(this.#deps.clock, this.#orphans.handOff())
   }
 
@@ -242,6 +245,19 @@ export class RangeManager {
     if (waits.length + this.#waits.length === 0 || JSON.stringify(waits) === JSON.stringify(this.#waits)) return
     this.#waits = waits
     emit({ type: 'waits-changed', node: self.id, waits })
+  }
+
+  /** The peers that would hold up a decision without a majority, as of the last round. */
+  get silentPeers(): readonly NodeRef[] {
+    return this.#silentPeers
+  }
+
+  #reportSilentPeers(): void {
+    const silent = this.#deps.peers.hasSilent ? this.#suspects.silent : []
+    if (silent.length + this.#silentPeers.length === 0 || JSON.stringify(silent) === JSON.stringify(this.#silentPeers))
+      return
+    this.#silentPeers = silent
+    this.#deps.silentPeersChanged()
   }
 
   #onMemberDied(): void {

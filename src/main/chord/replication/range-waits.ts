@@ -23,9 +23,7 @@ export function waitsOf(deps: RangeWaitsDeps, own: Arc, unknown: readonly Arc[])
   const { peers, search, suspects, replica } = deps
   const waits = peers.hasSilent || search.hasFoundSilent ? waitsOfViews(deps, own) : []
   if (unknown.length === 0) return waits
-  const named = [...suspects.all.filter(({ id }) => peers.isSilent(id)), ...suspects.reported].filter(
-    ({ id }) => id !== replica.incarnation.id
-  )
+  const named = [...suspects.silent, ...suspects.reported].filter(({ id }) => id !== replica.incarnation.id)
   const nodes = [...new Map(named.map((one) => [one.id, one])).values()]
   if (nodes.length > 0) for (const { start, end } of unknown) waits.push({ start, end, reason: 'newer-view', nodes })
   return waits

@@ -44,6 +44,11 @@ export class Suspects {
     return this.#suspects.sort().map((id) => this.#deps.peers.ref(id))
   }
 
+  /** The suspects that have not been heard from since they timed out. */
+  get silent(): NodeRef[] {
+    return this.all.filter(({ id }) => this.#deps.peers.isSilent(id))
+  }
+
   /** The suspects of other nodes. */
   get reported(): NodeRef[] {
     return [...this.#reports.values()].flat()

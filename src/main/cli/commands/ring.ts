@@ -42,8 +42,8 @@ export const snapshotCommand: CommandGroup = {
 }
 
 async function status(flags: TargetFlags): Promise<number> {
-  const { summary, ok, unserved, nodes } = await onTarget(flags, (target) => target.status())
-  if (flags.json === true) printJson({ ok, sentence: summary, unserved, nodes })
+  const { summary, ok, unserved, silent, nodes } = await onTarget(flags, (target) => target.status())
+  if (flags.json === true) printJson({ ok, sentence: summary, unserved, silent, nodes })
   else {
     printLine(coloured(oneLine(summary), ok ? 'green' : 'red'))
     const short = (id: string | null): string => id?.slice(0, 8) ?? '–'
@@ -63,6 +63,7 @@ async function status(flags: TargetFlags): Promise<number> {
     for (const node of nodes)
       for (const text of [node.warning, node.unserved])
         if (text !== undefined) printLine(oneLine(`${node.address}: ${text}`))
+    for (const { notice } of silent) printLine(oneLine(notice))
   }
   return ok ? EXIT.done : EXIT.failed
 }

@@ -4,6 +4,7 @@ import type { Consistency } from '../../../shared/consistency'
 import type { CommandName, Request, Responses } from '../../../shared/api/contract'
 import type { Recorded } from '../../../shared/events'
 import type { LookupView, NodeView, TaskView } from '../../../shared/model'
+import { silentText } from '../../../shared/range-waits'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import type { FoundValue, Happening, Import, RingStatus, Target, RequestRoute } from './target'
@@ -122,7 +123,11 @@ export class LabTarget implements Target {
     const { nodes, health } = await this.call('lab.state', {})
     const { level, unserved } = health
     const ok = (level === 'ideal' || level === 'none') && unserved === undefined
-    return { summary: health.sentence, ok, unserved, nodes: nodes.map(statusOf) }
+    const silent = (health.silent ?? []).map((node) => {
+      const request = `POST ${JSON.stringify({ node: node.id, confirm: true })} to ${this.#origin}/api/lab/node.declareGone`
+      return { ...node, notice: `${silentText([node], 'lab')} To do so, use the lab's window, or ${request}` }
+    })
+    return { summary: health.sentence, ok, unserved, silent, nodes: nodes.map(statusOf) }
   }
 
   async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {

@@ -5,7 +5,7 @@ import { type Id, type IdSpace, parseId } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { NodeRef, TaskView } from '../../../shared/model'
 import { plural } from '../../../shared/util/words'
-import type { Neighbours, ResponseOf } from '../../chord/messages'
+import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
 import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import { inlineReader } from '../../lab/import/reader'
@@ -18,7 +18,16 @@ import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
 import { noNode } from '../no-node'
-import type { FoundValue, Happening, Import, NodeStatusRow, RingStatus, Target, RequestRoute } from './target'
+import type {
+  FoundValue,
+  Happening,
+  Import,
+  NodeStatusRow,
+  RingStatus,
+  SilentNode,
+  Target,
+  RequestRoute
+} from './target'
 
 /** Nodes queried in parallel while walking the ring. */
 const AT_ONCE = 16
@@ -116,14 +125,17 @@ export class NodeTarget implements Target {
   }
 
   async status(): Promise<RingStatus> {
-    const seen = await this.#walk()
+    const { seen, reported } = await this.#walk()
     const nodes = [...seen.values()].sort((a, b) => (a.id < b.id ? -1 : 1))
     const live = nodes.filter((node) => node.state !== 'silent')
     const closed = live.filter((node) => node.state === 'refuses').length
     const wrong = live.filter(
       ({ state, successor }, i) => state !== 'refuses' && successor !== live[(i + 1) % live.length]?.id
     )
-    const silent = nodes.length - live.length
+    const unanswered = nodes.length - live.length
+    // A node that was replaced at another address stays silent at the old one.
+    const silent = reported.filter(({ id }) => !live.some((node) => node.id === id))
+    const unlisted = silent.filter(({ id }) => !seen.has(id)).length
     const torusNodes = live.filter((node) => node.state === 'torus').length
     const warned = live.filter((node) => node.warning !== undefined).length
     const isWaiting = live.some((node) => node.unserved !== undefined)
@@ -131,15 +143,16 @@ export class NodeTarget implements Target {
       plural(live.length, 'node'),
       ...(isWaiting ? ['not all ranges are served'] : []),
       wrong.length === 0 ? 'each names the next as its successor' : `${wrong.length} with a wrong successor`,
-      ...(silent > 0 ? [`${silent} named by others ${silent === 1 ? 'does' : 'do'} not answer`] : []),
+      ...(unanswered > 0 ? [`${unanswered} named by others ${unanswered === 1 ? 'does' : 'do'} not answer`] : []),
+      ...(unlisted > 0 ? [`${unlisted} still silent`] : []),
       ...(warned > 0 ? [`${warned} may be apart from ${warned === 1 ? 'its' : 'their'} ring`] : []),
       ...(closed > 0 ? [`${closed} of them ${closed === 1 ? 'refuses' : 'refuse'} to answer`] : []),
       ...(torusNodes > 0
         ? [`${torusNodes} of Torus: no guarantee holds for the keys that ${torusNodes === 1 ? 'it owns' : 'they own'}`]
         : [])
     ]
-    const ok = wrong.length === 0 && silent === 0 && warned === 0 && !isWaiting
-    return { summary: parts.join(' · '), ok, nodes }
+    const ok = wrong.length === 0 && unanswered === 0 && warned === 0 && !isWaiting
+    return { summary: parts.join(' · '), ok, silent, nodes }
   }
 
   async watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void> {
@@ -160,12 +173,13 @@ export class NodeTarget implements Target {
     this.#client.close()
   }
 
-  /** Finds every node that is reachable through neighbour pointers from this one. */
-  async #walk(): Promise<Map<Id, NodeStatusRow>> {
+  /** Finds every node that is reachable through neighbour pointers from this one, and their silent peers. */
+  async #walk(): Promise<{ seen: Map<Id, NodeStatusRow>; reported: SilentNode[] }> {
     const seen = new Map<Id, NodeStatusRow>()
     const first = await this.#client.neighbours()
     const pong = await this.#client.ping()
     seen.set(first.node.id, statusOf({ ...first, node: { ...first.node, address: this.#client.address } }, pong))
+    const reported = [...(pong.silent ?? [])]
     let named = refsIn(first)
     while (named.length > 0 && seen.size < MAX_NODES) {
       const fresh = new Map(named.filter((ref) => !seen.has(ref.id)).map((ref) => [ref.id, ref]))
@@ -173,16 +187,18 @@ export class NodeTarget implements Target {
       const refs = [...fresh.values()]
       for (let at = 0; at < refs.length; at += AT_ONCE) {
         const answers = await Promise.all(refs.slice(at, at + AT_ONCE).map((ref) => this.#queryNode(ref)))
-        for (const { status, refs: more } of answers) {
+        for (const { status, refs: more, silent = [] } of answers) {
           seen.set(status.id, status)
           named.push(...more)
+          reported.push(...silent)
         }
       }
     }
-    return seen
+    const distinct = new Map(reported.map(({ node, notice }) => [node.id, { ...node, notice }]))
+    return { seen, reported: [...distinct.values()] }
   }
 
-  async #queryNode(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
+  async #queryNode(ref: NodeRef): Promise<Queried> {
     const client = new RingClient(ref.address, {
       space: this.#space,
       timeoutMs: 2000,
@@ -191,7 +207,8 @@ export class NodeTarget implements Target {
     try {
       const answer = await client.neighbours()
       if (answer.node.id !== ref.id) throw new ChordError('unavailable', `another node answers at ${ref.address}`)
-      return { status: statusOf(answer, await client.ping()), refs: refsIn(answer) }
+      const pong = await client.ping()
+      return { status: statusOf(answer, pong), refs: refsIn(answer), silent: pong.silent }
     } catch (cause) {
       if (noNode(ChordError.from(cause)).kind !== 'refuses') return this.#queryTorusNode(ref)
       return { status: { ...ref, state: 'refuses', ...UNKNOWN }, refs: [] }
@@ -201,7 +218,7 @@ export class NodeTarget implements Target {
   }
 
   /** A node that does not answer our protocol may be a Torus node. */
-  async #queryTorusNode(ref: NodeRef): Promise<{ status: NodeStatusRow; refs: NodeRef[] }> {
+  async #queryTorusNode(ref: NodeRef): Promise<Queried> {
     const client = new TorusClient(this.#credentials.token)
     // The user chose this ring, so allow whatever networks its nodes are in.
     allowNetworkOf(parseAddress(ref.address)?.host ?? ref.address)
@@ -216,6 +233,13 @@ export class NodeTarget implements Target {
       client.close()
     }
   }
+}
+
+/** One node's row, its neighbours and its silent peers. */
+interface Queried {
+  readonly status: NodeStatusRow
+  readonly refs: NodeRef[]
+  readonly silent?: SilentPeer[] | undefined
 }
 
 function refsIn({ predecessor, successors }: Neighbours): NodeRef[] {

@@ -38,12 +38,20 @@ export interface NodeStatusRow {
   readonly unserved?: string
 }
 
+/** A node that does not answer, and is neither proven dead nor declared gone. */
+export interface SilentNode extends NodeRef {
+  /** What it would block, and how to declare it gone. */
+  readonly notice: string
+}
+
 export interface RingStatus {
   /** The lab's health summary or, if the target is a node, a summary of the ring's pointers. */
   readonly summary: string
   readonly ok: boolean
   /** The same as a node's `unserved`, for a whole lab. */
   readonly unserved?: string | undefined
+  /** The nodes that are still silent. They do not affect `ok` while no range waits for them. */
+  readonly silent: readonly SilentNode[]
   readonly nodes: readonly NodeStatusRow[]
 }
 

@@ -56,6 +56,22 @@ test('status and the log name the hung node that the ranges wait for', async () 
   await vi.waitFor(() => expect(log()).toContain('No range waits for a silent node any more.'))
 })
 
+test('status mentions a node that is still silent, exits with 0, and says how to declare it gone', async () => {
+  const lab = inlineLab({ replicas: 3, stabilizeIntervalMs: 200 })
+  onTestFinished(() => lab.close())
+  await ok(lab, 'lab.start', { count: 4 })
+  const [hung, other] = (await settled(lab, 4)).nodes
+  await ok(lab, 'node.hang', { node: hung!.id })
+  const status = async () => {
+    const { code, out } = await ran('status', '--json', '--at', other!.address)
+    return { code, silent: JSON.parse(out).silent }
+  }
+  const notice = expect.stringMatching(`is still silent.*may have to wait for it.*a new node with --id ${hung!.id}`)
+  await expect.poll(status).toEqual({ code: 0, silent: [{ id: hung!.id, address: hung!.address, notice }] })
+  await ok(lab, 'node.declareGone', { node: hung!.id, confirm: true })
+  await expect.poll(status).toEqual({ code: 0, silent: [] })
+})
+
 test('--join waits for a contact that is still starting', async () => {
   const contact = await startingNode()
   const finding = findContacts([contact.self.address], JOINER, SPACE_160)

@@ -19,6 +19,7 @@ function gateBefore(core: Partial<RpcHandlers>, responder: NodeRef): { answers: 
   const refused: string[] = []
   const answers = guardHandlers(core as RpcHandlers, new Tracing(), {
     self: SELF,
+    report: () => ({}),
     transport: { call: call as unknown as Transport['call'], isLinked: () => false },
     customPeers: new CustomPeers(SPACE_160, Credentials.none, SELF),
     refused: ({ path, peer, details }: Refused) => refused.push(`${path} ${peer} ${details}`)

@@ -9,7 +9,7 @@ import type { Tracing } from '../../chord/tracing'
 import type { Refused } from '../../rpc/server/admission'
 import { statusOf } from '../../rpc/wire/status'
 import { verifyPeers } from '../../rpc/security/peer-verification'
-import type { RpcHandlers } from '../../chord/messages'
+import type { OperatorReport, RpcHandlers } from '../../chord/messages'
 
 export interface HandlerGuardDeps {
   readonly self: NodeRef
@@ -19,15 +19,15 @@ export interface HandlerGuardDeps {
   readonly customPeers: { around(handlers: RpcHandlers): Partial<RpcHandlers> } | undefined
   /** Called for each peer that the ring rejects because it replicates by different rules. */
   refused(one: Refused): void
-  /** The warning for the node's operator, which `torus-lab status` reads from the reply to a ping. */
-  readonly warning?: (() => string | undefined) | undefined
+  /** What `torus-lab status` reads from the reply to a ping. */
+  report(): OperatorReport
 }
 
 /** Returns the core's handlers with the guards added. */
 export function guardHandlers(
   handlers: RpcHandlers,
   tracing: Tracing,
-  { self, transport, customPeers, refused, warning }: HandlerGuardDeps
+  { self, transport, customPeers, refused, report }: HandlerGuardDeps
 ): RpcHandlers {
   const isGenuine = verifyPeers(self, transport)
   const notify: RpcHandlers['notify'] = (request, timeoutMs) => {
@@ -43,7 +43,10 @@ export function guardHandlers(
   return {
     ...handlers,
     ...customPeers?.around(handlers),
-    ...(warning && { ping: async (...call) => ({ ...(await handlers.ping(...call)), warning: warning() }) }),
+    ping: (...call) => {
+      const reply = handlers.ping(...call)
+      return reply instanceof Promise ? reply.then((pong) => ({ ...pong, ...report() })) : { ...reply, ...report() }
+    },
     notify: (request, timeoutMs) => {
       const found = isGenuine(request.node, timeoutMs)
       if (found === true) return notify(request, timeoutMs)

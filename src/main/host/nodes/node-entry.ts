@@ -53,6 +53,7 @@ export class NodeEntry {
   /** The views that it coordinates; null without replication. */
   #views: RangeView[] | null = null
   #waits: readonly RangeWait[] = []
+  #silentPeers: readonly NodeRef[] = []
   #beliefsAreOld = false
   readonly #recent = new RingBuffer<RpcEvent>(RECENT_RPCS)
 
@@ -105,6 +106,7 @@ export class NodeEntry {
     this.#beliefs = { ...this.#beliefs, servedFrom: null }
     if (this.#views !== null) this.#views = []
     this.#waits = []
+    this.#silentPeers = []
     this.callRate.perSecond = 0
     this.running = null
   }
@@ -137,6 +139,7 @@ export class NodeEntry {
     if (this.machine !== undefined) view.machine = this.machine
     if (this.#foreignNodes.length > 0) view.strangers = this.#foreignNodes
     if (this.#waits.length > 0 && state !== 'hung') view.waits = [...this.#waits]
+    if (this.#silentPeers.length > 0 && state !== 'hung') view.silent = [...this.#silentPeers]
     if (this.#services !== undefined) view.services = this.#services
     if (this.#views !== null) Object.assign(view, { views: this.#views, copies: held - keys })
     return view
@@ -149,6 +152,7 @@ export class NodeEntry {
     const { node } = this.running
     this.#services = node.services
     this.#waits = node.waits
+    this.#silentPeers = node.silentPeers
     this.#views = node.replicas > 1 ? node.views() : null
     this.#foreignNodes = this.running.foreignAmong([this.#beliefs.predecessor, ...this.#beliefs.successors])
   }

@@ -40,6 +40,7 @@ export interface NodeFactoryDeps {
   moved: (bytes: number) => void
   /** The view of a node's services has changed. */
   servicesChanged: (node: Id) => void
+  silentPeersChanged?: (node: Id) => void
   restingSinceMs?: (peers: readonly Id[]) => number | null
   /** Whether this host has, or had, a node at the address. */
   isOurs: (address: string) => boolean
@@ -57,7 +58,7 @@ export interface NodeFactoryDeps {
 /** The dependencies that nodes do not share. */
 export type PerNodeDeps = Pick<
   NodeDeps,
-  'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine' | 'ring' | 'warning' | 'onFatal'
+  'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine' | 'ring' | 'warning' | 'isObservable' | 'onFatal'
 >
 
 export class NodeFactory {
@@ -177,10 +178,20 @@ export class NodeFactory {
     const hash = this.#hasher
     const { platform } = deps
     const numbers = this.#numbers
-    const { index, emit, moved, servicesChanged, restingSinceMs, torusToken, isOurs: isObserved } = deps
+    const {
+      index,
+      emit,
+      moved,
+      servicesChanged,
+      silentPeersChanged,
+      restingSinceMs,
+      torusToken,
+      isOurs: isObserved
+    } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
     const onOtherRing = this.ring.onOtherRing.bind(this.ring)
-    const outside = { emit, moved, servicesChanged, restingSinceMs, isObserved, torusToken, httpPortOf, onOtherRing }
+    const listeners = { emit, moved, servicesChanged, silentPeersChanged, onOtherRing }
+    const outside = { ...listeners, restingSinceMs, isObserved, torusToken, httpPortOf }
     const shared = { space, hash, settings, clock, platform, numbers, faults, index, ...outside }
     const machine = machineDigits(deps.startedAt, perNode.machine)
     return new RunningNode({ ...shared, ...perNode, machine }, server, self)

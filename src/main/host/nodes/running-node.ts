@@ -7,6 +7,7 @@ import type { LabSettings, NodeRef, ForeignNodeRef } from '../../../shared/model
 import { variantOf } from '../../../shared/ring-variant'
 import { ChordError } from '../../chord/errors'
 import type { NodeOptions } from '../../chord/environment'
+import type { OperatorReport } from '../../chord/messages'
 import { ChordNode } from '../../chord/node'
 import type { DurableState, Clock, Handler, Transport } from '../../chord/ports'
 import type { CallTrace, Numbers } from '../../chord/tracing'
@@ -22,6 +23,7 @@ import type { ManagedStore } from '../../store/managed-store'
 import { MemoryStore } from '../../store/memory-store'
 import { Containment } from '../platform/containment'
 import { guardHandlers } from './handler-guards'
+import { operatorReportOf } from './operator-report'
 import { hashId } from '../../rpc/wire/hash'
 import type { KeyIndex } from '../keys/key-index'
 import { Lifetime } from '../time/lifetime'
@@ -57,6 +59,8 @@ export interface NodeDeps {
   onOtherRing?: (node: Id, met: OtherRing) => void
   /** What the node's operator should know, if anything. */
   warning?: (() => string | undefined) | undefined
+  /** Whether a lab can attach to the node's process and command it. */
+  isObservable?: boolean | undefined
   /** Crashes the node after an unexpected exception. By default its owner is not notified. */
   onFatal?: (reason: string) => void
   /** Counts bytes sent to another node. */
@@ -71,6 +75,7 @@ export interface NodeDeps {
   durableState?: DurableState | undefined
   /** The view of a node's services has changed. */
   servicesChanged?: (node: Id) => void
+  silentPeersChanged?: ((node: Id) => void) | undefined
   restingSinceMs?: ((peers: readonly Id[]) => number | null) | undefined
   /** Whether the index tracks the keys of the node at this address. By default it tracks all but foreign nodes. */
   isObserved?: (address: string) => boolean
@@ -101,7 +106,7 @@ export class RunningNode {
 
   /** Assembles a node on a bound server, which starts serving. The node has not joined a ring yet. */
   constructor(deps: NodeDeps, server: NodeServer, self: NodeRef) {
-    const { space, settings, platform, faults, warning, onFatal = (reason) => this.crash(reason) } = deps
+    const { space, settings, platform, faults, onFatal = (reason) => this.crash(reason) } = deps
     const { network, random, budget, isStrict } = platform
     const containment = new Containment({ node: self.id, isStrict, emit: deps.emit, onFatal })
     const clock = containment.guard(deps.clock)
@@ -131,19 +136,12 @@ export class RunningNode {
     })
     const { index, torusToken, credentials, store = new MemoryStore() } = deps
     this.records = new StoreListener(store, self.id, index, budget, (keyId) => this.#onSentToRemote(keyId))
-    const foreign = platform.foreignAdapter?.({
-      self,
-      settings,
-      links: this.#links,
-      store,
-      clock,
-      hash,
-      torusToken,
-      credentials
-    })
+    const links = this.#links
+    const foreign = platform.foreignAdapter?.({ self, settings, links, store, clock, hash, torusToken, credentials })
     this.#foreign = foreign
     const refused = rejectionLog(self.id, clock, emit)
     this.#transport = faultyTransport(this.#links, { self, faults, clock, emit })
+    const report = (): OperatorReport => operatorReportOf(this.node, deps)
     this.node = new ChordNode(optionsOf(deps, self), {
       transport: this.#transport,
       // A clock fault or a pause applies to the node, but not to its links.
@@ -153,11 +151,12 @@ export class RunningNode {
       hash,
       durableState: store.durableState ?? deps.durableState,
       servicesChanged: () => deps.servicesChanged?.(self.id),
+      silentPeersChanged: () => deps.silentPeersChanged?.(self.id),
       restingSinceMs: (peers) => deps.restingSinceMs?.(peers) ?? null,
       emit,
       onCall: emit,
       gate: (handlers, tracing) =>
-        guardHandlers(handlers, tracing, { self, transport: this.#links, customPeers: foreign, refused, warning }),
+        guardHandlers(handlers, tracing, { self, transport: this.#links, customPeers: foreign, refused, report }),
       ...(foreign?.giveAhead === undefined ? {} : { giveAhead: foreign.giveAhead }),
       ...(deps.numbers === undefined ? {} : { numbers: deps.numbers })
     })

@@ -172,17 +172,25 @@ export class Reporter {
         return
       case 'view-ended':
         // The coordinator of the next view reports the change.
-        this.#beliefsChanged(event)
+        this.beliefsChanged(event.node)
         return
       case 'waits-changed':
         // To a hung node, all other nodes look silent.
         if (this.#deps.nodeTable.find(event.node)?.state !== 'hung') this.batcher.emit(event)
-        this.#beliefsChanged(event)
+        this.beliefsChanged(event.node)
         return
       default:
         this.batcher.emit(event)
-        this.#beliefsChanged(event)
+        if ('node' in event) this.beliefsChanged(event.node)
     }
+  }
+
+  /** Puts the node's current view into the next batch. */
+  beliefsChanged(node: Id): void {
+    const entry = this.#deps.nodeTable.find(node)
+    if (entry === undefined) return
+    entry.beliefsChanged()
+    this.touch(entry)
   }
 
   /** The view of a node's services has changed. This can wait for the next batch. */
@@ -223,13 +231,6 @@ export class Reporter {
     const { by, lamport } = event
     const stamps = { ...(by === undefined ? {} : { by }), ...(lamport === undefined ? {} : { lamport }) }
     this.enter(entry, event.after, event.reason, entry.state, stamps)
-  }
-
-  #beliefsChanged(event: NodeEvent): void {
-    const entry = 'node' in event ? this.#deps.nodeTable.find(event.node) : undefined
-    if (entry === undefined) return
-    entry.beliefsChanged()
-    this.touch(entry)
   }
 
   #stopTicking(): void {

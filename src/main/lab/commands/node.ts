@@ -5,6 +5,7 @@ import { requiredPointers } from '../../../shared/ideal-ring'
 import { arcShare, idSpace, nodeLabel, exactLabel } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { NodeView } from '../../../shared/model'
+import { blankView } from '../../../shared/node-view'
 import { plural } from '../../../shared/util/words'
 import { LabFailure } from '../../host/protocol/failure'
 import { DEAD_STATES } from '../../host/protocol/operations'
@@ -78,10 +79,13 @@ export function nodeCommands(
       return act('resume', node, () => lab.host.call('resume', { node: node.id }))
     },
     'node.declareGone': ({ node: text, confirm }) => {
-      const node = find(text)
-      checkHung([...model.nodes.values()], node, text, confirm)
+      const node = findSilent(lab, text)
+      if (!confirm) {
+        const held = node.outside === true ? 'its keys' : plural(node.keys, 'key')
+        throw new LabFailure('confirm', `node may answer again: ${text}; ${held} would be lost unless copied elsewhere`)
+      }
       return act('declareGone', node, () =>
-        lab.host.call('declareGone', { node: node.id }).then(() => ({ node: find(node.id) }))
+        lab.host.call('declareGone', { node: node.id }).then(() => ({ node: model.nodes.get(node.id) ?? node }))
       )
     },
     'node.detail': async ({ node: text }) => {
@@ -108,14 +112,16 @@ function addNode(
   )
 }
 
-/** Only a hung node can be declared gone. That loses the keys that only it holds, so the user must confirm. */
-function checkHung(all: readonly NodeView[], node: NodeView, text: string, confirm: boolean): void {
-  if (!all.some(({ state, outside }) => state === 'running' && outside !== true))
+/** The node that `text` names. It must be hung, or one that the health reports as silent, even if it is not listed. */
+function findSilent({ model }: LabContext, text: string): NodeView {
+  const { silent = [] } = model.health
+  const unlisted = silent.filter(({ id }) => !model.nodes.has(id))
+  const views = unlisted.map((ref): NodeView => ({ ...blankView(ref, 'hung', 0), outside: true }))
+  const node = findNode(new Map([...model.nodes.values(), ...views].map((one) => [one.id, one])), text)
+  if (![...model.nodes.values()].some(({ state, outside }) => state === 'running' && outside !== true))
     throw new LabFailure('conflict', `no running node accepts commands, so none can be notified: ${text}`)
-  if (node.state !== 'hung') throw notIn(node, text)
-  const held = plural(node.keys, 'key')
-  if (!confirm)
-    throw new LabFailure('confirm', `node may answer again: ${text}; ${held} would be lost unless copied elsewhere`)
+  if (node.state !== 'hung' && !silent.some(({ id }) => id === node.id)) throw notIn(node, text)
+  return node
 }
 
 /** Makes a node leave. If it has to stay, emits an error with the reason. */

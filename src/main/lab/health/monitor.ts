@@ -35,7 +35,7 @@ import {
   withFaults,
   withForeignNodes
 } from './summary'
-import { unservedRanges, withWaits } from './unserved'
+import { silentNodes, unservedRanges, withSilent, withWaits } from './unserved'
 import { sidesOf } from './partitions'
 import { IdealRing } from '../../invariants/ideal-ring'
 
@@ -155,7 +155,12 @@ export class HealthMonitor {
       lostKeys: input.losses.keys,
       lostBy: input.losses.by
     }
-    const summary = withWaits(condition(view, input, live, truth), unservedRanges(live))
+    const waits = unservedRanges(live)
+    const silent = silentNodes(live, waits)
+    const summary = withWaits(condition(view, input, live, truth), waits)
+    if (silent.length > 0) Object.assign(view, { silent })
+    // A fault that is on explains the silence, and the summary already mentions it.
+    if (!faults.some(({ state }) => state === 'on')) Object.assign(summary, withSilent(summary, silent))
     if (partition !== null) Object.assign(summary, partitionSummary(partition))
     const others = faults.filter(({ state, what }) => state === 'on' && (partition === null || what.kind !== 'cut'))
     Object.assign(summary, withFaults(summary, others.length))

@@ -1,6 +1,6 @@
-/** The ranges of a lab that no node serves, because they wait for silent nodes. */
+/** The silent nodes of a lab's ring, and the ranges that no node serves because they wait for them. */
 import { inArc, nodeLabel } from '../../../shared/ids'
-import type { HealthView, NodeView, RangeWait } from '../../../shared/model'
+import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model'
 import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/range-waits'
 import { plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
@@ -16,6 +16,21 @@ export function unservedRanges(live: readonly NodeView[]): RangeWait[] {
     return servedFrom === null ? [] : [{ start: servedFrom, end: id }]
   })
   return waits.filter((wait) => !served.some(({ start, end }) => inArc(start, wait.end, end)))
+}
+
+/** The nodes that `waits` name, and those that may hold up a range later. The lab knows that a live node is not lost. */
+export function silentNodes(live: readonly NodeView[], waits: readonly RangeWait[]): NodeRef[] {
+  const reported = live.flatMap((node) => node.silent ?? [])
+  const liveIds = new Set(reported.length === 0 ? [] : live.map(({ id }) => id))
+  const all = [...awaitedNodes(waits), ...reported.filter(({ id }) => !liveIds.has(id))]
+  return [...new Map(all.map((node) => [node.id, node])).values()]
+}
+
+/** Mentions silent nodes in a summary that would otherwise say that all is well. */
+export function withSilent(condition: Condition, silent: readonly NodeRef[]): Condition {
+  if (silent.length === 0 || condition.level !== 'ideal' || condition.unserved !== undefined) return condition
+  const end = ` · ${silent.length} silent`
+  return { ...condition, sentence: condition.sentence + end, short: condition.short + end }
 }
 
 /** Adds the waits to a summary. They replace one that would say "ideal", or report a join that cannot finish. */

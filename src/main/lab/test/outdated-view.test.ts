@@ -88,3 +88,29 @@ test('the health names the hung node that a range waits for, until that node is 
   await waitFor(lab, () => expect(lab.model.state().health.unserved).toBeUndefined())
   await waitFor(lab, () => put(ids.find((id) => id !== b && id !== c) as string, 'green'))
 })
+
+test('the health names a silent node while the ring is ideal, until that node is declared gone', async () => {
+  const [node = '', ...rest] = await start(virtualLab)
+  const { address } = nodeOf(lab, node)
+  await ok(lab, 'node.hang', { node })
+  await replicated(rest)
+  await waitFor(lab, () => expect(lab.model.health).toMatchObject({ level: 'ideal', silent: [{ id: node, address }] }))
+  await ok(lab, 'node.declareGone', { node, confirm: true })
+  await waitFor(lab, () => expect(lab.model.health.silent).toBeUndefined())
+})
+
+test('a node that a range waits for can be declared gone, although the lab sees it running', async () => {
+  const ids = await start(virtualLab)
+  const [, b, c] = (await holdersAmong(ids)) as [string, string, string]
+  const rest = ids.filter((id) => id !== b)
+  await ok(lab, 'fault.set', {
+    faults: [
+      { kind: 'cut', from: b, to: rest },
+      { kind: 'cut', from: rest, to: b }
+    ]
+  })
+  await ok(lab, 'node.crash', { node: c })
+  await waitFor(lab, () => expect(lab.model.health.unserved).toContain('declare it gone'))
+  await waitFor(lab, () => ok(lab, 'node.declareGone', { node: b, confirm: true }))
+  await waitFor(lab, () => put(rest.find((id) => id !== c) as string, 'green'))
+})

@@ -199,9 +199,12 @@ const viewAnswer = fc.record({
 const records = fc.array(record, { maxLength: 3 })
 const incarnationReply = fc.record({ life: text })
 
+const silentPeers = fc.array(fc.record({ node, notice: text }), { minLength: 1, maxLength: 3 })
+const pong = fc.record({ node, life: text, silent: silentPeers }, { requiredKeys: ['node', 'life'] })
+
 /** One arbitrary per message. */
 export const arbitraryMessages: Arbitraries = {
-  ping: { request: nothing, response: fc.record({ node, life: text }) },
+  ping: { request: nothing, response: pong },
   neighbours: { request: nothing, response: neighbours },
   changed: { request: neighbours, response: nothing },
   resolve: { request: fc.record({ id, hopsLeft: uint }), response: fc.record({ owner: node }) },

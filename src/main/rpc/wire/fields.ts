@@ -305,6 +305,17 @@ export function oneOrNull<T>(number: number, shape: Shape<T>): Field<T | null> {
   }
 }
 
+/** Like `many`, for a list that is usually empty, and then decoded as undefined. */
+export function optionalMany<T>(number: number, shape: Shape<T>): Field<T[] | undefined> {
+  const field = many(number, shape)
+  return {
+    ...field,
+    blank: undefined,
+    put: (writer, values) => field.put(writer, values ?? []),
+    take: (reader, before, wireType) => field.take(reader, before ?? [], wireType)
+  }
+}
+
 /** Repeated nested messages, up to `most`. */
 export function many<T>(number: number, shape: Shape<T>, most = MAX_LISTED): Field<T[]> {
   return {

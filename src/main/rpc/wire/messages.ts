@@ -17,6 +17,7 @@ import {
   type ReplicaMethod,
   type ResponseOf,
   type RouteReply,
+  type SilentPeer,
   type StoredRecord,
   type Version,
   type ViewAnswer
@@ -41,6 +42,7 @@ import {
   one,
   oneOf,
   oneOrNull,
+  optionalMany,
   optionalText
 } from './fields'
 import { sints, text, uint, value, valueInPlace } from './fields'
@@ -153,7 +155,8 @@ const pingReply = message<ResponseOf<'ping'>>({
   node: one(1, nodeRef),
   life: text(2),
   warning: optionalText(3),
-  unserved: optionalText(4)
+  unserved: optionalText(4),
+  silent: optionalMany(5, message<SilentPeer>({ node: one(1, nodeRef), notice: text(2) }))
 })
 const ownerAndPath = message<{ owner: NodeRef; path: NodeRef[] }>({
   owner: one(1, nodeRef),

@@ -13,6 +13,7 @@ import { eventWords } from '../../state/text/events'
 import { clockTime } from '../../state/text/format'
 import { LEVEL_TONES, REGIME_WORDS, requirement, verdict } from '../../state/text/predicates'
 import { Losses } from './losses'
+import { SilentNodes } from './silent-nodes'
 
 /** How many nodes a row lists; the rest are shown as a count. */
 const NAMED_NODES = 8
@@ -37,7 +38,6 @@ export function InvariantsAnchor({ children }: { children: ReactNode }) {
 function Invariants() {
   const predicates = useLab((lab) => lab.health.predicates)
   const regime = useLab((lab) => lab.health.regime)
-  const unserved = useLab((lab) => lab.health.unserved)
   const isEmpty = regime === 'empty' || predicates.length === 0
   return (
     <>
@@ -49,11 +49,7 @@ function Invariants() {
           <X size={16} strokeWidth={1.75} />
         </Ariakit.PopoverDismiss>
       </div>
-      {unserved === undefined ? null : (
-        <p className="invariants-note tone-warn" data-testid="unserved">
-          {unserved}
-        </p>
-      )}
+      <SilentNodes />
       <p className="invariants-note soft">
         {isEmpty ? 'No node is live: there is no ring to check.' : `${verdict(predicates)}. ${REGIME_WORDS[regime]}.`}
       </p>

@@ -1,6 +1,6 @@
 /** Turns events into log lines: the text, the nodes involved and the severity. */
 import { otherRingText } from '../../../shared/other-ring'
-import { WAIT_OVER, waitsText } from '../../../shared/range-waits'
+import { WAIT_OVER, waitsProblem } from '../../../shared/range-waits'
 import type { LabEvent, PointerCause, Recorded } from '../../../shared/events'
 import { arcLabel, nodeLabel, type Id, matchesLabel } from '../../../shared/ids'
 import { keyText } from '../../../shared/key-text'
@@ -108,7 +108,7 @@ const WORDS: Words = {
   'waits-changed': ({ node, waits }) =>
     waits.length === 0
       ? line('view', `${nodeLabel(node)}: ${WAIT_OVER}`, [node])
-      : line('view', `${nodeLabel(node)}: ${waitsText(waits, 'lab')}`, [node], 'warn'),
+      : line('view', `${nodeLabel(node)}: ${waitsProblem(waits)}`, [node], 'warn'),
   'other-ring': (event) => line('other ring', otherRingText(event), [event.node], 'warn'),
   transfer: transferWords,
   'record-written': ({ node, key, deleted, cause }) =>

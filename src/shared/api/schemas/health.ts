@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { serviceViolation } from '../../services/views'
 import { count, id, ids, ms } from './fields'
-import { foreignNodeView } from './node'
+import { foreignNodeView, silentNode } from './node'
 
 /**
  * Zave's predicates: I1 and I2 are the inductive invariant, D1 to D7 follow from it, and L0 is the goal of repair. M1 is
@@ -79,6 +79,8 @@ export const healthView = z.strictObject({
   short: z.string(),
   /** Which ranges wait for which silent nodes, and what to do about it; absent if none waits. */
   unserved: z.string().optional(),
+  /** The silent nodes that a range waits for, or may wait for later; absent if there are none. */
+  silent: z.array(silentNode).optional(),
   /** Foreign nodes on the ring, to whose keys the lab's guarantees do not apply; absent if there are none. */
   strangers: z.array(foreignNodeView).optional(),
   /** The sides of a partition, largest first; absent unless the live nodes are partitioned. */
