@@ -2,6 +2,7 @@
 import type { Id, IdSpace } from '../../../shared/ids'
 import { MAX_NODES } from '../../../shared/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'
+import { awaitedNodes } from '../../../shared/range-waits'
 import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { inParallel } from '../../util/parallel'
@@ -65,9 +66,10 @@ export class Attachment {
     this.#timer.unref()
   }
 
-  /** Polls the nodes that send no batches, and those that point to an unknown node. */
+  /** Polls the nodes that send no batches, and those that point to an unknown or unreachable node. */
   async #poll(): Promise<void> {
-    const isKnown = (id: Id): boolean => this.nodes.has(id) || this.#options.isOurs(id)
+    await this.#listSilent()
+    const isKnown = (id: Id): boolean => this.nodes.get(id)?.isUnreachable === false || this.#options.isOurs(id)
     const polled = [...this.nodes.values()].filter(
       ({ view, answers }) => !answers || ![view.predecessor, ...view.successors].every(isKnown)
     )
@@ -76,13 +78,31 @@ export class Attachment {
       try {
         const answer = await this.#neighboursOf(node.ref.address)
         if (answer.node.id !== node.ref.id) return node.silent(`another node has this address: ${answer.node.id}`)
-        node.see(answer)
+        await node.see(node.ref.address, answer)
         named.push({ ref: node.ref, answer })
       } catch (cause) {
         if (!node.answers) node.silent(failureOf(cause).message)
       }
     })
     await this.#find(named)
+  }
+
+  /** Lists the nodes that went silent before the lab attached, so that the user can declare them gone. */
+  async #listSilent(): Promise<void> {
+    const named = [...this.nodes.values()]
+      .filter(({ answers }) => answers)
+      .flatMap(({ view }) => [...(view.silent ?? []), ...awaitedNodes(view.waits ?? [])])
+    for (const ref of named) if (this.#isNew(ref)) await this.#add(ref, null)
+  }
+
+  #isNew({ id }: NodeRef): boolean {
+    return !this.nodes.has(id) && !this.#options.isOurs(id)
+  }
+
+  /** Whether the node is listed at another address, where it no longer answers. */
+  #mayHaveMoved({ id, address }: NodeRef): boolean {
+    const node = this.nodes.get(id)
+    return node !== undefined && node.isUnreachable && node.ref.address !== address
   }
 
   /** Adds the nodes that answered and, transitively, their neighbours. */
@@ -92,12 +112,18 @@ export class Attachment {
     const opening: Promise<void>[] = []
     let next = found
     while (next.length > 0 && !this.#isClosed) {
-      const fresh = next.filter(({ ref }) => !this.nodes.has(ref.id) && !this.#options.isOurs(ref.id))
-      opening.push(inParallel(fresh, AT_ONCE, (one) => this.#takeIn(one)))
+      const fresh = next.filter(({ ref }) => this.#isNew(ref) || this.#mayHaveMoved(ref))
+      opening.push(
+        inParallel(
+          fresh,
+          AT_ONCE,
+          ({ ref, answer }) => this.nodes.get(ref.id)?.see(ref.address, answer) ?? this.#add(ref, answer)
+        )
+      )
       const refs = new Map(next.flatMap(({ answer }) => refsIn(answer)).map((ref) => [ref.id, ref]))
       next = []
       const unknown = [...refs.values()].filter(
-        ({ id }) => !tried.has(id) && !this.nodes.has(id) && !this.#options.isOurs(id)
+        (ref) => !tried.has(ref.id) && (this.#isNew(ref) || this.#mayHaveMoved(ref))
       )
       await inParallel(unknown, AT_ONCE, async (ref) => {
         tried.add(ref.id)
@@ -109,7 +135,7 @@ export class Attachment {
     await Promise.all(opening)
   }
 
-  async #takeIn({ ref, answer }: Found): Promise<void> {
+  async #add(ref: NodeRef, answer: Neighbours | null): Promise<void> {
     if (this.nodes.size >= MAX_NODES || this.#isClosed) return
     const { credentials, zeroMs, atMs, send } = this.#options
     const node: AttachedNode = new AttachedNode(ref, answer, {

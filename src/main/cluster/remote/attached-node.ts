@@ -5,7 +5,7 @@
 import { exactLabel } from '../../../shared/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { NodeRef, NodeView } from '../../../shared/model'
-import { blankView } from '../../../shared/node-view'
+import { blankView, portOf } from '../../../shared/node-view'
 import type { Neighbours } from '../../chord/messages'
 import type { Credentials } from '../../rpc/security/credentials'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
@@ -19,22 +19,30 @@ export interface AttachedNodeOptions extends RemoteHostOptions {
 }
 
 export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
-  readonly ref: NodeRef
+  ref: NodeRef
   view: NodeView
+  #hasAnswered: boolean
 
-  /** `first`: its reply to the `neighbours` call that discovered it. */
-  constructor(ref: NodeRef, first: Neighbours, options: AttachedNodeOptions) {
+  /** `first`: its reply to the `neighbours` call that discovered it; null if other nodes report it as silent. */
+  constructor(ref: NodeRef, first: Neighbours | null, options: AttachedNodeOptions) {
     super(options)
     this.ref = ref
-    this.view = { ...blankView(ref, 'running', options.atMs()), ...beliefsOf(first), outside: true }
+    this.view = { ...blankView(ref, 'running', options.atMs()), ...(first && beliefsOf(first)), outside: true }
+    this.#hasAnswered = first !== null
   }
 
   get clock(): ClockOffset | null {
     return this.connection?.clock ?? null
   }
 
+  /** Whether the lab has lost contact with its process. */
+  get isUnreachable(): boolean {
+    return !this.answers && (this.view.state === 'hung' || DEAD_STATES.includes(this.view.state))
+  }
+
   /** Starts observing. Resolves on the first view, or when the node refuses and stays visible only from outside. */
   async open(): Promise<void> {
+    if (!this.#hasAnswered) return this.enter('hung', 'no answer: its peers find it silent', true)
     const { credentials, zeroMs } = this.options
     const connection = new RemoteNode({
       address: this.ref.address,
@@ -58,9 +66,24 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     }
   }
 
-  /** Applies its reply to a `neighbours` poll. */
-  see(answer: Neighbours): void {
-    if (this.connection !== null || this.isClosed) return
+  /** Applies its reply to a `neighbours` poll at `address`, which is new if the node has restarted elsewhere. */
+  async see(address: string, answer: Neighbours): Promise<void> {
+    if (this.isClosed) return
+    if (address !== this.ref.address) {
+      this.ref = { id: this.ref.id, address }
+      this.view = { ...this.view, address, port: portOf(address) }
+    }
+    if (this.connection !== null) {
+      if (!this.answers) this.connection.reconnect(address)
+      return
+    }
+    this.#seeFromOutside(answer)
+    if (this.#hasAnswered) return
+    this.#hasAnswered = true
+    await this.open()
+  }
+
+  #seeFromOutside(answer: Neighbours): void {
     const seen = beliefsOf(answer)
     const { state, predecessor, successors, servedFrom } = this.view
     const isSame = JSON.stringify(seen) === JSON.stringify({ predecessor, successors, servedFrom })

@@ -49,7 +49,7 @@ export interface RemoteNodeOptions {
 
 export class RemoteNode {
   readonly #options: RemoteNodeOptions
-  readonly #client: ObserverClient
+  #client: ObserverClient
   #run = ''
   #lastNumber = 0
   #pauseMs = FIRST_PAUSE_MS
@@ -104,7 +104,7 @@ export class RemoteNode {
       const text = await withTimeout(REAL_TIMER, reply, SILENT_MS)
       if (text !== null) return readShifted(text, this.#shiftMs) as ProcessOps[O]['response']
     } while (!this.#isSilent)
-    throw new LabFailure('unavailable', `process is silent: ${this.#options.address}`)
+    throw new LabFailure('unavailable', `process is silent: ${this.#client.address}`)
   }
 
   async #wholeAnswerOf(command: string, request: string): Promise<string> {
@@ -126,6 +126,24 @@ export class RemoteNode {
     })
     if (answer.code !== '') throw new LabFailure(answer.code as LabFailure['code'], answer.message)
     return answer
+  }
+
+  /**
+   * Replaces the connection, because the process answers at `address` although this connection is silent. A lost
+   * machine closes none, and its node may return at another IP address.
+   */
+  reconnect(address: string): void {
+    if (this.#isClosed) return
+    clearTimeout(this.#timer)
+    this.#stop()
+    this.#client.close()
+    this.#client = new ObserverClient(address, this.#options.credentials)
+    this.#listen()
+    // The process may have no new batch to send.
+    this.#client.call('use', '{}', CLOCK_ANSWER_MS).then(
+      () => this.#onActivity(),
+      () => undefined
+    )
   }
 
   close(): void {
