@@ -89,13 +89,14 @@ export async function setUpFirefox() {
     : { path }
 }
 
-/** Programs that unit tests run, with their Debian packages: shells for completion, OpenSSL, and the rest for `machines`. */
+/** Programs that unit tests run, with their Debian packages: shells for completion, OpenSSL, and the rest for network namespaces. */
 const UNIT_TEST_TOOLS = {
   zsh: 'zsh',
   fish: 'fish',
   openssl: 'openssl',
   ip: 'iproute2',
   mount: 'mount',
+  nft: 'nftables',
   nsenter: 'util-linux',
   unshare: 'util-linux'
 }
