@@ -3,7 +3,7 @@ import { Client } from '@grpc/grpc-js'
 import type { ChannelOptions } from '@grpc/grpc-js'
 import { isIP } from 'node:net'
 import { ChordError } from '../../chord/errors'
-import { checkAddress, parseAddress } from '../security/address'
+import { checkAddress, isLoopback, parseAddress } from '../security/address'
 import { Credentials } from '../security/credentials'
 import { SERVER_NAME } from '../security/ring-tls'
 import { MAX_MESSAGE_BYTES } from '../link/network'
@@ -15,8 +15,6 @@ const CLIENT_OPTIONS: ChannelOptions = {
   // The whole process shares a connection and its back-off, so one failed dial must not delay other callers.
   'grpc.initial_reconnect_backoff_ms': 100,
   'grpc.max_reconnect_backoff_ms': 1000,
-  // A new client must not inherit a connection that has stopped answering.
-  'grpc.use_local_subchannel_pool': 1,
   // A node may return under its name at another IP address. The default is 30 s.
   'grpc.dns_min_time_between_resolutions_ms': 1000,
   'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
@@ -62,14 +60,21 @@ export function sharedClientTo(address: string, credentials = Credentials.none):
   return { client: one.client, release }
 }
 
-/** Leaves the shared client for `address` to its current users, so that the next user gets a new connection. */
-export function stopSharing(address: string, credentials = Credentials.none): void {
+/**
+ * Leaves the shared client for `address` to its current users, so that the next user gets a new connection. Returns
+ * false for a loopback address: its node is only hung or busy, and more connections would add to its load.
+ */
+export function stopSharing(address: string, credentials = Credentials.none): boolean {
+  if (isLoopback(address)) return false
   shared.delete(keyOf(address, credentials))
+  return true
 }
 
 /** Returns an unshared client for `address` that connects on its first call. */
 export function clientTo(address: string, credentials = Credentials.none): Client {
   const { interceptors } = credentials
-  const named = { ...CLIENT_OPTIONS, 'grpc.ssl_target_name_override': SERVER_NAME, interceptors }
+  // A client of another machine must not inherit a connection that has stopped answering.
+  const pool = { 'grpc.use_local_subchannel_pool': isLoopback(address) ? 0 : 1 }
+  const named = { ...CLIENT_OPTIONS, ...pool, 'grpc.ssl_target_name_override': SERVER_NAME, interceptors }
   return new Client(targetOf(address), credentials.channelTo(address), named)
 }

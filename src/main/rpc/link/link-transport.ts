@@ -83,6 +83,8 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
   readonly #proofs = new Map<Link, Promise<boolean>>()
   /** Every link, with a function that aborts it. */
   readonly #all = new Map<Link, (error: ChordError) => void>()
+  /** The links that were given up as silent, and wait for their last calls to time out. */
+  readonly #silent = new WeakSet<Link>()
   readonly #deadlines: CallDeadlines
   readonly #replaced: ReplacedPeers
   readonly #lostListeners: ((peer: NodeRef) => void)[] = []
@@ -314,9 +316,10 @@ export class LinkTransport implements Transport, LinkOwner, LinkAcceptor {
    * another IP address. So new calls use a new connection. Pending calls time out as usual: this proves no death.
    */
   silent(link: Link, forMs: number): void {
-    if (forMs < SILENT_MS || this.network.reconnect === undefined) return
-    if (link.goodbyeAtMs === null) {
-      this.network.reconnect(link.peer!.address, this.credentials)
+    if (forMs < SILENT_MS) return
+    if (!this.#silent.has(link)) {
+      if (this.network.reconnect?.(link.peer!.address, this.credentials) !== true) return
+      this.#silent.add(link)
       link.sendGoodbye()
     }
     if (!link.idle) return

@@ -112,8 +112,11 @@ export interface Network {
   reserve?(port: number): () => void
   /** Messages may be written at once. Throws ChordError `invalid` for an address that nodes may not dial. */
   dial(address: string, listener: DialListener, options: DialOptions): Pipe
-  /** Makes the next `dial` resolve the address again and open a new connection. Absent if connections cannot go stale. */
-  reconnect?(address: string, credentials: Credentials | undefined): void
+  /**
+   * Makes the next `dial` resolve the address again and open a new connection. Returns false, or is absent, if a
+   * connection to that address cannot be lost without notice.
+   */
+  reconnect?(address: string, credentials: Credentials | undefined): boolean
   probe(address: string, timeoutMs: number, clock: Clock): Promise<ProbeResult>
   /** Returns an identifier for a link that no other user of the network can guess. */
   newNonce(): string

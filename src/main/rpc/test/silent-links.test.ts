@@ -1,41 +1,43 @@
 /** A link whose connection delivers nothing any more, as when the peer's machine is lost. */
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import type { NodeRef } from '../../../shared/model'
+import { GRPC_NETWORK } from '../link/grpc-network'
+import type { Network } from '../link/network'
 import { SkippedClock } from './skipped-clock'
 import { pingHandler, type TestNode, testNode } from './test-nodes'
 
 const LONG_MS = 20_000
 
-/** Two linked nodes, and a relay in front of the second. `lose` drops all further bytes of the open connections. */
-async function relayed() {
+/**
+ * Two linked nodes. `lose` drops all further replies on the current connection. Unless `isLoopback`, the network
+ * replaces that connection on request, as it does for another machine.
+ */
+async function linked(isLoopback = false) {
   const clock = new SkippedClock()
   clock.isManual = true
+  const connections = [{ isLost: false }]
+  const network: Network = {
+    ...GRPC_NETWORK,
+    ...(!isLoopback && { reconnect: () => connections.unshift({ isLost: false }) > 0 }),
+    dial(address, listener, options) {
+      const [connection] = connections
+      const message = (bytes: Buffer): void => (connection?.isLost ? undefined : listener.message(bytes))
+      return GRPC_NETWORK.dial(address, { ...listener, message }, options)
+    }
+  }
   const a: TestNode = await testNode(
     '1'.repeat(40),
     pingHandler(() => a.ref),
-    { clock }
+    { clock, network }
   )
   const b: TestNode = await testNode(
     '9'.repeat(40),
     pingHandler(() => b.ref)
   )
+  onTestFinished(() => [a, b].forEach((node) => node.crash()))
   const lost: NodeRef[] = []
   a.links.onLinkLost((peer) => lost.push(peer))
-  const sockets: Socket[] = []
-  const relay = createServer((inbound) => {
-    const outbound = connect(b.server.port, '127.0.0.1')
-    inbound.pipe(outbound).pipe(inbound)
-    for (const socket of [inbound, outbound]) sockets.push(socket.on('error', () => undefined))
-  })
-  await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve))
-  onTestFinished(() => {
-    for (const node of [a, b]) node.crash()
-    relay.close()
-    for (const socket of sockets) socket.destroy()
-  })
-  const to = { id: b.ref.id, address: `127.0.0.1:${(relay.address() as AddressInfo).port}` }
-  const call = (timeoutMs: number) => a.links.call(to, 'ping', {}, timeoutMs)
+  const call = (timeoutMs: number) => a.links.call(b.ref, 'ping', {}, timeoutMs)
   await call(LONG_MS)
   const timeOut = async (ms: number): Promise<void> => {
     const unanswered = call(ms)
@@ -43,12 +45,12 @@ async function relayed() {
     for (let times = 0; times < 3; times++) clock.skip(ms)
     await expect(unanswered).rejects.toMatchObject({ code: 'timeout' })
   }
-  const lose = (): void => sockets.forEach((socket) => socket.unpipe())
-  return { a, b, lost, clock, call, timeOut, lose, connections: () => sockets.length / 2 }
+  const lose = (): void => connections.forEach((one) => (one.isLost = true))
+  return { a, b, lost, clock, call, timeOut, lose, connections: () => connections.length }
 }
 
 test('a silent link is replaced by one on a new connection, without alarm', async () => {
-  const { a, b, lost, call, timeOut, lose } = await relayed()
+  const { a, b, lost, call, timeOut, lose } = await linked()
   lose()
   await timeOut(3000)
   await timeOut(3000)
@@ -58,7 +60,7 @@ test('a silent link is replaced by one on a new connection, without alarm', asyn
 })
 
 test('a silent link lets its pending calls time out, and does not hold up new ones meanwhile', async () => {
-  const { a, b, clock, call, timeOut, lose } = await relayed()
+  const { a, b, clock, call, timeOut, lose } = await linked()
   lose()
   const pending = call(LONG_MS)
   await timeOut(100)
@@ -70,10 +72,18 @@ test('a silent link lets its pending calls time out, and does not hold up new on
 })
 
 test('a link is kept if the peer answers between the timeouts', async () => {
-  const { call, timeOut, connections } = await relayed()
+  const { call, timeOut, connections } = await linked()
   for (let times = 0; times < 20; times++) {
     await timeOut(300)
     await call(LONG_MS)
   }
   expect(connections()).toBe(1)
+})
+
+test('a silent link to a loopback address is kept, since new connections would only slow a busy process down', async () => {
+  const { a, b, timeOut, lose } = await linked(true)
+  lose()
+  await timeOut(3000)
+  await timeOut(3000)
+  expect(a.links.isLinked(b.ref.id)).toBe(true)
 })
