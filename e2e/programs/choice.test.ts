@@ -72,6 +72,9 @@ test.each<[string, Files, string[]]>([
     ['v2.py']
   ],
   ['a version, but not its module', { 'v2/my.py': 'import rpc', 'v2/rpc.py': node('B') }, ['v2/my.py']],
+  ['a version that was saved as text', { 'node_final.txt': `${STARTER}node.x = 1\n` }, ['node_final.txt']],
+  ['a version without a type', { final: `${OLD_STARTER}node.x = 1\n` }, ['final']],
+  ['no log of messages, and no starter as text', { 'log.txt': 'tick state_ok in_reply_to', 'start.txt': STARTER }, []],
   ['no identical copy and no starter', { 'backup.py': node('A'), 'starter.py': STARTER }, []],
   ['no test and no tool', { 'test_node.py': node('B'), 'plot.py': 'import node' }, []],
   [

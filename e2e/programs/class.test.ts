@@ -108,7 +108,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
     expect(read('several/ada_1/index.html')).toContain('Graded file: <code>a.zip/solution/my-chord/node.py</code>')
   })
 
-  test("under an older Python than the editor's names both versions if a file does not compile", async () => {
+  test("under an older Python than the editor's names both versions if a file does not compile, but not if a module is missing", async () => {
     const python = join(
       folderWith('old', 'python3', '#!/bin/sh\n[ "$1" = --version ] && exec echo Python 3.9.6\nexec python3 "$@"\n'),
       'python3'
@@ -116,9 +116,16 @@ describe.skipIf(lacks('python3'))('a class', () => {
     folderWith('syntax/ada', 'node.py', `${NODE}\nlog(f"{"")\n`)
     folderWith('syntax/bob', 'node.py', NODE.replace('def put(src, body):\n', '$&    import late\n'))
     folderWith('syntax/bob', 'late.py', 'def f(:\n')
+    folderWith('syntax/cy', 'node.py', `import no_such_package\n${NODE}`)
     await shell(`torus-lab grade syntax/* --program "${python} node.py" --out versions --levels store.jsonc`).ended
     const remarks = expect.stringContaining(`with Python 3.9, and may work with the editor's Python ${EDITOR_PYTHON}.`)
-    expect(rowsOf('versions/grades.csv')).toMatchObject(Array(2).fill({ status: 'needs attention', remarks }))
+    expect(rowsOf('versions/grades.csv')).toMatchObject([
+      ...Array(2).fill({ status: 'needs attention', remarks }),
+      {
+        status: 'needs attention',
+        remarks: expect.stringMatching(/^The program did not start\. On `init`.*no_such_package/)
+      }
+    ])
   })
 
   test('with ambiguous names gets a gradebook only with --format, and keeps no outdated one', async () => {

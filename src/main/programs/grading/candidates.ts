@@ -12,6 +12,8 @@ const MAX_SOURCES = 500
 const INTERPRETED = ['.py', '.mjs', '.js', '.cjs']
 /** No node can answer a request without this field. */
 const PROTOCOL_WORD = 'in_reply_to'
+/** What a file of any other type, such as `node_final.txt`, must all hold. Notes and logs quote messages too. */
+const NODE_MARKS = [/in_reply_to/, /state_ok/, /\btick\b/, /\b(def|function|func) +\w+\(/]
 const TEST = /(^|\/)(tests?\/|test_[^/]*$)|[._](test|spec)\.\w+$/i
 const PYTHON_IMPORT = /^[ \t]*(?:from[ \t]+\S+[ \t]+)?import\b(?:[ \t]*\([^)]*\)|.*)/gm
 const PYTHON_LOADER = /(?:import_module|__import__|run_module)\(\s*["']([^"']+)|["']([^"'\s]+\.py)["']/g
@@ -33,6 +35,7 @@ const depthOf = (file: string): number => file.split('/').length
 export class Sources {
   readonly #root: string
   readonly #sources: readonly string[]
+  readonly #otherFiles: readonly string[]
   readonly #texts = new Map<string, string>()
   readonly #imports = new Map<string, string[]>()
 
@@ -40,10 +43,9 @@ export class Sources {
   constructor(root: string, files: readonly string[], programFiles: readonly string[]) {
     const types = new Set([...INTERPRETED, '.go', '.sh', ...programFiles.map(typeOf).filter(Boolean)])
     this.#root = root
-    this.#sources = files
-      .filter((file) => types.has(typeOf(file)))
-      .sort((a, b) => depthOf(a) - depthOf(b))
-      .slice(0, MAX_SOURCES)
+    const byDepth = [...files].sort((a, b) => depthOf(a) - depthOf(b))
+    this.#sources = byDepth.filter((file) => types.has(typeOf(file))).slice(0, MAX_SOURCES)
+    this.#otherFiles = byDepth.filter((file) => !types.has(typeOf(file))).slice(0, MAX_SOURCES)
   }
 
   isStarter(file: string): boolean {
@@ -78,7 +80,10 @@ export class Sources {
     const uses = new Map(all.map((file) => [file, this.usedBy([file])]))
     const isModuleOf = (file: string, other: string): boolean =>
       uses.get(other)?.has(file) === true && uses.get(file)?.has(other) === false
-    return all.filter((file) => !all.some((other) => isModuleOf(file, other)))
+    const misnamed = this.#otherFiles.filter(
+      (file) => !used.has(file) && NODE_MARKS.every((mark) => mark.test(this.#textOf(file))) && !this.isStarter(file)
+    )
+    return [...all.filter((file) => !all.some((other) => isModuleOf(file, other))), ...misnamed]
   }
 
   #mayBeNode(file: string, used: ReadonlySet<string>): boolean {

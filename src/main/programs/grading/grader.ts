@@ -13,7 +13,7 @@ import { type Graded, publicResult, withoutPaths } from './graded'
 import type { Users } from './isolation'
 import { CannotRun, fileList, filesOf, type Located, type Recipe } from './locate'
 import type { Prepared } from './prepare'
-import { isCompileError, olderPythonNote } from './python-version'
+import { isCompileError, mayNeedNewerPython, olderPythonNote } from './python-version'
 import type { Submission } from './submissions'
 import type { InThread } from './thread'
 
@@ -82,8 +82,8 @@ export class Grader {
       const env = users === null ? {} : { HOME: home, TMPDIR: home }
       if (program.build !== undefined) await this.#build({ ...program, command: program.build }, uid, env)
       await this.#play(program, uid, env)
-      if (this.#startFailure()?.rule === 'exit' || this.#compileError() !== undefined)
-        this.#pythonNote = await olderPythonNote(program, uid)
+      const failure = this.#startFailure() ?? this.#compileError()
+      if (failure !== undefined && mayNeedNewerPython(failure)) this.#pythonNote = await olderPythonNote(program, uid)
     } catch (cause) {
       error = withoutPaths(cause instanceof CannotRun ? cause.message : `Grading failed: ${reasonOf(cause)}.`)
     } finally {

@@ -10,11 +10,17 @@ import { filesOf, type Located } from './locate'
 
 const INTERPRETER = /(^|[\\/])(py|python[\d.]*)(\.exe)?$/i
 const COMPILE_ERROR = /^(Syntax|Indentation|Tab)Error\b/m
+/** The modules that the editor allows are in every supported version. */
+const MISSING_MODULE = /^ModuleNotFoundError\b/m
 const LIMIT_MS = 30_000
 
 /** Whether Python ended a node because it could not compile a file. A module may be imported in any step. */
 export const isCompileError = ({ rule, step }: LevelFailure): boolean =>
   rule === 'exit' && COMPILE_ERROR.test(step?.stderr ?? '')
+
+/** Whether a newer Python might have started the program. */
+export const mayNeedNewerPython = ({ rule, step }: LevelFailure): boolean =>
+  rule === 'exit' && !MISSING_MODULE.test(step?.stderr ?? '')
 
 /** A sentence with both versions; null unless the program runs under an older Python than the editor's. */
 export async function olderPythonNote(program: Located, uid: number | undefined): Promise<string | null> {

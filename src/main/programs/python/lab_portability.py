@@ -48,6 +48,8 @@ NEWER_KEYWORDS = {
     **{f"bisect.{name}{side}": "key" for name in ("bisect", "insort") for side in ("", "_left", "_right")},
 }
 TYPES = ("bool", "bytes", "dict", "float", "frozenset", "int", "list", "set", "str", "tuple")
+TYPE_MODULES = ("collections", "collections.abc", "typing")
+TYPE_FACTORIES = ("collections.namedtuple", "typing.NamedTuple", "typing.NewType", "typing.TypeVar", "typing.TypedDict")
 FUNCTIONS = (ast.FunctionDef, ast.AsyncFunctionDef)
 
 
@@ -161,12 +163,42 @@ def newer_library(tree: ast.Module, names: Names) -> Iterator[Note]:
             yield node.lineno, "cannot combine types with `|`. Use a tuple of types."
 
 
-def type_aliases(tree: ast.Module, names: Names) -> Iterator[Note]:
-    for node in ast.walk(tree):
-        if isinstance(node, ast.Assign) and isinstance(node.value, ast.BinOp) and isinstance(node.value.op, ast.BitOr):
-            sides = [getattr(side, "value", None) if isinstance(side, ast.Subscript) else side for side in (node.value.left, node.value.right)]
-            if any(names.of(side).removeprefix("builtins.") in TYPES for side in sides):
-                yield node.lineno, "cannot combine types with `|`. Use `typing.Union`."
+def evaluated(node: ast.AST) -> Iterator[ast.AST]:
+    """Like `ast.walk`, but in the order of the source, and without annotations, which have their own check."""
+    yield node
+    annotations = (getattr(node, "annotation", None), getattr(node, "returns", None))
+    for child in ast.iter_child_nodes(node):
+        if child not in annotations:
+            yield from evaluated(child)
+
+
+def type_unions(tree: ast.Module, names: Names) -> Iterator[Note]:
+    """Before 3.10, `|` did not combine types (PEP 604), as in an alias. Sets, dictionaries and numbers always had it."""
+    own: set[str] = set()
+
+    def is_union(node: ast.AST) -> bool:
+        if not (isinstance(node, ast.BinOp) and isinstance(node.op, ast.BitOr)):
+            return False
+        return any(is_type(side) or isinstance(side, ast.Constant) and side.value is None for side in (node.left, node.right))
+
+    def is_type(node: ast.AST) -> bool:
+        if isinstance(node, ast.Subscript):
+            return is_type(node.value)
+        if isinstance(node, ast.Call):
+            return names.of(node.func) in TYPE_FACTORIES
+        module, _, name = names.of(node).rpartition(".")
+        is_class = module == "builtins" and isinstance(getattr(builtins, name, None), type)
+        return is_class or module in TYPE_MODULES or getattr(node, "id", None) in own or is_union(node)
+
+    for node in evaluated(tree):
+        if isinstance(node, ast.ClassDef):
+            own.add(node.name)
+        elif isinstance(node, (ast.Assign, ast.AnnAssign)) and node.value:
+            targets = node.targets if isinstance(node, ast.Assign) else [node.target]
+            change = own.update if is_type(node.value) else own.difference_update
+            change(target.id for target in targets if isinstance(target, ast.Name))
+        elif is_union(node):
+            yield node.lineno, "cannot combine types with `|`. Use `typing.Union` or `typing.Optional`."
 
 
 def process_hazards(tree: ast.Module, names: Names) -> Iterator[Note]:
@@ -193,7 +225,7 @@ def notes_on(source: str, oldest: str) -> list[Note]:
             *newer_f_strings(source),
             *([] if is_lazy else eager_annotations(tree.body, set(vars(builtins)))),
             *newer_library(tree, names),
-            *type_aliases(tree, names),
+            *type_unions(tree, names),
         ]
     notes = [*process_hazards(tree, names), *((line, f"Grading may use Python {oldest}, which {text}") for line, text in newer)]
     return sorted(dict(reversed(notes)).items())

@@ -27,6 +27,15 @@ const NEWER: [source: string, line: number, text: string][] = [
   ['def f(a: str | None): pass', 1, 'such as `|`'],
   ['def f(a: list(str)): pass', 1, 'square brackets'],
   ['Id = str | None', 1, '`typing.Union`'],
+  ['Store = dict[str, str | None]', 1, '`typing.Union`'],
+  ['Id = str\nMaybeId = Id | None', 2, '`typing.Union`'],
+  ['Id = str\nKey = int\nEither = Id | Key', 3, '`typing.Union`'],
+  ['class A: pass\nclass B: pass\nclass node:\n  Either = list[A | B]', 4, '`typing.Union`'],
+  [
+    'from __future__ import annotations\nfrom typing import List, Any\nIds: Any = List[str] | List[int]',
+    3,
+    '`typing.Union`'
+  ],
   ['isinstance(1, int | str)', 1, 'a tuple of types'],
   ['x = 1\nmatch x:\n  case 1:\n    pass\ny = 2', 2, 'Pattern matching'],
   ['try: pass\nexcept KeyError, IndexError: pass', 2, 'cannot read this line'],
@@ -46,6 +55,7 @@ const PORTABLE = [
   'from typing import *\ndef f(a: Optional[str]): pass',
   'try:\n  import typing\nexcept ImportError: pass\nclass A:\n  Id = str\n  a: typing.List[Id]',
   'def anext(a): pass\nanext({1} | {2})\nmerged = dict() | {}',
+  'import enum, re\nclass F(enum.Flag):\n  A = B = 1\nx = F.A | F.B\ny = re.I | re.M\ns = set([1])\nt = s | s\nd = {1: s}\nd[1] | s',
   'int.from_bytes(b"a", "big")\n{(1,): 2}[(*[1],)]'
 ]
 
