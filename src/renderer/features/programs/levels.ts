@@ -51,6 +51,8 @@ const patch = (change: Partial<Levels>): void => levelsStore.update((before) => 
 
 /** Identifies the newest series of runs, so that an earlier one stops. */
 let generation = 0
+/** The level that the newest series began with, out of order. */
+let firstLevel: number | undefined
 
 /** In a lab with a program, opens the panel and plays the levels after each save, until the returned function is called. */
 export function startBuildChord(runsProgram: boolean): (() => void) | undefined {
@@ -104,28 +106,43 @@ export function isFinished(levels: Levels): boolean {
   return required.length > 0 && required.every(({ level }) => levels.results.get(level)?.outcome === 'passed')
 }
 
-/** The level whose verdict is displayed. */
-export function shownLevel(levels: Levels): Level | undefined {
-  const { results, chosen, running } = levels
-  const all = allLevels(levels)
-  const failures = all.filter(({ level }) => results.get(level)?.outcome === 'failed')
-  // A failed bonus level must not hide the failure of an optional level that the user works on.
-  const failed = failures.find(({ bonus }) => !bonus) ?? failures[0]
-  return all.find(({ level }) => level === (chosen ?? failed?.level ?? running))
+/** The failure that the user works on. */
+function failedLevel(levels: Levels): number | undefined {
+  const failures = allLevels(levels).filter(({ level }) => levels.results.get(level)?.outcome === 'failed')
+  // A failed bonus level must not hide the failure of an optional level.
+  return (failures.find(({ bonus }) => !bonus) ?? failures[0])?.level
 }
 
-/** Plays the required levels in order, up to the first that fails, and then the added ones. */
+/** The level whose verdict is displayed. */
+export function shownLevel(levels: Levels): Level | undefined {
+  const shown = levels.chosen ?? failedLevel(levels) ?? levels.running
+  return allLevels(levels).find(({ level }) => level === shown)
+}
+
+/**
+ * Plays the required levels in order, up to the first that fails, and then the added ones. The level that failed last
+ * goes ahead of them, because the user waits for its verdict. The final results do not depend on that.
+ */
 export async function runLevels(): Promise<void> {
   const mine = ++generation
-  patch({ results: new Map(), chosen: null })
   const levels = levelsStore.get()
+  firstLevel = failedLevel(levels) ?? (levels.running === null ? undefined : firstLevel)
+  patch({ results: new Map(), chosen: null })
+  const early = firstLevel === undefined ? null : await play(firstLevel, mine)
+  const reached = new Set<number>()
   for (const { level, bonus } of requiredLevels(levels)) {
-    const result = await play(level, mine)
+    reached.add(level)
+    const result = level === early?.level ? early : await play(level, mine)
     if (result === null || (result.outcome !== 'passed' && !bonus)) break
   }
-  for (const { level, bonus } of furtherLevels(levels))
-    if (levels.added.has(level) && (!bonus || isFinished(levelsStore.get()))) await play(level, mine)
-  if (mine === generation) patch({ running: null })
+  // Such a level is played again in its turn, because its situations depend on the results before it.
+  for (const { level, bonus } of furtherLevels(levels)) {
+    if (!levels.added.has(level) || (bonus && !isFinished(levelsStore.get()))) continue
+    reached.add(level)
+    await play(level, mine)
+  }
+  if (mine !== generation) return
+  patch({ running: null, results: new Map([...levelsStore.get().results].filter(([level]) => reached.has(level))) })
 }
 
 /** Plays one level, whatever the results of the earlier ones. */
