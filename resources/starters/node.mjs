@@ -208,7 +208,7 @@ for await (const line of createInterface({ input: process.stdin })) {
     waiting.delete(body.in_reply_to)
   } else if (body.type === 'state') {
     const { predecessor, successors, fingers, store } = node
-    writeMessage(src, 'state_ok', { in_reply_to: body.msg_id, predecessor, successors, fingers, keys: store.size })
+    writeMessage(src, 'state_ok', { in_reply_to: body.msg_id, predecessor, successors, fingers, keys: store?.size })
   } else if (body.type === 'init') {
     Object.assign(node, { id: body.node_id, contact: body.contact, bits: body.bits, listLength: body.successors })
     node.fingers = Array(node.bits).fill(null)

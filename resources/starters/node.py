@@ -274,8 +274,9 @@ def main():
         if "in_reply_to" in body:
             resume(Reply.waiting.pop(body["in_reply_to"]), body)
         elif body["type"] == "state":
+            keys = len(node.store) if hasattr(getattr(node, "store", None), "__len__") else None
             _write(src, "state_ok", dict(in_reply_to=body["msg_id"], predecessor=node.predecessor,
-                   successors=node.successors, fingers=node.fingers, keys=len(node.store)))
+                   successors=node.successors, fingers=node.fingers, keys=keys))
         elif body["type"] == "init":
             node.id, node.contact, node.bits = body["node_id"], body["contact"], body["bits"]
             node.list_length, node.fingers = body["successors"], [None] * node.bits

@@ -29,6 +29,7 @@ const OUTPUTS = [
   'out/main/host.cjs',
   'out/main/reader.cjs',
   'out/main/unpacker.cjs',
+  'out/main/rings.cjs',
   'out/preload/index.cjs',
   'out/renderer/index.html',
   EDITOR_OUTPUT

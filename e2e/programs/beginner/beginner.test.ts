@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { faultOf } from '../../../src/renderer/features/editor/source-lines'
 import type { LevelFailure } from '../../../src/shared/api/levels'
 import { firstFailure, folderWith, IS_NIGHTLY, lacks } from '../testing'
+import type { Edit } from '../wrong/mistakes'
 import { BEGINNER_MISTAKES, type BeginnerMistake } from './mistakes'
 import { functionAt, leadsTo, programOf, RELEASED_STARTER, STARTER } from './programs'
 
@@ -18,7 +19,7 @@ async function failureOf(name: string, source: string, level: number): Promise<L
 async function verdictOf(mistake: BeginnerMistake, starter: string): Promise<{ words: string; marked?: string }> {
   const source = programOf(mistake, starter)
   const failure = await failureOf(mistake.name, source, mistake.level)
-  const fault = failure?.step == null ? null : faultOf(failure.step, source)
+  const fault = failure == null ? null : faultOf(failure, source)
   const marked = fault === null ? undefined : functionAt(source, fault.line)
   return { words: `${failure?.text} ${failure?.hint}`, ...(marked === undefined ? {} : { marked }) }
 }
@@ -37,6 +38,21 @@ describe.skipIf(lacks('python3'))('the Python starter', () => {
     expect(words).not.toMatch(/asyncio|keep reading stdin/)
     expect(marked).not.toBe('plumbing')
     expect(leadsTo(mistake, marked, words), words).toBe(true)
+  })
+
+  test.each<[string, number, Edit, RegExp]>([
+    [
+      'names one successor',
+      2,
+      ['node.successors = [node.id]', 'node.successor = node.id'],
+      /never sets `node.successors`/
+    ],
+    ['assigns a local variable', 1, ['node.successors =', 'successors ='], /must create the ring/],
+    ['empties the fingers', 2, ['def start():\n', 'def start():\n    node.fingers = []\n'], /leaves `node.fingers`/],
+    ['removes the store', 1, ['def start():\n', 'def start():\n    node.store = None\n'], /leaves `node.store`/]
+  ])('a start that %s is marked, and not the line that fails later', async (name, level, edit, message) => {
+    const verdict = await verdictOf({ name, level, culprit: 'start', message, edits: [edit] }, STARTER)
+    expect(verdict).toEqual({ marked: 'start', words: expect.stringMatching(message) })
   })
 
   test('a program that prints passes', async () => {

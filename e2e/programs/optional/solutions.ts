@@ -80,7 +80,7 @@ const CALL_PREDECESSOR = 'await call(predecessor, "successor_leaves", successors
 const REMOVE = '    node.store.pop(body["key"], None)'
 
 export const WRONG_SOLUTIONS: WrongSolution[] = [
-  wrong('leave', 'keeps its keys', /owns \d+ keys, but reports that it stores \d+/, [
+  wrong('leave', 'keeps its keys', /is absent.* left .* No peer was seen to send the value/, [
     'entries=node.store)',
     'entries={})'
   ]),
@@ -94,7 +94,7 @@ export const WRONG_SOLUTIONS: WrongSolution[] = [
   wrong(
     'leave',
     'gives its keys to its predecessor',
-    /owns \d+ keys, but reports that it stores \d+/,
+    /No peer was seen to send the value to its new owner, f000, only to 9000/,
     ['entries=node.store)', 'entries={})'],
     [CALL_PREDECESSOR, `await call(predecessor, "take", entries=node.store)\n    ${CALL_PREDECESSOR}`]
   ),

@@ -7,6 +7,7 @@ const NO_REPLICAS: Edit = ['    replicate()\n', '']
 const JOINED = '        node.successors = ([successor] + reply["successors"])[: node.list_length]\n'
 const TO_OWNER = '    owner = await find_owner(body["id"])\n'
 const PUT = 'await call(owner, "put", key=body["key"], id=body["id"], value=body["value"])'
+const TAKE = 'await call(node.predecessor, "take", entries=moving)'
 const GET = 'return await call(owner, "get", key=body["key"])'
 
 /** `lacks` lists the optional levels that a design does not implement. */
@@ -100,6 +101,91 @@ async def pull(src, body):
       ],
       ['    promote()\n', '    if src == node.predecessor:\n        node.silence = 0\n    promote()\n'],
       added('node.silence = 0')
+    ]
+  },
+  {
+    name: 'a node whose count of keys is not one',
+    edits: [['keys=keys))', 'keys=[1000, 0, -1, "many"][len(node.store) % 4]))']]
+  },
+  {
+    name: 'a node that keeps one bucket per id',
+    lacks: ['replicas'],
+    edits: [NO_REPLICAS, ['keys=keys))', 'keys=len({entry["id"] for entry in node.store.values()})))']]
+  },
+  {
+    name: 'a node that encodes the keys that it hands over, and deletes them before that is confirmed',
+    lacks: ['replicas'],
+    edits: [
+      NO_REPLICAS,
+      [`        ${TAKE}\n`, '        send(node.predecessor, "take", entries=json.dumps(moving).encode().hex())\n'],
+      ['in body["entries"].items():', 'in json.loads(bytes.fromhex(body["entries"])).items():'],
+      [
+        'node.predecessor, entries=node.store)\n    if',
+        'node.predecessor, entries=json.dumps(node.store).encode().hex())\n    if'
+      ],
+      ['node.store.update(body["entries"])', 'node.store.update(json.loads(bytes.fromhex(body["entries"])))']
+    ]
+  },
+  {
+    name: 'a node that hands over one key per round',
+    lacks: ['leave', 'delete', 'replicas'],
+    edits: [NO_REPLICAS, ['    if moving:\n', '    moving = dict(list(moving.items())[:1])\n    if moving:\n']]
+  },
+  {
+    name: 'a node that locks its store during a hand-over',
+    lacks: ['replicas'],
+    edits: [
+      NO_REPLICAS,
+      [
+        `        ${TAKE}\n`,
+        `        Unlocked.locks += 1
+        try:
+            ${TAKE}
+        finally:
+            Unlocked.locks -= 1
+            while Unlocked.waiting and not Unlocked.locks:
+                resume(Reply.waiting.pop(Unlocked.waiting.pop(0)))
+`
+      ],
+      ['def put(src, body):\n', 'def put(src, body):\n    await Unlocked()\n'],
+      added(`class Unlocked:
+    locks, waiting = 0, []
+
+    def __await__(self):
+        if Unlocked.locks:
+            Unlocked.waiting.append(self)
+            yield self`)
+    ]
+  },
+  {
+    name: 'a node that forgets a predecessor by the clock, and refuses keys until it has one',
+    edits: [
+      [
+        '    await check_predecessor()\n',
+        '    node.now = body["now"]\n    if node.now - node.heard > 1600:\n        node.predecessor = None\n'
+      ],
+      ['    promote()\n', '    if src == node.predecessor:\n        node.heard = node.now\n    promote()\n'],
+      [
+        'def tick(src, body):\n',
+        'def tick(src, body):\n    if not node.now:\n        node.now = node.heard = body["now"]\n'
+      ],
+      [
+        'def put(src, body):\n',
+        'def put(src, body):\n    if node.predecessor is None:\n        raise RpcError(UNAVAILABLE)\n'
+      ],
+      added('node.now = node.heard = 0')
+    ]
+  },
+  {
+    name: 'a node that drops any peer whose call times out, unless it is the last',
+    edits: [
+      [
+        '    except RpcError:\n        node.fingers =',
+        `    except RpcError as error:
+        if error.code == TIMEOUT:
+            node.successors = [other for other in node.successors if other != peer] or node.successors
+        node.fingers =`
+      ]
     ]
   }
 ]

@@ -132,6 +132,91 @@ export const MISTAKES = [
   ),
   wrong(
     5,
+    'assigns the keys that stay after a hand-over',
+    /Its owner, \w+, deleted \d+ keys on the reply to its `take`.* The write came while that call was open/,
+    NO_REPLICAS,
+    ['    if moving:\n', '    staying = {k: e for k, e in node.store.items() if k not in moving}\n    if moving:\n'],
+    ['        for key in moving:\n            node.store.pop(key, None)', '        node.store = staying']
+  ),
+  wrong(
+    5,
+    'restores its store after a hand-over that failed',
+    /deleted \d+ keys? when its `take` to 8000 timed out/,
+    NO_REPLICAS,
+    [
+      `        ${TAKE}\n`,
+      `        before = dict(node.store)\n        try:\n            ${TAKE}\n        except RpcError:\n            node.store = before\n            return\n`
+    ]
+  ),
+  wrong(
+    5,
+    'ignores a write while it has no predecessor',
+    /acknowledged the write while it had no predecessor, and its count of keys did not change\. The handlers involved are `put` and `write`\./,
+    ['def put(src, body):\n', 'def put(src, body):\n    if node.predecessor is None:\n        return\n']
+  ),
+  wrong(
+    5,
+    'empties its store when it is alone',
+    /f000, deleted \d+ keys when its `neighbors` to \w+ timed out/,
+    NO_REPLICAS,
+    [
+      ' or [node.id]\n',
+      '\n        if node.successors in ([], [node.id]):\n            node.successors, node.store = [node.id], {}\n'
+    ]
+  ),
+  wrong(
+    5,
+    'gives no keys to a joining node while its predecessor is unknown',
+    /belongs to 6000, .* it was not handed over\. In its join, 6000 sent `give` to f000, .* The handlers involved are `give` and `start`\./,
+    NO_REPLICAS,
+    ['    await hand_over()\n', ''],
+    [
+      '    if not node.successors:\n        node.successors = (',
+      '    node.store.update((await call(successor, "give"))["entries"])\n    if not node.successors:\n        node.successors = ('
+    ],
+    [
+      'async def hand_over():',
+      `@handler
+async def give(src, body):
+    p = node.predecessor
+    return {"entries": {k: e for k, e in node.store.items() if p and between(src, p, node.id) and up_to(e["id"], p, src)}}
+
+
+async def hand_over():`
+    ]
+  ),
+  wrong(
+    3,
+    'forwards reads to its successor instead of taking its keys',
+    /can be read, but was not handed over: its owner, \w+, still fetches the value from/,
+    NO_REPLICAS,
+    ['    await hand_over()\n', ''],
+    [
+      '    if body["key"] not in node.store:\n',
+      `    first = body.get("first", node.id)
+    if body["key"] not in node.store and node.successors[0] != first:
+        return await call(node.successors[0], "get", key=body["key"], first=first)
+    if body["key"] not in node.store:
+`
+    ]
+  ),
+  wrong(
+    8,
+    'merges the keys of a node that leaves before a call, and stores them after it',
+    /The write came while that call was open/,
+    [
+      '    node.store.update(body["entries"])\n',
+      '    merged = {**node.store, **body["entries"]}\n    await call(node.predecessor, "ping")\n    node.store = merged\n'
+    ]
+  ),
+  wrong(
+    9,
+    'ignores a delete while it has no predecessor',
+    /although it was deleted\. .* acknowledged the delete while it had no predecessor/,
+    ['def remove(src, body):\n', 'def remove(src, body):\n    if node.predecessor is None:\n        return\n']
+  ),
+  wrong(
+    5,
     'keeps the lock of a write that failed',
     /\("locked"\)\. The same write had failed there/,
     ...leaksLock(PUT)

@@ -2,17 +2,24 @@
 import { describe, expect, test } from 'vitest'
 import { OPTIONAL_NAMES, playLevel } from '../../../src/main/programs/levels'
 import { readScenario } from '../../../src/main/scenario/read'
-import { IS_NIGHTLY, lacks, play, SCORED, SEEDS } from '../testing'
+import { firstFailure, folderWith, IS_NIGHTLY, lacks, play, SCORED, SEEDS } from '../testing'
 import type { Edit } from '../wrong/mistakes'
 import { DESIGNS } from './designs'
 import { MISTAKES } from './mistakes'
-import { RELEASED, tutorialNode } from './node'
+import { inStarter, RELEASED, tutorialNode } from './node'
 
 const SAMPLE = [
   'trims its values',
   'keeps the key of a write in a shared variable',
   'reports a key as absent when its owner times out',
   'owns every id after it has forgotten its predecessor',
+  'assigns the keys that stay after a hand-over',
+  'ignores a write while it has no predecessor',
+  'empties its store when it is alone',
+  'gives no keys to a joining node while its predecessor is unknown',
+  'forwards reads to its successor instead of taking its keys',
+  'merges the keys of a node that leaves before a call, and stores them after it',
+  'ignores a delete while it has no predecessor',
   'acknowledges a delete that failed',
   'hands over the record of a delete that a write has undone'
 ]
@@ -31,8 +38,15 @@ describe.skipIf(lacks('python3'))('the situations', () => {
 
   for (const { level, name, text, edits } of MISTAKES)
     test.runIf(IS_NIGHTLY || SAMPLE.includes(name))(`level ${level} fails a node that ${name}`, async () => {
-      expect((await play(tutorialNode(name, ...edits), level)).failure?.text).toMatch(text)
+      const { failure } = await play(tutorialNode(name, ...edits), level)
+      expect(failure?.text).toMatch(text)
+      if (failure?.hint.includes('A node that joins')) expect(failure.text).toMatch(/joined|handed over/)
     })
+
+  test('probes do not fail a node that they find locked, and no node sees the time that they take', async () => {
+    for (const { name, edits } of DESIGNS.filter((one) => /locks its store|by the clock/.test(one.name)))
+      expect((await play(tutorialNode(name, ...edits), 5)).failure?.text, name).toBeUndefined()
+  })
 
   for (const [i, { name, edits, lacks: missing = [] }] of DESIGNS.entries())
     test.runIf(IS_NIGHTLY).each(SEEDS.slice(0, i === 0 ? undefined : 10))(
@@ -46,6 +60,47 @@ describe.skipIf(lacks('python3'))('the situations', () => {
         }
       }
     )
+})
+
+describe.skipIf(lacks('python3'))('an optional field of the state', () => {
+  test.each<[string, Edit]>([
+    ['counts buckets', ['keys=keys))', 'keys=len({entry["id"] for entry in node.store.values()})))']],
+    ['is malformed', ['fingers=node.fingers, keys=keys))', 'fingers=[{}], keys="many"))']]
+  ])('that %s fails neither level 1 nor level 3', async (name, edit) => {
+    expect(await firstFailure(tutorialNode(name, edit), [1, 3])).toBeUndefined()
+  })
+
+  test('is required by the level that checks it', async () => {
+    const { failure } = await play(tutorialNode('one finger', ['fingers=node.fingers,', 'fingers=[None],']), 4)
+    expect(failure?.text).toContain('reported 1 fingers, but 16-bit ids need 16')
+  })
+
+  test('does not stop the starter of a node that has no `store`', async () => {
+    const source = inStarter()
+      .replace('    store = {}', '    data = {}')
+      .replace(/^[^]*# Plumbing/, (own) => own.replaceAll('node.store', 'node.data'))
+    expect((await play(folderWith('no store', 'node.py', source), 1)).failure).toBeNull()
+  })
+})
+
+describe.skipIf(lacks('python3'))('an explanation', () => {
+  test('does not speak of joins on a ring of one node', async () => {
+    const edit: Edit = ['    replicate()\n', '    node.store = {}\n']
+    const { failure } = await play(tutorialNode('forgetful', edit), 1)
+    expect(failure?.text).toMatch(/Its owner, \w+, deleted \d+ keys/)
+    expect(failure?.hint).not.toMatch(/join|hands? over/)
+  })
+
+  test('of an endless lookup names its handler, and not the tick that began it', async () => {
+    const { failure } = await play(tutorialNode('and', ['x > a or x < b', 'x > a and x < b']), 1)
+    expect(failure?.text).toMatch(/a lookup never ends: .* The handler involved is `lookup`\.$/)
+  })
+
+  test('of too many hops shows a mean that differs from the limit', async () => {
+    const edit: Edit = ['            return finger\n', '            return finger\n        return node.successors[0]\n']
+    const { failure } = await play(tutorialNode('first finger', edit), 4)
+    expect(failure?.text).toMatch(/ask 4\.0+[1-9] of 16 nodes on average, where 4 are enough/)
+  })
 })
 
 describe.skipIf(lacks('python3'))("a teacher's level", () => {

@@ -12,6 +12,7 @@ import { judgeReplicas } from './judge/replicas'
 import type { ClientRequest, Evidence } from './judge/evidence'
 import { judgeChange, judgeRead } from './judge/keys'
 import { judgeLeave, leaveOf } from './judge/leave'
+import { judgeHandOvers, judgeOwnersRead, judgeReadAfterLeave, unseenHandOvers } from './judge/placement'
 import type { Violation } from './judge/violation'
 import { PROGRAM_SETTINGS } from './protocol'
 
@@ -54,6 +55,22 @@ export class ProgramDriver extends LabDriver {
     await this.until(() => false, SETTLE_ROUNDS * roundMs)
   }
 
+  /** The time for which the ring has run. */
+  override nowMs(): number {
+    return super.nowMs() - this.#evidence().ring.hold.heldMs()
+  }
+
+  /** The time for which the ring is held does not count towards the limit. */
+  override async until(done: () => boolean, limitMs: number): Promise<boolean> {
+    const { hold } = this.#evidence().ring
+    const heldBeforeMs = hold.heldMs()
+    if (await super.until(done, limitMs)) return true
+    const heldMs = hold.heldMs() - heldBeforeMs
+    if (heldMs <= 0) return false
+    await hold.released()
+    return this.until(done, heldMs)
+  }
+
   override facts(): RingFacts {
     const facts = super.facts()
     return facts.live === 0 ? facts : { ...facts, level: this.#evidence().isIdeal() ? 'ideal' : 'healing' }
@@ -74,7 +91,7 @@ export class ProgramDriver extends LabDriver {
     return violation === null
   }
 
-  /** On an ideal ring without faults, also checks what a leave did to the node's neighbors. */
+  /** On an ideal ring without faults, also checks what a leave did to the node's neighbors and keys. */
   override async act(act: NodeAct, node: Id): Promise<void> {
     if (act !== 'leave') return super.act(act, node)
     const evidence = this.#evidence()
@@ -89,8 +106,42 @@ export class ProgramDriver extends LabDriver {
     const leave = leaveOf(evidence, node)
     // A neighbor that stops at the same time cannot be updated.
     const isAlone = others.every((id) => evidence.node(id).state === 'running')
-    const violation = wasIdeal && isAlone && leave !== null ? judgeLeave(evidence, leave) : null
+    if (!wasIdeal || !isAlone || leave === null || others.length === 0) return
+    const withLeaver = [...others, node].sort()
+    let violation = judgeLeave(evidence, leave)
+    // The predecessor needs no finger to reach the successor.
+    const { predecessor } = evidence.ideal(node)
+    for (const { key, id } of unseenHandOvers(evidence)) {
+      if (violation !== null || evidence.ownerOf(id, withLeaver) !== node) continue
+      const read = await this.#read(key, predecessor)
+      if (read !== undefined) violation = judgeReadAfterLeave(evidence, read)
+    }
     if (violation !== null) this.#fail(violation)
+  }
+
+  /** Checks that the keys have reached their owners, and by which way. The ring must be calm. */
+  async checkPlacement(): Promise<Violation | null> {
+    const evidence = this.#evidence()
+    const sinceMs = this.nowMs()
+    for (;;) {
+      let violation: Violation | null = null
+      for (const { key, id } of unseenHandOvers(evidence)) {
+        const read = await this.#read(key, evidence.ownerOf(id))
+        if (read !== undefined) violation ??= judgeOwnersRead(read)
+      }
+      // A node may forward reads to the previous owner while it receives its keys.
+      const waitedMs = this.nowMs() - sinceMs
+      if (violation === null || waitedMs >= HEAL_ROUNDS * evidence.roundMs) return violation ?? judgeHandOvers(evidence)
+      await this.until(() => false, Math.max(evidence.roundMs, this.retryMs(waitedMs)))
+    }
+  }
+
+  /** Undefined if the lab refused the read. */
+  async #read(key: string, from: Id): Promise<ClientRequest | undefined> {
+    const { requests } = this.#evidence()
+    const { length } = requests
+    await this.#lab.handle('key.get', { key, from })
+    return requests.slice(length).find((one) => one.type === 'read' && one.key === key)
   }
 
   /** On a calm ring, also checks that the owner got the write, and reads it back through another node. */

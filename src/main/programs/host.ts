@@ -34,7 +34,7 @@ export interface RunObserver {
   mayBeContact?(id: Id): boolean
 }
 
-export type ProgramHostDeps = Pick<RingDeps, 'program' | 'timers' | 'random' | 'atMs' | 'outside'> & {
+export type ProgramHostDeps = Pick<RingDeps, 'program' | 'timers' | 'random' | 'atMs' | 'outside' | 'needsFingers'> & {
   observer?: RunObserver
   /** The requirements for a node that starts now. Default: the whole successor list, and no fingers. */
   required?: () => Requirements

@@ -1,22 +1,36 @@
 /** The level commands of the lab of `--program`. They keep the latest run of each level. */
 import { LabFailure } from '../host/protocol/failure'
 import type { Commands } from '../lab/commands/types'
-import { type Level, OPTIONAL_NAMES, type PlayedLevel, playLevel, withOptional } from './levels'
+import {
+  type Level,
+  OPTIONAL_NAMES,
+  type PlayedLevel,
+  playLevel,
+  type RingPlayer,
+  ringsOf,
+  withOptional
+} from './levels'
 import type { Program } from './node-process'
 import { addRequirements, basicRequirements, type Requirements } from './requirements'
 import { lastSaved } from './sources'
 
+/** Makes a player for one run of a level; undefined if the machine has a single core. */
+export type StartPlayer = (program: Program) => (RingPlayer & { close(): Promise<void> }) | undefined
+
 export class LevelCommands {
+  readonly #startPlayer: StartPlayer | undefined
   readonly #program: Program
   readonly #levels: readonly Level[]
   /** The optional levels that the command line did not name. */
   readonly #optional: readonly Level[]
   readonly #played = new Map<number, PlayedLevel>()
   readonly #closing = new AbortController()
+  #player: ReturnType<StartPlayer>
   #queue: Promise<unknown> = Promise.resolve()
   #code: { savedAt: number | undefined; required: Requirements } | undefined
 
-  constructor(program: Program, levels: readonly Level[]) {
+  constructor(program: Program, levels: readonly Level[], startPlayer?: StartPlayer) {
+    this.#startPlayer = startPlayer
     this.#program = program
     this.#levels = levels
     const isNamed = ({ scenario }: Level): boolean =>
@@ -65,8 +79,9 @@ export class LevelCommands {
   }
 
   /** Stops the run in progress. */
-  close(): void {
+  async close(): Promise<void> {
     this.#closing.abort()
+    await this.#player?.close()
   }
 
   async #play(level: Level, seed: number | undefined): Promise<PlayedLevel> {
@@ -76,7 +91,12 @@ export class LevelCommands {
       ...this.#levels.filter((one) => outcomeOf(one) !== 'failed'),
       ...this.#optional.filter((one) => outcomeOf(one) === 'passed')
     ]
-    const played = await playLevel(this.#program, level, { seed, others, signal: this.#closing.signal, record: true })
+    const options = { seed, others, signal: this.#closing.signal, record: true }
+    const rings = ringsOf(level, options)
+    // With fewer rings, a thread would take longer to start than it saves.
+    const player = (this.#player = rings.length > 2 ? this.#startPlayer?.(this.#program) : undefined)
+    player?.plan(rings)
+    const played = await playLevel(this.#program, level, { ...options, player }).finally(() => player?.close())
     this.#played.set(level.level, played)
     if (played.result.outcome === 'passed') addRequirements(required, level.scenario)
     return played

@@ -8,7 +8,7 @@ import { splitRecord } from '../recorder/recording-lines'
 import { readScenario } from '../scenario/read'
 import type { Program } from './node-process'
 import { ProgramRun, type RunOptions, type RunOutcome } from './run'
-import { type Situation, situationsOf } from './situations/situations'
+import { SITUATIONS, situationsOf } from './situations/situations'
 
 const TEXTS = import.meta.glob<string>('../../../resources/levels/**/*.jsonc', {
   query: '?raw',
@@ -60,7 +60,8 @@ export function withOptional(levels: readonly Level[], names: readonly string[])
   return all
 }
 
-const builtInScenarios = (): Scenario[] => FILES.map(({ text }) => readScenario(text))
+let builtIn: Scenario[] | undefined
+const builtInScenarios = (): Scenario[] => (builtIn ??= FILES.map(({ text }) => readScenario(text)))
 
 /** Remarks on the levels that look like copies of built-in ones, but check less because they lack `rules`. */
 export function copyRemarks(levels: readonly Level[]): string[] {
@@ -82,7 +83,35 @@ export function skipped({ level, scenario }: Level, seed = scenario.seed): Level
   return { level, name, seed, outcome: 'skipped', points, bonus, steps: 0, tookMs: 0, failure: null, notes: [] }
 }
 
-export interface LevelOptions extends RunOptions {
+/** One run of a level: its scenario, or one of its situations. It is plain data, so that another thread can play it. */
+export interface Ring {
+  readonly scenario: Scenario
+  /** An index of `SITUATIONS`. */
+  readonly situation?: number
+  readonly record: boolean
+  /** Tells the run that checks a seed from the first one. */
+  readonly isRepeat?: true
+}
+
+/** Plays rings before they are asked for. */
+export interface RingPlayer {
+  /** Sets the rings that will be asked for, in that order, and abandons any others. */
+  plan(rings: readonly Ring[]): void
+  play(ring: Ring, signal?: AbortSignal): Promise<RunOutcome>
+}
+
+export async function playRing(program: Program, ring: Ring, options: Omit<RunOptions, 'record'>): Promise<RunOutcome> {
+  const { scenario, situation = -1, record } = ring
+  const once = (): Promise<RunOutcome> =>
+    new ProgramRun(program, scenario, SITUATIONS[situation]).play({ ...options, record })
+  const outcome = await once()
+  // A busy machine must not cost points.
+  return outcome.fault?.isUncertain === true ? once() : outcome
+}
+
+export interface LevelOptions extends Omit<RunOptions, 'onStart'> {
+  /** Its plan must begin with `ringsOf` the level. Default: the rings are played in this thread, one after another. */
+  player?: RingPlayer | undefined
   /** Default: the level's own. */
   seed?: number | undefined
   /** Plays this many consecutive seeds, and stops at the first that fails. Default: 1. */
@@ -93,13 +122,43 @@ export interface LevelOptions extends RunOptions {
   others?: readonly Level[]
 }
 
-/** The result is that of the first seed that fails, or else of the first seed. Its time covers all seeds. */
+const seedsOf = ({ scenario }: Level, { seed = scenario.seed, seeds = 1 }: LevelOptions): number[] =>
+  Array.from({ length: seeds }, (_, i) => (seed + i) % 2 ** 31)
+
+/** The rings of one seed: the scenario, and then its situations. */
+function ringsOfSeed(
+  { scenario }: Level,
+  seed: number,
+  { others = [], record = false }: LevelOptions
+): [Ring, ...Ring[]] {
+  const { rules } = scenario
+  // The situations have fixed ids and timing, so they keep their settings when a copy of their level changes its own.
+  const { settings } = builtInScenarios().find((one) => one.rules === rules) ?? scenario
+  const otherRules = others.flatMap((one) => one.scenario.rules ?? [])
+  const situations = situationsOf(rules, otherRules).map((one) => {
+    return { scenario: { ...scenario, seed, settings }, situation: SITUATIONS.indexOf(one), record }
+  })
+  return [{ scenario: { ...scenario, seed }, record }, ...situations]
+}
+
+const repeatOf = (ring: Ring): Ring => ({ ...ring, record: false, isRepeat: true })
+
+/** The rings that `playLevel` plays if none fails, in order. */
+export function ringsOf(level: Level, options: LevelOptions): Ring[] {
+  return seedsOf(level, options).flatMap((seed, i) => {
+    const rings = ringsOfSeed(level, seed, options)
+    return i === 0 && options.repeat === true ? [...rings, repeatOf(rings[0])] : rings
+  })
+}
+
+/** The result is that of the first seed that fails, or else of the first seed. Its time is the sum of all rings'. */
 export async function playLevel(program: Program, level: Level, options: LevelOptions = {}): Promise<PlayedLevel> {
-  const { seed = level.scenario.seed, seeds = 1 } = options
+  const [seed = 0, ...laterSeeds] = seedsOf(level, options)
   let played = await playSeed(program, level, seed, options)
   let { tookMs, review } = played.result
-  for (let i = 1; i < seeds && played.result.failure === null; i++) {
-    const next = await playSeed(program, level, (seed + i) % 2 ** 31, { ...options, repeat: false })
+  for (const later of laterSeeds) {
+    if (played.result.failure !== null) break
+    const next = await playSeed(program, level, later, { ...options, repeat: false })
     tookMs += next.result.tookMs
     review ??= next.result.review
     if (next.result.failure !== null) played = next
@@ -108,36 +167,25 @@ export async function playLevel(program: Program, level: Level, options: LevelOp
 }
 
 async function playSeed(program: Program, level: Level, seed: number, options: LevelOptions): Promise<PlayedLevel> {
-  const startedMs = performance.now()
-  const { signal } = options
-  const { rules } = level.scenario
-  // The situations have fixed ids and timing, so they keep their settings when a copy of their level changes its own.
-  const { settings } = builtInScenarios().find((one) => one.rules === rules) ?? level.scenario
-  const play = async (how: RunOptions, situation?: Situation): Promise<RunOutcome> => {
-    const scenario = { ...level.scenario, seed, ...(situation === undefined ? {} : { settings }) }
-    const once = (): Promise<RunOutcome> => new ProgramRun(program, scenario, situation).play(how)
-    const outcome = await once()
-    // A busy machine must not cost points.
-    return outcome.fault?.isUncertain === true ? once() : outcome
-  }
-  const first = await play(options)
+  const { signal, player } = options
+  const play = (ring: Ring): Promise<RunOutcome> => player?.play(ring, signal) ?? playRing(program, ring, { signal })
+  const [scenario, ...situations] = ringsOfSeed(level, seed, options)
+  const first = await play(scenario)
   let run = first
-  const others = (options.others ?? []).flatMap(({ scenario }) => scenario.rules ?? [])
-  for (const situation of situationsOf(rules, others)) {
+  for (const situation of situations) {
     if (run.failure !== null) break
-    const next = await play(options, situation)
+    const next = await play(situation)
     // A failure numbers its step within its own ring.
     const steps = next.steps + (next.failure === null ? run.steps : 0)
-    run = { ...next, steps, review: run.review.length > 0 ? run.review : next.review }
+    run = { ...next, steps, tookMs: run.tookMs + next.tookMs, review: run.review.length > 0 ? run.review : next.review }
   }
-  const { failure, fault, steps, recording, review } = run
-  const tookMs = performance.now() - startedMs
+  const { failure, fault, steps, tookMs, recording, review } = run
   const notes: string[] = []
   if (
     options.repeat === true &&
     fault === null &&
     failure?.rule !== 'budget' &&
-    (await play({ signal })).digest !== first.digest
+    (await play(repeatOf(scenario))).digest !== first.digest
   )
     notes.push(
       'The same seed gave two different runs. The program depends on the real clock, on unseeded random numbers or on the order of a hash table, so a failure may not repeat.'

@@ -34,9 +34,21 @@ interface Pending extends StepOutput {
 const running = new Set<NodeProcess>()
 let monitor: NodeJS.Timeout | undefined
 
+/** The processes of the last sample that belong to no node, and so never will. Most of the machine's are. */
+let unrelated = new Set<number>()
+
+const listRelated = (): ProcessInfo[] => listProcesses((pid) => !unrelated.has(pid))
+
+function sample(): void {
+  const seen = new Set<number>()
+  const all = listProcesses((pid) => seen.add(pid) && !unrelated.has(pid))
+  for (const one of running) for (const { pid } of one.checkLimits(all)) seen.delete(pid)
+  unrelated = seen
+}
+
 /** Kills these processes and all that they started. */
 export function stopAll(processes: Iterable<NodeProcess>): void {
-  const all = listProcesses()
+  const all = listRelated()
   for (const one of [...processes]) one.stop(all)
 }
 
@@ -50,10 +62,7 @@ function register(child: NodeProcess): void {
   running.add(child)
   if (running.size > 1) return
   process.on('exit', stopRunning)
-  monitor = setInterval(() => {
-    const all = listProcesses()
-    for (const one of running) one.checkLimits(all)
-  }, SAMPLE_MS).unref()
+  monitor = setInterval(sample, SAMPLE_MS).unref()
 }
 
 function unregister(child: NodeProcess): boolean {
@@ -61,6 +70,8 @@ function unregister(child: NodeProcess): boolean {
   if (running.size > 0) return true
   process.off('exit', stopRunning)
   clearInterval(monitor)
+  // Without samples, their ids could be reused unnoticed.
+  unrelated.clear()
   return true
 }
 
@@ -89,6 +100,7 @@ export class NodeProcess {
     child.on('error', ({ message }) => this.#fail(new ProgramFault('missing', `could not be started: ${message}`)))
     // Without file descriptors there are no pipes, and `error` follows.
     if (child.pid === undefined) return
+    unrelated.delete(child.pid)
     // The exit explains a broken pipe better.
     child.stdin.on('error', () => undefined)
     child.stdout.setEncoding('utf8').on('data', (chunk: string) => this.#onOutput(chunk))
@@ -129,13 +141,13 @@ export class NodeProcess {
     })
   }
 
-  /** Must be called every SAMPLE_MS. */
-  checkLimits(all: ProcessInfo[]): void {
+  /** Must be called every SAMPLE_MS. Returns the node's processes. */
+  checkLimits(all: ProcessInfo[]): ProcessInfo[] {
     const tree = this.#tree(all)
     this.#checkProcessCount(tree)
     if (tree.some((one) => peakMemoryMb(one) > MAX_MEMORY_MB)) this.#fail(STEP_FAULTS.memory(MAX_MEMORY_MB))
     const { stepMs } = this.#program
-    if (stepMs === null) return
+    if (stepMs === null) return tree
     const pending = this.#pending
     const cpuMs = tree.reduce((sum, one) => sum + one.cpuMs, 0)
     const sample = { cpuMs, isRunnable: pending !== null && tree.some(isRunnable), step: this.#steps }
@@ -146,6 +158,7 @@ export class NodeProcess {
       const limitMs = this.chars === 0 && this.#buffer === '' ? stepMs * START_FACTOR : stepMs
       if (isSameStep && !this.#isOverdue && this.#meter.stepMs >= limitMs) void this.#onOverdue(limitMs)
     })
+    return tree
   }
 
   stop(all = listProcesses()): void {
@@ -200,7 +213,7 @@ export class NodeProcess {
     if (state === null) return
     const isFirst = !this.#hasStarted
     this.#hasStarted = true
-    if (isFirst) this.#checkProcessCount(this.#tree(listProcesses(this.#child.pid)))
+    if (isFirst) this.#checkProcessCount(this.#tree(listProcesses((pid) => pid >= (this.#child.pid ?? 0))))
     this.#pending = null
     pending?.resolve(state)
   }

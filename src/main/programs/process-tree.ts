@@ -26,11 +26,11 @@ function readProc(path: string): string {
 /** The fields of a `stat` file, from the state on. The name before them may hold any character. */
 const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 
-/** Reading every process is slow, so `fromPid` can skip the older ones. */
-export function listProcesses(fromPid = 0): ProcessInfo[] {
+/** Reading every process is slow, so `isWanted` can skip some. */
+export function listProcesses(isWanted: (pid: number) => boolean = () => true): ProcessInfo[] {
   if (process.platform !== 'linux') return []
   return readdirSync('/proc').flatMap((entry) => {
-    const stat = Number(entry) >= fromPid ? readProc(`${entry}/stat`) : ''
+    const stat = Number(entry) > 0 && isWanted(Number(entry)) ? readProc(`${entry}/stat`) : ''
     const fields = fieldsOf(stat)
     if (stat === '' || fields[0] === 'Z') return []
     const name = stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')'))

@@ -9,7 +9,7 @@ import { labOptionsOn, type MemoryLabOptions } from '../lab/memory-lab'
 import { findNode } from '../lab/node-lookup'
 import { SettingsStore } from '../lab/settings-store'
 import { ProgramHost, unavailable } from './host'
-import { LevelCommands } from './level-commands'
+import { LevelCommands, type StartPlayer } from './level-commands'
 import { type Level, shippedLevels } from './levels'
 import { type Program, STEP_LIMIT_MS } from './node-process'
 import { PROGRAM_SETTINGS } from './protocol'
@@ -36,6 +36,8 @@ export interface ProgramLabOptions extends Pick<MemoryLabOptions, 'reader'> {
   bits?: number | undefined
   /** The levels that the window plays after each save. Default: the built-in ones. */
   levels?: readonly Level[]
+  /** Default: a level's rings are played one after another. */
+  startPlayer?: StartPlayer
 }
 
 export function programLab(given: ProgramLabOptions): Lab {
@@ -50,7 +52,11 @@ export function programLab(given: ProgramLabOptions): Lab {
     nodes: 6,
     sampleKeys: 0
   }
-  const levels = new LevelCommands({ ...program, stepMs: STEP_LIMIT_MS }, given.levels ?? shippedLevels())
+  const levels = new LevelCommands(
+    { ...program, stepMs: STEP_LIMIT_MS },
+    given.levels ?? shippedLevels(),
+    given.startPlayer
+  )
   const required = (): Requirements => levels.required()
   let host: ProgramHost | undefined
   const options = labOptionsOn(memoryPlatform(MAX_PROGRAM_NODES), {
@@ -64,9 +70,8 @@ export function programLab(given: ProgramLabOptions): Lab {
   const stderrOf = (name: string): string =>
     host?.ring.nodes.get(findNode(lab.model.nodes, name).id)?.process.stderr ?? ''
   const lab: Lab = new (class extends Lab {
-    override close(): Promise<void> {
-      levels.close()
-      return super.close()
+    override async close(): Promise<void> {
+      await Promise.all([levels.close(), super.close()])
     }
   })(options, (table) => ({
     ...restrictions(table, defaults),

@@ -94,37 +94,51 @@ export function checkedId(space: IdSpace, value: unknown, what: string): Id {
   throw new ProgramFault('state', `reported ${quoted(value ?? null)} ${what}, but an id is ${form}`)
 }
 
-/** Validates `state_ok`, and cuts the successor list as the protocol says. Throws ProgramFault. */
-export function parseState({ src, body }: Message, space: IdSpace, length: number): ProgramState {
-  if (body.type !== 'state_ok') throw new ProgramFault('message', `answered \`state\` with ${quoted(body, 120)}`)
-  const list = (field: string): unknown[] => {
-    const value = body[field] ?? []
-    if (Array.isArray(value)) return value
-    throw new ProgramFault('message', `reported ${quoted(value)} as its ${field}, which must be a list`)
+/** Throws ProgramFault. */
+function listIn(body: Body, field: string): unknown[] {
+  const value = body[field] ?? []
+  if (Array.isArray(value)) return value
+  throw new ProgramFault('message', `reported ${quoted(value)} as its ${field}, which must be a list`)
+}
+
+/** Throws ProgramFault if the fingers are malformed and `isRequired`. */
+function parseFingers(body: Body, space: IdSpace, isRequired: boolean): (Id | null)[] {
+  try {
+    const fingers = listIn(body, 'fingers').map((id, i) =>
+      id === null ? null : checkedId(space, id, `as finger ${i}`)
+    )
+    if (fingers.length === 0 || fingers.length === space.bits) return fingers
+    throw new ProgramFault(
+      'message',
+      `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`
+    )
+  } catch (cause) {
+    if (isRequired) throw cause
+    return []
   }
+}
+
+/**
+ * Validates `state_ok`, and cuts the successor list as the protocol says. An optional field that is malformed counts as
+ * absent. Throws ProgramFault.
+ */
+export function parseState({ src, body }: Message, space: IdSpace, length: number, needsFingers = false): ProgramState {
+  if (body.type !== 'state_ok') throw new ProgramFault('message', `answered \`state\` with ${quoted(body, 120)}`)
   if (!('successors' in body))
     throw new ProgramFault('message', `answered \`state\` without the field successors: ${quoted(body, 120)}`)
   const successors: Id[] = []
-  for (const entry of list('successors').slice(0, length)) {
+  for (const entry of listIn(body, 'successors').slice(0, length)) {
     const id = checkedId(space, entry, 'in its successor list')
     if (successors.includes(id) || (id === src && successors.length > 0)) break
     successors.push(id)
     if (id === src) break
   }
-  const fingers = list('fingers').map((entry, i) => (entry === null ? null : checkedId(space, entry, `as finger ${i}`)))
-  if (fingers.length > 0 && fingers.length !== space.bits)
-    throw new ProgramFault(
-      'message',
-      `reported ${fingers.length} fingers, but ${space.bits}-bit ids need ${space.bits}`
-    )
-  const { predecessor = null, keys = null } = body
-  if (keys !== null && !(Number.isSafeInteger(keys) && (keys as number) >= 0))
-    throw new ProgramFault('message', `reported ${quoted(keys)} as its keys, which must be a count`)
+  const { predecessor = null, keys } = body
   return {
     predecessor: predecessor === null ? null : checkedId(space, predecessor, 'as its predecessor'),
     successors,
-    fingers,
-    keys: keys as number | null
+    fingers: parseFingers(body, space, needsFingers),
+    keys: typeof keys === 'number' && Number.isSafeInteger(keys) && keys >= 0 ? keys : null
   }
 }
 

@@ -8,7 +8,7 @@ import { labClient } from '../lab/lab-client'
 import { VirtualLab } from '../lab/virtual-lab'
 import { Engine } from '../scenario/engine'
 import { listOf, resolve } from '../scenario/names'
-import { HEAL_ROUNDS, ProgramDriver } from './driver'
+import { ProgramDriver } from './driver'
 import { latestLookups } from './explain/expectations'
 import { explain } from './explain/explain'
 import { isWrongLookup } from './explain/lookups'
@@ -17,7 +17,6 @@ import { ownFrames } from './explain/words'
 import { ProgramHost, type RunObserver } from './host'
 import { judgeAnswer } from './judge/answers'
 import { type ClientRequest, Evidence } from './judge/evidence'
-import { judgeCounts, judgeHandOvers } from './judge/keys'
 import { judgeStep } from './judge/steps'
 import type { Violation } from './judge/violation'
 import { type Program, usedMsOf } from './node-process'
@@ -39,8 +38,10 @@ const SHOWN = { bodyChars: 600, sent: 20, earlier: 4, stderrChars: 1500 }
 export interface RunOutcome {
   failure: LevelFailure | null
   /** Set if the failure is a fault of the process. */
-  fault: ProgramFault | null
+  fault: Pick<ProgramFault, 'isUncertain'> | null
   steps: number
+  /** The real time that the run took. */
+  tookMs: number
   /** Evidence that the program does not route as Chord does. */
   review: string[]
   /** Equal for runs in which the nodes took the same steps. */
@@ -52,6 +53,8 @@ export interface RunOutcome {
 export interface RunOptions {
   record?: boolean
   signal?: AbortSignal | undefined
+  /** Called when the first node has finished its first step. */
+  onStart?: () => void
 }
 
 export class ProgramRun implements RunObserver {
@@ -68,9 +71,10 @@ export class ProgramRun implements RunObserver {
   /** The first violation, which alone decides the run, and its explanation. */
   #failure: { violation: Violation; finding: Finding } | null = null
   #isOver = false
+  #onStart: (() => void) | undefined
   #onCancel: () => void = () => undefined
   /** A situation may react to a step before its messages arrive. Polling would be too slow for that. */
-  #stepListener: ((step: Step) => void) | null = null
+  readonly #stepListeners = new Set<(step: Step) => void>()
   /** The scenario's current step, and the requests that had ended before it. */
   #position = { step: -1, requests: 0 }
 
@@ -82,12 +86,13 @@ export class ProgramRun implements RunObserver {
     const settings = { ...PROGRAM_SETTINGS, ...given, replicas: 1 } as Required<typeof given>
     this.#scenario = { ...scenario, settings }
     this.#maxMs = (program.stepMs ?? Infinity) * TIME_FACTOR
+    const needsFingers = level.steps.some(({ expect }) => expect?.fingers !== undefined)
     const lab: VirtualLab = new VirtualLab({
       seed: scenario.seed,
       settings: { ...settings, program: true },
       connect: (current, { timers, random }, atMs) => {
         const outside = <T>(work: Promise<T>): Promise<T> => lab.time.outside(work)
-        const host = new ProgramHost({ program, timers, random, atMs, outside, observer: this }, current)
+        const host = new ProgramHost({ program, timers, random, atMs, outside, needsFingers, observer: this }, current)
         this.#evidence = new Evidence(host.ring, atMs)
         return host
       }
@@ -107,7 +112,8 @@ export class ProgramRun implements RunObserver {
     })
   }
 
-  async play({ record = false, signal }: RunOptions = {}): Promise<RunOutcome> {
+  async play({ record = false, signal, onStart }: RunOptions = {}): Promise<RunOutcome> {
+    this.#onStart = onStart
     const lab = this.#lab
     const cancel = (): void => this.#cancel()
     signal?.throwIfAborted()
@@ -128,8 +134,9 @@ export class ProgramRun implements RunObserver {
       const recording = record && failure !== null ? await this.#export() : null
       return {
         failure: failure === null ? null : this.#viewOf(failure.finding),
-        fault: failure?.violation.kind === 'fault' ? failure.violation.fault : null,
+        fault: failure?.violation.kind === 'fault' ? { isUncertain: failure.violation.fault.isUncertain } : null,
         steps: steps.length,
+        tookMs: performance.now() - this.#startedMs,
         digest,
         recording,
         review: reviewEvidence(this.#evidence)
@@ -145,9 +152,10 @@ export class ProgramRun implements RunObserver {
     if (this.#isOver) return
     const evidence = this.#evidence
     const { length } = evidence.steps
+    if (length === 0) this.#onStart?.()
     evidence.steps.push(step)
     this.#fail(judgeStep(evidence, step))
-    this.#stepListener?.(step)
+    for (const listener of this.#stepListeners) listener(step)
     const chars = [...evidence.ring.nodes.values()].reduce((sum, { process }) => sum + process.chars, 0)
     if (length >= MAX_STEPS) this.#overBudget(`${MAX_STEPS} steps`)
     else if (chars > MAX_OUTPUT_CHARS) this.#overBudget('200 MiB of messages')
@@ -183,7 +191,7 @@ export class ProgramRun implements RunObserver {
     const ring = new TestRing({
       ...parts,
       fail: (violation) => this.#fail(violation),
-      setStepListener: (listener) => (this.#stepListener = listener)
+      stepListeners: this.#stepListeners
     })
     await Promise.race([cancelled, this.#situation.play(ring)])
     return result
@@ -230,11 +238,7 @@ export class ProgramRun implements RunObserver {
   async #judgePlacement(): Promise<void> {
     const evidence = this.#evidence
     const needsKeys = this.#situation !== undefined || this.#scenario.steps.at(-1)?.expect?.writes === 'kept'
-    if (!needsKeys || !evidence.isCalm()) return
-    // A node may forward reads to the previous owner while it receives its keys.
-    const isDone = (): boolean => this.#isOver || judgeCounts(evidence) === null
-    await this.#lab.time.run(this.#driver.until(isDone, HEAL_ROUNDS * evidence.roundMs))
-    this.#fail(judgeCounts(evidence) ?? judgeHandOvers(evidence))
+    if (needsKeys && evidence.isCalm()) this.#fail(await this.#lab.time.run(this.#driver.checkPlacement()))
   }
 
   async #isRightAlone(lookup: ClientRequest | undefined): Promise<boolean> {

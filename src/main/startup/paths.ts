@@ -12,6 +12,7 @@ export const BUNDLE = {
   spareHostEntry: join(__dirname, 'spare-host.cjs'),
   readerEntry: join(__dirname, 'reader.cjs'),
   unpackerEntry: join(__dirname, 'unpacker.cjs'),
+  ringsEntry: join(__dirname, 'rings.cjs'),
   preload: join(app, 'out', 'preload', 'index.cjs'),
   rendererDir: join(app, 'out', 'renderer'),
   protoDir: join(app, 'proto'),

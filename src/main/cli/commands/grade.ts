@@ -76,7 +76,8 @@ async function run(values: Options, ...given: string[]): Promise<number> {
   const unplayed = levels.map((level) => skipped(level, seedOf(values.seed)))
   const points = pointsOf(values.points, scoreOf(unplayed).max)
   const { command, args: prefix, env = {} } = nodeProgram()
-  const args = [...prefix, 'levels', '--json', '--all', '--stream', ...levelArguments(values)]
+  // A class keeps all cores busy, and a grade must not depend on the machine's memory or on other rings.
+  const args = [...prefix, 'levels', '--json', '--all', '--stream', '--jobs=1', ...levelArguments(values)]
 
   const stop = new AbortController()
   const { signal } = stop

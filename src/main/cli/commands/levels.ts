@@ -5,20 +5,25 @@ import { seconds } from '../../../shared/util/words'
 import {
   copyRemarks,
   type Level,
+  type LevelOptions,
   needsRequired,
   OPTIONAL_NAMES,
   passesAll,
   playLevel,
   reviewOf,
+  type RingPlayer,
+  ringsOf,
   skipped,
   withOptional
 } from '../../programs/levels'
 import { type Program, STEP_LIMIT_MS } from '../../programs/node-process'
+import { startPool } from '../../programs/parallel/ring-pool'
 import { detailsOf, titleOf } from '../../programs/report'
 import { lastSaved } from '../../programs/sources'
 import { EXIT } from '../../startup/exit-codes'
 import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
 import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
+import { BUNDLE } from '../../startup/paths'
 import { REAL_TIME, sleep } from '../../util/timers'
 import { writeNamed } from '../../util/write-whole'
 import { untilStopRequested } from '../stop'
@@ -40,6 +45,7 @@ const OPTIONS = {
   watch: flag('play again whenever a source file is saved'),
   recordings: valued('DIR', 'save the recording of each failed level in DIR'),
   all: flag('stop after the second level that hangs, not the first'),
+  jobs: valued('N', 'rings to play at once (default: the number of cores, up to 8)'),
   // `grade` passes these two.
   stream: { ...flag('with --json, first print the result of each level as it ends'), hidden: true },
   uid: valued('N', 'run the program as this user and group', { hidden: true })
@@ -90,6 +96,7 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const program: Program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS, uid }
   const seed = seedOf(values.seed)
   const seeds = seedsOf(values.seeds)
+  const jobs = wholeNumber('jobs', values.jobs, { least: 1, most: 256, fallback: undefined })
   const all = levelsOf(values.levels, values.optional)
   if (all === null) return EXIT.badInput
   const levels = selected(all, values.level)
@@ -103,10 +110,10 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   try {
     for (;;) {
       const before = lastSaved(program)?.at
-      const code = report(
-        await playAll(program, levels, { ...values, seed, seeds, chosen: all }, signal),
-        values.json === true
-      )
+      const player = startPool(program, BUNDLE.ringsEntry, jobs)
+      const options = { ...values, seed, seeds, chosen: all, player }
+      const results = await playAll(program, levels, options, signal).finally(() => player?.close())
+      const code = report(results, values.json === true)
       if (values.watch !== true) return code
       remark('\nWaiting for a change. Ctrl+C stops.')
       while (!signal.aborted && lastSaved(program)?.at === before) await sleep(REAL_TIME, WATCH_MS)
@@ -124,6 +131,7 @@ type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all' | 
   seeds: number
   /** Includes the levels that `--level` leaves out. */
   chosen: readonly Level[]
+  player: RingPlayer | undefined
 }
 
 async function playAll(
@@ -132,28 +140,30 @@ async function playAll(
   options: PlayOptions,
   signal: AbortSignal
 ): Promise<LevelResult[]> {
-  const { seed, seeds, recordings } = options
+  const { seed, seeds, recordings, player } = options
   const results: LevelResult[] = []
+  const optionsOf = ({ level }: Level): LevelOptions => ({
+    seed,
+    seeds,
+    signal,
+    player,
+    // The second level is the cheapest one with several nodes.
+    repeat: level === 2 || levels.length === 1,
+    others: options.chosen.filter((one) => !results.some((done) => done.level === one.level && done.failure !== null)),
+    record: recordings !== undefined
+  })
+  const isBarred = (level: Level): boolean => needsRequired(level) && !passesAll(results)
   const progress = new ProgressLine()
   let isStuck = false
   let hangs = 0
   for (const level of levels) {
     let result = skipped(level, seed)
-    if (needsRequired(level) && !passesAll(results)) result.notes.push(NO_BONUS)
+    if (isBarred(level)) result.notes.push(NO_BONUS)
     else if (!isStuck) {
       progress.show(`${titleOf(result)} …`)
-      // The second level is the cheapest one with several nodes.
-      const repeat = level.level === 2 || levels.length === 1
-      const played = await playLevel(program, level, {
-        seed,
-        seeds,
-        signal,
-        repeat,
-        others: options.chosen.filter(
-          (one) => !results.some((done) => done.level === one.level && done.failure !== null)
-        ),
-        record: recordings !== undefined
-      }).finally(() => progress.end())
+      const remaining = levels.slice(results.length).filter((one) => !isBarred(one))
+      player?.plan(remaining.flatMap((one) => ringsOf(one, optionsOf(one))))
+      const played = await playLevel(program, level, optionsOf(level)).finally(() => progress.end())
       result = played.result
       const { rule, step } = result.failure ?? {}
       const cannotStart = played.fault !== null && step?.number === 1

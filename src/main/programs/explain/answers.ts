@@ -53,10 +53,15 @@ export function guessedOwner(evidence: Evidence, { request }: ViolationOf<'guess
       step: claim,
       nodes: [...new Set([claim.node, origin, owner])]
     }
+  const isNew =
+    steps[0] !== undefined && lacksPredecessor(steps[0]) && evidence.node(origin).sinceMs === evidence.changedAtMs()
+  const early = isNew
+    ? 'A node may be asked as soon as it has joined, before it knows its predecessor or any finger. '
+    : ''
   return {
     rule: 'guessed-owner',
-    text: `${opening} The request came just after the predecessor or successor of ${origin} had changed, and no node on its route had a pointer that made ${String(named)} the owner.`,
-    hint: 'A node may be asked as soon as it has joined, before it knows its predecessor or any finger. Pass the request to the successor or reply with an error, but do not guess the owner.',
+    text: `${opening} The ring was changing, but no node on its route had a pointer that made ${String(named)} the owner.`,
+    hint: `${early}Pass a request to the successor or reply with an error, but do not guess the owner.`,
     step: steps[0],
     nodes: [origin, owner]
   }

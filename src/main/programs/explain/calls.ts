@@ -4,16 +4,21 @@ import { type ClientRequest, type Evidence, hasFailed, lastOf, receiverOf, sende
 import { isReply } from '../protocol'
 import type { Call, Step, Trace } from '../ring'
 import { fate } from './finding'
+import { handlerOf } from './handlers'
 import { code, errorText, fieldsText, trigger } from './words'
 
 export interface Cause {
   readonly text: string
   readonly step: Step | undefined
   readonly hint?: string
+  readonly handlers?: readonly string[]
 }
 
 /** A program may retry a call, but less often than this. */
 const REPEATS = 8
+
+export const SEARCH_HINT =
+  'A search must stop at the node whose interval (node, successor] holds the id, and otherwise move closer to the id without reaching it.'
 
 /** Describes a trace whose calls repeat without end, or returns null. */
 export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
@@ -31,10 +36,13 @@ export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
   const route = cycle.length === 2 ? `to ${dest} again and again` : `in a circle: ${cycle.join(' → ')}`
   const alone = evidence.ring.nodes.size === 1 ? ' For a node alone, that interval is the whole ring.' : ''
   const repeats = calls.filter((_, i) => names[i] === names[start])
-  const search = `A search must stop at the node whose interval (node, successor] holds the id, and otherwise move closer to the id without reaching it.${alone || wrapHint(lap)}`
+  const search = `${SEARCH_HINT}${alone || wrapHint(lap)}`
+  // The first call may come from any handler that happens to start a search.
+  const repeater = senderOf(repeats[1] ?? first)
   return {
     text: `${code(body.type)} ${fieldsText(body)} is sent ${route}.`,
-    step: senderOf(first),
+    step: repeater,
+    handlers: [body.type, ...(repeater === undefined ? [] : [handlerOf(repeater)])],
     hint: repetitionHint(evidence, first, repeats) ?? search
   }
 }

@@ -52,7 +52,8 @@ export function unmetExpectation(
 }
 
 /** A read that returned an older value than an earlier read had, while the newer write was still open. */
-function invertedRead({ requests }: Evidence, read: ClientRequest): Finding | null {
+function invertedRead(evidence: Evidence, read: ClientRequest): Finding | null {
+  const { requests } = evidence
   if (read.type !== 'read' || !hasSucceeded(read)) return null
   const ofKey = requests.filter(({ key }) => key === read.key)
   const sourceOf = (one: ClientRequest): ClientRequest | undefined =>
@@ -65,13 +66,14 @@ function invertedRead({ requests }: Evidence, read: ClientRequest): Finding | nu
     return source === undefined || seenMs < one.call.startedMs
   })
   if (earlier === undefined) return null
+  const hasMoved = ofKey.some(({ owner }) => owner !== read.owner)
   const step = servedBy(read)
   const [origin, before] = [read.call.message.dest, earlier.call.message.dest]
   const value = valueOf(read) === null ? 'absent' : quoted(valueOf(read))
   return {
     rule: 'wrong-read',
     text: `Read through ${origin}, ${nameOf(read)} is ${value}, although an earlier ${earlier.type} through ${before} already had the newer value ${quoted(valueOf(earlier))}.`,
-    hint: 'Only one node at a time may serve a key, and a key that is handed over must not replace a newer value.',
+    hint: `Only one node at a time may serve a key${hasMoved ? ', and a key that is handed over must not replace a newer value' : ''}.`,
     step,
     nodes: [...new Set([step?.node ?? origin, read.owner])]
   }

@@ -2,10 +2,10 @@
 import type { Evidence } from '../judge/evidence'
 import type { Violation } from '../judge/violation'
 import { guessedOwner, hiddenFailure } from './answers'
-import { tooManyReplicas, tooManyKeys } from './replicas'
+import { tooManyReplicas } from './replicas'
 import { unmetExpectation } from './expectations'
-import { failedRequest, misdirectedKey, misplacedDelete, misplacedWrite, missingKeys, wrongRead } from './keys'
-import { failedLeave, hiddenLeaveFailure, keysLeftBehind, staleNeighbor } from './leave'
+import { failedRequest, keyNotAtOwner, misdirectedKey, misplacedDelete, misplacedWrite, wrongRead } from './keys'
+import { failedLeave, hiddenLeaveFailure, staleNeighbor } from './leave'
 import { droppedNeighbor, emptyList, processFault } from './steps'
 import type { Finding } from './finding'
 import { withHandlers } from './handlers'
@@ -46,8 +46,8 @@ function findingOf(evidence: Evidence, violation: Violation, isRightAlone: boole
       return hiddenFailure(evidence, violation)
     case 'guessed-owner':
       return guessedOwner(evidence, violation)
-    case 'missing-keys':
-      return missingKeys(evidence, violation)
+    case 'key-not-at-owner':
+      return keyNotAtOwner(violation)
     case 'misdirected-key':
       return misdirectedKey(violation)
     case 'failed-leave':
@@ -56,11 +56,7 @@ function findingOf(evidence: Evidence, violation: Violation, isRightAlone: boole
       return hiddenLeaveFailure(evidence, violation)
     case 'stale-neighbor':
       return staleNeighbor(violation)
-    case 'keys-left-behind':
-      return keysLeftBehind(evidence, violation)
     case 'too-many-copies':
       return tooManyReplicas(evidence, violation)
-    case 'too-many-keys':
-      return tooManyKeys(evidence, violation)
   }
 }

@@ -5,8 +5,18 @@ import { plural } from '../../../shared/util/words'
 import type { Evidence } from '../judge/evidence'
 import type { Step } from '../ring'
 
-/** `step` is the first that shows the failure. */
-export type Finding = Omit<LevelFailure, 'step' | 'earlier'> & { step: Step | undefined }
+export type Finding = Omit<LevelFailure, 'step' | 'earlier'> & {
+  /** The first step that shows the failure. */
+  step: Step | undefined
+  /** The handlers to name. Default: those at both ends of the step's message. */
+  handlers?: readonly string[]
+}
+
+/** Why a key has the wrong value. It continues the sentence that describes the read. */
+export type KeyCause = Pick<Finding, 'text' | 'hint'> & Partial<Finding>
+
+/** By how much a step changed the count of keys that its node reports. No verdict may depend on it. */
+export const keysAdded = ({ before, after }: Step): number => (after?.keys ?? 0) - (before.keys ?? 0)
 
 /** "3 rounds ago". */
 export function ago(evidence: Evidence, atMs: number): string {

@@ -1,6 +1,5 @@
 /** Names the handlers that a failure involves. In the starters, a handler has the name of its message. */
-import { type Evidence, lastOf, senderOf } from '../judge/evidence'
-import { servedBy } from '../judge/requests'
+import { type Evidence, senderOf } from '../judge/evidence'
 import { isReply } from '../protocol'
 import type { Step } from '../ring'
 import type { Finding } from './finding'
@@ -26,7 +25,8 @@ export function sourceOf({ received, call }: Step): string | undefined {
   return sender === undefined ? undefined : handlerOf(sender)
 }
 
-const handlersOf = (step: Step | undefined): string[] =>
+/** The handlers at both ends of a step's message. */
+export const handlersOf = (step: Step | undefined): string[] =>
   step === undefined ? [] : [handlerOf(step), sourceOf(step) ?? []].flat()
 
 function involvedText(handlers: readonly string[]): string {
@@ -40,25 +40,17 @@ function involvedText(handlers: readonly string[]): string {
 /** The sentence that names the handlers at both ends of a step's message. */
 export const handlersText = (step: Step): string => involvedText(handlersOf(step))
 
-/** A wrong value may be the fault of the write or of the read. */
-const handlersOfKeys = ({ requests }: Evidence): string[] =>
-  ['write', 'read'].flatMap((type) => {
-    const request = lastOf(requests, (one) => one.type === type)
-    return request === undefined ? [] : [type, ...handlersOf(servedBy(request))]
-  })
-
 /** If a node got none of its keys, its join is shown. The hand-over belongs where their holder accepted that node. */
 function stepOfHandOver(evidence: Evidence, { rule, step, nodes: [holder = ''] }: Finding): Step | undefined {
   if (rule !== 'key-not-moved' || step?.before.successors.length !== 0) return undefined
   return evidence.stepsOf(holder).find(({ after }) => after?.predecessor === step.node)
 }
 
-export function withHandlers(evidence: Evidence, finding: Finding): Finding {
+export function withHandlers(evidence: Evidence, { handlers, ...finding }: Finding): Finding {
   const { rule, step } = finding
-  if (step === undefined || WITHOUT_HANDLER.includes(rule)) return finding
+  if (step === undefined || WITHOUT_HANDLER.includes(rule) || handlers?.length === 0) return finding
   // Before its first message, a program has run no handler.
   if (evidence.node(step.node).process.chars === 0) return finding
   const own = LOCAL.includes(rule) ? [handlerOf(step)] : handlersOf(stepOfHandOver(evidence, finding) ?? step)
-  const handlers = rule === 'wrong-read' ? [...own, ...handlersOfKeys(evidence)] : own
-  return { ...finding, text: `${finding.text} ${involvedText(handlers)}` }
+  return { ...finding, text: `${finding.text} ${involvedText(handlers ?? own)}` }
 }

@@ -1,13 +1,11 @@
 /** Explains failed and wrong reads and writes. */
 import type { Id } from '../../../shared/ids'
 import { quoted } from '../../../shared/util/text'
-import { plural } from '../../../shared/util/words'
 import { type ClientRequest, type Evidence, hasFailed, lastOf, senderOf } from '../judge/evidence'
 import {
   changeBefore,
   endOf,
   isAnsweredInTrace,
-  keysAdded,
   mentions,
   reaches,
   servedBy,
@@ -15,24 +13,24 @@ import {
   valueOf
 } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
-import type { Call, Step, Trace } from '../ring'
+import { isForKey } from '../hold'
+import type { Call, Step } from '../ring'
 import { causeIn, firstAttempt, requestFailure } from './calls'
 import { historyOf, historyText, type KeyHistory } from './key-history'
+import { CLEAN_UP_HINT, MOVE_HINT, moved, notHandedOver } from './hand-overs'
+import { handlersOf } from './handlers'
+import { droppedKey, ignoredChange, KEEP_HINT } from './lost-keys'
 import { failedChange, lostWithOwner } from './replicas'
-import { ago, fate, type Finding } from './finding'
-import { code, errorText, trigger } from './words'
+import { ago, type Finding, type KeyCause, keysAdded } from './finding'
+import { code, errorText } from './words'
 
 const ROUTE_HINT = "Look up the owner of the key's id, pass the request to it, and reply when it has answered."
-const MOVE_HINT =
-  'A node that joins takes over the keys in (its predecessor, itself] from its successor, which keeps the others.'
+const ALONE_HINT = 'A node alone owns every key, and serves it from its own store.'
 
 const OWNERSHIP_HINT = 'A node should serve a key only while it knows that it owns it.'
 const TOMBSTONE_HINT = 'If nodes remember which keys were deleted, a later write must remove that record.'
 const ABSENT_HINT = 'The starters name that code `KEY_ABSENT`, or `KeyAbsent` in Go.'
-const CLEAN_UP_HINT = 'An operation that fails must not block later ones. Release its locks and flags on every path.'
 const CONCURRENCY_HINT = 'A node serves several requests at once. Keep the state of each apart.'
-
-const isForKey = ({ kind, root }: Trace): boolean => kind === 'request' && root.body.type !== 'leave'
 
 export const nameOf = ({ key, id }: ClientRequest): string => `${quoted(key)} (id ${id})`
 
@@ -57,10 +55,11 @@ export function failedRequest(evidence: Evidence, request: ClientRequest): Findi
   const cause = requestFailure(evidence, call)
   const isUnwritten = type === 'read' && !evidence.requests.some((one) => one.type === 'write' && one.key === key)
   const absent = isUnwritten ? 'The key was never written, so the answer must be an error with code 20.' : ''
+  const isAlone = evidence.ring.nodes.size === 1
   const earlier = cause.text === '' ? earlierFailure(evidence, call) : ''
   return {
     rule: `failed-${type}`,
-    hint: isUnwritten ? ABSENT_HINT : earlier === '' ? ROUTE_HINT : CLEAN_UP_HINT,
+    hint: isUnwritten ? ABSENT_HINT : earlier !== '' ? CLEAN_UP_HINT : isAlone ? ALONE_HINT : ROUTE_HINT,
     nodes: [call.message.dest],
     ...cause,
     text: [
@@ -140,10 +139,15 @@ function notDeleted(evidence: Evidence, read: ClientRequest, deletion: ClientReq
       hint: 'A delete must also remove the copies that other nodes keep.',
       text: `${opening} ${historyText(evidence, history)} ${server} still had a copy.`
     }
+  const isLocal = back === undefined && server === deletion.owner
+  const ignored = isLocal ? ignoredChange(evidence, deletion) : null
+  if (ignored !== null) return { ...found, step: undefined, ...ignored, text: `${opening} ${ignored.text}` }
   return {
     ...found,
     step: back ?? servedBy(deletion),
-    hint: 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
+    hint: isLocal
+      ? 'Remove the key from the store, whatever its value.'
+      : 'Delete the key at its owner. A copy that another node keeps must not be served or sent back.',
     text: `${opening} ${back === undefined ? `The delete reached ${deletion.owner}, and the read was served by ${server}` : `After the delete, ${moved(back)}`}.`
   }
 }
@@ -165,7 +169,11 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
     return {
       ...found,
       text: `${opening}, which is the value of ${nameOf(other)}.`,
-      hint: 'Different keys can have the same id, and several requests can be in progress at once.'
+      handlers: handlersOfKey(other, read),
+      hint:
+        other.id === read.id
+          ? 'Different keys can have the same id.'
+          : `Store each value under its exact key. ${CONCURRENCY_HINT}`
     }
   if (write === undefined)
     return { ...found, text: `${opening}, but it was never written.`, hint: 'An absent key is an error with code 20.' }
@@ -187,58 +195,9 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
   return { ...found, ...cause, text, hint }
 }
 
-const moved = (step: Step): string => `${step.received.src} sent it to ${step.node} in ${code(step.received.body.type)}`
-
-type KeyCause = Pick<Finding, 'text' | 'hint'> & Partial<Finding>
-
-/** The last call in which a node sent keys outside a client's request, if that call met a crashed node. */
-function failedHandOver(evidence: Evidence, node: Id): Call | undefined {
-  const keys = [...new Set(evidence.requests.flatMap(({ type, key }) => (type === 'write' ? key : [])))]
-  const last = lastOf(
-    evidence.callsOf(node).sort((a, b) => a.startedMs - b.startedMs),
-    ({ trace, message }) => trace.kind !== 'request' && keys.some((key) => mentions(message.body, key))
-  )
-  return last !== undefined && hasFailed(last) && !evidence.isLive(last.message.dest) ? last : undefined
-}
-
-/** `holder` should have handed the key over. `between` are the steps of maintenance since the key was last right. */
-function notHandedOver(
-  evidence: Evidence,
-  read: ClientRequest,
-  write: ClientRequest,
-  holder: Id,
-  between: readonly Step[]
-): KeyCause {
-  const { owner, key } = read
-  const { startedAtMs } = evidence.node(owner)
-  // An earlier move took the key to a previous owner.
-  const since = between.filter(({ atMs }) => atMs >= startedAtMs)
-  const move = since.find(({ received }) => mentions(received.body, key))
-  const handOff = between.find((step) => step.node === owner && keysAdded(step) > 0)
-  const loss = since.find((step) => step.node === holder && keysAdded(step) < 0)
-  const edge = read.id === owner ? " Its id equals the new owner's." : ''
-  const first = servedBy(write)?.node ?? write.owner
-  const route = first === holder ? first : `${first}, moved to ${holder},`
-  const outcome =
-    move !== undefined
-      ? `${moved(move)} instead`
-      : handOff === undefined
-        ? 'it was not handed over'
-        : `it was not among the ${plural(keysAdded(handOff), 'key')} handed over`
-  const step =
-    move ?? handOff ?? loss ?? between.find(({ node, before }) => node === owner && before.successors.length === 0)
-  const text = `It was written at ${route} and belongs to ${owner}, which joined ${ago(evidence, startedAtMs)}, but ${outcome}.${edge}`
-  const found = { rule: 'key-not-moved', step, nodes: [...new Set([holder, owner])], hint: MOVE_HINT, text }
-  const failed = move === undefined && handOff === undefined ? failedHandOver(evidence, holder) : undefined
-  if (failed === undefined) return found
-  const { dest, body } = failed.message
-  return {
-    ...found,
-    step: failed.trace.steps.find(({ call }) => call === failed) ?? step,
-    hint: CLEAN_UP_HINT,
-    text: `${text} ${holder} has sent no keys since its ${code(body.type)} to ${dest} failed. That node ${fate(evidence, dest)}.`
-  }
-}
+/** A wrong value may be the fault of the write or of the read. */
+const handlersOfKey = (...requests: ClientRequest[]): string[] =>
+  requests.flatMap((request) => [request.type, ...handlersOf(servedBy(request))])
 
 /** A request whose messages name another key, and never its own. */
 function otherKeyIn({ requests }: Evidence, request: ClientRequest): KeyCause | null {
@@ -351,15 +310,9 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
   if (hasJoinedSince && holder !== owner && arrival === undefined)
     return notHandedOver(evidence, read, write, change?.to === owner ? change.from : holder, between)
   if (move !== undefined && move.node !== owner)
-    return { rule: 'key-moved-away', step: move, hint: MOVE_HINT, text: `It belongs to ${owner}, but ${moved(move)}.` }
-  const drop = between.find((step) => step.node === owner && step.atMs >= (arrival?.atMs ?? 0) && keysAdded(step) < 0)
-  if (drop !== undefined && valueOf(read) === null)
-    return {
-      rule: 'key-dropped',
-      step: drop,
-      hint: MOVE_HINT,
-      text: `Its owner, ${owner}, deleted ${plural(-keysAdded(drop), 'key')} ${trigger(drop)}.`
-    }
+    return { rule: 'key-moved-away', step: move, hint: KEEP_HINT, text: `It belongs to ${owner}, but ${moved(move)}.` }
+  const dropped = valueOf(read) === null ? droppedKey(evidence, write, read, arrival?.atMs ?? endOf(lastRight)) : null
+  if (dropped !== null) return dropped
   if (move !== undefined && holder === owner)
     return {
       step: move,
@@ -372,26 +325,30 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
       hint: 'Store the keys that are handed over as you store those that are written.',
       text: `${moved(move)}, but ${owner} does not return it.`
     }
+  const ignored = ignoredChange(evidence, write)
+  if (ignored !== null) return ignored
   return {
     ...(valueOf(read) === null ? {} : { step: servedBy(write) }),
+    handlers: handlersOfKey(write, read),
     hint: 'Store each value, even an empty one, under its key, replacing any earlier value. Read it under the same key.',
     text: `Both the write and the read were served by its owner, ${owner}.`
   }
 }
 
-export function missingKeys(evidence: Evidence, { node, owned }: ViolationOf<'missing-keys'>): Finding {
-  const steps = evidence.stepsOf(node)
+export function keyNotAtOwner({ read, step }: ViolationOf<'key-not-at-owner'>): Finding {
   return {
     rule: 'key-not-moved',
-    text: `All keys can be read, but ${node} owns ${plural(owned, 'key')} and reports that it stores ${evidence.node(node).reported.keys}.`,
+    text: `${nameOf(read)} can be read, but was not handed over: its owner, ${read.owner}, still fetches the value from ${step.node}.`,
     hint: MOVE_HINT,
-    step: lastOf(steps, (step) => step.trace.kind !== 'request' && keysAdded(step) !== 0),
-    nodes: [node]
+    step,
+    nodes: [step.node, read.owner]
   }
 }
 
 export function misdirectedKey({ step, write, owner }: ViolationOf<'misdirected-key'>): Finding {
   const { src } = step.received
-  const text = `${nameOf(write)} belongs to ${owner}, the predecessor of ${src}, but ${moved(step)}.`
+  const isPredecessor = step.call !== null && senderOf(step.call)?.after?.predecessor === owner
+  const role = isPredecessor ? `, the predecessor of ${src}` : ''
+  const text = `${nameOf(write)} belongs to ${owner}${role}, but ${moved(step)}.`
   return { rule: 'key-misdirected', text, hint: MOVE_HINT, step, nodes: [src, owner, step.node] }
 }

@@ -1,6 +1,6 @@
 /** Explains the mistakes of a node that leaves. */
-import { plural } from '../../../shared/util/words'
 import { type Evidence, lastOf } from '../judge/evidence'
+import { leaveOf } from '../judge/leave'
 import type { ViolationOf } from '../judge/violation'
 import type { Call, Step } from '../ring'
 import { requestFailure } from './calls'
@@ -11,6 +11,12 @@ export const LEAVE_HINT =
   'Before it answers `leave`, a node gives its keys and its predecessor to its successor, and its successor list to its predecessor.'
 
 const lastStepAt = ({ trace }: Call, id: string): Step | undefined => lastOf(trace.steps, ({ node }) => node === id)
+
+/** The last step that the leave of a node caused at its successor, or else at the node itself. */
+export function stepOfLeave(evidence: Evidence, node: string, successor: string): Step | undefined {
+  const leave = leaveOf(evidence, node)
+  return leave === null ? undefined : (lastStepAt(leave, successor) ?? lastStepAt(leave, node))
+}
 
 export function failedLeave(evidence: Evidence, { leave }: ViolationOf<'failed-leave'>): Finding {
   const { dest } = leave.message
@@ -46,18 +52,5 @@ export function staleNeighbor({ leave, neighbor, pointer }: ViolationOf<'stale-n
     hint: LEAVE_HINT,
     step: step ?? lastStepAt(leave, dest),
     nodes: step === undefined ? [dest, neighbor] : [neighbor, dest]
-  }
-}
-
-export function keysLeftBehind(evidence: Evidence, violation: ViolationOf<'keys-left-behind'>): Finding {
-  const { leave, successor, owned } = violation
-  const { dest } = leave.message
-  const { keys } = evidence.node(successor).reported
-  return {
-    rule: 'key-not-moved',
-    text: `${dest} left. Its successor, ${successor}, now owns ${plural(owned, 'key')}, but reports that it stores ${keys}.`,
-    hint: LEAVE_HINT,
-    step: lastStepAt(leave, successor),
-    nodes: [successor, dest]
   }
 }

@@ -105,9 +105,11 @@ export function tooManyHops(evidence: Evidence, lookups: readonly ClientRequest[
     next === undefined || best === undefined || best === next.message.dest
       ? `The lookup of ${id} from ${origin} asked ${hopsOf(worst)}.`
       : `For ${id}, ${origin} went to ${next.message.dest}, although its finger ${best} is closer.`
+  // Rounding must not make the mean look like the limit.
+  const shown = [1, 2, 3].map((digits) => mean.toFixed(digits)).find((text) => Number(text) > limit) ?? mean
   return {
     rule: 'too-many-hops',
-    text: `Lookups are right, but ask ${mean.toFixed(1)} of ${evidence.live().length} nodes on average, where ${limit} are enough. ${detail}`,
+    text: `Lookups are right, but ask ${shown} of ${evidence.live().length} nodes on average, where ${limit} are enough. ${detail}`,
     hint: 'Every node on the route goes to its farthest finger that still precedes the id.',
     step: next === undefined ? undefined : senderOf(next),
     nodes: [origin]

@@ -8,6 +8,7 @@ import type { ProgramNode, Step } from '../ring'
 import { isSameList } from '../views'
 import { causeIn, recurringFailure } from './calls'
 import { ago, fate, type Finding } from './finding'
+import { CREATE_HINT } from './start'
 import { capitalized, code, fieldsText, listText, trigger } from './words'
 
 const RECENT_ROUNDS = 4
@@ -58,7 +59,7 @@ function notJoined(evidence: Evidence): Finding | null {
     return {
       ...found,
       text: `${opening} It has no contact, so it must create the ring.`,
-      hint: 'A ring of one node is a node that is its own successor. The Python and JavaScript starters report the list `node.successors`.'
+      hint: CREATE_HINT
     }
   const [call] = evidence.callsOf(id)
   if (call === undefined) return { ...found, text: `${opening} It has sent nothing to its contact, ${contact}.` }

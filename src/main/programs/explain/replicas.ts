@@ -1,15 +1,13 @@
 /** Explains too many copies, and values that did not survive the end of their owner. */
 import type { Id } from '../../../shared/ids'
 import { quoted } from '../../../shared/util/text'
-import { plural } from '../../../shared/util/words'
 import { arrivalsOf } from '../judge/replicas'
 import { type ClientRequest, type Evidence, lastOf } from '../judge/evidence'
-import { keysAdded } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
 import type { Step } from '../ring'
-import { ago, fate, type Finding } from './finding'
+import { ago, fate, type Finding, type KeyCause } from './finding'
 import type { OwnerChange } from './key-history'
-import { LEAVE_HINT } from './leave'
+import { LEAVE_HINT, stepOfLeave } from './leave'
 import { code } from './words'
 
 const LIMIT_HINT = 'A node copies only the keys that it owns, and only to its next successors. It never copies a copy.'
@@ -31,17 +29,6 @@ export function tooManyReplicas(
   }
 }
 
-export function tooManyKeys({ steps }: Evidence, { stored, written, limit }: ViolationOf<'too-many-keys'>): Finding {
-  const step = lastOf(steps, (one) => keysAdded(one) > 0)
-  return {
-    rule: 'too-many-copies',
-    text: `The nodes report that they store ${plural(stored, 'key')}, which is more than ${limit} for each of the ${written} that were written.`,
-    hint: LIMIT_HINT,
-    step,
-    nodes: step === undefined ? [] : [step.node]
-  }
-}
-
 /** The step in which the new owner received the value. A copy from before a leave or a join is no hand-over. */
 function arrivalAfter(evidence: Evidence, write: ClientRequest, { from, to, isJoin }: OwnerChange): Step | undefined {
   const isCrash = !isJoin && evidence.node(from).state !== 'left'
@@ -60,11 +47,7 @@ export const failedChange = (
   changes.find((change) => arrivalAfter(evidence, write, change) === undefined) ?? changes.at(-1)
 
 /** Why a value did not survive the crash or the leave of its owner. */
-export function lostWithOwner(
-  evidence: Evidence,
-  write: ClientRequest,
-  change: OwnerChange
-): Pick<Finding, 'text' | 'hint'> & Partial<Finding> {
+export function lostWithOwner(evidence: Evidence, write: ClientRequest, change: OwnerChange): KeyCause {
   const { from, to } = change
   const hasLeft = evidence.node(from).state === 'left'
   const arrival = arrivalAfter(evidence, write, change)
@@ -81,7 +64,7 @@ export function lostWithOwner(
   const others = [...arrivals.keys()].filter((id) => id !== from && id !== to && id !== write.owner)
   const holders = others.map((id) => (evidence.isLive(id) ? id : `${id} (which ${fate(evidence, id)})`))
   const lost = `No peer was seen to send the value to its new owner, ${to}${holders.length === 0 ? '' : `, only to ${holders.join(' and ')}`}.`
-  if (hasLeft) return { rule: 'key-lost', text: lost, hint: LEAVE_HINT }
+  if (hasLeft) return { rule: 'key-lost', text: lost, hint: LEAVE_HINT, step: stepOfLeave(evidence, from, to) }
   const sent = evidence.steps.filter(({ received }) => received.src === from)
   const isUncopied = from !== write.owner && arrivalsOf({ steps: sent }, [write])[0]?.size === 0
   const receipt = lastOf(evidence.stepsOf(from), (step) => arrivalsOf({ steps: [step] }, [write])[0]?.size === 1)

@@ -1,9 +1,10 @@
 /** Explains the failures that a single step shows. */
 import type { Evidence } from '../judge/evidence'
 import type { ViolationOf } from '../judge/violation'
-import { cycleIn } from './calls'
+import { cycleIn, SEARCH_HINT } from './calls'
 import { explainFault } from './faults'
 import type { Finding } from './finding'
+import { unusableStart } from './start'
 import { capitalized, trigger } from './words'
 
 export const emptyList = ({ step }: ViolationOf<'empty-list'>): Finding => ({
@@ -29,11 +30,15 @@ export function droppedNeighbor({ step, pointer: kind, old, next }: ViolationOf<
 
 export function processFault(evidence: Evidence, { step, fault }: ViolationOf<'fault'>): Finding {
   const found = { rule: fault.rule, step, nodes: [step.node], ...explainFault(evidence, step, fault) }
+  const ofStart = fault.rule === 'exit' || fault.rule === 'message' ? unusableStart(evidence, found) : null
+  if (ofStart !== null) return ofStart
   if (step.before.successors.length === 0 && step.call === null && evidence.node(step.node).contact === null)
     found.text += ' It is the first node and has no contact, but has not created the ring.'
   const cycle = fault.rule === 'flood' ? cycleIn(evidence, step.trace) : null
   if (cycle === null) return found
   const { dest, body } = step.trace.root
-  const origin = step.trace.kind === 'join' ? `The join of ${dest}` : `A ${body.type} at ${dest}`
+  const work = step.trace.kind === 'join' ? `the join of ${dest}` : `a ${body.type} at ${dest}`
+  const isLookup = body.type !== 'lookup' && cycle.hint?.startsWith(SEARCH_HINT) === true
+  const origin = isLookup ? `In ${work}, a lookup` : capitalized(work)
   return { ...found, ...cycle, rule: 'endless-search', text: `${origin} never ends: ${cycle.text}` }
 }

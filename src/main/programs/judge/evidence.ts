@@ -102,7 +102,7 @@ export class Evidence {
 
   /** Whether a recent call from a node to a peer has failed, so that the node may take the peer for crashed. */
   suspects(id: Id, peer: Id): boolean {
-    const sinceMs = this.atMs() - SUSPICION_ROUNDS * this.roundMs
+    const sinceMs = this.atMs() - SUSPICION_ROUNDS * this.roundMs - this.ring.hold.heldMs()
     const { steps } = this
     for (let i = steps.length - 1; i >= 0 && (steps[i] as Step).atMs >= sinceMs; i--) {
       const { call } = steps[i] as Step

@@ -2,7 +2,6 @@
 import type { Id } from '../../../shared/ids'
 import type { Call, Step } from '../ring'
 import { type Evidence, hasFailed, lastOf } from './evidence'
-import { judgeCounts } from './keys'
 import type { Violation } from './violation'
 
 /** The client's `leave` that a node received last. */
@@ -25,7 +24,7 @@ export function judgeHiddenLeave(evidence: Evidence, leave: Call): Violation | n
     : { kind: 'hidden-leave-failure', leave, failed, successor }
 }
 
-/** Requires that both neighbors dropped the node, and that its keys reached its successor. */
+/** Requires that both neighbors dropped the node. */
 export function judgeLeave(evidence: Evidence, leave: Call): Violation | null {
   const node = leave.message.dest
   if (evidence.liveIds().length === 0) return null
@@ -39,8 +38,5 @@ export function judgeLeave(evidence: Evidence, leave: Call): Violation | null {
       at === neighbor && (pointer === 'successor' ? after?.successors[0] : after?.predecessor) !== node
     if (!leave.trace.steps.some(hasDropped)) return { kind: 'stale-neighbor', leave, neighbor, pointer }
   }
-  const counts = judgeCounts(evidence)
-  return counts?.kind === 'missing-keys' && counts.node === successors[0]
-    ? { kind: 'keys-left-behind', leave, successor: counts.node, owned: counts.owned }
-    : null
+  return null
 }

@@ -1,4 +1,4 @@
-/** The limit on replication. The lab sees a copy only as a value in a message, and in the counts that nodes report. */
+/** The limit on replication. The lab sees a copy only as a value in a message. */
 import type { Id } from '../../../shared/ids'
 import type { Call, Step } from '../ring'
 import type { ClientRequest, Evidence } from './evidence'
@@ -37,7 +37,7 @@ function pathOf({ call, owner }: ClientRequest, arrival: Step | undefined): Set<
   return nodes
 }
 
-/** Requires that no value has reached more than `limit` nodes, and that the nodes report no more copies than that. */
+/** Requires that no value has reached more than `limit` nodes. */
 export function judgeReplicas(evidence: Evidence, limit: number): Violation | null {
   const writes = latestWrites(evidence)
   for (const [i, arrivals] of arrivalsOf(evidence, writes).entries()) {
@@ -49,6 +49,5 @@ export function judgeReplicas(evidence: Evidence, limit: number): Violation | nu
     const replicas = [...arrivals.values()].filter(({ node }) => !path.has(node))
     if (replicas.length >= limit) return { kind: 'too-many-copies', write, replicas, limit }
   }
-  const stored = evidence.live().reduce((sum, { reported }) => sum + (reported.keys ?? 0), 0)
-  return stored > limit * writes.length ? { kind: 'too-many-keys', stored, written: writes.length, limit } : null
+  return null
 }

@@ -1,4 +1,4 @@
-/** Reads a client's request from its trace. The lab sees a key only in messages, and in the counts that nodes report. */
+/** Reads a client's request from its trace. The lab sees a key only in messages. */
 import type { Body } from '../protocol'
 import type { Step } from '../ring'
 import { callError } from '../views'
@@ -25,8 +25,6 @@ export const valueOf = ({ type, call }: ClientRequest): unknown =>
 
 export const answerOf = ({ call: { reply } }: ClientRequest): unknown =>
   reply?.type === 'lookup_ok' ? reply['owner'] : undefined
-
-export const keysAdded = ({ before, after }: Step): number => (after?.keys ?? 0) - (before.keys ?? 0)
 
 /** The steps of a request up to its reply. */
 export const stepsOf = ({ call }: ClientRequest): Step[] =>

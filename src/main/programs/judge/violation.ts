@@ -14,7 +14,7 @@ export type Violation =
   | { kind: 'empty-list'; step: Step }
   /** The step replaced a live neighbor with a node that is farther away, or with none. */
   | { kind: 'dropped-neighbor'; step: Step; pointer: 'successor' | 'predecessor'; old: Id; next: Id | null }
-  /** A write was acknowledged although its owner had not stored it. */
+  /** A write was acknowledged although its owner had not received it. */
   | { kind: 'misplaced-write'; write: ClientRequest }
   /** A delete was acknowledged although it had not reached the key's owner. */
   | { kind: 'misplaced-delete'; deletion: ClientRequest }
@@ -24,11 +24,11 @@ export type Violation =
   | { kind: 'wrong-read'; read: ClientRequest }
   /** A call to a crashed node failed, and the request got a wrong answer instead of an error. */
   | { kind: 'hidden-failure'; request: ClientRequest; failed: Call }
-  /** During a join or after a crash, a request got an answer that no pointer on its route supports. */
+  /** During a join, a crash or a leave, a request got an answer that no pointer on its route supports. */
   | { kind: 'guessed-owner'; request: ClientRequest }
-  /** A node reports fewer keys than it owns. */
-  | { kind: 'missing-keys'; node: Id; owned: number }
-  /** The step received a key that belongs to `owner`, the predecessor of its sender. */
+  /** Asked for a key that it owns, a node fetched the value from the node of `step`. */
+  | { kind: 'key-not-at-owner'; read: ClientRequest; step: Step }
+  /** The step received a key that should have gone to `owner`, and went there only later. */
   | { kind: 'misdirected-key'; step: Step; write: ClientRequest; owner: Id }
   /** A node did not answer `leave` with `leave_ok`. */
   | { kind: 'failed-leave'; leave: Call }
@@ -36,11 +36,7 @@ export type Violation =
   | { kind: 'hidden-leave-failure'; leave: Call; failed: Call; successor: Id }
   /** No step that `leave` caused made the neighbor replace this pointer. */
   | { kind: 'stale-neighbor'; leave: Call; neighbor: Id; pointer: 'successor' | 'predecessor' }
-  /** After a leave, the successor reports fewer keys than it owns. */
-  | { kind: 'keys-left-behind'; leave: Call; successor: Id; owned: number }
   /** `replicas` are the steps in which other nodes than the owner first received the value, in order. */
   | { kind: 'too-many-copies'; write: ClientRequest; replicas: readonly Step[]; limit: number }
-  /** The nodes together report more than `limit` times the written keys. */
-  | { kind: 'too-many-keys'; stored: number; written: number; limit: number }
 
 export type ViolationOf<K extends Violation['kind']> = Extract<Violation, { kind: K }>

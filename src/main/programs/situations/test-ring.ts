@@ -1,18 +1,18 @@
 /** The operations of a situation. Each waits as long as the protocol page allows, and then checks every key at every node. */
 import type { Expectation } from '../../../shared/formats/scenario'
 import { type Id, nextId } from '../../../shared/ids'
-import type { VirtualLab } from '../../lab/virtual-lab'
 import type { Engine } from '../../scenario/engine'
 import { unmetExpectations } from '../../scenario/expect'
-import { HEAL_ROUNDS, type ProgramDriver, SETTLE_ROUNDS } from '../driver'
-import { judgeTransientAnswer } from '../judge/answers'
-import type { ClientRequest, Evidence } from '../judge/evidence'
+import { HEAL_ROUNDS, SETTLE_ROUNDS } from '../driver'
+import type { ClientRequest } from '../judge/evidence'
 import { judgeChange } from '../judge/keys'
 import { judgeHiddenLeave, leaveOf } from '../judge/leave'
 import { hasSucceeded, valueOf } from '../judge/requests'
 import type { Violation } from '../judge/violation'
 import type { Step } from '../ring'
 import { type Entries, UNWRITTEN } from './entries'
+import { Prober, type ProberDeps } from './prober'
+import { type Request, sendRequest } from './requests'
 
 /** Until fingers have recovered from a crash or a leave, any request or join may fail. */
 const RECOVERY_ROUNDS = 240
@@ -20,33 +20,25 @@ const RECOVERY_ROUNDS = 240
 const EXCHANGE_MS = 50
 /** How long a node may take to notice that its predecessor has crashed. */
 const DETECTION_ROUNDS = 6
-/** A join or a crash changes about four pointers. The limit bounds the work for a program whose pointers oscillate. */
-const MAX_PROBES = 12
 
-/** A client's request. Without `from`, requests go to the nodes in turn. */
-export interface Request {
-  readonly type: 'lookup' | 'read' | 'write' | 'delete'
-  readonly key: string
-  readonly value?: string
-  readonly from?: Id
-}
+/** The requests that each probe sends. */
+type ProbeTypes = readonly Request['type'][]
 
-export interface TestRingDeps {
-  readonly lab: VirtualLab
+export interface TestRingDeps extends ProberDeps {
   readonly engine: Engine
-  readonly driver: ProgramDriver
-  readonly evidence: Evidence
-  /** Ends the run, after which the engine's waits throw. */
-  readonly fail: (violation: Violation | null) => void
-  /** The listener runs after each step, before virtual time moves on. */
-  readonly setStepListener: (listener: ((step: Step) => void) | null) => void
+  /** Each runs after every step, before virtual time moves on. */
+  readonly stepListeners: Set<(step: Step) => void>
 }
+
+const judgeValue = (read: ClientRequest, value: string | null | undefined): Violation | null =>
+  valueOf(read) === value ? null : { kind: 'wrong-read', read }
 
 export class TestRing {
   readonly #deps: TestRingDeps
   /** What each key must read as; null for absent. A key whose fate is open is not listed. */
   readonly #expected = new Map<string, string | null>(UNWRITTEN.map((key) => [key, null]))
-  #probeWrites = 0
+  /** Set while a change is probed. */
+  #prober: Prober | null = null
 
   constructor(deps: TestRingDeps) {
     this.#deps = deps
@@ -54,11 +46,6 @@ export class TestRing {
 
   get live(): Id[] {
     return this.#deps.evidence.liveIds()
-  }
-
-  /** A key that starts with `prefix` and belongs to this node. */
-  keyOf(node: Id, prefix: string): string {
-    for (let i = 1; ; i++) if (this.#ownerOf(`${prefix}:${i}`) === node) return `${prefix}:${i}`
   }
 
   wait(rounds: number): Promise<void> {
@@ -77,17 +64,17 @@ export class TestRing {
 
   /** Writes the entries one after another. */
   async write(entries: Entries): Promise<void> {
-    for (const [key, value] of entries) await this.#change([{ type: 'write', key, value }])
+    for (const [key, value] of entries) await this.#update([{ type: 'write', key, value }])
   }
 
   /** Deletes the keys one after another. */
   async delete(entries: Entries): Promise<void> {
-    for (const [key] of entries) await this.#change([{ type: 'delete', key }])
+    for (const [key] of entries) await this.#update([{ type: 'delete', key }])
   }
 
   /** Sends writes or deletes of different keys to one node at once. */
   changeAtOnce(type: 'write' | 'delete', entries: Entries, from: Id): Promise<void> {
-    return this.#change(entries.map(([key, value]) => ({ type, key, value, from })))
+    return this.#update(entries.map(([key, value]) => ({ type, key, value, from })))
   }
 
   /** Reads every key through every node. A wrong answer is final after `rounds`. */
@@ -95,48 +82,33 @@ export class TestRing {
     const sinceMs = this.#deps.evidence.atMs()
     for (const [key, value] of this.#expected) {
       const reads = this.live.map((from): Request => ({ type: 'read', key, from }))
-      await this.#retry(reads, sinceMs, rounds, (read) =>
-        valueOf(read) === value ? null : { kind: 'wrong-read', read }
-      )
+      await this.#retry(reads, sinceMs, rounds, (read) => judgeValue(read, value))
     }
-  }
-
-  /** Sends requests at once. They may fail, so only the rules for single answers judge them. */
-  async attempt(requests: readonly Request[]): Promise<ClientRequest[]> {
-    for (const { type, key } of requests) if (type === 'write' || type === 'delete') this.#expected.delete(key)
-    return this.#send(requests)
-  }
-
-  /** Sends requests that may have failed before, one after another. Each must succeed now. */
-  async repeat(requests: readonly Request[]): Promise<void> {
-    for (const request of requests)
-      if (request.type === 'write' || request.type === 'delete') await this.#change([request])
-      else await this.#retry([request], this.#deps.evidence.atMs(), 0, () => null)
   }
 
   /**
-   * Starts or crashes a node, and sends requests through every node as soon as its predecessor or successor
-   * changes. They may fail. Their keys keep their owners, so Chord as published answers none of them wrongly.
+   * Changes the ring's members, probes the ring until it has settled, and checks every key. Then the writes and deletes
+   * that the probes got acknowledged must have lasted, and the probes that failed must succeed.
    */
-  async probe(act: 'join' | 'crash', node: Id, types: readonly Request['type'][]): Promise<void> {
-    const { lab, evidence } = this.#deps
-    const nodes = [...new Set([...this.live, node])].sort()
-    let probes = 0
-    const onStep = async ({ node: from, before, after }: Step): Promise<void> => {
-      const [successor] = after?.successors ?? []
-      const hasChanged = successor !== before.successors[0] || after?.predecessor !== before.predecessor
-      if (successor === undefined || !hasChanged || ++probes > MAX_PROBES) return
-      const owners = nodes.filter((id) => id !== node && id !== from)
-      const requests = owners.flatMap((owner) => types.flatMap((type) => this.#probeOf(type, owner, nodes, from)))
-      // The lab refuses a request to a node until it has learned that the node has joined.
-      await lab.callHost('sync', {})
-      for (const request of await this.attempt(requests)) this.#deps.fail(judgeTransientAnswer(evidence, request))
-    }
-    await this.#listening(onStep, async () => {
-      await (act === 'join' ? this.start([node]) : this.crash([node]))
-      await this.#awaitIdeal()
-    })
-    await this.settle()
+  async change(probes: ProbeTypes, work: () => Promise<void>): Promise<void> {
+    if (probes.length === 0) return work().then(() => this.settle())
+    const { evidence } = this.#deps
+    const prober = await this.#startProbing(probes)
+    const onStep = (step: Step): Promise<void> => prober.afterStep(step, [...this.#expected.keys()])
+    await this.#listening(onStep, () => work().then(() => this.#awaitIdeal()))
+    this.#prober = null
+    await this.#checkKeys()
+    const { acknowledged, failed } = prober.results()
+    const reads = [...acknowledged.keys()].map((key): Request => ({ type: 'read', key }))
+    await this.#retry(reads, evidence.atMs(), HEAL_ROUNDS, (read) => judgeValue(read, acknowledged.get(read.key)))
+    for (const request of failed) await this.#retry([request], evidence.atMs(), 0, () => null)
+  }
+
+  /** Stops the ticks, crashes a node, and probes the ring once. The ring need not recover. */
+  async probeCrash(node: Id, probes: ProbeTypes): Promise<void> {
+    await this.#startProbing(probes)
+    await this.clock('pause')
+    await this.crash([node])
   }
 
   /** Starts a node, and crashes it while the first message with one of its keys is on its way to it. */
@@ -156,7 +128,6 @@ export class TestRing {
     })
     // The lab cannot see the keys of a program that encodes them.
     await crash()
-    await this.settle()
   }
 
   /** Starts nodes at once, and does not wait for them to join. */
@@ -167,20 +138,19 @@ export class TestRing {
     await this.#waitMs(EXCHANGE_MS)
   }
 
-  async join(...nodes: Id[]): Promise<void> {
-    await this.start(nodes)
-    await this.settle()
+  async join(node: Id, probes: ProbeTypes = []): Promise<void> {
+    await this.change(probes, () => this.start([node]))
   }
 
   /** Crashes nodes at once, and does not wait for the ring to notice. */
   async crash(nodes: readonly Id[], { isReplicated = false } = {}): Promise<void> {
     if (!isReplicated) this.#forgetKeysOf(nodes)
     await Promise.all(nodes.map((id) => this.#deps.driver.act('crash', id)))
+    await this.#prober?.atCrash(nodes)
   }
 
-  async leave(node: Id): Promise<void> {
-    await this.#deps.driver.act('leave', node)
-    await this.settle()
+  async leave(node: Id, probes: ProbeTypes = []): Promise<void> {
+    await this.change(probes, () => this.#deps.driver.act('leave', node))
   }
 
   /** Crashes the successor of a node just before that node gets `leave`, which may then fail. Both nodes end. */
@@ -200,11 +170,8 @@ export class TestRing {
 
   /** Waits for an ideal ring, for right lookups if nodes have gone, and for the keys to reach their owners. */
   async settle(): Promise<void> {
-    const recovery = this.#recoveryRounds()
     await this.#awaitIdeal()
-    await this.wait(SETTLE_ROUNDS)
-    if (recovery > 0) await this.expect({ lookups: {} }, recovery)
-    await this.read(Math.max(HEAL_ROUNDS, recovery))
+    await this.#checkKeys()
   }
 
   /** Stops or resumes the ticks. */
@@ -248,36 +215,39 @@ export class TestRing {
   async #awaitIdeal(): Promise<void> {
     await this.expect({ live: this.live.length }, Math.max(HEAL_ROUNDS, this.#recoveryRounds()))
     await this.expect({ ring: 'ideal' }, HEAL_ROUNDS)
+    await this.wait(SETTLE_ROUNDS)
+  }
+
+  async #checkKeys(): Promise<void> {
+    const recovery = this.#recoveryRounds()
+    if (recovery > 0) await this.expect({ lookups: {} }, recovery)
+    await this.read(Math.max(HEAL_ROUNDS, recovery))
   }
 
   /** Runs `onStep` after each step during `work`, and then waits for what those calls have started. */
   async #listening(onStep: (step: Step) => Promise<void>, work: () => Promise<void>): Promise<void> {
-    const { setStepListener } = this.#deps
+    const { stepListeners } = this.#deps
     const started: Promise<void>[] = []
-    setStepListener((step) => {
+    const listener = (step: Step): void => {
       const reaction = onStep(step)
       // If the run ends first, nothing awaits the reaction.
       reaction.catch(() => undefined)
       started.push(reaction)
-    })
-    await work().finally(() => setStepListener(null))
+    }
+    stepListeners.add(listener)
+    await work().finally(() => stepListeners.delete(listener))
     await Promise.all(started)
   }
 
-  /** A request for a key that `owner` has among `nodes`: a new key for a write, and otherwise a stored one, if any. */
-  #probeOf(type: Request['type'], owner: Id, nodes: Id[], from: Id): Request[] {
-    const isOwned = (key: string): boolean => this.#ownerOf(key, nodes) === owner
-    if (type !== 'write') {
-      const [key] = [...this.#expected].find(([one, value]) => value !== null && isOwned(one)) ?? []
-      return key === undefined ? [] : [{ type, key, from }]
-    }
-    for (;;) {
-      const key = `new:${++this.#probeWrites}`
-      if (isOwned(key)) return [{ type, key, value: 'new value', from }]
-    }
+  async #startProbing(probes: ProbeTypes): Promise<Prober> {
+    const { evidence } = this.#deps
+    const prober = new Prober(this.#deps, probes)
+    for (const [key, value] of prober.chooseKeys())
+      await this.#retry([{ type: 'write', key, value }], evidence.atMs(), 0, (write) => judgeChange(evidence, write))
+    return (this.#prober = prober)
   }
 
-  async #change(requests: readonly Request[]): Promise<void> {
+  async #update(requests: readonly Request[]): Promise<void> {
     const { evidence } = this.#deps
     // A node that queues concurrent requests serves them in each other's traces.
     const judge = (one: ClientRequest): Violation | null => (requests.length > 1 ? null : judgeChange(evidence, one))
@@ -308,13 +278,7 @@ export class TestRing {
   async #send(requests: readonly Request[]): Promise<ClientRequest[]> {
     const { lab, evidence } = this.#deps
     const { length } = evidence.requests
-    await Promise.all(
-      requests.map(({ type, key, value: data = '', from }) =>
-        type === 'write'
-          ? lab.handle('key.put', { key, from, value: { encoding: 'utf8', data } })
-          : lab.handle(type === 'read' ? 'key.get' : `key.${type}`, { key, from })
-      )
-    )
+    await Promise.all(requests.map((request) => sendRequest(lab, request)))
     await this.#judge(null)
     return evidence.requests.slice(length)
   }

@@ -132,17 +132,17 @@ async function readOutputs(results: Levels['results'] | undefined, isCurrent: ()
 function faultSource(): LevelResult | string | undefined {
   const levels = levelsStore.get()
   const result = levels.results.get(shownLevel(levels)?.level ?? 0)
-  const step = result?.failure?.step
-  if (step != null && (step.after === null || faultOf(step, ranCode.get() ?? '') !== null)) return result
+  const failure = result?.failure
+  if (failure != null && (failure.step?.after === null || faultOf(failure, ranCode.get() ?? '') !== null)) return result
   return windowStore.get().live.nodes.find(({ reason }) => reason !== undefined && !reason.includes('another node'))?.id
 }
 
 async function markFault(source: LevelResult | string | undefined, isCurrent: () => boolean): Promise<void> {
   const live = typeof source === 'string' ? await sendRequest('level.stderr', { node: source }) : null
   if (!isCurrent()) return
-  const step = typeof source === 'object' ? source.failure?.step : null
+  const failure = typeof source === 'object' ? source.failure : null
   const code = ranCode.get() ?? ''
-  const fault = step == null ? faultIn(live?.ok ? live.value.text : '', code) : faultOf(step, code)
+  const fault = failure === null ? faultIn(live?.ok ? live.value.text : '', code) : faultOf(failure, code)
   // Do not scroll away while the user is typing.
   mark({ fault }, code === codeStore.get() ? fault?.line : undefined)
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { faultIn, faultOf, ownBlocks } from './source-lines'
+import { faultIn, faultOfStep, ownBlocks } from './source-lines'
 
 const SOURCE = `${'pass\n'.repeat(50)}# Plumbing\nclass RpcError:\n${'    pass\n'.repeat(10)}async def late():\n    pass\n`
 const frames = (...lines: number[]): string =>
@@ -30,8 +30,8 @@ test.each([
 test('a step that ended marks a call that was never awaited, but no traceback that the program logged', () => {
   const warning = (line: number): string =>
     `node.py:${line}: RuntimeWarning: coroutine 'call' was never awaited\n  call(peer, "put")\n`
-  expect(faultOf({ stderr: frames(3) + warning(9), after: {} }, SOURCE)?.line).toBe(9)
-  expect(faultOf({ stderr: frames(3) + warning(55), after: {} }, SOURCE)).toBeNull()
+  expect(faultOfStep({ stderr: frames(3) + warning(9), after: {} }, SOURCE)?.line).toBe(9)
+  expect(faultOfStep({ stderr: frames(3) + warning(55), after: {} }, SOURCE)).toBeNull()
 })
 
 test('lines that ran form blocks, in the order in which they were entered', () => {

@@ -1,4 +1,5 @@
 /** Finds the student's own lines in tracebacks and traces. */
+import type { LevelFailure } from '../../../shared/api/levels'
 import type { LineNote } from '../../../shared/api/worker-messages'
 import { lastStack, neverAwaited } from '../../../shared/python-stack'
 
@@ -57,8 +58,23 @@ export function faultIn(stderr: string, source: string): LineNote | null {
   return line === undefined ? null : { line, text: cause.replace(/^UsageError: /, '') }
 }
 
-/** The line to mark for a failure's step: where the node ended, or else a call that Python saw go without `await`. */
-export function faultOf(step: { stderr: string; after: unknown }, source: string): LineNote | null {
+/** The line to mark for a failure. */
+export function faultOf({ rule, text, step }: LevelFailure, source: string): LineNote | null {
+  if (step === null) return null
+  if (rule === 'unusable-start') return inStart(source, text.slice(0, text.indexOf('. ') + 1))
+  const hasNoRing = rule === 'not-joined' && step.received.body.includes('"contact":null')
+  return faultOfStep(step, source) ?? (hasNoRing ? inStart(source, '`start` never sets `node.successors`.') : null)
+}
+
+/** Marks the header of `start`, unless the student has yet to write its body. */
+function inStart(source: string, text: string): LineNote | null {
+  const start = /^async def start\(.*\n((?:[ \t#].*\n|\n)*)/m.exec(source)
+  if (start === null || !/^[ \t]+[^\s#"]/m.test(start[1] ?? '')) return null
+  return { line: source.slice(0, start.index).split('\n').length, text }
+}
+
+/** Where the node ended, or else a call that Python saw go without `await`. */
+export function faultOfStep(step: { stderr: string; after: unknown }, source: string): LineNote | null {
   const fault = step.after === null ? faultIn(step.stderr, source) : null
   const { name, place } = neverAwaited(step.stderr) ?? {}
   if (fault !== null || place?.file !== FILE || ownLines(source.split('\n'))[place.line - 1] !== true) return fault
