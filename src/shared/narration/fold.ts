@@ -98,15 +98,18 @@ export const including = (ids: readonly Id[], id: Id): Id[] => (ids.includes(id)
 export const covers = ({ subject }: Narration, { start, end }: { start: Id; end: Id }): boolean =>
   inArc(start, subject, end)
 
-/** The narration after an event. `world` is the ring after it. The beat is a new object if the event is worth a caption. */
-export function narrationAfter(narration: Narration, event: Recorded, world: World): Narration {
+/** The narration after something has happened, and a new beat if that is worth a caption. The caller adopts the beat. */
+export type Folded = readonly [narration: Narration, beat?: Beat]
+
+/** Folds an event into the narration. `world` is the ring after the event. */
+export function narrationAfter(narration: Narration, event: Recorded, world: World): Folded {
   switch (event.type) {
     case 'node-state':
       return afterState(narration, event, world)
     case 'peer-dead':
       return event.evidence === 'refused' && columnOf(narration, event.node) !== undefined
-        ? { ...narration, refusals: [...narration.refusals, { node: event.node, peer: event.peer }] }
-        : narration
+        ? [{ ...narration, refusals: [...narration.refusals, { node: event.node, peer: event.peer }] }]
+        : [narration]
     case 'successors-changed':
     case 'predecessor-changed':
       return afterPointer(narration, event, world)
@@ -116,41 +119,39 @@ export function narrationAfter(narration: Narration, event: Recorded, world: Wor
       const isArrival = event.cause === 'restore' || (narration.push?.to === event.node && narration.push.isWhole)
       return isArrival && inArc(narration.start, event.keyId, narration.subject)
         ? afterCopy(narration, event.node, world)
-        : narration
+        : [narration]
     }
     case 'record-dropped':
       return event.cause === 'handed-off' && inArc(narration.start, event.keyId, narration.subject)
-        ? afterDrop(narration, event.node, world)
-        : narration
+        ? [afterDrop(narration, event.node, world)]
+        : [narration]
     case 'transfer':
-      if (!covers(narration, event) || !narration.holders.includes(event.from)) return narration
-      if (event.phase === 'failed' && narration.push?.to === event.to) return { ...narration, push: null }
-      return event.phase === 'committed' ? afterCopy(narration, event.to, world) : narration
+      if (!covers(narration, event) || !narration.holders.includes(event.from)) return [narration]
+      if (event.phase === 'failed' && narration.push?.to === event.to) return [{ ...narration, push: null }]
+      return event.phase === 'committed' ? afterCopy(narration, event.to, world) : [narration]
     case 'keys-lost':
       return narration.holders.includes(event.node)
-        ? { ...narration, lostWrites: narration.lostWrites + event.keys }
-        : narration
+        ? [{ ...narration, lostWrites: narration.lostWrites + event.keys }]
+        : [narration]
     case 'view-changed':
-      return covers(narration, event) ? afterView(narration, event, world) : narration
+      return covers(narration, event) ? afterView(narration, event, world) : [narration]
     default:
-      return narration
+      return [narration]
   }
 }
 
-function afterState(narration: Narration, event: EventOf<'node-state'>, world: World): Narration {
+function afterState(narration: Narration, event: EventOf<'node-state'>, world: World): Folded {
   const { node, after } = event
-  if (columnOf(narration, node) === undefined) return framed(narration, world)
+  if (columnOf(narration, node) === undefined) return [framed(narration, world)]
   // A new node sets both of its pointers just before it counts as joining.
-  if (after === 'joining' && event.before === 'starting')
-    return framed({ ...narration, beat: { kind: 'placed', node } }, world)
-  if (actionOf(event) === null) return framed(narration, world)
+  if (after === 'joining' && event.before === 'starting') return [framed(narration, world), { kind: 'placed', node }]
+  if (actionOf(event) === null) return [framed(narration, world)]
   // A second action among the same nodes continues the narration. A node that restarts has lost its memory.
   const without = (ids: Id[]): Id[] => (after === 'starting' ? ids.filter((id) => id !== node) : ids)
   const push = narration.push?.from === node || narration.push?.to === node ? null : narration.push
-  const beat: Beat = { kind: 'began', node }
-  const next = { ...narration, holders: without(narration.holders), push, votes: null, beat }
+  const next = { ...narration, holders: without(narration.holders), push, votes: null }
   const retained = narration.nodes.map(({ id }) => id)
-  return framed(next, world, columnsAround(narration.subject, world, retained))
+  return [framed(next, world, columnsAround(narration.subject, world, retained)), { kind: 'began', node }]
 }
 
 /** The change of a successor or predecessor that an event reports; null if there is none. */
@@ -168,58 +169,50 @@ function afterPointer(
   before: Narration,
   event: EventOf<'successors-changed' | 'predecessor-changed'>,
   world: World
-): Narration {
+): Folded {
   const change = pointerChangeOf(event)
-  if (change === null || columnOf(before, event.node) === undefined) return before
+  if (change === null || columnOf(before, event.node) === undefined) return [before]
   const isSame = ({ node, kind }: PointerChange): boolean => node === change.node && kind === change.kind
   const narration = framed(before, world)
   const changes = [...withoutReplaced(narration.changes.filter((one) => !isSame(one))), change]
   const pointer = narration.pointers.find(isSame)
-  if (pointer === undefined) return event.cause === 'join' ? { ...narration, changes } : narration
+  const next = { ...narration, changes }
+  if (pointer === undefined) return [event.cause === 'join' ? next : narration]
   const { node, target: peer, isStale, ideal } = pointer
-  if (ideal === node && isStale) return { ...narration, changes }
-  if (event.type === 'predecessor-changed')
-    return { ...narration, changes, beat: isStale ? narration.beat : { kind: 'predecessor', node, peer } }
-  if (event.cause !== 'dead')
-    return { ...narration, changes, beat: { kind: isStale ? 'closer' : 'successor', node, peer } }
+  if (ideal === node && isStale) return [next]
+  if (event.type === 'predecessor-changed') return isStale ? [next] : [next, { kind: 'predecessor', node, peer }]
+  if (event.cause !== 'dead') return [next, { kind: isStale ? 'closer' : 'successor', node, peer }]
   const isRefused = narration.refusals.some((one) => one.node === node && one.peer === change.replaced)
   // A node that passes over several successors keeps its first list on show.
   const earlier =
     narration.beat.node === node && narration.beat.list?.includes(peer) === true ? narration.beat.list : undefined
   const count = narration.beat.node === node ? (narration.beat.count ?? 0) : 0
   const kind = isRefused ? 'refused' : isStale ? 'skipping' : 'gave-up'
-  return {
-    ...narration,
-    changes,
-    beat: { kind, node, peer, dropped: change.replaced, list: earlier ?? listOf(event.before, world), count }
-  }
+  return [next, { kind, node, peer, dropped: change.replaced, list: earlier ?? listOf(event.before, world), count }]
 }
 
 /** A successor list without its padding, which names no nodes. */
 export const listOf = (successors: readonly Id[], { ring }: World): Id[] => successors.filter((id) => ring.has(id))
 
 /** Counts the timeouts of a node that the caption says is waiting. */
-function afterCall(narration: Narration, { from, to, error }: EventOf<'rpc'>): Narration {
+function afterCall(narration: Narration, { from, to, error }: EventOf<'rpc'>): Folded {
   const { beat } = narration
-  if (error !== 'timeout' || beat.node !== from) return narration
-  if (beat.kind === 'skipping') return { ...narration, beat: { ...beat, count: (beat.count ?? 0) + 1 } }
+  if (error !== 'timeout' || beat.node !== from) return [narration]
+  if (beat.kind === 'skipping') return [narration, { ...beat, count: (beat.count ?? 0) + 1 }]
   const isAwaited = beat.kind === 'unanswered' || (beat.kind === 'timeout' && beat.method === undefined)
   return isAwaited && beat.peer === to
-    ? { ...narration, beat: { kind: 'timeout', node: from, peer: to, count: (beat.count ?? 0) + 1 } }
-    : narration
+    ? [narration, { kind: 'timeout', node: from, peer: to, count: (beat.count ?? 0) + 1 }]
+    : [narration]
 }
 
-function afterCopy(narration: Narration, node: Id, world: World): Narration {
+function afterCopy(narration: Narration, node: Id, world: World): Folded {
   const next = {
     ...narration,
     holders: including(narration.holders, node),
     hasOldCopy: narration.hasOldCopy && node !== narration.subject
   }
-  if (narration.push?.to !== node) return framed(next, world)
-  return framed(
-    { ...next, push: null, changes: withoutReplaced(narration.changes), beat: { kind: 'copied', node } },
-    world
-  )
+  if (narration.push?.to !== node) return [framed(next, world)]
+  return [framed({ ...next, push: null, changes: withoutReplaced(narration.changes) }, world), { kind: 'copied', node }]
 }
 
 function afterDrop(narration: Narration, node: Id, world: World): Narration {
@@ -227,14 +220,14 @@ function afterDrop(narration: Narration, node: Id, world: World): Narration {
   return framed({ ...narration, holders: narration.holders.filter((id) => id !== node) }, world)
 }
 
-function afterView(narration: Narration, { node, members, lossy }: EventOf<'view-changed'>, world: World): Narration {
+function afterView(narration: Narration, { node, members, lossy }: EventOf<'view-changed'>, world: World): Folded {
   const isLossy = narration.isLossy || lossy
   // The vote itself brings every new member up to date, from the old members that are left.
   const hasKeys = !isLossy || members.some((id) => narration.survivors.includes(id))
   const holders = hasKeys ? members.reduce(including, narration.holders) : narration.holders
   const isNewOwner = node !== narration.members[0] || (lossy && !narration.isLossy)
-  const beat: Beat = isNewOwner ? { kind: 'owner', node } : narration.beat
   const push = holders.includes(narration.push?.to ?? '') ? null : narration.push
   const changes = withoutReplaced(narration.changes)
-  return framed({ ...narration, members, holders, isLossy, push, changes, beat }, world)
+  const next = framed({ ...narration, members, holders, isLossy, push, changes }, world)
+  return isNewOwner ? [next, { kind: 'owner', node }] : [next]
 }

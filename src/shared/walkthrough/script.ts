@@ -77,7 +77,7 @@ export class Script {
     if (this.keys !== null) narration = withKeys(narration, { total: this.keys.total, rows: this.keys.keys }, world)
     for (const event of events) {
       world = { ...world, ring: replayed(world.ring, [event]) }
-      narration = narrationAfter(narration, event, world)
+      narration = narrationAfter(narration, event, world)[0]
     }
     return framed(narration, this.world)
   }

@@ -1,17 +1,15 @@
 /**
  * Decides which moment of the narration the window shows, and how fast the clock runs: at the chosen speed under a drawn
- * message, not at all at a key moment, and fast otherwise.
+ * message, not at all at a key moment, and fast otherwise. Pure.
  */
-import type { FlightView } from '../../../shared/api/slow-motion'
 import type { Beat, Narration } from '../../../shared/api/narration'
-import type { Batch } from '../../../shared/api/stream'
 import type { Id } from '../../../shared/ids'
 import { isSettled } from '../../../shared/settled'
 import type { Brakes } from '../../../shared/slow-motion'
 import { columnOf, needsNewOwner, stalePointers } from '../../../shared/narration/frame'
-import type { LabModel } from '../state/model'
-import { type ListKeys, Narrator } from './narrator'
-import { ringOf } from './progress'
+import { cuesOf } from './calls'
+import type { Facts } from './facts'
+import { following, isOver, type Moment, movedTo, type Narrator, newNarrator } from './narrator'
 
 /** How long the clock stops at each key moment, at the default speed. */
 const HOLD_MS: Partial<Record<Beat['kind'], number>> = {
@@ -49,7 +47,6 @@ const WAIT_STEP_MS = 500
 const REPLY_MS = 300
 
 export interface Circumstances {
-  nowMs: number
   /** The chosen time of a message, as a multiple of the default. */
   scale: number
   /** Whether the narration may stop the clock. If not, the window shows its latest moment. */
@@ -59,126 +56,143 @@ export interface Circumstances {
   isStalled: boolean
 }
 
-export class Director {
+export interface Director {
+  readonly narrator: Narrator
   /** The moment of the narration that the window shows. */
-  shown: Narration | null = null
+  readonly shown: Moment | null
   /** The multiple of the chosen speed that the narration calls for; null if there is no narration to follow. */
-  pace: number | null = null
-  readonly #model: LabModel
-  readonly #narrator: Narrator
+  readonly pace: number | null
   /** The key moments that are yet to be shown. Several can happen within one batch. */
-  #holds: Narration[] = []
-  readonly #held = new Set<Beat['kind']>()
-  #holdUntilMs = 0
+  readonly holds: readonly Moment[]
+  /** The kinds of beat that the narration has had. */
+  readonly seen: readonly Beat['kind'][]
+  readonly holdUntilMs: number
   /** When the shown beat began or its hold ended, and when a message was last drawn. */
-  #beatAtMs = 0
-  #drawnAtMs = 0
-  #waitAtNodeMs = 0
+  readonly beatAtMs: number
+  readonly drawnAtMs: number
+  /** Since when the nodes have only been waiting, on their clock. */
+  readonly waitAtNodeMs: number
+}
 
-  /** `onChange` is called when `advance` has work that no batch has brought. */
-  constructor(model: LabModel, listKeys: ListKeys, onChange: () => void) {
-    this.#model = model
-    const onBeat = (narration: Narration, isFirst: boolean): void => this.#onBeat(narration, isFirst)
-    this.#narrator = new Narrator({ model, listKeys, onBeat, onReady: onChange })
-  }
+export function newDirector(facts: Facts): Director {
+  const times = { holdUntilMs: 0, beatAtMs: 0, drawnAtMs: 0, waitAtNodeMs: 0 }
+  return withNarrator({ shown: null, pace: null, holds: [], seen: [], ...times }, newNarrator(facts))
+}
 
-  /** Whether a narration has been shown to its end. */
-  get hasEnded(): boolean {
-    return this.#narrator.isOver && this.pace === null
-  }
+/** Whether a narration has been shown to its end. */
+export const hasEnded = ({ narrator, pace }: Director): boolean => isOver(narrator) && pace === null
 
-  /** Where a host must stop a fast clock. */
-  get brakes(): Brakes {
-    return { nodes: this.#narrator.narration?.nodes.map(({ id }) => id) ?? [], cues: this.#narrator.cues }
-  }
+/** Where a host must stop a fast clock. */
+export function brakesOf({ narrator }: Director): Brakes {
+  const tracked = following(narrator)
+  return { nodes: narrator.narration?.nodes.map(({ id }) => id) ?? [], cues: tracked === null ? [] : cuesOf(tracked) }
+}
 
-  take(batch: Batch): void {
-    this.#narrator.take(batch)
-  }
-
-  onDrop(flight: FlightView): void {
-    this.#narrator.onDrop(flight)
-  }
-
-  /** Updates `shown` and `pace`. */
-  advance({ nowMs, scale, canHold, isPaused, isStalled }: Circumstances): void {
-    const narrator = this.#narrator
-    if (narrator.narration === null || !narrator.isReady) {
-      this.pace = narrator.narration === null ? null : 0
-      if (narrator.narration === null) this.shown = null
-      return
-    }
-    const isHolding = nowMs < this.#holdUntilMs
-    if (canHold && isHolding && !(isPaused && this.#holds.length > 0)) return
-    if (!narrator.isOver && !isPaused && (this.#holds.length === 0 || !canHold)) this.#conclude(nowMs, scale, isStalled)
-    const { narration } = narrator
-    if (!canHold || isPaused) this.#holds = this.#holds.filter(({ beat }) => narrator.isOver && beat === narration.beat)
-    const held = this.#holds.shift()
-    if (held !== undefined) {
-      this.#beatAtMs = this.#holdUntilMs = nowMs + (HOLD_MS[held.beat.kind] ?? 0) * scale
-      this.shown = held.keys === null && held.beat === narration.beat ? narration : { ...held, keys: narration.keys }
-      this.pace = 0
-      this.#waitAtNodeMs = this.#model.nodeTime.now()
-      return
-    }
-    if (narration.beat !== this.shown?.beat) this.#beatAtMs = nowMs
-    if (narration.drawn.length > 0) this.#beatAtMs = this.#drawnAtMs = nowMs
-    // A further vote, which only admits the new copy, would be mistaken for the one that chose the owner.
-    this.shown = narration.beat.kind === 'owner' ? { ...narration, votes: null } : narration
-    this.pace = narrator.isOver ? (isHolding ? 0 : null) : this.#paceOf(narration, nowMs, scale)
-    this.shown = this.#withWait(this.shown)
-  }
-
-  /** A long wait shows its length, which is what a timeout costs. */
-  #withWait(narration: Narration): Narration {
-    const nodeMs = this.#model.nodeTime.now()
-    if (this.pace !== WAIT_PACE) this.#waitAtNodeMs = nodeMs
-    const waitedMs = WAIT_STEP_MS * Math.floor((nodeMs - this.#waitAtNodeMs) / WAIT_STEP_MS)
-    return waitedMs > WAIT_STEP_MS ? { ...narration, waitedMs } : narration
-  }
-
-  #paceOf({ drawn, push, beat }: Narration, nowMs: number, scale: number): number {
-    if (drawn.length > 0) return push === null ? 1 : KEYS_PACE
-    const hasRequest = this.#model.flights.some(({ trace }) => trace?.kind === 'request')
-    if (hasRequest || (this.#narrator.awaitsReply && nowMs - this.#drawnAtMs < REPLY_MS)) return 1
-    const isWaiting = beat.kind !== 'voting' && nowMs - this.#beatAtMs > WAIT_AFTER_MS * scale
-    return isWaiting || WAITS.includes(beat.kind) ? WAIT_PACE : FAST_PACE
-  }
-
-  #onBeat(narration: Narration, isFirst: boolean): void {
-    const { kind, method } = narration.beat
-    if (isFirst) this.#held.clear()
+/** Replaces the narrator, and queues those of its new beats that stop the clock. */
+export function withNarrator(director: Omit<Director, 'narrator'>, narrator: Narrator): Director {
+  let { holds, seen, holdUntilMs } = director
+  for (const { isFirst, ...moment } of narrator.unseen) {
+    const { kind, method } = moment.narration.beat
+    if (isFirst) seen = []
     // The user's action is shown at once.
-    if (kind === 'began' || kind === 'dropped') [this.#holds, this.#holdUntilMs] = [[], 0]
-    const isRepeated = HELD_ONCE.includes(kind) && this.#held.has(kind) && method === undefined
-    if (HOLD_MS[kind] !== undefined && !isRepeated) this.#holds.push(narration)
-    this.#held.add(kind)
+    if (kind === 'began' || kind === 'dropped') [holds, holdUntilMs] = [[], 0]
+    const isRepeated = HELD_ONCE.includes(kind) && seen.includes(kind) && method === undefined
+    if (HOLD_MS[kind] !== undefined && !isRepeated) holds = [...holds, moment]
+    if (!seen.includes(kind)) seen = [...seen, kind]
   }
+  return { ...director, holds, seen, holdUntilMs, narrator: { ...narrator, unseen: [] } }
+}
 
-  /** Finds the beats that follow from the state as a whole: the end, a vote, and a wait. */
-  #conclude(nowMs: number, scale: number, isStalled: boolean): void {
-    const narrator = this.#narrator
-    const narration = narrator.narration as Narration
-    const { beat, votes, subject } = narration
-    const moveTo = (kind: Beat['kind'], node: Id = subject): void =>
-      beat.kind === kind ? undefined : narrator.moveTo({ kind, node })
-    if (this.#isSettled(narration)) return moveTo('done')
-    if (isStalled) return moveTo('stuck')
-    if (narration.drawn.length > 0 || narrator.awaitsReply || narration.push !== null) return
-    // A vote often begins before the keys are copied, and runs unseen until then.
-    const hasNewCopy = narration.holders.some((id) => !narration.members.includes(id))
-    const isWorthShowing =
-      beat.kind !== 'dropped' && (needsNewOwner(narration) || narration.members[0] === narration.firstMembers[0])
-    if (votes !== null && (hasNewCopy || votes.accepted.length > 0) && isWorthShowing)
-      return moveTo('voting', votes.proposer)
-    if (beat.kind === 'owner' && columnOf(narration, subject)?.state === 'leaving') return moveTo('lingering')
-    const isWaiting = beat === this.shown?.beat && nowMs - this.#beatAtMs > EXPLAIN_AFTER_MS * scale
-    if (isWaiting && !WAITS.includes(beat.kind)) moveTo('stale')
-  }
+/** Updates `shown` and `pace`. */
+export function directed(before: Director, circumstances: Circumstances, facts: Facts): Director {
+  const { scale, canHold, isPaused } = circumstances
+  const { nowMs, nodeMs } = facts
+  if (before.narrator.narration === null) return { ...before, shown: null, pace: null }
+  if (before.narrator.query !== null) return { ...before, pace: 0 }
+  const isHolding = nowMs < before.holdUntilMs
+  if (canHold && isHolding && !(isPaused && before.holds.length > 0)) return before
+  const isUpToDate = !isOver(before.narrator) && !isPaused && (before.holds.length === 0 || !canHold)
+  const beat = isUpToDate ? concludedBeat(before, before.narrator.narration, circumstances, facts) : null
+  const director = beat === null ? before : withNarrator(before, movedTo(before.narrator, beat))
+  const { narrator } = director
+  const latest = { narration: narrator.narration as Narration, number: narrator.beatNumber }
+  const [held, ...holds] =
+    canHold && !isPaused
+      ? director.holds
+      : director.holds.filter(({ number }) => isOver(narrator) && number === latest.number)
+  if (held === undefined) return running({ ...director, holds }, latest, { scale, isHolding }, facts)
+  const untilMs = nowMs + (HOLD_MS[held.narration.beat.kind] ?? 0) * scale
+  // The first moment is from before the keys were listed.
+  const isUnlisted = held.narration.keys === null && held.number === latest.number
+  const shown = isUnlisted ? latest : { ...held, narration: { ...held.narration, keys: latest.narration.keys } }
+  return { ...director, holds, shown, pace: 0, holdUntilMs: untilMs, beatAtMs: untilMs, waitAtNodeMs: nodeMs }
+}
 
-  #isSettled(narration: Narration): boolean {
-    const inTransition = narration.nodes.filter(({ state }) => state !== 'running').map(({ id }) => id)
-    const among = [...narration.pointers.map(({ node }) => node), ...narration.members.slice(0, 1), ...inTransition]
-    return stalePointers(narration).length === 0 && isSettled(ringOf(this.#model), 'replicas', among)
+/** Shows the latest moment, at the pace that it calls for. */
+function running(
+  before: Director,
+  { narration, number }: Moment,
+  { scale, isHolding }: { scale: number; isHolding: boolean },
+  facts: Facts
+): Director {
+  const isDrawing = narration.drawn.length > 0
+  const director = {
+    ...before,
+    beatAtMs: isDrawing || number !== before.shown?.number ? facts.nowMs : before.beatAtMs,
+    drawnAtMs: isDrawing ? facts.nowMs : before.drawnAtMs
   }
+  const pace = isOver(director.narrator) ? (isHolding ? 0 : null) : paceOf(director, narration, scale, facts)
+  const waitAtNodeMs = pace === WAIT_PACE ? director.waitAtNodeMs : facts.nodeMs
+  // A long wait shows its length, which is what a timeout costs.
+  const waitedMs = WAIT_STEP_MS * Math.floor((facts.nodeMs - waitAtNodeMs) / WAIT_STEP_MS)
+  const shown = {
+    ...narration,
+    // A further vote, which only admits the new copy, would be mistaken for the one that chose the owner.
+    ...(narration.beat.kind === 'owner' && { votes: null }),
+    ...(waitedMs > WAIT_STEP_MS && { waitedMs })
+  }
+  return { ...director, shown: { narration: shown, number }, pace, waitAtNodeMs }
+}
+
+function paceOf(
+  director: Director,
+  { drawn, push, beat }: Narration,
+  scale: number,
+  { nowMs, flights }: Facts
+): number {
+  if (drawn.length > 0) return push === null ? 1 : KEYS_PACE
+  const hasRequest = flights.some(({ trace }) => trace?.kind === 'request')
+  const awaitsReply = director.narrator.calls.awaited !== null && nowMs - director.drawnAtMs < REPLY_MS
+  if (hasRequest || awaitsReply) return 1
+  const isWaiting = beat.kind !== 'voting' && nowMs - director.beatAtMs > WAIT_AFTER_MS * scale
+  return isWaiting || WAITS.includes(beat.kind) ? WAIT_PACE : FAST_PACE
+}
+
+/** The new beat that follows from the state as a whole: the end, a vote, or a wait. Null if there is none. */
+function concludedBeat(
+  { narrator, shown, beatAtMs }: Director,
+  narration: Narration,
+  { scale, isStalled }: Circumstances,
+  facts: Facts
+): Beat | null {
+  const { beat, votes, subject } = narration
+  const next = (kind: Beat['kind'], node: Id = subject): Beat | null => (beat.kind === kind ? null : { kind, node })
+  if (isRepaired(narration, facts)) return next('done')
+  if (isStalled) return next('stuck')
+  if (narration.drawn.length > 0 || narrator.calls.awaited !== null || narration.push !== null) return null
+  // A vote often begins before the keys are copied, and runs unseen until then.
+  const hasNewCopy = narration.holders.some((id) => !narration.members.includes(id))
+  const isWorthShowing =
+    beat.kind !== 'dropped' && (needsNewOwner(narration) || narration.members[0] === narration.firstMembers[0])
+  if (votes !== null && (hasNewCopy || votes.accepted.length > 0) && isWorthShowing)
+    return next('voting', votes.proposer)
+  if (beat.kind === 'owner' && columnOf(narration, subject)?.state === 'leaving') return next('lingering')
+  const isWaiting = narrator.beatNumber === shown?.number && facts.nowMs - beatAtMs > EXPLAIN_AFTER_MS * scale
+  return isWaiting && !WAITS.includes(beat.kind) ? next('stale') : null
+}
+
+function isRepaired(narration: Narration, facts: Facts): boolean {
+  const inTransition = narration.nodes.filter(({ state }) => state !== 'running').map(({ id }) => id)
+  const among = [...narration.pointers.map(({ node }) => node), ...narration.members.slice(0, 1), ...inTransition]
+  return stalePointers(narration).length === 0 && isSettled(facts, 'replicas', among)
 }

@@ -2,18 +2,7 @@
 import { majorityOf } from '../../../shared/consistency'
 import type { LabEvent } from '../../../shared/events'
 import type { Id } from '../../../shared/ids'
-import { inRingOrder } from '../../../shared/lab-state'
 import type { NodeView } from '../../../shared/model'
-import type { isSettled } from '../../../shared/settled'
-import type { LabModel } from '../state/model'
-
-/** The model's ring, without the publishing that `state()` does. */
-export const ringOf = ({ nodes, health, settings, faults }: LabModel): Parameters<typeof isSettled>[0] => ({
-  nodes: inRingOrder(nodes.values()),
-  health,
-  settings,
-  faults
-})
 
 /** Whether these nodes hold the majority of a Raft group, but not all of them follow one leader among them. */
 export function isElecting(nodes: readonly NodeView[]): boolean {
