@@ -203,6 +203,7 @@ async function expectFitOfEveryCommand(): Promise<void> {
     await run(command, {})
   await run('settings.set', { nodes: 3 })
   await run('node.crash', { node: node.id })
+  await run('key.follow', { keys: ['a'] })
   await run('losses.list', {})
   await run('losses.acknowledge', {})
   await run('node.forget', { node: node.id })

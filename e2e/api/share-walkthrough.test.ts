@@ -16,19 +16,23 @@ it("builds the presenter's walkthrough once for all viewers", async () => {
   await ok(lab, 'node.crash', { node: nodes[0] ?? '' })
   await lab.time.pass(15_000)
   const subject = subjectsIn(presenter.batches.flatMap(({ events }) => events)).find(({ kind }) => kind === 'crash')!
+  const handle = vi.spyOn(lab, 'handle')
+  const moments = () => handle.mock.calls.filter(([command]) => command === 'record.moment').length
   const expected = await new WalkthroughReader((command, request) => ok(lab, command, request), subject).read()
   expect(expected.steps.length).toBeGreaterThan(2)
+  const perBuild = moments()
+  expect(perBuild).toBeGreaterThan(0)
 
   const { link } = await shared(lab)
   const viewers = await Promise.all([1, 2, 3].map(() => TestViewer.open(link)))
-  const handle = vi.spyOn(lab, 'handle')
+  handle.mockClear()
   const read = (viewer: TestViewer, request: object) => viewer.value<WalkthroughAnswer>(WALKTHROUGH_COMMAND, request)
   for (const { walkthrough } of await Promise.all(viewers.map((viewer) => read(viewer, { subject }))))
     expect(unpackWalkthrough(walkthrough!)).toEqual(JSON.parse(JSON.stringify(expected)))
   const [viewer] = viewers as [TestViewer]
   const { version } = await read(viewer, { subject })
   expect(await read(viewer, { subject, known: version })).toEqual({ version })
-  expect(handle.mock.calls.filter(([command]) => command === 'record.moment')).toHaveLength(1)
+  expect(moments()).toBe(perBuild)
 
   for (const invented of [null, { ...subject, node: 7 }, { ...subject, kind: 'many' }, { ...subject, atMs: 1e12 }])
     expect(await viewer.call(WALKTHROUGH_COMMAND, { subject: invented })).toMatchObject({ ok: false })

@@ -137,8 +137,18 @@ export type LabEvent =
       since: number
       cause: number | null
     }
-  /** A predicate holds again. It had been violated since `since`, most recently by `nodes`. */
-  | { type: 'invariant-restored'; name: PredicateName; nodes: Id[]; since: number; cause: number | null }
+  /**
+   * A predicate holds again. It had been violated since `since`, most recently by `nodes`. After slow motion, `tookMs` is
+   * that time on the nodes' clock.
+   */
+  | {
+      type: 'invariant-restored'
+      name: PredicateName
+      nodes: Id[]
+      since: number
+      tookMs?: number
+      cause: number | null
+    }
   /**
    * The newest writes of this many keys became unreachable when `node` went down or hung; `sample` names a few. Older
    * files have no `cause`.

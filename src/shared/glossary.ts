@@ -67,10 +67,12 @@ const RING = {
 
 const DATA = {
   record: { meaning: 'A key’s stored value and version.' },
-  copy: { meaning: 'A replica: one of the records of a key that different nodes store.', pattern: 'replicas?' },
+  copy: { meaning: 'One of the records of a key that different nodes store.' },
+  replica: { meaning: 'A node other than the owner that stores a copy of a key.', pattern: 'replicas?' },
+  holder: { meaning: 'A node that stores a copy of a key: its owner, or one of its replicas.', pattern: 'holders?' },
   tombstone: { meaning: 'A record that marks its key as deleted.', pattern: 'tombstones?' },
   view: {
-    meaning: 'A replica configuration: the nodes that hold the copies of an arc, changed only by their agreement.',
+    meaning: 'The list of an arc’s holders, which is changed only by their agreement.',
     pattern: 'view changes?',
     page: '../internals/replication.md#terms'
   },

@@ -5,6 +5,7 @@
 import { foldHeld } from './api/held-messages'
 import type { LabState, NodeView, TaskView, TransferView } from './model'
 import type { Batch } from './api/stream'
+import { lagsAfter } from './node-clock'
 import { foldFlights } from './slow-motion'
 
 /** How many finished transfers and tasks stay in the state. Running ones always do. */
@@ -22,6 +23,7 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     tasks: foldTasks(state.tasks, batch.tasks),
     health: batch.health ?? state.health,
     clock: batch.clock ?? state.clock,
+    ...(batch.clock === undefined ? {} : lagsAfter(state, batch.clock, batch.atMs)),
     faults: batch.faults ?? state.faults,
     ...(batch.latency === undefined ? {} : { latency: batch.latency }),
     held: foldHeld(state.held, batch.held),
@@ -34,6 +36,7 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     keys: batch.keys ?? state.keys,
     density: batch.density ?? state.density,
     ...(batch.copies === undefined ? {} : { copies: batch.copies }),
+    ...(batch.followed === undefined ? {} : { followed: batch.followed }),
     load: batch.load ?? state.load
   }
 }

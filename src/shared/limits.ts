@@ -82,6 +82,8 @@ export const MIN_BITS = 3
 export const MAX_SUCCESSORS = 32
 /** The maximum and default replication factor. */
 export const MAX_REPLICAS = 8
+/** The window follows one key, and a lesson as many as a question can name. */
+export const MAX_FOLLOWED_KEYS = 12
 export const DEFAULT_REPLICAS = 3
 /** Nodes in one clock agreement; each polls all others every second. */
 export const MAX_AGREEING = 32

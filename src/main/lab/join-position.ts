@@ -1,5 +1,6 @@
 /** Chooses ports for new nodes, so that their hashes are apart in the picture and a join is worth watching. */
-import { type Id, type IdSpace, idSpace, turnOf } from '../../shared/ids'
+import { type Id, type IdSpace, idSpace, inArc, turnOf } from '../../shared/ids'
+import { idealNeighbours } from '../../shared/ideal-ring'
 import type { Random } from '../chord/ports'
 import { failureOf } from '../host/protocol/failure'
 import type { HostResponse } from '../host/protocol/operations'
@@ -48,6 +49,8 @@ export function rateJoin(space: IdSpace, { live, listed, density }: RingOutline,
 /** The ports that IANA leaves unassigned for private use. */
 const DYNAMIC_PORTS = { first: 49_152, count: 16_384 }
 const PORTS_COMPARED = 16
+/** How many ports to draw at most, while none takes the followed key. The arc that does can be narrow. */
+const MAX_DRAWN_FOR_KEY = 4096
 /** How many ports to draw for one node at most, while all of them crowd a neighbour. */
 const MAX_DRAWN = 256
 /** In a larger ring the positions stay random, which its figures on load balance rely on. */
@@ -80,7 +83,7 @@ interface Position {
   id: Id
 }
 
-/** The best of a few random positions, best first. None on an empty ring, where every position is as good. */
+/** The best of a few random positions, best first: those that take the followed key, then by their rating. None on an empty ring, where every position is as good. */
 function bestPositions({ model, random }: LabContext, pending: Iterable<Id>): Position[] {
   const nodes = [...model.nodes.values()]
   const host = nodes.find(({ outside }) => outside !== true)?.address.replace(/:\d+$/, '')
@@ -91,14 +94,26 @@ function bestPositions({ model, random }: LabContext, pending: Iterable<Id>): Po
     listed: [...new Set([...model.nodes.keys(), ...pending])],
     density: model.state().density
   }
-  const rated: (Position & { rating: number })[] = []
-  for (let drawn = 0; drawn < MAX_DRAWN; drawn++) {
-    if (drawn >= PORTS_COMPARED && rated.some(({ rating }) => rating >= 0)) break
+  const [followed] = model.followed ?? []
+  const sorted = [...ring.live].sort()
+  const takesKey = (id: Id): boolean =>
+    followed !== undefined && inArc(idealNeighbours(sorted, id, 1).predecessor, followed.id, id)
+  const rated: (Position & { rating: number; isPreferred: boolean })[] = []
+  let [isApart, isPreferred] = [false, false]
+  for (let drawn = 0; drawn < (followed === undefined ? MAX_DRAWN : MAX_DRAWN_FOR_KEY); drawn++) {
+    const hasEnough = drawn >= PORTS_COMPARED && isApart
+    if (hasEnough && (followed === undefined || isPreferred)) break
     const port = drawPort(random)
     const id = hashId(space, `${host}:${port}`)
-    if (!nodes.some((node) => node.port === port)) rated.push({ port, id, rating: rateJoin(space, ring, id) })
+    if (nodes.some((node) => node.port === port) || ((hasEnough || drawn >= MAX_DRAWN) && !takesKey(id))) continue
+    const rating = rateJoin(space, ring, id)
+    rated.push({ port, id, rating, isPreferred: rating >= 0 && takesKey(id) })
+    isApart ||= rating >= 0
+    isPreferred ||= rating >= 0 && takesKey(id)
   }
-  return rated.sort((a, b) => b.rating - a.rating).slice(0, PORTS_TRIED)
+  return rated
+    .sort((a, b) => Number(b.isPreferred) - Number(a.isPreferred) || b.rating - a.rating)
+    .slice(0, PORTS_TRIED)
 }
 
 /** The nodes that each lab is adding. It may not list them yet when a double click adds the next one. */

@@ -2,11 +2,11 @@
 import { z } from 'zod'
 import { nodeName as node } from '../formats/condition'
 import { CONSISTENCIES } from '../consistency'
-import { MAX_BULK_KEYS, MAX_IMPORT_CHARS, MAX_TTL_MS } from '../limits'
+import { MAX_BULK_KEYS, MAX_FOLLOWED_KEYS, MAX_IMPORT_CHARS, MAX_TTL_MS } from '../limits'
 import { lookupView } from '../request-path'
 import { keyHistoryView, keyRow, lossRow, valueView } from './responses'
 import { count } from './schemas/fields'
-import { taskView } from './schemas/lab'
+import { followedKeys, taskView } from './schemas/lab'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 const key = z.string()
@@ -25,6 +25,8 @@ export const keyCommands = {
   'key.get': z.object({ from: node.optional(), key, consistency }),
   'key.delete': z.object({ from: node.optional(), key, consistency }),
   'key.lookup': z.object({ from: node.optional(), key: key.optional(), id: id.optional() }),
+  /** Marks these keys on the ring in every window, and names them in narrations. They replace the earlier ones. */
+  'key.follow': z.object({ keys: z.array(key).max(MAX_FOLLOWED_KEYS) }),
   'key.list': z.object({
     search: z.string().max(1024).default(''),
     node: node.optional(),
@@ -74,6 +76,7 @@ export const keyResponses = {
   'key.get': lookupView.extend({ value: valueView.nullable() }),
   'key.delete': lookupView,
   'key.lookup': lookupView,
+  'key.follow': z.strictObject({ followed: followedKeys }),
   'key.list': z.strictObject({ total: count, rows: z.array(keyRow) }),
   'key.history': keyHistoryView,
   'key.generate': z.strictObject({ task: taskView }),

@@ -2,8 +2,9 @@
 import type { Beat, Narration } from '../api/narration'
 import { type Id, nodeLabel } from '../ids'
 import { plural } from '../util/words'
-import { nodesListed, verb } from '../walkthrough/words'
-import { areKeysLost, columnOf, isLive, needsNewOwner, servingOwner, stalePointers } from './frame'
+import { listed, nodesListed, verb } from '../walkthrough/words'
+import { actorOf, areKeysLost, columnOf, isLive, needsNewOwner, servingOwner, stalePointers } from './frame'
+import { earlierKeys, keyCount, shortName, theKeys } from './keys'
 import { plainName } from './names'
 
 export type Caption = readonly [headline: string, detail: string]
@@ -46,66 +47,98 @@ export function captionOf(narration: Narration): Caption {
     case 'placed':
       return placement(narration)
     case 'copying':
-      return [
-        `${node} copies ${narration.push?.isWhole === false ? 'some of ' : ''}${theKeys(narration)} to ${peer}.`,
-        ownership(narration, 'That replaces the missing copy.')
-      ]
+      return copying(narration)
     case 'copied':
-      return [`${node} now has a copy.`, ownership(narration, 'The range has no working owner yet.')]
+      return [`${node} now has a copy.`, ownership(narration) ?? 'The range has no working owner yet.']
     case 'voting':
-      return needsNewOwner(narration)
-        ? ['The replicas vote on who owns the range.', 'A majority must agree, so it never has two owners.']
-        : ['The replicas vote on the new replica set.', '']
+      return voting(narration)
     case 'owner':
       return newOwner(narration)
     case 'lingering':
       return [`${node} stays until its copies of other ranges are replaced too.`, FAST]
     case 'stuck':
+      if (areKeysLost(narration)) return result(narration)
       return ['The repair makes no more progress.', staleness(narration)[0]]
     case 'done':
       return result(narration)
   }
 }
 
-function theKeys({ keys }: Narration): string {
-  if (keys === null || keys.total === 0) return 'the range'
-  return keys.total === 1 ? 'the key' : `the ${plural(keys.total, 'key')}`
+function ownership(narration: Narration): string | null {
+  const owner = servingOwner(narration)
+  return owner === null ? null : `${nodeLabel(owner)} still owns the range.`
 }
 
-function ownership(narration: Narration, otherwise: string): string {
-  const owner = servingOwner(narration)
-  return owner === null ? otherwise : `${nodeLabel(owner)} still owns the range.`
+/** The members that have crashed, left or hang. */
+const stoppedMembers = (narration: Narration): Id[] =>
+  narration.members.filter((id) => !isLive(columnOf(narration, id)))
+
+function copying(narration: Narration): Caption {
+  const { beat, push, nodes, firstMembers } = narration
+  const [node, peer] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
+  const headline = `${node} copies ${push?.isWhole === false ? 'some of ' : ''}${theKeys(narration)} to ${peer}.`
+  const at = nodes.findIndex(({ id }) => id === beat.peer)
+  const skipped = nodes
+    .slice(0, Math.max(0, at))
+    .filter(({ onMachineOf }) => onMachineOf !== undefined)
+    .at(-1)
+  if (skipped?.onMachineOf !== undefined)
+    return [headline, `${nodeLabel(skipped.id)} is skipped: it is on the machine of ${nodeLabel(skipped.onMachineOf)}.`]
+  const isReplacing = firstMembers.some((id) => !isLive(columnOf(narration, id)))
+  return [headline, (isReplacing ? null : ownership(narration)) ?? 'That replaces a missing copy.']
+}
+
+function voting(narration: Narration): Caption {
+  const { members, servingSide } = narration
+  if (!needsNewOwner(narration)) return ['The holders vote on which nodes hold the range from now on.', '']
+  if (servingSide !== null)
+    return ['The holders vote on who owns the range.', 'A majority must agree, so it never has two owners.']
+  const stopped = stoppedMembers(narration)
+  const left = members.filter((id) => !stopped.includes(id))
+  if (stopped.length === 0) return ['The holders try to vote, but no side has a majority of them.', '']
+  const hung = stopped.filter((id) => columnOf(narration, id)?.state === 'hung')
+  return [
+    `Of the ${members.length} holders, only ${nodesListed(left)} can vote. That is no majority.`,
+    hung.length > 0
+      ? `${nodesListed(hung)} may still be alive, so the range must wait.`
+      : `The range can go on without one once ${nodesListed(stopped)} ${verb(stopped.length, 'are', 'is')} proven dead.`
+  ]
 }
 
 function beginning(narration: Narration): Caption {
-  const { kind, beat, keys, survivors, subject } = narration
+  const { kind, beat, survivors, holders, subject } = narration
   const state = columnOf(narration, beat.node)?.state
   const node = nodeLabel(beat.node)
   const owner = servingOwner(narration)
-  const hasKeys = (keys?.total ?? 0) > 0
+  const hasKeys = keyCount(narration) > 0
   if (state === 'crashed' || state === 'hung') {
     const down = narration.nodes.filter((one) => one.state === state).map(({ id }) => id)
     const what = state === 'hung' ? verb(down.length, 'hang') : `${verb(down.length, 'have', 'has')} crashed`
     const detail =
       survivors.length > 0
         ? `${nodesListed(survivors)} still ${verb(survivors.length, 'have', 'has')} ${theKeys(narration)}.`
-        : `No other node has a copy of ${theKeys(narration)}.`
+        : `No node that answers has a copy of ${theKeys(narration)}.`
     return [`${nodesListed(down)} ${what}.`, hasKeys ? detail : '']
   }
   const isOwn = hasKeys && beat.node === subject
-  if (state === 'leaving')
-    return [`${node} is about to leave.`, isOwn ? `It first hands over ${theKeys(narration)}.` : '']
+  if (state === 'leaving') {
+    const what = beat.node === owner ? theKeys(narration) : `its copy of ${theKeys(narration)}`
+    return [`${node} is about to leave.`, hasKeys && holders.includes(beat.node) ? `It first hands over ${what}.` : '']
+  }
   if (state === 'starting' || state === 'joining') {
+    if (hasKeys && beat.node === narration.actor)
+      return [`${node} joins.`, `Its place is among the holders of ${theKeys(narration)}.`]
     const isTaking = isOwn && owner !== null && owner !== subject
     return [`${node} joins.`, isTaking ? `It will take over ${theKeys(narration)} from ${nodeLabel(owner)}.` : '']
   }
-  if (beat.node === subject && kind === 'partition') return ['The network is partitioned.', sidesWords(narration)]
+  const isFirst = beat.node === actorOf(narration)
+  if (isFirst && kind === 'partition') return ['The network is partitioned.', sidesWords(narration)]
   const meanwhile =
-    isOwn && owner !== null && owner !== subject ? `${nodeLabel(owner)} owns ${theKeys(narration)}.` : ''
-  return [beat.node === subject && kind === 'heal' ? 'The partition has healed.' : `${node} answers again.`, meanwhile]
+    isFirst && hasKeys && owner !== null && owner !== beat.node ? `${nodeLabel(owner)} owns ${theKeys(narration)}.` : ''
+  return [isFirst && kind === 'heal' ? 'The partition has healed.' : `${node} answers again.`, meanwhile]
 }
 
-/** Which side of a partition has a majority of the range's replicas. */
+/** Which side of a partition has a majority of the range's holders. */
 function sidesWords(narration: Narration): string {
   if (narration.keys === null) return 'No node knows yet.'
   const { members, servingSide } = narration
@@ -119,7 +152,7 @@ function sidesWords(narration: Narration): string {
 
 function staleness(narration: Narration): Caption {
   const [pointer] = stalePointers(narration)
-  if (pointer === undefined) return ['The pointers are right, but the replicas have not settled.', FAST]
+  if (pointer === undefined) return ['The pointers are right, but the copies have not settled.', FAST]
   return [`The ${pointer.kind} of ${nodeLabel(pointer.node)} is still ${nodeLabel(pointer.target)}.`, FAST]
 }
 
@@ -164,55 +197,78 @@ function placement({ beat: { node }, pointers }: Narration): Caption {
 }
 
 function newOwner(narration: Narration): Caption {
-  const { beat, firstMembers, keys } = narration
+  const { beat, firstMembers, holders, waived = [] } = narration
   const node = nodeLabel(beat.node)
   if (areKeysLost(narration)) return [`${node} takes over the range, but it is empty.`, lossWords(narration)]
-  const headline = `${node} now owns ${narration.holders.includes(beat.node) ? theKeys(narration) : 'the range'}.`
-  if ((keys?.total ?? 0) === 0) return [headline, '']
-  if (narration.isLossy) return [headline, 'A majority of the replicas is gone, so a write that only they had is lost.']
-  return [headline, firstMembers.includes(beat.node) ? 'It already had a copy, so nothing had to move.' : '']
+  const owns = beat.node === firstMembers[0] ? 'still owns' : 'now owns'
+  const headline = `${node} ${owns} ${holders.includes(beat.node) ? theKeys(narration) : 'the range'}`
+  if (waived.length > 0) return [`${headline}, without a majority.`, waiverWords(narration, waived)]
+  const hadCopy = keyCount(narration) > 0 && firstMembers.slice(1).includes(beat.node)
+  return [`${headline}.`, hadCopy ? 'It was a replica, so it already had a copy.' : stayingWords(narration)]
 }
 
-const lossWords = ({ holders }: Narration): string =>
-  holders.length > 1
-    ? `All ${holders.length} copies were on nodes that crashed.`
-    : 'The only copy was on the node that crashed. More copies would have saved them.'
+/** Why no majority was needed, and what that risks. If just half of the holders died, a survivor has seen every write. */
+function waiverWords(narration: Narration, waived: readonly Id[]): string {
+  const isDeclared = waived.some((id) => columnOf(narration, id)?.state === 'hung')
+  const [are, they] = waived.length > 1 ? ['are', 'they'] : ['is', 'it']
+  const proof = `${nodesListed(waived)} ${are} ${isDeclared ? 'declared gone' : 'proven dead'}, so ${they} cannot choose another owner.`
+  return narration.isLossy && keyCount(narration) > 0 ? `${proof} The risk is a write that only ${they} had.` : proof
+}
 
-function result(narration: Narration): Caption {
+function stayingWords({ keys }: Narration): string {
+  const { staying = [] } = keys ?? {}
+  const [only] = staying
+  if (only === undefined) return ''
+  const names = listed(staying.map(({ name }) => shortName(name)))
+  return staying.length > 1
+    ? `${names} are outside the range, and keep their owners.`
+    : `${names} is outside the range, and stays with ${nodeLabel(only.owner)}.`
+}
+
+function lossWords({ holders, keys, lostKeys = 0 }: Narration): string {
+  const inAll = lostKeys > (keys?.total ?? 0) ? ` With other ranges, ${plural(lostKeys, 'key')} are lost.` : ''
+  return holders.length > 1
+    ? `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.${inAll}`
+    : `The only copy was on the node that crashed.${inAll || ' More copies would have saved them.'}`
+}
+
+const theKeysAre = (narration: Narration): string =>
+  `${theKeys(narration, true)} ${verb(keyCount(narration), 'are', 'is')}`
+
+/** Where the keys are at the end, and whether any was lost. The replay ends with the same words. */
+export function result(narration: Narration): Caption {
   const { keys, members, survivors } = narration
   if (keys === null) return ['The pointers are right again.', '']
+  if (areKeysLost(narration)) return [`${theKeysAre(earlierKeys(narration))} lost.`, lossWords(narration)]
   const [owner, all] = [servingOwner(narration), theKeys(narration)]
-  const theKeysAre = `T${all.slice(1)} ${keys.total > 1 ? 'are' : 'is'}`
-  if (areKeysLost(narration)) return [`${theKeysAre} lost.`, lossWords(narration)]
+  const holders = members.filter((id) => survivors.includes(id))
   if (owner === null) {
-    const answering = members.filter((id) => survivors.includes(id))
     const why =
-      answering.length === 0
+      survivors.length === 0
         ? 'No node that answers has a copy.'
-        : `That takes a majority of the ${members.length} replicas, and no majority can be reached.`
+        : `That takes a majority of the ${members.length} holders, and no majority can be reached.`
     return [`No node can serve ${all} for now.`, why]
   }
-  if (keys.total === 0) return [`${nodeLabel(owner)} owns the range, which has no keys.`, '']
-  const holders = members.filter((id) => survivors.includes(id))
+  if (keyCount(narration) === 0) return [`${nodeLabel(owner)} owns the range, which has no keys.`, '']
   if (holders.length === 0)
     return [`${nodeLabel(owner)} serves the range without ${all}.`, 'No node that answers has a copy.']
-  return [`${theKeysAre} on ${nodesListed(holders)}.`, aftermath(narration, holders)]
+  return [
+    `${theKeysAre(narration)} on ${listed(holders.map(nodeLabel), holders.length, holders.length)}.`,
+    aftermath(narration, holders)
+  ]
 }
 
 function aftermath(narration: Narration, holders: readonly Id[]): string {
-  if (narration.isLossy) return 'A majority of the replicas was gone, so a write that only they had is lost.'
-  if (narration.lostWrites > 0)
-    return `The newest writes of ${plural(narration.lostWrites, 'key')} were only on a node that stopped.`
-  const others = narration.survivors.filter((id) => !holders.includes(id))
-  const cutOff = others.filter(
-    (id) => (columnOf(narration, id)?.side ?? narration.servingSide) !== narration.servingSide
-  )
-  if (cutOff.length > 0) return `${nodesListed(cutOff)} cannot serve them without a majority.`
-  if (
-    narration.nodes.some(({ id, state }) => (state === 'crashed' || state === 'hung') && narration.holders.includes(id))
-  )
-    return 'None was lost, because other nodes had copies.'
+  const { lostKeys = 0, survivors, servingSide, nodes } = narration
+  if (lostKeys > 0) return `But the newest write of ${plural(lostKeys, 'key')} is lost: only nodes that stopped had it.`
+  const none = keyCount(narration) === 1 ? 'It was not lost' : 'None was lost'
+  if (narration.isLossy) return `${none}, because every write had reached a node that survived.`
+  const others = survivors.filter((id) => !holders.includes(id))
+  const cutOff = others.filter((id) => (columnOf(narration, id)?.side ?? servingSide) !== servingSide)
+  if (cutOff.length > 0) return `${nodesListed(cutOff)} cannot serve the range without a majority.`
+  if (nodes.some(({ id, state }) => (state === 'crashed' || state === 'hung') && narration.holders.includes(id)))
+    return `${none}, because other nodes had copies.`
   return others.length > 0
     ? `The spare ${verb(others.length, 'copies', 'copy')} on ${nodesListed(others)} will be deleted.`
-    : 'None was lost.'
+    : `${none}.`
 }

@@ -1,9 +1,11 @@
 /** Turns a narration into a close-up, live and in the replay. Pure. */
 import type { Narration, NarrationNode } from '../api/narration'
+import { majorityOf } from '../consistency'
 import { arcLabel, type Id, nodeLabel } from '../ids'
 import { plural } from '../util/words'
 import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from '../walkthrough/types'
-import { areKeysLost, isLive, servingOwner } from './frame'
+import { actorOf, areKeysLost, isLive, servingOwner } from './frame'
+import { keyCount, NAMED_KEYS } from './keys'
 
 export function closeUpOf(narration: Narration): CloseUp {
   const list = listOf(narration)
@@ -20,18 +22,29 @@ const indexOf = ({ nodes }: Narration, id: Id | undefined): number => nodes.find
 
 function columnOf(narration: Narration, node: NarrationNode): Column {
   const { id, state } = node
-  const { keys, push, kind } = narration
-  const isSubject = id === narration.subject && kind !== 'partition' && kind !== 'heal'
+  const { keys, kind } = narration
+  const isSubject = id === actorOf(narration) && kind !== 'partition' && kind !== 'heal'
   const style = !isLive(node) && state !== 'starting' ? 'down' : isSubject ? 'subject' : 'plain'
   const [role, tone, chipState] = keys === null ? plainRoleOf(node) : roleOf(narration, node)
-  const from = indexOf(narration, push?.from)
-  const chipOf = (text: string): Chip[] => {
-    if (chipState !== 'arriving') return chipState === null ? [] : [{ text, state: chipState }]
-    return [from < 0 ? { text, state: 'absent' } : { text, state: 'arriving', from }]
-  }
   const votes = shownVotes(narration)
   const vote = votes?.accepted.includes(id) ? 'accepted' : votes?.promised.includes(id) ? 'promised' : undefined
-  return { node: id, style, role, tone, chips: keys?.sample.flatMap(chipOf) ?? [], ...(vote && { vote }) }
+  return { node: id, style, role, tone, chips: chipsOf(narration, node, chipState), ...(vote && { vote }) }
+}
+
+/** A chip for each named key. A key that was put during the narration has reached only some of the holders. */
+function chipsOf(narration: Narration, node: NarrationNode, state: Chip['state'] | null): Chip[] {
+  if (narration.keys === null || state === null) return []
+  const { sample, followed = 0, added = [] } = narration.keys
+  const fresh = added.map(({ name, holders }): Chip => {
+    if (!holders.includes(node.id)) return { text: name, state: state === 'arriving' ? state : 'absent' }
+    const own = node.id === servingOwner(narration) ? 'owned' : 'held'
+    return { text: name, state: state !== 'absent' ? state : isLive(node) ? own : 'dropped' }
+  })
+  const chips = [...fresh, ...sample.map((text) => ({ text, state }))].slice(
+    0,
+    Math.max(sample.length, added.length + followed, NAMED_KEYS)
+  )
+  return chips.map((chip, row) => (row < added.length + followed ? { ...chip, isFollowed: true } : chip))
 }
 
 type Role = readonly [name: string, tone: NonNullable<Column['tone']>, chips: Chip['state'] | null]
@@ -42,7 +55,7 @@ function plainRoleOf({ state, keys }: NarrationNode): Role {
 }
 
 /** A node's part in the narration's range. */
-function roleOf(narration: Narration, { id, state, side }: NarrationNode): Role {
+function roleOf(narration: Narration, { id, state, side, onMachineOf }: NarrationNode): Role {
   const { members, firstMembers, servingSide } = narration
   const hasKeys = narration.holders.includes(id)
   if (state === 'left') return [state, 'fg-3', 'absent']
@@ -51,24 +64,33 @@ function roleOf(narration: Narration, { id, state, side }: NarrationNode): Role 
   if (id === narration.push?.to) return ['receiving', 'move', 'arriving']
   if (id === servingOwner(narration)) {
     if (!hasKeys) return ['new owner', 'fg', 'absent']
-    return id === firstMembers[0] && !narration.isLossy ? ['owner', 'fg', 'owned'] : ['new owner', 'ok', 'owned']
+    return id === firstMembers[0] ? ['owner', 'fg', 'owned'] : ['new owner', 'ok', 'owned']
   }
   if (!hasKeys) {
     // The nodes before the range have no part in it, and their space holds its name.
     const isBefore = indexOf(narration, id) < indexOf(narration, narration.subject)
-    return isBefore ? ['', 'fg-3', null] : [state === 'leaving' ? state : 'no copy', 'fg-3', 'absent']
+    if (isBefore) return ['', 'fg-3', null]
+    if (members.includes(id)) return [id === members[0] ? 'owner' : 'new replica', 'fg-2', 'absent']
+    return onMachineOf !== undefined
+      ? ['same machine', 'fg-3', 'absent']
+      : [state === 'leaving' ? state : 'no copy', 'fg-3', 'absent']
   }
   if (narration.nodes.some((other) => other.side !== side) && side !== servingSide) return ['cut off', 'bad', 'spare']
+  // An owner without a majority has its keys, but cannot serve them.
+  if (id === members[0]) return ['owner', 'bad', 'held']
   if (members.includes(id))
     return firstMembers.includes(id) ? ['replica', 'fg-2', 'held'] : ['new replica', 'ok', 'held']
   if (state === 'leaving') return [state, 'fg-3', 'spare']
   if (id === narration.subject && narration.hasOldCopy) return ['old copy', 'fg-3', 'spare']
-  const isSpare = firstMembers.includes(id) || narration.beat.kind === 'done'
+  const isSpare = [...firstMembers, ...(narration.spares ?? [])].includes(id) || narration.beat.kind === 'done'
   return isSpare ? ['spare copy', 'fg-3', 'spare'] : ['new copy', 'move', 'fresh']
 }
 
-const shownVotes = ({ votes, beat }: Narration): Narration['votes'] =>
-  beat.kind === 'voting' || beat.kind === 'owner' ? votes : null
+/** Votes that cannot make a majority decide nothing by their number, so they are not shown. */
+function shownVotes({ votes, beat, servingSide, waived = [] }: Narration): Narration['votes'] {
+  const isShown = beat.kind === 'voting' ? servingSide !== null : beat.kind === 'owner' && waived.length === 0
+  return isShown ? votes : null
+}
 
 function arrowsOf(narration: Narration): Arrow[] {
   return narration.pointers.flatMap(({ node, kind, target, isStale }) => {
@@ -113,28 +135,34 @@ function notesOf(narration: Narration): RangeNotes {
   const cuts = nodes.flatMap(({ side }, i) => (i > 0 && side !== nodes[i - 1]?.side ? [i] : []))
   if (keys === null) return { cuts }
   const isLost = areKeysLost(narration)
-  const agreement = tallyOf(narration)
+  const total = isLost ? keys.total : keyCount(narration)
   return {
     cuts,
     keys: {
-      title: keys.total === 0 ? 'No keys in' : `${plural(keys.total, 'key')} ${isLost ? 'lost' : 'in'}`,
+      title: total === 0 ? 'No keys in' : `${plural(total, 'key')} ${isLost ? 'lost' : 'in'}`,
       arc: arcLabel(narration.start, narration.subject),
-      more: keys.total - keys.sample.length,
+      total: keyCount(narration),
       isLost,
       serving: nodes.map(({ side }) => side === servingSide)
     },
-    ...(agreement === undefined ? {} : { agreement }),
+    ...tallyOf(narration),
     ...(narration.waitedMs === undefined ? {} : { wait: `waited ${(narration.waitedMs / 1000).toFixed(1)} s` })
   }
 }
 
 /** The count of the votes, and at the end that of the copies. */
-function tallyOf(narration: Narration): string | undefined {
+function tallyOf(narration: Narration): Pick<RangeNotes, 'agreement' | 'tone'> {
+  const { beat, members, survivors, waived = [] } = narration
   const votes = shownVotes(narration)
-  if (votes !== null && votes.accepted.length > 0) return `${votes.accepted.length} of ${votes.of} agree`
-  if (votes !== null) return `${votes.promised.length} of ${votes.of} ready`
-  const { beat, members, survivors, keys } = narration
+  if (votes !== null) {
+    const [count, word] =
+      votes.accepted.length > 0 ? [votes.accepted.length, 'agree'] : [votes.promised.length, 'ready']
+    return { agreement: `${count} of ${votes.of} ${word}`, tone: count >= majorityOf(votes.of) ? 'ok' : 'fg-2' }
+  }
+  const lacksMajority =
+    beat.kind === 'voting' ? narration.servingSide === null : beat.kind === 'owner' && waived.length > 0
+  if (lacksMajority && !areKeysLost(narration)) return { agreement: 'no majority', tone: 'warn' }
   const held = members.filter((id) => survivors.includes(id)).length
-  const isSafe = beat.kind === 'done' && servingOwner(narration) !== null && held > 0 && keys?.total !== 0
-  return isSafe ? plural(held, 'copy', 'copies') : undefined
+  const isSafe = beat.kind === 'done' && servingOwner(narration) !== null && held > 0 && keyCount(narration) > 0
+  return isSafe ? { agreement: plural(held, 'copy', 'copies'), tone: 'ok' } : {}
 }

@@ -1,21 +1,11 @@
 /** Folds events into the narration of an action. Slow motion and the replay both use it. Pure. */
 import type { Beat, PointerChange, Narration } from '../api/narration'
 import type { Recorded } from '../events'
-import { clockwiseFrom, type Id, inArc, isDecimal, keyLabel } from '../ids'
-import { keyText } from '../key-text'
-import type { NodeView } from '../model'
-import { columnOf, columnsAround, framed, isLive, nodesFrom, sideOf, type Sides, type World } from './frame'
+import { type Id, inArc } from '../ids'
+import { columnOf, framed, isLive, nodesFrom, type World } from './frame'
+import { membersAt, type Topic } from './topic'
 
 type EventOf<T extends Recorded['type']> = Extract<Recorded, { type: T }>
-
-/** The number of keys in a range, and the first few. */
-export interface KeyListing {
-  readonly total: number
-  readonly rows: readonly { readonly key: string; readonly id: Id; readonly holders: readonly Id[] }[]
-}
-
-/** The number of keys that a narration names. */
-export const NAMED_KEYS = 3
 
 /** The action that a change of a node's state begins; null if it only continues one. */
 export function actionOf({ before, after }: Pick<EventOf<'node-state'>, 'before' | 'after'>): Narration['kind'] | null {
@@ -24,17 +14,8 @@ export function actionOf({ before, after }: Pick<EventOf<'node-state'>, 'before'
   return before === 'hung' && isLive({ state: after }) ? 'resume' : null
 }
 
-/** The last node before a cut, on the smallest side. Its range has replicas on both sides of the cut. */
-export function nodeBeforeCut(sides: Sides, world: Pick<World, 'ring'>): Id | undefined {
-  const smallest = sides.at(-1) ?? []
-  const live = nodesFrom(smallest[0] ?? '', world, []).filter(isLive)
-  const isLast = ({ id }: NodeView, i: number): boolean =>
-    smallest.includes(id) && sideOf(sides, live[(i + 1) % live.length]?.id ?? id) !== sideOf(sides, id)
-  return live.find(isLast)?.id
-}
-
 /** The narration at its first moment. `world` must still have the views of a subject that has just stopped. */
-export function beginNarration(kind: Narration['kind'], subject: Id, world: World): Narration {
+export function beginNarration({ kind, subject, actor }: Topic, world: World): Narration {
   const members = membersAt(subject, world)
   // A node that returns has kept its copy, even if the others have replaced it.
   const hasOldCopy = (kind === 'resume' || kind === 'heal') && !members.includes(subject)
@@ -43,6 +24,7 @@ export function beginNarration(kind: Narration['kind'], subject: Id, world: Worl
     kind,
     start: nodesFrom(subject, world, []).at(-1)?.id ?? subject,
     subject,
+    ...(actor === subject ? {} : { actor }),
     keys: null,
     nodes: [],
     pointers: [],
@@ -59,38 +41,10 @@ export function beginNarration(kind: Narration['kind'], subject: Id, world: Worl
     push: null,
     votes: null,
     drawn: [],
-    beat: { kind: 'began', node: subject }
+    beat: { kind: 'began', node: actor }
   }
-  return framed(narration, world, columnsAround(subject, world, members))
+  return framed(narration, world)
 }
-
-/** The newest replica set of the position `id`. Without replication, a node reports only the range that it serves. */
-function membersAt(id: Id, { ring }: World): Id[] {
-  const nodes = [...ring.values()]
-  const [view] = nodes
-    .flatMap(({ views = [] }) => views)
-    .filter(({ start, end }) => inArc(start, id, end))
-    .sort((a, b) => b.epoch - a.epoch)
-  if (view !== undefined) return view.members.map((member) => member.id)
-  const servers = nodes.filter((node) => node.servedFrom !== null && inArc(node.servedFrom, id, node.id))
-  return servers.slice(0, 1).map((node) => node.id)
-}
-
-/** Adds the first keys of the range, as listed just before the action. */
-export function withKeys(narration: Narration, { total, rows }: KeyListing, world: World): Narration {
-  const keys = { total, sample: rows.slice(0, NAMED_KEYS).map(keyName) }
-  if (narration.firstMembers.length > 0) return { ...narration, keys }
-  // The owner had stopped before the narration began, and no other node reports its replica set.
-  const holders = [...(rows[0]?.holders ?? [])].sort(clockwiseFrom(narration.start))
-  const members = narration.members.length > 0 ? narration.members : holders
-  return framed(
-    { ...narration, keys, firstMembers: holders, members, holders: holders.reduce(including, narration.holders) },
-    world
-  )
-}
-
-/** The name of a key on its chip and in captions. On a small ring that is its id, as in the Chord paper. */
-export const keyName = ({ key, id }: { key: string; id: Id }): string => (isDecimal(id) ? keyLabel(id) : keyText(key))
 
 export const including = (ids: readonly Id[], id: Id): Id[] => (ids.includes(id) ? [...ids] : [...ids, id])
 
@@ -130,9 +84,8 @@ export function narrationAfter(narration: Narration, event: Recorded, world: Wor
       if (event.phase === 'failed' && narration.push?.to === event.to) return [{ ...narration, push: null }]
       return event.phase === 'committed' ? afterCopy(narration, event.to, world) : [narration]
     case 'keys-lost':
-      return narration.holders.includes(event.node)
-        ? [{ ...narration, lostWrites: narration.lostWrites + event.keys }]
-        : [narration]
+    case 'keys-found':
+      return [afterLoss(narration, event)]
     case 'view-changed':
       return covers(narration, event) ? afterView(narration, event, world) : [narration]
     default:
@@ -150,8 +103,15 @@ function afterState(narration: Narration, event: EventOf<'node-state'>, world: W
   const without = (ids: Id[]): Id[] => (after === 'starting' ? ids.filter((id) => id !== node) : ids)
   const push = narration.push?.from === node || narration.push?.to === node ? null : narration.push
   const next = { ...narration, holders: without(narration.holders), push, votes: null }
-  const retained = narration.nodes.map(({ id }) => id)
-  return [framed(next, world, columnsAround(narration.subject, world, retained)), { kind: 'began', node }]
+  return [framed(next, world), { kind: 'began', node }]
+}
+
+/** A key that only a hung node has is out of reach, not lost. */
+function afterLoss(narration: Narration, { type, node, cause, keys }: EventOf<'keys-lost' | 'keys-found'>): Narration {
+  const isLoss = type === 'keys-lost'
+  const lostWrites = narration.lostWrites + (isLoss && narration.holders.includes(node) ? keys : 0)
+  if (cause === 'hung') return { ...narration, lostWrites }
+  return { ...narration, lostWrites, lostKeys: Math.max(0, (narration.lostKeys ?? 0) + (isLoss ? keys : -keys)) }
 }
 
 /** The change of a successor or predecessor that an event reports; null if there is none. */
@@ -209,6 +169,7 @@ function afterCopy(narration: Narration, node: Id, world: World): Folded {
   const next = {
     ...narration,
     holders: including(narration.holders, node),
+    ...(narration.spares && { spares: narration.spares.filter((id) => id !== node) }),
     hasOldCopy: narration.hasOldCopy && node !== narration.subject
   }
   if (narration.push?.to !== node) return [framed(next, world)]
@@ -225,9 +186,13 @@ function afterView(narration: Narration, { node, members, lossy }: EventOf<'view
   // The vote itself brings every new member up to date, from the old members that are left.
   const hasKeys = !isLossy || members.some((id) => narration.survivors.includes(id))
   const holders = hasKeys ? members.reduce(including, narration.holders) : narration.holders
-  const isNewOwner = node !== narration.members[0] || (lossy && !narration.isLossy)
+  const dead = narration.members.filter((id) => !isLive(world.ring.get(id)))
+  // With one copy there is no vote to waive.
+  const isWaived = narration.servingSide === null && narration.members.length > 1 && dead.length > 0
+  const isNewOwner = node !== narration.members[0] || isWaived || (lossy && !narration.isLossy)
   const push = holders.includes(narration.push?.to ?? '') ? null : narration.push
   const changes = withoutReplaced(narration.changes)
-  const next = framed({ ...narration, members, holders, isLossy, push, changes }, world)
+  const vote = isWaived ? { waived: dead } : isNewOwner && narration.waived !== undefined ? { waived: [] } : {}
+  const next = framed({ ...narration, ...vote, members, holders, isLossy, push, changes }, world)
   return isNewOwner ? [next, { kind: 'owner', node }] : [next]
 }

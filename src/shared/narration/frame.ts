@@ -1,5 +1,5 @@
 /** Chooses the nodes of a narration's close-up, and reads their states and pointers from the ring. */
-import type { Narration, NarrationPointer } from '../api/narration'
+import type { Narration, NarrationNode, NarrationPointer } from '../api/narration'
 import { majorityOf } from '../consistency'
 import type { Id } from '../ids'
 import { inRingOrder } from '../lab-state'
@@ -14,7 +14,10 @@ export interface World {
   readonly replicas: number
 }
 
-const MAX_COLUMNS = 6
+/** Columns that the narration can do without are added only up to this number. */
+const MAX_COLUMNS = 7
+/** The close-up reaches back over this many stopped nodes at most. */
+const MAX_STOPPED_BEFORE = 2
 
 export const isLive = (node: { state: NodeState } | undefined): boolean =>
   node !== undefined && LIVE_STATES.includes(node.state)
@@ -36,50 +39,118 @@ export function nodesFrom(first: Id, { ring }: Pick<World, 'ring'>, retained: re
   return [...nodes.slice(at), ...nodes.slice(0, at)]
 }
 
-/** The subject between its live predecessor and the nodes that hold its keys or will. Stopped nodes of `retained` stay. */
-export function columnsAround(subject: Id, world: World, retained: readonly Id[]): Id[] {
-  const after = nodesFrom(subject, world, retained).slice(1)
-  const before = after.splice(after.length > 1 && !isLive(after.at(-1)) ? -2 : -1)
-  let missing = world.replicas
-  const holders = after.filter((node) => (isLive(node) ? missing-- : missing) > 0)
-  return [...before.map(({ id }) => id), subject, ...holders.map(({ id }) => id)].slice(0, MAX_COLUMNS)
+export const actorOf = ({ actor, subject }: Pick<Narration, 'actor' | 'subject'>): Id => actor ?? subject
+
+/** Those of `candidates` that should hold a range, given clockwise from its end. Distinct machines come first. */
+export function idealHolders(candidates: readonly NodeView[], replicas: number): Id[] {
+  const isFirstOfMachine = ({ id, machine }: NodeView): boolean =>
+    machine === undefined || candidates.find((other) => other.machine === machine)?.id === id
+  const ranked = new Set([...candidates.filter(isFirstOfMachine), ...candidates])
+  return [...ranked].slice(0, replicas).map(({ id }) => id)
 }
 
-/** The narration with these columns, as the ring is now. */
-export function framed(
-  narration: Narration,
+/** The nodes that should hold the narration's range once the ring is repaired. `ring` is clockwise from the subject. */
+export function nextHolders(
+  { servingSide, subject }: Narration,
   world: World,
-  columns: readonly Id[] = narration.nodes.map(({ id }) => id)
-): Narration {
+  ring = nodesFrom(subject, world, [])
+): Id[] {
+  const side = servingSide ?? sideOf(world.sides, subject)
+  const stays = (node: NodeView): boolean => isLive(node) && node.state !== 'leaving'
+  return idealHolders(
+    ring.filter((node) => stays(node) && sideOf(world.sides, node.id) === side),
+    world.replicas
+  )
+}
+
+/** The live node before the range, every node that holds the range or will, and the neighbours of each change. */
+function columnsOf(narration: Narration, world: World): Pick<NarrationNode, 'id' | 'onMachineOf'>[] {
+  const { subject, firstMembers, members, holders, push } = narration
+  const shown = narration.nodes.map(({ id }) => id)
+  const involved = [subject, actorOf(narration), ...firstMembers, ...members, ...(push === null ? [] : [push.to])]
+  const ring = nodesFrom(subject, world, [...involved, ...shown])
+  const stoppedBefore = ring.slice(1).reverse().findIndex(isLive)
+  const before = ring.slice(Math.max(1, ring.length - 1 - Math.min(Math.max(0, stoppedBefore), MAX_STOPPED_BEFORE)))
+  const ordered = [...before, ...ring.slice(0, ring.length - before.length)]
+  const ideal = nextHolders(narration, world, ring)
+  const neighbours = ordered.flatMap((node, i) =>
+    node.id === actorOf(narration) || (!isLive(node) && [...involved, ...shown].includes(node.id))
+      ? [ordered.slice(0, i).filter(isLive).at(-1), node, ordered.slice(i + 1).find(isLive)]
+      : []
+  )
+  const chosen = new Set([...before, ...neighbours].flatMap((node) => node?.id ?? []).concat(involved, ideal))
+  const skipped = skippedNodes(ring, [...ideal, ...members], holders)
+  for (const id of [...skipped.keys()].slice(0, 1)) chosen.add(id)
+  for (const id of [...shown, ...holders, ...skipped.keys()]) if (chosen.size < MAX_COLUMNS) chosen.add(id)
+  return ordered.flatMap(({ id }) => {
+    const onMachineOf = skipped.get(id)
+    return chosen.has(id) ? [{ id, ...(onMachineOf && { onMachineOf }) }] : []
+  })
+}
+
+/** The live nodes among a range's `members` that have no copy, each with the earlier member on its machine. */
+function skippedNodes(ring: readonly NodeView[], members: readonly Id[], holders: readonly Id[]): Map<Id, Id> {
+  const last = Math.max(0, ...members.map((member) => ring.findIndex(({ id }) => id === member)))
+  return new Map(
+    ring.slice(0, last).flatMap((node, i) => {
+      if (node.machine === undefined || !isLive(node) || [...members, ...holders].includes(node.id)) return []
+      const twin = ring
+        .slice(0, i)
+        .find((one) => one.machine === node.machine && isLive(one) && members.includes(one.id))
+      return twin === undefined ? [] : [[node.id, twin.id] as const]
+    })
+  )
+}
+
+/** The narration as the ring is now. `only` replaces the columns that it would choose. */
+export function framed(before: Narration, world: World, only?: readonly Id[]): Narration {
   const { ring, sides } = world
-  const views = columns.flatMap((id) => ring.get(id) ?? [])
   const answering = (ids: readonly Id[]): Id[] => ids.filter((id) => isLive(ring.get(id)))
-  const memberSides = answering(narration.members).map((id) => sideOf(sides, id))
+  const memberSides = answering(before.members).map((id) => sideOf(sides, id))
   const hasMajority = (side: number): boolean =>
-    memberSides.filter((one) => one === side).length >= majorityOf(narration.members.length)
-  return {
-    ...narration,
-    nodes: views.map(({ id, state, keys }) => ({ id, state, keys, side: sideOf(sides, id) })),
-    pointers: pointersOf(views, narration.subject, world),
-    survivors: answering(narration.holders),
+    memberSides.filter((one) => one === side).length >= majorityOf(before.members.length)
+  const narration = {
+    ...before,
+    survivors: answering(before.holders),
     servingSide: memberSides.find(hasMajority) ?? null
   }
+  const columns = only?.map((id) => ({ id })) ?? columnsOf(narration, world)
+  const views = columns.flatMap(({ id }) => ring.get(id) ?? [])
+  const nodes = views.map(({ id, state, keys }) => ({
+    ...columns.find((column) => column.id === id),
+    id,
+    state,
+    keys,
+    side: sideOf(sides, id)
+  }))
+  const earlier = only === undefined ? narration.pointers : []
+  return { ...narration, nodes, pointers: pointersOf(views, actorOf(narration), earlier, world) }
 }
 
-/** The pointers between the subject's live neighbours. The action does not change those further out. */
-function pointersOf(views: readonly NodeView[], subject: Id, world: World): NarrationPointer[] {
-  const subjectAt = Math.max(
+/** The pointers between the live neighbours of the actor and of each stopped node, and those shown `earlier`. */
+function pointersOf(
+  views: readonly NodeView[],
+  actor: Id,
+  earlier: readonly NarrationPointer[],
+  world: World
+): NarrationPointer[] {
+  const actorAt = Math.max(
     1,
-    views.findIndex(({ id }) => id === subject)
+    views.findIndex(({ id }) => id === actor)
   )
-  const next = views.findIndex((node, i) => i > subjectAt && isLive(node))
-  // On a very small ring, the first column is also the subject's successor.
+  const gaps = views.flatMap((view, at) => {
+    if (at !== actorAt && (view.state === 'running' || view.state === 'joining')) return []
+    const from = views.slice(0, at).map(isLive).lastIndexOf(true)
+    return [{ from, to: views.findIndex((node, i) => i > at && isLive(node)) }]
+  })
+  // On a very small ring, the first column is also the successor of the last.
   const isInner = (i: number, kind: NarrationPointer['kind']): boolean =>
-    next < 0 || (kind === 'successor' ? i < next : i > 0 && i <= next)
+    gaps.some(({ from, to }) => to < 0 || (kind === 'successor' ? from <= i && i < to : from < i && i <= to))
   return views.flatMap((view, i) =>
     (['successor', 'predecessor'] as const).flatMap((kind): NarrationPointer[] => {
       const target = kind === 'successor' ? view.successors[0] : view.predecessor
-      if (!isLive(view) || !isInner(i, kind) || target === undefined) return []
+      const isShown = isInner(i, kind) || earlier.some((one) => one.node === view.id && one.kind === kind)
+      if (!isLive(view) || !isShown || target === undefined) return []
       const right = rightTargets(view.id, kind, world)
       return [{ node: view.id, kind, target, ideal: right.at(-1) ?? view.id, isStale: !right.includes(target) }]
     })

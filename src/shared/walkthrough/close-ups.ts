@@ -21,7 +21,9 @@ export function columnOf(script: Script, node: Id, subject: Id | null, role?: st
 }
 
 /** What a step adds to the narration so far. */
-interface Moment extends Partial<Pick<Narration, 'beat' | 'push' | 'votes'>> {
+interface Moment extends Partial<Pick<Narration, 'beat'>> {
+  /** An earlier moment of the narration, or that of another range. Default: the script's. */
+  readonly whole?: Narration
   /** The nodes that the step is about, clockwise. They get the close-up if the narration's does not show the step. */
   readonly nodes?: readonly Id[]
   /** The events of this step. The pointers that they replaced are drawn too. */
@@ -31,8 +33,8 @@ interface Moment extends Partial<Pick<Narration, 'beat' | 'push' | 'votes'>> {
 }
 
 /** The narration after the events that have been applied, with the messages of one step. */
-export function narrationScene(script: Script, { nodes = [], changes = [], messages = [], ...moment }: Moment): Scene {
-  const whole = script.narration
+export function narrationScene(script: Script, moment: Moment): Scene {
+  const { whole = script.narration, nodes = [], changes = [], messages = [] } = moment
   const own = changes.flatMap((event) => pointerChangeOf(event) ?? [])
   const isSame = (a: (typeof whole.changes)[number], b: typeof a): boolean => a.node === b.node && a.kind === b.kind
   const showsStep =
@@ -43,10 +45,9 @@ export function narrationScene(script: Script, { nodes = [], changes = [], messa
   const closeUp = closeUpOf({
     ...shown,
     // The recording counts a node's keys only once per batch.
-    nodes: shown.nodes.map(({ id, state, side }) => ({ id, state, side })),
+    nodes: shown.nodes.map(({ keys: _keys, ...node }) => node),
     changes: [...own, ...withoutReplaced(shown.changes)],
-    beat: { kind: 'call', node: shown.subject },
-    ...moment
+    beat: moment.beat ?? { kind: 'call', node: shown.subject }
   })
   const lanes = messages
     .filter(({ from, to }) => from !== to && columns.includes(from) && columns.includes(to))

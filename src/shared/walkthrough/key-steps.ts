@@ -1,11 +1,17 @@
 /** Steps in which keys are copied or change owner. Each function adds its step only if the recording has the event. */
 import { arcLabel, type Id, inArc, nodeLabel } from '../ids'
+import type { Narration } from '../api/narration'
+import { captionOf } from '../narration/caption'
+import { covers } from '../narration/fold'
+import { areKeysLost } from '../narration/frame'
+import { theKeys } from '../narration/keys'
 import { count, plural } from '../util/words'
-import { holdsAt, narrationScene, requestsOf } from './close-ups'
+import { narrationScene, requestsOf } from './close-ups'
+import { voteCalls } from './narrated'
 import { code } from './pseudocode'
-import type { Script } from './script'
-import type { Call, Code, EventOf, Scene } from './types'
-import { listed, nodesListed, unique, verb } from './words'
+import type { Phase, Script } from './script'
+import type { Call, EventOf, Scene } from './types'
+import { listed, unique, verb } from './words'
 
 type Transfer = EventOf<'transfer'>
 type ViewChange = EventOf<'view-changed'>
@@ -46,28 +52,22 @@ export function transferScene(events: readonly Transfer[]): Required<Pick<Scene,
 export const viewOver = (script: Script, id: Id, fits: (node: Id) => boolean): ViewChange | undefined =>
   script.all('view-changed', (event) => inArc(event.start, id, event.end) && fits(event.node))[0]
 
-/** The subject's range. A view can be wider, because it merges that range with the new owner's. */
-const rangeOf = (script: Script, { start, end }: { start: Id; end: Id }): [Id, Id] => [
-  script.keys?.start ?? start,
-  script.keys?.end ?? end
-]
-
-/** The close-up in which the keys of a transfer arrive. */
-function copyScene(script: Script, { from, to, moved }: Transfer, calls: readonly Call[]): Scene {
-  const push = calls.find((call) => call.method === 'push' && call.from === from && call.to === to)
-  return narrationScene(
-    script,
-    moved === 0 ? {} : { push: { from, to, sentMs: 0, isWhole: true }, messages: requestsOf(push) }
-  )
+/** The close-up in which the keys of a range arrive at a new holder. */
+function copyScene(script: Script, whole: Narration, calls: readonly Call[], transfer?: Transfer): Scene {
+  const { from, to } = whole.push ?? transfer ?? {}
+  const push = calls.find((call) => call.method === 'push' && call.from === from && call.to === to && call.ok)
+  return narrationScene(script, { whole, messages: requestsOf(push) })
 }
 
-/** The close-up of a new owner, with the votes of those former `members` that accepted its view. */
-function ownerScene(script: Script, view: ViewChange, members: readonly Id[], calls: readonly Call[]): Scene {
-  const accepts = calls.filter(({ method, ok, to }) => method === 'accept' && ok && members.includes(to))
-  const accepted = unique(accepts.flatMap(({ from, to }) => [from, to]))
-  const [proposer] = accepted
-  const votes = proposer === undefined || view.lossy ? null : { proposer, of: members.length, promised: [], accepted }
-  return narrationScene(script, { beat: { kind: 'owner', node: view.node }, votes })
+/** The moment at which the subject's range gets its new owner, with the words and the close-up of slow motion. */
+function ownerParts(
+  script: Script,
+  view: ViewChange
+): { narration: Narration; what: string; why: string; scene: Scene } {
+  const whole = script.narrationOf(script.keys, 'owner')
+  const narration: Narration = { ...whole, beat: { kind: 'owner', node: view.node } }
+  const [what, why] = captionOf(narration)
+  return { narration, what, why, scene: narrationScene(script, { whole, beat: narration.beat }) }
 }
 
 /** The owner of the subject's range copies it to the nodes that will hold it. */
@@ -82,6 +82,8 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
   const range = arcLabel(first.start, first.end)
   const isCopy = isLeave && first.brings === 'copies'
   const calls = transferCalls(script, events)
+  const copying = script.narrationOf(script.keys, 'copying')
+  const keys = copying.push?.isWhole === true ? theKeys(copying) : plural(moved, 'key')
   script.add({
     id: 'migrate',
     title: 'Keys migrate',
@@ -91,12 +93,12 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
         ? `${from} has no keys in ${range} to copy to ${to}.`
         : moved === 0
           ? `${from} finds that ${to} already has the ${plural(total, 'key')} in ${range}.`
-          : `${from} copies ${plural(moved, 'key')} to ${to}.`,
+          : `${from} copies ${keys} to ${to}.`,
     why: isCopy
       ? `Its successor is already a replica, so the new copies go to ${to}.`
       : `${from} keeps serving the range until the copy is complete.`,
     scene: {
-      ...copyScene(script, first, calls),
+      ...copyScene(script, copying, calls, first),
       ...(movedBy(events) === 0 ? {} : transferScene(events))
     },
     code: isLeave
@@ -116,12 +118,11 @@ function shareNote(script: Script, total: number): string | undefined {
 }
 
 /** The calls with which the old members of a range agreed on a view. */
-function agreementCalls(script: Script, view: ViewChange, proposer: Id): Call[] {
-  const isInTime = ({ startedMs }: Call): boolean => startedMs <= view.atMs
-  return unique([
-    ...script.calls(['prepare', 'accept'], (call) => call.from === proposer && isInTime(call)),
-    ...script.causeOf(view)
-  ])
+function agreementCalls(script: Script, view: ViewChange, { firstMembers }: Narration): Call[] {
+  const [votes, cause] = [voteCalls(view, script.span.calls), script.causeOf(view)]
+  // A node that is left alone has agreed with no other node.
+  const isAgreed = cause.length > 0 || votes.some(({ ok, to }) => ok && firstMembers.includes(to))
+  return isAgreed ? unique([...votes, ...cause]) : []
 }
 
 /** Applies a view, with the changes of served ranges and of the subject's state that came with it. */
@@ -137,23 +138,21 @@ function applyView(script: Script, view: ViewChange, subject: Id): void {
 /** After a join or a leave, the range's members agree on its new owner. */
 export function switchStep(script: Script, subject: Id, view: ViewChange | undefined, previous: Id): void {
   if (view === undefined) return
-  const voters = script.narration.members
   applyView(script, view, subject)
   // A node that returns from a hang may propose the view itself.
   const proposer = script.causeOf(view)[0]?.from ?? previous
-  const members = view.members.filter((node) => node !== previous || previous !== subject)
-  const others = members.slice(1)
-  const range = arcLabel(...rangeOf(script, view))
-  const calls = agreementCalls(script, view, proposer)
+  const { narration, what, why, scene } = ownerParts(script, view)
+  const calls = agreementCalls(script, view, narration)
+  const agreement =
+    narration.firstMembers.length > 1 && (narration.waived ?? []).length === 0
+      ? 'The holders agreed on it, so the range never has two owners.'
+      : 'The switch is one atomic decision, so the range never has two owners.'
   script.add({
     id: 'switch',
     title: 'Ownership switches',
-    what: `${nodeLabel(view.node)} now owns ${range}, in place of ${nodeLabel(previous)}.`,
-    why:
-      others.length === 0
-        ? 'The switch is one atomic decision, so the range never has two owners.'
-        : `The replicas agreed on it, so the range never has two owners. ${nodesListed(others)} ${verb(others.length, 'hold')} copies.`,
-    scene: ownerScene(script, view, voters, calls),
+    what,
+    why: (narration.waived ?? []).length > 0 ? why : `${agreement} ${why}`.trim(),
+    scene,
     code:
       proposer === previous
         ? code(previous === subject ? 'leave' : 'handOff', previous, ['switch'])
@@ -166,32 +165,19 @@ export function switchStep(script: Script, subject: Id, view: ViewChange | undef
 export function takeOverStep(script: Script, subject: Id, view: ViewChange | undefined): void {
   const lost = script.all('keys-lost', ({ node }) => node === subject).reduce((sum, event) => sum + event.keys, 0)
   if (view === undefined) return script.span.isComplete ? waitStep(script, subject, lost) : undefined
-  const voters = script.narration.members
   applyView(script, view, subject)
-  const [newOwner, range] = [nodeLabel(view.node), arcLabel(...rangeOf(script, view))]
-  const keys = script.keys?.keys ?? []
-  const isEmpty = view.lossy && !keys.some((key) => holdsAt(key, view.node, view.atMs))
+  const { narration, what, why, scene } = ownerParts(script, view)
+  const isEmpty = !narration.holders.includes(view.node)
   const total = script.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
-  const calls = agreementCalls(script, view, view.node)
-  const routine: Code = code('takeOver', view.node, [isEmpty ? 'empty' : 'replica'])
   script.add({
     id: 'take-over',
-    title: isEmpty ? (total > 0 ? 'Its keys are lost' : 'The successor takes over') : 'A replica takes over',
+    title: areKeysLost(narration) ? 'Its keys are lost' : isEmpty ? 'The successor takes over' : 'A replica takes over',
     tally: plural(total, 'key'),
-    what:
-      isEmpty && total > 0
-        ? `${newOwner} takes over ${range}, but ${verb(total, `its ${count(total)} keys are`, 'its only key is')} lost.`
-        : `${newOwner} takes over ${range}, which has ${plural(total, 'key')}.`,
-    why: isEmpty
-      ? total > 0
-        ? 'No live node has a copy. Chord repairs pointers; only replication saves data.'
-        : 'The range was empty, so nothing is lost.'
-      : lost > 0
-        ? `The newest writes of ${plural(lost, 'key')} were only on ${nodeLabel(subject)}.`
-        : 'It was already a replica, so it does not wait for any data.',
-    scene: ownerScene(script, view, voters, calls),
-    code: routine,
-    calls
+    what,
+    why: why === '' && total === 0 ? 'The range was empty, so nothing is lost.' : why,
+    scene,
+    code: code('takeOver', view.node, [isEmpty ? 'empty' : 'replica']),
+    calls: agreementCalls(script, view, narration)
   })
 }
 
@@ -203,8 +189,8 @@ function waitStep(script: Script, subject: Id, lost: number): void {
     title: 'Its range waits',
     tally: plural(script.keys.total, 'key'),
     what: `No node has taken over ${range}${lost > 0 ? `, so ${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach` : ''}.`,
-    why: `${nodeLabel(subject)} may still be alive, and a takeover needs a majority of the range's replicas.`,
-    scene: narrationScene(script, {}),
+    why: `${nodeLabel(subject)} may still be alive, and a takeover needs a majority of the range's holders.`,
+    scene: narrationScene(script, { whole: script.narrationOf(script.keys) }),
     code: code('takeOver', null, ['wait'])
   })
 }
@@ -213,7 +199,8 @@ function waitStep(script: Script, subject: Id, lost: number): void {
 export function restoreStep(script: Script, subject: Id, events: readonly Transfer[]): void {
   if (events.length === 0) return
   script.apply(events)
-  const own = events.find(({ start, end }) => inArc(start, subject, end))
+  const copying = script.narrationOf(script.replicated ?? script.keys, 'copying')
+  const isShown = events.some((event) => covers(copying, event))
   const calls = transferCalls(script, events)
   const replicas = plural(movedBy(events), 'new copy', 'new copies')
   const flights = flightsOf(events)
@@ -225,14 +212,40 @@ export function restoreStep(script: Script, subject: Id, events: readonly Transf
     title: 'Copies are restored',
     tally: plural(movedBy(events), 'copy', 'copies'),
     what: flights.length > 3 ? `Owners make ${replicas}.` : `${listed(copyings)}.`,
-    why: `Every range that had a replica on ${nodeLabel(subject)} gets one on another node.`,
+    why: `Every range that had a copy on ${nodeLabel(subject)} gets one on another node.`,
     scene: {
-      ...(own === undefined
+      ...(!isShown
         ? { marked: events.flatMap(({ from, to }) => [from, to]), text: [replicas, ...transferLines(events)] }
-        : copyScene(script, own, calls)),
+        : copyScene(script, copying, calls)),
       ...transferScene(events)
     },
     code: code('replicate', flights.length === 1 ? (flights[0]?.from ?? null) : null, ['copy']),
+    calls
+  })
+}
+
+/** A join or a leave changes the replicas of a followed key, whose owner stays. */
+export function replicatePhases(script: Script): Phase[] {
+  const range = script.replicated
+  if (range === null) return []
+  const [event] = transfers(script, ({ start, end, moved }) => moved > 0 && inArc(start, range.end, end))
+  return event === undefined ? [] : [[event.atMs, () => replicateStep(script, [event])]]
+}
+
+function replicateStep(script: Script, events: readonly Transfer[]): void {
+  script.apply(events)
+  const copying = script.narrationOf(script.replicated, 'copying')
+  if (copying.push === null) return
+  const [what, why] = captionOf(copying)
+  const calls = transferCalls(script, events)
+  script.add({
+    id: 'replicate',
+    title: 'A replica is replaced',
+    tally: plural(movedBy(events), 'key'),
+    what,
+    why,
+    scene: { ...copyScene(script, copying, calls), ...transferScene(events) },
+    code: code('replicate', copying.push.from, ['copy']),
     calls
   })
 }

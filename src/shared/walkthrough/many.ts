@@ -92,7 +92,8 @@ function keyStep(script: Script): void {
   if (copied.length === 0 && lost <= 0) return
   script.apply([...copied, ...script.all('served-changed'), ...script.all('node-state')])
   const replicas = plural(movedBy(copied), 'copy', 'copies')
-  const loss = `${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach`
+  const fate = script.all('keys-lost').some(({ cause }) => cause === 'hung') ? 'out of reach' : 'lost'
+  const loss = `${plural(lost, 'key')} ${verb(lost, 'are', 'is')} ${fate}`
   script.add({
     id: 'keys',
     title: copied.length === 0 ? 'Keys are lost' : 'Keys migrate',

@@ -4,7 +4,7 @@ import { arcLabel, type Id, idLabel, inArc, nodeLabel } from '../ids'
 import { listOf } from '../narration/fold'
 import { plural } from '../util/words'
 import { lookupMessages, narrationScene, requestsOf } from './close-ups'
-import { migrateStep, restoreStep, switchStep, takeOverStep, transfers, viewOver } from './key-steps'
+import { migrateStep, replicatePhases, restoreStep, switchStep, takeOverStep, transfers, viewOver } from './key-steps'
 import { catchUpStep, detectStep, fallBackStep, headChanges, notifyStep, summaryStep } from './pointer-steps'
 import { code } from './pseudocode'
 import type { Phase, Script } from './script'
@@ -14,8 +14,9 @@ import { nodesListed } from './words'
 
 /** Adds the steps of a change to one node's membership. */
 export function membershipSteps(script: Script, { kind, node, seq }: NodeSubject): void {
-  script.action = { kind, subject: node }
+  script.action = { kind, actor: node }
   script.apply(script.all('node-state', (event) => event.seq === seq))
+  if (kind !== 'crash' && kind !== 'hang') script.interruptWith(replicatePhases(script))
   if (kind === 'join') joinSteps(script, node)
   else if (kind === 'resume') resumeSteps(script, node)
   else if (kind === 'leave') leaveSteps(script, node)
@@ -129,7 +130,7 @@ function arrivalSteps(script: Script, node: Id, own: EventOf<'successors-changed
     ...(script.last.settings.periodicOnly === true ? [...keys, ...pointers] : [...pointers, ...keys])
   )
   catchUpStep(script, node)
-  summaryStep(script, node, [...own, notified, adopted], previous === undefined ? null : (view?.node ?? null))
+  summaryStep(script, node, [...own, notified, adopted])
 }
 
 /** The other node that served the position `id` at the start. */
@@ -164,7 +165,7 @@ function failureSteps(script: Script, node: Id, kind: 'crash' | 'hang'): void {
     : [takeOver, [view && Math.max(view.atMs, copied.at(-1)?.atMs ?? 0), () => restoreStep(script, node, copied)]]
   script.inOrder(...phases, ...keyPhases)
   catchUpStep(script, null)
-  summaryStep(script, node, changes, view?.node ?? null)
+  summaryStep(script, node, changes)
 }
 
 /** The two changes by which the neighbours of a node that is gone point to each other, and their steps. */
@@ -206,5 +207,5 @@ function leaveSteps(script: Script, node: Id): void {
   const { changes, phases } = linkUp(script, node)
   script.inOrder(...phases)
   catchUpStep(script, null)
-  summaryStep(script, node, changes, view?.node ?? null)
+  summaryStep(script, node, changes)
 }

@@ -1,8 +1,8 @@
 /** The steps of a partition, and of its healing. */
 import { nodeMsOf, type Recorded } from '../events'
 import { between, type Id, nodeLabel } from '../ids'
-import { nodeBeforeCut } from '../narration/fold'
 import type { Sides } from '../narration/frame'
+import { cutTopic } from '../narration/topic'
 import { count, plural, shortTime } from '../util/words'
 import { narrationScene, sidesScene } from './close-ups'
 import { movedBy, transferCalls, transferLines, transfers, transferScene } from './key-steps'
@@ -27,11 +27,15 @@ const pendingPointers = (script: Script, beforeSeq = Infinity): Recorded[] =>
     ({ type, seq }) => seq < beforeSeq && (type === 'successors-changed' || type === 'predecessor-changed')
   )
 
+/** The node before the cut that the close-ups follow. */
+const actorOfCut = ({ keys, world }: Script, sides: Sides): Id =>
+  cutTopic('partition', sides, keys?.followed?.map(({ id }) => id) ?? [], world)?.actor ?? ''
+
 /** Adds the steps of a partition. */
 export function partitionSteps(script: Script, sides: Sides): void {
   script.partition = { sides, isCut: true }
-  const subject = nodeBeforeCut(sides, script.world) ?? ''
-  script.action = { kind: 'partition', subject }
+  const subject = actorOfCut(script, sides)
+  script.action = { kind: 'partition', actor: subject }
   script.add({
     id: 'cut',
     title: 'The network is cut',
@@ -41,7 +45,8 @@ export function partitionSteps(script: Script, sides: Sides): void {
     code: null
   })
   // The close-ups follow one cut. A node that is cut off alone has no side to link up with, but its predecessor has.
-  cutSteps(script, sides.at(-1)?.length === 1 ? (script.ring.get(subject)?.predecessor ?? subject) : subject)
+  const isAlone = sides.some((side) => side.length === 1 && side[0] === subject)
+  cutSteps(script, isAlone ? (script.ring.get(subject)?.predecessor ?? subject) : subject)
   if (ringsStep(script, sides) && script.span.isComplete) writesStep(script)
 }
 
@@ -136,7 +141,7 @@ function writesStep(script: Script): void {
     what: `Now ${shares.join(', and ')}.`,
     why:
       (settings.replicas ?? 1) > 1
-        ? 'A key can be written only where a quorum of its replicas is, so the sides cannot disagree.'
+        ? 'A key can be written only where a majority of its copies is, so the sides cannot disagree.'
         : 'With one copy, a key can be written only on the side of its owner.',
     atMs,
     scene: {
@@ -151,7 +156,7 @@ function writesStep(script: Script): void {
 /** Adds the steps that follow the end of a partition. */
 export function healSteps(script: Script, sides: Sides): void {
   script.partition = { sides, isCut: false }
-  script.action = { kind: 'heal', subject: nodeBeforeCut(sides, script.world) ?? '' }
+  script.action = { kind: 'heal', actor: actorOfCut(script, sides) }
   const rings = sides.filter((side) => side.length > 1 && isClosed(script.ring, side)).length
   script.add({
     id: 'heal',

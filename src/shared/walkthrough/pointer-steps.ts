@@ -1,13 +1,14 @@
 /** Steps in which pointers change. Each function adds its step only if the recording has the event. */
 import { nodeMsOf, type Recorded } from '../events'
 import { between, type Id, nodeLabel } from '../ids'
-import { keyName, listOf } from '../narration/fold'
+import { result } from '../narration/caption'
+import { listOf } from '../narration/fold'
 import { plural, shortTime } from '../util/words'
 import { narrationScene, requestsOf } from './close-ups'
 import { code } from './pseudocode'
 import type { Script } from './script'
 import type { Call, EventOf, Step } from './types'
-import { listed, nodesListed, unique, verb } from './words'
+import { nodesListed, unique, verb } from './words'
 
 export type HeadChange = EventOf<'successors-changed'>
 
@@ -194,33 +195,22 @@ export function pointerChange(event: Recorded): string | null {
   return `${isList ? 'successor' : 'predecessor'} of ${nodeLabel(event.node)}${event.cause === 'join' ? ' ' : ': '}${change}`
 }
 
-/** Repeats the pointer changes in the order of their steps, and says what became of the subject's keys. */
-export function summaryStep(
-  script: Script,
-  subject: Id,
-  events: readonly (Recorded | undefined)[],
-  owner: Id | null
-): void {
+/** Repeats the pointer changes in the order of their steps, and says what became of the keys, as slow motion does. */
+export function summaryStep(script: Script, subject: Id, events: readonly (Recorded | undefined)[]): void {
   const changes = [...events]
     .sort((a, b) => (a?.seq ?? 0) - (b?.seq ?? 0))
     .flatMap((event) => (event === undefined ? [] : (pointerChange(event) ?? [])))
   if (changes.length === 0 || !script.span.isComplete) return
-  const { total = 0, keys = [] } = script.keys ?? {}
-  const lost = script.all('keys-lost', ({ node }) => node === subject).reduce((sum, event) => sum + event.keys, 0)
-  const hasMoved = owner !== null && total > 0 && lost === 0
-  const fate = hasMoved
-    ? `, and ${plural(total, 'key')} moved to ${nodeLabel(owner)}`
-    : lost > 0
-      ? `, and ${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach`
-      : ''
+  const { narration } = script
   const nodes = events.flatMap((event) => (event !== undefined && 'node' in event ? [event.node] : []))
   script.add({
     id: 'summary',
     title: 'Summary',
-    what: `${plural(changes.length, 'pointer')} changed, at ${nodesListed(nodes)}${fate}.`,
-    why: hasMoved
-      ? `The ${verb(total, 'keys are', 'key is')} ${listed(keys.map(keyName), total)}.`
-      : 'Each node changed only its own pointers. No node directs the others.',
+    what: `${plural(changes.length, 'pointer')} changed, at ${nodesListed(nodes)}.`,
+    why:
+      narration.keys === null
+        ? 'Each node changed only its own pointers. No node directs the others.'
+        : result(narration).join(' ').trim(),
     scene: {
       marked: [...nodes, subject],
       text: ['Pointers, in order', ...changes.map((text, i) => `${i + 1}. ${text}`)]

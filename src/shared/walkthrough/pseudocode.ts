@@ -30,7 +30,7 @@ on changed(pointers):
   handOff: `when pred changes from old to new:
   copy the keys in (old, new] to new #copy
   keep serving them meanwhile #copy
-  agree on the next replica set #switch
+  agree on the next holders #switch
   redirect requests for them to new #switch`,
   catchUp: `when my successor list changes:
   send it to pred, which stabilizes #list
@@ -50,19 +50,19 @@ fix_fingers():
     n is down, but it may return #silent`,
   takeOver: `when the owner of a range is down:
   if I am its first live replica: #replica
-    agree on the next replica set #replica
+    agree on the next holders #replica
     serve the range #replica
-  if every replica is proven dead: #empty
+  if every holder is proven dead: #empty
     the next node serves it, empty #empty
   otherwise wait #wait`,
   replicate: `while my range has too few replicas:
   n = my nearest successor without one #copy
   copy the range to n #copy
-  agree on a replica set with n`,
+  agree on holders that include n`,
   leave: `leave():
   ask other owners to replace me #retire
-  copy my keys to the next replicas #copy
-  agree on a replica set without me #switch
+  copy my keys to the next holders #copy
+  agree on holders without me #switch
   send leaving to the nodes I know #announce
   stop`,
   route: `route(id):
@@ -89,24 +89,24 @@ fix_fingers():
   write: `on write(key, value):
   if I do not serve key: redirect
   store it with a new version #store
-  send it to the other replicas #replicate
+  send it to the other holders #replicate
   wait until enough of them have it #replicate
   acknowledge #store`,
   read: `on read(key):
   if I do not serve key: redirect
-  check with the other replicas #confirm
+  check with my replicas #confirm
     that I still own it #confirm
   return my record #reply`,
-  readReplica: `on read(key), by replica count:
-  if I am no replica of key: redirect
-  fetch it from enough other replicas #fetch
+  readReplica: `on read(key), by count of copies:
+  if I am no holder of key: redirect
+  fetch it from enough other holders #fetch
   return the newest version #reply`,
-  agree: `to change a replica set:
+  agree: `to change the holders:
   get promises from a majority
   have them accept the next set
-  install the set on its members #install`,
+  announce them to the holders #install`,
   quorum: `on write(key, value):
-  send it to the key's replicas
+  send it to the key's holders
   if enough of them answer: #count
     acknowledge
   else: fail`,
@@ -116,7 +116,7 @@ fix_fingers():
     s = owner of my id in its ring #find
     adopt s if it is closer #adopt
     notify s`,
-  reconcile: `before a node joins a replica set:
+  reconcile: `before a node becomes a holder:
   compare hash trees with it #compare
   copy the records that differ #copy
   keep the newer version of each #copy`,

@@ -4,9 +4,12 @@ import type { Batch } from '../api/stream'
 import { idealNeighbours } from '../ideal-ring'
 import type { Id } from '../ids'
 import { type LabState, LIVE_STATES } from '../model'
-import { nodeBeforeCut } from '../narration/fold'
+import { nodesFrom } from '../narration/frame'
+import { type KeyListing, NAMED_KEYS } from '../narration/keys'
+import { cutTopic, nodeTopic } from '../narration/topic'
 import { holdsAt } from './close-ups'
-import { type KeySample, type SampleKey, type Span, spanOf } from './span'
+import { firstRing } from './narrated'
+import { type Excerpt, type KeySample, type SampleKey, type Span, spanOf } from './span'
 import { isNodeSubject } from './subjects'
 import type { Subject, Walkthrough } from './types'
 import { walkthroughOf } from './walkthrough'
@@ -15,8 +18,9 @@ import { unique } from './words'
 /** Sends a command to a lab. Rejects if the lab refuses it. */
 export type CallLab = <C extends CommandName>(command: C, request: Request<C>) => Promise<Responses[C]>
 
-/** The number of keys that a step can name. */
-const SAMPLE_KEYS = 4
+type Samples = Required<Pick<Excerpt, 'keys' | 'replicated'>>
+
+const NO_SAMPLES: Samples = { keys: null, replicated: null }
 /** The excerpt begins this long before its subject, because a batch can be stamped a little before its events. */
 const LEAD_MS = 250
 /** Batches to read at a time: about two busy seconds. */
@@ -29,7 +33,7 @@ export class WalkthroughReader {
   readonly #source: { of?: string }
   #state: LabState | null = null
   readonly #batches: Batch[] = []
-  #sample: KeySample | null | undefined
+  #samples: Samples | undefined
 
   constructor(call: CallLab, subject: Subject, source: { of?: string } = {}) {
     this.#call = call
@@ -54,8 +58,8 @@ export class WalkthroughReader {
       span = spanOf(subject, { state, batches, isFinal: false })
     } while (hasMore && !span.isComplete)
     // Steps without chips are better than none, so a recording that lacks the keys is no error.
-    const keys = await this.#keys(span).catch(() => null)
-    return walkthroughOf(subject, { state, batches, keys, isFinal: this.#source.of !== undefined })
+    const samples = await this.#keys(span).catch(() => NO_SAMPLES)
+    return walkthroughOf(subject, { state, batches, ...samples, isFinal: this.#source.of !== undefined })
   }
 
   async #firstState(): Promise<LabState> {
@@ -65,9 +69,9 @@ export class WalkthroughReader {
   }
 
   /** The sampled keys with their changes in the span. The key history has them all, whereas events can be dropped. */
-  async #keys(span: Span): Promise<KeySample | null> {
-    if (this.#sample === undefined) this.#sample = await this.#firstKeys(span)
-    if (this.#sample === null) return null
+  async #keys(span: Span): Promise<Samples> {
+    const { keys, replicated } = (this.#samples ??= await this.#firstKeys(span))
+    if (keys === null) return NO_SAMPLES
     const atMs = (span.states.at(-1) as LabState).atMs
     const withChanges = async (key: SampleKey): Promise<SampleKey> => {
       const { changes } = await this.#call('key.history', { key: key.key, atMs, ...this.#source })
@@ -80,7 +84,7 @@ export class WalkthroughReader {
         changes: changes.slice(earlier.changes.length)
       }
     }
-    return { ...this.#sample, keys: await Promise.all(this.#sample.keys.map(withChanges)) }
+    return { keys: { ...keys, keys: await Promise.all(keys.keys.map(withChanges)) }, replicated }
   }
 
   /** A crashing node loses its replicas just before its event is stamped. */
@@ -98,23 +102,52 @@ export class WalkthroughReader {
     )
   }
 
-  async #firstKeys({ ring }: Span): Promise<KeySample | null> {
+  async #firstKeys(span: Span): Promise<Samples> {
     const subject = this.#subject
     const at = { atMs: this.#beforeMs, ...this.#source }
-    const live = [...ring.values()].filter(({ state }) => LIVE_STATES.includes(state)).map(({ id }) => id)
-    const startOf = (end: Id): Id => idealNeighbours(live.sort(), end, 1).predecessor
     if (subject.kind === 'request') {
       const { key, target: id } = subject.lookup
-      if (key === null) return null
+      if (key === null) return NO_SAMPLES
+      const live = [...span.ring.values()].filter(({ state }) => LIVE_STATES.includes(state)).map((node) => node.id)
       const { row } = await this.#call('key.history', { key, limit: 1, ...at })
-      return { start: startOf(id), end: id, total: 1, keys: [{ key, id, holders: row?.holders ?? [], changes: [] }] }
+      const keys = [{ key, id, holders: row?.holders ?? [], changes: [] }]
+      return {
+        keys: { start: idealNeighbours(live.sort(), id, 1).predecessor, end: id, total: 1, keys },
+        replicated: null
+      }
     }
-    const beforeCut = 'sides' in subject ? nodeBeforeCut(subject.sides, { ring }) : undefined
-    const end = isNodeSubject(subject) ? subject.node : beforeCut
-    if (end === undefined) return null
-    const start = startOf(end)
-    const query = { within: { after: start, upTo: end }, limit: SAMPLE_KEYS, sort: 'key', ...at } as const
-    const { total, rows } = await this.#call('key.list', query)
-    return { start, end, total, keys: rows.map(({ key, id, holders }) => ({ key, id, holders, changes: [] })) }
+    if (!isNodeSubject(subject) && !('sides' in subject)) return NO_SAMPLES
+    const ring = firstRing(span, 'sides' in subject ? null : subject.node)
+    const world = { ring, sides: [], replicas: span.states[0].settings.replicas ?? 1 }
+    const followed = await this.#followedKeys(span)
+    const ids = followed.map(({ id }) => id)
+    const sampleOf = async (end: Id): Promise<KeySample> => {
+      const start = nodesFrom(end, world, []).at(-1)?.id ?? end
+      const query = { within: { after: start, upTo: end }, limit: NAMED_KEYS, sort: 'key', ...at } as const
+      const { total, rows } = await this.#call('key.list', query)
+      return {
+        start,
+        end,
+        total,
+        followed,
+        keys: rows.map(({ key, id, holders }) => ({ key, id, holders, changes: [] }))
+      }
+    }
+    if ('sides' in subject) {
+      const topic = cutTopic(subject.kind, subject.sides, ids, world)
+      return topic === undefined ? NO_SAMPLES : { keys: await sampleOf(topic.subject), replicated: null }
+    }
+    const { subject: end, actor } = nodeTopic(subject.kind, subject.node, ids, world)
+    return { keys: await sampleOf(actor), replicated: end === actor ? null : await sampleOf(end) }
+  }
+
+  /** The keys that are followed now, and then those that were at the time, if they were stored. */
+  async #followedKeys({ states }: Span): Promise<KeyListing['followed']> {
+    const { toMs } = await this.#call('record.info', this.#source)
+    const { state } = await this.#call('record.moment', { atMs: toMs, events: 0, ...this.#source })
+    const keys = unique([state, states.at(-1), states[0]].flatMap((one) => one?.followed ?? []).map(({ key }) => key))
+    const query = { limit: 1, atMs: this.#beforeMs, ...this.#source }
+    const histories = await Promise.all(keys.map((key) => this.#call('key.history', { key, ...query })))
+    return histories.flatMap(({ row }) => row ?? [])
   }
 }

@@ -1,7 +1,7 @@
 /** The step in which a node serves a get, a put or a delete, together with the key's other holders. */
 import { clockwiseFrom, type Id, inArc, nodeLabel } from '../ids'
 import type { LookupView } from '../model'
-import { keyName } from '../narration/fold'
+import { keyName } from '../narration/keys'
 import { columnOf, holdsAt } from './close-ups'
 import { code } from './pseudocode'
 import { acknowledgement, confirmation, writeSummary } from './route-words'

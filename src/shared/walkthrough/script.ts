@@ -1,16 +1,17 @@
 /** Collects the steps of a walkthrough, and tracks the ring as the events of each step are applied. */
-import type { Narration } from '../api/narration'
+import type { Beat, Narration } from '../api/narration'
 import type { Recorded } from '../events'
 import { idealNeighbours } from '../ideal-ring'
 import type { Id } from '../ids'
 import { inRingOrder } from '../lab-state'
 import { type LabState, LIVE_STATES } from '../model'
-import { beginNarration, narrationAfter, withKeys } from '../narration/fold'
 import { framed, type Sides, type World } from '../narration/frame'
+import type { Topic } from '../narration/topic'
 import { blankView } from '../node-view'
 import { plural } from '../util/words'
+import { firstRing, narrated } from './narrated'
 import { replayed, type Ring } from './replay'
-import type { KeySample, Span } from './span'
+import type { Excerpt, KeySample, Span } from './span'
 import type { Call, EventOf, Step } from './types'
 
 /** A step as its author gives it. The tally defaults to the number of calls. */
@@ -25,21 +26,30 @@ export const SIMULTANEOUS_MS = 100
 export class Script {
   readonly span: Span
   readonly keys: KeySample | null
+  readonly replicated: KeySample | null
   readonly steps: Step[] = []
   /** The ring after the events applied so far. */
   ring: Ring
   /** The sides of the partition that the steps are about. While it `isCut`, each side is a ring of its own. */
   partition: { readonly sides: Sides; readonly isCut: boolean } | null = null
-  /** The action that the steps narrate, and the node at the end of its range. */
-  action: Pick<Narration, 'kind' | 'subject'> = { kind: 'join', subject: '' }
+  /** The action that the steps narrate, and the node that it happened to. */
+  action: Pick<Topic, 'kind' | 'actor'> = { kind: 'join', actor: '' }
+  /** Steps that come between the others, in the order of their times. */
+  #interruptions: Phase[] = []
   readonly #applied = new Set<Recorded>()
   readonly #subjects: ReadonlySet<Id>
   #atMs: number
 
   /** Steps apply the state changes of `subjects` themselves. Those of other nodes are applied as time passes. */
-  constructor(span: Span, keys: KeySample | null, atMs: number, subjects: readonly Id[] = []) {
+  constructor(
+    span: Span,
+    { keys, replicated = null }: Pick<Excerpt, 'keys' | 'replicated'>,
+    atMs: number,
+    subjects: readonly Id[] = []
+  ) {
     this.span = span
     this.keys = keys
+    this.replicated = replicated
     this.ring = span.ring
     this.#atMs = atMs
     this.#subjects = new Set(subjects)
@@ -65,21 +75,19 @@ export class Script {
     }
   }
 
-  /** The narration of `action` after the events applied so far. */
+  /** The narration of `action` after the events applied so far. It follows the same range as in slow motion. */
   get narration(): Narration {
-    const { kind, subject } = this.action
-    const events = this.span.events.filter((event) => this.#applied.has(event))
-    const views = new Map(this.span.states[0].nodes.map((node) => [node.id, node.views ?? []]))
-    const before = new Map([...this.span.ring].map(([id, node]) => [id, { ...node, views: views.get(id) ?? [] }]))
-    const start = events.find((event) => event.type === 'node-state' && event.node === subject)
-    let world = this.#worldOf(replayed(before, start === undefined || this.partition !== null ? [] : [start]))
-    let narration = beginNarration(kind, subject, world)
-    if (this.keys !== null) narration = withKeys(narration, { total: this.keys.total, rows: this.keys.keys }, world)
-    for (const event of events) {
-      world = { ...world, ring: replayed(world.ring, [event]) }
-      narration = narrationAfter(narration, event, world)[0]
-    }
-    return framed(narration, this.world)
+    return this.narrationOf(this.replicated ?? this.keys)
+  }
+
+  /** The narration of the range of `keys`; without keys, of the actor's. With `at`, as it was at its first such beat. */
+  narrationOf(keys: KeySample | null, at?: Beat['kind']): Narration {
+    const { span, action } = this
+    const world = this.#worldOf(firstRing(span, this.partition === null ? action.actor : null))
+    const events = span.events.filter((event) => this.#applied.has(event))
+    const topic = { ...action, subject: keys?.end ?? action.actor }
+    const { last, beats } = narrated(topic, keys, world, events, span.calls)
+    return framed(beats.find(({ beat }) => beat.kind === at) ?? last, this.world)
   }
 
   /** The span's events of one type that satisfy `fits`. */
@@ -111,7 +119,9 @@ export class Script {
   apply(events: readonly Recorded[]): void {
     if (events.length === 0) return
     const lastSeq = events.reduce((last, { seq }) => Math.max(last, seq), 0)
-    this.#atMs = events.reduce((last, { atMs }) => Math.max(last, atMs), 0)
+    const atMs = events.reduce((last, event) => Math.max(last, event.atMs), 0)
+    while ((this.#interruptions[0]?.[0] ?? Infinity) < atMs) this.#interruptions.shift()?.[1]()
+    this.#atMs = atMs
     const isOutside = ({ node, after }: EventOf<'node-state'>): boolean =>
       !this.#subjects.has(node) || after === 'crashed'
     for (const event of [...events, ...this.all('node-state', (one) => one.seq < lastSeq && isOutside(one))])
@@ -120,6 +130,11 @@ export class Script {
       this.span.ring,
       this.span.events.filter((event) => this.#applied.has(event))
     )
+  }
+
+  /** Adds each of these steps just before the first later event is applied. */
+  interruptWith(phases: readonly Phase[]): void {
+    this.#interruptions = [...this.#interruptions, ...phases].sort(([a = 0], [b = 0]) => a - b)
   }
 
   add({ calls = [], ...draft }: Draft): void {

@@ -4,6 +4,7 @@ import type { Recorded } from '../events'
 import type { Id } from '../ids'
 import { foldBatch } from '../lab-state'
 import type { LabState } from '../model'
+import type { KeyListing } from '../narration/keys'
 import type { KeyChange } from '../recording/types'
 import { isSettled } from '../settled'
 import { replayed, type Ring } from './replay'
@@ -24,6 +25,8 @@ export interface KeySample {
   readonly end: Id
   readonly total: number
   readonly keys: readonly SampleKey[]
+  /** The followed keys that are stored, in any range. */
+  readonly followed?: KeyListing['followed']
 }
 
 /** A state from before a subject, and the batches that follow it. `isFinal`: the recording will not grow. */
@@ -33,6 +36,8 @@ export interface Excerpt {
   readonly isFinal: boolean
   /** The subject's keys; null if it has none, or if the recording lacks them. */
   readonly keys: KeySample | null
+  /** The range of a followed key, if the subject holds a replica of it but does not own it. */
+  readonly replicated?: KeySample | null
 }
 
 export interface Span {

@@ -1,7 +1,8 @@
 /** A walkthrough explains a recorded join, crash, request or election in a few steps. These are its parts. */
 import type { Recorded } from '../events'
 import type { Id } from '../ids'
-import type { LookupView, NodeView, SideView } from '../model'
+import type { FollowedKey, LookupView, NodeView, SideView } from '../model'
+import type { NodeClock } from '../node-clock'
 
 export type EventOf<T extends Recorded['type']> = Extract<Recorded, { type: T }>
 
@@ -36,6 +37,7 @@ export interface Chip {
   readonly text: string
   readonly state: 'held' | 'owned' | 'arriving' | 'fresh' | 'spare' | 'dropped' | 'absent'
   readonly from?: number
+  readonly isFollowed?: boolean
 }
 
 /** One node of a close-up. A narrow close-up omits the columns that are `isOptional`. */
@@ -85,14 +87,15 @@ export interface RangeNotes {
   readonly keys?: {
     readonly title: string
     readonly arc: string
-    /** The keys that have no chip. */
-    readonly more: number
+    /** All keys of the range, with or without a chip. */
+    readonly total: number
     readonly isLost: boolean
     /** For each column, whether its side of a partition can serve the range. */
     readonly serving: readonly boolean[]
   }
   /** "2 of 3 agree", or at the end "3 copies". */
   readonly agreement?: string
+  readonly tone?: 'ok' | 'warn' | 'fg-2'
   /** "waited 1.5 s". */
   readonly wait?: string
 }
@@ -176,6 +179,9 @@ export interface Walkthrough {
   /** The width of the ids, and the distribution of the keys at the start. */
   readonly bits: number
   readonly density: readonly number[]
+  /** The keys that its close-ups follow, and the clock of its durations. */
+  readonly followed?: readonly FollowedKey[]
+  readonly nodeClock?: NodeClock
   /** False while the ring is still working, so that more steps may follow. */
   readonly isComplete: boolean
   /** What else happened meanwhile, and what the recording lacks. */

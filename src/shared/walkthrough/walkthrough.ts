@@ -5,6 +5,7 @@
 import { episodeTitle } from '../episodes'
 import { nodeLabel } from '../ids'
 import { plural } from '../util/words'
+import { dropPhases } from './drop-steps'
 import { manySteps, manyTitle } from './many'
 import { membershipSteps } from './membership'
 import { healSteps, partitionSteps } from './partition'
@@ -42,10 +43,11 @@ export function walkthroughOf(subject: Subject, excerpt: Excerpt): Walkthrough {
   const span = spanOf(subject, excerpt)
   const script = new Script(
     span,
-    excerpt.keys,
+    excerpt,
     subject.atMs,
     partsOf(subject).map(({ node }) => node)
   )
+  if (isNodeSubject(subject) || 'sides' in subject) script.interruptWith(dropPhases(script))
   if (isNodeSubject(subject)) membershipSteps(script, subject)
   else if (subject.kind === 'many') manySteps(script, subject.parts)
   else if (subject.kind === 'request') requestSteps(script, subject.lookup)
@@ -68,6 +70,8 @@ export function walkthroughOf(subject: Subject, excerpt: Excerpt): Walkthrough {
     calls: others.length + span.calls.filter((call) => listedCalls.has(call)).length,
     bits: span.states[0].settings.bits,
     density: span.states[0].density,
+    followed: excerpt.keys?.followed?.map(({ key, id }) => ({ key, id })) ?? [],
+    nodeClock: { clock: { rate: 1, paused: false }, clockLag: script.last.clockLag ?? [] },
     isComplete: span.isComplete,
     notes: [...interference(subject, span, toMs), ...gaps(span)],
     parts: subject.kind === 'many' ? subject.parts : []

@@ -29,6 +29,7 @@ import {
   type Moving,
   movingSummary,
   NO_NODES,
+  ownerlessSummary,
   type Summary,
   partitionSummary,
   startingSummary,
@@ -36,6 +37,7 @@ import {
   withForeignNodes
 } from './summary'
 import { silentNodes, unservedRanges, withSilent, withWaits } from './unserved'
+import { countOwnerless } from './ownerless'
 import { sidesOf } from './partitions'
 import { IdealRing } from '../../invariants/ideal-ring'
 
@@ -234,7 +236,7 @@ function condition(
   input: HealthInput,
   live: NodeView[],
   truth: IdealRing
-): Pick<HealthView, 'level'> & Summary {
+): Pick<HealthView, 'level' | 'ownerless'> & Summary {
   if (input.starting !== null) return { level: 'starting', ...startingSummary(input.starting.total, input.starting.up) }
   const joining = [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining')
   if (view.live === 0 && joining.length === 0) return { level: 'none', ...NO_NODES }
@@ -255,6 +257,9 @@ function condition(
   const leaving = live.filter((node) => node.state === 'leaving')
   if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
   if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
+  const ownerless = countOwnerless(live)
+  // The released level `ideal` is about the pointers alone.
+  if (ownerless > 0) return { level: 'ideal', ownerless, ...ownerlessSummary(ownerless) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)
   const { keys, replicaCounts } = input
   return {

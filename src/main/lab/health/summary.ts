@@ -63,6 +63,11 @@ export function idealSummary({ live, keys, replicaCounts, fingersWrong, lost }: 
   return { sentence: `${nodes} · ring ideal · ${fingers} still settling${end}`, short }
 }
 
+export function ownerlessSummary(ranges: number): Summary {
+  const short = `${plural(ranges, 'range')} without a working owner`
+  return { sentence: `Healing: ${short}`, short }
+}
+
 function replicasClause(keys: number, replicaCounts: Ideal['replicaCounts']): string {
   if (replicaCounts === undefined || replicaCounts.wanted === 1 || keys === 0) return ''
   const { wanted, short } = replicaCounts

@@ -2,10 +2,13 @@
 import type { FlightView } from '../../../shared/api/slow-motion'
 import type { Beat, Narration } from '../../../shared/api/narration'
 import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ids'
+import { MAX_REPLICAS } from '../../../shared/limits'
 import { type Cue, endsOf, isCued } from '../../../shared/slow-motion'
-import { covers, including } from '../../../shared/narration/fold'
-import { columnOf, isLive, stalePointers } from '../../../shared/narration/frame'
+import { afterPush, afterVote, afterVoteRequest, isAboutRange, isVote } from '../../../shared/narration/exchanges'
+import { including } from '../../../shared/narration/fold'
+import { keyCount } from '../../../shared/narration/keys'
+import { columnOf, isLive, needsNewOwner, stalePointers } from '../../../shared/narration/frame'
 
 /** What a narration remembers about calls. Each call is named by its method and its two nodes. */
 export interface Calls {
@@ -13,13 +16,17 @@ export interface Calls {
   readonly drawn: readonly string[]
   /** The calls whose votes count. A reply does not name its range. */
   readonly ballots: readonly string[]
+  /** The messages of the present vote, both requests and replies. */
+  readonly voteFlights: readonly string[]
+  /** The nodes that a push of the whole range is on its way to. Only one such push is drawn. */
+  readonly receivers: readonly Id[]
   /** The drawn call whose reply is drawn too. */
   readonly awaited: string | null
   /** The call that the user dropped, until its caller makes it again. */
   readonly dropped: (Required<Omit<Cue, 'isLost'>> & { readonly hasTimedOut: boolean }) | null
 }
 
-export const NO_CALLS: Calls = { drawn: [], ballots: [], awaited: null, dropped: null }
+export const NO_CALLS: Calls = { drawn: [], ballots: [], voteFlights: [], receivers: [], awaited: null, dropped: null }
 
 /** A narration with its calls, and a new beat if the last change is worth a caption. */
 export interface Tracked {
@@ -28,8 +35,11 @@ export interface Tracked {
   readonly beat?: Beat | undefined
 }
 
-/** A longer lookup teaches nothing more. */
-const MAX_DRAWN_HOPS = 2
+/** How often a cue is drawn, by method; once by default. A longer lookup teaches nothing more, nor do repeated votes. */
+const MAX_DRAWN: Partial<Record<string, number>> = { push: Infinity, route: 2, accept: 2 }
+
+/** A request and a reply for each holder. */
+const MAX_VOTE_FLIGHTS = 2 * MAX_REPLICAS
 
 const nameOf = ({ from, to, method }: Cue): string => `${method} ${from} ${to}`
 
@@ -54,15 +64,25 @@ function nextCalls(narration: Narration): Cue[] {
       { from: target, to: node, method: 'changed' }
     ]
   })
-  const pushes = (narration.keys?.total ?? 0) === 0 || narration.push !== null ? [] : narration.survivors
-  return [...own, ...repairs, ...pushes.map((from) => ({ from, method: 'push' }))]
+  const { votes, push, members, survivors } = narration
+  const pushes = keyCount(narration) === 0 || push !== null ? [] : survivors.map((from) => ({ from, method: 'push' }))
+  const voters = members.filter((id) => id !== votes?.proposer && isLive(columnOf(narration, id)))
+  const ballots =
+    votes === null || !isKeyVote(narration) ? [] : voters.map((to) => ({ from: votes.proposer, to, method: 'accept' }))
+  return [...own, ...repairs, ...pushes, ...ballots]
 }
+
+export const hasNewCopy = ({ holders, members, spares = [] }: Narration): boolean =>
+  holders.some((id) => !members.includes(id) && !spares.includes(id))
+
+/** Whether a vote chooses the owner, or admits a copy for an owner that stays. After a new owner, that would only confuse. */
+export const isKeyVote = (narration: Narration): boolean =>
+  needsNewOwner(narration) || (narration.members[0] === narration.firstMembers[0] && hasNewCopy(narration))
 
 /** The calls at which a fast clock must stop, so that the narration can draw them from their start. */
 export function cuesOf({ narration, calls: { drawn, dropped } }: Tracked): Cue[] {
   const isLeft = (cue: Cue): boolean =>
-    cue.method === 'push' ||
-    drawn.filter((name) => name === nameOf(cue)).length < (cue.method === 'route' ? MAX_DRAWN_HOPS : 1)
+    drawn.filter((name) => name === nameOf(cue)).length < (MAX_DRAWN[cue.method ?? ''] ?? 1)
   const retry = dropped?.hasTimedOut === true ? [{ from: dropped.from, to: dropped.to, method: dropped.method }] : []
   return [...nextCalls(narration).filter(isLeft), ...retry]
 }
@@ -75,12 +95,14 @@ export function afterDeparture(tracked: Tracked, flight: FlightView): Tracked {
   const call = nameOf({ from: node, to: peer, method })
   if (isAnswer && call === calls.awaited)
     return { narration: { ...narration, drawn: [flight.flight] }, calls: { ...calls, awaited: null } }
-  const voted = method === 'prepare' || method === 'accept' ? afterVote(tracked, flight, call) : tracked
+  const voted = isVote(flight) ? afterBallot(tracked, flight, call) : withReceiver(tracked, flight)
   const cue = cuesOf(tracked).find((one) => isCued(one, flight))
-  if (cue === undefined) return voted
+  // Two nodes exchange these calls about several ranges.
+  const isOtherRange = (isVote(flight) || method === 'push') && !isAboutRange(narration, flight)
+  if (cue === undefined || isOtherRange) return voted
   const isRetry = isLost !== true && calls.dropped !== null && call === nameOf(calls.dropped)
-  const draw = (beat: Beat, push = narration.push): Tracked => ({
-    narration: { ...voted.narration, push, drawn: [flight.flight] },
+  const draw = (beat: Beat, next = voted.narration, beside: readonly string[] = []): Tracked => ({
+    narration: { ...next, drawn: [...beside, flight.flight] },
     calls: {
       ...voted.calls,
       drawn: cue.method === 'push' ? calls.drawn : [...calls.drawn, nameOf(cue)],
@@ -90,10 +112,13 @@ export function afterDeparture(tracked: Tracked, flight: FlightView): Tracked {
     beat
   })
   if (isLost !== true && method === 'push') {
-    if (!isInRange(narration, flight) || flight.keys === 0 || narration.holders.includes(peer)) return tracked
-    const push = { from: node, to: peer, sentMs: flight.sentMs, isWhole: flight.keys >= (narration.keys?.total ?? 0) }
-    return draw({ kind: 'copying', node, peer }, push)
+    const [pushing, beat] = afterPush(narration, flight, flight.keys, flight.sentMs)
+    return beat === undefined ? voted : draw(beat, pushing)
   }
+  // A proposer asks all voters at once.
+  const isBesideVotes = narration.push === null && narration.drawn.every((one) => calls.voteFlights.includes(one))
+  if (method === 'accept' && isLost !== true && !isRetry && isBesideVotes && calls.awaited === null)
+    return draw({ kind: 'voting', node }, voted.narration, narration.drawn)
   // The caption has room for one call at a time.
   if (narration.drawn.length > 0 || calls.awaited !== null || narration.push !== null) return voted
   if (isLost === true) return narration.beat.kind === 'skipping' ? voted : draw({ kind: 'unanswered', node, peer })
@@ -126,28 +151,31 @@ export function afterTimeout(tracked: Tracked, event: Recorded): Tracked {
   }
 }
 
-function afterVote(tracked: Tracked, flight: FlightView, call: string): Tracked {
+function withReceiver(tracked: Tracked, flight: FlightView): Tracked {
   const { narration, calls } = tracked
-  const { from, to, method, isAnswer, fields } = flight
-  if (!isAnswer) {
-    if (!isInRange(narration, flight) || !narration.members.includes(from) || narration.keys === null) return tracked
-    const fresh = { proposer: from, of: narration.members.length, promised: [from], accepted: [] }
-    const before = narration.votes?.proposer === from ? narration.votes : fresh
-    // A proposer counts its own vote before it asks for the others.
-    const votes = method === 'accept' ? { ...before, accepted: including(before.accepted, from) } : before
-    return { narration: { ...narration, votes }, calls: { ...calls, ballots: including(calls.ballots, call) } }
-  }
-  const { verdict } = (fields['answer'] ?? fields) as { verdict?: string }
-  const { votes } = narration
-  const answered = { ...calls, ballots: calls.ballots.filter((one) => one !== call) }
-  if (!calls.ballots.includes(call) || votes?.proposer !== to || verdict !== 'granted')
-    return { narration, calls: answered }
-  const phase = method === 'prepare' ? 'promised' : 'accepted'
-  return { narration: { ...narration, votes: { ...votes, [phase]: including(votes[phase], from) } }, calls: answered }
+  const isWhole = flight.method === 'push' && flight.keys >= Math.max(1, keyCount(narration))
+  if (!isWhole || !isAboutRange(narration, flight)) return tracked
+  return { narration, calls: { ...calls, receivers: including(calls.receivers, flight.to) } }
 }
 
-/** Whether a request is about the narration's range. */
-function isInRange(narration: Narration, { fields }: FlightView): boolean {
-  const { start, end } = (fields['view'] ?? fields) as { start?: Id; end?: Id }
-  return start !== undefined && end !== undefined && covers(narration, { start, end })
+/** The narration after an event, which may be the arrival of a push that is not drawn. */
+export function afterArrival(tracked: Tracked, event: Recorded): Tracked {
+  const { narration, calls } = tracked
+  if (event.type !== 'record-written' || !calls.receivers.includes(event.node)) return tracked
+  if (!inArc(narration.start, event.keyId, narration.subject) || event.cause === 'put') return tracked
+  const [holders, survivors] = [including(narration.holders, event.node), including(narration.survivors, event.node)]
+  const receivers = calls.receivers.filter((id) => id !== event.node)
+  return { ...tracked, narration: { ...narration, holders, survivors }, calls: { ...calls, receivers } }
+}
+
+function afterBallot(tracked: Tracked, flight: FlightView, call: string): Tracked {
+  const { narration, calls } = tracked
+  const [from, to] = endsOf(flight)
+  const { method, isAnswer, fields } = flight
+  if (!(isAnswer ? calls.ballots.includes(call) : isAboutRange(narration, flight))) return tracked
+  const voteFlights = [...calls.voteFlights, flight.flight].slice(-MAX_VOTE_FLIGHTS)
+  const ballots = isAnswer ? calls.ballots.filter((one) => one !== call) : including(calls.ballots, call)
+  const { verdict } = (fields['answer'] ?? fields) as { verdict?: string }
+  const count = !isAnswer ? afterVoteRequest : verdict === 'granted' ? afterVote : null
+  return { narration: count?.(narration, { from, to, method }) ?? narration, calls: { ...calls, ballots, voteFlights } }
 }

@@ -6,8 +6,16 @@ import type { Beat, Narration } from '../../../shared/api/narration'
 import type { Id } from '../../../shared/ids'
 import { isSettled } from '../../../shared/settled'
 import type { Brakes } from '../../../shared/slow-motion'
-import { columnOf, needsNewOwner, stalePointers } from '../../../shared/narration/frame'
-import { cuesOf } from './calls'
+import {
+  actorOf,
+  areKeysLost,
+  columnOf,
+  nextHolders,
+  servingOwner,
+  stalePointers,
+  type World
+} from '../../../shared/narration/frame'
+import { cuesOf, hasNewCopy, isKeyVote } from './calls'
 import type { Facts } from './facts'
 import { following, isOver, type Moment, movedTo, type Narrator, newNarrator } from './narrator'
 
@@ -24,14 +32,15 @@ const HOLD_MS: Partial<Record<Beat['kind'], number>> = {
   successor: 1200,
   predecessor: 1200,
   copied: 1200,
-  voting: 900,
   owner: 2000,
   lingering: 1200,
   stuck: 3000,
   done: 2600
 }
+/** The caption of an owner without a majority takes this much longer to read. */
+const WAIVER_FACTOR = 2.5
 /** These stop the clock only the first time in a narration. */
-const HELD_ONCE: readonly Beat['kind'][] = ['stale', 'timeout', 'skipping', 'voting', 'lingering']
+const HELD_ONCE: readonly Beat['kind'][] = ['stale', 'timeout', 'skipping', 'lingering']
 /** These describe a wait, so they stay true for as long as it lasts. */
 const WAITS: readonly Beat['kind'][] = ['stale', 'unanswered', 'timeout', 'skipping', 'dropped', 'lingering', 'closer']
 
@@ -108,7 +117,7 @@ export function directed(before: Director, circumstances: Circumstances, facts: 
   const { scale, canHold, isPaused } = circumstances
   const { nowMs, nodeMs } = facts
   if (before.narrator.narration === null) return { ...before, shown: null, pace: null }
-  if (before.narrator.query !== null) return { ...before, pace: 0 }
+  if (before.narrator.isListing) return { ...before, pace: 0 }
   const isHolding = nowMs < before.holdUntilMs
   if (canHold && isHolding && !(isPaused && before.holds.length > 0)) return before
   const isUpToDate = !isOver(before.narrator) && !isPaused && (before.holds.length === 0 || !canHold)
@@ -120,19 +129,28 @@ export function directed(before: Director, circumstances: Circumstances, facts: 
     canHold && !isPaused
       ? director.holds
       : director.holds.filter(({ number }) => isOver(narrator) && number === latest.number)
-  if (held === undefined) return running({ ...director, holds }, latest, { scale, isHolding }, facts)
-  const untilMs = nowMs + (HOLD_MS[held.narration.beat.kind] ?? 0) * scale
-  // The first moment is from before the keys were listed.
-  const isUnlisted = held.narration.keys === null && held.number === latest.number
-  const shown = isUnlisted ? latest : { ...held, narration: { ...held.narration, keys: latest.narration.keys } }
+  if (held === undefined) return running({ ...director, holds }, latest, { scale, isHolding, isPaused }, facts)
+  const untilMs = nowMs + holdMsOf(held.narration) * scale
+  // The first moments are from before the keys were listed.
+  const isUnlisted = held.narration.keys === null && latest.narration.keys !== null
+  const narration = isUnlisted
+    ? { ...latest.narration, beat: held.narration.beat }
+    : { ...held.narration, keys: latest.narration.keys }
+  const shown = { ...held, narration }
   return { ...director, holds, shown, pace: 0, holdUntilMs: untilMs, beatAtMs: untilMs, waitAtNodeMs: nodeMs }
+}
+
+function holdMsOf(narration: Narration): number {
+  const { beat, waived = [] } = narration
+  const isWaived = beat.kind === 'owner' && waived.length > 0 && !areKeysLost(narration)
+  return (HOLD_MS[beat.kind] ?? 0) * (isWaived ? WAIVER_FACTOR : 1)
 }
 
 /** Shows the latest moment, at the pace that it calls for. */
 function running(
   before: Director,
   { narration, number }: Moment,
-  { scale, isHolding }: { scale: number; isHolding: boolean },
+  { scale, isHolding, isPaused }: { scale: number; isHolding: boolean; isPaused: boolean },
   facts: Facts
 ): Director {
   const isDrawing = narration.drawn.length > 0
@@ -145,8 +163,14 @@ function running(
   const waitAtNodeMs = pace === WAIT_PACE ? director.waitAtNodeMs : facts.nodeMs
   // A long wait shows its length, which is what a timeout costs.
   const waitedMs = WAIT_STEP_MS * Math.floor((facts.nodeMs - waitAtNodeMs) / WAIT_STEP_MS)
+  const { voteFlights } = director.narrator.calls
   const shown = {
     ...narration,
+    // Most messages of a vote pass too fast to be labelled, unless the user pauses to choose one.
+    ...(isPaused &&
+      narration.beat.kind === 'voting' && {
+        drawn: facts.flights.map(({ flight }) => flight).filter((flight) => voteFlights.includes(flight))
+      }),
     // A further vote, which only admits the new copy, would be mistaken for the one that chose the owner.
     ...(narration.beat.kind === 'owner' && { votes: null }),
     ...(waitedMs > WAIT_STEP_MS && { waitedMs })
@@ -177,21 +201,33 @@ function concludedBeat(
 ): Beat | null {
   const { beat, votes, subject } = narration
   const next = (kind: Beat['kind'], node: Id = subject): Beat | null => (beat.kind === kind ? null : { kind, node })
-  if (isRepaired(narration, facts)) return next('done')
+  if (isRepaired(narration, narrator.world, facts)) return next('done')
   if (isStalled) return next('stuck')
   if (narration.drawn.length > 0 || narrator.calls.awaited !== null || narration.push !== null) return null
   // A vote often begins before the keys are copied, and runs unseen until then.
-  const hasNewCopy = narration.holders.some((id) => !narration.members.includes(id))
-  const isWorthShowing =
-    beat.kind !== 'dropped' && (needsNewOwner(narration) || narration.members[0] === narration.firstMembers[0])
-  if (votes !== null && (hasNewCopy || votes.accepted.length > 0) && isWorthShowing)
+  const isVoting = votes !== null && isKeyVote(narration)
+  if (isVoting && beat.kind !== 'dropped' && (hasNewCopy(narration) || votes.accepted.length > 0))
     return next('voting', votes.proposer)
-  if (beat.kind === 'owner' && columnOf(narration, subject)?.state === 'leaving') return next('lingering')
+  const actor = actorOf(narration)
+  const isReplaced = columnOf(narration, actor)?.state === 'leaving' && !narration.members.includes(actor)
+  if (isReplaced && (beat.kind === 'owner' || beat.kind === 'voting')) return next('lingering', actor)
+  if (beat.kind === 'voting' && votes === null) return next('stale')
   const isWaiting = narrator.beatNumber === shown?.number && facts.nowMs - beatAtMs > EXPLAIN_AFTER_MS * scale
   return isWaiting && !WAITS.includes(beat.kind) ? next('stale') : null
 }
 
-function isRepaired(narration: Narration, facts: Facts): boolean {
+/** Whether a node is due to replace a holder. The present ones are a full set, so only the ring's order shows it. */
+function awaitsHolder(narration: Narration, world: World, { nodes, faults }: Facts): boolean {
+  if (narration.keys === null || servingOwner(narration) === null) return false
+  const due = nextHolders(narration, world).filter((id) => !narration.members.includes(id))
+  // A faulty link, or a short successor list among virtual nodes, can keep the owner from the ideal holders for good.
+  const isPlain =
+    faults.every(({ what }) => what.kind === 'hang') && nodes.every(({ machine }) => machine === undefined)
+  return isPlain && narration.kind !== 'heal' ? due.length > 0 : due.includes(narration.actor ?? '')
+}
+
+function isRepaired(narration: Narration, world: World, facts: Facts): boolean {
+  if (awaitsHolder(narration, world, facts)) return false
   const inTransition = narration.nodes.filter(({ state }) => state !== 'running').map(({ id }) => id)
   const among = [...narration.pointers.map(({ node }) => node), ...narration.members.slice(0, 1), ...inTransition]
   return stalePointers(narration).length === 0 && isSettled(facts, 'replicas', among)

@@ -1,12 +1,13 @@
 /** What the pure parts of slow motion know about the lab. */
 import type { FlightView } from '../../../shared/api/slow-motion'
-import type { LabState } from '../../../shared/model'
+import type { FollowedKey, LabState } from '../../../shared/model'
 
 /** The lab at the moment of an input. `nodes` are in ring order. */
 export interface Facts extends Pick<LabState, 'nodes' | 'health' | 'settings' | 'faults'> {
   /** The time on the lab's clock, and on the nodes'. */
   readonly nowMs: number
   readonly nodeMs: number
+  readonly followed: readonly FollowedKey[]
   readonly flights: readonly FlightView[]
   /** How many of the window's commands on the ring are in progress, and how many of other programs'. */
   readonly commands: number

@@ -3,27 +3,17 @@ import type { FlightView } from '../../../shared/api/slow-motion'
 import type { Beat, Narration } from '../../../shared/api/narration'
 import type { Batch } from '../../../shared/api/stream'
 import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import {
-  actionOf,
-  beginNarration,
-  type KeyListing,
-  nodeBeforeCut,
-  narrationAfter,
-  withKeys
-} from '../../../shared/narration/fold'
+import { type Id, inArc } from '../../../shared/ids'
+import type { FollowedKey } from '../../../shared/model'
+import { actionOf, beginNarration, narrationAfter } from '../../../shared/narration/fold'
 import { columnOf, framed, isLive, nodesFrom, type World } from '../../../shared/narration/frame'
+import type { KeyListing } from '../../../shared/narration/keys'
+import { cutTopic, nodeTopic, type Topic } from '../../../shared/narration/topic'
 import { replayed } from '../../../shared/walkthrough/replay'
-import { afterDeparture, afterDrop, afterTimeout, type Calls, NO_CALLS, type Tracked } from './calls'
+import { afterArrival, afterDeparture, afterDrop, afterTimeout, type Calls, NO_CALLS, type Tracked } from './calls'
 import type { Facts } from './facts'
-
-/** Asks for the first keys in (start, end] at a lab time. Queries are numbered, so that a late answer is ignored. */
-export interface KeyQuery {
-  readonly number: number
-  readonly start: Id
-  readonly end: Id
-  readonly atMs: number
-}
+import { type History, historyAfter, newHistory, narrationOfLoss } from './history'
+import { afterKeyEvent, type KeyQuery, type Named, NOTHING_NAMED, withListing } from './named-keys'
 
 /** The narration at one beat. Beats are numbered, since two of them can be equal. */
 export interface Moment {
@@ -37,11 +27,19 @@ export interface Narrator {
   readonly lastBatchAtMs: number
   /** A student's program has messages of its own, which the window narrates, and does not report its keys. */
   readonly isProgram: boolean
+  readonly bits: number
+  readonly followed: readonly FollowedKey[]
   readonly narration: Narration | null
   readonly calls: Calls
+  readonly named: Named
+  /** What has happened since the ring was last at rest. Null before the first action. */
+  readonly history: History | null
+  /** Whether the user has acted since the narration began. If not, a further change is part of the same action. */
+  readonly hasUserActed: boolean
   readonly beatNumber: number
-  /** Set while the narration waits for the names of its keys. */
+  /** The latest query, and whether the narration still waits for its answer. */
   readonly query: KeyQuery | null
+  readonly isListing: boolean
   /** The beats that the director has not seen yet. `isFirst`: the beat begins a narration. */
   readonly unseen: readonly (Moment & { readonly isFirst: boolean })[]
 }
@@ -67,20 +65,38 @@ const worldOf = ({ nodes, health, settings }: Facts): World => ({
 /** Slow motion may begin half-way through a repair, as when the user pauses the ring. The narrator then picks it up. */
 export function newNarrator(facts: Facts): Narrator {
   const world = worldOf(facts)
-  const idle = { narration: null, calls: NO_CALLS, beatNumber: 0, query: null, unseen: [] }
-  const narrator = { world, lastBatchAtMs: facts.nowMs, isProgram: facts.settings.program === true, ...idle }
-  const [first] = facts.nodes
+  const isProgram = facts.settings.program === true
+  const narrator: Narrator = {
+    world,
+    lastBatchAtMs: facts.nowMs,
+    isProgram,
+    bits: facts.settings.bits,
+    followed: isProgram ? [] : facts.followed,
+    narration: null,
+    calls: NO_CALLS,
+    named: NOTHING_NAMED,
+    history: null,
+    hasUserActed: false,
+    beatNumber: 0,
+    query: null,
+    isListing: false,
+    unseen: []
+  }
+  const first = facts.nodes.find(isLive)
   const starting = facts.nodes.filter(({ state }) => state === 'starting').map(({ id }) => id)
   const [node] = (first === undefined ? [] : nodesFrom(first.id, world, starting))
     .filter(({ state }) => state !== 'running' && state !== 'left' && state !== 'failed')
     .sort((a, b) => b.sinceMs - a.sinceMs)
   if (node === undefined || !facts.nodes.some((other) => isLive(other) && other.id !== node.id)) return narrator
   const kind = actionOf({ before: null, after: node.state }) ?? 'join'
-  return begun(narrator, kind, node.id, node.sinceMs - CRASH_LEAD_MS)
+  return begun(narrator, nodeTopic(kind, node.id, followedIds(narrator), world), node.sinceMs - CRASH_LEAD_MS)
 }
 
-export function afterBatch(before: Narrator, { events, flights, atMs }: Batch, facts: Facts): Narrator {
-  const narrator = { ...events.reduce(afterEvent, before), world: worldOf(facts), lastBatchAtMs: atMs }
+const followedIds = ({ followed }: Narrator): Id[] => followed.map(({ id }) => id)
+
+export function afterBatch(before: Narrator, { events, flights, followed, atMs }: Batch, facts: Facts): Narrator {
+  const folded = events.reduce(afterEvent, followed === undefined ? before : withFollowed(before, followed))
+  const narrator = showingLoss({ ...folded, world: worldOf(facts), lastBatchAtMs: atMs })
   if (narrator.narration === null) return narrator
   // A message that left and arrived within one batch was never seen.
   const inFlight = (narration: Narration): Narration => ({
@@ -90,8 +106,10 @@ export function afterBatch(before: Narrator, { events, flights, atMs }: Batch, f
   const afterFlight = (last: Narrator, flight: FlightView): Narrator => {
     const tracked = following(last)
     if (tracked === null) return last
-    const { narration, calls, beat } = afterDeparture(tracked, flight)
-    const next = { ...last, narration: inFlight(beat === undefined ? narration : { ...narration, beat }), calls }
+    const departed = afterDeparture(tracked, flight)
+    if (departed === tracked) return last
+    const { narration, calls, beat } = departed
+    const next = { ...last, narration: inFlight(framed({ ...narration, ...(beat && { beat }) }, last.world)), calls }
     return beat === undefined ? next : { ...next, beatNumber: last.beatNumber + 1 }
   }
   const current: Narrator = { ...narrator, narration: inFlight(framed(narrator.narration, narrator.world)) }
@@ -106,10 +124,30 @@ export function afterUserDrop(narrator: Narrator, flight: FlightView): Narrator 
 
 /** The answer to a query has arrived. `keys` is null if it failed: a narration without keys is better than none. */
 export function afterListing(narrator: Narrator, number: number, keys: KeyListing | null): Narrator {
-  const { narration, query, world } = narrator
+  const { narration, named, query, world } = narrator
   if (query?.number !== number) return narrator
-  const listed = keys === null || narration === null ? narration : withKeys(narration, keys, world)
-  return { ...narrator, narration: listed, query: null }
+  const listed = keys === null || narration === null ? {} : withListing({ narration, named }, query, keys, world)
+  return showingLoss({ ...narrator, ...listed, isListing: false })
+}
+
+/** A key that the user takes up during a narration is named from then on. */
+function withFollowed(before: Narrator, followed: readonly FollowedKey[]): Narrator {
+  if (before.isProgram) return before
+  const narrator = { ...before, followed }
+  return narrator.narration === null || narrator.query === null ? narrator : listing(narrator, narrator.query)
+}
+
+function listing(narrator: Narrator, { start, end, atMs }: Pick<KeyQuery, 'start' | 'end' | 'atMs'>): Narrator {
+  const query = { number: (narrator.query?.number ?? 0) + 1, start, end, atMs, followed: narrator.followed }
+  return narrator.isProgram ? narrator : { ...narrator, query, isListing: true }
+}
+
+/** If the action has lost the keys of another range, the narration turns to that range. */
+function showingLoss(narrator: Narrator): Narrator {
+  const { narration, history, isListing, bits } = narrator
+  if (narration === null || narration.keys === null || history === null || isListing) return narrator
+  const lost = narrationOfLoss(narration, history, followedIds(narrator), bits)
+  return lost === null ? narrator : opened(narrator, framed(lost, narrator.world), history.atMs)
 }
 
 /** Moves on to a beat that no single event marks. */
@@ -122,30 +160,32 @@ function afterEvent(before: Narrator, event: Recorded): Narrator {
   const beforeMs = Math.min(before.lastBatchAtMs, event.atMs - CRASH_LEAD_MS)
   if (event.type === 'health-changed') return afterSides(before, event.sides ?? [], beforeMs)
   const world = { ...before.world, ring: replayed(before.world.ring, [event]) }
-  const narrator = { ...before, world }
-  const { narration, calls } = narrator
-  const action = event.type === 'node-state' ? actionOf(event) : null
-  if (action !== null && 'node' in event)
-    if (narration === null || isOver(narrator) || !continues(narration, event.node, action))
-      return begun(narrator, action, event.node, beforeMs)
-  if (narration === null) return narrator
+  const history = before.history === null || isOver(before) ? before.history : historyAfter(before.history, event)
+  const isAction = event.type === 'user' && !event.action.startsWith('clock.')
+  const narrator = { ...before, world, history, hasUserActed: before.hasUserActed || isAction }
+  const kind = event.type === 'node-state' ? actionOf(event) : null
+  const topic = kind !== null && 'node' in event ? nodeTopic(kind, event.node, followedIds(narrator), world) : null
+  if (topic !== null && !continues(narrator, topic)) return begun(narrator, topic, beforeMs)
+  if (narrator.narration === null) return narrator
   // The result stays on show until the user does something else.
-  if (isOver(narrator) && event.type === 'user' && !event.action.startsWith('clock.'))
-    return { ...narrator, narration: null }
+  if (isOver(narrator) && isAction) return { ...narrator, narration: null }
+  const { narration, named } = afterKeyEvent({ narration: narrator.narration, named: narrator.named }, event)
   const [folded, beat] = narrationAfter(narration, event, world)
-  const next = advanced(narrator, afterTimeout({ narration: folded, calls, beat }, event))
+  const tracked = afterArrival({ narration: folded, calls: narrator.calls, beat }, event)
+  const next = advanced({ ...narrator, named }, afterTimeout(tracked, event))
   // The hold at a new owner shows the votes that chose it.
-  const hasNewView = next.narration !== null && folded.members !== narration.members
+  const hasNewView = folded.members !== narration.members
   return hasNewView ? { ...next, narration: { ...(next.narration as Narration), votes: null } } : next
 }
 
 function afterSides(before: Narrator, sides: World['sides'], beforeMs: number): Narrator {
   const narrator = { ...before, world: { ...before.world, sides } }
   if (sides.length === before.world.sides.length) return narrator
-  const isCut = sides.length > before.world.sides.length
   // A side also vanishes when its last node stops, which has a narration of its own.
-  const subject = nodeBeforeCut(isCut ? sides : before.world.sides, narrator.world)
-  return subject === undefined ? narrator : begun(narrator, isCut ? 'partition' : 'heal', subject, beforeMs)
+  const [kind, cut] =
+    sides.length > before.world.sides.length ? (['partition', sides] as const) : (['heal', before.world.sides] as const)
+  const topic = cutTopic(kind, cut, followedIds(narrator), narrator.world)
+  return topic === undefined ? narrator : begun(narrator, topic, beforeMs)
 }
 
 function advanced(narrator: Narrator, { narration, calls, beat }: Tracked): Narrator {
@@ -159,17 +199,30 @@ function withBeat(narrator: Narrator, narration: Narration, isFirst: boolean): N
   return { ...narrator, narration, beatNumber: number, unseen: [...narrator.unseen, { narration, number, isFirst }] }
 }
 
-function begun(before: Narrator, kind: Narration['kind'], subject: Id, atMs: number): Narrator {
-  const narration = beginNarration(kind, subject, before.world)
-  const narrator = withBeat({ ...before, calls: NO_CALLS }, narration, true)
-  const query = { number: narrator.beatNumber, start: narration.start, end: subject, atMs }
-  return narrator.isProgram ? narrator : { ...narrator, query }
+function begun(before: Narrator, topic: Topic, atMs: number): Narrator {
+  const { history, narration, world } = before
+  const isUnderway = history !== null && narration !== null && !isOver(before)
+  const narrator = { ...before, history: isUnderway ? { ...history, losses: [] } : newHistory(topic, world, atMs) }
+  return opened(narrator, beginNarration(topic, world), atMs)
 }
 
-/** Whether an action at `node` is part of the narration. A join splits a range, and so has its own. */
-function continues(narration: Narration, node: Id, action: Narration['kind']): boolean {
-  const isNear = columnOf(narration, node) !== undefined && narration.nodes.some(isLive)
-  return isNear && (action !== 'join' || node !== narration.subject)
+/** Replaces the narration, and asks for its keys as of `atMs`. */
+function opened(before: Narrator, narration: Narration, atMs: number): Narrator {
+  const narrator = withBeat({ ...before, calls: NO_CALLS, named: NOTHING_NAMED, hasUserActed: false }, narration, true)
+  return listing(narrator, { start: narration.start, end: narration.subject, atMs })
+}
+
+/** Whether an action is part of the running narration. A join splits a range, and so has its own. */
+function continues(narrator: Narrator, { kind, actor, subject }: Topic): boolean {
+  const { narration } = narrator
+  if (narration === null || isOver(narrator) || !narration.nodes.some(isLive)) return false
+  const isFollowed = (start: Id, end: Id): boolean => followedIds(narrator).some((id) => inArc(start, id, end))
+  const hasFollowedKey = isFollowed(narration.start, narration.subject)
+  const before = nodesFrom(subject, narrator.world, []).at(-1)?.id ?? subject
+  if (!hasFollowedKey && isFollowed(before, subject)) return false
+  // One action can stop many nodes, such as those of a machine.
+  if (columnOf(narration, actor) === undefined) return hasFollowedKey && !narrator.hasUserActed && kind !== 'join'
+  return kind !== 'join' || actor !== narration.subject
 }
 
 /** Whether a new beat may take the caption from the narration's. */

@@ -46,7 +46,12 @@ function wordsOf(effect: Effect): string {
 /** Each row is a lab time, an input, its effects, and how the lab differs from one at rest. */
 const TABLE: Record<
   string,
-  [atMs: number, input: { type: string; events?: object[] }, effects: string, facts?: object][]
+  [
+    atMs: number,
+    input: { type: string; events?: object[]; [field: string]: unknown },
+    effects: string,
+    facts?: object
+  ][]
 > = {
   'an automatic run without an action ends after 2 s': [
     [0, choose({ automatic: true }), 'x1'],

@@ -7,7 +7,7 @@ import type { Accepted } from '../../../shared/api/contract'
 import type { FlightView, SlowView } from '../../../shared/api/slow-motion'
 import type { Batch } from '../../../shared/api/stream'
 import { HOST_ENDED } from '../../../shared/model'
-import type { KeyListing } from '../../../shared/narration/fold'
+import type { KeyListing } from '../../../shared/narration/keys'
 import {
   type Brakes,
   DEFAULT_MESSAGE_MS,
@@ -22,7 +22,8 @@ import { endsStep } from '../../../shared/stepping'
 import type { ClockRequest } from '../../host/protocol/operations'
 import { brakesOf, directed, type Director, newDirector, withNarrator } from './director'
 import type { Facts } from './facts'
-import { afterBatch, afterListing, afterUserDrop, type KeyQuery, type Narrator } from './narrator'
+import type { KeyQuery } from './named-keys'
+import { afterBatch, afterListing, afterUserDrop, type Narrator } from './narrator'
 import { isProgress } from './progress'
 import { type Activity, isAtRest, isRepairing, isRunOver, isStalled, lacksProgress } from './run-end'
 

@@ -1,28 +1,10 @@
 /** The changes to the lab's state since the last batch. */
 import { DENSITY_BINS } from '../../../shared/model'
+import type { StabilizeTimes } from '../../../shared/api/slow-motion'
 import type { Batch } from '../../../shared/api/stream'
+import type { SlowChanges } from '../../host/protocol/batch'
 
-export type Changes = Pick<Batch, 'nodes' | 'removedNodes' | 'transfers' | 'tasks' | 'droppedPulses' | 'rpcs'> &
-  Partial<
-    Pick<
-      Batch,
-      | 'health'
-      | 'clock'
-      | 'faults'
-      | 'latency'
-      | 'held'
-      | 'flights'
-      | 'stabilizeAt'
-      | 'breaks'
-      | 'scenario'
-      | 'workload'
-      | 'settings'
-      | 'keys'
-      | 'density'
-      | 'copies'
-      | 'load'
-    >
-  >
+export type Changes = Omit<Batch, 'kind' | 'firstSeq' | 'lastSeq' | 'atMs' | 'events'>
 
 export function emptyDensity(): number[] {
   return Array.from({ length: DENSITY_BINS }, () => 0)
@@ -32,11 +14,30 @@ export function noChanges(): Changes {
   return { nodes: [], removedNodes: [], transfers: [], tasks: [], droppedPulses: 0, rpcs: 0 }
 }
 
+interface ListChange<Item> {
+  added: Item[]
+  gone: string[]
+}
+
+/** One change with the effect of `pending` and then `next`. */
+export function merged<Item>(pending: ListChange<Item> | undefined, next: ListChange<Item>): ListChange<Item> {
+  return { added: [...(pending?.added ?? []), ...next.added], gone: [...(pending?.gone ?? []), ...next.gone] }
+}
+
+export function withTimers(before: StabilizeTimes, timers: SlowChanges['timers']): StabilizeTimes {
+  const times = new Map(Object.entries(before))
+  for (const [node, dueMs] of timers) {
+    if (dueMs === null) times.delete(node)
+    else times.set(node, dueMs)
+  }
+  return Object.fromEntries(times)
+}
+
 export function isEmpty(changes: Changes): boolean {
   const { nodes, removedNodes, tasks, droppedPulses, rpcs } = changes
   const lists = nodes.length + removedNodes.length + tasks.length + droppedPulses + rpcs
   const { clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load } =
     changes
   const parts = [clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load]
-  return lists === 0 && parts.every((change) => change === undefined)
+  return lists === 0 && [...parts, changes.followed].every((change) => change === undefined)
 }

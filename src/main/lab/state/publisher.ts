@@ -21,6 +21,8 @@ export function addLags(events: readonly Recorded[], nodeTime: ScaledTime): void
   for (const event of events) {
     const lagMs = TIMED_TYPES.has(event.type) ? event.atMs - nodeTime.readingAt(event.atMs) : 0
     if (lagMs >= 1) event.lagMs = Math.round(lagMs)
+    if (event.type === 'invariant-restored' && nodeTime.lagMs >= 1)
+      event.tookMs = nodeTime.readingAt(event.atMs) - nodeTime.readingAt(event.since)
   }
 }
 

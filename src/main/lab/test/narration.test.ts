@@ -6,7 +6,7 @@ import { Watcher } from './narration-oracle'
 import { ok, send } from './testing'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 4)
-const SEEDS = Array.from({ length: process.env['FUZZ_SEED'] === undefined ? 2 : 25 }, (_, i) => FIRST_SEED + i)
+const SEEDS = Array.from({ length: process.env['FUZZ_SEED'] === undefined ? 6 : 25 }, (_, i) => FIRST_SEED + i)
 
 /** A pattern for captions that begin with these phrases, in this order. */
 const inOrder = (...phrases: string[]): RegExp => new RegExp(phrases.map((one) => `^${one}`).join('[^]*'), 'm')
@@ -44,7 +44,7 @@ test('on the default ring, a join, a crash, a leave and a hang each show their k
       '.{4} has crashed',
       '.{4} refuses',
       '.{4} copies the',
-      'The replicas vote',
+      'The holders vote',
       '.{4} now owns',
       'The .* None was lost'
     )
@@ -83,9 +83,9 @@ test('a partition and its healing show the cut and the side that can serve, each
 
 test.each([
   [1, 'crash', 1, /keys are lost\. The only copy was on the node that crashed\./],
-  [3, 'crash', 2, /A majority of the replicas was gone/],
+  [3, 'crash', 2, /None was lost, because every write had reached a node that survived/],
   [3, 'crash', 3, /keys are lost\. All 3 copies were on nodes that crashed\./],
-  [2, 'hang', 1, /No node can serve .* a majority of the 2 replicas/]
+  [2, 'hang', 1, /No node can serve .* a majority of the 2 holders/]
 ] as const)(
   'with %i copies, the %s of %i neighbours ends with what is lost and why',
   async (replicas, act, count, last) => {
@@ -129,8 +129,9 @@ test('pausing the ring half-way through a repair picks up its narration', async 
 
 test.each(SEEDS)('with overlapping actions and dropped messages, every caption is true, seed %i', async (seed) => {
   const random = new SimRandom(`${seed}/narration`)
-  const watcher = await Watcher.start(8, 60, { replicas: random.pick([1, 3, 3]) }, seed)
+  const watcher = await Watcher.start(8, 60, { replicas: random.pick([1, 2, 3, 3, 5]) }, seed)
   const { lab } = watcher
+  if (seed % 2 === 0) await ok(lab, 'key.follow', { keys: ['user:0007'] })
   const near = (): Id => {
     const columns = lab.model.clock.slow?.narration?.nodes.map(({ id }) => id) ?? watcher.ids
     const running = lab.model.live().filter(({ state }) => state === 'running')

@@ -5,6 +5,7 @@ import { captionOf } from '../../../shared/caption'
 import { foldBatch } from '../../../shared/lab-state'
 import type { LabSettings, LabState } from '../../../shared/model'
 import { narrativesAfter, NO_NARRATIVES } from '../../../shared/narrative'
+import { nodeMsBetween } from '../../../shared/node-clock'
 import { leaderOf } from '../../../shared/services/raft-members'
 import { FLIGHT_MS, slowTimeAt } from '../../../shared/slow-motion'
 import { WalkthroughReader } from '../../../shared/walkthrough/reader'
@@ -142,6 +143,24 @@ describe('the slow clock', () => {
     await untilRealTime(lab)
     const { why } = captionOf(narrativesAfter(NO_NARRATIVES, events()).all.at(-1)!)
     expect(why).toMatch(/gave up on it after \d\.\d s/)
+  })
+
+  test('the age of a crash is on the clock of the status, live and in the recording', async () => {
+    const { lab, ids, listener } = await started()
+    await ok(lab, 'clock.slow', { automatic: true, paced: true })
+    await ok(lab, 'node.crash', { node: ids[1] })
+    const [{ sinceMs }, nodeMs] = [lab.model.nodes.get(ids[1])!, lab.model.nodeTime.now()]
+    for (const ms of [3000, 5000, 30_000]) {
+      await lab.time.pass(ms)
+      const state = lab.model.state()
+      // The model hears of each stop of the clock a little after the host has made it.
+      expect(Math.abs(nodeMsBetween(state, sinceMs, state.atMs) - (lab.model.nodeTime.now() - nodeMs))).toBeLessThan(
+        200
+      )
+      expect(nodeMsBetween(state, sinceMs, state.atMs)).toBeLessThan(state.atMs - sinceMs - 2000)
+      const folded = listener.batches.reduce(foldBatch, (listener.updates[0] as { state: LabState }).state)
+      expect(folded.clockLag).toEqual(state.clockLag)
+    }
   })
 
   test('a timed fault lasts for its time on the nodes’ clock', async () => {

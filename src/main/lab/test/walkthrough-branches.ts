@@ -132,23 +132,23 @@ const BRANCHES: [string[], (e: Evidence) => boolean][] = [
     (e) => e.copied(({ cause }) => cause === 'join')
   ],
   [['ask other owners to replace me'], (e) => e.called('retire')],
-  [['copy my keys to the next replicas'], (e) => e.copied(({ cause }) => cause === 'leave')],
+  [['copy my keys to the next holders'], (e) => e.copied(({ cause }) => cause === 'leave')],
   [['send leaving to the nodes I know'], (e) => e.called('leaving')],
   [['n = my nearest successor without one', 'copy the range to n'], (e) => e.copied(({ moved }) => moved > 0)],
   [['compare hash trees with it'], (e) => e.copied()],
   [['copy the records that differ', 'keep the newer version of each'], (e) => e.called('push') || e.called('fetch')],
   [
     [
-      'agree on the next replica set',
+      'agree on the next holders',
       'redirect requests for them to new',
-      'agree on a replica set without me',
-      'install the set on its members'
+      'agree on holders without me',
+      'announce them to the holders'
     ],
     (e) => e.called('accept') || e.called('install') || e.did('view-changed')
   ],
   [['if I am its first live replica:', 'serve the range'], (e) => e.did('view-changed')],
   [
-    ['if every replica is proven dead:', 'the next node serves it, empty'],
+    ['if every holder is proven dead:', 'the next node serves it, empty'],
     (e) => e.did('view-changed', ({ lossy }) => lossy)
   ],
   [['otherwise wait'], (e) => e.any('node-state', ({ after }) => after === 'hung') || e.any('keys-lost')],
@@ -185,11 +185,11 @@ const BRANCHES: [string[], (e: Evidence) => boolean][] = [
   [['return the owner that n names'], (e) => e.lookup.ok && e.lookup.op === 'lookup'],
   [['store it with a new version', 'acknowledge'], (e) => e.did('record-written')],
   [
-    ['send it to the other replicas', 'wait until enough of them have it'],
+    ['send it to the other holders', 'wait until enough of them have it'],
     (e) => e.called('replicate') || e.called('push')
   ],
-  [['check with the other replicas', 'that I still own it'], (e) => e.called('confirm')],
-  [['fetch it from enough other replicas'], (e) => e.called('fetch')],
+  [['check with my replicas', 'that I still own it'], (e) => e.called('confirm')],
+  [['fetch it from enough other holders'], (e) => e.called('fetch')],
   [
     ['return my record', 'return the newest version'],
     (e) => e.any('lookup', ({ lookup }) => lookup.op === 'get' && lookup.owner === e.view.id)

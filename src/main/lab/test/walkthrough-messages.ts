@@ -32,9 +32,14 @@ const PHRASES: [string, (a: string, b: string) => Named][] = [
   ['(A) calls (B), but', (from, to) => ({ from, to, kinds: ['failed'] })],
   ['(A) notices .*: (B) (?:refuses|does not answer)', (from, to) => ({ from, to, kinds: ['failed'] })],
   ['(A) gives up on (B)', (from, to) => ({ from, to, kinds: ['failed'] })],
-  ['(A) copies [\\d,]+ keys? to (B)', (from, to) => ({ from, to, kinds: COPYING })],
+  [
+    '(A) copies (?:[\\d,]+ keys?|the [^.]+?|\\S+(?: \\(K\\d+\\))?(?: and \\d+ other keys?)?) to (B)',
+    (from, to) => ({ from, to, kinds: COPYING })
+  ],
   ['(A) stores .* and copies it to (LIST)', (from, to) => ({ from, to, kinds: COPYING })],
   ['(A) stores .* sent by (B)', (to, from) => ({ from, to, kinds: [...COPYING, 'write'] })],
+  ['from (A) to (B) (?:is lost|times out)', (from, to) => ({ from, to, kinds: ['failed'] })],
+  ['(A) tries again: it sends “push” to (B)', (from, to) => ({ from, to, kinds: ['push'] })],
   ['(A) checks with (LIST)', (from, to) => ({ from, to, kinds: ['confirm'] })],
   ['(A) fetches the key from (LIST)', (from, to) => ({ from, to, kinds: ['fetch'] })],
   ['(LIST) would vote for (B)', (from, to) => ({ from, to, kinds: ['reply'] })],
@@ -43,7 +48,7 @@ const PHRASES: [string, (a: string, b: string) => Named][] = [
 
 /** A caption with one of these verbs outside every phrase has a message that this file cannot check. */
 const VERBS =
-  /\b(asks|replies|suggests|looks up|notifies|announces|says|sends|sent by|redirects|calls(?= [N\d])|copies(?= \d| it)|checks|fetches|refuses|gives up|would vote)\b/g
+  /\b(asks|replies|suggests|looks up|notifies|announces|says|sends|sent by|redirects|calls(?= [N\d])|copies(?= \d| it| the)|checks|fetches|refuses|gives up|would vote)\b/g
 
 const PATTERNS = PHRASES.map(([phrase, named]) => {
   const source = phrase.replace(/LIST|\b[AB]\b/g, (word) => (word === 'LIST' ? LIST : NODE))

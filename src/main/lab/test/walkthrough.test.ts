@@ -37,7 +37,7 @@ test('a join shows each pointer change in causal order, then the keys that moved
   ])
   expect(methods(join, 'migrate')).toContain('push')
   expect(stepOf(join, 'notify').why).toBe('4000 does not know yet: its successor is still 5800.')
-  expect(stepOf(join, 'migrate').what).toBe(`5800 copies ${moving.length} keys to 5000.`)
+  expect(stepOf(join, 'migrate').what).toBe(`5800 copies the ${moving.length} keys to 5000.`)
   expect(chips(join, 'migrate')).toEqual([
     '4000 : undefined',
     '5000 receiving: arriving',
@@ -84,7 +84,8 @@ test('a crash ends in a new copy and then a takeover with three copies, and in a
   const { keysLost } = await ok(single.lab, 'node.crash', { node: full('88') })
   const loss = await latest(single.lab, 'crash')
   expect(ids(loss)).not.toContain('restore')
-  expect(stepOf(loss, 'take-over').what).toBe(`a000 takes over (7000, 8800], but its ${keysLost} keys are lost.`)
+  expect(stepOf(loss, 'take-over').what).toBe('a000 takes over the range, but it is empty.')
+  expect(stepOf(loss, 'summary').why).toMatch(new RegExp(`^The ${keysLost} keys are lost. The only copy was on`))
 })
 
 test('a leave hands over its keys before its neighbours link up', async () => {
@@ -92,7 +93,7 @@ test('a leave hands over its keys before its neighbours link up', async () => {
   const { keysHandedOver } = await ok(lab, 'node.leave', { node: full('b8') })
   const leave = await latest(lab, 'leave')
   expect(ids(leave)).toBe('leave migrate switch fall-back notify catch-up summary')
-  expect(stepOf(leave, 'migrate').what).toBe(`b800 copies ${keysHandedOver} keys to d000.`)
+  expect(stepOf(leave, 'migrate').what).toBe(`b800 copies the ${keysHandedOver} keys to d000.`)
   expect(methods(leave, 'fall-back')).toEqual(['leaving'])
 })
 

@@ -81,6 +81,8 @@ export const healthView = z.strictObject({
   unserved: z.string().optional(),
   /** The silent nodes that a range waits for, or may wait for later; absent if there are none. */
   silent: z.array(silentNode).optional(),
+  /** The ranges that have no working owner although the pointers are right; absent if there are none. */
+  ownerless: count.optional(),
   /** Foreign nodes on the ring, to whose keys the lab's guarantees do not apply; absent if there are none. */
   strangers: z.array(foreignNodeView).optional(),
   /** The sides of a partition, largest first; absent unless the live nodes are partitioned. */

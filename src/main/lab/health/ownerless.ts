@@ -1,0 +1,22 @@
+/** Finds the ranges that no node serves yet, although every pointer is right. A takeover follows the repair of the pointers. */
+import { majorityOf } from '../../../shared/consistency'
+import { between, type Id } from '../../../shared/ids'
+import type { NodeView } from '../../../shared/model'
+
+/** How many contiguous parts of the ring lack an owner that can reach a majority of its holders. */
+export function countOwnerless(live: readonly NodeView[]): number {
+  // The lab does not know what these nodes serve.
+  const isOpaque = ({ required, outside, strangers }: NodeView): boolean =>
+    required !== undefined || outside === true || strangers !== undefined
+  if (live.length === 0 || live.some(isOpaque)) return 0
+  const ids = new Set(live.map(({ id }) => id))
+  const served = live.flatMap(({ id, servedFrom, views }): { start: Id; end: Id }[] => {
+    if (views === undefined) return servedFrom === null ? [] : [{ start: servedFrom, end: id }]
+    return views.filter(({ members }) => members.filter((one) => ids.has(one.id)).length >= majorityOf(members.length))
+  })
+  if (served.length === 0) return 1
+  const ends = new Set(served.map(({ end }) => end))
+  const followsGap = ({ start }: { start: Id }): boolean =>
+    !ends.has(start) && !served.some((other) => between(other.start, start, other.end))
+  return served.filter(followsGap).length
+}

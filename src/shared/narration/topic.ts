@@ -1,0 +1,74 @@
+/** Chooses the range that the narration of an action follows. Pure. */
+import type { Narration } from '../api/narration'
+import { type Id, inArc, ownerOf } from '../ids'
+import type { NodeView } from '../model'
+import { idealHolders, isLive, nodesFrom, sideOf, type Sides, type World } from './frame'
+
+/** An action at the node `actor`, narrated for the range that ends at `subject`. */
+export interface Topic {
+  readonly kind: Narration['kind']
+  readonly actor: Id
+  readonly subject: Id
+}
+
+/** The newest replica set of the position `id`. Without replication, a node reports only the range that it serves. */
+export function membersAt(id: Id, { ring }: Pick<World, 'ring'>): Id[] {
+  const nodes = [...ring.values()]
+  const [view] = nodes
+    .flatMap(({ views = [] }) => views)
+    .filter(({ start, end }) => inArc(start, id, end))
+    .sort((a, b) => b.epoch - a.epoch)
+  if (view !== undefined) return view.members.map((member) => member.id)
+  const servers = nodes.filter((node) => node.servedFrom !== null && inArc(node.servedFrom, id, node.id))
+  return servers.slice(0, 1).map((node) => node.id)
+}
+
+/** The node at the end of the range that contains `id`. It may be `actor`, or one that has only just stopped. */
+export function rangeEnd(id: Id, actor: Id, world: Pick<World, 'ring'>): Id {
+  const ends = nodesFrom(actor, world, []).map((node) => node.id)
+  return ownerOf(ends.sort(), id) ?? actor
+}
+
+/** The nodes that hold the range that ends at `end`, or should, counting `actor` as live. Clockwise. */
+function holdersOf(end: Id, actor: Id, world: World): Id[] {
+  const candidates = nodesFrom(end, world, [actor]).filter((node) => node.id === actor || isLive(node))
+  const holders = [...idealHolders(candidates, world.replicas), ...membersAt(end, world)]
+  return candidates.map(({ id }) => id).filter((id) => holders.includes(id))
+}
+
+/**
+ * The topic of an action at one node: the range of the first followed key that the node holds or will hold, or else its
+ * own range. Its own range also comes first if any followed key is in it.
+ */
+export function nodeTopic(kind: Topic['kind'], actor: Id, followed: readonly Id[], world: World): Topic {
+  const ends = followed.map((id) => rangeEnd(id, actor, world))
+  const touched = ends.includes(actor) ? actor : ends.find((end) => holdersOf(end, actor, world).includes(actor))
+  return { kind, actor, subject: touched ?? actor }
+}
+
+/** The topic of a partition or its healing: the range of a followed key whose holders a cut divides, or else any such. */
+export function cutTopic(
+  kind: 'partition' | 'heal',
+  sides: Sides,
+  followed: readonly Id[],
+  world: World
+): Topic | undefined {
+  const fallback = nodeBeforeCut(sides, world)
+  if (fallback === undefined) return undefined
+  const divided = followed.flatMap((id): Topic[] => {
+    const subject = rangeEnd(id, fallback, world)
+    const holders = holdersOf(subject, fallback, world)
+    const actor = holders.find((one, i) => sideOf(sides, one) !== sideOf(sides, holders[i + 1] ?? one))
+    return actor === undefined ? [] : [{ kind, actor, subject }]
+  })
+  return divided[0] ?? { kind, actor: fallback, subject: fallback }
+}
+
+/** The last node before a cut, on the smallest side. Its range has holders on both sides of the cut. */
+export function nodeBeforeCut(sides: Sides, world: Pick<World, 'ring'>): Id | undefined {
+  const smallest = sides.at(-1) ?? []
+  const live = nodesFrom(smallest[0] ?? '', world, []).filter(isLive)
+  const isLast = ({ id }: NodeView, i: number): boolean =>
+    smallest.includes(id) && sideOf(sides, live[(i + 1) % live.length]?.id ?? id) !== sideOf(sides, id)
+  return live.find(isLast)?.id
+}
