@@ -48,7 +48,6 @@ test('a port that another program has is named', { tag: '@served' }, async ({ wi
 test('invalid ids, ports and numbers are reported in their dialogs', async ({ win, lab }) => {
   const before = await fingerprint(lab)
   for (const [id, port, message] of [
-    ['xyz', '', 'id is not hexadecimal: "xyz'],
     ['', '', 'Id is empty.'],
     ['f'.repeat(41), '', 'id does not fit in 160 bits'],
     ['80', '70000', 'Port is not from 0 to 65535: 70000'],

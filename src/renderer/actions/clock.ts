@@ -1,10 +1,11 @@
 /** Actions on the nodes' clock: slow motion, pausing and stepping, and the messages in flight. */
 import type { FlightView } from '../../shared/api/slow-motion'
+import { isAboutRange } from '../../shared/narration/exchanges'
 import { shownFlights } from '../state/stage/flights'
 import { readOnlyReason, windowStore } from '../state/window/lab'
 import type { LabView } from '../state/model/lab-view'
 import type { SlowMotion } from '../state/window/preferences'
-import { openFlightStore, slowMotionBlocker } from '../state/stage/slow-motion'
+import { openFlightStore, shownNarration, slowMotionBlocker } from '../state/stage/slow-motion'
 import { requestOrToast } from './lab'
 import { isPaced, slowDown } from './slow-down'
 import { prefer, toast } from './window'
@@ -95,11 +96,15 @@ export function openFlight(message: FlightView): void {
   if (pauses) void pause()
 }
 
-/** Opens the message after the open one. Messages with a label come first. */
+/** Opens the message after the open one. Messages with a label come first, and a narration has only those of its range. */
 export function openNextFlight(): void {
-  const flights = shownFlights(windowStore.get())
+  const state = windowStore.get()
+  const narration = state.live.settings.program === true ? null : shownNarration(state)
+  const flights = shownFlights(state)
+    .filter(({ label, message }) => narration === null || label !== null || isAboutRange(narration, message))
     .sort((a, b) => Number(a.label === null) - Number(b.label === null))
     .map(({ message }) => message)
+  if (flights.length === 0 && narration !== null) return toast('info', 'No message about this range is in flight now.')
   const at = flights.findIndex(({ flight }) => flight === openFlightStore.get()?.message.flight)
   const next = flights[(at + 1) % flights.length]
   if (next !== undefined) openFlight(next)

@@ -309,6 +309,7 @@ export class FixtureConnection implements LabConnection {
     },
     'key.lookup': async ({ key, id, from }) =>
       this.#request('lookup', key ?? '', id ?? (await hashId(key ?? '')), from),
+    'key.follow': () => ({ followed: [] }),
     'key.list': (query) => keyPage(this.ring, query),
     'key.generate': async ({ count, prefix = 'user:' }) => {
       for (let i = 0; i < count; i++) await this.#insert(`${prefix}${10_000 + i}`, '{}', null)

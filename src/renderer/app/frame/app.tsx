@@ -4,6 +4,7 @@ import { ForkView } from '../../features/fork/fork-view'
 import { Overlays } from '../overlays/overlays'
 import { watchAttention } from '../../state/window/user-activity'
 import { openFile } from '../files/open-file'
+import { watchFollowedKey } from '../../actions/follow'
 import { closeFork } from '../../actions/fork'
 import { confirmFirst, openSheet, toast } from '../../actions/window'
 import { useWindow } from '../../state/window/lab'
@@ -41,6 +42,7 @@ export function App() {
   useEffect(closeWalkthroughsOnAction, [])
   useSlowMotionAtStart()
   useEffect(watchScenes, [])
+  useEffect(watchFollowedKey, [])
   useEffect(watchRoutes, [])
   const open = useWindow((state) => state.connection.state === 'open')
   useEffect(() => {

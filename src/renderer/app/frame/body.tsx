@@ -7,8 +7,11 @@ import { useGuidedRun } from '../../features/scenarios/guide'
 import { GuidePanel } from '../../features/scenarios/guide-panel'
 import { MessageCard } from '../../features/slow-motion/message-card'
 import { chosenNodes } from '../../actions/multi-select'
-import { useWindow } from '../../state/window/lab'
+import { useCloseUpColumns } from '../../state/stage/slow-motion'
+import { shallowEqual, useWindow } from '../../state/window/lab'
+import type { WindowState } from '../../state/window/window-state'
 import { ErrorBoundary } from './error-boundary'
+import { useNarrationFirst } from './narration-first'
 import { panelAt } from '../panels'
 import { ServicePanel } from '../services'
 import { sidePanels, type Wanted } from './side-panels'
@@ -23,6 +26,9 @@ function modeOf(player: Player | null): Wanted['walkthrough'] {
   return player.isUnfolded ? 'unfolded' : player.level === undefined ? 'open' : 'failure'
 }
 
+const hasSelection = (state: WindowState): boolean =>
+  state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
+
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
  * for both, the inspector replaces the panel, unless that is a lesson or a guided scenario. A compact layout
@@ -32,14 +38,15 @@ export function Body({ viewport }: { viewport: Viewport }) {
   const lesson = useLessonRun()
   const guided = useGuidedRun()
   const panel = useWindow((state) => panelAt('left', state))
-  const isSelected = useWindow(
-    (state) => state.selection !== null || state.pinned !== null || chosenNodes(state).length > 0
-  )
+  const isSelected = useWindow(hasSelection)
   const player = usePlayer()
   const body = useRef<HTMLDivElement>(null)
+  const opened = useWindow(({ selection, pinned, chosen }) => [selection, pinned, chosen], shallowEqual)
+  const [isNarrationFirst, columns] = [useNarrationFirst(opened), useCloseUpColumns()]
   const { hasLeft, hasRight, side, covered, isFoldable } = sidePanels(viewport, useSize(body), {
     left: lesson !== null || guided !== null ? 'guide' : panel === null ? null : 'panel',
     isSelected,
+    closeUpColumns: isNarrationFirst ? columns : 0,
     walkthrough: modeOf(player)
   })
   return (

@@ -34,7 +34,8 @@ export function Health({ short }: { short: boolean }) {
   const title =
     health.unserved ??
     (health.broken.length === 0 ? health.sentence : `${health.sentence} Broken now: ${health.broken.join(', ')}`)
-  const level = health.unserved !== undefined && health.level === 'ideal' ? 'healing' : health.level
+  const level =
+    (health.unserved ?? health.ownerless) !== undefined && health.level === 'ideal' ? 'healing' : health.level
   return (
     <div className="health">
       <InvariantsAnchor>

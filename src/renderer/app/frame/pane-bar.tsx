@@ -11,6 +11,7 @@ import { BUILD_PANEL } from '../../state/window/preferences'
 import { useLayout } from '../../ui/layout'
 import { EDITOR } from '../editor'
 import { panelAt } from '../panels'
+import { useNarrationFirst } from './narration-first'
 import { orderPanes, type Pane, paneOrder, showPane, useFrontPane } from './panes'
 
 const TABLET_PX = 600
@@ -18,7 +19,14 @@ const TABLET_PX = 600
 /** The edge of the pane in a compact layout: a tab for each open pane, and a button that enlarges the pane. */
 export function PaneBar() {
   const panes = useOpenPanes()
-  const front = useFrontPane()
+  const selection = useWindow((state) => state.selection)
+  const [taps, setTaps] = useState(0)
+  const lesson = useLessonRun()
+  const isNarrationFirst = useNarrationFirst([selection, taps, panes.map(({ content }) => content).join()])
+  // A lesson that has paused the ring needs its button.
+  const yields = useLayout() === 'stacked' && isNarrationFirst && (lesson === null || isBusy(lesson))
+  const frontPane = useFrontPane()
+  const front = yields ? null : frontPane
   const before = useRef<readonly Pane[]>([])
   useLayoutEffect(() => {
     paneOrder.update((order) => orderPanes(order, before.current, panes))
@@ -33,7 +41,7 @@ export function PaneBar() {
   if (panes.length === 0) return <FirstStepsPane />
   return (
     <nav className="pane-bar" aria-label="Open panels">
-      {panes.length < 2
+      {panes.length < 2 && !yields
         ? null
         : panes.map(({ id, label }) => (
             <button
@@ -41,12 +49,15 @@ export function PaneBar() {
               type="button"
               className="pane-tab cut"
               aria-current={id === front}
-              onClick={() => showPane(id)}
+              onClick={() => {
+                setTaps(taps + 1)
+                showPane(id)
+              }}
             >
               {label}
             </button>
           ))}
-      {front === 'walkthrough' ? null : <Enlarge key={front} />}
+      {front === 'walkthrough' || yields ? null : <Enlarge key={front} />}
     </nav>
   )
 }

@@ -1,5 +1,6 @@
 /** Decides which side panels are open, and how much of the stage they cover. A walkthrough must not move the ring. */
 import { MIN_CLOSE_UP_RADIUS_PX } from '../../features/walkthrough/step-figure'
+import { fitsInside } from '../../picture/figure/narration-layout'
 import { type Covered, ringFrame } from '../../picture/geometry/frame'
 import type { Size } from '../../state/window/use-media'
 import type { Viewport } from './viewport'
@@ -9,6 +10,8 @@ export interface Wanted {
   /** A lesson or a guided scenario, which stays open beside the inspector, or another panel on the left. */
   left: 'guide' | 'panel' | null
   isSelected: boolean
+  /** The columns of a close-up that comes before the inspector. Default: none. */
+  closeUpColumns?: number
   /** `unfolded`: the user asked for the walkthrough's panel. `failure`: the panel explains a level's failure. */
   walkthrough: 'open' | 'unfolded' | 'failure' | null
 }
@@ -38,11 +41,14 @@ function arranged(viewport: Viewport, { left }: Wanted, hasRight: boolean, isFol
 export function sidePanels(viewport: Viewport, stage: Size | null, wanted: Wanted): SidePanels {
   const { layout, width, scale, isWide, side } = viewport
   const live = arranged(viewport, wanted, wanted.isSelected)
-  if (wanted.walkthrough === null || stage === null) return live
+  if (stage === null) return live
+  const frame = ringFrame(stage.width / scale, stage.height / scale, 0, { covered: live.covered, isCentred: isWide })
+  const { closeUpColumns = 0 } = wanted
+  const yields = layout === 'desktop' && closeUpColumns > 0 && !fitsInside(frame.radius, closeUpColumns)
+  if (wanted.walkthrough === null) return yields ? arranged(viewport, wanted, false) : live
   const foldable = arranged(viewport, wanted, wanted.walkthrough === 'unfolded', true)
   if (layout !== 'desktop') return foldable
   if (isWide || (wanted.walkthrough === 'failure' && width !== 'narrow')) return arranged(viewport, wanted, true)
-  const frame = ringFrame(stage.width / scale, stage.height / scale, 0, { covered: live.covered })
   // Between two panels of a narrow window, a close-up would not be legible.
   const isCramped = live.hasLeft && width === 'narrow' && frame.radius < MIN_CLOSE_UP_RADIUS_PX
   if (live.hasRight) return isCramped ? foldable : live

@@ -1,10 +1,13 @@
 import { useState, type FormEvent } from 'react'
-import { exactLabel, idLabel, idSpace, parseLabel } from '../../../shared/ids'
+import { exactLabel, idLabel } from '../../../shared/ids'
+import { keyOf } from '../../../shared/key-text'
 import { MAX_PROGRAM_NODES } from '../../../shared/limits'
 import { count } from '../../../shared/util/words'
 import { IS_IN_TAB, NODE_LIMIT } from '../../ui/runtime'
 import { Dialog } from '../../ui/dialog'
 import { addNode, addNodes } from '../../actions/lab'
+import { idOfKey } from '../../state/model/route'
+import { isKeyName, positionOf } from '../../state/queries/typed-position'
 import { useLab, useWindow } from '../../state/window/lab'
 import { openSheet } from '../../actions/window'
 import { idHint, idPlaceholder, idProblem, machinesProblem, portProblem } from '../../ui/checks'
@@ -90,15 +93,15 @@ function AtForm() {
   const [port, setPort] = useState('')
   const isProgram = useIsProgram()
   const [tried, setTried] = useState(false)
-  const problem = idProblem(id, bits) ?? portProblem(port)
+  const isKey = isKeyName(id, bits)
+  const problem = (isKey ? null : idProblem(id, bits)) ?? portProblem(port)
   const wrong = tried && problem !== null
   const submit = (event: FormEvent) => {
     event.preventDefault()
     setTried(true)
     if (problem !== null) return
     close()
-    const position = { id: parseLabel(idSpace(bits), id) }
-    void addNode(port.trim() === '' ? position : { ...position, port: Number(port) })
+    void positionOf(id, bits).then((at) => addNode(port.trim() === '' ? { id: at } : { id: at, port: Number(port) }))
   }
   return (
     <form onSubmit={submit} noValidate>
@@ -131,7 +134,11 @@ function AtForm() {
         </div>
       )}
       <p id="add-at-note" className={wrong ? 'dialog-note tone-bad' : 'dialog-note hint'}>
-        {wrong ? problem : idHint(bits)}
+        {wrong
+          ? problem
+          : isKey
+            ? `This is read as a key’s name. The node takes that key’s id, ${idLabel(idOfKey(keyOf(id.trim()), bits))}.`
+            : `${idHint(bits)} A key’s name stands for its id.`}
       </p>
       <DialogFoot verb="Add" onCancel={close} />
     </form>

@@ -1,4 +1,6 @@
 import { useMemo } from 'react'
+import { nodeMsBetween } from '../../../shared/node-clock'
+import { useNodeClock } from '../../state/window/use-now'
 import type { PointerCause, Recorded } from '../../../shared/events'
 import { arcLabel, nodeLabel, type Id } from '../../../shared/ids'
 import type { PredicateName } from '../../../shared/model'
@@ -112,7 +114,9 @@ function EventLink({ event }: { event: Recorded }) {
 /** The event that ended or began a predicate's violation, with its cause. */
 function OtherEnd({ event, other }: { event: Recorded; other: Recorded }) {
   const { cause } = useCauses(other, 0)
-  const took = seconds(Math.abs(other.atMs - event.atMs))
+  const took = seconds(
+    nodeMsBetween(useNodeClock(), Math.min(other.atMs, event.atMs), Math.max(other.atMs, event.atMs))
+  )
   return (
     <Fact name={event.type === 'invariant-broken' ? 'Healed' : 'Broke'}>
       {event.type === 'invariant-broken' ? `after ${took}, ` : `${took} earlier, `}

@@ -63,7 +63,7 @@ export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Repli
 
 function roleOf(node: Id, { members }: RangeView): string {
   if (members[0]?.id === node) return 'owner'
-  return members.some((member) => member.id === node) ? 'copy' : 'left over'
+  return members.some((member) => member.id === node) ? 'replica' : 'spare copy'
 }
 
 /** When the replica's value was written. A version starts with the wall-clock time. */

@@ -1,10 +1,11 @@
 import * as Ariakit from '@ariakit/react'
 import { useMemo } from 'react'
+import { nodeMsBetween } from '../../../shared/node-clock'
 import { nodeLabel, type Id } from '../../../shared/ids'
 import type { NodeView } from '../../../shared/model'
 import { count } from '../../../shared/util/words'
 import { STATUS_TONE, NodeGlyph } from '../../widgets/glyphs/node-glyph'
-import { useNow } from '../../state/window/use-now'
+import { useNodeClock, useNow } from '../../state/window/use-now'
 import { useLab, useWindow } from '../../state/window/lab'
 import { showInspectorTab } from '../../actions/window'
 import type { InspectorTab } from '../../state/window/window-state'
@@ -56,13 +57,14 @@ function Head({ node }: { node: NodeView }) {
   const transfers = useLab((lab) => lab.transfers)
   // The summary of a running node has no time in it.
   const now = useNow(node.state === 'running' ? 60_000 : 1)
+  const clock = useNodeClock()
   const behind = useMemo(() => behindById(behindList), [behindList])
   const status = statusOf(node, behind)
   return (
     <InspectorHead
       glyph={<NodeGlyph status={status} size={14} tone={status === 'running' ? 'tone-accent' : STATUS_TONE[status]} />}
       title={nodeLabel(node.id)}
-      summary={stateSummary(node, behind.get(node.id), transfers, now)}
+      summary={stateSummary(node, behind.get(node.id), transfers, nodeMsBetween(clock, node.sinceMs, now))}
       tone={STATUS_TONE[status]}
     />
   )

@@ -1,5 +1,6 @@
 import { Check, ChevronDown, ChevronRight, Plus } from 'lucide-react'
 import { memo, useState } from 'react'
+import { nodeMsBetween } from '../../../shared/node-clock'
 import type { ClockOffset, NodeDetail } from '../../../shared/api/responses'
 import {
   arcShare,
@@ -15,7 +16,7 @@ import {
 import { LIVE_STATES, type NodeView } from '../../../shared/model'
 import { plural, count } from '../../../shared/util/words'
 import { Term, WithTerms } from '../../ui/term'
-import { useClockText, useNow } from '../../state/window/use-now'
+import { useClockText, useNodeClock, useNow } from '../../state/window/use-now'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { chooseMachine } from '../../actions/multi-select'
 import { useLab, usePreference } from '../../state/window/lab'
@@ -274,14 +275,14 @@ function Truth({ row }: { row: BeliefRow }) {
 /** The state of a node that a stale pointer still names. */
 function Gone({ id }: { id: string }) {
   const node = useLab((lab) => lab.byId.get(id))
-  const now = useNow()
+  const [now, clock] = [useNow(), useNodeClock()]
   const isForeign = useLab((lab) => lab.health.strangers?.some((one) => one.id === id) === true)
   if (node === undefined && !isForeign) return <span className="hint">no such node</span>
   if (node === undefined || LIVE_STATES.includes(node.state)) return <span className="soft">beyond the list</span>
   return (
     <>
       <NodeGlyph status={statusOf(node, null)} size={12} />
-      <span>{`${stateWord(node, undefined)} ${seconds(now - node.sinceMs)}`}</span>
+      <span>{`${stateWord(node, undefined)} ${seconds(nodeMsBetween(clock, node.sinceMs, now))}`}</span>
     </>
   )
 }

@@ -5,7 +5,7 @@ import { isRouting } from '../../../shared/hops'
 import { faultsDrawn } from '../../picture/figure/faults'
 import { litArc, pointersFigure } from '../../picture/figure/focus'
 import { linkFigure } from '../../picture/figure/links'
-import { hopFigures } from '../../picture/figure/lookup'
+import { hopFigures, markedKeys } from '../../picture/figure/lookup'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import type { Shape, Token } from '../../picture/figure/shape'
 import type { MarkName } from './legend-marks'
@@ -37,6 +37,7 @@ export function ringMarks(ring: PlacedRing): MarkName[] {
     unchosen: ring.model.routeStep?.route.path.some(isRouting) === true,
     lostHop: hops.some(({ ok }) => !ok),
     key: lookup !== null,
+    followed: markedKeys(ring.model).length > 0,
     stored: ring.model.stored !== null,
     handedOver: isWhole && moves.some(({ isHandedOver }) => isHandedOver),
     keyInTransit: moves.some(({ isHandedOver }) => isHandedOver),

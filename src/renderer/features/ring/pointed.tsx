@@ -1,3 +1,4 @@
+import { nodeMsBetween } from '../../../shared/node-clock'
 import { nodeLabel } from '../../../shared/ids'
 import { plural } from '../../../shared/util/words'
 import { useLab } from '../../state/window/lab'
@@ -30,7 +31,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
       ) : (
         <p>
           <b>{name}</b>
-          {`: ${stateSummary(node, undefined, [], ring.model.atMs)}.`}
+          {`: ${stateSummary(node, undefined, [], nodeMsBetween(ring.model.nodeClock, node.sinceMs, ring.model.atMs))}.`}
         </p>
       )}
       <p className="hint">Click for more, right-click for actions</p>

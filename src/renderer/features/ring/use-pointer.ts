@@ -125,10 +125,11 @@ function lassoHandlers(on: {
 const keyAt = (ring: PlacedRing, point: Point): KeyMark | null =>
   ring.model.sight?.keys == null ? null : keyMarkAt(keyMarks(ring), point)
 
-/** Selects the key that a label names: the key of the displayed request, or else the first stored key with that id. */
+/** Selects the key that a label names: the key of the displayed request, a followed key, or else the first stored key with that id. */
 async function selectKeyAt(id: Id): Promise<void> {
-  const { shownLookup } = windowStore.get()
-  const key = (shownLookup?.target === id ? shownLookup.key : null) ?? (await keysAt(id))[0]
+  const { shownLookup, live } = windowStore.get()
+  const followed = live.followed?.find((one) => one.id === id)?.key
+  const key = (shownLookup?.target === id ? shownLookup.key : null) ?? followed ?? (await keysAt(id))[0]
   if (key !== undefined) selectKey(key, id)
 }
 

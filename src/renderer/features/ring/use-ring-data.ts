@@ -1,12 +1,15 @@
 /** Everything that the stage reads from the window's store. */
 import { useEffect, useMemo, useState } from 'react'
-import type { BehindView, LookupView, SideView } from '../../../shared/model'
+import type { BehindView, FollowedKey, LookupView, SideView } from '../../../shared/model'
+import type { NodeClock } from '../../../shared/node-clock'
 import type { Id } from '../../../shared/ids'
 import { useIsRaftView } from '../../state/window/use-raft-view'
+import { useNodeClock } from '../../state/window/use-now'
 import { viewOf } from '../../state/model/key-view'
 import {
   isPast,
   labNowMs,
+  sessionLab,
   shallowEqual,
   useLab,
   usePreference,
@@ -46,6 +49,8 @@ export interface RingData {
   spacing: Spacing
   /** Lab time, precise enough for the ages in the labels. */
   atMs: number
+  nodeClock: NodeClock
+  followed: readonly FollowedKey[]
 }
 
 /** Everything that the static picture depends on. */
@@ -82,7 +87,9 @@ export function useRingData(): RingData {
     layers: isRaft ? NO_LAYERS : layers,
     labels: usePreference('labels'),
     spacing: usePreference('spacing'),
-    atMs
+    atMs,
+    nodeClock: useNodeClock(),
+    followed: useWindow((state) => (isRaft ? undefined : sessionLab(state).followed) ?? NO_KEYS)
   }
 }
 
@@ -129,6 +136,7 @@ const NO_LAYERS: Layers = {
   copies: false
 }
 const TAKEOVER_SHOWN_MS = 15_000
+const NO_KEYS: readonly FollowedKey[] = []
 const NO_SIDES: readonly SideView[] = []
 /** Omits the nodes that ended a while ago. */
 function useStillThere(nodes: readonly RingNode[], atMs: number): readonly RingNode[] {

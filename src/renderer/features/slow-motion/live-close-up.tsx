@@ -39,9 +39,9 @@ export function LiveCloseUp({ ring, staged }: { ring: PlacedRing; staged: Staged
       <g pointerEvents="none">
         <Shapes shapes={backdrop} />
         <Shapes shapes={still} />
-        <Shapes shapes={entering.flatMap(({ shapes, dx }) => (dx === 0 ? shapes : []))} />
+        <Shapes shapes={entering.flatMap(({ shapes, isKey }) => (isKey === true ? [] : shapes))} />
         {narration.push === null ? null : (
-          <ArrivingKeys chips={entering.filter(({ dx }) => dx !== 0)} sentMs={narration.push.sentMs} />
+          <ArrivingKeys chips={entering.filter(({ isKey }) => isKey)} sentMs={narration.push.sentMs} />
         )}
       </g>
       {narration.nodes.map(({ id }, i) => (
@@ -68,13 +68,13 @@ export function LiveCloseUp({ ring, staged }: { ring: PlacedRing; staged: Staged
   )
 }
 
-/** The named keys travel with the push that carries them. */
+/** The named keys appear at their new holder as the push that carries them draws near. */
 function ArrivingKeys({ chips, sentMs }: { chips: readonly Entering[]; sentMs: number }) {
   const group = useRef<SVGGElement>(null)
   const isStill = useReducedMotion()
   useAnimation((slowMs) => {
-    const left = isStill ? 0 : 1 - Math.min(1, Math.max(0, (slowMs - sentMs) / FLIGHT_MS))
-    group.current?.setAttribute('transform', `translate(${px(-left * (chips[0]?.dx ?? 0))},0)`)
+    const share = isStill ? 1 : Math.min(1, Math.max(0, (slowMs - sentMs) / FLIGHT_MS))
+    group.current?.setAttribute('opacity', (share ** 3).toFixed(2))
   })
   return (
     <g ref={group} data-testid="arriving-keys">

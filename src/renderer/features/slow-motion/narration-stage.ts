@@ -9,25 +9,33 @@ import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
 import { clockwise, px } from '../../picture/geometry/polar'
 
 const MAX_HALF_WIDTH_PX = 230
+const MAX_HEIGHT_PX = 300
 
-/** `inside` the ring if that is large enough, else `below` it if there is room, else `over` it. */
-function placeOf({ radius, spaceBelow }: RingFrame): 'inside' | 'below' | 'over' {
-  return radius >= MIN_NARRATION_RADIUS_PX ? 'inside' : spaceBelow > 0 ? 'below' : 'over'
+/** Where the ring has made room for the close-up, else `inside` the ring if that is large enough, else `over` it. */
+export function placeOf({ radius, zoom, spaceBelow, spaceBeside }: RingFrame): 'inside' | 'below' | 'beside' | 'over' {
+  if (spaceBeside > 0) return 'beside'
+  return spaceBelow > 0 ? 'below' : radius >= MIN_NARRATION_RADIUS_PX && zoom === 1 ? 'inside' : 'over'
 }
 
 export function narrationSpace(frame: RingFrame): Space {
-  const { centre, radius, from, to, height, spaceBelow } = frame
+  const { centre, radius, from, to, height, spaceBelow, spaceBeside } = frame
   const place = placeOf(frame)
   if (place === 'inside') return narrationSpaceIn(centre, radius)
-  const halfWidth = Math.min(MAX_HALF_WIDTH_PX, (to - from) / 2 - 8)
-  const halfHeight = Math.min(NARRATION_HEIGHT_PX, height - CAPTION_PX - 8) / 2
-  const y = place === 'below' ? height - CAPTION_PX - spaceBelow / 2 - 14 : centre.y
-  return { centre: { x: (from + to) / 2, y }, halfWidth, halfHeight, reach: halfWidth }
+  const halfWidth = place === 'beside' ? spaceBeside / 2 - 8 : Math.min(MAX_HALF_WIDTH_PX, (to - from) / 2 - 8)
+  const halfHeight = Math.min(place === 'beside' ? MAX_HEIGHT_PX : NARRATION_HEIGHT_PX, height - CAPTION_PX - 8) / 2
+  const size = { halfWidth, halfHeight, reach: halfWidth }
+  if (place === 'beside') return { centre: { x: to + spaceBeside / 2, y: centre.y }, ...size }
+  if (place === 'below')
+    return { centre: { x: (from + to) / 2, y: height - CAPTION_PX - spaceBelow / 2 - 14 }, ...size }
+  // The middle of a zoomed ring may be off the stage. The nearest place to it covers the fewest nodes.
+  const x = Math.max(from + halfWidth + 8, Math.min(to - halfWidth - 8, centre.x))
+  const y = Math.max(halfHeight + 4, Math.min(height - CAPTION_PX - halfHeight - 4, centre.y))
+  return { centre: { x, y }, ...size }
 }
 
 /** Whether the close-up covers the whole circle. Labels and messages around it would then belong to nothing. */
 export const hidesRing = (frame: RingFrame): boolean =>
-  placeOf(frame) === 'over' && frame.radius <= narrationSpace(frame).halfHeight
+  placeOf(frame) === 'over' && frame.zoom === 1 && frame.radius <= narrationSpace(frame).halfHeight
 
 /** Marks the narration's range on the ring, and hides what would cross the close-up. */
 export function narrationBackdrop({ frame, byId, model }: PlacedRing, narration: Narration, space: Space): Shape[] {
@@ -38,7 +46,7 @@ export function narrationBackdrop({ frame, byId, model }: PlacedRing, narration:
   const place = placeOf(frame)
   if (hidesRing(frame)) return [{ tag: 'rect', fill: 'bg', attrs: { width: frame.width, height: frame.height } }]
   if (place === 'inside') return model.sides.length > 0 ? [circle(centre, radius - 12, { fill: 'bg' }), range] : [range]
-  if (place === 'below') return [range]
+  if (place !== 'over') return [range]
   const [width, height] = [2 * space.halfWidth + 8, 2 * space.halfHeight + 4]
   const box = { x: px(space.centre.x - width / 2), y: px(space.centre.y - height / 2), width, height, rx: 8 }
   return [range, { tag: 'rect', fill: 'bg', stroke: 'line-2', attrs: box }]

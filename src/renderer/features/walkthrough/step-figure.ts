@@ -112,7 +112,7 @@ function sceneOnRing(ring: PlacedRing, scene: Scene, hasMiddle: boolean): Figure
 }
 
 function modelOf(
-  { bits, density }: Walkthrough,
+  { bits, density, followed = [], nodeClock }: Walkthrough,
   { nodes, atMs, scene }: Step,
   { keyIds, spacing }: LiveStyle
 ): RingModel {
@@ -133,6 +133,8 @@ function modelOf(
     layers: LAYERS,
     spacing: spacing === 'even' ? evenSpacing(members.map(({ turn }) => turn)) : TRUE_SPACING,
     density,
+    followed,
+    ...(nodeClock && { nodeClock }),
     atMs,
     bits
   }

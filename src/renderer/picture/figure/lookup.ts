@@ -1,7 +1,7 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
 import { hopNumbers } from '../../../shared/hops'
 import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
-import type { Hop, LookupView } from '../../../shared/model'
+import type { FollowedKey, Hop, LookupView } from '../../../shared/model'
 import { keyText } from '../../../shared/key-text'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
@@ -149,7 +149,7 @@ function pillFigure(middle: Point, label: HopLabel): Shape[] {
 }
 
 /** The display position of the lookup's key. */
-export function keyTurn(ring: PlacedRing<'spacing' | 'bits'>, lookup: LookupView): number {
+export function keyTurn(ring: PlacedRing<'spacing' | 'bits'>, lookup: Pick<LookupView, 'target'>): number {
   return shownTurn(ring.model.spacing, turnOf(idSpace(ring.model.bits), lookup.target))
 }
 
@@ -162,15 +162,22 @@ export function keyFigure(ring: PlacedRing<LookupInput>): Shape[] {
   const owner = lookup.owner === null ? undefined : ring.byId.get(lookup.owner)
   const arc =
     owner === undefined ? '' : trimmedArc(centre, radius, { from: turn, to: owner.turn }, 6, clearance(ring, owner))
-  return [
-    ...(arc === '' ? [] : [stroked(arc, 'accent', 3)]),
-    filled(diamondPath(pointAt(centre, radius, turn), 14), 'bg'),
-    filled(diamondPath(pointAt(centre, radius, turn), 10), 'accent')
-  ]
+  return [...(arc === '' ? [] : [stroked(arc, 'accent', 3)]), ...keyDiamond(pointAt(centre, radius, turn))]
 }
 
+const keyDiamond = (at: Point): Shape[] => [filled(diamondPath(at, 14), 'bg'), filled(diamondPath(at, 10), 'accent')]
+
+/** The followed keys that need a mark of their own: one for each position, except that of the lookup's key. */
+export const markedKeys = ({ followed, lookup }: Pick<RingScene, 'followed' | 'lookup'>): FollowedKey[] =>
+  followed.filter(({ id }, i) => id !== lookup?.target && followed.findIndex((other) => other.id === id) === i)
+
+export const followedFigure = (ring: PlacedRing<'followed' | 'lookup' | 'spacing' | 'bits'>): Shape[] =>
+  markedKeys(ring.model).flatMap(({ id }) =>
+    keyDiamond(pointAt(ring.frame.centre, ring.frame.radius, keyTurn(ring, { target: id })))
+  )
+
 /** The key's label: its name, with the start of its id below. */
-export function keyWords(lookup: LookupView): { name: string; note: string | null } {
+export function keyWords(lookup: Pick<LookupView, 'key' | 'target'>): { name: string; note: string | null } {
   const id = keyLabel(lookup.target)
   if (lookup.key === null) return { name: isDecimal(lookup.target) ? id : `id ${id}`, note: null }
   const name = keyText(lookup.key)

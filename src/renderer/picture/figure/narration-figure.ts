@@ -11,6 +11,12 @@ import type { NarrationLayout } from './narration-layout'
 /** The words "successor" and "predecessor" need columns this far apart, px. */
 const WORDS_SPACING_PX = 72
 
+/** The smallest font of a role, px, and the mean width of a letter in font sizes. */
+const MIN_ROLE_PX = 9
+const LETTER = 0.58
+/** The name of the range needs a column this wide, px. Otherwise it stands under the keys. */
+const MIN_MARGIN_PX = 54
+
 export function narrationFigure(closeUp: CloseUp, layout: NarrationLayout): Figure {
   const { columns, range = { cuts: [] }, list } = closeUp
   const isPointer = ({ label }: Arrow): boolean => label === 'successor' || label === 'predecessor'
@@ -113,16 +119,16 @@ function message({ from, to, label, state }: Arrow, lane: number, layout: Narrat
 
 function roleAndVote({ role, tone = 'fg-2', chips, vote }: Column, x: number, layout: NarrationLayout): Shape[] {
   const { roleY, lanes, font, spacing } = layout
-  const size = Math.min(font + 1, spacing / 5.8)
-  const name = text({ x, y: roleY }, role, {
-    size,
-    tone,
-    weight: role.endsWith('owner') && chips.length > 0 ? 600 : 400
-  })
-  if (vote === undefined) return role === '' ? [] : [name]
-  const [y, isSolid] = [lanes.at(-1) ?? 0, vote === 'accepted']
+  // A role of two words takes two lines in a narrow column, where one line would be too small to read.
+  const lines = role.length * MIN_ROLE_PX * LETTER > spacing ? role.split(' ') : [role]
+  const longest = Math.max(lines.length > 1 ? 0 : 10, ...lines.map(({ length }) => length))
+  const size = Math.min(font + 1, Math.max(MIN_ROLE_PX, spacing / (longest * LETTER)))
+  const style = { size, tone, weight: role.endsWith('owner') && chips.length > 0 ? 600 : 400 }
+  const name = lines.map((line, i) => text({ x, y: roleY - (lines.length - 1 - i) * size }, line, style))
+  if (vote === undefined) return role === '' ? [] : name
+  const [y, isSolid] = [lanes.at(lines.length > 1 ? -2 : -1) ?? 0, vote === 'accepted']
   return [
-    name,
+    ...name,
     circle({ x, y }, font * 0.75, { fill: isSolid ? 'ok' : 'bg', stroke: 'ok', width: 1.5 }),
     stroked(`M${px(x - 4)},${px(y)}l3,3l5,-6`, isSolid ? 'bg' : 'ok', 1.75)
   ]
@@ -131,27 +137,27 @@ function roleAndVote({ role, tone = 'fg-2', chips, vote }: Column, x: number, la
 /** The range's name, the count of the votes, and which side of a cut can serve. */
 function notes(
   { columns, list }: CloseUp,
-  { keys, agreement, wait, cuts }: RangeNotes,
+  { keys, agreement, tone = 'ok', wait, cuts }: RangeNotes,
   layout: NarrationLayout
 ): Shape[] {
   if (keys === undefined) return []
   const { xs, font, chipsY, chipRows, footY, lanes, spacing } = layout
   // The node before the range has none of its keys, unless the ring is very small.
-  const hasMargin = columns[0]?.role === ''
+  const hasMargin = columns[0]?.role === '' && spacing >= MIN_MARGIN_PX
   const x = xs[0] ?? 0
-  const size = Math.min(font + 1, spacing / 6.2)
+  const size = Math.min(font + 1, Math.max(MIN_ROLE_PX, spacing / 6.2))
   const title = { size, weight: 600, tone: keys.isLost ? 'bad' : 'fg' } as const
   const titleY = chipRows === 0 || spacing < 90 ? layout.roleY + 2 : chipsY + font + 4
   const middle = middleOf(xs.filter((_, i) => columns[i]?.role !== ''))
-  const more = keys.more + Math.max(...columns.map(({ chips }) => chips.length)) - chipRows
+  const more = keys.total - chipRows
   const foot = !hasMargin ? `${keys.title} ${keys.arc}` : more > 0 ? `and ${count(more)} more` : ''
   const verdicts = [0, ...cuts].flatMap((first, i) => {
     const side = xs.slice(first, cuts[i]).filter((_, at) => columns[first + at]?.role !== '')
-    const [words, tone] =
+    const [words, colour] =
       keys.serving[first] === true ? (['can serve', 'ok'] as const) : (['cannot serve', 'bad'] as const)
-    return side.length === 0 ? [] : [text({ x: middleOf(side), y: footY }, words, { size, tone, weight: 600 })]
+    return side.length === 0 ? [] : [text({ x: middleOf(side), y: footY }, words, { size, tone: colour, weight: 600 })]
   })
-  const tally = hasMargin ? { x, y: (lanes.at(-1) ?? 0) + 4 } : { x: middle, y: (lanes[0] ?? 0) + 4 }
+  const tally = columns[0]?.role === '' ? { x, y: (lanes.at(-1) ?? 0) + 4 } : { x: middle, y: (lanes[0] ?? 0) + 4 }
   return [
     ...(hasMargin
       ? [
@@ -161,6 +167,6 @@ function notes(
       : []),
     ...(cuts.length > 0 ? verdicts : [text({ x: middle, y: footY }, foot, { size: font, tone: 'fg-3' })]),
     ...(wait === undefined || list !== undefined ? [] : [text(tally, wait, { size })]),
-    ...(agreement === undefined ? [] : [text(tally, agreement, { size, tone: 'ok', weight: 600 })])
+    ...(agreement === undefined ? [] : [text(tally, agreement, { size, tone, weight: 600 })])
   ]
 }

@@ -1,5 +1,6 @@
 /** Lays out the close-up of a narration: pointers around a row of nodes, lanes for messages, and each node's keys. */
 import type { CloseUp } from '../../../shared/walkthrough/types'
+import type { RingFrame } from '../geometry/frame'
 import type { Point } from '../geometry/polar'
 import type { Layout, Space } from './close-up-layout'
 
@@ -23,6 +24,28 @@ export const AXIS_RADIUS_PX = 290
 /** The height at which a narration has its full size. */
 const FULL_HEIGHT_PX = 375
 const MAX_SPACING_PX = 112
+
+/** In a narrower column, the name of a key is not legible, px. */
+const MIN_SPACING_PX = 50
+/** A close-up beside the ring takes this share of the free width, which must be at least this much, px. */
+const BESIDE_SHARE = 0.56
+const MIN_FREE_BESIDE_PX = 600
+
+export const fitsInside = (radius: number, columns: number): boolean =>
+  radius >= MIN_NARRATION_RADIUS_PX &&
+  2 * narrationSpaceIn({ x: 0, y: 0 }, radius).halfWidth >= columns * MIN_SPACING_PX
+
+/** How a ring that is too small for a close-up makes space for it: below itself, or else beside itself. */
+export function spaceForCloseUp(
+  columns: number,
+  { radius, zoom, from, to, height }: RingFrame
+): { wantedBelow?: number; spaceBeside?: number } {
+  if (columns === 0 || zoom !== 1 || fitsInside(radius, columns)) return {}
+  const free = to - from
+  return free >= MIN_FREE_BESIDE_PX && free > height
+    ? { spaceBeside: Math.round(free * BESIDE_SHARE) }
+    : { wantedBelow: NARRATION_HEIGHT_PX }
+}
 
 /** The space inside a ring. The keys need its width at the bottom, where the arrows at the top do not. */
 export const narrationSpaceIn = ({ x, y }: Point, radius: number): Space => ({

@@ -1,12 +1,14 @@
 /** Chooses the ring's labels and draws them once they are placed. */
 import { isServedFromCopy } from '../../../shared/hops'
 import { inArc, nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
+import type { LookupView } from '../../../shared/model'
+import { nodeMsBetween } from '../../../shared/node-clock'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
 import { pointAt } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
 import { GLYPH_TONES } from './glyphs'
-import { keyTurn, keyWords, pathNodes } from './lookup'
+import { keyTurn, keyWords, markedKeys, pathNodes } from './lookup'
 import { clearance, memoized, type MovingArc, type PlacedNode, type PlacedRing, type Placement } from './ring-model'
 import { type Shape, stroked, text, type Token } from './shape'
 import { sideTones } from './sides'
@@ -36,6 +38,8 @@ export const LABEL_INPUTS = [
   'sides',
   'behind',
   'atMs',
+  'nodeClock',
+  'followed',
   'spacing',
   'bits',
   'obstacles',
@@ -75,27 +79,31 @@ function wordsOf(ring: PlacedRing<LabelInput>): Words[] {
   const labels = ring.nodes.map((placed) =>
     nodeWords(ring, placed, { onPath: path.has(placed.node.id), near, side: sides.get(placed.node.id) })
   )
+  const keyLabelOf = (id: string, key: Pick<LookupView, 'key' | 'target'>): Words => ({
+    id,
+    ...keyWords(key),
+    role: null,
+    tone: 'accent',
+    noteTone: 'fg-2',
+    bold: false,
+    litLeader: true,
+    turn: keyTurn(ring, key),
+    interest: 90,
+    leaderStart: ring.frame.radius + 9
+  })
   const { lookup } = ring.model
-  if (lookup !== null)
-    labels.push({
-      id: KEY_LABEL,
-      ...keyWords(lookup),
-      role: null,
-      tone: 'accent',
-      noteTone: 'fg-2',
-      bold: false,
-      litLeader: true,
-      turn: keyTurn(ring, lookup),
-      interest: 90,
-      leaderStart: ring.frame.radius + 9
-    })
-  return [...labels, ...keyIdWords(ring)]
+  return [
+    ...labels,
+    ...(lookup === null ? [] : [keyLabelOf(KEY_LABEL, lookup)]),
+    ...markedKeys(ring.model).map(({ key, id }) => keyLabelOf(`${KEY_LABEL} ${id}`, { key, target: id })),
+    ...keyIdWords(ring)
+  ]
 }
 
-/** Labels for the few keys of a small ring. They yield to every node, and the lookup's key has its own. */
+/** Labels for the few keys of a small ring. They yield to every node, and the lookup's key and a followed one have their own. */
 function keyIdWords({ model, frame }: PlacedRing<LabelInput>): Words[] {
   return model.keyIds
-    .filter((id) => id !== model.lookup?.target)
+    .filter((id) => id !== model.lookup?.target && !model.followed.some((key) => key.id === id))
     .map((id) => ({
       id: `${KEY_LABEL} ${id}`,
       name: keyLabel(id),
@@ -209,13 +217,15 @@ function moveRole({ cause, ended, from }: MovingArc, id: string, state: PlacedNo
   return ended ? null : 'sending'
 }
 
-function noteOf(placed: PlacedNode, ring: PlacedRing<'atMs' | 'behind'>): string | null {
+function noteOf(placed: PlacedNode, ring: PlacedRing<'atMs' | 'nodeClock' | 'behind'>): string | null {
   const { state, sinceMs } = placed.node
   if (state !== 'crashed' && state !== 'hung' && state !== 'failed') return null
-  const ageMs = ring.model.atMs - sinceMs
+  const { atMs, nodeClock, behind } = ring.model
+  const labMs = atMs - sinceMs
   // Once the ring has healed around a crashed node, its glyph is enough.
-  if (state === 'crashed' && ring.model.behind.size === 0 && ageMs > RECENT_MS) return null
-  const age = ageMs < 0 || ageMs > AGE_SHOWN_MS || ring.frame.small ? '' : ` ${ageText(ageMs)}`
+  if (state === 'crashed' && behind.size === 0 && labMs > RECENT_MS) return null
+  const age =
+    labMs < 0 || labMs > AGE_SHOWN_MS || ring.frame.small ? '' : ` ${ageText(nodeMsBetween(nodeClock, sinceMs, atMs))}`
   return `${state}${age}`
 }
 
@@ -225,7 +235,7 @@ const ageText = (ageMs: number): string =>
 function requestOf(label: Words): LabelRequest {
   const mono = (value: string): number => Math.max(30, value.length * 7.3)
   // The key's note is in the wider, monospaced font.
-  const letter = label.id === KEY_LABEL ? 6.7 : NOTE_LETTER_PX
+  const letter = label.id.startsWith(KEY_LABEL) ? 6.7 : NOTE_LETTER_PX
   const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * letter))
   return {
     id: label.id,
@@ -258,6 +268,6 @@ export function labelFigure(label: RingLabel): Shape[] {
     line(label.name, middle.y + 4, 12, 'mono', label.tone, label.bold ? 600 : 400),
     ...(label.note === null
       ? []
-      : [line(label.note, middle.y + 18, 11, label.id === KEY_LABEL ? 'mono' : 'sans', label.noteTone)])
+      : [line(label.note, middle.y + 18, 11, label.id.startsWith(KEY_LABEL) ? 'mono' : 'sans', label.noteTone)])
   ]
 }

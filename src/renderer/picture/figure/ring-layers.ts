@@ -3,7 +3,7 @@ import { axisFigure } from './axis'
 import { BARS_INPUTS, barsFigure } from './bars'
 import { LIT_ARC_INPUTS, ownedLine, ownedSector, pointersFigure } from './focus'
 import { linkFigure } from './links'
-import { LOOKUP_INPUTS, lookupFigure } from './lookup'
+import { followedFigure, LOOKUP_INPUTS, lookupFigure } from './lookup'
 import { moveLines, moveSectors } from './moves'
 import { NODE_INPUTS, nodesFigure } from './nodes'
 import { LABEL_INPUTS, labelFigure, leaderFigure, ringLabels } from './ring-labels'
@@ -36,6 +36,7 @@ export const RING_LAYERS = {
   moveLines: layer(['moves', 'sides', 'spacing', 'selected', 'chosen'], moveLines),
   pointers: layer(['layers', 'lookup', 'moves', 'sides', 'selected', 'chosen'], pointersFigure),
   lookup: layer(LOOKUP_INPUTS, lookupFigure),
+  followed: layer(['followed', 'lookup', 'spacing', 'bits'], followedFigure),
   nodes: layer(NODE_INPUTS, nodesFigure),
   labels: layer(LABEL_INPUTS, (ring) => ringLabels(ring).flatMap(labelFigure))
 }

@@ -45,6 +45,8 @@ export interface RingFrame {
   disc: number
   /** The height that is kept free between the ring and its caption, px. */
   spaceBelow: number
+  /** The width that is kept free to the right of `to`, px. */
+  spaceBeside: number
 }
 
 /** Stages shorter than this use the compact variant, px. */
@@ -67,6 +69,8 @@ interface FrameOptions {
   isCentred?: boolean
   /** The height to keep free under the ring, if the ring can move up that far without shrinking. */
   wantedBelow?: number
+  /** The width to keep free to the right of the ring, which shrinks if it must. */
+  spaceBeside?: number
 }
 
 const NOTHING_COVERED: Covered = { left: 0, right: 0 }
@@ -75,10 +79,10 @@ const SIDE_PX = 320
 
 /** The frame for `count` nodes. Zooming spreads things out; discs, bars and text keep their size. */
 export function ringFrame(width: number, height: number, count: number, options: FrameOptions = {}): RingFrame {
-  const { zoom = NO_ZOOM, covered = NOTHING_COVERED, isCentred = false, wantedBelow = 0 } = options
-  const [from, to] = [covered.left, width - covered.right]
-  const free = isCentred ? width - 2 * SIDE_PX : to - from
-  const middle = isCentred ? width / 2 : (from + to) / 2
+  const { zoom = NO_ZOOM, covered = NOTHING_COVERED, isCentred = false, wantedBelow = 0, spaceBeside = 0 } = options
+  const [from, to] = [covered.left, width - covered.right - spaceBeside]
+  const free = isCentred ? width - 2 * SIDE_PX - spaceBeside : to - from
+  const middle = isCentred ? (width - spaceBeside) / 2 : (from + to) / 2
   const high = (height - CAPTION_PX) / 2
   const small = height < SMALL_BELOW_PX || free < SMALL_BELOW_FREE_PX
   const tiny = height < TINY_BELOW_PX || free < TINY_BELOW_FREE_PX
@@ -108,7 +112,8 @@ export function ringFrame(width: number, height: number, count: number, options:
     leaderEnd: labelLine - 2,
     labelLine,
     disc: discRadius(radius, count, small),
-    spaceBelow
+    spaceBelow,
+    spaceBeside
   }
 }
 

@@ -129,6 +129,8 @@ function applyState(view: LabView, state: LabState, nowMs: number): Applied {
       ...state,
       // The spread would not clear a field that is absent.
       aside: state.aside,
+      clockLag: state.clockLag,
+      followed: state.followed,
       flights: state.flights,
       stabilizeAt: state.stabilizeAt,
       loaded: true,

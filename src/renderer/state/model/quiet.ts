@@ -38,7 +38,8 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     settings,
     keys,
     density,
-    copies
+    copies,
+    batch.followed
   ].every((change) => change === undefined)
   return (
     changes === 0 &&

@@ -22,6 +22,9 @@ export const useNarration = (): Narration | null => useWindow(shownNarration)
 
 export const useHasNarration = (): boolean => useWindow((state) => shownNarration(state) !== null)
 
+/** The number of columns in the close-up; 0 without one. */
+export const useCloseUpColumns = (): number => useWindow((state) => shownNarration(state)?.nodes.length ?? 0)
+
 /** Why the window must leave this ring in real time, as an error message; null if it may slow the ring. */
 export function slowMotionBlocker({ nodes, scenario, workload, tasks }: LabView): string | null {
   if (scenario?.state === 'running') return 'a scenario is running'

@@ -136,13 +136,8 @@ const WORDS: Words = {
     const who = nodes.length === 0 ? '' : `: ${plural(nodes.length, 'node')}, ${names(nodes)}`
     return line(`invariant ${level}`, `${VIOLATIONS[name]} (${name})${who}`, nodes, LEVEL_TONES[level])
   },
-  'invariant-restored': ({ name, nodes, since, atMs }) =>
-    line(
-      'invariant holds',
-      `${requirement(name)} again (${name}), after ${seconds(atMs - since)}`,
-      nodes,
-      LEVEL_TONES.holds
-    ),
+  'invariant-restored': ({ name, nodes, since, atMs, tookMs = atMs - since }) =>
+    line('invariant holds', `${requirement(name)} again (${name}), after ${seconds(tookMs)}`, nodes, LEVEL_TONES.holds),
   'keys-lost': ({ keys, node, cause, sample }) => {
     const names = `${sample.slice(0, 3).join(', ')}${keys > 3 ? ' …' : ''}`
     const how = cause === undefined ? '' : ` (${cause})`

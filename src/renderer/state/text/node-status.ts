@@ -57,14 +57,14 @@ export function stateWord(node: Pick<RingMember, 'state'>, behind: BehindView | 
   return node.state === 'running' ? runningStatus(behind) : node.state
 }
 
-/** The summary under the id in the inspector. */
+/** The summary under the id in the inspector. `ageMs` is the time in its state, on the nodes' clock. */
 export function stateSummary(
   node: NodeView,
   behind: BehindView | undefined,
   transfers: readonly TransferView[],
-  nowMs: number
+  ageMs: number
 ): string {
-  const since = seconds(Math.max(0, nowMs - node.sinceMs))
+  const since = seconds(ageMs)
   const moving = transfers.find((t) => t.state === 'moving' && (t.to === node.id || t.from === node.id))
   switch (node.state) {
     case 'starting':

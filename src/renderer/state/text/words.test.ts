@@ -137,7 +137,7 @@ describe('a node', () => {
   it('has a summary that puts the most severe problem first', () => {
     expect(stateSummary(NODE, undefined, [], 0)).toBe('Running')
     expect(stateSummary(NODE, behind, [], 0)).toBe('Running, successor list 2 entries behind')
-    expect(stateSummary({ ...NODE, state: 'crashed' }, undefined, [], 1_800)).toBe(
+    expect(stateSummary({ ...NODE, state: 'crashed' }, undefined, [], 800)).toBe(
       'Crashed 0.8 s ago and lost its memory'
     )
     expect(stateSummary({ ...NODE, state: 'failed', reason: 'port in use: 50051' }, undefined, [], 0)).toBe(

@@ -1,6 +1,7 @@
-import { useSyncExternalStore } from 'react'
+import { useMemo, useSyncExternalStore } from 'react'
+import type { NodeClock } from '../../../shared/node-clock'
 import { pacer } from './user-activity'
-import { isPast, presentMs, useWindow } from './lab'
+import { isPast, presentMs, useLab, useWindow } from './lab'
 import { clockTime } from '../text/format'
 
 const subscribe = (listener: () => void): (() => void) => pacer.subscribe(listener)
@@ -8,6 +9,12 @@ const subscribe = (listener: () => void): (() => void) => pacer.subscribe(listen
 /** Lab time at the window's last tick, in steps of `everyMs`. It stops when the lab's time does. */
 export function useNow(everyMs = 1): number {
   return useSyncExternalStore(subscribe, () => Math.floor(pacer.atMs / everyMs) * everyMs)
+}
+
+/** The nodes' clock on the displayed ring, for durations about it. */
+export function useNodeClock(): NodeClock {
+  const [clock, clockLag] = [useLab((lab) => lab.clock), useLab((lab) => lab.clockLag)]
+  return useMemo(() => ({ clock, clockLag }), [clock, clockLag])
 }
 
 /**

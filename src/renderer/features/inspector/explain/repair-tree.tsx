@@ -1,7 +1,9 @@
 import { useMemo } from 'react'
 import type { Recorded } from '../../../../shared/events'
+import { nodeMsBetween } from '../../../../shared/node-clock'
 import { count } from '../../../../shared/util/words'
 import { shownLab, windowStore } from '../../../state/window/lab'
+import { useNodeClock } from '../../../state/window/use-now'
 import { selectEvent } from '../../../actions/window'
 import { eventWords } from '../../../state/text/events'
 import { seconds } from '../../../state/text/format'
@@ -19,12 +21,13 @@ export function RepairTree({ event, second }: { event: Recorded; second: number 
     return effectTree(event.seq, events, causesOf(events))
     // oxlint-disable-next-line react/exhaustive-deps -- the second stands for the log, which changes far more often
   }, [event, second])
+  const clock = useNodeClock()
   if (branches.length === 0) return null
   return (
     <section className="section" aria-label="Tree of effects">
       <h3 className="row-head">
         <span className="strong">Chain of effects</span>
-        <span className="end hint">{`ended after ${seconds(lastOf(branches, event.atMs) - event.atMs)}`}</span>
+        <span className="end hint">{`ended after ${seconds(nodeMsBetween(clock, event.atMs, lastOf(branches, event.atMs)))}`}</span>
       </h3>
       <Branches branches={branches} fromMs={event.atMs} depth={0} />
     </section>
@@ -32,6 +35,7 @@ export function RepairTree({ event, second }: { event: Recorded; second: number 
 }
 
 function Branches({ branches, fromMs, depth }: { branches: readonly Branch[]; fromMs: number; depth: number }) {
+  const clock = useNodeClock()
   return (
     <ul className={depth === 0 ? 'repairs' : ''}>
       {branches.map(({ event, branches: more, count: times }) => {
@@ -39,7 +43,7 @@ function Branches({ branches, fromMs, depth }: { branches: readonly Branch[]; fr
         return (
           <li key={event.seq}>
             <div className="row">
-              <span className="hint num">{`+${seconds(event.atMs - fromMs)}`}</span>
+              <span className="hint num">{`+${seconds(nodeMsBetween(clock, fromMs, event.atMs))}`}</span>
               <button
                 type="button"
                 className="link"

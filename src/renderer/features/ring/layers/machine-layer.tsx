@@ -2,6 +2,7 @@ import { useMemo } from 'react'
 import { plural } from '../../../../shared/util/words'
 import { useLab } from '../../../state/window/lab'
 import { machinesOf, machineTitle, virtualNodesShown } from '../../../state/model/machines'
+import { useHasNarration } from '../../../state/stage/slow-motion'
 import { machineFigure } from '../../../picture/figure/machine'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { Shapes } from '../../../picture/shapes'
@@ -10,7 +11,7 @@ import { Shapes } from '../../../picture/shapes'
 export function MachineLayer({ ring }: { ring: PlacedRing }) {
   const { selected, chosen, lookup, moves } = ring.model
   const nodes = useLab((lab) => lab.nodes)
-  const isQuiet = lookup === null && moves.length === 0
+  const isQuiet = !useHasNarration() && lookup === null && moves.length === 0
   const shapes = useMemo(() => {
     const virtualNodes = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
     const machine = machinesOf(nodes).find(({ name }) => name === virtualNodes[0]?.machine)

@@ -1,0 +1,91 @@
+/** The key that the window follows: on the ring, in the close-up, in a join, and in a lesson. */
+import type { LabWindow } from '../window/lab-window'
+import { idOf, RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+test.use({ seed: { ...RING_8, replicas: 3 }, messageMs: 200 })
+
+const closeUpOf = ({ page }: LabWindow) => page.getByTestId('live-close-up')
+const labelsOf = ({ page }: LabWindow) => page.locator('.ring-labels')
+
+async function addAt(win: LabWindow, text: string) {
+  await win.chooseFromMenu('More ways to add nodes', 'At a chosen id…')
+  await win.page.getByRole('dialog').getByLabel('Id', { exact: true }).fill(text)
+  await win.page.keyboard.press('Enter')
+}
+
+/** Pauses the ring as soon as the close-up is there. */
+async function pauseInNarration(win: LabWindow) {
+  await expect(closeUpOf(win)).toBeVisible()
+  await win.button('Pause the ring').click()
+}
+
+test(
+  'a key that was put stays marked, leads the close-up of a crash, and goes with the request bar',
+  { tag: '@ci' },
+  async ({ win, lab, page }) => {
+    await win.request('Put', 'watermelon', { value: 'green' })
+    await expect.poll(async () => (await lab.call('key.history', { key: 'watermelon' })).row?.holders.length).toBe(3)
+    const { owner } = (await lab.call('key.history', { key: 'watermelon' })).row!
+    await win.select(owner)
+    await win.inspector.getByRole('button', { name: /^Crash/ }).click()
+    await pauseInNarration(win)
+    await expect(closeUpOf(win)).toContainText('watermelon')
+    await expect(labelsOf(win)).toContainText('watermelon')
+    expect(await page.locator('.legend-list li').count()).toBeLessThanOrEqual(7)
+
+    await page.getByTestId('ring').hover({ position: { x: 400, y: 300 } })
+    const label = page.locator(`[data-label="${owner}"]`)
+    const before = await label.boundingBox()
+    await page.mouse.wheel(0, -100)
+    await expect.poll(async () => (await label.count()) > 0 && (await label.boundingBox())?.x === before?.x).toBe(false)
+    await expect(closeUpOf(win)).toContainText('watermelon')
+
+    await page.getByRole('textbox', { name: 'Key', exact: true }).fill('')
+    await expect(labelsOf(win)).not.toContainText('watermelon')
+  }
+)
+
+test.describe('in real time', () => {
+  test.use({ messageMs: null })
+
+  test('a node at the name of a key, or at the label of its id, takes that key', async ({ win, lab }) => {
+    const rowOf = async (key: string) => (await lab.call('key.history', { key })).row!
+    const [first, second] = [await rowOf('user:0003'), await rowOf('user:0004')]
+    await addAt(win, 'user:0003')
+    await win.expectIdeal(9)
+    await addAt(win, second.id.slice(0, 4))
+    await win.expectIdeal(10)
+    expect([(await rowOf('user:0003')).owner, (await rowOf('user:0004')).owner]).toEqual([first.id, second.id])
+  })
+})
+
+test.describe('on an empty lab', () => {
+  test.use({ seed: { ...RING_8, ids: [], replicas: 3 } })
+
+  test('Add node builds a ring from nothing', { tag: '@ci' }, async ({ win }) => {
+    await win.button('Add node').click()
+    await win.expectIdeal(1)
+    await win.button('Add node').click()
+    await expect(closeUpOf(win)).toBeVisible()
+    await win.expectIdeal(2)
+  })
+})
+
+for (const [screen, width, height] of [
+  ['a projector', 1024, 768],
+  ['a phone', 390, 844]
+] as const)
+  test(`on ${screen}, the inspector makes room for a narration until a node is selected again`, async ({
+    win,
+    page
+  }) => {
+    await page.setViewportSize({ width, height })
+    if (screen === 'a projector') await page.keyboard.press('Shift+P')
+    await win.select(idOf('47d0'))
+    await win.inspector.getByRole('button', { name: /^Crash/ }).click()
+    await expect(closeUpOf(win)).toBeVisible()
+    await expect(win.inspector).toBeHidden()
+    await page.locator(`[data-close-up="${idOf('5e91')}"]`).click()
+    await expect(win.inspector).toBeVisible()
+  })
