@@ -6,8 +6,9 @@ import { MAX_BITS } from '../limits'
 import type { KeyRow } from '../api/responses'
 import type { CommandName, Reply, Request, Responses } from '../api/contract'
 import type { Id } from '../ids'
-import { type Lesson, type LessonAct, type LessonNode, wholeId } from './lesson'
+import { type Lesson, type LessonAct, type LessonFrame, type LessonNode, wholeId } from './lesson'
 import { type Goal, GOALS, isLive } from './lesson-wait'
+import { keysNamedIn, watchedAct } from './lesson-watch'
 import { type Order, partsOf, placed } from '../services'
 import { roundsOf, type SearchView } from '../services/kademlia'
 import { isRingBehind, type LabState, type LookupView, type NodeView } from '../model'
@@ -21,6 +22,8 @@ export interface LessonIo {
   sleep(ms: number): Promise<void>
   /** Opens a view at once, so that it shows the acts that follow. */
   openView?(view: Extract<LessonAct, { do: 'view' }>['view']): void
+  /** The time of a message at which the user watches an action; null or absent for real time. */
+  messageMs?(): number | null
 }
 
 /** What the acts of a frame did to the ring. */
@@ -167,8 +170,22 @@ export const newCourse = (): Course => ({
   flight: null
 })
 
-/** Runs the acts in order, updates `course`, and measures what changed. Throws LessonError. */
-export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: Course): Promise<Measured> {
+/** A step of a lesson. */
+interface Step {
+  lesson: Lesson
+  frame: LessonFrame
+}
+
+/**
+ * Runs the acts in order, updates `course`, and measures what changed. Throws LessonError.
+ * With `step`, the acts are those of that step, which plays in slow motion if its subject is one change to the ring.
+ */
+export async function runActs(
+  io: LessonIo,
+  acts: readonly LessonAct[],
+  course: Course,
+  step?: Step
+): Promise<Measured> {
   // The lesson does not wait for slow motion that the student began.
   if (acts.length > 0 && course.flight === null && (await call(io, 'lab.state', {})).clock.slow !== undefined)
     await call(io, 'clock.set', { paused: course.isPaused })
@@ -177,9 +194,14 @@ export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: 
   let show: Measured['show'] = null
   let accepted: number | null = null
   let search: SearchView | null = null
+  const watched =
+    step === undefined || course.isPaused || course.flight !== null ? undefined : watchedAct(step.lesson, acts)
+  let isWatching = false
   for (const one of acts) {
     if (one.do === 'view') io.openView?.(one.view)
     if (one.do === 'walkthrough' || one.do === 'view') continue
+    if (isWatching && one.do !== 'wait') await waitForNarration(io)
+    if (one === watched && step !== undefined) isWatching = await slowDown(io, step.frame, before)
     const done = await doAct(io, one, course)
     lookup = done.lookup ?? lookup
     show = done.show ?? show
@@ -187,10 +209,28 @@ export async function runActs(io: LessonIo, acts: readonly LessonAct[], course: 
     search = done.search ?? search
     course.lookup = lookup ?? course.lookup
   }
+  // A step without a wait measures the ring before its repair, as it does in real time.
   const after = await census(io)
+  if (isWatching) await waitForNarration(io)
   const measured = measure(before, after, { lookup, show, accepted, search, newest: course.newest })
   course.gone = measured.nodes['gone'] ?? course.gone
   return measured
+}
+
+/** Marks the keys that the question names, and begins slow motion. Returns false if the step runs in real time. */
+async function slowDown(io: LessonIo, frame: LessonFrame, { rows }: Census): Promise<boolean> {
+  const keys = keysNamedIn(
+    frame,
+    rows.map(({ key }) => key)
+  )
+  if (keys.length > 0) await call(io, 'key.follow', { keys })
+  const messageMs = io.messageMs?.() ?? null
+  return messageMs !== null && (await io.call('clock.slow', { messageMs, automatic: true, paced: true })).ok
+}
+
+/** Automatic slow motion ends with its narration, or when the user skips that. */
+async function waitForNarration(io: LessonIo): Promise<void> {
+  while ((await call(io, 'lab.state', {})).clock.slow?.automatic === true) await io.sleep(POLL_MS)
 }
 
 interface Done {

@@ -3,6 +3,8 @@ import { afterEach, describe, expect, it } from 'vitest'
 import type { Lesson, LessonFrame, Question } from '../../../shared/formats/lesson'
 import { filledIn, type Guess, judge } from '../../../shared/formats/lesson-answers'
 import { type LessonIo, type Measured, newCourse, runActs, startLessonRing } from '../../../shared/formats/lesson-run'
+import { keysNamedIn, watchedAct } from '../../../shared/formats/lesson-watch'
+import type { Narration } from '../../../shared/api/narration'
 import { termsIn } from '../../../shared/glossary'
 import { nodeLabel } from '../../../shared/ids'
 import type { LookupView } from '../../../shared/model'
@@ -54,16 +56,29 @@ function highlighted({ show, lookup }: Measured, ring: Moment): string[] {
   return [...selected, ...route.map(nodeLabel)]
 }
 
+/** A learner who watches in slow motion, and the last narration of each step by its title. */
+interface Watching {
+  messageMs: number
+  narrations: Map<string, Narration>
+}
+
 /** Plays a lesson and checks each step. Resolves to the number of steps. */
-async function play(lesson: Lesson, seed: number): Promise<number> {
+async function play(lesson: Lesson, seed: number, watching?: Watching): Promise<number> {
   // Like a new user's lab. A lesson brings its own ring settings.
   const over = new VirtualLab({ seed, settings: { replicas: 3 } })
   lab = over
-  const io: LessonIo = { call: (command, request) => send(over, command, request), sleep: (ms) => over.time.pass(ms) }
+  const io: LessonIo = {
+    call: (command, request) => send(over, command, request),
+    sleep: (ms) => over.time.pass(ms),
+    messageMs: () => watching?.messageMs ?? null
+  }
   const lookups: LookupView[] = []
+  let current = ''
   over.subscribe((update) => {
-    if (update.kind === 'batch')
-      for (const event of update.events) if (event.type === 'lookup') lookups.push(event.lookup)
+    if (update.kind !== 'batch') return
+    for (const event of update.events) if (event.type === 'lookup') lookups.push(event.lookup)
+    const narration = update.clock?.slow?.narration
+    if (narration != null) watching?.narrations.set(current, narration)
   })
   const moment = async () => new Moment(over.model.state(), (await ok(over, 'key.list', { limit: 1000 })).rows)
   const read = () => over.time.pass(seed % 2 === 0 ? READING_MS : 0)
@@ -72,11 +87,12 @@ async function play(lesson: Lesson, seed: number): Promise<number> {
   for (const [i, frame] of lesson.frames.entries()) {
     const { title, ask } = frame
     over.model.flush()
+    current = title
     lookups.length = 0
     const prepared = await runActs(io, frame.before, course)
     await read()
     const was = await moment()
-    const measured = await runActs(io, frame.act, course)
+    const measured = await runActs(io, frame.act, course, { lesson, frame })
     const step = { was, is: await moment(), lookups: [...lookups] }
     const { answer, phrases = [], holds = {} } = CLAIMS[lesson.id]?.steps[i]?.(step) ?? {}
     const truth = ask === undefined ? undefined : (await judge(io, ask, anyGuess(ask), measured)).truth
@@ -122,6 +138,24 @@ describe.each(shippedLessons())('the lesson $id', (lesson) => {
     for (const question of lesson.check) expect.soft(unknown(question), question.ask).toEqual([])
   })
 })
+
+/** A step that pauses the protocol clock shows an unrepaired ring, so nothing moves. */
+const watchedSteps = (lesson: Lesson) =>
+  lesson.frames.filter(({ before, act }) => watchedAct(lesson, act) && !before.some((one) => one.do === 'pause'))
+
+it.each(shippedLessons().filter((lesson) => watchedSteps(lesson).length > 0))(
+  'the lesson $id has the same answers in slow motion, and narrates the keys of its questions',
+  async (lesson) => {
+    const narrations = new Map<string, Narration>()
+    await play(lesson, 1, { messageMs: 1000, narrations })
+    expect([...narrations.keys()]).toEqual(watchedSteps(lesson).map(({ title }) => title))
+    for (const frame of watchedSteps(lesson).filter(({ ask }) => ask?.kind === 'keys')) {
+      const { sample, followed, staying = [] } = narrations.get(frame.title)!.keys!
+      const shown = [...sample.slice(0, followed), ...staying.map(({ name }) => name)]
+      expect(shown.sort(), frame.title).toEqual(keysNamedIn(frame, []).sort())
+    }
+  }
+)
 
 it.each(['clocks', 'kademlia', 'raft'])('every step of the lesson %s opens its view', (id) => {
   const frames = shippedLessons().find((lesson) => lesson.id === id)?.frames ?? []
