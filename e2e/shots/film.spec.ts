@@ -1,17 +1,16 @@
-/** The README's film and the pictures of slow motion: a node joins a real lab and takes over user:0001, and then crashes. */
+/** The README's film and the pictures of slow motion: a key is put, taken over by a new node, and survives its crash. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CDPSession, Page } from '@playwright/test'
 import sharp from 'sharp'
 import { MAX_MESSAGE_MS } from '../../src/shared/limits'
 import type { LabWindow } from '../window/lab-window'
-import { idOf, RING_16 } from '../window/ring'
+import { RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'
 
 const SIZE = { width: 1280, height: 800 }
 const SHOWN = { width: 1120, height: 700 }
 const FRAME_MS = 125
-/** This node takes over user:0001. */
-const NEW_NODE = idOf('1a00')
+const KEY = 'watermelon'
 
 test.use({ seed: { ...RING_16, replicas: 3 }, messageMs: 800, colorScheme: 'dark', viewport: SIZE })
 test.describe.configure({ timeout: 600_000 })
@@ -57,16 +56,25 @@ async function picture({ page }: LabWindow, beat: string, name: string): Promise
   expect(await closeUp.getAttribute('data-beat')).toBe(beat)
 }
 
+/** Sends a request, and waits until its route has been drawn. */
+async function request(win: LabWindow, operation: 'Put' | 'Get'): Promise<void> {
+  const step = win.page.locator('[data-route-step]')
+  await win.request(operation, KEY, { value: 'green' })
+  await win.page.mouse.move(0, 0)
+  await expect(step.first()).toBeAttached()
+  await expect(step).toHaveCount(0)
+}
+
 async function join(win: LabWindow): Promise<void> {
   await win.chooseFromMenu('More ways to add nodes', 'At a chosen id…')
-  await win.page.getByRole('dialog').getByLabel('Id', { exact: true }).fill(NEW_NODE)
+  await win.page.getByRole('dialog').getByLabel('Id', { exact: true }).fill(KEY)
   await win.page.keyboard.press('Enter')
   await win.page.mouse.move(0, 0)
   await expect(win.slowMotion).toBeAttached()
 }
 
-async function crash(win: LabWindow): Promise<void> {
-  await win.select(NEW_NODE)
+async function crash(win: LabWindow, owner: string): Promise<void> {
+  await win.select(owner)
   await win.inspector.getByRole('button', { name: /^Crash/ }).click()
   await win.inspector.getByRole('button', { name: /^Close/ }).click()
   await win.page.mouse.move(0, 0)
@@ -88,18 +96,24 @@ function paced(frames: readonly Frame[]): { png: Buffer; ms: number }[] {
   return shown
 }
 
-test('records the animation of a join and a crash for the docs', { tag: '@served' }, async ({ win }) => {
+test('records the animation of a put, a join, a crash and a get', { tag: '@served' }, async ({ win, lab }) => {
   const { page } = win
   await page.mouse.move(0, 0)
   const film = await Film.begin(page)
   // Unlike a test, a film depends on wall-clock timing.
   await sleep(1200)
-  await join(win)
+  await request(win, 'Put')
+  await win.inspector.getByRole('button', { name: /^Close/ }).click()
+  await win.button('Add node').click()
+  await page.mouse.move(0, 0)
+  await expect(win.slowMotion).toBeAttached()
   await expect(win.slowMotion).toHaveCount(0)
   await sleep(1500)
-  await crash(win)
+  await crash(win, (await lab.call('key.history', { key: KEY })).row!.owner)
   await expect(win.slowMotion).toHaveCount(0)
-  await expect(win.health).toHaveText('16 nodes · ring ideal · 200 keys, 3 copies each')
+  await expect(win.health).toHaveText('16 nodes · ring ideal · 201 keys, 3 copies each')
+  await sleep(1500)
+  await request(win, 'Get')
   await sleep(2500)
   const shown = paced(await film.stop())
   expect(shown.length).toBeGreaterThan(15)
@@ -114,13 +128,15 @@ test('records the animation of a join and a crash for the docs', { tag: '@served
 test.describe('at the slowest speed', () => {
   test.use({ messageMs: MAX_MESSAGE_MS, colorScheme: 'light', viewport: { width: 1280, height: 860 } })
 
-  test('takes the pictures of a join and a crash for the page on slow motion', async ({ win }) => {
+  test('takes the pictures of a join and a crash for the page on slow motion', async ({ win, lab }) => {
+    await request(win, 'Put')
+    await win.inspector.getByRole('button', { name: /^Close/ }).click()
     await join(win)
     await picture(win, 'copying', 'slow-join-copy')
     await picture(win, 'owner', 'slow-join-owner')
     await win.page.keyboard.press('Escape')
-    await expect(win.health).toHaveText('17 nodes · ring ideal · 200 keys, 3 copies each')
-    await crash(win)
+    await expect(win.health).toHaveText('17 nodes · ring ideal · 201 keys, 3 copies each')
+    await crash(win, (await lab.call('key.history', { key: KEY })).row!.owner)
     await picture(win, 'refused', 'slow-crash-refused')
     await picture(win, 'owner', 'slow-crash-owner')
   })
