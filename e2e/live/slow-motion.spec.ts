@@ -76,7 +76,8 @@ test.describe('at the default speed', () => {
 
   test('messages move on every frame', async ({ win }) => {
     await win.button('Add node').click()
-    await expect(closeUpOf(win)).toBeVisible()
+    // The clock stands still during the first caption.
+    await expect(closeUpOf(win)).toHaveAttribute('data-beat', 'call')
     const { frames, moves } = await win.page.evaluate(async () => {
       let [frames, moves, last] = [0, 0, '']
       while (frames < 30) {

@@ -211,8 +211,10 @@ function newOwner(narration: Narration): Caption {
 function waiverWords(narration: Narration, waived: readonly Id[]): string {
   const isDeclared = waived.some((id) => columnOf(narration, id)?.state === 'hung')
   const [are, they] = waived.length > 1 ? ['are', 'they'] : ['is', 'it']
-  const proof = `${nodesListed(waived)} ${are} ${isDeclared ? 'declared gone' : 'proven dead'}, so ${they} cannot choose another owner.`
-  return narration.isLossy && keyCount(narration) > 0 ? `${proof} The risk is a write that only ${they} had.` : proof
+  const proof = `${nodesListed(waived)} ${are} ${isDeclared ? 'declared gone' : 'proven dead'}`
+  return narration.isLossy && keyCount(narration) > 0
+    ? `${proof}. The risk is a write that only ${they} had.`
+    : `${proof}, so ${they} cannot choose another owner.`
 }
 
 function stayingWords({ keys }: Narration): string {

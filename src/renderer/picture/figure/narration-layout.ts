@@ -64,7 +64,7 @@ export function narrationLayout({ columns }: CloseUp, { centre, halfWidth, halfH
   const sized = (least: number, most: number): number => least + Math.max(0, Math.min(1, share)) * (most - least)
   const [r, font, chipPitch, lanePitch] = [sized(16, 24), sized(10, 12), sized(18, 25), sized(19, 24)]
   // Longer arrows rise only a little more, so that they clear the lanes.
-  const apex = (span: number): number => r + sized(9, 12) + (span > 1 ? sized(21, 40) + 4 * (span - 2) : 0)
+  const apex = (span: number): number => r + sized(9, 12) + (span > 1 ? sized(21, 40) + sized(1, 4) * (span - 2) : 0)
   const half = apex(2) + font + 4
   const chips = Math.max(...columns.map((column) => column.chips.length))
   const laneCount = chips === 0 && share > 0 ? 3 : 2

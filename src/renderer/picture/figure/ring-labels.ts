@@ -239,6 +239,7 @@ function requestOf(label: Words): LabelRequest {
   const notes = [label.role, label.note].map((value) => (value === null ? 0 : value.length * letter))
   return {
     id: label.id,
+    mayBeInside: label.id.startsWith(KEY_LABEL) && label.interest > 0 && label.note !== null,
     turn: label.turn,
     width: Math.max(mono(label.name), ...notes),
     height: 14 + (label.role === null ? 0 : 13) + (label.note === null ? 0 : 14),

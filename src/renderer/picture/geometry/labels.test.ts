@@ -108,3 +108,23 @@ test('a selection reuses the pushed positions, and gives the same labels as a fr
   const wider = requests(64, (index) => (index === 7 ? { width: 70 } : {}))
   expect(placeLabels(wider, frame)).toEqual(placeLabels(wider, { ...rest, centre }))
 })
+
+test.each([0.2, 0.25, 0.7])(
+  'a key’s name that is wider than the margin moves inside the ring at %d of a turn',
+  (turn) => {
+    const frame = ringFrame(390, 500, 16)
+    const request = {
+      id: 'key',
+      turn,
+      width: 90,
+      height: 28,
+      interest: 90,
+      leaderStart: frame.radius,
+      mayBeInside: true
+    }
+    const [{ box }] = placeLabels([request], frame) as [ReturnType<typeof placeLabels>[number]]
+    for (const x of [box.x, box.x + box.width])
+      for (const y of [box.y, box.y + box.height])
+        expect(Math.hypot(x - frame.centre.x, y - frame.centre.y)).toBeLessThan(frame.radius - 6)
+  }
+)

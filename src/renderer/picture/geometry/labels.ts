@@ -17,6 +17,8 @@ export interface LabelRequest {
   interest: number
   /** Distance from the centre at which the leader begins. */
   leaderStart: number
+  /** Whether the label moves inside the ring if it is too wide for the margin. */
+  mayBeInside?: boolean
 }
 
 export interface PlacedLabel {
@@ -40,6 +42,8 @@ const MAX_PUSH_TURNS = 30 / 360
 const LINE_HEIGHT = 14
 /** The gap between a label and the edge of the stage. */
 const EDGE_PX = 4
+/** The gap between a label and the ring, which clears a node's dot. */
+const RING_GAP_PX = 12
 
 interface Pushed {
   request: LabelRequest
@@ -80,18 +84,28 @@ function boxAt(request: LabelRequest, turn: number, frame: RingFrame): Box {
   const middle = pointAt(frame.centre, frame.labelLine + reach, turn)
   const isWhole = frame.zoom === 1 && frame.centre.x === frame.middle
   const extra = request.width / 2 - Math.min(15, request.width / 2)
+  const wanted = middle.x - request.width / 2 + Math.sign(dx) * extra * Math.min(1, Math.abs(dx) * 1.6)
+  const x = inside(wanted, request.width, frame.from, frame.to, isWhole)
+  if (
+    request.mayBeInside === true &&
+    isWhole &&
+    Math.abs(x - wanted) > frame.labelLine - frame.radius - RING_GAP_PX / 2
+  )
+    return boxInside(request, frame)
   return {
-    x: inside(
-      middle.x - request.width / 2 + Math.sign(dx) * extra * Math.min(1, Math.abs(dx) * 1.6),
-      request.width,
-      frame.from,
-      frame.to,
-      isWhole
-    ),
+    x,
     y: inside(middle.y - LINE_HEIGHT / 2 - (request.above ?? 0), request.height, 0, frame.height, isWhole),
     width: request.width,
     height: request.height
   }
+}
+
+/** A box just inside the left or right side of the ring. */
+function boxInside({ turn, width, height }: LabelRequest, { centre, radius }: RingFrame): Box {
+  const at = pointAt(centre, radius, turn)
+  const rise = Math.min(radius, Math.abs(at.y - centre.y) + height / 2)
+  const edge = Math.sqrt(radius ** 2 - rise ** 2) - RING_GAP_PX
+  return { x: at.x > centre.x ? centre.x + edge - width : centre.x - edge, y: at.y - height / 2, width, height }
 }
 
 /** Pulls in a label that the stage edge or a panel would clip. If the ring `isWhole` on the stage, none stays outside. */
@@ -218,12 +232,16 @@ function isFree(box: Box, accepted: readonly Pushed[], obstacles: readonly Box[]
 
 function finished({ request, turn, box }: Pushed, frame: RingFrame): PlacedLabel {
   const start = pointAt(frame.centre, request.leaderStart, request.turn)
+  const middle = { x: box.x + box.width / 2, y: box.y + (request.above ?? 0) + LINE_HEIGHT / 2 }
+  const isRight = clockwise(0, turn) < 0.5
+  if (request.mayBeInside === true && Math.hypot(middle.x - frame.centre.x, middle.y - frame.centre.y) < frame.radius)
+    return { id: request.id, turn, box, middle, side: isRight ? 'left' : 'right', leader: [start, start, start] }
   return {
     id: request.id,
     turn,
     box,
-    middle: { x: box.x + box.width / 2, y: box.y + (request.above ?? 0) + LINE_HEIGHT / 2 },
-    side: clockwise(0, turn) < 0.5 ? 'right' : 'left',
+    middle,
+    side: isRight ? 'right' : 'left',
     leader: [start, pointAt(frame.centre, frame.bend, request.turn), pointAt(frame.centre, frame.leaderEnd, turn)]
   }
 }
