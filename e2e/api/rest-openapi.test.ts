@@ -165,6 +165,7 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('task.cancel', { task: task.task })
   await run('key.import', { format: 'json', text: '{"c":"d"}' })
   await run('key.stake', { format: 'json', text: '{"c":"d"}' })
+  await run('key.follow', { keys: ['a'] })
   await run('fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 1 }] })
   for (const command of ['fault.list', 'fault.measured', 'held.list', 'fault.clear', 'break.clear'] as const)
     await run(command, {})
@@ -304,6 +305,7 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'key.generate': { count: 1 },
   'key.import': { format: 'json', text: '' },
   'key.stake': { format: 'json', text: '' },
+  'key.follow': { keys: [] },
   'task.cancel': { task: 'x' },
   'fault.set': { faults: [{ kind: 'cut', from: null, to: null }] },
   'fault.preset': { preset: 'slow', nodes: ['x'] },

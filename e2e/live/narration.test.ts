@@ -45,7 +45,7 @@ test('a leave labels only the calls of its narration, and is never said to copy 
   const shown = await watch()
   void send(lab, 'node.leave', { node: idOf('8f22') })
   await untilRealTime()
-  expect([...shown.labels]).toEqual([expect.stringMatching(/^push \d+ keys$/), 'leaving', 'notify'])
+  expect([...shown.labels]).toEqual([expect.stringMatching(/^push \d+ keys$/), 'vote', 'leaving', 'notify'])
   expect(shown.headlines).not.toContain('the write')
 })
 
