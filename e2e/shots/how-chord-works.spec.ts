@@ -80,7 +80,7 @@ test('takes the pictures for “How Chord works”', async ({ win, page, lab }) 
   await win.click('20')
   await page.keyboard.press('x')
   await win.replay('N32 crashed')
-  await saveSteps(win, { crash: 'N26 drops N32 and makes N38 its successor', takeover: 'N38 takes over (26, 32]' })
+  await saveSteps(win, { crash: 'N26 drops N32 and makes N38 its successor', takeover: 'N38 now owns the key' })
 
   await win.request('Put', 'leek', { value: 'green' })
   await win.replay('leek')
