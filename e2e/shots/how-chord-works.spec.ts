@@ -84,7 +84,7 @@ test('takes the pictures for “How Chord works”', async ({ win, page, lab }) 
 
   await win.request('Put', 'leek', { value: 'green' })
   await win.replay('leek')
-  await saveSteps(win, { write: 'N38 stores the value, and copies it to N42 and N48' })
+  await saveSteps(win, { write: 'N38 stores leek, and copies it to N42 and N48' })
 
   // The page ends with this exercise.
   await win.click('26')
