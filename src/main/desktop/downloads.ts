@@ -1,6 +1,6 @@
 /** Saves what the windows export, and tells them the result. */
 import { mkdtempSync } from 'node:fs'
-import { readFile, rm } from 'node:fs/promises'
+import { readFile, rm, rmdir } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { BrowserWindow, type DownloadItem, type Session, type WebContents, app } from 'electron'
 import { DOWNLOAD_EVENT, type DownloadResult } from '../../shared/api/downloads'
@@ -61,6 +61,8 @@ async function contentOf(item: DownloadItem): Promise<Buffer> {
     return await readFile(file)
   } finally {
     // A virus scanner may still hold the file.
-    await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined)
+    await rm(file, { force: true })
+      .then(() => rmdir(folder))
+      .catch(() => undefined)
   }
 }
