@@ -22,9 +22,9 @@ test('a key is put, read and deleted from a chosen node', { tag: '@first' }, asy
   await expect(win.outcome).toContainText('colour was not found.')
   await expect(win.health).toContainText('60 keys')
 
-  // These two read the lab's index, and send nothing to the ring.
-  const reads = ['key.list', 'key.history']
-  const sent = calls.filter(({ command }) => command.startsWith('key.') && !reads.includes(command))
+  // The lab answers these by itself, and sends nothing to the ring.
+  const local = ['key.list', 'key.history', 'key.follow']
+  const sent = calls.filter(({ command }) => command.startsWith('key.') && !local.includes(command))
   expect(sent.map(({ command }) => command)).toEqual(['key.put', 'key.get', 'key.delete', 'key.get'])
   for (const { request, reply } of sent) {
     expect(request).toMatchObject({ from, key: 'colour' })

@@ -51,7 +51,9 @@ test(
           `${me} takes ${after} as its successor, and ${before} as its predecessor.`,
           `${me} notifies ${after}, and ${after} accepts it as its predecessor.`,
           `${before} asks ${me} for its successor list, and makes it its successor.`,
-          added.keys === 0 ? `${after} has no keys` : `${after} copies ${added.keys} key`,
+          added.keys === 0
+            ? `${after} has no keys`
+            : `${after} copies the ${added.keys === 1 ? 'key' : `${added.keys} keys`}`,
           `4 pointers changed, at ${me}, ${after} and ${before}`
         ].map((text) => expect.stringContaining(text))
       )

@@ -7,7 +7,10 @@ export const EXPECTED: Record<string, [level: number, says: RegExp]> = {
   'owner-interval-wrong-end': [2, /named its successor, although \w+ is not in .* only lookups of a node's own id/],
   'ids-parsed-as-decimal': [1, /ValueError: invalid literal for int\(\) with base 10/],
 
-  'first-node-has-no-successor': [1, /It is the first node and has no contact, but has not created the ring/],
+  'first-node-has-no-successor': [
+    1,
+    /^`start` never sets .* is the first node and has no contact, but has not created the ring/
+  ],
   'joins-on-every-tick': [2, /^On a tick, node \w+ replaced its successor/],
   'join-result-dropped': [2, /it got \{"owner":"\w+"\} but did not join/],
   'never-notifies': [2, /sends it only `neighbors`, and none of that changes its predecessor/],

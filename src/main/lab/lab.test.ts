@@ -2,7 +2,7 @@ import { steadyDelay } from '../../shared/api/fault'
 import { afterEach, expect, test, vi } from 'vitest'
 import type { Lab } from './lab'
 import type { NodeView } from '../../shared/model'
-import { inlineLab, keysSettled, Listener, nodeOf, ok, settled } from './test/testing'
+import { inlineLab, keysSettled, Listener, nodeOf, ok, settled, waitFor } from './test/testing'
 
 // A busy computer may be slow; nothing here depends on timing.
 let lab: Lab
@@ -143,6 +143,7 @@ test('the health summary lists an acknowledged loss last, and a new loss first',
   const cause = events.find((event) => event.type === 'keys-lost')!
   expect(reported).toMatchObject({ level: 'lost', nodes: [victims[0]!.id], cause: cause.seq })
   expect(await ok(lab, 'losses.acknowledge', {})).toEqual({ lostKeys: first.keysLost })
+  await waitFor(lab, () => expect(lab.model.state().health.ownerless).toBeUndefined())
   const left = 60 - first.keysLost
   expect(lab.model.health).toMatchObject({
     level: 'ideal',

@@ -159,7 +159,10 @@ export class Truth {
       [/holders try to vote|That is no majority|no majority can|No side has/, () => !hasMajority(members)],
       [/holders, only .* can vote/, () => number === members.length && sameSet(named, members.filter(this.#isLive))],
       [/may still be alive/, () => named.every(this.#is('hung'))],
-      [/once .* proven dead|proven dead, so/, () => named.every((id) => !this.#isLive(id) && !this.#is('hung')(id))],
+      [
+        /once .* proven dead|proven dead(, so|\.$)/,
+        () => named.every((id) => !this.#isLive(id) && !this.#is('hung')(id))
+      ],
       [
         /without a majority\.$/,
         () =>
