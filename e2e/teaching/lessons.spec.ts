@@ -194,7 +194,7 @@ test(
     await onward.click()
     await lesson.getByLabel('Number of keys').fill('0')
     await win.button('Let 7000 leave').click()
-    await next.click()
+    await win.button('Continue').click()
     await lesson.getByLabel('Stabilization: each asks').check()
     await lesson.getByLabel('No: a node answers').check()
     await win.button('Check').click()
