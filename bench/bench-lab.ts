@@ -1,8 +1,8 @@
 /** A lab for benchmarks, set up as in the app: the nodes in a host thread, the recorder in this thread. */
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { clockwiseFrom, type Id, SPACE_160 } from '../src/shared/ids'
-import { type FingerSpan, LIVE_STATES, type NodeView } from '../src/shared/model'
+import { clockwiseFrom, type Id, SPACE_160 } from '../src/shared/ring/ids'
+import { type FingerSpan, LIVE_STATES, type NodeView } from '../src/shared/model/types'
 import { foldFingers, sameFingers } from '../src/main/chord/routing/fingers'
 import { sameList } from '../src/main/chord/ring/steps'
 import { Lab } from '../src/main/lab/lab'

@@ -1,6 +1,6 @@
 /** The responsiveness of a large ring that has been at rest, when its nodes' rounds run in common phases. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DEFAULT_SAMPLE_KEYS } from '../src/shared/limits'
+import { DEFAULT_SAMPLE_KEYS } from '../src/shared/ring/limits'
 import { quantile, type Report } from './figures'
 import { ServedLab } from './served-lab'
 

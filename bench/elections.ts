@@ -1,7 +1,7 @@
 /** How long a Raft group has no leader after its leader crashes. */
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { NodeRef, NodeView } from '../src/shared/model'
+import type { NodeRef, NodeView } from '../src/shared/model/types'
 import { benchLab, type BenchLab, untilRight } from './bench-lab'
 import { median, quantile, type Report } from './figures'
 

@@ -2,7 +2,7 @@
  * The cost of the fault table, which every call passes: when it is empty, and when its faults affect only other nodes.
  */
 import { performance } from 'node:perf_hooks'
-import type { NodeRef } from '../src/shared/model'
+import type { NodeRef } from '../src/shared/model/types'
 import type { Transport } from '../src/main/chord/ports'
 import { faultyTransport } from '../src/main/faults/faulty-transport'
 import { FaultTable } from '../src/main/faults/table'

@@ -1,6 +1,6 @@
 /** The program with its default settings: the time to launch it, to grow its ring, and the cost of that ring at rest. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../src/shared/limits'
+import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../src/shared/ring/limits'
 import { median, type Report } from './figures'
 import { processorMs, processorShare, residentMb } from './processor'
 import { ServedLab } from './served-lab'

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { cpus, release, totalmem, type } from 'node:os'
 import { join, resolve } from 'node:path'
-import { DEFAULT_REPLICAS, MAX_NODES } from '../src/shared/limits'
+import { DEFAULT_REPLICAS, MAX_NODES } from '../src/shared/ring/limits'
 import { OptionError, parseOptions } from '../src/main/startup/options'
 import { replicasRestored, joinWithKeys } from './replicas'
 import { elections } from './elections'

@@ -1,6 +1,6 @@
 /** Raw round trips between two servers in one process, without a protocol: the baseline for lookups. */
-import { SPACE_160 } from '../src/shared/ids'
-import type { NodeRef } from '../src/shared/model'
+import { SPACE_160 } from '../src/shared/ring/ids'
+import type { NodeRef } from '../src/shared/model/types'
 import type { Method, ResponseOf } from '../src/main/chord/messages'
 import type { Handler } from '../src/main/chord/ports'
 import { formatVersion } from '../src/main/chord/records/records'

@@ -3,9 +3,9 @@
  * A few seconds of a real run are repeated to fill the time, which makes no difference to a recording.
  */
 import { join } from 'node:path'
-import type { LabState } from '../src/shared/model'
+import type { LabState } from '../src/shared/model/types'
 import type { RpcColumns } from '../src/shared/recording/rpc-columns'
-import type { Batch } from '../src/shared/api/stream'
+import type { Batch } from '../src/shared/model/schemas/stream'
 import { RunWriter, runName } from '../src/main/recorder/run-writer'
 import { Recording } from '../src/main/recorder/recording'
 import { median, quantile, type Report } from './figures'

@@ -1,5 +1,5 @@
 /** The cost for two replicas of finding the records in which they differ. */
-import { SPACE_160 } from '../src/shared/ids'
+import { SPACE_160 } from '../src/shared/ring/ids'
 import type { StoredRecord } from '../src/main/chord/messages'
 import { differingIds } from '../src/main/chord/records/tree-compare'
 import { MemoryStore } from '../src/main/store/memory-store'

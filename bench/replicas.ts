@@ -1,6 +1,6 @@
 /** Three replicas per record: the time to restore them after a crash, and the cost of a join. */
 import { performance } from 'node:perf_hooks'
-import type { ReplicaCountsView } from '../src/shared/model'
+import type { ReplicaCountsView } from '../src/shared/model/types'
 import type { BenchLab } from './bench-lab'
 import { untilRight } from './bench-lab'
 import { median, type Report } from './figures'

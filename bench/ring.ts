@@ -1,7 +1,7 @@
 /** Convergence, repair, hops and lookup latency. */
 import { performance } from 'node:perf_hooks'
-import { DEFAULT_REPLICAS } from '../src/shared/limits'
-import type { LookupView } from '../src/shared/model'
+import { DEFAULT_REPLICAS } from '../src/shared/ring/limits'
+import type { LookupView } from '../src/shared/model/types'
 import { benchLab, type BenchLab, untilRight } from './bench-lab'
 import { median, quantile, type Report } from './figures'
 import { benchLinks } from './links'

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TestViewer } from '../src/main/gateway/share/test/test-viewer'
 import { VIEWER_COMMANDS, WALKTHROUGH_COMMAND } from '../src/shared/api/viewer'
-import { DEFAULT_REPLICAS, MAX_BULK_KEYS } from '../src/shared/limits'
+import { DEFAULT_REPLICAS, MAX_BULK_KEYS } from '../src/shared/ring/limits'
 import { subjectsIn } from '../src/shared/walkthrough/subjects'
 import { median, quantile, type Report } from './figures'
 import { processorMs } from './processor'

@@ -7,9 +7,9 @@ import { TARGET_OPTIONS } from '../src/main/cli/target/open'
 import { API_OPTIONS } from '../src/main/startup/api-options'
 import { SERVE_OPTIONS, WINDOW_OPTIONS } from '../src/main/startup/lab-options'
 import type { CommandGroup, CommandSpec, Options } from '../src/main/startup/options'
-import { LOAD_FIGURES } from '../src/shared/api/load'
+import { LOAD_FIGURES } from '../src/shared/model/load'
 import { DEFAULT_SAVED_SETTINGS } from '../src/shared/api/settings'
-import * as limits from '../src/shared/limits'
+import * as limits from '../src/shared/ring/limits'
 
 const read = (path: string): string => readFileSync(path, 'utf8')
 const quoted = (text: string): string[] => [...text.matchAll(/`([^`]+)`/g)].map(([, word = '']) => word)

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { nodeGauges } from '../../src/main/gateway/metrics/gauges'
 import { Metrics } from '../../src/main/gateway/metrics/metrics'
-import type { LabEvent } from '../../src/shared/events'
-import type { NodeView } from '../../src/shared/model'
+import type { LabEvent } from '../../src/shared/model/events'
+import type { NodeView } from '../../src/shared/model/types'
 import { missingPrometheus, promtool } from './prometheus'
 
 const ALERTS = fileURLToPath(new URL('../../resources/metrics/alerts.yml', import.meta.url))

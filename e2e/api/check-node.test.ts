@@ -11,7 +11,7 @@ import {
 import { type CliRing, cliRing } from '../../src/main/cli/test/test-ring'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { hashId } from '../../src/main/rpc/wire/hash'
-import { addToId, SPACE_160 } from '../../src/shared/ids'
+import { addToId, SPACE_160 } from '../../src/shared/ring/ids'
 import { ran } from '../../src/main/cli/test/testing'
 
 const WAIT = { timeout: 60_000, interval: 50 }

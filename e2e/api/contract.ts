@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest'
 import { FakeLab } from '../../src/main/api/test/fake-lab'
 import type { CommandName, ConnectionStatus, LabConnection } from '../../src/shared/api/contract'
 import { MAX_UPDATES_AHEAD } from '../../src/shared/api/connection'
-import type { Update } from '../../src/shared/api/stream'
+import type { Update } from '../../src/shared/model/schemas/stream'
 
 /** An open connection to `lab`, as each transport's test file builds it. */
 export interface OpenConnection {

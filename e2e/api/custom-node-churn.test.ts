@@ -10,7 +10,7 @@ import {
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingClient } from '../../src/main/rpc/client/client'
-import { addToId, distance, inArc, SPACE_160 } from '../../src/shared/ids'
+import { addToId, distance, inArc, SPACE_160 } from '../../src/shared/ring/ids'
 
 /** The number of random runs, set by `npm run nightly`. */
 const CHURNS = Number(process.env['TORUS_LAB_CHURNS'] ?? 0)

@@ -9,7 +9,7 @@ import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
 import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingClient } from '../../src/main/rpc/client/client'
-import { inArc, SPACE_160 } from '../../src/shared/ids'
+import { inArc, SPACE_160 } from '../../src/shared/ring/ids'
 
 const ROOT = resolve(import.meta.dirname, '../..')
 const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/own-node')

@@ -6,10 +6,10 @@ import { applyUpdate, EMPTY_LAB, type LabView } from '../../src/renderer/state/m
 import { originFor } from '../../src/renderer/state/model/origin'
 import { idOfKey } from '../../src/renderer/state/model/route'
 import { liveStep, routeSteps } from '../../src/renderer/state/stage/route-steps'
-import { hopCount, isShortcut } from '../../src/shared/hops'
-import { nodeLabel } from '../../src/shared/ids'
-import type { LabSettings, LookupView } from '../../src/shared/model'
-import type { RequestProgress, Route } from '../../src/shared/request-path'
+import { hopCount, isShortcut } from '../../src/shared/model/hops'
+import { nodeLabel } from '../../src/shared/ring/ids'
+import type { LabSettings, LookupView } from '../../src/shared/model/types'
+import type { RequestProgress, Route } from '../../src/shared/model/schemas/request-path'
 
 const VALUE = { encoding: 'utf8', data: 'green' } as const
 

@@ -6,8 +6,8 @@ import { nodeRest } from '../../src/main/gateway/rest/node-rest'
 import type { Rest } from '../../src/main/gateway/rest/rest'
 import { hashId } from '../../src/main/rpc/wire/hash'
 import { RingServer } from '../../src/main/rpc/server/server'
-import { SPACE_160 } from '../../src/shared/ids'
-import type { NodeRef } from '../../src/shared/model'
+import { SPACE_160 } from '../../src/shared/ring/ids'
+import type { NodeRef } from '../../src/shared/model/types'
 import { httpRequest, BEARER, NO_SETTINGS } from './rest-harness'
 
 interface Alone {

@@ -5,7 +5,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { ok, settled } from '../../src/main/lab/test/testing'
 import type { Span } from '../../src/main/recorder/exports/otlp-types'
-import { traceIdOf } from '../../src/shared/recording/trace'
+import { traceIdOf } from '../../src/shared/model/trace'
 import { httpRequest, ring, type RestOfLab, restOf } from './rest-harness'
 
 const strict = (properties: object, required: readonly string[]) => ({

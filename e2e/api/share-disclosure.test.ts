@@ -11,7 +11,7 @@ import { Listener, ok, send, settled } from '../../src/main/lab/test/testing'
 import { programLab } from '../../src/main/programs/program-lab'
 import { COMMANDS, type CommandName } from '../../src/shared/api/contract'
 import { VIEWER_COMMANDS, WALKTHROUGH_COMMAND } from '../../src/shared/api/viewer'
-import type { Recorded } from '../../src/shared/events'
+import type { Recorded } from '../../src/shared/model/events'
 import { subjectsIn } from '../../src/shared/walkthrough/subjects'
 import { httpRequest, restOf, ring, TOKEN } from './rest-harness'
 

@@ -2,7 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { ok, settled, virtualLab } from '../../src/main/lab/test/testing'
 import { idOfKey, routeOf } from '../../src/renderer/state/model/route'
-import type { LookupView } from '../../src/shared/model'
+import type { LookupView } from '../../src/shared/model/types'
 
 const shapeOf = ({ target, owner, predecessor, hops, path }: LookupView) => ({
   ...{ target, owner, predecessor, hops },

@@ -1,5 +1,5 @@
 /** Accessibility: 200 % zoom, forced colours, the reduced-motion setting, and axe in transient states. */
-import { steadyDelay } from '../../src/shared/api/fault'
+import { steadyDelay } from '../../src/shared/model/fault'
 import { expectClean } from '../window/axe'
 import { cutControls } from '../window/cut'
 import { hiddenTexts } from '../window/hidden-text'

@@ -1,6 +1,6 @@
 /** The main workflow by keyboard only. */
 import type { Page } from '@playwright/test'
-import { GLOSSARY } from '../../src/shared/glossary'
+import { GLOSSARY } from '../../src/shared/wording/glossary'
 import { violationsOf } from '../window/axe'
 import { RING_8, hashId, keysOf, ownerOf } from '../window/ring'
 import { expect, test } from '../window/test'

@@ -1,6 +1,6 @@
 /** The drawing of the ring: in-place updates, lookup paths, ownership after a join, and the protocol clock. */
-import { steadyDelay } from '../../src/shared/api/fault'
-import type { Hop, LookupView } from '../../src/shared/model'
+import { steadyDelay } from '../../src/shared/model/fault'
+import type { Hop, LookupView } from '../../src/shared/model/types'
 import type { SocketClient } from '../window/client'
 import { turnOf } from '../window/lab-window'
 import { RING_16, RING_8, hashId, idOf, keysOf, ownerOf } from '../window/ring'

@@ -7,8 +7,8 @@
  * differ, but fewer than a small button covers.
  */
 import type { Page } from '@playwright/test'
-import { steadyDelay } from '../../src/shared/api/fault'
-import type { LabState } from '../../src/shared/model'
+import { steadyDelay } from '../../src/shared/model/fault'
+import type { LabState } from '../../src/shared/model/types'
 import { BROKEN, MEASURED, splitOf } from '../window/broken'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { type ElectronApplication, type Page, _electron, test as base, expect } from '@playwright/test'
 // Declares the type of `window.torusLab`.
 import type {} from '../../src/renderer/app/connection'
-import type { LabState } from '../../src/shared/model'
+import type { LabState } from '../../src/shared/model/types'
 import type { HarnessOptions } from './options'
 import { ROOT, STRICT } from './process'
 

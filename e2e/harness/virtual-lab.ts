@@ -13,7 +13,7 @@ import { Lab } from '../../src/main/lab/lab'
 import { labOptionsOn } from '../../src/main/lab/memory-lab'
 import { VirtualTime } from '../../src/main/sim/virtual-time'
 import { BUNDLE } from '../../src/main/startup/paths'
-import { MAX_FORK_TOOK_MS } from '../../src/shared/limits'
+import { MAX_FORK_TOOK_MS } from '../../src/shared/ring/limits'
 
 const TICK_MS = 5
 /** The most virtual time that passes in one tick, however long the tick took. */

@@ -1,5 +1,5 @@
 /** Snapshots: exported, opened read-only, restored; and the picture as SVG and PNG. */
-import { steadyDelay } from '../../src/shared/api/fault'
+import { steadyDelay } from '../../src/shared/model/fault'
 import { readFile } from 'node:fs/promises'
 import type { Download } from '@playwright/test'
 import { type Snapshot, snapshotSchema } from '../../src/shared/formats/snapshot'

@@ -1,6 +1,6 @@
 /** The lab's measurements of itself, and the window's warning about an overloaded host. */
 import type { SocketToWindow } from '../../src/shared/api/connection'
-import type { LagView } from '../../src/shared/model'
+import type { LagView } from '../../src/shared/model/types'
 import { violationsOf } from '../window/axe'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'

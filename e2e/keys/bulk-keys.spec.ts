@@ -1,5 +1,5 @@
 /** Many keys at once: generated, or read from a JSON or CSV file, with progress and a way to stop. */
-import { steadyDelay } from '../../src/shared/api/fault'
+import { steadyDelay } from '../../src/shared/model/fault'
 import type { LabWindow } from '../window/lab-window'
 import { expect, fingerprint, test } from '../window/test'
 

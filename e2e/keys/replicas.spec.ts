@@ -1,5 +1,5 @@
 /** Replication in the window: consistency levels, their guarantees, and where a key's replicas are. */
-import { steadyDelay } from '../../src/shared/api/fault'
+import { steadyDelay } from '../../src/shared/model/fault'
 import { hashId, ownerOf, RING_8, successorsOf } from '../window/ring'
 import { expect, test } from '../window/test'
 

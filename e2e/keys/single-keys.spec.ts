@@ -1,7 +1,7 @@
 /**
  * When zoomed in, keys are drawn individually: named on hover, selected by a click, and marked while waiting to move.
  */
-import { steadyDelay } from '../../src/shared/api/fault'
+import { steadyDelay } from '../../src/shared/model/fault'
 import { type LabWindow, type Point, pointOn, turnOf } from '../window/lab-window'
 import { RING_8, hashId, idOf, ownerOf } from '../window/ring'
 import { expect, test } from '../window/test'

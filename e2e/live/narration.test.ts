@@ -6,8 +6,8 @@ import { narrate } from '../../src/renderer/features/slow-motion/live-words'
 import { classifiedFlights } from '../../src/renderer/state/stage/flights'
 import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
 import { followedRequest, liveStep } from '../../src/renderer/state/stage/route-steps'
-import type { RequestProgress } from '../../src/shared/request-path'
-import { leaderOf } from '../../src/shared/services/raft-members'
+import type { RequestProgress } from '../../src/shared/model/schemas/request-path'
+import { leaderOf } from '../../src/shared/model/services/raft-members'
 import { idOf, RING_8 } from '../window/ring'
 
 let lab: VirtualLab

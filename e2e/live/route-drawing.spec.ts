@@ -1,5 +1,5 @@
 /** The drawing of a request's route: after its answer, and along with its messages in slow motion. */
-import type { LookupView } from '../../src/shared/model'
+import type { LookupView } from '../../src/shared/model/types'
 import type { LabWindow } from '../window/lab-window'
 import { RING_16 } from '../window/ring'
 import { type Call, expect, test } from '../window/test'

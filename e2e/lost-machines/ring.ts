@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, vi } from 'vitest'
 import { mintToken } from '../../src/main/rpc/security/ring-token'
 import type { CommandName, Request, Responses } from '../../src/shared/api/contract'
-import type { NodeView } from '../../src/shared/model'
+import type { NodeView } from '../../src/shared/model/types'
 import type { Running } from '../harness/process'
 import { type Machines, OPERATOR, type Outcome, outcomeOf } from './machines'
 

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import { describe, expect, test } from 'vitest'
 import { listProcesses, uidOf } from '../../src/main/programs/process-tree'
-import { EDITOR_PYTHON } from '../../src/shared/python-versions'
+import { EDITOR_PYTHON } from '../../src/shared/programs/python-versions'
 import { zip } from './classes'
 import { folderWith, lacks, reference, ROOT, scratch, shell } from './testing'
 

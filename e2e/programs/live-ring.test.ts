@@ -5,8 +5,8 @@ import { Listener, ok, refusal } from '../../src/main/lab/test/testing'
 import { numbered } from '../../src/main/programs/levels'
 import { programLab } from '../../src/main/programs/program-lab'
 import { readScenario } from '../../src/main/scenario/read'
-import { MAX_RPC_TIMEOUT_MS } from '../../src/shared/limits'
-import { outdatedNodes } from '../../src/shared/slow-motion'
+import { MAX_RPC_TIMEOUT_MS } from '../../src/shared/ring/limits'
+import { outdatedNodes } from '../../src/shared/model/slow-motion'
 import { folderWith, reference, ROOT } from './testing'
 
 const base64 = (bytes: Buffer) => ({ encoding: 'base64', data: bytes.toString('base64') }) as const

@@ -1,6 +1,6 @@
 /** Rings that are played at once give the verdicts of rings that are played in turn. */
 import { describe, expect, test } from 'vitest'
-import type { LevelResult } from '../../src/shared/api/levels'
+import type { LevelResult } from '../../src/shared/programs/level-result'
 import { lacks, shell } from './testing'
 import { tutorialNode } from './tutorial/node'
 

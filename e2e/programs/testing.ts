@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { afterAll } from 'vitest'
-import type { LevelResult } from '../../src/shared/api/levels'
+import type { LevelResult } from '../../src/shared/programs/level-result'
 import { type Level, OPTIONAL_NAMES, playLevel, shippedLevels, withOptional } from '../../src/main/programs/levels'
 
 export const ROOT = resolve(import.meta.dirname, '../..')

@@ -1,6 +1,6 @@
 /** Runs the command line of a built checkout: this one, or that of a release. */
 import { join } from 'node:path'
-import type { NodeRef } from '../../src/shared/model'
+import type { NodeRef } from '../../src/shared/model/types'
 import { startProgram, stopProgram } from '../harness/process'
 
 const TOKEN = 'the-token-of-the-released-tests'

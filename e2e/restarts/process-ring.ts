@@ -11,8 +11,8 @@ import { RingClient } from '../../src/main/rpc/client/client'
 import { ObserverClient } from '../../src/main/rpc/client/observer-client'
 import { Credentials } from '../../src/main/rpc/security/credentials'
 import { mintToken } from '../../src/main/rpc/security/ring-token'
-import { SPACE_160 } from '../../src/shared/ids'
-import type { NodeView } from '../../src/shared/model'
+import { SPACE_160 } from '../../src/shared/ring/ids'
+import type { NodeView } from '../../src/shared/model/types'
 import { ROOT, type Running, startProgram } from '../harness/process'
 
 export const CLI = join(ROOT, 'out/main/cli.cjs')

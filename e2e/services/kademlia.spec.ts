@@ -1,5 +1,5 @@
 /** One key found by Chord and by Kademlia, side by side. */
-import type { SearchView } from '../../src/shared/services/kademlia'
+import type { SearchView } from '../../src/shared/model/services/kademlia'
 import { idOf } from '../window/ring'
 import { expect, test } from '../window/test'
 

@@ -1,6 +1,6 @@
 /** A Raft group in the window: forming it, writing to it, and losing its leader. */
-import { presetFaults } from '../../src/shared/api/fault'
-import { leaderOf } from '../../src/shared/services/raft-members'
+import { presetFaults } from '../../src/shared/model/fault'
+import { leaderOf } from '../../src/shared/model/services/raft-members'
 import { expectClean } from '../window/axe'
 import { RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { CDPSession, Page } from '@playwright/test'
 import sharp from 'sharp'
-import { MAX_MESSAGE_MS } from '../../src/shared/limits'
+import { MAX_MESSAGE_MS } from '../../src/shared/ring/limits'
 import type { LabWindow } from '../window/lab-window'
 import { RING_16 } from '../window/ring'
 import { expect, test } from '../window/test'

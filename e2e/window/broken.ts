@@ -1,7 +1,7 @@
 /** Fixed lab states with injected faults, for screenshots. */
-import { type Fault, faultWords, type LinkView, type FaultView } from '../../src/shared/api/fault'
-import type { HeldView } from '../../src/shared/api/held-messages'
-import type { LabState } from '../../src/shared/model'
+import { type Fault, faultWords, type LinkView, type FaultView } from '../../src/shared/model/fault'
+import type { HeldView } from '../../src/shared/model/held-messages'
+import type { LabState } from '../../src/shared/model/types'
 import { RING_8 } from './ring'
 
 const [a = '', b = '', c = '', d = '', e = ''] = RING_8.ids

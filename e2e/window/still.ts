@@ -6,9 +6,9 @@ import type { Page } from '@playwright/test'
 import type { NodeDetail } from '../../src/shared/api/responses'
 import type { CommandName, Responses } from '../../src/shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../src/shared/api/connection'
-import type { Recorded } from '../../src/shared/events'
-import type { HealthView, LabState, LookupView, NodeView, TransferView } from '../../src/shared/model'
-import type { Update, Batch } from '../../src/shared/api/stream'
+import type { Recorded } from '../../src/shared/model/events'
+import type { HealthView, LabState, LookupView, NodeView, TransferView } from '../../src/shared/model/types'
+import type { Update, Batch } from '../../src/shared/model/schemas/stream'
 
 const AT_MS = 90_000
 

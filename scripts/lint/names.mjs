@@ -67,22 +67,22 @@ const RELEASED_FIELDS = {
   'src/renderer/state/window/preferences.ts': ['copies'],
   'src/shared/api/bulk.ts': ['sentence'],
   'src/shared/api/contract.ts': ['aside', 'flaws', 'places', 'troubles'],
-  'src/shared/api/fault-spec.ts': ['freeze'],
-  'src/shared/api/load.ts': ['asks'],
+  'src/shared/model/fault-spec.ts': ['freeze'],
+  'src/shared/model/load.ts': ['asks'],
   'src/shared/api/responses.ts': ['copies'],
-  'src/shared/api/schemas/faults.ts': ['frozen'],
-  'src/shared/api/schemas/health.ts': ['sentence', 'strangers'],
-  'src/shared/api/schemas/lab.ts': ['aside', 'copies'],
-  'src/shared/api/schemas/node.ts': ['copies', 'flaws', 'kept', 'says', 'strangers'],
-  'src/shared/api/schemas/recording.ts': ['flaws', 'stretches'],
+  'src/shared/model/schemas/faults.ts': ['frozen'],
+  'src/shared/model/schemas/health.ts': ['sentence', 'strangers'],
+  'src/shared/model/schemas/lab.ts': ['aside', 'copies'],
+  'src/shared/model/schemas/node.ts': ['copies', 'flaws', 'kept', 'says', 'strangers'],
+  'src/shared/model/schemas/recording.ts': ['flaws', 'stretches'],
   'src/shared/api/settings.ts': ['kept'],
-  'src/shared/api/stream.ts': ['copies', 'droppedPulses'],
-  'src/shared/events.ts': ['copies', 'sentence'],
-  'src/shared/formats/condition.ts': ['copies'],
+  'src/shared/model/schemas/stream.ts': ['copies', 'droppedPulses'],
+  'src/shared/model/events.ts': ['copies', 'sentence'],
+  'src/shared/model/condition.ts': ['copies'],
   'src/shared/formats/lesson.ts': ['ask', 'copies', 'places'],
   'src/shared/formats/scenario.ts': ['copiesAtMost', 'flaws', 'places'],
   'src/shared/formats/snapshot.ts': ['sentence'],
-  'src/shared/request-path.ts': ['asked', 'copies']
+  'src/shared/model/schemas/request-path.ts': ['asked', 'copies']
 }
 
 const RELEASED_NAMES = new Set(Object.values(RELEASED_FIELDS).flat())

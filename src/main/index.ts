@@ -10,7 +10,7 @@ import type { LabStart } from './startup/lab-options'
 import { nodeProgram } from './startup/node-program'
 import { BUNDLE } from './startup/paths'
 import { threadedHost } from './cluster/thread/worker-host'
-import { MAX_FORK_TOOK_MS } from '../shared/limits'
+import { MAX_FORK_TOOK_MS } from '../shared/ring/limits'
 import { runProgram } from './desktop/program'
 import { stayAwake } from './desktop/stay-awake'
 

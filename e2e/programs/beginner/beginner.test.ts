@@ -1,7 +1,7 @@
 /** A beginner's mistake gets a verdict that leads to the student's own code, and a hint that is true. */
 import { describe, expect, test } from 'vitest'
 import { faultOf } from '../../../src/renderer/features/editor/source-lines'
-import type { LevelFailure } from '../../../src/shared/api/levels'
+import type { LevelFailure } from '../../../src/shared/programs/level-result'
 import { firstFailure, folderWith, IS_NIGHTLY, lacks } from '../testing'
 import type { Edit } from '../wrong/mistakes'
 import { BEGINNER_MISTAKES, type BeginnerMistake } from './mistakes'

@@ -1,6 +1,6 @@
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Accepted, Caller, CommandName, Reply } from '../../shared/api/contract'
-import type { Update } from '../../shared/api/stream'
+import type { Update } from '../../shared/model/schemas/stream'
 
 /** What a front end needs from the lab. `Lab` implements it. */
 export interface LabApi {

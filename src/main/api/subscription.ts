@@ -1,5 +1,5 @@
 import { MAX_UPDATES_AHEAD, type NumberedUpdate } from '../../shared/api/connection'
-import type { Update } from '../../shared/api/stream'
+import type { Update } from '../../shared/model/schemas/stream'
 import type { LabApi } from './lab-api'
 
 /** The destination of a subscription. */

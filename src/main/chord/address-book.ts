@@ -1,5 +1,5 @@
-import type { Id } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 
 /** Capacity, with LRU eviction. An evicted address is relearned from the next reply that mentions it. */
 export const ADDRESS_BOOK_SIZE = 4096

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { inArc } from '../../shared/ids'
+import { inArc } from '../../shared/ring/ids'
 import { covered, coveredFrom, overlaps, without } from './arcs'
 
 const IDS = '0123456789abcdef'.split('')

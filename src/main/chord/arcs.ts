@@ -1,5 +1,5 @@
 /** Set operations on arcs of the identifier circle: overlap, intersection, difference and coverage. */
-import { type Id, inArc } from '../../shared/ids'
+import { type Id, inArc } from '../../shared/ring/ids'
 
 /** The arc (start, end]; start = end is the whole circle. */
 export interface Arc {

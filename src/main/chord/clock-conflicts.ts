@@ -2,7 +2,7 @@
  * Remembers which nodes recently rejected records because of their timestamps. A request that fails meanwhile can then
  * name the clocks as the cause, instead of reporting replicas that answer as unreachable.
  */
-import { type Id, nodeLabel } from '../../shared/ids'
+import { type Id, nodeLabel } from '../../shared/ring/ids'
 import { keepNewest } from '../../shared/util/bounded-map'
 import { ChordError } from './errors'
 import type { Clock } from './ports'

@@ -1,7 +1,7 @@
 /** The constructor arguments of a ChordNode. */
-import type { NodeEvent } from '../../shared/events'
-import type { Id, IdSpace } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { NodeEvent } from '../../shared/model/events'
+import type { Id, IdSpace } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 import type { Arc } from './arcs'
 import type { PeersDeps } from './peers'
 import type { Numbers, Tracing } from './tracing'

@@ -1,4 +1,4 @@
-import type { Hop } from '../../shared/model'
+import type { Hop } from '../../shared/model/types'
 import { messageOf } from '../../shared/util/errors'
 
 /** Error codes of the protocol core. Each code tells the caller what to do. */

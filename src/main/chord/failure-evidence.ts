@@ -1,5 +1,5 @@
 /** Which observations suggest that a peer is dead, and which prove it. */
-import type { NodeRef } from '../../shared/model'
+import type { NodeRef } from '../../shared/model/types'
 import type { ChordError } from './errors'
 import type { Transport } from './ports'
 

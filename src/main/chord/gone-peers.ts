@@ -1,5 +1,5 @@
 /** The peers that an operator declared gone. Their silence counts as proof of death, until they answer again. */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import type { Clock } from './ports'
 
 export class GonePeers {

@@ -1,7 +1,7 @@
 /** A node's RPC handlers: one function for each method that peers and clients call. */
-import { exactLabel } from '../../shared/ids'
-import type { Consistency } from '../../shared/consistency'
-import type { NodeRef } from '../../shared/model'
+import { exactLabel } from '../../shared/ring/ids'
+import type { Consistency } from '../../shared/ring/consistency'
+import type { NodeRef } from '../../shared/model/types'
 import { formatVersion } from './records/records'
 import { checkExpiry, checkOperation, checkKeyAndId, checkValue } from './records/validation'
 import { ChordError } from './errors'

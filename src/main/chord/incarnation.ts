@@ -1,4 +1,4 @@
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 
 /** One run of a node's process. A node that restarts with the same id is a new incarnation. */
 export interface Incarnation {

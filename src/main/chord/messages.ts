@@ -2,9 +2,9 @@
  * The request and response types of every RPC between nodes. Their wire format is in proto/ring.proto,
  * proto/storage.proto and proto/replicas.proto.
  */
-import type { Id } from '../../shared/ids'
-import type { Consistency } from '../../shared/consistency'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { Consistency } from '../../shared/ring/consistency'
+import type { NodeRef } from '../../shared/model/types'
 import type { Incarnation } from './incarnation'
 import type { AcceptedProposal, Ballot, AcceptorVerdict } from './replication/acceptor-steps'
 import type { ServiceMethods } from './services/methods'

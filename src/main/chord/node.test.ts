@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { clockwiseFrom, idSpace } from '../../shared/ids'
+import { clockwiseFrom, idSpace } from '../../shared/ring/ids'
 import { MemoryRing } from './test/memory-ring'
 import type { ChordNode } from './node'
 

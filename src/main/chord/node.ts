@@ -9,10 +9,10 @@
  * range of ids: an epoch and a list of members, of which the first is the *coordinator*. The owner, by the ring
  * pointers, is also the coordinator, except while the view catches up with a join, leave or crash.
  */
-import { type Id, exactLabel } from '../../shared/ids'
-import { type Consistency, countOf } from '../../shared/consistency'
-import type { FingerSpan, NodeRef, RangeView, RangeWait } from '../../shared/model'
-import type { RingVariant } from '../../shared/ring-variant'
+import { type Id, exactLabel } from '../../shared/ring/ids'
+import { type Consistency, countOf } from '../../shared/ring/consistency'
+import type { FingerSpan, NodeRef, RangeView, RangeWait } from '../../shared/model/types'
+import type { RingVariant } from '../../shared/ring/ring-variant'
 import { createHandlers, positionOf } from './handlers'
 import { checkKey, checkTtl, checkValue } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
@@ -27,8 +27,8 @@ import type { Placed } from './ring/static-bootstrap'
 import type { MembershipState } from './ring/membership-steps'
 import type { RingState } from './ring/steps'
 import { Rounds } from './rounds'
-import type { OrderAnswer, ServiceOrder } from '../../shared/services'
-import type { ServicesView } from '../../shared/services/views'
+import type { OrderAnswer, ServiceOrder } from '../../shared/model/services/registry'
+import type { ServicesView } from '../../shared/model/services/views'
 import { atOwner, type CallOwner, lookupOwner, REQUEST_TIMEOUT_MS, type RequestOutcome } from './routing/requests'
 import type { Incoming, Tracing } from './tracing'
 

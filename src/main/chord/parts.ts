@@ -1,7 +1,7 @@
 /** Constructs the components of a node. node.ts wires their listeners together. */
-import type { NodeRef } from '../../shared/model'
-import type { NodeEvent } from '../../shared/events'
-import type { Id } from '../../shared/ids'
+import type { NodeRef } from '../../shared/model/types'
+import type { NodeEvent } from '../../shared/model/events'
+import type { Id } from '../../shared/ring/ids'
 import { CHUNK_RECORDS } from './records/chunks'
 import { Storage, TOMBSTONE_MS } from './records/storage'
 import { Tickets } from './records/tickets'

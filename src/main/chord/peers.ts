@@ -3,9 +3,9 @@
  * detector turns a failed call into a verdict. Refused connections prove that a peer is dead. A timeout does not, as
  * messages get lost, so a silent peer is pinged repeatedly for one RPC timeout before it counts as down.
  */
-import { type Id, exactLabel } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
-import type { NodeEvent } from '../../shared/events'
+import { type Id, exactLabel } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
+import type { NodeEvent } from '../../shared/model/events'
 import { keepNewest } from '../../shared/util/bounded-map'
 import { ADDRESS_BOOK_SIZE, AddressBook } from './address-book'
 import { ClockConflicts } from './clock-conflicts'

@@ -2,8 +2,8 @@
  * The only interfaces through which a node reaches the outside world. The lab implements them with gRPC and real time,
  * the simulator with a simulated network and clock.
  */
-import type { Id } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 import type { RangeTree } from './records/merkle-tree'
 import type { CallTrace, Incoming } from './tracing'
 import type { Forgotten, Method, RecordPosition, RequestOf, ResponseOf, StoredRecord } from './messages'

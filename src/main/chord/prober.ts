@@ -3,7 +3,7 @@
  * only after about 2 s, long after a call has timed out. So a silent address is watched for a late refusal, and probes
  * of an address that refuses late wait long enough for it.
  */
-import type { NodeRef } from '../../shared/model'
+import type { NodeRef } from '../../shared/model/types'
 import { keepNewest } from '../../shared/util/bounded-map'
 import type { Clock, ProbeOutcome, Transport } from './ports'
 import { detach } from './timers'

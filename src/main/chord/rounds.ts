@@ -2,7 +2,7 @@
  * A node's background work: maintenance rounds, which update its pointers and then its views; finger checks, which run
  * alongside; and a periodic sweep for expired records.
  */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { ChordError } from './errors'
 import type { NodeParts } from './parts'
 import type { Cancel } from './ports'

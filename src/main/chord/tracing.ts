@@ -3,8 +3,8 @@
  * The current activity is known only until the next await, so async code saves it and resumes `within` it. (Async hooks
  * would propagate it automatically, but were measured to slow a put by more than 10%.)
  */
-import type { EventStamps, NodeEvent } from '../../shared/events'
-import { NO_RPC, TRACE_KINDS, type TraceKind, traceKindOf } from '../../shared/recording/trace'
+import type { EventStamps, NodeEvent } from '../../shared/model/events'
+import { NO_RPC, TRACE_KINDS, type TraceKind, traceKindOf } from '../../shared/model/trace'
 import type { ChordError } from './errors'
 
 /** The tracing context of one unit of work. */

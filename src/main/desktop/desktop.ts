@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { type BrowserWindow, app, session } from 'electron'
-import { LINK_SCHEME } from '../../shared/limits'
+import { LINK_SCHEME } from '../../shared/ring/limits'
 import { messageOf } from '../../shared/util/errors'
 import { apiAnnouncement } from '../startup/api-options'
 import type { ApiStart, WindowStart } from '../startup/command-line'

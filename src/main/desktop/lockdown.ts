@@ -1,5 +1,5 @@
 import { type Session, type WebContents, app, session as sessions } from 'electron'
-import { EDITOR_PATH } from '../../shared/editor-page'
+import { EDITOR_PATH } from '../../shared/programs/editor-page'
 import { APP_ORIGIN, EDITOR_URL, isEditorPage, isOwnPage } from './protocol'
 
 /** The only permission that a page gets: writing to the clipboard after a click, for the copy buttons. */

@@ -1,7 +1,7 @@
 /** Files and links that the app is asked to open: on the command line, by the system later, or by a second instance. */
 import { basename } from 'node:path'
 import type { OpenedFile, OpenedLink } from '../../shared/api/contract'
-import { LINK_SCHEME, MAX_LINK_CHARS, MAX_SNAPSHOT_CHARS } from '../../shared/limits'
+import { LINK_SCHEME, MAX_LINK_CHARS, MAX_SNAPSHOT_CHARS } from '../../shared/ring/limits'
 import { decodeSnapshot } from '../../shared/recording/text'
 import { messageOf } from '../../shared/util/errors'
 import { isLink } from '../startup/command-line'

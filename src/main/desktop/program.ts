@@ -1,7 +1,7 @@
 /** Acts on the desktop app's command line: prints help or the version, runs a command, or opens the window. */
 import { resolve } from 'node:path'
 import { app } from 'electron'
-import { MAX_SNAPSHOT_CHARS } from '../../shared/limits'
+import { MAX_SNAPSHOT_CHARS } from '../../shared/ring/limits'
 import { messageOf } from '../../shared/util/errors'
 import { type Start, chromiumSwitches, readCommandLine } from '../startup/command-line'
 import { EXIT } from '../startup/exit-codes'

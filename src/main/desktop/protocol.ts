@@ -1,5 +1,5 @@
 import { protocol, type Session } from 'electron'
-import { EDITOR_PATH } from '../../shared/editor-page'
+import { EDITOR_PATH } from '../../shared/programs/editor-page'
 import { editorHeaders, readAsset, securityHeaders } from '../api/assets'
 
 export const SCHEME = 'app'

@@ -1,6 +1,6 @@
 /** Saves the window's size and position in the profile between runs. */
 import { z } from 'zod'
-import { MAX_SETTINGS_BYTES } from '../../shared/limits'
+import { MAX_SETTINGS_BYTES } from '../../shared/ring/limits'
 import { messageOf } from '../../shared/util/errors'
 import { readJson } from '../util/json'
 import { readTextFileSync } from '../util/regular-file'

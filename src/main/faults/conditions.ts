@@ -1,7 +1,7 @@
 /** Evaluates the conditions that trigger faults against the observed state of a ring. */
-import { type Condition, isMessage } from '../../shared/formats/condition'
-import { type HealthView, LIVE_STATES, type NodeState, type PredicateView } from '../../shared/model'
-import type { ServicesView } from '../../shared/services/views'
+import { type Condition, isMessage } from '../../shared/model/condition'
+import { type HealthView, LIVE_STATES, type NodeState, type PredicateView } from '../../shared/model/types'
+import type { ServicesView } from '../../shared/model/services/views'
 
 /** A snapshot of a ring, real or simulated. */
 export interface RingFacts {

@@ -1,5 +1,5 @@
 /** Applies node faults: a slow CPU, a skewed clock, a paused process. */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import type { Method } from '../chord/messages'
 import type { Cancel, Clock, Handler, ScheduledTask } from '../chord/ports'
 import type { FaultTable } from './table'

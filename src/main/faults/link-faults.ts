@@ -1,7 +1,7 @@
 /** The faults on the directed link from one node to another, and their effect on each message. */
-import type { LinkFault } from '../../shared/api/fault'
-import type { Id } from '../../shared/ids'
-import { traceKindOf } from '../../shared/recording/trace'
+import type { LinkFault } from '../../shared/model/fault'
+import type { Id } from '../../shared/ring/ids'
+import { traceKindOf } from '../../shared/model/trace'
 import { bytesOf, keyOf, type FaultableMessage } from './message'
 import { bySpecificity, type LinkRule } from './rules'
 import type { SeededRandom } from './seeded-random'

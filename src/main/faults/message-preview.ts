@@ -1,6 +1,6 @@
 /** A readable, serialisable preview of a message for the UI. */
-import type { HeldView } from '../../shared/api/held-messages'
-import { traceKindOf } from '../../shared/recording/trace'
+import type { HeldView } from '../../shared/model/held-messages'
+import { traceKindOf } from '../../shared/model/trace'
 import { wireNameOf } from '../chord/wire-names'
 import type { FaultableMessage } from './message'
 

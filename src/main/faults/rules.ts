@@ -1,6 +1,13 @@
 /** Faults as rules: which nodes each matches, when it is active, and which of several takes precedence. */
-import { type Fault, type FaultEnd, isLinkFault, type LinkFault, namesOf, type NodeFault } from '../../shared/api/fault'
-import type { Id } from '../../shared/ids'
+import {
+  type Fault,
+  type FaultEnd,
+  isLinkFault,
+  type LinkFault,
+  namesOf,
+  type NodeFault
+} from '../../shared/model/fault'
+import type { Id } from '../../shared/ring/ids'
 import { SeededRandom } from './seeded-random'
 
 /** A fault as passed to the fault table. */

@@ -2,9 +2,17 @@
  * Starts and ends faults. A fault starts immediately, after a delay or on a condition, and lasts for a set time or
  * until cleared. The schedule lists all active and waiting faults, and reports every change of that list.
  */
-import { exactLabel } from '../../shared/ids'
-import { type Condition, isMessage } from '../../shared/formats/condition'
-import { type Fault, type FaultView, faultWords, isLinkFault, namesOf, nodesOf, targetOf } from '../../shared/api/fault'
+import { exactLabel } from '../../shared/ring/ids'
+import { type Condition, isMessage } from '../../shared/model/condition'
+import {
+  type Fault,
+  type FaultView,
+  faultWords,
+  isLinkFault,
+  namesOf,
+  nodesOf,
+  targetOf
+} from '../../shared/model/fault'
 import type { Cancel, Clock } from '../chord/ports'
 import { type RingFacts, holds } from './conditions'
 

@@ -1,5 +1,5 @@
 import type { RawData, WebSocket } from 'ws'
-import { MAX_CALLS_PER_WINDOW, MAX_SOCKET_BUFFER_BYTES, READ_TIMEOUT_MS } from '../../shared/limits'
+import { MAX_CALLS_PER_WINDOW, MAX_SOCKET_BUFFER_BYTES, READ_TIMEOUT_MS } from '../../shared/ring/limits'
 import type { CommandName, Reply } from '../../shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../shared/api/connection'
 import { jsonParts } from '../../shared/formats/json-parts'

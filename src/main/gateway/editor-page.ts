@@ -3,7 +3,7 @@
  * so it gets the host name that the window does not use, and thereby neither the window's cookie nor its secret.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
-import { EDITOR_PATH, TEMPORARY_ADDRESS } from '../../shared/editor-page'
+import { EDITOR_PATH, TEMPORARY_ADDRESS } from '../../shared/programs/editor-page'
 import { editorHeaders, readAsset } from '../api/assets'
 import { checkAddress, ownHosts, targetOf } from './guard'
 import { boundedServer, listen } from './listen'

@@ -8,7 +8,7 @@ import {
   MAX_HEADER_BYTES,
   READ_TIMEOUT_MS,
   REQUEST_TIMEOUT_MS
-} from '../../shared/limits'
+} from '../../shared/ring/limits'
 
 /** A server that disconnects clients that stall while sending or reading, and rejects malformed HTTP. */
 export function boundedServer(listener?: RequestListener, maxHeaderSize = MAX_HEADER_BYTES): Server {

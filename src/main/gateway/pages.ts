@@ -1,6 +1,6 @@
 import { type IncomingMessage, STATUS_CODES, type ServerResponse } from 'node:http'
 import { secretFragment } from '../../shared/api/connection'
-import { EDITOR_PATH } from '../../shared/editor-page'
+import { EDITOR_PATH } from '../../shared/programs/editor-page'
 import { readAsset, securityHeaders } from '../api/assets'
 import { EDITOR_PAGE, type EditorPage } from './editor-page'
 import {

@@ -1,7 +1,7 @@
 import type { Server } from 'node:http'
 import { WebSocketServer } from 'ws'
 import { MAX_FRAME_BYTES } from '../../shared/api/connection'
-import { MAX_DOCUMENTS_AT_ONCE, MAX_WINDOWS } from '../../shared/limits'
+import { MAX_DOCUMENTS_AT_ONCE, MAX_WINDOWS } from '../../shared/ring/limits'
 import { Semaphore } from '../../shared/util/semaphore'
 import type { LabApi } from '../api/lab-api'
 import { type ClientContext, serveClient } from './client'

@@ -2,9 +2,9 @@
  * The ideal ring for one set of live nodes, with cached finger tables. Only the observer uses it: no node sees it, and
  * it shares no code with the protocol.
  */
-import { idealFingers, idealNeighbours } from '../../shared/ideal-ring'
-import { type Id, type IdSpace, ownerOf } from '../../shared/ids'
-import type { FingerSpan } from '../../shared/model'
+import { idealFingers, idealNeighbours } from '../../shared/model/ideal-ring'
+import { type Id, type IdSpace, ownerOf } from '../../shared/ring/ids'
+import type { FingerSpan } from '../../shared/model/types'
 
 export class IdealRing {
   /** Ids of the live nodes, sorted. */

@@ -2,7 +2,7 @@
  * M1: the replicas of a key are on different machines, as long as their coordinator's successor list names enough. The
  * simulator and the lab's monitor use this check; it shares no code with the nodes' placement logic.
  */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 
 /**
  * Whether a range is on fewer machines than its coordinator could choose from: its own, and those in its list `names`.

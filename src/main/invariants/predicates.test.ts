@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { between } from '../../shared/ids'
+import { between } from '../../shared/ring/ids'
 import {
   bestSuccessor,
   brokenSafety,

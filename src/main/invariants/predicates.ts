@@ -5,8 +5,8 @@
  * I1 and I2 together are the inductive invariant; D1 to D7 follow from it; L0 is the goal of repair. The theorem needs
  * r + 1 live nodes: in the bootstrap regime I2 does not apply, and a list may be as short as the ring.
  */
-import { idealNeighbours } from '../../shared/ideal-ring'
-import { between, type Id } from '../../shared/ids'
+import { idealNeighbours } from '../../shared/model/ideal-ring'
+import { between, type Id } from '../../shared/ring/ids'
 
 /** The pointers of one live node. The protocol's RingState satisfies this interface. */
 export interface Belief {

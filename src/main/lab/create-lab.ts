@@ -1,8 +1,8 @@
 /** Builds a lab on gRPC, for the desktop app, the command line and tests. */
 import { join } from 'node:path'
-import { MAX_BITS } from '../../shared/limits'
+import { MAX_BITS } from '../../shared/ring/limits'
 import { version } from '../../../package.json'
-import type { LabSettings } from '../../shared/model'
+import type { LabSettings } from '../../shared/model/types'
 import { HostPool } from '../cluster/pool/host-pool'
 import { labStart, labTime } from '../host/time/lab-time'
 import type { HostConnection, HostOptions } from '../host/protocol/connection'

@@ -1,6 +1,6 @@
 /** Chooses ports for new nodes, so that their hashes are apart in the picture and a join is worth watching. */
-import { type Id, type IdSpace, idSpace, inArc, turnOf } from '../../shared/ids'
-import { idealNeighbours } from '../../shared/ideal-ring'
+import { type Id, type IdSpace, idSpace, inArc, turnOf } from '../../shared/ring/ids'
+import { idealNeighbours } from '../../shared/model/ideal-ring'
 import type { Random } from '../chord/ports'
 import { failureOf } from '../host/protocol/failure'
 import type { HostResponse } from '../host/protocol/operations'

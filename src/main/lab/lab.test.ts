@@ -1,7 +1,7 @@
-import { steadyDelay } from '../../shared/api/fault'
+import { steadyDelay } from '../../shared/model/fault'
 import { afterEach, expect, test, vi } from 'vitest'
 import type { Lab } from './lab'
-import type { NodeView } from '../../shared/model'
+import type { NodeView } from '../../shared/model/types'
 import { inlineLab, keysSettled, Listener, nodeOf, ok, settled, waitFor } from './test/testing'
 
 // A busy computer may be slow; nothing here depends on timing.

@@ -1,7 +1,7 @@
 /** The lab's public face: runs the contract's commands and streams state changes. */
 import type { Accepted, Caller, CommandName, Reply } from '../../shared/api/contract'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
-import type { Update } from '../../shared/api/stream'
+import type { Update } from '../../shared/model/schemas/stream'
 import { sleep } from '../util/timers'
 import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/protocol/operations'

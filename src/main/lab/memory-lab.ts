@@ -1,6 +1,6 @@
 /** Builds a lab whose nodes run in its own thread, on a network in memory. */
 import { version } from '../../../package.json'
-import type { LabSettings } from '../../shared/model'
+import type { LabSettings } from '../../shared/model/types'
 import { memoryPlatform } from '../host/platform/memory'
 import type { Platform } from '../host/platform/platform'
 import { PlatformHost } from '../host/platform-host'

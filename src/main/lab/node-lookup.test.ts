@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeState, NodeView } from '../../shared/model'
+import type { NodeState, NodeView } from '../../shared/model/types'
 import { findNode, findServingNode } from './node-lookup'
 
 function node(prefix: string, port: number, state: NodeState = 'running'): [string, NodeView] {

@@ -1,8 +1,8 @@
 /** Resolves the node names and ids that users type. */
-import { type Id, idSpace, parseId, isDecimal, nodeLabel } from '../../shared/ids'
-import type { LabSettings, NodeView } from '../../shared/model'
-import { machineNumber } from '../../shared/machines'
-import { nodeNamed } from '../../shared/node-names'
+import { type Id, idSpace, parseId, isDecimal, nodeLabel } from '../../shared/ring/ids'
+import type { LabSettings, NodeView } from '../../shared/model/types'
+import { machineNumber } from '../../shared/ring/machines'
+import { nodeNamed } from '../../shared/model/node-names'
 import { messageOf } from '../../shared/util/errors'
 import { DEAD_STATES } from '../host/protocol/operations'
 import { LabFailure } from '../host/protocol/failure'

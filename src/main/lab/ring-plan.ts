@@ -1,7 +1,7 @@
 /** The plan of a ring to start, made from a snapshot to restore or from a stopped ring to bring back. */
-import { MAX_TTL_MS } from '../../shared/limits'
-import type { LatencyRule } from '../../shared/api/fault'
-import type { ClockView, LabSettings, LabState } from '../../shared/model'
+import { MAX_TTL_MS } from '../../shared/ring/limits'
+import type { LatencyRule } from '../../shared/model/fault'
+import type { ClockView, LabSettings, LabState } from '../../shared/model/types'
 import {
   isLiveRecord,
   latencyOf,

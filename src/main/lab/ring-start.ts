@@ -1,5 +1,5 @@
 /** Starts nodes, reports errors in their data folders, and rebuilds a ring from a plan. */
-import { type Id, nodeLabel } from '../../shared/ids'
+import { type Id, nodeLabel } from '../../shared/ring/ids'
 import { delaysOf } from '../../shared/formats/snapshot'
 import { plural } from '../../shared/util/words'
 import { failureOf, LabFailure } from '../host/protocol/failure'
@@ -9,7 +9,7 @@ import { checkDone, startBulk } from './commands/key'
 import type { LabContext } from './lab-context'
 import { machinesOf } from './virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
-import { portOf } from '../../shared/node-view'
+import { portOf } from '../../shared/model/node-view'
 
 /** `folderErrors` has one message for each folder that could not be read. */
 export interface Started {

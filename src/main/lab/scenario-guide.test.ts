@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest'
-import { nodeLabel } from '../../shared/ids'
+import { nodeLabel } from '../../shared/ring/ids'
 import { shippedScenarios } from './shipped-scenarios'
 import { ok, refusal } from './test/testing'
 import { VirtualLab } from './virtual-lab'

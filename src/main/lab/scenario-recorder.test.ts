@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { FaultView } from '../../shared/api/fault'
-import type { HeldView } from '../../shared/api/held-messages'
+import type { FaultView } from '../../shared/model/fault'
+import type { HeldView } from '../../shared/model/held-messages'
 import { readScenario } from '../scenario/read'
 import { ScenarioRecorder } from './scenario-recorder'
 

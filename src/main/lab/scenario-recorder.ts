@@ -1,8 +1,8 @@
 /** Records the user's commands as the steps of a scenario. */
 import type { Accepted, CommandName } from '../../shared/api/contract'
-import type { Id } from '../../shared/ids'
-import type { FaultView } from '../../shared/api/fault'
-import type { LabSettings, LabState } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { FaultView } from '../../shared/model/fault'
+import type { LabSettings, LabState } from '../../shared/model/types'
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { virtualNodeCount } from './virtual-nodes'
 

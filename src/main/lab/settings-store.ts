@@ -1,6 +1,6 @@
 /** The settings that outlast a ring. settings-file.ts saves them on disk. */
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../shared/api/settings'
-import type { LabSettings } from '../../shared/model'
+import type { LabSettings } from '../../shared/model/types'
 
 export const DEFAULT_SETTINGS: LabSettings = { successors: 8, stabilizeIntervalMs: 2000, bits: 160 }
 

@@ -1,5 +1,5 @@
 /** Long-running tasks of the lab itself. Windows watch and cancel them like the host's tasks. */
-import type { TaskView } from '../../shared/model'
+import type { TaskView } from '../../shared/model/types'
 import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { LabContext } from './lab-context'
 

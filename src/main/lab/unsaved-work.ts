@@ -1,5 +1,5 @@
 /** The rule by which the HTML file and the desktop app decide whether closing would lose the user's work. */
-import type { NodeView } from '../../shared/model'
+import type { NodeView } from '../../shared/model/types'
 import type { HostClient } from './host-client'
 import { isUp } from './ring-plan'
 import type { LabModel } from './state/model'

@@ -1,7 +1,13 @@
 /** Plans new machines: how many virtual nodes each gets, and their positions on the ring. */
 import type { Accepted } from '../../shared/api/contract'
-import { type Id, idSpace } from '../../shared/ids'
-import { drawVirtualNodes, isWeightLost, newMachines, type VirtualNode, weightedCount } from '../../shared/machines'
+import { type Id, idSpace } from '../../shared/ring/ids'
+import {
+  drawVirtualNodes,
+  isWeightLost,
+  newMachines,
+  type VirtualNode,
+  weightedCount
+} from '../../shared/ring/machines'
 import { plural } from '../../shared/util/words'
 import { LabFailure } from '../host/protocol/failure'
 import type { HostRequest } from '../host/protocol/operations'

@@ -3,7 +3,7 @@
  * violation has the shortest schedule. A backward search along repair steps from the quiescent Ideal states checks
  * liveness: it finds the states from which repair alone cannot recover.
  */
-import type { IdSpace } from '../../shared/ids'
+import type { IdSpace } from '../../shared/ring/ids'
 import type { Predicate } from '../invariants/predicates'
 import { Moves, RuleCrash, StepFault } from './moves'
 import type { PredecessorPredicate } from './predecessor'

@@ -3,7 +3,7 @@
  * into this table of its pointers and its pending query.
  */
 import type { RingState } from '../chord/ring/steps'
-import { type Id, type IdSpace, nextId } from '../../shared/ids'
+import { type Id, type IdSpace, nextId } from '../../shared/ring/ids'
 
 /** Codes fit in this many bits, three to a word. */
 export const CODE_BITS = 10

@@ -3,7 +3,7 @@
  * logic lives here: every entry comes from the rules.
  */
 import type { RingState, Stepped } from '../chord/ring/steps'
-import type { Id, IdSpace } from '../../shared/ids'
+import type { Id, IdSpace } from '../../shared/ring/ids'
 import { brokenByJoin, brokenByStep, type PredecessorPredicate } from './predecessor'
 import { allIds, Locals, MAX_CODES, NO_NODE } from './locals'
 import type { Rules } from './rules'

@@ -3,7 +3,7 @@
  * could miss a predecessor bug, which matters because a node serves the keys from its predecessor on.
  */
 import type { RingState } from '../chord/ring/steps'
-import { between } from '../../shared/ids'
+import { between } from '../../shared/ring/ids'
 
 export type PredecessorPredicate = 'P1' | 'P2'
 

@@ -9,7 +9,7 @@ import {
   stabilizeFromSuccessor,
   type Stepped
 } from '../chord/ring/steps'
-import type { Id, IdSpace } from '../../shared/ids'
+import type { Id, IdSpace } from '../../shared/ring/ids'
 
 /** One node's decisions, as the checker calls them. */
 export interface Rules {

@@ -1,8 +1,8 @@
 /** Plays a scenario on a ring of programs. Their nodes join one by one, and only the lab's protocol defines "ideal". */
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
-import type { Id } from '../../shared/ids'
-import { MAX_PROGRAM_NODES } from '../../shared/limits'
-import type { VirtualNode } from '../../shared/machines'
+import type { Id } from '../../shared/ring/ids'
+import { MAX_PROGRAM_NODES } from '../../shared/ring/limits'
+import type { VirtualNode } from '../../shared/ring/machines'
 import type { RingFacts } from '../faults/conditions'
 import { labClient } from '../lab/lab-client'
 import type { VirtualLab } from '../lab/virtual-lab'

@@ -1,8 +1,8 @@
 /** A host whose nodes are processes of a student's program. It serves the lab on real time and on virtual time. */
-import type { LabEvent } from '../../shared/events'
-import { exactLabel, firstFree, type Id, nodeLabel } from '../../shared/ids'
-import { MAX_PROGRAM_NODES } from '../../shared/limits'
-import type { LabSettings, NodeState, NodeView } from '../../shared/model'
+import type { LabEvent } from '../../shared/model/events'
+import { exactLabel, firstFree, type Id, nodeLabel } from '../../shared/ring/ids'
+import { MAX_PROGRAM_NODES } from '../../shared/ring/limits'
+import type { LabSettings, NodeState, NodeView } from '../../shared/model/types'
 import { Batcher } from '../host/reporting/batcher'
 import { LabFailure } from '../host/protocol/failure'
 import { HostFaults } from '../host/nodes/host-faults'

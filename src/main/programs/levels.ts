@@ -1,6 +1,6 @@
 /// <reference types="vite/client" />
 /** Levels: scenarios that a program must pass. The built-in ones are bundled from resources/levels. */
-import type { LevelResult } from '../../shared/api/levels'
+import type { LevelResult } from '../../shared/programs/level-result'
 import type { Scenario } from '../../shared/formats/scenario'
 import type { Snapshot } from '../../shared/formats/snapshot'
 import { withSum } from '../recorder/checksum'

@@ -1,6 +1,6 @@
 /** Measures a ring of a student's program on virtual time: hops, messages per join, and rounds to heal. */
-import { idealNeighbours } from '../../shared/ideal-ring'
-import { fingerStart, type Id, ownerOf } from '../../shared/ids'
+import { idealNeighbours } from '../../shared/model/ideal-ring'
+import { fingerStart, type Id, ownerOf } from '../../shared/ring/ids'
 import { labClient } from '../lab/lab-client'
 import { VirtualLab } from '../lab/virtual-lab'
 import { hashId } from '../rpc/wire/hash'

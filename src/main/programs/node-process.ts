@@ -1,6 +1,6 @@
 /** One process of a student's program: runs its steps over pipes, enforces the limits, and names the cause of its end. */
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { exitFault } from './exit-cause'
 import { launch, type Program, tidyOutput } from './launch'
 import { isRunnable, killTree, listProcesses, peakMemoryMb, type ProcessInfo, treeOf } from './process-tree'

@@ -1,7 +1,7 @@
 /** The lab of `--program`: its nodes run a student's program in real time, and it plays the levels on request. */
 import type { CommandName } from '../../shared/api/contract'
 import { DEFAULT_SAVED_SETTINGS } from '../../shared/api/settings'
-import { MAX_PROGRAM_NODES } from '../../shared/limits'
+import { MAX_PROGRAM_NODES } from '../../shared/ring/limits'
 import { memoryPlatform } from '../host/platform/memory'
 import type { CommandTable } from '../lab/commands/types'
 import { Lab } from '../lab/lab'

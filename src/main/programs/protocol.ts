@@ -1,7 +1,7 @@
 /** The messages between the lab and a student's program, their limits, and their validation (docs/reference/program-protocol.md). */
-import type { ProgramState } from '../../shared/api/levels'
-import { type Id, type IdSpace, isId } from '../../shared/ids'
-import { METHOD_NAME } from '../../shared/limits'
+import type { ProgramState } from '../../shared/programs/level-result'
+import { type Id, type IdSpace, isId } from '../../shared/ring/ids'
+import { METHOD_NAME } from '../../shared/ring/limits'
 import { quoted } from '../../shared/util/text'
 
 export const CLIENT = 'client'

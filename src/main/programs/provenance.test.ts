@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { idSpace } from '../../shared/ids'
+import { idSpace } from '../../shared/ring/ids'
 import type { Evidence } from './judge/evidence'
 import { unsuppliedIn } from './provenance'
 

@@ -1,5 +1,5 @@
 /** Follows node ids and written values through the messages of a run, to find those that a node had from elsewhere. */
-import { type Id, isId, toId } from '../../shared/ids'
+import { type Id, isId, toId } from '../../shared/ring/ids'
 import type { Evidence } from './judge/evidence'
 import { CLIENT, LAB } from './protocol'
 import type { Step } from './ring'

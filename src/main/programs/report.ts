@@ -1,5 +1,11 @@
 /** Formats the results of levels as text. */
-import type { LevelFailure, LevelResult, ProgramMessage, ProgramState, ProgramStep } from '../../shared/api/levels'
+import type {
+  LevelFailure,
+  LevelResult,
+  ProgramMessage,
+  ProgramState,
+  ProgramStep
+} from '../../shared/programs/level-result'
 import { count, seconds } from '../../shared/util/words'
 
 const SHOWN_SENT = 5

@@ -1,6 +1,6 @@
 /** Which pointers the live ring requires of a program: those that the levels it has passed require. */
 import type { Scenario } from '../../shared/formats/scenario'
-import type { NodeView } from '../../shared/model'
+import type { NodeView } from '../../shared/model/types'
 import { PROGRAM_SETTINGS } from './protocol'
 
 /** One version of a program's code. Its nodes share this object, which changes as the code passes levels. */

@@ -1,5 +1,5 @@
 /** Heuristics that find evidence that a program is not Chord. They never affect a verdict. */
-import { inArc } from '../../shared/ids'
+import { inArc } from '../../shared/ring/ids'
 import { quoted } from '../../shared/util/text'
 import { arrivalsOf, latestWrites } from './judge/replicas'
 import type { ClientRequest, Evidence } from './judge/evidence'

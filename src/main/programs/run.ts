@@ -1,7 +1,7 @@
 /** One run of a scenario on a program, on virtual time: plays it, has `judge/` decide it, and `explain/` describe a failure. */
-import type { LevelFailure, ProgramMessage, ProgramStep } from '../../shared/api/levels'
+import type { LevelFailure, ProgramMessage, ProgramStep } from '../../shared/programs/level-result'
 import type { Scenario } from '../../shared/formats/scenario'
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { messageOf } from '../../shared/util/errors'
 import { textHash } from '../../shared/util/text'
 import { labClient } from '../lab/lab-client'

@@ -1,5 +1,5 @@
 /** The rules of a step that hold wherever a program runs, so that a process and the editor's Python get the same verdict. */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { quoted } from '../../shared/util/text'
 import { count } from '../../shared/util/words'
 import { LAB, type Message, parseLine, ProgramFault } from './protocol'

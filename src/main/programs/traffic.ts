@@ -1,6 +1,6 @@
 /** Records the calls between a program's nodes for the lab: the recording, link statistics, rates and recent calls. */
 import type { RpcRow } from '../../shared/api/responses'
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { RpcLog } from '../../shared/recording/rpc-columns'
 import { LinkStats } from '../host/metrics/link-stats'
 import { RingBuffer } from '../util/ring-buffer'

@@ -2,10 +2,10 @@
  * A block is a self-contained span of a recording: a checkpoint of the state, the batches after it, and all RPCs in
  * columns. Seeking to any moment opens only one block, and a truncated recording is intact up to its last block.
  */
-import { type LabEvent, type Recorded, TRAFFIC_TYPES } from '../../shared/events'
-import type { LabState } from '../../shared/model'
+import { type LabEvent, type Recorded, TRAFFIC_TYPES } from '../../shared/model/events'
+import type { LabState } from '../../shared/model/types'
 import { CALL_BYTES, joinColumns, type RpcColumns, rpcEventAt } from '../../shared/recording/rpc-columns'
-import type { Batch } from '../../shared/api/stream'
+import type { Batch } from '../../shared/model/schemas/stream'
 import { columnsFromBytes, columnsToBytes, pack, unpack, unpackLater } from './compression'
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { LabState, LookupView } from '../../shared/model'
-import type { Batch } from '../../shared/api/stream'
+import type { LabState, LookupView } from '../../shared/model/types'
+import type { Batch } from '../../shared/model/schemas/stream'
 import { lookupIn } from './find-lookup'
 import { Recording } from './recording'
 

@@ -1,5 +1,5 @@
 /** Finds a lookup by its number anywhere in a recording. */
-import type { LookupView } from '../../shared/model'
+import type { LookupView } from '../../shared/model/types'
 import type { Searched } from './traces'
 
 /** The lookup with that number; null if the recording has none. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { LabState, NodeView } from '../../shared/model'
+import type { LabState, NodeView } from '../../shared/model/types'
 import { type RpcColumns, RpcLog } from '../../shared/recording/rpc-columns'
-import type { Batch } from '../../shared/api/stream'
+import type { Batch } from '../../shared/model/schemas/stream'
 import { pack, unpack } from './compression'
 import { Recording } from './recording'
 

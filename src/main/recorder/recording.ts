@@ -3,14 +3,14 @@
  * batches that windows receive in self-contained blocks, and restores any moment with the same fold that builds the
  * live state. Over budget, old blocks first lose detail and are then dropped.
  */
-import type { Recorded } from '../../shared/events'
+import type { Recorded } from '../../shared/model/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
-import { foldBatch } from '../../shared/lab-state'
-import { MAX_RECORDING_BYTES } from '../../shared/limits'
-import type { LabState } from '../../shared/model'
+import { foldBatch } from '../../shared/model/lab-state'
+import { MAX_RECORDING_BYTES } from '../../shared/ring/limits'
+import type { LabState } from '../../shared/model/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
 import type { Moment, RecordingInfo, RecordingSpan, Timeline } from '../../shared/recording/types'
-import type { Batch } from '../../shared/api/stream'
+import type { Batch } from '../../shared/model/schemas/stream'
 import type { Searched } from './traces'
 import type { RecordingSink } from './run-writer'
 import { type BlockParts, lineOf } from './recording-lines'

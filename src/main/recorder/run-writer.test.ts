@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { LabState } from '../../shared/model'
-import type { Batch } from '../../shared/api/stream'
+import type { LabState } from '../../shared/model/types'
+import type { Batch } from '../../shared/model/schemas/stream'
 import { RunWriter, savedRuns, readRun, runName } from './run-writer'
 import { Recording } from './recording'
 

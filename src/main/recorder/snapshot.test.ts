@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { idSpace, SPACE_160 } from '../../shared/ids'
+import { idSpace, SPACE_160 } from '../../shared/ring/ids'
 import type { Snapshot } from '../../shared/formats/snapshot'
 import { hashId } from '../rpc/wire/hash'
 import { readSnapshot, SnapshotError } from './snapshot'

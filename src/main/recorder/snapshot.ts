@@ -1,8 +1,8 @@
 /** Builds snapshot documents (docs/reference/snapshot.md) from a ring, and validates them when they are read. */
-import { withoutSlowMotion } from '../../shared/slow-motion'
-import { type Id, type IdSpace, idSpace, isId } from '../../shared/ids'
-import type { LabState } from '../../shared/model'
-import type { Recorded } from '../../shared/events'
+import { withoutSlowMotion } from '../../shared/model/slow-motion'
+import { type Id, type IdSpace, idSpace, isId } from '../../shared/ring/ids'
+import type { LabState } from '../../shared/model/types'
+import type { Recorded } from '../../shared/model/events'
 import {
   latencyOf,
   type Snapshot,
@@ -14,7 +14,7 @@ import {
   snapshotSchema
 } from '../../shared/formats/snapshot'
 import { quoted, shortened } from '../../shared/util/text'
-import { variantOf } from '../../shared/ring-variant'
+import { variantOf } from '../../shared/ring/ring-variant'
 import { parseInAnyCase, valueAt } from '../util/any-case'
 
 /** The text is not a snapshot that this lab can open. The message names the field and the value. */

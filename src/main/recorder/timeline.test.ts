@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LoadView } from '../../shared/model'
+import type { LoadView } from '../../shared/model/types'
 import { timelineOf, TimelineWriter } from './timeline'
 
 const load = (requests: number, lagMs: number | null = null): LoadView => ({

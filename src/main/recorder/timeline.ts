@@ -1,8 +1,8 @@
 /** Per-second statistics of a run, so that charts can show all of it without opening any block. */
-import { TRAFFIC_TYPES } from '../../shared/events'
-import type { LoadView } from '../../shared/model'
+import { TRAFFIC_TYPES } from '../../shared/model/events'
+import type { LoadView } from '../../shared/model/types'
 import type { SecondSample, Timeline } from '../../shared/recording/types'
-import type { Batch } from '../../shared/api/stream'
+import type { Batch } from '../../shared/model/schemas/stream'
 
 /** One hour. */
 const MOST_SECONDS = 3600

@@ -2,13 +2,13 @@
  * Causal queries on a recording: the calls of one trace, everything that a call or event caused, and the history of a
  * node or call. Results come only from blocks, never from the live ring.
  */
-import type { Recorded } from '../../shared/events'
-import type { Id } from '../../shared/ids'
-import type { NodeState } from '../../shared/model'
+import type { Recorded } from '../../shared/model/events'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeState } from '../../shared/model/types'
 import { quantile } from '../../shared/util/quantile'
 import type { CallStatistics, History, TraceView } from '../../shared/recording/types'
 import { type RpcColumns, type TracedRpc, tracedRpcAt } from '../../shared/recording/rpc-columns'
-import type { TraceKind } from '../../shared/recording/trace'
+import type { TraceKind } from '../../shared/model/trace'
 import { paced, Pacer } from '../util/pace'
 
 /** A block as these queries see it. */

@@ -1,5 +1,5 @@
 /** Renders a film as HTML that shows one frame at a time, selected by mouse or arrow keys, without JavaScript. */
-import type { IdSpace } from '../../shared/ids'
+import type { IdSpace } from '../../shared/ring/ids'
 import { escaped, nodeTable, ringPicture } from '../recorder/exports/page'
 import type { Frame } from './film'
 

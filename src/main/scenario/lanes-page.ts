@@ -1,5 +1,5 @@
 /** Renders the client lanes of a linearizability violation as HTML. */
-import type { LoadViolation } from '../../shared/api/load'
+import type { LoadViolation } from '../../shared/model/load'
 import { clientLanes } from '../../shared/recording/client-lanes'
 import { escaped } from '../recorder/exports/page'
 

@@ -1,5 +1,5 @@
 /** Plays a scenario's schedule step by step against mutants of the ring protocol, and against the correct protocol. */
-import { type Id, idSpace, parseId } from '../../shared/ids'
+import { type Id, idSpace, parseId } from '../../shared/ring/ids'
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { messageOf } from '../../shared/util/errors'
 import { CORRECT_RULES, type Rules } from '../model-check/rules'

@@ -3,8 +3,8 @@
  * current owner of key K; `n3+2` is the second live node after n3. Anything else is an id or an id prefix. Actions on
  * nodes also accept a machine, such as `m1`, for all its virtual nodes.
  */
-import type { Id } from '../../shared/ids'
-import { machineNumber } from '../../shared/machines'
+import type { Id } from '../../shared/ring/ids'
+import { machineNumber } from '../../shared/ring/machines'
 import { plural } from '../../shared/util/words'
 
 /** The ring state that names are resolved against. */

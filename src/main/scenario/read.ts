@@ -1,8 +1,8 @@
 /** Parses and validates scenario files, and reports every error with its line and column. */
-import { conditionError, innerOf, type Condition } from '../../shared/formats/condition'
-import { faultsError, nodesOf } from '../../shared/api/fault'
-import { idSpace, isId, parseId } from '../../shared/ids'
-import { MAX_NODES } from '../../shared/limits'
+import { conditionError, innerOf, type Condition } from '../../shared/model/condition'
+import { faultsError, nodesOf } from '../../shared/model/fault'
+import { idSpace, isId, parseId } from '../../shared/ring/ids'
+import { MAX_NODES } from '../../shared/ring/limits'
 import {
   type Expectation,
   type Scenario,
@@ -10,7 +10,7 @@ import {
   scenarioSchema,
   type ScenarioStep
 } from '../../shared/formats/scenario'
-import { partsOf } from '../../shared/services'
+import { partsOf } from '../../shared/model/services/registry'
 import { type ValidationIssue, ValidationError, readBySchema, readCommented } from '../util/commented-json'
 import { MUTANTS } from '../model-check/mutants/ring'
 import { unknownToMutants } from './mutants'

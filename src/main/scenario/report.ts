@@ -1,6 +1,6 @@
 /** Formats the results of scenario runs as text, as JUnit XML for CI, and as HTML. */
-import type { LoadViolation } from '../../shared/api/load'
-import type { IdSpace } from '../../shared/ids'
+import type { LoadViolation } from '../../shared/model/load'
+import type { IdSpace } from '../../shared/ring/ids'
 import { escaped, pageOf } from '../recorder/exports/page'
 import type { Frame } from './film'
 import { FILM_STYLE, filmOf } from './film-page'

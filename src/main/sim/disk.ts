@@ -2,7 +2,7 @@
  * A simulated disk under the real store (store/disk-store.ts). A write takes time and becomes durable at a random point
  * in between; a crash before that point loses it. The disk can also refuse writes and corrupt records.
  */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { compareVersions } from '../chord/records/records'
 import type { StoredRecord } from '../chord/messages'
 import type { Cancel } from '../chord/ports'

@@ -1,6 +1,6 @@
 /** An in-memory stand-in for the gRPC transport, on any clock. Messages take `latencyMs`. */
-import type { Id } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 import { ChordError, Unsent } from '../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../chord/messages'
 import type { Clock, Handler, Transport } from '../chord/ports'

@@ -2,8 +2,8 @@
  * The simulated network: delivers each message after a random delay, and applies the fault table to it. All randomness
  * is seeded.
  */
-import type { Id } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 import type { Handler } from '../chord/ports'
 import type { Neighbours } from '../chord/messages'
 import type { View } from '../chord/replication/view'

@@ -1,5 +1,5 @@
 /** A simulated node's call in flight. */
-import type { NodeRef } from '../../shared/model'
+import type { NodeRef } from '../../shared/model/types'
 import { ChordError } from '../chord/errors'
 import type { Cancel } from '../chord/ports'
 import type { Process } from './process'

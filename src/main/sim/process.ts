@@ -2,7 +2,7 @@
  * A simulated process: one incarnation of a node. All its timers and messages pass through here, so a paused process
  * receives nothing until it resumes, and a dead one never again.
  */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import type { Cancel, Clock } from '../chord/ports'
 import type { FaultTable } from '../faults/table'
 import type { SimClock } from './clock'

@@ -1,6 +1,6 @@
 /** The Transport port of one simulated process. */
-import type { Id } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 import { ChordError, Unsent } from '../chord/errors'
 import { type Method, PROMPT_METHODS, type RequestOf, type ResponseOf } from '../chord/messages'
 import type { Transport } from '../chord/ports'

@@ -1,7 +1,7 @@
 /**
  * Simulated messages travel as objects. This encodes and decodes them as a link would, to enforce the wire's limits.
  */
-import type { IdSpace } from '../../shared/ids'
+import type { IdSpace } from '../../shared/ring/ids'
 import { ChordError } from '../chord/errors'
 import type { Method } from '../chord/messages'
 import { encode } from '../rpc/wire/codec'

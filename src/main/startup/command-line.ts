@@ -1,7 +1,7 @@
 /** The desktop app's command line. Chromium's switches are skipped; any other unknown option is an error. */
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { LINK_SCHEME } from '../../shared/limits'
+import { LINK_SCHEME } from '../../shared/ring/limits'
 import { API_OPTIONS, type ApiSettings, apiSettings } from './api-options'
 import { type LabStart, labStart, WINDOW_OPTIONS } from './lab-options'
 import { buildCommand, type Commands, OptionError, parseArguments, type Values, wholeNumber } from './options'

@@ -1,6 +1,6 @@
 /** Command-line options of a lab, shared by the desktop app and `torus-lab serve`. */
 import { resolve } from 'node:path'
-import { MAX_THREADS, MAX_BITS, MIN_BITS } from '../../shared/limits'
+import { MAX_THREADS, MAX_BITS, MIN_BITS } from '../../shared/ring/limits'
 import { API_OPTIONS } from './api-options'
 import {
   flag,

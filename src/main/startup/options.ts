@@ -3,7 +3,7 @@
  * help, and from which shell completion is generated.
  */
 import { Command, type CommanderError, Option as CommanderOption } from 'commander'
-import { MAX_BULK_KEYS, MAX_NODES, MAX_REPLICAS } from '../../shared/limits'
+import { MAX_BULK_KEYS, MAX_NODES, MAX_REPLICAS } from '../../shared/ring/limits'
 import { FileError } from '../util/regular-file'
 import { print } from './pipes'
 

@@ -1,5 +1,5 @@
 /** Reads secrets from files, because every process on the computer can read a command line. */
-import { MAX_SETTINGS_BYTES } from '../../shared/limits'
+import { MAX_SETTINGS_BYTES } from '../../shared/ring/limits'
 import { readTextFileSync, whyUnread } from '../util/regular-file'
 import { OptionError } from './options'
 

@@ -3,7 +3,7 @@
  * neither hand them off nor replicate them, and their keys would read as missing. The versions cannot simply be
  * lowered: every other copy, also on disks that are offline, would then outrank later writes.
  */
-import { MAX_VERSION_AHEAD_MS } from '../../shared/limits'
+import { MAX_VERSION_AHEAD_MS } from '../../shared/ring/limits'
 import type { Store } from '../chord/ports'
 import { DiskError } from './disk-error'
 

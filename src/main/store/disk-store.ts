@@ -3,8 +3,8 @@
  * and the caller awaits `flushed` before acknowledging one. Corrupt records are quarantined and reported, never served.
  */
 import { randomUUID } from 'node:crypto'
-import type { Id } from '../../shared/ids'
-import type { NodeRef } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeRef } from '../../shared/model/types'
 import { ChordError } from '../chord/errors'
 import type { Forgotten, StoredRecord } from '../chord/messages'
 import type { Cancel, DurableState, Clock } from '../chord/ports'

@@ -1,5 +1,5 @@
 /** A Merkle tree over the record slots of a memory store, updated only when it is queried. */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import { MerkleTree, type RangeTree, type Sum } from '../chord/records/merkle-tree'
 import type { IdDigest } from '../chord/records/tree-branch'
 import type { RecordPosition, StoredRecord, Version } from '../chord/messages'

@@ -1,4 +1,4 @@
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 import type { StoredRecord } from '../chord/messages'
 import type { DurableState, Store } from '../chord/ports'
 

@@ -1,5 +1,5 @@
 /** An in-memory store. Its records are lost when the process ends. */
-import { firstAbove, type Id } from '../../shared/ids'
+import { firstAbove, type Id } from '../../shared/ring/ids'
 import type { Forgotten, RecordPosition, StoredRecord } from '../chord/messages'
 import type { DurableState } from '../chord/ports'
 import type { ManagedStore } from './managed-store'

@@ -4,7 +4,7 @@
  */
 import { createScanner, findNodeAtLocation, type Node, type ParseError, parseTree, visit } from 'jsonc-parser'
 import type { z } from 'zod'
-import { MAX_JSON_DEPTH } from '../../shared/limits'
+import { MAX_JSON_DEPTH } from '../../shared/ring/limits'
 import { lineAt, quoted, shortened, TextError, wholeText } from '../../shared/util/text'
 import { parseInAnyCase, valueAt } from './any-case'
 import { jsonError } from './json'

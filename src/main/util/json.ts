@@ -3,7 +3,7 @@
  * JSON.parse would silently keep the last.
  */
 import { type ParseErrorCode, printParseErrorCode, visit } from 'jsonc-parser'
-import { MAX_JSON_DEPTH, MAX_JSON_VALUES } from '../../shared/limits'
+import { MAX_JSON_DEPTH, MAX_JSON_VALUES } from '../../shared/ring/limits'
 import { lineAt, quoted, TextError, wholeText } from '../../shared/util/text'
 
 export interface JsonText {

@@ -1,6 +1,6 @@
 /** The lab's settings in a browser, where the page saves them in localStorage. */
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../shared/api/settings'
-import { MAX_TAB_NODES } from '../../shared/limits'
+import { MAX_TAB_NODES } from '../../shared/ring/limits'
 import { messageOf } from '../../shared/util/errors'
 import { LabFailure } from '../host/protocol/failure'
 import { readSettings } from '../lab/read-settings'

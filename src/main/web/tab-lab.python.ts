@@ -1,6 +1,6 @@
 /** tab-lab.ts for the editor's page: the lab of `--program`, whose program is the code that the page sends. */
 import type { Reply } from '../../shared/api/contract'
-import type { LevelResult } from '../../shared/api/levels'
+import type { LevelResult } from '../../shared/programs/level-result'
 import type { EditorCommands, LevelOutput } from '../../shared/api/worker-messages'
 import { dispatch } from '../api/dispatch'
 import { threadedReader } from '../lab/import/reader'

@@ -1,7 +1,7 @@
 /** The lab of a browser tab. The build of the editor's page takes tab-lab.python.ts instead. */
 import type { Reply } from '../../shared/api/contract'
 import type { StartMessage } from '../../shared/api/worker-messages'
-import { MAX_FORK_TOOK_MS, MAX_TAB_NODES } from '../../shared/limits'
+import { MAX_FORK_TOOK_MS, MAX_TAB_NODES } from '../../shared/ring/limits'
 import { dispatch } from '../api/dispatch'
 import { threadedReader } from '../lab/import/reader'
 import type { Lab } from '../lab/lab'

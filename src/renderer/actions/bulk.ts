@@ -1,8 +1,8 @@
 /** Actions on several nodes at once. Each shows its consequences first and offers an undo afterwards. */
 import type { Responses } from '../../shared/api/contract'
-import { nodeLabel, type Id } from '../../shared/ids'
-import type { NodeView } from '../../shared/model'
-import { majorityWarning } from '../../shared/services/raft-members'
+import { nodeLabel, type Id } from '../../shared/ring/ids'
+import type { NodeView } from '../../shared/model/types'
+import { majorityWarning } from '../../shared/model/services/raft-members'
 import { plural } from '../../shared/util/words'
 import { canDo, consequences, MANY_VERBS, type ManyAct } from '../state/text/bulk'
 import { sendRequest } from '../state/queries/session'

@@ -1,5 +1,5 @@
 /** Actions on the nodes' clock: slow motion, pausing and stepping, and the messages in flight. */
-import type { FlightView } from '../../shared/api/slow-motion'
+import type { FlightView } from '../../shared/model/schemas/slow-motion'
 import { isAboutRange } from '../../shared/narration/exchanges'
 import { shownFlights } from '../state/stage/flights'
 import { readOnlyReason, windowStore } from '../state/window/lab'

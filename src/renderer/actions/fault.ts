@@ -1,8 +1,8 @@
 /** Actions that inject and clear faults, set breakpoints and release held messages. */
-import type { Condition } from '../../shared/formats/condition'
-import type { FaultInput, Preset } from '../../shared/api/fault'
-import type { Decision } from '../../shared/api/held-messages'
-import type { Id } from '../../shared/ids'
+import type { Condition } from '../../shared/model/condition'
+import type { FaultInput, Preset } from '../../shared/model/fault'
+import type { Decision } from '../../shared/model/held-messages'
+import type { Id } from '../../shared/ring/ids'
 import { plural } from '../../shared/util/words'
 import { PRESET_WORDS } from '../state/text/faults'
 import { chosenNodes } from './multi-select'

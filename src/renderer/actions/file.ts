@@ -1,7 +1,7 @@
 /** File actions: export the ring or its picture, and open or restore a snapshot. */
 import type { Responses } from '../../shared/api/contract'
-import { MAX_IMPORT_CHARS, MAX_SNAPSHOT_CHARS, OPENED_RECORDS } from '../../shared/limits'
-import type { LabState } from '../../shared/model'
+import { MAX_IMPORT_CHARS, MAX_SNAPSHOT_CHARS, OPENED_RECORDS } from '../../shared/ring/limits'
+import type { LabState } from '../../shared/model/types'
 import { decodeSnapshot } from '../../shared/recording/text'
 import { isLiveRecord, type Snapshot } from '../../shared/formats/snapshot'
 import { keyFormat } from '../../shared/formats/key-format'

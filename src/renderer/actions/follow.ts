@@ -1,5 +1,5 @@
 /** Follows the key that the user last put, got or selected. The lab keeps it, so that viewers and replays have it too. */
-import { keyOf } from '../../shared/key-text'
+import { keyOf } from '../../shared/ring/key-text'
 import { sendRequest } from '../state/queries/session'
 import { windowStore } from '../state/window/lab'
 import { IS_VIEWER } from '../state/window/viewer'

@@ -2,7 +2,7 @@
 import type { ForkResult, ForkRun } from '../../shared/api/fork'
 import type { Request } from '../../shared/api/contract'
 import { plural } from '../../shared/util/words'
-import type { Batch } from '../../shared/api/stream'
+import type { Batch } from '../../shared/model/schemas/stream'
 import { sendRequest } from '../state/queries/session'
 import { failureMessage } from './lab'
 import { returnToLive } from './file'

@@ -1,5 +1,5 @@
 /** Detects that a host thread has exited and taken its nodes down, and restarts them. */
-import { HOST_ENDED, LIVE_STATES, type NodeView } from '../../shared/model'
+import { HOST_ENDED, LIVE_STATES, type NodeView } from '../../shared/model/types'
 import { windowStore } from '../state/window/lab'
 import { requestOrToast } from './lab'
 

@@ -1,7 +1,7 @@
 /** Actions that look up the same key from the same node with both Chord and Kademlia. */
-import type { Id } from '../../shared/ids'
-import { LIVE_STATES, type LookupView } from '../../shared/model'
-import type { SearchView } from '../../shared/services/kademlia'
+import type { Id } from '../../shared/ring/ids'
+import { LIVE_STATES, type LookupView } from '../../shared/model/types'
+import type { SearchView } from '../../shared/model/services/kademlia'
 import { contacts } from '../state/text/lookups'
 import { requestOrToast } from './lab'
 import { windowStore } from '../state/window/lab'

@@ -1,6 +1,6 @@
 /** Asks what the user means by a label such as K54 in the key field, since hashing that text gives another id. */
-import { type Id, idLabel, keyLabel, nodeLabel } from '../../shared/ids'
-import { keyText } from '../../shared/key-text'
+import { type Id, idLabel, keyLabel, nodeLabel } from '../../shared/ring/ids'
+import { keyText } from '../../shared/ring/key-text'
 import { windowStore } from '../state/window/lab'
 import { idOfKey } from '../state/model/route'
 import { keysAt, labelIn, nameFor } from '../state/queries/typed-label'

@@ -2,7 +2,7 @@
 import { createStore, useStore } from '../ui/store'
 import type { PlacedRing } from '../picture/figure/ring-model'
 import { distanceBetween, type Point, px } from '../picture/geometry/polar'
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 
 interface Lasso {
   /** The next drag draws a lasso even without Shift. */

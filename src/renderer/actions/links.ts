@@ -1,7 +1,7 @@
 /** Deep links to anything selectable: writes them, copies them to the clipboard, and parses them. */
-import { nodeLabel } from '../../shared/ids'
-import { LINK_SCHEME } from '../../shared/limits'
-import { keyText } from '../../shared/key-text'
+import { nodeLabel } from '../../shared/ring/ids'
+import { LINK_SCHEME } from '../../shared/ring/limits'
+import { keyText } from '../../shared/ring/key-text'
 import { IS_VIEWER } from '../state/window/viewer'
 import { IS_IN_TAB } from '../ui/runtime'
 import { copyText } from '../ui/clipboard'

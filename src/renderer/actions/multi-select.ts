@@ -1,6 +1,6 @@
 /** Selection of several nodes, called the "chosen" nodes. Nothing here calls the lab. */
-import type { Id } from '../../shared/ids'
-import type { NodeView } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { NodeView } from '../../shared/model/types'
 import { pickOnRing, wantedOnRing } from '../state/stage/quiz-pick'
 import { between, choiceOf, clockwiseThrough, NO_CHOICE, toggled } from '../state/model/multi-select'
 import { labNowMs, shownLab, windowStore } from '../state/window/lab'

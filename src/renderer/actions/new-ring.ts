@@ -1,7 +1,7 @@
 /** Replaces the user's ring with a new one, and sets how it routes. */
 import type { Request } from '../../shared/api/contract'
-import { PAPER_RING } from '../../shared/paper-ring'
-import type { RingVariant } from '../../shared/ring-variant'
+import { PAPER_RING } from '../../shared/ring/paper-ring'
+import type { RingVariant } from '../../shared/ring/ring-variant'
 import { windowStore } from '../state/window/lab'
 import { requestOrToast } from './lab'
 import { select } from './window'

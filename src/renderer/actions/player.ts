@@ -1,6 +1,6 @@
 /** The walkthrough player: which walkthrough is open, at which step, and whether it advances by itself. */
-import type { LevelResult } from '../../shared/api/levels'
-import type { Recorded } from '../../shared/events'
+import type { LevelResult } from '../../shared/programs/level-result'
+import type { Recorded } from '../../shared/model/events'
 import { messageOf } from '../../shared/util/errors'
 import { type CallLab, WalkthroughReader } from '../../shared/walkthrough/reader'
 import { subjectAt, subjectsIn } from '../../shared/walkthrough/subjects'

@@ -1,9 +1,9 @@
 /** Validates and sends the put, get or delete of the request form, and shows the response. */
 import type { Failure } from '../../shared/api/contract'
-import type { Id } from '../../shared/ids'
-import type { LookupView } from '../../shared/model'
-import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/limits'
-import { keyOf, keyText } from '../../shared/key-text'
+import type { Id } from '../../shared/ring/ids'
+import type { LookupView } from '../../shared/model/types'
+import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/ring/limits'
+import { keyOf, keyText } from '../../shared/ring/key-text'
 import { focusFirst, openAndFocus, returnFocus } from '../ui/focus'
 import { bytes } from '../state/text/format'
 import { sendRequest } from '../state/queries/session'

@@ -1,6 +1,6 @@
 /** Rewinding: jumps to a moment of the recording, steps between events, and plays forward. */
 import type { Responses } from '../../shared/api/contract'
-import type { Batch } from '../../shared/api/stream'
+import type { Batch } from '../../shared/model/schemas/stream'
 import { seconds } from '../state/text/format'
 import { sendRequest } from '../state/queries/session'
 import { isOneMoment, labNowMs, presentMs, recordShown, sessionLab, shownLab, windowStore } from '../state/window/lab'

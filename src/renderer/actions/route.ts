@@ -1,6 +1,6 @@
 /** A viewer's lookup, which never leaves the viewer's window. */
-import type { Id } from '../../shared/ids'
-import type { LookupView } from '../../shared/model'
+import type { Id } from '../../shared/ring/ids'
+import type { LookupView } from '../../shared/model/types'
 import { shownLab, windowStore } from '../state/window/lab'
 import { routeOf } from '../state/model/route'
 import { originFor } from '../state/model/origin'

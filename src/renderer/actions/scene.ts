@@ -1,8 +1,8 @@
 /** Sets the stage for a step of a lesson or a guided scenario. */
-import type { ServiceName } from '../../shared/services'
+import type { ServiceName } from '../../shared/model/services/registry'
 import type { Subject } from '../../shared/walkthrough/types'
 import { windowStore } from '../state/window/lab'
-import { clearCaptions } from '../state/stage/narrative'
+import { clearCaptions } from '../state/stage/summaries'
 import { stage } from '../state/stage/stage-handle'
 import { closeWalkthrough, replayLatest } from './player'
 import { select } from './window'

@@ -1,7 +1,7 @@
 /** Actions for the services that run on top of the ring: Raft, Kademlia and clock synchronization. */
-import { type Id, nodeLabel } from '../../shared/ids'
-import type { Order, ServiceName } from '../../shared/services'
-import { majorityWarning } from '../../shared/services/raft-members'
+import { type Id, nodeLabel } from '../../shared/ring/ids'
+import type { Order, ServiceName } from '../../shared/model/services/registry'
+import { majorityWarning } from '../../shared/model/services/raft-members'
 import { requestOrToast } from './lab'
 import { windowStore } from '../state/window/lab'
 import { confirmFirst, select } from './window'

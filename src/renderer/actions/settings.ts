@@ -1,7 +1,7 @@
 /** The lab's saved settings: read when the connection opens, and changed in the settings dialog. */
-import { defaultCount } from '../../shared/ids'
+import { defaultCount } from '../../shared/ring/ids'
 import type { Request } from '../../shared/api/contract'
-import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/limits'
+import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/ring/limits'
 import type { SettingsView } from '../../shared/api/settings'
 import { sendRequest } from '../state/queries/session'
 import { failureMessage, startLab } from './lab'

@@ -1,7 +1,7 @@
 /** Actions that affect only the window: selection, dialogs, preferences, toasts. Nothing here calls the lab. */
-import type { Recorded } from '../../shared/events'
-import type { Id } from '../../shared/ids'
-import type { LookupView } from '../../shared/model'
+import type { Recorded } from '../../shared/model/events'
+import type { Id } from '../../shared/ring/ids'
+import type { LookupView } from '../../shared/model/types'
 import { NO_CHOICE } from '../state/model/multi-select'
 import { labNowMs, shownLab, windowStore } from '../state/window/lab'
 import { isOnRing, membersOf } from '../state/model/members'

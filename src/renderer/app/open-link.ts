@@ -1,6 +1,6 @@
 /** Opens links from the page's URL, the palette and the operating system. */
-import { withShortIds } from '../../shared/caption'
-import { keyText } from '../../shared/key-text'
+import { withShortIds } from '../../shared/summary/caption'
+import { keyText } from '../../shared/ring/key-text'
 import { failureMessage } from '../actions/lab'
 import { type LinkTarget, linkWords, parseLink, runOf, type ShownTarget, starts } from '../actions/links'
 import { startPaperRing } from '../actions/new-ring'

@@ -1,6 +1,6 @@
 /** The UI of each service that nodes run on top of Chord: its panel and its layer on the ring. */
 import type { ComponentType } from 'react'
-import type { ServiceName } from '../../shared/services'
+import type { ServiceName } from '../../shared/model/services/registry'
 import { ClocksLayer } from '../features/clocks/clocks-layer'
 import { ClocksPanel } from '../features/clocks/clocks-panel'
 import { KademliaLayer } from '../features/kademlia/kademlia-layer'

@@ -1,5 +1,5 @@
 /** Exports the stage as it is on screen, under a title with the health and the time, and draws the frames of videos. */
-import type { LabState, LookupView } from '../../shared/model'
+import type { LabState, LookupView } from '../../shared/model/types'
 import { plural } from '../../shared/util/words'
 import { shownLab, windowStore } from '../state/window/lab'
 import { clockTime } from '../state/text/format'

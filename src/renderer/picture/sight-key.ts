@@ -1,5 +1,5 @@
 /** The individual keys in view, as the picture draws them. */
-import type { Id } from '../../shared/ids'
+import type { Id } from '../../shared/ring/ids'
 
 /**
  * - `held`: its owner has it.

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { inArc } from '../../shared/ids'
-import type { TransferView } from '../../shared/model'
+import { inArc } from '../../shared/ring/ids'
+import type { TransferView } from '../../shared/model/types'
 import { DEFAULT_PREFERENCES } from '../state/window/preferences'
 import { placeRing, type RingModel } from './figure/ring-model'
 import { ringFrame } from './geometry/frame'

@@ -1,7 +1,7 @@
 /** Finds the visible part of the ring and lays out its individual keys. Pure. */
 import type { KeyRow } from '../../shared/api/responses'
-import { type Id, idSpace, inArc, toId, turnOf } from '../../shared/ids'
-import type { TransferView } from '../../shared/model'
+import { type Id, idSpace, inArc, toId, turnOf } from '../../shared/ring/ids'
+import type { TransferView } from '../../shared/model/types'
 import type { PlacedRing } from './figure/ring-model'
 import type { RingFrame } from './geometry/frame'
 import { type Point, pointAt, TAU } from './geometry/polar'

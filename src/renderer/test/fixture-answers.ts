@@ -1,7 +1,7 @@
 /** The fixture lab's replies to read-only commands. */
 import { latencyOf } from '../../shared/formats/snapshot'
 import type { Request, Responses } from '../../shared/api/contract'
-import type { LabState, NodeView } from '../../shared/model'
+import type { LabState, NodeView } from '../../shared/model/types'
 import type { FixtureRing } from './fixture-ring'
 
 /** One page of the ring's keys. */

@@ -1,5 +1,5 @@
 /** A fake lab on a fixture ring. It answers commands immediately and deterministically, and emits the changes. */
-import { faultSchema, type FaultView, targetOf } from '../../shared/api/fault'
+import { faultSchema, type FaultView, targetOf } from '../../shared/model/fault'
 import type {
   CommandName,
   ConnectionStatus,
@@ -9,8 +9,8 @@ import type {
   Request,
   Responses
 } from '../../shared/api/contract'
-import type { LabEvent, Recorded } from '../../shared/events'
-import type { Id } from '../../shared/ids'
+import type { LabEvent, Recorded } from '../../shared/model/events'
+import type { Id } from '../../shared/ring/ids'
 import {
   LIVE_STATES,
   type ClockView,
@@ -18,8 +18,8 @@ import {
   type LabState,
   type LookupView,
   type TransferView
-} from '../../shared/model'
-import type { Update, Batch } from '../../shared/api/stream'
+} from '../../shared/model/types'
+import type { Update, Batch } from '../../shared/model/schemas/stream'
 import { detailFrom } from '../state/model/truth'
 import { keyPage, recentRpcs, snapshotOf } from './fixture-answers'
 import { BITS, hashId, type FixtureKey, type FixtureNode, FixtureRing } from './fixture-ring'

@@ -1,5 +1,5 @@
 /** A deterministic ring of plain data, for tests and for viewing the window without a lab. */
-import { arcShare, clockwiseFrom, idSpace, turnOf, type Id } from '../../shared/ids'
+import { arcShare, clockwiseFrom, idSpace, turnOf, type Id } from '../../shared/ring/ids'
 import {
   DENSITY_BINS,
   LIVE_STATES,
@@ -7,7 +7,7 @@ import {
   type HealthView,
   type NodeState,
   type NodeView
-} from '../../shared/model'
+} from '../../shared/model/types'
 import { successorOf, trueFingers } from '../state/model/truth'
 
 export const BITS = 160

@@ -1,4 +1,4 @@
-import type { Hop } from '../../shared/model'
+import type { Hop } from '../../shared/model/types'
 
 /** The path of a request with this many hops, and then the call to the owner. */
 export const pathOfHops = (hops: number): Hop[] =>

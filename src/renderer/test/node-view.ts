@@ -1,4 +1,4 @@
-import type { NodeView } from '../../shared/model'
+import type { NodeView } from '../../shared/model/types'
 
 /** A running, empty node, with the test's overrides. */
 export const nodeView = (id: string, changes: Partial<NodeView> = {}): NodeView => ({

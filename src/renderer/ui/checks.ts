@@ -1,8 +1,8 @@
 /** Validators for dialog input. Each returns an error message, or null if the input is valid. */
-import { idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../shared/ids'
-import { MAX_WEIGHT, MIN_WEIGHT } from '../../shared/limits'
+import { idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../shared/ring/ids'
+import { MAX_WEIGHT, MIN_WEIGHT } from '../../shared/ring/limits'
 import { messageOf } from '../../shared/util/errors'
-import { isWeightLost, weightedCount } from '../../shared/machines'
+import { isWeightLost, weightedCount } from '../../shared/ring/machines'
 import { count, plural } from '../../shared/util/words'
 
 /** A count from 1 to `most`. */

@@ -12,7 +12,7 @@ import {
   useRef,
   useState
 } from 'react'
-import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/glossary'
+import { GLOSSARY, splitAtTerms, type TermName, termsIn } from '../../shared/wording/glossary'
 import './term.css'
 
 const SHOW_AFTER_MS = 200

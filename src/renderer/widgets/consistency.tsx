@@ -1,4 +1,4 @@
-import { type Consistency, consistencyOf, majorityOf, promise, reach } from '../../shared/consistency'
+import { type Consistency, consistencyOf, majorityOf, promise, reach } from '../../shared/ring/consistency'
 import type { Consistencies } from '../state/window/window-state'
 import { Segmented, type Choice } from '../ui/segmented'
 import { Select } from '../ui/select'

@@ -1,6 +1,6 @@
 import { useState } from 'react'
-import type { FaultEnd } from '../../shared/api/fault'
-import { nodeLabel, type Id } from '../../shared/ids'
+import type { FaultEnd } from '../../shared/model/fault'
+import { nodeLabel, type Id } from '../../shared/ring/ids'
 import { plural } from '../../shared/util/words'
 import { Select } from '../ui/select'
 import { chosenNodes } from '../actions/multi-select'

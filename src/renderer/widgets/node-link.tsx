@@ -1,4 +1,4 @@
-import { nodeLabel, type Id, exactLabel, idLabel } from '../../shared/ids'
+import { nodeLabel, type Id, exactLabel, idLabel } from '../../shared/ring/ids'
 import { useLab } from '../state/window/lab'
 import { hover, openContextMenu, selectNode } from '../actions/window'
 

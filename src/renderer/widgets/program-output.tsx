@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
-import type { NodeView } from '../../shared/model'
+import type { NodeView } from '../../shared/model/types'
 import { isPast, useWindow } from '../state/window/lab'
 import { IS_VIEWER } from '../state/window/viewer'
 import { sendRequest } from '../state/queries/session'

@@ -1,4 +1,4 @@
-import type { TaskView } from '../../shared/model'
+import type { TaskView } from '../../shared/model/types'
 import { count } from '../../shared/util/words'
 import { shallowEqual, useLab, useWindow } from '../state/window/lab'
 import { cancelTask } from '../actions/lab'

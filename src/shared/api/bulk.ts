@@ -1,8 +1,8 @@
 /** Commands that act on several nodes at once. */
 import { z } from 'zod'
-import { nodeName } from '../formats/condition'
-import { MAX_NODES } from '../limits'
-import { count, id, ids, type Outputs } from './schemas/fields'
+import { nodeName } from '../model/condition'
+import { MAX_NODES } from '../ring/limits'
+import { count, id, ids, type Outputs } from '../model/schemas/fields'
 
 const ACTS = ['crash', 'hang', 'leave', 'cut', 'restart', 'resume'] as const
 export type BulkAct = (typeof ACTS)[number]

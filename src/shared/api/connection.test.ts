@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { ConnectionStatus, Reply } from './contract'
 import { createConnection, type WireEvents } from './connection'
-import type { Update } from './stream'
+import type { Update } from '../model/schemas/stream'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())

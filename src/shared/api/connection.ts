@@ -3,7 +3,7 @@
  * subscription multiplexed to any number of listeners. The preload and the browser build each supply only a `Wire`.
  */
 import type { CommandName, ConnectionStatus, Failure, LabConnection, Reply, Request } from './contract'
-import type { Update } from './stream'
+import type { Update } from '../model/schemas/stream'
 
 /** The limit on unacknowledged updates. Beyond it the main process waits, then restarts from a `state`. */
 export const MAX_UPDATES_AHEAD = 64

@@ -3,7 +3,7 @@
  * returned as a state and its batches, so the code that plays a recording can also play a fork.
  */
 import { z } from 'zod'
-import { type Fault, type FaultKind, faultSchema } from './fault'
+import { type Fault, type FaultKind, faultSchema } from '../model/fault'
 import {
   MAX_FAULTS_AT_ONCE,
   MAX_FORK_ACTS,
@@ -13,11 +13,11 @@ import {
   MAX_SUCCESSORS,
   MIN_FORK_MS,
   MIN_PERIOD_MS
-} from '../limits'
-import { SERVICES } from '../services'
-import { ms } from './schemas/fields'
-import { labState } from './schemas/lab'
-import { batch } from './stream'
+} from '../ring/limits'
+import { SERVICES } from '../model/services/registry'
+import { ms } from '../model/schemas/fields'
+import { labState } from '../model/schemas/lab'
+import { batch } from '../model/schemas/stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 

@@ -1,12 +1,12 @@
 /** Commands on keys: client requests to the ring, listings, imports, and lost keys. */
 import { z } from 'zod'
-import { nodeName as node } from '../formats/condition'
-import { CONSISTENCIES } from '../consistency'
-import { MAX_BULK_KEYS, MAX_FOLLOWED_KEYS, MAX_IMPORT_CHARS, MAX_TTL_MS } from '../limits'
-import { lookupView } from '../request-path'
+import { nodeName as node } from '../model/condition'
+import { CONSISTENCIES } from '../ring/consistency'
+import { MAX_BULK_KEYS, MAX_FOLLOWED_KEYS, MAX_IMPORT_CHARS, MAX_TTL_MS } from '../ring/limits'
+import { lookupView } from '../model/schemas/request-path'
 import { keyHistoryView, keyRow, lossRow, valueView } from './responses'
-import { count } from './schemas/fields'
-import { followedKeys, taskView } from './schemas/lab'
+import { count } from '../model/schemas/fields'
+import { followedKeys, taskView } from '../model/schemas/lab'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 const key = z.string()

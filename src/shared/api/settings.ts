@@ -3,7 +3,7 @@
  * the API and imports only types from this file.
  */
 import { z } from 'zod'
-import { CONSISTENCIES } from '../consistency'
+import { CONSISTENCIES } from '../ring/consistency'
 import {
   DEFAULT_NODES,
   DEFAULT_REPLICAS,
@@ -17,7 +17,7 @@ import {
   MAX_THREADS,
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
-} from '../limits'
+} from '../ring/limits'
 
 export const settingsFields = {
   /** The number of nodes at startup; 0 for an empty lab. */

@@ -1,6 +1,6 @@
 /** The commands with which a presenter shares the ring with read-only viewers (docs/teach/sharing.md). */
 import { z } from 'zod'
-import { count } from './schemas/fields'
+import { count } from '../model/schemas/fields'
 
 /** Where a link leads. `url` is the address of a reverse proxy. */
 export const linkAddress = z.object({

@@ -1,6 +1,6 @@
 /** How each command of the contract relates to slow motion. The lab and the window both read this table. */
-import type { LabState } from '../model'
-import { MAX_SLOW_NODES } from '../slow-motion'
+import type { LabState } from '../model/types'
+import { MAX_SLOW_NODES } from '../model/slow-motion'
 import type { CommandName, Request } from './contract'
 
 /**

@@ -3,10 +3,10 @@
  * frames: a call's id, or 0 for updates, and then deflated JSON. That JSON is the same for every viewer, so the lab
  * encodes it once.
  */
-import type { NodeView } from '../model'
+import type { NodeView } from '../model/types'
 import type { Step, Subject, Walkthrough } from '../walkthrough/types'
 import type { CommandName, Failure } from './contract'
-import type { Update } from './stream'
+import type { Update } from '../model/schemas/stream'
 
 /** The commands of the contract that a viewer may send. All others are refused, and so is any new one. */
 export const VIEWER_COMMANDS: ReadonlySet<string> = new Set<CommandName>([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { lessonSchema, wholeId } from './lesson'
-import { filledIn, type Guess, judge } from './lesson-answers'
-import { type LessonIo, type Measured, remainder } from './lesson-run'
+import { filledIn, type Guess, judge } from '../lessons/answers'
+import { type LessonIo, type Measured, remainder } from '../lessons/run'
 
 const LESSON = {
   format: 'torus-lab-lesson',

@@ -4,10 +4,10 @@
  * it through API commands, so what it says about the ring is measured, not scripted.
  */
 import { z } from 'zod'
-import { PRESETS } from '../api/fault'
-import { MAX_FAULT_MS, MAX_KEY_BYTES, MAX_REPLICAS, MAX_BITS, MIN_BITS } from '../limits'
-import { MACHINE_NAME } from '../machines'
-import { orderSchema } from '../services'
+import { PRESETS } from '../model/fault'
+import { MAX_FAULT_MS, MAX_KEY_BYTES, MAX_REPLICAS, MAX_BITS, MIN_BITS } from '../ring/limits'
+import { MACHINE_NAME } from '../ring/machines'
+import { orderSchema } from '../model/services/registry'
 
 export const LESSON_FORMAT = 'torus-lab-lesson'
 export const LESSON_VERSION = 1
@@ -71,7 +71,7 @@ const act = z.discriminatedUnion('do', [
   z.strictObject({ do: z.literal('order'), node, order: orderSchema }),
   /** Clears all faults. */
   z.strictObject({ do: z.literal('mend') }),
-  /** Waits for one of the goals of lesson-wait.ts. */
+  /** Waits for one of the goals of lessons/wait.ts. */
   z.strictObject({ do: z.literal('wait'), for: z.enum(['ideal', 'settled', 'leader', 'buckets', 'clocks']) }),
   z.strictObject({ do: z.literal('select'), node }),
   z.strictObject({ do: z.literal('select-key'), key }),

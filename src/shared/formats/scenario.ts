@@ -3,11 +3,11 @@
  * comments. `resources/scenario.schema.json` is generated from this schema for completion in editors.
  */
 import { z } from 'zod'
-import { conditionSchema, nodeName } from './condition'
-import { CONSISTENCIES } from '../consistency'
-import { faultSchema, PRESETS } from '../api/fault'
-import { loadSchema } from '../api/load'
-import { orderStep, SERVICE_PREDICATES } from '../services'
+import { conditionSchema, nodeName } from '../model/condition'
+import { CONSISTENCIES } from '../ring/consistency'
+import { faultSchema, PRESETS } from '../model/fault'
+import { loadSchema } from '../model/load'
+import { orderStep, SERVICE_PREDICATES } from '../model/services/registry'
 import {
   MAX_BITS,
   MAX_BULK_KEYS,
@@ -25,9 +25,9 @@ import {
   MIN_CLOCK_RATE,
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
-} from '../limits'
-import { count } from '../api/schemas/fields'
-import { scenarioView } from '../api/schemas/lab'
+} from '../ring/limits'
+import { count } from '../model/schemas/fields'
+import { scenarioView } from '../model/schemas/lab'
 
 export const SCENARIO_VERSION = 1
 const MAX_STEPS = 500

@@ -3,8 +3,8 @@
  * versions, naming the version, and migrates older ones.
  */
 import { z } from 'zod'
-import type { LabEvent, Recorded } from '../events'
-import { type Fault, type FaultEnd, type FaultView, type LatencyRule, steadyDelay } from '../api/fault'
+import type { LabEvent, Recorded } from '../model/events'
+import { type Fault, type FaultEnd, type FaultView, type LatencyRule, steadyDelay } from '../model/fault'
 import {
   MAX_BITS,
   MAX_CLOCK_RATE,
@@ -19,11 +19,11 @@ import {
   MAX_SUCCESSORS,
   MIN_CLOCK_RATE,
   MIN_PERIOD_MS
-} from '../limits'
-import { levelResult } from '../api/levels'
-import { MACHINE_NAME } from '../machines'
-import { keyError, valueError } from '../values'
-import { ringVariantFields } from '../ring-variant'
+} from '../ring/limits'
+import { levelResult } from '../programs/level-result'
+import { MACHINE_NAME } from '../ring/machines'
+import { keyError, valueError } from '../ring/values'
+import { ringVariantFields } from '../ring/ring-variant'
 
 export const SNAPSHOT_FORMAT = 'torus-lab-snapshot'
 /** The newest version. A bare document is version 1; one followed by a recording, which older readers reject, is 2. */

@@ -1,8 +1,8 @@
 /** The caption of a narration. It reads only the narration, as the close-up does, so the two cannot disagree. */
-import type { Beat, Narration } from '../api/narration'
-import { type Id, nodeLabel } from '../ids'
+import type { Beat, Narration } from '../model/schemas/narration'
+import { type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
-import { listed, nodesListed, verb } from '../walkthrough/words'
+import { listed, nodesListed, verb } from '../wording/lists'
 import { actorOf, areKeysLost, columnOf, isLive, needsNewOwner, servingOwner, stalePointers } from './frame'
 import { earlierKeys, keyCount, shortName, theKeys } from './keys'
 import { plainName } from './names'

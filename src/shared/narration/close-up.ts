@@ -1,7 +1,7 @@
 /** Turns a narration into a close-up, live and in the replay. Pure. */
-import type { Narration, NarrationNode } from '../api/narration'
-import { majorityOf } from '../consistency'
-import { arcLabel, type Id, nodeLabel } from '../ids'
+import type { Narration, NarrationNode } from '../model/schemas/narration'
+import { majorityOf } from '../ring/consistency'
+import { arcLabel, type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from '../walkthrough/types'
 import { actorOf, areKeysLost, isLive, servingOwner } from './frame'

@@ -2,9 +2,9 @@
  * Folds the calls about a narration's range into it: the votes, and the pushes that copy its keys. Slow motion finds
  * these calls in flight, and the replay in the recording. Pure.
  */
-import type { FlightView } from '../api/slow-motion'
-import type { Narration } from '../api/narration'
-import type { Id } from '../ids'
+import type { FlightView } from '../model/schemas/slow-motion'
+import type { Narration } from '../model/schemas/narration'
+import type { Id } from '../ring/ids'
 import { covers, type Folded, including } from './fold'
 import { keyCount } from './keys'
 

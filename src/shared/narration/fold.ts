@@ -1,7 +1,7 @@
 /** Folds events into the narration of an action. Slow motion and the replay both use it. Pure. */
-import type { Beat, PointerChange, Narration } from '../api/narration'
-import type { Recorded } from '../events'
-import { type Id, inArc } from '../ids'
+import type { Beat, PointerChange, Narration } from '../model/schemas/narration'
+import type { Recorded } from '../model/events'
+import { type Id, inArc } from '../ring/ids'
 import { columnOf, framed, isLive, nodesFrom, type World } from './frame'
 import { membersAt, type Topic } from './topic'
 

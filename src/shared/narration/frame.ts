@@ -1,9 +1,9 @@
 /** Chooses the nodes of a narration's close-up, and reads their states and pointers from the ring. */
-import type { Narration, NarrationNode, NarrationPointer } from '../api/narration'
-import { majorityOf } from '../consistency'
-import type { Id } from '../ids'
-import { inRingOrder } from '../lab-state'
-import { LIVE_STATES, type NodeState, type NodeView } from '../model'
+import type { Narration, NarrationNode, NarrationPointer } from '../model/schemas/narration'
+import { majorityOf } from '../ring/consistency'
+import type { Id } from '../ring/ids'
+import { inRingOrder } from '../model/lab-state'
+import { LIVE_STATES, type NodeState, type NodeView } from '../model/types'
 
 export type Sides = readonly (readonly Id[])[]
 

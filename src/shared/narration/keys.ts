@@ -1,9 +1,9 @@
 /** The keys that a narration names, and the words for them. Pure. */
-import type { Narration, NarrationKeys } from '../api/narration'
-import { clockwiseFrom, type Id, inArc, isDecimal, keyLabel } from '../ids'
-import { keyText } from '../key-text'
+import type { Narration, NarrationKeys } from '../model/schemas/narration'
+import { clockwiseFrom, type Id, inArc, isDecimal, keyLabel } from '../ring/ids'
+import { keyText } from '../ring/key-text'
 import { plural } from '../util/words'
-import { listed } from '../walkthrough/words'
+import { listed } from '../wording/lists'
 import { including } from './fold'
 import { framed, type World } from './frame'
 

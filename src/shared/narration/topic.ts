@@ -1,7 +1,7 @@
 /** Chooses the range that the narration of an action follows. Pure. */
-import type { Narration } from '../api/narration'
-import { type Id, inArc, ownerOf } from '../ids'
-import type { NodeView } from '../model'
+import type { Narration } from '../model/schemas/narration'
+import { type Id, inArc, ownerOf } from '../ring/ids'
+import type { NodeView } from '../model/types'
 import { idealHolders, isLive, nodesFrom, sideOf, type Sides, type World } from './frame'
 
 /** An action at the node `actor`, narrated for the range that ends at `subject`. */

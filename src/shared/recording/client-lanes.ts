@@ -2,7 +2,7 @@
  * Draws a linearizability violation as one lane per client on a time axis, for the window and for reports. Requests
  * take far less time than the gaps between them, so the axis spaces its moments evenly and labels each one.
  */
-import type { LoadViolation } from '../api/load'
+import type { LoadViolation } from '../model/load'
 import { preciseSeconds } from '../util/words'
 
 /** An SVG element. The page's style sheet gives each `role` its colour. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { type ComparedRecord, compareRecords } from './compare'
-import type { LabState, NodeView } from '../model'
+import type { LabState, NodeView } from '../model/types'
 
 /** A recording made of states, by time since its start. */
 function record(fromMs: number, states: [atMs: number, state: Partial<LabState>][]): ComparedRecord {

@@ -1,6 +1,6 @@
 /** Compares two recordings: what differs between their rings, and since when. */
-import { withoutSlowMotion } from '../slow-motion'
-import type { LabState, NodeView } from '../model'
+import { withoutSlowMotion } from '../model/slow-motion'
+import type { LabState, NodeView } from '../model/types'
 import type { Comparison, Difference } from './types'
 
 export type { Comparison, Difference }

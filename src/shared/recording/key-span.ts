@@ -3,7 +3,7 @@
  * enough to reconstruct the keys, their holders and their values at any moment of the span.
  */
 import { z } from 'zod'
-import { MAX_DATE_MS } from '../limits'
+import { MAX_DATE_MS } from '../ring/limits'
 
 const hexId = z.string().regex(/^[0-9a-f]{1,40}$/, 'not an id')
 const index = z.int().min(0)

@@ -2,9 +2,9 @@
  * Columnar storage for RPCs; an object per call would take ten times the memory. The host fills the columns, the
  * recording retains them, and readers convert single rows to events or `TracedRpc`s.
  */
-import type { LabEvent, Recorded } from '../events'
-import type { Id } from '../ids'
-import { NO_RPC, TRACE_KINDS, traceKindOf } from './trace'
+import type { LabEvent, Recorded } from '../model/events'
+import type { Id } from '../ring/ids'
+import { NO_RPC, TRACE_KINDS, traceKindOf } from '../model/trace'
 import type { TracedRpc } from './types'
 
 export type { TracedRpc }

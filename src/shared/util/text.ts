@@ -1,5 +1,5 @@
 /** Strict decoding of input text, and short quotations of it for error messages. */
-import { MAX_QUOTED_CHARS } from '../limits'
+import { MAX_QUOTED_CHARS } from '../ring/limits'
 
 /** Malformed text; the message names the line. */
 export class TextError extends Error {

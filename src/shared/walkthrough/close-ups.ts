@@ -1,14 +1,14 @@
 /** The close-ups of a walkthrough's steps. Those of a change to the ring come from its narration, as in slow motion. */
-import type { Narration } from '../api/narration'
-import type { Recorded } from '../events'
-import { type Id, nodeLabel } from '../ids'
+import type { Narration } from '../model/schemas/narration'
+import type { Recorded } from '../model/events'
+import { type Id, nodeLabel } from '../ring/ids'
 import { closeUpOf } from '../narration/close-up'
 import { pointerChangeOf, withoutReplaced } from '../narration/fold'
 import { framed, type Sides } from '../narration/frame'
 import type { Script } from './script'
 import type { SampleKey } from './span'
 import type { Arrow, Call, Column, Message, Scene } from './types'
-import { unique } from './words'
+import { unique } from '../wording/lists'
 
 const ROLES: Readonly<Record<string, string>> = { starting: 'new', running: '' }
 

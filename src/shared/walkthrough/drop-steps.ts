@@ -1,5 +1,5 @@
 /** The steps of a message that the user dropped in slow motion: its loss, the timeout, and the retry. */
-import type { Beat } from '../api/narration'
+import type { Beat } from '../model/schemas/narration'
 import { captionOf } from '../narration/caption'
 import { narrationScene, requestOf } from './close-ups'
 import type { Phase, Script } from './script'

@@ -1,6 +1,6 @@
 /** Steps in which keys are copied or change owner. Each function adds its step only if the recording has the event. */
-import { arcLabel, type Id, inArc, nodeLabel } from '../ids'
-import type { Narration } from '../api/narration'
+import { arcLabel, type Id, inArc, nodeLabel } from '../ring/ids'
+import type { Narration } from '../model/schemas/narration'
 import { captionOf } from '../narration/caption'
 import { covers } from '../narration/fold'
 import { areKeysLost } from '../narration/frame'
@@ -11,7 +11,7 @@ import { voteCalls } from './narrated'
 import { code } from './pseudocode'
 import type { Phase, Script } from './script'
 import type { Call, EventOf, Scene } from './types'
-import { listed, unique, verb } from './words'
+import { listed, unique, verb } from '../wording/lists'
 
 type Transfer = EventOf<'transfer'>
 type ViewChange = EventOf<'view-changed'>

@@ -1,13 +1,13 @@
 /** The steps of several membership changes at once: a summary, then each stage with counts. */
-import { episodeTitle } from '../episodes'
-import type { Id } from '../ids'
+import { episodeTitle } from '../model/episodes'
+import type { Id } from '../ring/ids'
 import { plural } from '../util/words'
 import { movedBy, transferCalls, transferLines, transfers, transferScene } from './key-steps'
 import { catchUpStep, headChanges, pointerChange } from './pointer-steps'
 import { code } from './pseudocode'
 import type { Script } from './script'
 import type { NodeSubject } from './types'
-import { listed, nodesListed, unique, verb } from './words'
+import { listed, nodesListed, unique, verb } from '../wording/lists'
 
 /** "20 nodes crashed", or "2 nodes joined and 1 node crashed". */
 export function manyTitle(parts: readonly Pick<NodeSubject, 'kind'>[]): string {

@@ -1,6 +1,6 @@
 /** The steps of a join, a crash, a leave, a hang and a resume. */
-import type { Recorded } from '../events'
-import { arcLabel, type Id, idLabel, inArc, nodeLabel } from '../ids'
+import type { Recorded } from '../model/events'
+import { arcLabel, type Id, idLabel, inArc, nodeLabel } from '../ring/ids'
 import { listOf } from '../narration/fold'
 import { plural } from '../util/words'
 import { lookupMessages, narrationScene, requestsOf } from './close-ups'
@@ -10,7 +10,7 @@ import { code } from './pseudocode'
 import type { Phase, Script } from './script'
 import { stabilizePhases } from './stabilize-steps'
 import type { EventOf, NodeSubject } from './types'
-import { nodesListed } from './words'
+import { nodesListed } from '../wording/lists'
 
 /** Adds the steps of a change to one node's membership. */
 export function membershipSteps(script: Script, { kind, node, seq }: NodeSubject): void {

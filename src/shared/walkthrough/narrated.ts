@@ -1,7 +1,7 @@
 /** Folds a recording into the narration that slow motion would have shown. Pure. */
-import type { Narration } from '../api/narration'
-import type { Recorded } from '../events'
-import type { Id } from '../ids'
+import type { Narration } from '../model/schemas/narration'
+import type { Recorded } from '../model/events'
+import type { Id } from '../ring/ids'
 import { afterPush, afterVote, afterVoteRequest, isVote } from '../narration/exchanges'
 import { beginNarration, covers, type Folded, narrationAfter } from '../narration/fold'
 import type { World } from '../narration/frame'

@@ -1,6 +1,6 @@
 /** The steps of a partition, and of its healing. */
-import { nodeMsOf, type Recorded } from '../events'
-import { between, type Id, nodeLabel } from '../ids'
+import { nodeMsOf, type Recorded } from '../model/events'
+import { between, type Id, nodeLabel } from '../ring/ids'
 import type { Sides } from '../narration/frame'
 import { cutTopic } from '../narration/topic'
 import { count, plural, shortTime } from '../util/words'
@@ -12,7 +12,7 @@ import { replayed, type Ring } from './replay'
 import type { Script } from './script'
 import { isClosed } from './span'
 import { isMerge, mergePhase, stabilizePhases } from './stabilize-steps'
-import { nodesListed, unique, verb } from './words'
+import { nodesListed, unique, verb } from '../wording/lists'
 
 const MAX_LINES = 4
 

@@ -1,6 +1,6 @@
 /** Steps in which pointers change. Each function adds its step only if the recording has the event. */
-import { nodeMsOf, type Recorded } from '../events'
-import { between, type Id, nodeLabel } from '../ids'
+import { nodeMsOf, type Recorded } from '../model/events'
+import { between, type Id, nodeLabel } from '../ring/ids'
 import { result } from '../narration/caption'
 import { listOf } from '../narration/fold'
 import { plural, shortTime } from '../util/words'
@@ -8,7 +8,7 @@ import { narrationScene, requestsOf } from './close-ups'
 import { code } from './pseudocode'
 import type { Script } from './script'
 import type { Call, EventOf, Step } from './types'
-import { nodesListed, unique, verb } from './words'
+import { nodesListed, unique, verb } from '../wording/lists'
 
 export type HeadChange = EventOf<'successors-changed'>
 

@@ -1,5 +1,5 @@
 /** Pseudocode of the lab's protocol, as src/main/chord implements it. At most 8 lines of 39 characters each. */
-import type { Id } from '../ids'
+import type { Id } from '../ring/ids'
 import type { Code } from './types'
 
 /** A `#name` at the end of a line is its label, by which a step marks it. */

@@ -1,13 +1,13 @@
 /** The steps of a Raft election and of a commit, from the service's events. Older recordings give fewer steps. */
-import { majorityOf } from '../consistency'
-import { type Id, nodeLabel } from '../ids'
-import type { RaftView } from '../services/raft'
+import { majorityOf } from '../ring/consistency'
+import { type Id, nodeLabel } from '../ring/ids'
+import type { RaftView } from '../model/services/raft'
 import { plural } from '../util/words'
 import { columnOf } from './close-ups'
 import { code } from './pseudocode'
 import { type Draft, type Script, SIMULTANEOUS_MS } from './script'
 import type { Arrow, Call, Chip, EventOf, RaftSubject, Scene } from './types'
-import { nodesListed, unique, verb } from './words'
+import { nodesListed, unique, verb } from '../wording/lists'
 
 type RaftEvent = EventOf<'service'>
 

@@ -1,9 +1,9 @@
 /** Reads the excerpt for a walkthrough through the lab's API, and extends it while the ring is still working. */
 import type { CommandName, Request, Responses } from '../api/contract'
-import type { Batch } from '../api/stream'
-import { idealNeighbours } from '../ideal-ring'
-import type { Id } from '../ids'
-import { type LabState, LIVE_STATES } from '../model'
+import type { Batch } from '../model/schemas/stream'
+import { idealNeighbours } from '../model/ideal-ring'
+import type { Id } from '../ring/ids'
+import { type LabState, LIVE_STATES } from '../model/types'
 import { nodesFrom } from '../narration/frame'
 import { type KeyListing, NAMED_KEYS } from '../narration/keys'
 import { cutTopic, nodeTopic } from '../narration/topic'
@@ -13,7 +13,7 @@ import { type Excerpt, type KeySample, type SampleKey, type Span, spanOf } from 
 import { isNodeSubject } from './subjects'
 import type { Subject, Walkthrough } from './types'
 import { walkthroughOf } from './walkthrough'
-import { unique } from './words'
+import { unique } from '../wording/lists'
 
 /** Sends a command to a lab. Rejects if the lab refuses it. */
 export type CallLab = <C extends CommandName>(command: C, request: Request<C>) => Promise<Responses[C]>

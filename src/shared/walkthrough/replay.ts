@@ -1,8 +1,8 @@
 /** Applies events to the nodes' views. The recording has whole states only once per batch, which is too coarse for steps. */
-import type { Recorded } from '../events'
-import type { Id } from '../ids'
-import type { NodeView } from '../model'
-import { blankView } from '../node-view'
+import type { Recorded } from '../model/events'
+import type { Id } from '../ring/ids'
+import type { NodeView } from '../model/types'
+import { blankView } from '../model/node-view'
 import type { EventOf } from './types'
 
 export type Ring = ReadonlyMap<Id, NodeView>

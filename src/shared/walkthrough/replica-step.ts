@@ -1,13 +1,13 @@
 /** The step in which a node serves a get, a put or a delete, together with the key's other holders. */
-import { clockwiseFrom, type Id, inArc, nodeLabel } from '../ids'
-import type { LookupView } from '../model'
+import { clockwiseFrom, type Id, inArc, nodeLabel } from '../ring/ids'
+import type { LookupView } from '../model/types'
 import { keyName } from '../narration/keys'
 import { columnOf, holdsAt } from './close-ups'
 import { code } from './pseudocode'
 import { acknowledgement, confirmation, writeSummary } from './route-words'
 import type { Draft, Script } from './script'
 import type { Arrow, Call, Chip, CloseUp } from './types'
-import { nodesListed, unique } from './words'
+import { nodesListed, unique } from '../wording/lists'
 
 type Words = Pick<Draft, 'what' | 'why' | 'code'>
 

@@ -1,8 +1,8 @@
 /** The steps of a get, a put, a delete or a lookup: the hash, one step per hop, the replicas, and the answer. */
-import { isRouting } from '../hops'
-import { type Id, keyLabel, nodeLabel } from '../ids'
-import { keyText } from '../key-text'
-import type { Hop, LookupView } from '../model'
+import { isRouting } from '../model/hops'
+import { type Id, keyLabel, nodeLabel } from '../ring/ids'
+import { keyText } from '../ring/key-text'
+import type { Hop, LookupView } from '../model/types'
 import { plural, shortTime } from '../util/words'
 import { replyTo, requestOf } from './close-ups'
 import { code } from './pseudocode'

@@ -1,12 +1,12 @@
 /** The sentences about each step of a request. The walkthrough, the drawing of a route and slow motion all use them. */
-import { hopNumbers, isRouting } from '../hops'
-import { arcLabel, between, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ids'
-import { keyText } from '../key-text'
-import type { Hop, LookupView } from '../model'
-import type { Route } from '../request-path'
+import { hopNumbers, isRouting } from '../model/hops'
+import { arcLabel, between, distance, type Id, idLabel, idSpace, isDecimal, keyLabel, nodeLabel } from '../ring/ids'
+import { keyText } from '../ring/key-text'
+import type { Hop, LookupView } from '../model/types'
+import type { Route } from '../model/schemas/request-path'
 import { shortTime } from '../util/words'
 import type { Step } from './types'
-import { nodesListed, verb } from './words'
+import { nodesListed, verb } from '../wording/lists'
 
 export type RouteWords = Pick<Step, 'title' | 'what' | 'why'>
 

@@ -1,5 +1,5 @@
 /** How a node hears of a closer successor and adopts it: by a query, by an announcement, or from another ring. */
-import { type Id, nodeLabel } from '../ids'
+import { type Id, nodeLabel } from '../ring/ids'
 import { lookupMessages, narrationScene, replyTo, requestOf, requestsOf } from './close-ups'
 import type { HeadChange } from './pointer-steps'
 import { code } from './pseudocode'

@@ -1,7 +1,7 @@
 /** Finds the subjects of walkthroughs in a list of events. */
-import { episodesAfter, isReset, kindOf, TOGETHER_MS } from '../episodes'
-import type { Recorded } from '../events'
-import type { Id } from '../ids'
+import { episodesAfter, isReset, kindOf, TOGETHER_MS } from '../model/episodes'
+import type { Recorded } from '../model/events'
+import type { Id } from '../ring/ids'
 import type { EventOf, NodeSubject, RaftSubject, Subject } from './types'
 
 export { isReset, kindOf }

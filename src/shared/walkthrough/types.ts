@@ -1,8 +1,8 @@
 /** A walkthrough explains a recorded join, crash, request or election in a few steps. These are its parts. */
-import type { Recorded } from '../events'
-import type { Id } from '../ids'
-import type { FollowedKey, LookupView, NodeView, SideView } from '../model'
-import type { NodeClock } from '../node-clock'
+import type { Recorded } from '../model/events'
+import type { Id } from '../ring/ids'
+import type { FollowedKey, LookupView, NodeView, SideView } from '../model/types'
+import type { NodeClock } from '../model/node-clock'
 
 export type EventOf<T extends Recorded['type']> = Extract<Recorded, { type: T }>
 

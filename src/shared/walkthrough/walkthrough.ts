@@ -2,8 +2,8 @@
  * Turns an excerpt of a recording into a walkthrough. The function is pure and invents nothing: a step whose event is
  * missing does not appear. The window, its exports and the tests all use it.
  */
-import { episodeTitle } from '../episodes'
-import { nodeLabel } from '../ids'
+import { episodeTitle } from '../model/episodes'
+import { nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import { dropPhases } from './drop-steps'
 import { manySteps, manyTitle } from './many'
@@ -15,7 +15,7 @@ import { Script } from './script'
 import { type Excerpt, partsOf, type Span, spanOf } from './span'
 import { isNodeSubject, kindOf } from './subjects'
 import type { Call, NodeSubject, Step, Subject, Walkthrough } from './types'
-import { listed } from './words'
+import { listed } from '../wording/lists'
 
 /** Under load, thousands of calls can pass between two steps. */
 const MAX_OTHER_CALLS = 300

@@ -1,7 +1,7 @@
 import type { Accepted, CommandName, Reply } from '../../../shared/api/contract'
 import { refused } from '../../../shared/api/connection'
-import type { LabState } from '../../../shared/model'
-import type { Update, Batch } from '../../../shared/api/stream'
+import type { LabState } from '../../../shared/model/types'
+import type { Update, Batch } from '../../../shared/model/schemas/stream'
 import type { LabApi } from '../lab-api'
 
 /** A lab without a ring, for testing front ends. It records requests and emits batches on demand. */

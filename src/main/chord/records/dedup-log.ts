@@ -2,7 +2,7 @@
  * Deduplicates retries. While a write is the newest for its key, its record holds the operation id. Once overwritten,
  * the write is remembered here for as long as a client may retry it.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import { textHash } from '../../../shared/util/text'
 import type { ReplacedWrite, StoredRecord, Version } from '../messages'
 import { compareVersions } from './records'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../messages'
 import { MerkleTree } from './merkle-tree'
 import { digestOf } from './records'

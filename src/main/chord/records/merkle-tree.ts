@@ -3,7 +3,7 @@
  * few prefixes, and the digest of an arc is a sum along its two edges. Digests are combined by XOR, so a write updates
  * only the path to its id, and no digest depends on the shape of the tree.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../messages'
 import { addDigest, type Digest, formatDigest, recordDigest } from './records'
 import { type IdDigest, LISTED_IDS, packIds, packPrefixes } from './tree-branch'

@@ -5,7 +5,7 @@
  * restart may be applied. A request's age does not prove that, because its time in flight is unknown. A *ticket* does:
  * it is a reading of this node's own clock, which the caller must have received before it sent the attempt.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { Arc } from '../arcs'
 import type { DataReply, WriteRequest } from '../messages'
 import { DedupLog, RETRY_MS } from './dedup-log'

@@ -1,6 +1,6 @@
 /** Versions, expiry and digests of records: which write wins, and whether two nodes hold the same data. */
-import type { Id } from '../../../shared/ids'
-import { MAX_COUNTER } from '../../../shared/limits'
+import type { Id } from '../../../shared/ring/ids'
+import { MAX_COUNTER } from '../../../shared/ring/limits'
 import type { StoredRecord, Version } from '../messages'
 
 const NO_BYTES = new Uint8Array(0)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { NodeEvent } from '../../../shared/events'
+import type { NodeEvent } from '../../../shared/model/events'
 import { SimClock } from '../../sim/clock'
 import { MemoryStore } from '../../store/memory-store'
 import type { DataReply, RequestOf, StoredRecord, Version } from '../messages'

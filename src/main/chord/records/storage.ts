@@ -4,8 +4,8 @@
  * applied twice. replication/request-router.ts decides whether this node may serve a key; the served arc of ids is
  * tracked here only to report it to neighbours and the UI.
  */
-import { type Id, inArc } from '../../../shared/ids'
-import type { NodeEvent, RecordCause } from '../../../shared/events'
+import { type Id, inArc } from '../../../shared/ring/ids'
+import type { NodeEvent, RecordCause } from '../../../shared/model/events'
 import type { DataReply, Forgotten, ReplacedWrite, StoredRecord, Version, WriteRequest } from '../messages'
 import type { Clock, Store } from '../ports'
 import { violated } from '../assert'

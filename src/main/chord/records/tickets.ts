@@ -1,5 +1,5 @@
 /** The caller's side of tickets (recent-writes.ts). It reuses them, so that only one write needs an extra call. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { DataReply } from '../messages'
 import type { Clock } from '../ports'

@@ -3,7 +3,7 @@
  * follows, then the digest of each. If it is 1, each id follows as its hex digits after the prefix (two per byte) and
  * its digest. A digest is 8 bytes.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { ChordError } from '../errors'
 import type { Digest } from './records'
 

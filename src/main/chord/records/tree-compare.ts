@@ -1,5 +1,5 @@
 /** Finds the ids whose records differ between two nodes. d differences among K records cost O(d log K) bytes. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { ChordError } from '../errors'
 import type { RangeTree } from './merkle-tree'
 import type { Digest } from './records'

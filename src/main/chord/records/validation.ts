@@ -2,15 +2,15 @@
  * Validates data where it enters a node. Anything accepted must be safe to return, transfer and encode, and no record
  * may carry a version that its owner could not exceed. Every check throws ChordError `invalid`, naming the value.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import {
   MAX_COUNTER,
   MAX_OPERATION_CHARS,
   MAX_TTL_MS,
   MAX_VALUE_BYTES,
   MAX_VERSION_AHEAD_MS
-} from '../../../shared/limits'
-import { keyError } from '../../../shared/values'
+} from '../../../shared/ring/limits'
+import { keyError } from '../../../shared/ring/values'
 import { ChordError } from '../errors'
 import type { StoredRecord } from '../messages'
 

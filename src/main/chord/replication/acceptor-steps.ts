@@ -4,7 +4,7 @@
  * ballot is fenced: it no longer supports the old view's coordinator. The state also tracks the newest known view of
  * every range.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { type Arc, outside, overlaps, without } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'
 import { coordinatorOf, isMember, sameView, type View, type ViewName, textOf } from './view'

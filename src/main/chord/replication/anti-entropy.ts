@@ -3,7 +3,7 @@
  * ids are sent, in batches. The newer version always wins, so neither the order of the two directions nor concurrent
  * writes matter.
  */
-import { exactLabel, type Id } from '../../../shared/ids'
+import { exactLabel, type Id } from '../../../shared/ring/ids'
 import { type Arc, idBefore } from '../arcs'
 import { CHUNK_BYTES, chunksOf } from '../records/chunks'
 import type { NodeEnvironment } from '../environment'

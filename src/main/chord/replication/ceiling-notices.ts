@@ -3,7 +3,7 @@
  * above that ceiling, so that a record from a member's disk cannot outrank a later write. A neighbour refuses `confirm`
  * but notes the ceiling, so any reply is an acknowledgement. Writes do not wait for it.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { ChordError } from '../errors'
 import { isSignOfDeath } from '../failure-evidence'
 import type { Incarnation } from '../incarnation'

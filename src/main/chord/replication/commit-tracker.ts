@@ -3,7 +3,7 @@
  * majority of this view's members holds it: every later view then has it, and it may be read. Any other record in the
  * coordinator's store is uncommitted and is never returned to a reader.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { compareVersions } from '../records/records'
 import type { StoredRecord, Version } from '../messages'
 import { deferred } from '../timers'

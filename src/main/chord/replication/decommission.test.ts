@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { MAX_REPLICAS } from '../../../shared/limits'
+import { MAX_REPLICAS } from '../../../shared/ring/limits'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, fill, missing, ownerOf, until } from '../test/ring-keys'
 import { KEY, setting } from '../test/three-replicas'

@@ -3,8 +3,8 @@
  * the coordinators of its other views to replace it, and hands off its orphans. On timeout, it leaves if other nodes
  * hold all its records; otherwise it stays and reports how many keys are at risk.
  */
-import { majorityOf } from '../../../shared/consistency'
-import { clockwiseFrom, type Id, exactLabel, idLabel } from '../../../shared/ids'
+import { majorityOf } from '../../../shared/ring/consistency'
+import { clockwiseFrom, type Id, exactLabel, idLabel } from '../../../shared/ring/ids'
 import type { Storage } from '../records/storage'
 import { isVisible } from '../records/records'
 import type { Peers } from '../peers'

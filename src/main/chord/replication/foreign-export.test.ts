@@ -1,6 +1,6 @@
 /** The final call to a foreign node, with scripted replies. */
 import { expect, test } from 'vitest'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { SimClock } from '../../sim/clock'
 import { ChordError } from '../errors'
 import type { GivenRange } from '../messages'

@@ -2,7 +2,7 @@
  * Hands ranges to foreign nodes by their protocol (BringHome in proto/own-node.proto). The view stays here, fenced,
  * until the node has answered the final call. So no view is announced that its foreign coordinator does not serve.
  */
-import { between, type Id } from '../../../shared/ids'
+import { between, type Id } from '../../../shared/ring/ids'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import { type Arc, without } from '../arcs'
 import { ChordError } from '../errors'

@@ -3,8 +3,8 @@
  * range, and one that leaves gives it everything. Foreign nodes cannot be asked for a range and do not run Paxos, so
  * their final call is the decision.
  */
-import { type Id, inArc, exactLabel } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, inArc, exactLabel } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import { type Arc, overlaps } from '../arcs'
 import type { Storage } from '../records/storage'

@@ -2,7 +2,7 @@
  * Foreign nodes pass ranges among themselves, which no decided view reflects. So a known view of a foreign node may be
  * out of date, and only that node's own report shows what it serves now.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { type Arc, common, overlaps } from '../arcs'
 import type { Known } from './acceptor-steps'
 import { coordinatorOf, type View } from './view'

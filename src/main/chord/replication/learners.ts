@@ -2,8 +2,8 @@
  * A learner is a node that catches up on a range before it joins the view. Records are copied in repeated passes while
  * the view keeps serving, until so few are missing that the view change can transfer the rest.
  */
-import type { Id } from '../../../shared/ids'
-import type { NodeEvent } from '../../../shared/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeEvent } from '../../../shared/model/events'
 import type { Arc } from '../arcs'
 import type { Storage } from '../records/storage'
 import { ChordError } from '../errors'

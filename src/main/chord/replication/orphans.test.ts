@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { clockwiseFrom, idSpace, inArc } from '../../../shared/ids'
+import { clockwiseFrom, idSpace, inArc } from '../../../shared/ring/ids'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, keysOf, ownerOf, text, until } from '../test/ring-keys'
 import { KEY, setting } from '../test/three-replicas'

@@ -3,7 +3,7 @@
  * from an earlier incarnation. Orphans are handed off to their coordinator (the `bringHome` RPC), and deleted here once
  * it has them.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import { type Arc, common, idBefore, overlaps, without } from '../arcs'
 import { chunksOf } from '../records/chunks'
 import type { Storage } from '../records/storage'

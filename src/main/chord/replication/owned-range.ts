@@ -1,6 +1,6 @@
 /** A node's range according to its ring pointers, and what the views that the node knows say about it. */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { type Arc, overlaps, without } from '../arcs'
 import { sameIncarnation } from '../incarnation'
 import type { Ring } from '../ring/ring'

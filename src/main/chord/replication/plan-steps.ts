@@ -4,9 +4,9 @@
  * gives a range to its owner according to the ring pointers. If the coordinator is down, the first live member replaces
  * it. Safety does not depend on the plan: a wrong one costs an extra view change, never a record.
  */
-import { majorityOf } from '../../../shared/consistency'
-import { between, type Id, inArc } from '../../../shared/ids'
-import { MAX_REPLICAS } from '../../../shared/limits'
+import { majorityOf } from '../../../shared/ring/consistency'
+import { between, type Id, inArc } from '../../../shared/ring/ids'
+import { MAX_REPLICAS } from '../../../shared/ring/limits'
 import type { Arc } from '../arcs'
 import { sameIncarnation } from '../incarnation'
 import { coordinatorOf, type ViewMember, NO_PAST, type View } from './view'

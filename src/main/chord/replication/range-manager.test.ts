@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { after, bytes, fill, inOrder, missing, ownerOf, text, until } from '../test/ring-keys'
 import { MemoryRing } from '../test/memory-ring'
-import type { Consistency } from '../../../shared/consistency'
+import type { Consistency } from '../../../shared/ring/consistency'
 import type { Method } from '../messages'
 import type { ChordNode } from '../node'
-import type { RangeView } from '../../../shared/model'
+import type { RangeView } from '../../../shared/model/types'
 import { NO_PAST } from './view'
 
 const REPLICAS = 3

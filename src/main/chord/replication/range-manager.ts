@@ -3,9 +3,9 @@
  * them, and starts and stops coordinators as views change. docs/internals/replication.md describes the protocol and why it is
  * safe.
  */
-import type { Id } from '../../../shared/ids'
-import type { NodeEvent } from '../../../shared/events'
-import type { NodeRef, RangeView, RangeWait } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeEvent } from '../../../shared/model/events'
+import type { NodeRef, RangeView, RangeWait } from '../../../shared/model/types'
 import { type Arc, coveredFrom, overlaps } from '../arcs'
 import type { NodeEnvironment } from '../environment'
 import type { Incarnation } from '../incarnation'

@@ -1,6 +1,6 @@
 /** Finds the ranges that are not served because of silent nodes, so that the operator can be told. */
-import { majorityOf } from '../../../shared/consistency'
-import type { NodeRef, RangeWait } from '../../../shared/model'
+import { majorityOf } from '../../../shared/ring/consistency'
+import type { NodeRef, RangeWait } from '../../../shared/model/types'
 import { type Arc, common } from '../arcs'
 import type { Peers } from '../peers'
 import { anyAcceptorOf } from './acceptor-steps'

@@ -3,8 +3,8 @@
  * it gets a plan for each view from plan-steps.ts and carries it out. It also schedules anti-entropy between the
  * members.
  */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { machineOf, type Incarnation } from '../incarnation'
 import type { Storage } from '../records/storage'
 import type { StoredRecord, ViewAnswer } from '../messages'

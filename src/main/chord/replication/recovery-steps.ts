@@ -6,7 +6,7 @@
  * The survivors of a view decide in view-change.ts. If none survives, the range's owner claims it in takeover.ts, on the
  * evidence that takeover-queries.ts gathers. Both may need a search for newer views (view-search.ts).
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { Arc } from '../arcs'
 import type { Incarnation } from '../incarnation'
 import { servesPartOf } from './foreign-reports'

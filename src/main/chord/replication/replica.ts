@@ -4,8 +4,8 @@
  * anti-entropy. The rules are pure functions in acceptor-steps.ts; this class holds their state. Promises and ceilings
  * live only in memory, which is safe because a restarted node is a new incarnation and no member of its old views.
  */
-import { type Id, inArc } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, inArc } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { type Arc, overlaps } from '../arcs'
 import { violated } from '../assert'
 import { type Incarnation, sameIncarnation } from '../incarnation'

@@ -3,9 +3,9 @@
  * and waits while a view change is in progress. A request that names a replica count runs on any member
  * (tunable-consistency.ts). If this node cannot serve the key, it redirects the caller with `moved`.
  */
-import { countOf } from '../../../shared/consistency'
-import { type Id, inArc, exactLabel } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { countOf } from '../../../shared/ring/consistency'
+import { type Id, inArc, exactLabel } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { sameIncarnation } from '../incarnation'
 import { asRetry } from '../records/recent-writes'
 import type { Storage } from '../records/storage'

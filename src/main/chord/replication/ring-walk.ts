@@ -1,6 +1,6 @@
 /** Follows ring pointers from node to node, for a node that looks for the holder of its range (takeover-queries.ts). */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Arc } from '../arcs'
 import type { Neighbours, ResponseOf } from '../messages'
 import type { Peers } from '../peers'

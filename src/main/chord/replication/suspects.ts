@@ -2,8 +2,8 @@
  * Suspects are peers that are unresponsive but not proven dead. They may know views that no other node does, so each
  * must answer or be proven dead before this node claims a range that seems unserved.
  */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { probeLiveness } from '../failure-evidence'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'

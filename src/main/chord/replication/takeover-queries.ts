@@ -2,8 +2,8 @@
  * Gathers the evidence on which an owner decides whether to claim a range (recovery-steps.ts). Every query installs the
  * views that it finds, which may end the need for a claim.
  */
-import { between, type Id, inArc } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { between, type Id, inArc } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { type Arc, common } from '../arcs'
 import { isProof } from '../failure-evidence'
 import type { Neighbours, ResponseOf } from '../messages'

@@ -3,8 +3,8 @@
  * silent node can know a newer one, the range's owner according to the ring pointers starts a new view, and marks it
  * `lossy` because records may be missing. recovery-steps.ts has the conditions.
  */
-import type { Id } from '../../../shared/ids'
-import type { RangeWait } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { RangeWait } from '../../../shared/model/types'
 import type { Arc } from '../arcs'
 import type { Clock } from '../ports'
 import { detach } from '../timers'

@@ -3,7 +3,7 @@
  * part of the next view and is chosen by Paxos with it. So every later coordinator knows that an older record,
  * returning from a disk or an absent node, was deleted rather than missed. docs/internals/replication.md has the safety argument.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { overlaps } from '../arcs'
 import { forgettableMs, isExpired, forkExpiryMs } from '../records/records'
 import type { Storage } from '../records/storage'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { consistencyOf } from '../../../shared/consistency'
+import { consistencyOf } from '../../../shared/ring/consistency'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, ownerOf, text, until } from '../test/ring-keys'
 import type { ChordNode } from '../node'

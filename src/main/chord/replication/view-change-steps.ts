@@ -5,7 +5,7 @@
  * So every acknowledged write is on a quorum of the next view before that view exists. If the proposer dies, another
  * one with a higher ballot finds any proposal that may have been chosen, and completes it.
  */
-import { majorityOf } from '../../../shared/consistency'
+import { majorityOf } from '../../../shared/ring/consistency'
 import { common, outside } from '../arcs'
 import { type Incarnation, sameIncarnation } from '../incarnation'
 import { type AcceptedProposal, TIE_ROUND, type Ballot, compareBallots } from './acceptor-steps'

@@ -1,5 +1,5 @@
 /** Drives a view change (view-change-steps.ts): runs Paxos, transfers records and announces the result. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { violated } from '../assert'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf, ViewAnswer } from '../messages'

@@ -1,6 +1,6 @@
 /** Queries other nodes for the newest views of a range, since a member may have missed that its view was replaced. */
-import { majorityOf } from '../../../shared/consistency'
-import type { Id } from '../../../shared/ids'
+import { majorityOf } from '../../../shared/ring/consistency'
+import type { Id } from '../../../shared/ring/ids'
 import { type Arc, overlaps } from '../arcs'
 import type { Peers } from '../peers'
 import { type LookupDeps, resolve } from '../routing/lookup'

@@ -3,8 +3,8 @@
  * died, on the other side of a partition. Silence is no evidence against that, so the decision waits until every node
  * that the search finds has answered, is proven dead, or is declared gone.
  */
-import { clockwiseFrom, type Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { clockwiseFrom, type Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import { ChordError } from '../errors'
 import { probeLiveness } from '../failure-evidence'

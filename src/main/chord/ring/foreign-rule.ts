@@ -1,4 +1,4 @@
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../errors'
 
 /** Throws ChordError `refused` if a foreign node, which cannot replicate, tries to join a replicated ring. */

@@ -2,9 +2,9 @@
  * A node's ring membership: joining, stabilizing, leaving, and recovering when all successors fail (ring-merge.ts). The
  * states are in membership-steps.ts. `stopped` is final, so the code checks for it after every await.
  */
-import { type Id, exactLabel } from '../../../shared/ids'
-import type { NodeRef, NodeState } from '../../../shared/model'
-import type { NodeEvent } from '../../../shared/events'
+import { type Id, exactLabel } from '../../../shared/ring/ids'
+import type { NodeRef, NodeState } from '../../../shared/model/types'
+import type { NodeEvent } from '../../../shared/model/events'
 import { ChordError } from '../errors'
 import { find, type Found, type LookupDeps } from '../routing/lookup'
 import type { Neighbours, RequestOf } from '../messages'

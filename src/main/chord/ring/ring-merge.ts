@@ -4,8 +4,8 @@
  * there are two rings, and the node joins the other one too. Every node does this independently, so the rings merge at
  * many points at once.
  */
-import { clockwiseFrom, type Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { clockwiseFrom, type Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../errors'
 import { find, type LookupDeps, resolve } from '../routing/lookup'
 import type { ProbeOutcome } from '../ports'

@@ -5,9 +5,9 @@
  * sequentially), and its reply is applied only if the list has not changed since the query was sent. The state is
  * replaced as a whole, so peers never see a partial update.
  */
-import { between, type Id, type IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
-import type { NodeEvent, PointerCause } from '../../../shared/events'
+import { between, type Id, type IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
+import type { NodeEvent, PointerCause } from '../../../shared/model/events'
 import { ChordError } from '../errors'
 import type { Neighbours, RequestOf } from '../messages'
 import type { Peers } from '../peers'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { clockwiseFrom, type Id, idSpace, inArc, toId } from '../../../shared/ids'
+import { clockwiseFrom, type Id, idSpace, inArc, toId } from '../../../shared/ring/ids'
 import { MemoryRing } from '../test/memory-ring'
 import type { ChordNode } from '../node'
 import { foldFingers, sameFingers } from '../routing/fingers'

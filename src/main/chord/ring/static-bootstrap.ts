@@ -3,8 +3,8 @@
  * computes its own pointers, fingers and views. None serves a request until its first stabilize round has checked the
  * result with its successor.
  */
-import { addToId, type Id, type IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { addToId, type Id, type IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { machineOf } from '../incarnation'
 import { apart } from '../replication/plan-steps'
 import { type ViewMember, NO_PAST, type View } from '../replication/view'

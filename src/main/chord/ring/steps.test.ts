@@ -1,7 +1,7 @@
 /** Section numbers refer to docs/internals/protocol.md. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { between, clockwiseFrom, type Id, idSpace, nextId, SPACE_160, toId } from '../../../shared/ids'
+import { between, clockwiseFrom, type Id, idSpace, nextId, SPACE_160, toId } from '../../../shared/ring/ids'
 import {
   alone,
   dropHead,

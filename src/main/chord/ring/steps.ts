@@ -7,7 +7,7 @@
  * needs r + 1 live nodes. In a smaller ring (the bootstrap phase) a list holds all other nodes and is shorter than r; a
  * lone node has the list [self] and is its own predecessor. A list also stays short until recent joins have propagated.
  */
-import { between, type Id, type IdSpace, nextId } from '../../../shared/ids'
+import { between, type Id, type IdSpace, nextId } from '../../../shared/ring/ids'
 
 /** A node's ring pointers, which may be out of date. Immutable. */
 export interface RingState {

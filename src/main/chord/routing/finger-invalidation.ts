@@ -5,8 +5,8 @@
  * exponent. Each holder is looked up and nudged, and its next rounds check its fingers. (Stoica et al. do the same for
  * joins: update_others in the 2001 paper, section 4.4.)
  */
-import { addToId, between, clockwiseFrom, type Id, type IdSpace, inArc } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { addToId, between, clockwiseFrom, type Id, type IdSpace, inArc } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { type Activity, Tracing } from '../tracing'
 
 /** Maximum nodes notified per exponent. More would mean that the dead node owned a large part of the ring. */

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { type Id, idSpace } from '../../../shared/ids'
+import { type Id, idSpace } from '../../../shared/ring/ids'
 import { SimClock } from '../../sim/clock'
 import { FingerTable } from './finger-table'
 import { Peers } from '../peers'
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Transport } from '../ports'
 
 const IDS: readonly Id[] = ['0e', '15', '20', '2a', '33']

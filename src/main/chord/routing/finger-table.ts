@@ -2,9 +2,9 @@
  * Maintains the finger table. It is built from the successor list and the *far* nodes (those beyond the list) known to
  * be alive, and learns from lookups. A far finger is checked by querying it for its predecessor, if already connected.
  */
-import { type Id, type IdSpace, fingerStart, inArc } from '../../../shared/ids'
-import type { FingerSpan, NodeRef } from '../../../shared/model'
-import type { NodeEvent } from '../../../shared/events'
+import { type Id, type IdSpace, fingerStart, inArc } from '../../../shared/ring/ids'
+import type { FingerSpan, NodeRef } from '../../../shared/model/types'
+import type { NodeEvent } from '../../../shared/model/events'
 import { closestPreceding, foldFingers, improves, type Route, routesOf, sameFingers } from './fingers'
 import type { Peers } from '../peers'
 import type { Activity } from '../tracing'

@@ -11,8 +11,8 @@ import {
   inArc,
   SPACE_160,
   toId
-} from '../../../shared/ids'
-import type { FingerSpan } from '../../../shared/model'
+} from '../../../shared/ring/ids'
+import type { FingerSpan } from '../../../shared/model/types'
 import { closestPreceding, foldFingers, improves, type Route, routesOf, sameFingers, topExponent } from './fingers'
 
 const id160 = fc

@@ -2,8 +2,8 @@
  * Pure functions on a compressed finger table (Stoica et al., §4.2): consecutive exponents with the same target form
  * one span, so 160 fingers take a handful of entries. A wrong finger costs hops, but never yields a wrong owner.
  */
-import { between, clockwiseFrom, distance, type Id, type IdSpace } from '../../../shared/ids'
-import type { FingerSpan } from '../../../shared/model'
+import { between, clockwiseFrom, distance, type Id, type IdSpace } from '../../../shared/ring/ids'
+import type { FingerSpan } from '../../../shared/model/types'
 
 /** The largest exponent e with self + 2^e at or before `id`; −1 for self. */
 export function topExponent(space: IdSpace, self: Id, id: Id): number {

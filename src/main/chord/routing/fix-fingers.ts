@@ -2,7 +2,7 @@
  * Schedules fix_fingers: after a change, all fingers are checked until they are correct, then one at a time. Checks run
  * alongside the maintenance rounds and never delay them: wrong fingers cost hops, a stale successor list costs keys.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { FingerTable } from './finger-table'
 import type { Pace } from '../ring/maintenance'
 

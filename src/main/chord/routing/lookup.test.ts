@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest'
-import { clockwiseFrom, type Id, SPACE_160, toId } from '../../../shared/ids'
-import { firstAtOrAfter } from '../../../shared/ideal-ring'
+import { clockwiseFrom, type Id, SPACE_160, toId } from '../../../shared/ring/ids'
+import { firstAtOrAfter } from '../../../shared/model/ideal-ring'
 import { placeAfter, PlacedRing } from '../../verify/paper/placed-ring'
 import { SimRandom } from '../../sim/random'
 import type { RequestOutcome } from './requests'

@@ -2,8 +2,8 @@
  * Iterative lookup (Stoica et al., §4.3): the origin queries successively closer nodes until one names its successor as
  * the owner. The origin records the path, routes around dead peers, and learns fingers as it goes.
  */
-import { between, type Id, keyLabel, exactLabel } from '../../../shared/ids'
-import type { Hop, NodeRef } from '../../../shared/model'
+import { between, type Id, keyLabel, exactLabel } from '../../../shared/ring/ids'
+import type { Hop, NodeRef } from '../../../shared/model/types'
 import { ChordError, endOf } from '../errors'
 import { closestPreceding, type Route } from './fingers'
 import type { RouteReply } from '../messages'

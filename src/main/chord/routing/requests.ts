@@ -2,9 +2,9 @@
  * The requesting side of put, get and delete: finds the key's owner (the first node at or after the key's id on the
  * ring), calls it, follows redirects, and retries with backoff while the ring heals, until the request's deadline.
  */
-import { type Consistency, reach } from '../../../shared/consistency'
-import { between, type Id, arcLabel, keyLabel, nodeLabel } from '../../../shared/ids'
-import type { Hop, NodeRef } from '../../../shared/model'
+import { type Consistency, reach } from '../../../shared/ring/consistency'
+import { between, type Id, arcLabel, keyLabel, nodeLabel } from '../../../shared/ring/ids'
+import type { Hop, NodeRef } from '../../../shared/model/types'
 import { ChordError, endOf, Unsent } from '../errors'
 import type { Activity } from '../tracing'
 import { detach, pause } from '../timers'

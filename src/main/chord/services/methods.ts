@@ -1,5 +1,5 @@
 /** The RPCs of all services. proto/services.proto defines the wire format. */
-import type { ServiceName } from '../../../shared/services'
+import type { ServiceName } from '../../../shared/model/services/registry'
 import type { KademliaMethods } from './kademlia/messages'
 import type { RaftMethods } from './raft/messages'
 import type { TimeMethods } from './time/messages'

@@ -1,5 +1,5 @@
 /** The services that a node can run, each with its factory and its invariant checker. */
-import type { ServiceName } from '../../../shared/services'
+import type { ServiceName } from '../../../shared/model/services/registry'
 import { Kademlia } from './kademlia/kademlia'
 import { KademliaInvariants } from './kademlia/invariants'
 import type { ServiceMethods } from './methods'

@@ -2,9 +2,9 @@
  * The interface between a node and a service, which is a protocol that runs alongside Chord (ARCHITECTURE.md, "How to
  * add a service"). A node creates a service on the first command or message for it.
  */
-import type { Id, IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
-import type { EventFields } from '../../../shared/services/words'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
+import type { EventFields } from '../../../shared/model/services/words'
 import type { DisciplinedClock } from '../disciplined-clock'
 import type { Random } from '../ports'
 

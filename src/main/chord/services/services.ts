@@ -1,9 +1,14 @@
 /** The services of one node. Each is created on its first command or message, or resumed after a crash. */
-import type { Id, IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
-import { type OrderAnswer, type ServiceName, type ServiceOrder, SERVICES } from '../../../shared/services'
-import type { NodeEvent } from '../../../shared/events'
-import type { ServicesView } from '../../../shared/services/views'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
+import {
+  type OrderAnswer,
+  type ServiceName,
+  type ServiceOrder,
+  SERVICES
+} from '../../../shared/model/services/registry'
+import type { NodeEvent } from '../../../shared/model/events'
+import type { ServicesView } from '../../../shared/model/services/views'
 import { ChordError } from '../errors'
 import type { RequestOf, ResponseOf } from '../messages'
 import type { Peers } from '../peers'

@@ -1,7 +1,7 @@
 /** A ring of real nodes on a simulated clock and network, for the tests of the protocol core. */
-import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
-import type { NodeEvent } from '../../../shared/events'
+import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
+import type { NodeEvent } from '../../../shared/model/events'
 import { foldFingers, sameFingers } from '../routing/fingers'
 import type { LeaveOutcome } from '../replication/decommission'
 import { ChordNode } from '../node'

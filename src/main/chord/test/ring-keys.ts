@@ -1,5 +1,5 @@
 /** Test helpers for an in-memory ring: write keys, find missing ones, and find their owners. */
-import { clockwiseFrom, inArc } from '../../../shared/ids'
+import { clockwiseFrom, inArc } from '../../../shared/ring/ids'
 import type { MemoryRing } from './memory-ring'
 import { ChordError } from '../errors'
 import type { ChordNode } from '../node'

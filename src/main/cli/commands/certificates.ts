@@ -1,7 +1,7 @@
 /** A ring's certificate folder: creates it, reads it, and reloads it when it changes. */
 import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAX_SETTINGS_BYTES } from '../../../shared/limits'
+import { MAX_SETTINGS_BYTES } from '../../../shared/ring/limits'
 import { messageOf } from '../../../shared/util/errors'
 import { OptionError } from '../../startup/options'
 import {

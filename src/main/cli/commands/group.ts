@@ -1,10 +1,16 @@
 /** `group`: forms a Raft group of lab nodes, and reads and writes the settings in its log. */
-import type { NodeView } from '../../../shared/model'
-import { nodeLabel } from '../../../shared/ids'
-import type { Order } from '../../../shared/services'
-import { MAX_TTL_MS, type RaftAnswer, raftOrder, type RaftOrder } from '../../../shared/services/raft'
+import type { NodeView } from '../../../shared/model/types'
+import { nodeLabel } from '../../../shared/ring/ids'
+import type { Order } from '../../../shared/model/services/registry'
+import { MAX_TTL_MS, type RaftAnswer, raftOrder, type RaftOrder } from '../../../shared/model/services/raft'
 import { describeIssue } from '../../../shared/api/contract'
-import { currentGroups, type GroupState, groupsOf, inGroup, membersUp } from '../../../shared/services/raft-members'
+import {
+  currentGroups,
+  type GroupState,
+  groupsOf,
+  inGroup,
+  membersUp
+} from '../../../shared/model/services/raft-members'
 import { EXIT } from '../../startup/exit-codes'
 import { type CommandGroup, defineCommand, OptionError, valued, type Values } from '../../startup/options'
 import { parseDuration } from '../address'

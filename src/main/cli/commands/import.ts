@@ -1,6 +1,6 @@
 /** `import`: stores the keys of a file, using the same reader as the window and the REST API. */
 import { keyFormat } from '../../../shared/formats/key-format'
-import { MAX_IMPORT_CHARS } from '../../../shared/limits'
+import { MAX_IMPORT_CHARS } from '../../../shared/ring/limits'
 import { decodeText } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
 import { defineCommand, flag, OptionError } from '../../startup/options'

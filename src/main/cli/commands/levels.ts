@@ -1,6 +1,6 @@
 /** `levels`: plays the levels on a student's program, and explains each failure as soon as it is known. */
 import { join, resolve } from 'node:path'
-import type { LevelResult } from '../../../shared/api/levels'
+import type { LevelResult } from '../../../shared/programs/level-result'
 import { seconds } from '../../../shared/util/words'
 import {
   copyRemarks,

@@ -1,5 +1,5 @@
 /** `status`, `watch` and `snapshot`: commands that inspect a ring or a snapshot of one. */
-import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
+import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
 import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'

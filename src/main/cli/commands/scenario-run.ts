@@ -1,5 +1,5 @@
 /** Runs a scenario to its end, on real nodes or on virtual time. */
-import { idSpace } from '../../../shared/ids'
+import { idSpace } from '../../../shared/ring/ids'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { Engine } from '../../scenario/engine'
 import { Film } from '../../scenario/film'

@@ -2,7 +2,7 @@
 /** `starter`: writes the skeleton of a student's node. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { STARTER_LANGUAGES as LANGUAGES, starterOf } from '../../../shared/starters'
+import { STARTER_LANGUAGES as LANGUAGES, starterOf } from '../../../shared/programs/starters'
 import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, OptionError } from '../../startup/options'
 import { repairShim } from '../../startup/windows-shim'

@@ -1,7 +1,7 @@
 /** Checks `--join` addresses and other peers without opening a link, so that no ring is affected. */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import { allowNetworkOf, checkAddress, isLoopback, parseAddress } from '../../rpc/security/address'

@@ -1,8 +1,8 @@
 /** Looks for peers that are missing from a node's ring. Unlike the protocol core, it includes peers that have left. */
 import { lookup } from 'node:dns/promises'
 import { setTimeout as pause } from 'node:timers/promises'
-import { between, type Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { between, type Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import { probeAddress } from '../../rpc/link/probe'
 import { parseAddress } from '../../rpc/security/address'

@@ -1,7 +1,7 @@
 /** Finds out why a node that has joined a ring still serves no range, and logs it. */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import { RingClient } from '../../rpc/client/client'
 import type { Credentials } from '../../rpc/security/credentials'

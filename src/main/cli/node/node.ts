@@ -1,7 +1,7 @@
 /** `node`: runs one node in this process, in a new or an existing ring, until a signal stops it. */
-import { type Id, idSpace, isId, type IdSpace, parseId } from '../../../shared/ids'
-import { DEFAULT_REPLICAS, MAX_PERIOD_MS, MIN_PERIOD_MS } from '../../../shared/limits'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, idSpace, isId, type IdSpace, parseId } from '../../../shared/ring/ids'
+import { DEFAULT_REPLICAS, MAX_PERIOD_MS, MIN_PERIOD_MS } from '../../../shared/ring/limits'
+import type { NodeRef } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordError } from '../../chord/errors'

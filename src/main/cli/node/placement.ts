@@ -1,5 +1,5 @@
 /** Decides, before a node starts, which ring it enters and through which nodes. */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { isVisible } from '../../chord/records/records'
 import type { Caller } from '../../rpc/link/link-proof'
 import type { RingIdentity } from '../../rpc/link/ring-identity'

@@ -3,8 +3,8 @@
  * folder knows its former peers. The first node of a ring may know nothing, so the other nodes look for it.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { NodeEvent } from '../../../shared/events'
-import type { NodeRef } from '../../../shared/model'
+import type { NodeEvent } from '../../../shared/model/events'
+import type { NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import type { Caller } from '../../rpc/link/link-proof'
 import type { RingIdentity } from '../../rpc/link/ring-identity'

@@ -1,5 +1,5 @@
 /** What a node says when a restart may have separated it from its ring. Each message ends with the command to run. */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { MAX_TEXT_BYTES } from '../../rpc/wire/protobuf'
 import type { Options } from '../../startup/options'

@@ -1,7 +1,7 @@
 /** `ring`: runs a ring of node processes that stop together. */
 import { spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { MAX_PROCESSES } from '../../../shared/limits'
+import { MAX_PROCESSES } from '../../../shared/ring/limits'
 import { plural } from '../../../shared/util/words'
 import { fileToken } from '../../startup/api-options'
 import { nodeProgram } from '../../startup/node-program'

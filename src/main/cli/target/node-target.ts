@@ -1,9 +1,9 @@
 /** A node as a target: calls it over gRPC, and discovers the rest of the ring from it. */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Consistency } from '../../../shared/consistency'
-import { type Id, type IdSpace, parseId } from '../../../shared/ids'
-import { MAX_NODES } from '../../../shared/limits'
-import type { NodeRef, TaskView } from '../../../shared/model'
+import type { Consistency } from '../../../shared/ring/consistency'
+import { type Id, type IdSpace, parseId } from '../../../shared/ring/ids'
+import { MAX_NODES } from '../../../shared/ring/limits'
+import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
 import { ChordError } from '../../chord/errors'

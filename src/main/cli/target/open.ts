@@ -1,5 +1,5 @@
 /** The options that select a command's target (`--at`), and the code that connects to it. */
-import { idSpace } from '../../../shared/ids'
+import { idSpace } from '../../../shared/ring/ids'
 import { flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 import { secretIn } from '../../startup/secret-file'
 import { Credentials } from '../../rpc/security/credentials'

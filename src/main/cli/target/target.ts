@@ -1,8 +1,8 @@
 /** The target of `put`, `get`, `status` and similar commands: a node over gRPC, or a lab over its REST API. */
-import type { Consistency } from '../../../shared/consistency'
-import type { Id } from '../../../shared/ids'
+import type { Consistency } from '../../../shared/ring/consistency'
+import type { Id } from '../../../shared/ring/ids'
 import type { Responses } from '../../../shared/api/contract'
-import type { NodeRef, TaskView } from '../../../shared/model'
+import type { NodeRef, TaskView } from '../../../shared/model/types'
 
 /** The route of a request through the ring. */
 export interface RequestRoute {

@@ -1,7 +1,7 @@
 /** Observing a node's process: callers without its token are refused, and a broken connection loses no events. */
 import { connect, createServer, type Socket } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { hashId } from '../../rpc/wire/hash'
 import type { HostBatch } from '../../host/protocol/batch'
 import { RemoteNode } from '../../cluster/remote/remote-node'

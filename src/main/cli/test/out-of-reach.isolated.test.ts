@@ -4,7 +4,7 @@
  */
 import { networkInterfaces } from 'node:os'
 import { afterEach, expect, test, vi } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { hashId } from '../../rpc/wire/hash'
 import { RingClient } from '../../rpc/client/client'
 import { RingServer } from '../../rpc/server/server'

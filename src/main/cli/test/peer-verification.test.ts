@@ -1,7 +1,7 @@
 /** Peer verification: a node ignores claims made on behalf of other nodes, or of nodes that do not exist. */
 import { afterEach, expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { hashId } from '../../rpc/wire/hash'
 import { RingClient } from '../../rpc/client/client'
 import { RingServer } from '../../rpc/server/server'

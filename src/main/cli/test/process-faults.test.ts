@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll } from 'vitest'
-import { foldHeld, type Decision, type HeldView } from '../../../shared/api/held-messages'
+import { foldHeld, type Decision, type HeldView } from '../../../shared/model/held-messages'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import { faultyHandler } from '../../faults/faulty-node'
 import { type Counting, type FaultControl, type FaultyPair, LONG_MS } from '../../faults/test/fault-bench'

@@ -1,6 +1,6 @@
 /** A small ring of real nodes in the test's own process, for commands to talk to. */
 import { randomUUID } from 'node:crypto'
-import { type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
+import { type Id, type IdSpace, SPACE_160 } from '../../../shared/ring/ids'
 import { hashId } from '../../rpc/wire/hash'
 import type { Credentials } from '../../rpc/security/credentials'
 import { RingIdentity } from '../../rpc/link/ring-identity'

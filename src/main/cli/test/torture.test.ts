@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { DEFAULT_REPLICAS } from '../../../shared/limits'
+import { DEFAULT_REPLICAS } from '../../../shared/ring/limits'
 import { judgeKey } from '../../verify/torture/judge'
 import { parseOptions } from '../../startup/options'
 import { readTorture, TORTURE_OPTIONS } from '../verify/torture-options'

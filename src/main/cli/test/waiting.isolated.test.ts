@@ -1,6 +1,6 @@
 /** What the command line says and does while it waits for another node. */
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { nodeLabel, SPACE_160 } from '../../../shared/ids'
+import { nodeLabel, SPACE_160 } from '../../../shared/ring/ids'
 import { inlineLab, nodeOf, ok, settled } from '../../lab/test/testing'
 import { RingServer } from '../../rpc/server/server'
 import { hashId } from '../../rpc/wire/hash'

@@ -1,6 +1,6 @@
 /** `paper`: reproduces the paper's figures and writes the page that shows them. */
 import { join } from 'node:path'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, flag, valued, type Values, wholeNumber } from '../../startup/options'
 import { print } from '../../startup/pipes'

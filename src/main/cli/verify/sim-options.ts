@@ -1,5 +1,5 @@
 /** The options of `sim`. */
-import { MAX_REPLICAS, MAX_RPC_TIMEOUT_MS, MIN_RPC_TIMEOUT_MS } from '../../../shared/limits'
+import { MAX_REPLICAS, MAX_RPC_TIMEOUT_MS, MIN_RPC_TIMEOUT_MS } from '../../../shared/ring/limits'
 import { flag, OptionError, oneOf, valued, type Values, wholeNumber } from '../../startup/options'
 import { type ClientKind, CLIENTS, DEFAULT_CLIENTS } from '../../verify/simulation/profile'
 

@@ -3,7 +3,7 @@
  * can only be replayed from a file.
  */
 import { z } from 'zod'
-import { MAX_REPLICAS, MAX_RPC_TIMEOUT_MS, MAX_TRACE_BYTES, MIN_RPC_TIMEOUT_MS } from '../../../shared/limits'
+import { MAX_REPLICAS, MAX_RPC_TIMEOUT_MS, MAX_TRACE_BYTES, MIN_RPC_TIMEOUT_MS } from '../../../shared/ring/limits'
 import { OptionError } from '../../startup/options'
 import { readJson } from '../../util/json'
 import { readTextFileSync, whyUnread } from '../../util/regular-file'

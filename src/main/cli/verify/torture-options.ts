@@ -1,6 +1,6 @@
 /** The options of `torture`. */
 import type { Links, Rates } from '../../verify/torture/nemesis'
-import { DEFAULT_REPLICAS, MAX_REPLICAS } from '../../../shared/limits'
+import { DEFAULT_REPLICAS, MAX_REPLICAS } from '../../../shared/ring/limits'
 import { OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 
 export const TORTURE_OPTIONS = {

@@ -1,7 +1,7 @@
 /** `torture`: runs real nodes under churn while clients read and write, and checks every acknowledged write. */
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
-import { inArc, arcLabel, nodeLabel, SPACE_160 } from '../../../shared/ids'
+import { inArc, arcLabel, nodeLabel, SPACE_160 } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'

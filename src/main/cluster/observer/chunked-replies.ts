@@ -1,6 +1,6 @@
 /** Splits replies that are too long for one message into chunks. Unfetched chunks are eventually evicted. */
 import { randomUUID } from 'node:crypto'
-import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
+import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { LabFailure } from '../../host/protocol/failure'
 
 /** The chunk size. At up to three bytes per character, it stays below the message size limit. */

@@ -1,8 +1,8 @@
 /** Attaches to a ring of external processes, and keeps discovering its nodes through their neighbours. */
-import type { Id, IdSpace } from '../../../shared/ids'
-import { MAX_NODES } from '../../../shared/limits'
-import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'
-import { awaitedNodes } from '../../../shared/range-waits'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import { MAX_NODES } from '../../../shared/ring/limits'
+import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
+import { awaitedNodes } from '../../../shared/wording/range-waits'
 import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { inParallel } from '../../util/parallel'

@@ -4,7 +4,7 @@
  * timestamp comes first, because only it can have caused the other (Lamport, "Time, Clocks, and the Ordering of
  * Events", 1978).
  */
-import type { EventStamps } from '../../../shared/events'
+import type { EventStamps } from '../../../shared/model/events'
 import type { Timed } from '../../host/protocol/batch'
 
 /** A clock that timestamps events, with its maximum offset from ours. */

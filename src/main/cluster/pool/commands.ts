@@ -1,6 +1,6 @@
 /** How a pool handles each command once it has several hosts. */
-import { type Id, exactLabel } from '../../../shared/ids'
-import type { LabSettings, NodeView } from '../../../shared/model'
+import { type Id, exactLabel } from '../../../shared/ring/ids'
+import type { LabSettings, NodeView } from '../../../shared/model/types'
 import { LabFailure } from '../../host/protocol/failure'
 import { lastNumberOf } from '../../host/keys/key-lists'
 import {

@@ -1,5 +1,5 @@
 /** The options of a pool, and the current configuration that each of its hosts must get, including hosts that start later. */
-import type { LabSettings } from '../../../shared/model'
+import type { LabSettings } from '../../../shared/model/types'
 import type { HostOp, HostRequest } from '../../host/protocol/operations'
 import type { HostConnection, HostOptions } from '../../host/protocol/connection'
 import type { NodeProgram } from '../remote/child-process'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { InboundCalls } from './inbound-calls'
 

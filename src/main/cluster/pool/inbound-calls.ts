@@ -1,7 +1,7 @@
 /** Tracks the calls that a node receives from other threads, because only the caller's thread reports a call. */
 import type { RpcRow } from '../../../shared/api/responses'
-import type { Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { CallRate, LARGE_RING_NODES } from '../../host/metrics/call-rate'
 import { DEAD_STATES } from '../../host/protocol/operations'

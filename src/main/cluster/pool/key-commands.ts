@@ -1,5 +1,5 @@
 /** A pool's key queries. They combine the index of the lab's nodes with the pages that attached nodes return. */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import { type KeyAnswers, keyAnswers, type KeyOp } from '../../host/keys/queries'
 import { mergeSpans } from '../../host/keys/key-span'
 import type { Handlers, HostRequest, HostResponse, PastTime } from '../../host/protocol/operations'

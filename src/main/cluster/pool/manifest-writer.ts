@@ -1,6 +1,6 @@
 /** Forwards the node states of other threads and of processes to the first thread, which writes the manifest for all. */
-import type { Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 import type { ManifestNode } from '../../host/protocol/manifest-data'
 import type { HostConnection } from '../../host/protocol/connection'
 import type { HostBatch } from '../../host/protocol/batch'

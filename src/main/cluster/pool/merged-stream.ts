@@ -2,8 +2,8 @@
  * Merges the batches of several hosts into one ordered stream. Before it emits the events up to some time, it has every
  * host report up to that time. Events that the clocks cannot order are put in causal order (causal-order.ts).
  */
-import { isRoutine } from '../../../shared/events'
-import type { NodeView } from '../../../shared/model'
+import { isRoutine } from '../../../shared/model/events'
+import type { NodeView } from '../../../shared/model/types'
 import { joinColumns, sortedColumns } from '../../../shared/recording/rpc-columns'
 import type { HostBatch, Timed } from '../../host/protocol/batch'
 import { CausalOrder, type EventClock } from './causal-order'

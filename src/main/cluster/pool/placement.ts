@@ -1,5 +1,5 @@
 /** Places new nodes on a pool's hosts: each thread gets an equal share, and all of them form one ring. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { ViewMember } from '../../chord/replication/view'
 import { LabFailure } from '../../host/protocol/failure'
 import type { FolderError, BootstrapStep, Handlers, HostRequest } from '../../host/protocol/operations'

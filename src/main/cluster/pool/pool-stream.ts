@@ -1,7 +1,7 @@
 /** Turns the batches of a pool's hosts into one stream of batches, with totals for the whole ring. */
-import type { Id } from '../../../shared/ids'
-import { HOST_ENDED, type NodeView } from '../../../shared/model'
-import { stoppedView } from '../../../shared/node-view'
+import type { Id } from '../../../shared/ring/ids'
+import { HOST_ENDED, type NodeView } from '../../../shared/model/types'
+import { stoppedView } from '../../../shared/model/node-view'
 import { plural } from '../../../shared/util/words'
 import type { ReplicaChange } from '../../host/keys/change-feed'
 import { DEAD_STATES } from '../../host/protocol/operations'

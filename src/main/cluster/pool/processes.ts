@@ -2,9 +2,9 @@
  * A pool's single-node processes: those that the lab starts, and those of an attached external ring. Their clients are
  * imported on first use, so that a lab without processes does not load gRPC in its main thread.
  */
-import { type Id, idSpace } from '../../../shared/ids'
-import { MAX_PROCESSES } from '../../../shared/limits'
-import type { NodeView } from '../../../shared/model'
+import { type Id, idSpace } from '../../../shared/ring/ids'
+import { MAX_PROCESSES } from '../../../shared/ring/limits'
+import type { NodeView } from '../../../shared/model/types'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { HostOp, HostRequest, HostResponse, ProcessFolder, RingCredentials } from '../../host/protocol/operations'
 import type { HostBatch } from '../../host/protocol/batch'

@@ -1,6 +1,6 @@
 /** The key index of a ring that spans several threads or lab processes, built from their change feeds. */
-import { type Id, type IdSpace, idSpace } from '../../../shared/ids'
-import type { LabSettings, LossCause } from '../../../shared/model'
+import { type Id, type IdSpace, idSpace } from '../../../shared/ring/ids'
+import type { LabSettings, LossCause } from '../../../shared/model/types'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { KeyIndex } from '../../host/keys/key-index'

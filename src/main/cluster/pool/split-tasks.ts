@@ -1,5 +1,5 @@
 /** Splits a bulk task across hosts and reports its parts as one task. */
-import type { TaskView } from '../../../shared/model'
+import type { TaskView } from '../../../shared/model/types'
 import { widthOf } from '../../host/load/bulk'
 import { KeyNumbers } from '../../host/load/key-numbers'
 import type { BulkEntry, BulkRequest } from '../../host/protocol/operations'

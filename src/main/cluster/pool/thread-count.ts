@@ -1,6 +1,6 @@
 /** Chooses how many threads a ring runs in. */
 import { availableParallelism } from 'node:os'
-import { NODES_ALONE } from '../../../shared/limits'
+import { NODES_ALONE } from '../../../shared/ring/limits'
 
 /** In a smaller id space, two threads could give two nodes the same id. */
 const LEAST_BITS = 64

@@ -5,7 +5,7 @@ import {
   type LossCause,
   type LossCounts,
   type NodeView
-} from '../../../shared/model'
+} from '../../../shared/model/types'
 import type { HostBatch } from '../../host/protocol/batch'
 
 type Reported = Partial<Pick<HostBatch, 'keys' | 'keyDigest' | 'density' | 'losses' | 'copies'>>

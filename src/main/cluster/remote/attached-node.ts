@@ -2,10 +2,10 @@
  * A node in a process that this lab did not start. If it accepts our token, the lab observes and controls it like its
  * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
  */
-import { exactLabel } from '../../../shared/ids'
+import { exactLabel } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
-import type { NodeRef, NodeView } from '../../../shared/model'
-import { blankView, portOf } from '../../../shared/node-view'
+import type { NodeRef, NodeView } from '../../../shared/model/types'
+import { blankView, portOf } from '../../../shared/model/node-view'
 import type { Neighbours } from '../../chord/messages'
 import type { Credentials } from '../../rpc/security/credentials'
 import { failureOf, LabFailure } from '../../host/protocol/failure'

@@ -1,8 +1,8 @@
 /** A child process that runs one node and ends with its parent. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import type { RingVariant } from '../../../shared/ring-variant'
-import type { Id } from '../../../shared/ids'
+import type { RingVariant } from '../../../shared/ring/ring-variant'
+import type { Id } from '../../../shared/ring/ids'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import { mintToken } from '../../rpc/security/ring-token'
 import { LabFailure } from '../../host/protocol/failure'

@@ -2,10 +2,10 @@
  * A single-node host in a child process. Its faults are real: a crash is SIGKILL and a hang is SIGSTOP. The node stays
  * listed after its process exits, and can be restarted.
  */
-import { type Id, exactLabel } from '../../../shared/ids'
-import type { ClockView, LabSettings, NodeView } from '../../../shared/model'
-import { blankView } from '../../../shared/node-view'
-import { variantOf } from '../../../shared/ring-variant'
+import { type Id, exactLabel } from '../../../shared/ring/ids'
+import type { ClockView, LabSettings, NodeView } from '../../../shared/model/types'
+import { blankView } from '../../../shared/model/node-view'
+import { variantOf } from '../../../shared/ring/ring-variant'
 import { Credentials } from '../../rpc/security/credentials'
 import { RingTls } from '../../rpc/security/ring-tls'
 import { LabFailure } from '../../host/protocol/failure'

@@ -1,8 +1,8 @@
 /** The base class of single-node hosts that are called over the network, in a process on this or another machine. */
 import type { ClockOffset } from '../../../shared/api/responses'
-import type { LossCounts, NodeState, NodeView } from '../../../shared/model'
-import { stoppedView } from '../../../shared/node-view'
-import type { Id } from '../../../shared/ids'
+import type { LossCounts, NodeState, NodeView } from '../../../shared/model/types'
+import { stoppedView } from '../../../shared/model/node-view'
+import type { Id } from '../../../shared/ring/ids'
 import type { ProcessOps } from '../observer/commands'
 import {
   DEAD_STATES,

@@ -1,7 +1,7 @@
 /** Two nodes under one fault table, with helpers for the contract suites. */
-import { type Fault, type FaultInput, faultSchema } from '../../../shared/api/fault'
-import type { Decision, HeldView } from '../../../shared/api/held-messages'
-import type { NodeRef } from '../../../shared/model'
+import { type Fault, type FaultInput, faultSchema } from '../../../shared/model/fault'
+import type { Decision, HeldView } from '../../../shared/model/held-messages'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Method } from '../../chord/messages'
 import type { Clock, Handler, Transport } from '../../chord/ports'

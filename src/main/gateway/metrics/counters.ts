@@ -1,7 +1,7 @@
 /** Counters and histograms fed by the event stream and by the calls between nodes. */
 import type { Metric } from 'prom-client'
-import type { LabEvent, RecordCause } from '../../../shared/events'
-import type { LookupView, NodeState } from '../../../shared/model'
+import type { LabEvent, RecordCause } from '../../../shared/model/events'
+import type { LookupView, NodeState } from '../../../shared/model/types'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { counter, Counts, histogram, Histograms } from './tally'
 

@@ -1,6 +1,6 @@
 /** Metrics that are read from the current state at scrape time. */
 import type { Metric } from 'prom-client'
-import { isRingBehind, LIVE_STATES, type LabState, type NodeState, type NodeView } from '../../../shared/model'
+import { isRingBehind, LIVE_STATES, type LabState, type NodeState, type NodeView } from '../../../shared/model/types'
 import { counter, gauge, type MetricSample } from './tally'
 
 const STATES: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed']

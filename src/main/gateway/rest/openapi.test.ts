@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { conditionSchema } from '../../../shared/formats/condition'
+import { conditionSchema } from '../../../shared/model/condition'
 import { openApi } from './openapi'
 
 type Schemas = Record<string, { anyOf?: object[]; oneOf?: object[] }>

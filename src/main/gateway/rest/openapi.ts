@@ -1,11 +1,11 @@
 /** The OpenAPI 3.1 document of the REST API, generated from its request and response schemas. */
 import { z } from 'zod'
 import { COMMANDS, type CommandName, requestSchema, responses } from '../../../shared/api/contract'
-import { healthView } from '../../../shared/api/schemas/health'
-import { labState, taskView } from '../../../shared/api/schemas/lab'
-import { nodeView } from '../../../shared/api/schemas/node'
-import { conditionSchema } from '../../../shared/formats/condition'
-import { lookupView } from '../../../shared/request-path'
+import { healthView } from '../../../shared/model/schemas/health'
+import { labState, taskView } from '../../../shared/model/schemas/lab'
+import { nodeView } from '../../../shared/model/schemas/node'
+import { conditionSchema } from '../../../shared/model/condition'
+import { lookupView } from '../../../shared/model/schemas/request-path'
 import type { Route } from './route'
 import { errorBody, nodeBody } from './schemas'
 

@@ -1,7 +1,7 @@
 /** The servers and ports of the REST API, for a lab or a single node. It can also share another server's port. */
 import type { Server } from 'node:http'
-import type { Id } from '../../../shared/ids'
-import { LIVE_STATES } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import { LIVE_STATES } from '../../../shared/model/types'
 import { boundedServer, listen } from '../listen'
 import { Api, type ApiOptions } from './api'
 import type { RestSource } from './source'

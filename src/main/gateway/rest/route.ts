@@ -1,6 +1,6 @@
 /** A REST route as data: its request, its response and its handler. */
 import type { z } from 'zod'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { Need } from './access'
 
 /** A request that passed every check. */

@@ -1,6 +1,6 @@
 /** Schemas of Torus's routes. Requests are validated against them; responses only feed the OpenAPI document. */
 import { z } from 'zod'
-import { CONSISTENCIES } from '../../../shared/consistency'
+import { CONSISTENCIES } from '../../../shared/ring/consistency'
 
 /** An id or a value: standard base64 with padding; ids without leading zero bytes. */
 const base64 = z.string().regex(/^[A-Za-z0-9+/]*={0,2}$/)

@@ -1,10 +1,10 @@
 /** The backend of the REST API: the nodes of a lab, or a single node. */
 import type { Accepted, Reply } from '../../../shared/api/contract'
-import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import { foldBatch } from '../../../shared/lab-state'
-import type { LabState, NodeView } from '../../../shared/model'
-import type { Batch } from '../../../shared/api/stream'
+import type { Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import { foldBatch } from '../../../shared/model/lab-state'
+import type { LabState, NodeView } from '../../../shared/model/types'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import type { LabApi } from '../../api/lab-api'
 import { startingRing } from '../../api/start-ring'
 

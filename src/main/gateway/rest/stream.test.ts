@@ -2,7 +2,7 @@
 import { get } from 'node:http'
 import { afterEach, expect, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { FakeLab } from '../../api/test/fake-lab'
 import { Rest } from './rest'
 import { LabSource } from './source'

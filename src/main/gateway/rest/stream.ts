@@ -2,7 +2,7 @@
 import type { ServerResponse } from 'node:http'
 import type { WebSocket } from 'ws'
 import type { NumberedUpdate } from '../../../shared/api/connection'
-import { MAX_SOCKET_BUFFER_BYTES } from '../../../shared/limits'
+import { MAX_SOCKET_BUFFER_BYTES } from '../../../shared/ring/limits'
 import { Backpressure } from '../../../shared/util/backpressure'
 import { Subscription } from '../../api/subscription'
 import type { LabApi } from '../../api/lab-api'

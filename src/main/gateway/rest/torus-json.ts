@@ -1,6 +1,6 @@
 /** Converts nodes, ids and paths to Torus's JSON. */
-import { type Id, fingerStart, idSpace } from '../../../shared/ids'
-import type { LookupView, NodeView } from '../../../shared/model'
+import { type Id, fingerStart, idSpace } from '../../../shared/ring/ids'
+import type { LookupView, NodeView } from '../../../shared/model/types'
 import type { NodeBody } from './schemas'
 import type { RestSource } from './source'
 

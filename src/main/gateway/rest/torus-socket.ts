@@ -1,8 +1,8 @@
 /** Torus's WebSocket, which reports joins, leaves, stabilization rounds and the current ring. */
 import { WebSocket } from 'ws'
-import type { LabEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import { LIVE_STATES, type NodeState } from '../../../shared/model'
+import type { LabEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeState } from '../../../shared/model/types'
 import { Backpressure } from '../../../shared/util/backpressure'
 import type { NodeBody } from './schemas'
 import type { RestSource } from './source'

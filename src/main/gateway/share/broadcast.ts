@@ -1,7 +1,7 @@
 /** Sends the lab's updates to all viewers: in groups, each redacted and encoded once. */
-import type { Batch, Update } from '../../../shared/api/stream'
+import type { Batch, Update } from '../../../shared/model/schemas/stream'
 import { UPDATES_ID } from '../../../shared/api/viewer'
-import { type Recorded, TRAFFIC_TYPES } from '../../../shared/events'
+import { type Recorded, TRAFFIC_TYPES } from '../../../shared/model/events'
 import type { LabApi } from '../../api/lab-api'
 import { encode, headerOf } from './frames'
 import { type Disclosure, redact } from './redact'

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import { SECRET_HEADER, socketProtocols, secretIn } from '../../../shared/api/connection'
-import { MAX_DOCUMENTS_AT_ONCE, MAX_SOCKET_BUFFER_BYTES } from '../../../shared/limits'
+import { MAX_DOCUMENTS_AT_ONCE, MAX_SOCKET_BUFFER_BYTES } from '../../../shared/ring/limits'
 import { FakeLab } from '../../api/test/fake-lab'
 import { type Gateway, type GatewayOptions, openGateway } from '../server'
 

@@ -1,8 +1,8 @@
 /** Converts requests and hand-offs to OpenTelemetry spans. */
 import { randomBytes } from 'node:crypto'
-import type { Recorded } from '../../../shared/events'
-import type { LookupView } from '../../../shared/model'
-import { NO_RPC, spanIdOf, traceIdOf } from '../../../shared/recording/trace'
+import type { Recorded } from '../../../shared/model/events'
+import type { LookupView } from '../../../shared/model/types'
+import { NO_RPC, spanIdOf, traceIdOf } from '../../../shared/model/trace'
 import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from '../../recorder/exports/otlp-types'
 
 /** The spans of an event: a request with its hops, or a finished hand-off. `startedAt` is the zero of `atMs`. */

@@ -5,9 +5,9 @@
  */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Id, nodeLabel } from '../../../shared/ids'
-import type { LabSettings } from '../../../shared/model'
-import type { RingVariant } from '../../../shared/ring-variant'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import type { LabSettings } from '../../../shared/model/types'
+import type { RingVariant } from '../../../shared/ring/ring-variant'
 import { DiskError, reasonOf } from '../../store/disk-error'
 import {
   quarantine,

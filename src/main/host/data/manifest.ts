@@ -4,9 +4,9 @@
  */
 import { join } from 'node:path'
 import { z } from 'zod'
-import type { Id } from '../../../shared/ids'
-import type { LabSettings } from '../../../shared/model'
-import { isSameVariant, type RingVariant, variantOf, withVariant } from '../../../shared/ring-variant'
+import type { Id } from '../../../shared/ring/ids'
+import type { LabSettings } from '../../../shared/model/types'
+import { isSameVariant, type RingVariant, variantOf, withVariant } from '../../../shared/ring/ring-variant'
 import { type Disk, type DiskWrite, openDisk } from '../../store/disk'
 import { DiskError } from '../../store/disk-error'
 import { RETRY_MS } from '../../store/disk-store'

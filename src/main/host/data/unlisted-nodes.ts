@@ -1,8 +1,8 @@
 /** Finds what a data folder holds beyond its manifest: unlisted nodes, or files that do not belong to a lab. */
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Id, idSpace, isId } from '../../../shared/ids'
-import { MAX_BITS, MAX_NODES } from '../../../shared/limits'
+import { type Id, idSpace, isId } from '../../../shared/ring/ids'
+import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
 import { firstDiskKeyIn, holdsRecords } from '../../store/recovery'
 import { hashId } from '../../rpc/wire/hash'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'

@@ -2,9 +2,9 @@
  * Sends the replica changes of one thread or process, with their times, to the index of the whole ring. They are
  * encoded as protobuf, because one byte array is much cheaper to pass between threads than an object per change.
  */
-import { type Id, type IdSpace } from '../../../shared/ids'
-import { MAX_KEY_BYTES } from '../../../shared/limits'
-import type { LossCause } from '../../../shared/model'
+import { type Id, type IdSpace } from '../../../shared/ring/ids'
+import { MAX_KEY_BYTES } from '../../../shared/ring/limits'
+import type { LossCause } from '../../../shared/model/types'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { decode, encode } from '../../rpc/wire/codec'
 import { choice, key, many, message, nodeId, oneOrNull, text, uint } from '../../rpc/wire/fields'

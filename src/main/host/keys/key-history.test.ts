@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { idSpace, toId } from '../../../shared/ids'
+import { idSpace, toId } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
 import { MemoryStore } from '../../store/memory-store'
 import { KeyHistory } from './key-history'

@@ -2,8 +2,8 @@
  * An undo log of all replica changes, oldest first. The keys at a past time are the current keys with the later changes
  * undone. Overwritten and deleted values stay here while there is space; the oldest changes are evicted first.
  */
-import { type Id, inArc } from '../../../shared/ids'
-import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../../shared/limits'
+import { type Id, inArc } from '../../../shared/ring/ids'
+import { MAX_KEY_CHANGE_BYTES, MAX_KEY_CHANGES } from '../../../shared/ring/limits'
 import type { KeyChange } from '../../../shared/recording/types'
 import { eachPaced } from '../../util/pace'
 import { formatVersion, isVisible } from '../../chord/records/records'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { beforeEach, expect, test } from 'vitest'
-import { type Id, idSpace, inArc, toId } from '../../../shared/ids'
+import { type Id, idSpace, inArc, toId } from '../../../shared/ring/ids'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { MemoryStore } from '../../store/memory-store'
 import { keyAnswers } from './queries'

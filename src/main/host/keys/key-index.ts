@@ -5,8 +5,8 @@
  * A write that the lab requested can count as lost once it is acknowledged. The index never sees the acknowledgements
  * of other programs' writes, so those count once a node stores them.
  */
-import { type Id, type IdSpace, inArc, turnOf } from '../../../shared/ids'
-import { DENSITY_BINS, type LossCause } from '../../../shared/model'
+import { type Id, type IdSpace, inArc, turnOf } from '../../../shared/ring/ids'
+import { DENSITY_BINS, type LossCause } from '../../../shared/model/types'
 import { type Arc, covered } from '../../chord/arcs'
 import type { StoredRecord, Version } from '../../chord/messages'
 import type { Store } from '../../chord/ports'

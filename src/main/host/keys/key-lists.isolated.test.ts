@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { idSpace, toId } from '../../../shared/ids'
+import { idSpace, toId } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
 import { recordWith } from '../../chord/test/testing'
 import type { KeyQuery } from '../protocol/operations'

@@ -1,7 +1,7 @@
 /** Sorted lists over the key index. A page costs no sort, and no scan unless the query has a filter. */
 import type { KeyRow } from '../../../shared/api/responses'
-import { firstAbove, type Id, inArc, ownerOf, keyLabel } from '../../../shared/ids'
-import type { LossCause } from '../../../shared/model'
+import { firstAbove, type Id, inArc, ownerOf, keyLabel } from '../../../shared/ring/ids'
+import type { LossCause } from '../../../shared/model/types'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { compareVersions } from '../../chord/records/records'
 import type { KeyPage, KeyQuery } from '../protocol/operations'

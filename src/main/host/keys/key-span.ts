@@ -1,9 +1,9 @@
 /** The replicas of all keys over a span of time, as plain data for recordings and snapshots. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { KeySpan, SpanRecord } from '../../../shared/recording/key-span'
 import { eachPaced } from '../../util/pace'
 import { formatVersion } from '../../chord/records/records'
-import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
+import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
 import type { StoredRecord } from '../../chord/messages'
 import { LabFailure } from '../protocol/failure'
 import type { HeldKey, KeyHistory } from './key-history'

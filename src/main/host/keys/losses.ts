@@ -3,8 +3,8 @@
  * the last holder, and which keys came back. The key index writes it; the lab counts and lists its entries.
  */
 import type { LossRow } from '../../../shared/api/responses'
-import type { Id } from '../../../shared/ids'
-import type { LossCause, LossCounts } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { LossCause, LossCounts } from '../../../shared/model/types'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { idSpace, toId } from '../../../shared/ids'
+import { idSpace, toId } from '../../../shared/ring/ids'
 import { recordWith } from '../../chord/test/testing'
 import { keyAnswers } from './queries'
 import { KeyIndex } from './key-index'

@@ -1,5 +1,5 @@
 /** The queries that a key index serves: pages of keys, losses, records and history. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { KeyIndex } from './key-index'
 import { PastKeys } from './past-keys'
 import type { HostRequest, HostResponse, PastTime } from '../protocol/operations'

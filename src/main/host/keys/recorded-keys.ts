@@ -1,5 +1,5 @@
 /** Rebuilds the key history from recorded spans, so that it can be queried like the live ring. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { KeySpan, SpanRecord } from '../../../shared/recording/key-span'
 import { eachPaced } from '../../util/pace'
 import type { StoredRecord } from '../../chord/messages'

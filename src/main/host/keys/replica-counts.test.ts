@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
 import { KeyIndex } from './key-index'
 import { recordWith } from '../../chord/test/testing'

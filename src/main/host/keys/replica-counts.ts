@@ -2,7 +2,7 @@
  * Replication statistics: under-replicated keys, repaired keys, and stale reads, which return an older write than one
  * that had already been acknowledged.
  */
-import type { ReplicaCountsView } from '../../../shared/model'
+import type { ReplicaCountsView } from '../../../shared/model/types'
 import { compareVersions } from '../../chord/records/records'
 import type { Version } from '../../chord/messages'
 import type { RequestOutcome } from '../../chord/routing/requests'

@@ -1,5 +1,5 @@
 /** Limits the total size and number of the records that the nodes of one process hold. */
-import { MAX_STORED_BYTES, MAX_STORED_KEYS, MAX_STORED_RECORDS } from '../../../shared/limits'
+import { MAX_STORED_BYTES, MAX_STORED_KEYS, MAX_STORED_RECORDS } from '../../../shared/ring/limits'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'
 

@@ -1,8 +1,8 @@
 /** Reports the changes in a node's store to the observer's key index. The node sees an ordinary Store. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
 import type { ManagedStore } from '../../store/managed-store'
-import type { LossCause, RangeView } from '../../../shared/model'
+import type { LossCause, RangeView } from '../../../shared/model/types'
 import type { KeyIndex } from './key-index'
 import { STORED, type StoreBudget } from './store-budget'
 

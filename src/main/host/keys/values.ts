@@ -1,7 +1,7 @@
 /** Converts values between bytes and the text form that commands, views and snapshots carry. */
 import type { ValueView } from '../../../shared/api/responses'
 import { quoted } from '../../../shared/util/text'
-import { keyError, valueError } from '../../../shared/values'
+import { keyError, valueError } from '../../../shared/ring/values'
 import { LabFailure } from '../protocol/failure'
 import type { Bytes } from '../protocol/operations'
 

@@ -3,7 +3,7 @@
  * through another. Commands that finish in one tick of the event loop (crash, hang, resume) need no queue: nothing can
  * interleave with them, and a waiting command checks the node's state again.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { Lifetime } from '../time/lifetime'
 
 /** Lets the next command in the queue run. Idempotent. */

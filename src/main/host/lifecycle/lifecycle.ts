@@ -3,8 +3,8 @@
  * queue (command-queue.ts) and check its state when they run. A crash or a reset cancels the commands that it
  * interrupts.
  */
-import { type Id, exactLabel, firstFree } from '../../../shared/ids'
-import type { LabSettings, NodeRef, NodeView } from '../../../shared/model'
+import { type Id, exactLabel, firstFree } from '../../../shared/ring/ids'
+import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { ChordNode } from '../../chord/node'
 import { type LeaveOptions, MAX_LEAVE_MS } from '../../chord/replication/decommission'

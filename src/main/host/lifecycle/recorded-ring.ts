@@ -1,6 +1,6 @@
 /** Starts nodes with the pointers, views and records that they had at a recorded moment. Forks begin this way. */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef, NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef, NodeView } from '../../../shared/model/types'
 import type { StoredRecord } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 import { NO_PAST, type View } from '../../chord/replication/view'

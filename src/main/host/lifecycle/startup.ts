@@ -3,8 +3,8 @@
  * nodes bind their servers, then all get their pointers, then each checks with its successor and serves. Threads that
  * share a ring take these steps in lockstep. Later nodes join normally, in waves.
  */
-import type { Id } from '../../../shared/ids'
-import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/limits'
+import type { Id } from '../../../shared/ring/ids'
+import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/ring/limits'
 import type { ChordNode } from '../../chord/node'
 import type { ViewMember } from '../../chord/replication/view'
 import { StaticBootstrap } from '../../chord/ring/static-bootstrap'

@@ -1,5 +1,5 @@
 /** Derives the timing of a call, for the recording, from the trace data that travelled with it. */
-import type { LabEvent } from '../../../shared/events'
+import type { LabEvent } from '../../../shared/model/events'
 import type { RpcTiming } from '../../../shared/recording/rpc-columns'
 import type { CallTrace } from '../../chord/tracing'
 import type { ScaledTime } from '../../util/scaled-time'

@@ -1,8 +1,8 @@
 /** Recent round-trip times and loss rates between nodes. Only the most recently active pairs are retained. */
-import type { LabEvent } from '../../../shared/events'
-import type { LinkView } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
-import { MAX_MEASURED_PAIRS } from '../../../shared/limits'
+import type { LabEvent } from '../../../shared/model/events'
+import type { LinkView } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
+import { MAX_MEASURED_PAIRS } from '../../../shared/ring/limits'
 
 type RpcEvent = Extract<LabEvent, { type: 'rpc' }>
 

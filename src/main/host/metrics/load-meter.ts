@@ -1,6 +1,6 @@
 /** Measures a host's load: bytes sent between nodes, requests served, and event loop lag. */
 import { quantile } from '../../../shared/util/quantile'
-import type { LagView, LoadView } from '../../../shared/model'
+import type { LagView, LoadView } from '../../../shared/model/types'
 import type { Timers } from '../../util/timers'
 import { LagSampler } from './lag-sampler'
 import type { HostLoad } from '../protocol/batch'

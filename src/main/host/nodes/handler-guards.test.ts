@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Transport } from '../../chord/ports'
 import { Tracing } from '../../chord/tracing'

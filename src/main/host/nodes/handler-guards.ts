@@ -2,7 +2,7 @@
  * Wraps the RPC handlers of the protocol core with the extra checks that a real node needs. The table is built once;
  * most methods go straight to the core.
  */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Transport } from '../../chord/ports'
 import type { Tracing } from '../../chord/tracing'

@@ -1,5 +1,5 @@
 /** Connects the lab to a host's fault table: applies the lab's faults and watches, and reports what the table sees. */
-import type { Decision } from '../../../shared/api/held-messages'
+import type { Decision } from '../../../shared/model/held-messages'
 import type { FaultableMessage } from '../../faults/message'
 import type { FaultTable } from '../../faults/table'
 import { Lifetime } from '../time/lifetime'

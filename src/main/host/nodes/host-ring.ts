@@ -1,6 +1,6 @@
 /** The identity of the ring that a host's nodes are on, and the log of their contacts with other rings. */
-import type { NodeEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
+import type { NodeEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import { type OtherRing, RingIdentity } from '../../rpc/link/ring-identity'
 import type { DataFolder } from '../data/data-folder'

@@ -1,7 +1,7 @@
 /** A node's entry in the host's node table: the state that the observer sees, whether the node is up or down. */
 import type { RpcRow } from '../../../shared/api/responses'
-import type { LabEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
+import type { LabEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
 import type {
   FingerSpan,
   NodeRef,
@@ -10,8 +10,8 @@ import type {
   RangeView,
   RangeWait,
   ForeignNodeRef
-} from '../../../shared/model'
-import type { ServicesView } from '../../../shared/services/views'
+} from '../../../shared/model/types'
+import type { ServicesView } from '../../../shared/model/services/views'
 import { MemoryDurableState } from '../../chord/services/durable-state'
 import { DEAD_STATES, type DeadNode } from '../protocol/operations'
 import { RingBuffer } from '../../util/ring-buffer'

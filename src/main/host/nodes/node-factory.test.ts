@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { SystemClock } from '../time/system-clock'
 import type { NodeServer } from '../../rpc/link/network'
 import { KeyIndex } from '../keys/key-index'

@@ -1,9 +1,9 @@
 /** Exposes one running node to the server in front of it: its state, requests that start from it, and its events. */
 import type { Accepted, Reply } from '../../../shared/api/contract'
-import type { LabEvent, NodeEvent, Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import type { NodeState, NodeView } from '../../../shared/model'
-import { portOf } from '../../../shared/node-view'
+import type { LabEvent, NodeEvent, Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeState, NodeView } from '../../../shared/model/types'
+import { portOf } from '../../../shared/model/node-view'
 import { failureOf } from '../protocol/failure'
 import type { HostRequest } from '../protocol/operations'
 import type { RunningNode } from './running-node'

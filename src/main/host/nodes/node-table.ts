@@ -1,6 +1,6 @@
 /** A host's nodes, up and down, by id. Also picks the origin of a request and the contacts of a joining node. */
-import { type Id, exactLabel } from '../../../shared/ids'
-import { LIVE_STATES, type NodeRef } from '../../../shared/model'
+import { type Id, exactLabel } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import { LabFailure } from '../protocol/failure'
 import type { NodeEntry } from './node-entry'

@@ -1,5 +1,5 @@
 /** What a node tells its operator in the reply to a ping. */
-import { type NodeSetup, silentText, waitsText } from '../../../shared/range-waits'
+import { type NodeSetup, silentText, waitsText } from '../../../shared/wording/range-waits'
 import type { OperatorReport } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 

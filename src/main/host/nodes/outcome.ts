@@ -1,6 +1,6 @@
 /** Builds the window's view of a user request, whether it succeeded or failed. */
 import type { Failure } from '../../../shared/api/contract'
-import type { Hop, LookupView } from '../../../shared/model'
+import type { Hop, LookupView } from '../../../shared/model/types'
 import type { RequestOutcome } from '../../chord/routing/requests'
 
 type Base = Pick<LookupView, 'lookup' | 'op' | 'key' | 'target' | 'origin' | 'atMs'>

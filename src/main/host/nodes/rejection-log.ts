@@ -1,6 +1,6 @@
 /** Reports the calls that a node rejects, with a rate limit: the first at once, then periodic totals. */
-import type { NodeEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
+import type { NodeEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
 import type { Clock } from '../../chord/ports'
 import type { Refused } from '../../rpc/server/admission'
 

@@ -1,6 +1,6 @@
 /** Runs a user request from its origin node, and builds the view of its outcome. */
 import type { ValueView } from '../../../shared/api/responses'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { ChordError } from '../../chord/errors'
 import type { ChordNode } from '../../chord/node'
 import type { RequestOutcome } from '../../chord/routing/requests'

@@ -1,6 +1,6 @@
 /** Confines an unexpected exception to the call, connection or node that it came from, and logs it. */
-import type { NodeEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
+import type { NodeEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordError } from '../../chord/errors'
 import type { Clock } from '../../chord/ports'

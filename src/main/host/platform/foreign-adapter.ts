@@ -1,5 +1,5 @@
 /** Lets a node on gRPC share a ring with custom nodes and Torus nodes. */
-import type { ForeignNodeRef } from '../../../shared/model'
+import type { ForeignNodeRef } from '../../../shared/model/types'
 import { TorusFacade } from '../../interop/torus/facade'
 import { unsupportedMethods } from '../../interop/torus/unsupported'
 import { CustomPeers } from '../../rpc/link/custom-peers'

@@ -1,5 +1,5 @@
 /** Platforms without sockets, disks or processes: in real time for a browser tab, and on virtual time. */
-import { MAX_NODES } from '../../../shared/limits'
+import { MAX_NODES } from '../../../shared/ring/limits'
 import type { Random } from '../../chord/ports'
 import { SeededRandom } from '../../faults/seeded-random'
 import { PipeNetwork } from '../../rpc/link/pipe-network'

@@ -1,6 +1,6 @@
 /** What a host gets from its surroundings: the operating system (system.ts), or memory alone (memory.ts). */
-import type { Id } from '../../../shared/ids'
-import type { ForeignNodeRef, LabSettings, NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { ForeignNodeRef, LabSettings, NodeRef } from '../../../shared/model/types'
 import type { RpcHandlers } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 import type { Clock, Handler, Random, Store } from '../../chord/ports'

@@ -1,6 +1,6 @@
 /** The platform of the desktop app and the command line: gRPC, real time, disks and other programs. */
 import { isDeepStrictEqual } from 'node:util'
-import { MAX_NODES } from '../../../shared/limits'
+import { MAX_NODES } from '../../../shared/ring/limits'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 import { REAL_TIME } from '../../util/timers'
 import { IS_STRICT } from './containment'

@@ -1,5 +1,5 @@
 /** How the lab starts a host and talks to it: commands in, batches out. */
-import type { LabSettings } from '../../../shared/model'
+import type { LabSettings } from '../../../shared/model/types'
 import type { HostBatch } from './batch'
 import type { HostOp, HostRequest, HostResponse } from './operations'
 

@@ -2,7 +2,7 @@
 import type { Failure, FailureCode } from '../../../shared/api/contract'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 
 export class LabFailure extends Error {
   readonly code: FailureCode

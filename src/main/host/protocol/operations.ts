@@ -1,5 +1,5 @@
 /** The commands that a host takes, and their replies. Both are plain data, so they can cross threads. */
-import type { Consistency } from '../../../shared/consistency'
+import type { Consistency } from '../../../shared/ring/consistency'
 import type { FailureCode, Failure } from '../../../shared/api/contract'
 import type {
   KeyHistoryView,
@@ -10,17 +10,25 @@ import type {
   UnfinishedLeave,
   ValueView
 } from '../../../shared/api/responses'
-import type { Brakes } from '../../../shared/slow-motion'
-import type { Id } from '../../../shared/ids'
-import type { LinkView, PingView } from '../../../shared/api/fault'
-import type { Decision } from '../../../shared/api/held-messages'
-import type { MessageCondition } from '../../../shared/formats/condition'
+import type { Brakes } from '../../../shared/model/slow-motion'
+import type { Id } from '../../../shared/ring/ids'
+import type { LinkView, PingView } from '../../../shared/model/fault'
+import type { Decision } from '../../../shared/model/held-messages'
+import type { MessageCondition } from '../../../shared/model/condition'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import type { ViewMember } from '../../chord/replication/view'
 import type { ActiveFault } from '../../faults/rules'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
-import type { OrderAnswer, ServiceOrder } from '../../../shared/services'
-import type { ClockView, LabSettings, LookupView, NodeRef, NodeState, NodeView, TaskView } from '../../../shared/model'
+import type { OrderAnswer, ServiceOrder } from '../../../shared/model/services/registry'
+import type {
+  ClockView,
+  LabSettings,
+  LookupView,
+  NodeRef,
+  NodeState,
+  NodeView,
+  TaskView
+} from '../../../shared/model/types'
 import type { ManifestData, ManifestNode } from './manifest-data'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 

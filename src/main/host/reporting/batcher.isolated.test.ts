@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { LabEvent } from '../../../shared/events'
+import type { LabEvent } from '../../../shared/model/events'
 import {
   BATCH_INTERVAL_MS,
   CALM_AFTER_MS,
   CALM_INTERVAL_MS,
   MAX_TRAFFIC_PER_BATCH,
   ROUTINE_INTERVAL_MS
-} from '../../../shared/limits'
+} from '../../../shared/ring/limits'
 import { Batcher } from './batcher'
 import type { HostBatch } from '../protocol/batch'
 import { REAL_TIME } from '../../util/timers'

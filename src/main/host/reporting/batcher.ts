@@ -3,14 +3,14 @@
  * maintenance, and none when idle. Events that change the ring are never dropped. Traffic events over the cap are only
  * counted, so an RPC storm costs almost nothing here.
  */
-import { isRoutine, type LabEvent } from '../../../shared/events'
+import { isRoutine, type LabEvent } from '../../../shared/model/events'
 import {
   BATCH_INTERVAL_MS,
   CALM_AFTER_MS,
   CALM_INTERVAL_MS,
   MAX_TRAFFIC_PER_BATCH,
   ROUTINE_INTERVAL_MS
-} from '../../../shared/limits'
+} from '../../../shared/ring/limits'
 import type { HostBatch, Timed } from '../protocol/batch'
 import type { Timers } from '../../util/timers'
 

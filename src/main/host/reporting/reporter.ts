@@ -2,9 +2,9 @@
  * Reports a host's nodes to the lab: handles their events, tracks which entries and counts have changed since the last
  * batch, and fills the batches that the batcher sends.
  */
-import type { Id } from '../../../shared/ids'
-import type { EventStamps, LabEvent, NodeEvent } from '../../../shared/events'
-import type { NodeState, NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { EventStamps, LabEvent, NodeEvent } from '../../../shared/model/events'
+import type { NodeState, NodeView } from '../../../shared/model/types'
 import { RpcLog } from '../../../shared/recording/rpc-columns'
 import type { CallTrace } from '../../chord/tracing'
 import { LARGE_RING_NODES } from '../metrics/call-rate'

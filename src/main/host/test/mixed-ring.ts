@@ -1,7 +1,7 @@
 /** Rings of lab nodes and fake Torus nodes on real sockets. All nodes stop after each test. */
 import { afterEach, expect } from 'vitest'
-import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, inArc, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { FaultTable } from '../../faults/table'
 import { SystemClock } from '../time/system-clock'
 import { RingServer } from '../../rpc/server/server'

@@ -1,6 +1,6 @@
 /** Random joins, leaves and crashes on a mixed ring: every range is served again, and only a crash loses keys. */
 import { expect, onTestFailed, test, vi } from 'vitest'
-import { type Id, inArc, nodeLabel } from '../../../shared/ids'
+import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import { type TestPeer, torusHash } from '../../interop/torus/test/test-peer'
 import { SimRandom } from '../../sim/random'
 import { bytes, get, type Node, node, settled, TIMEOUT_MS, torus, WAIT } from './mixed-ring'

@@ -1,6 +1,6 @@
 /** A lab node takes over the range of a crashed Torus node, whatever it has heard about that range before. */
 import { expect, test } from 'vitest'
-import { addToId, clockwiseFrom, type Id, SPACE_160 } from '../../../shared/ids'
+import { addToId, clockwiseFrom, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import type { TestPeer } from '../../interop/torus/test/test-peer'
 import { client, get, keysIn, type Node, node, settled, TIMEOUT_MS, torus } from './mixed-ring'
 

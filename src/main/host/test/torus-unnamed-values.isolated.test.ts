@@ -1,7 +1,7 @@
 /** Unnamed values, which the Torus service stored at a node, on rings of lab nodes. */
 import { afterEach, expect, test, vi } from 'vitest'
-import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, inArc, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { FaultTable } from '../../faults/table'
 import { issue, newAuthority } from '../../rpc/security/authority'
 import { Credentials } from '../../rpc/security/credentials'

@@ -1,7 +1,7 @@
 /** The Torus service on real nodes, and mixed rings of lab and Torus nodes: values, TTLs and deletes move both ways. */
 import { describe, expect, test, vi } from 'vitest'
-import { clockwiseFrom, type Id, inArc } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { clockwiseFrom, type Id, inArc } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { TorusClient } from '../../interop/torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
 import { UnnamedValueStore } from '../../interop/torus/unnamed-values'

@@ -1,6 +1,6 @@
 /** Conformance checks of the client API: values round-trip byte for byte, keys stay distinct, and TTLs are honoured. */
-import { SPACE_160 } from '../../../shared/ids'
-import { MAX_VALUE_BYTES } from '../../../shared/limits'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import { MAX_VALUE_BYTES } from '../../../shared/ring/limits'
 import { hashId } from '../../rpc/wire/hash'
 import type { ConformanceSession } from './session'
 import { BINARY, HOUR_MS, holdValue, samples } from './samples'

@@ -1,7 +1,7 @@
 /** A gRPC server with only some of the unary methods, like a custom node. */
 import { Server, ServerCredentials } from '@grpc/grpc-js'
 import type { ServerUnaryCall, UntypedServiceImplementation, sendUnaryData } from '@grpc/grpc-js'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import { decode, encode } from '../../rpc/wire/codec'

@@ -1,6 +1,6 @@
 /** Checks that a node forwards requests for its neighbour's keys, and ignores a wrong predecessor or range. */
 import { randomBytes } from 'node:crypto'
-import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
+import { addToId, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import type { ConformanceSession } from './session'
 import type { Partner } from './scripted-peer'
 import { BINARY, HOUR_MS, holdValue, keyWithin } from './samples'

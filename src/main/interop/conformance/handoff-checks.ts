@@ -1,5 +1,5 @@
 /** Checks how a lone node accepts a neighbour (the scripted partner), hands off a range to it, and takes it back. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { type Arc, covered } from '../../chord/arcs'
 import type { StoredRecord } from '../../chord/messages'
 import type { ConformanceSession } from './session'

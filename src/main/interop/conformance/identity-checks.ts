@@ -1,5 +1,5 @@
 /** Read-only conformance checks of a node's identity and its position on the ring. */
-import { between, type Id, SPACE_160 } from '../../../shared/ids'
+import { between, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import type { Neighbours } from '../../chord/messages'
 import { hashId } from '../../rpc/wire/hash'
 import type { ConformanceSession } from './session'

@@ -1,5 +1,5 @@
 /** Checks a node as the owner of a key: it writes and reads whole records, and keeps the newer of two. */
-import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
+import { addToId, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import { compareVersions, formatVersion } from '../../chord/records/records'
 import type { DataReply, Neighbours, StoredRecord, Version } from '../../chord/messages'
 import type { ConformanceSession } from './session'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { RuleViolation } from '../../../shared/model'
+import type { RuleViolation } from '../../../shared/model/types'
 import { Repeated } from './persistent-violations'
 
 const violation = (field: string, got = '1'): RuleViolation => ({

@@ -1,5 +1,5 @@
 /** Separates a node's persistent violations from the transient ones of a ring that is still converging. */
-import type { RuleViolation } from '../../../shared/model'
+import type { RuleViolation } from '../../../shared/model/types'
 
 /** The number of consecutive checks in which a violation must appear. */
 const MIN_CHECKS = 5

@@ -1,6 +1,6 @@
 /** Checks a node's served range and routing, both alone and with the partner as its only neighbour. */
-import { addToId, type Id, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { addToId, type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Neighbours } from '../../chord/messages'
 import { checkRoute } from './identity-checks'
 import type { ConformanceSession } from './session'

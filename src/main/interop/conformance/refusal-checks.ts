@@ -1,9 +1,9 @@
 /** Checks that a node rejects invalid requests with INVALID_ARGUMENT, the status that a retry cannot fix. */
-import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../../shared/limits'
+import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../../shared/ring/limits'
 import type { Method } from '../../chord/messages'
 import { encode } from '../../rpc/wire/codec'
 import { METHODS } from '../../rpc/wire/messages'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import type { ConformanceSession } from './session'
 import { writeOf } from './samples'
 

@@ -1,6 +1,6 @@
 /** Keys and values that a careless node corrupts, and comparisons of what it returns with what was sent. */
-import { type Id, inArc, SPACE_160 } from '../../../shared/ids'
-import { MAX_KEY_BYTES } from '../../../shared/limits'
+import { type Id, inArc, SPACE_160 } from '../../../shared/ring/ids'
+import { MAX_KEY_BYTES } from '../../../shared/ring/limits'
 import { formatVersion } from '../../chord/records/records'
 import type { Method, StoredRecord } from '../../chord/messages'
 import { hashId } from '../../rpc/wire/hash'

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { hashId } from '../../rpc/wire/hash'
 import { CustomServer } from './custom-server'
 import { Partner } from './scripted-peer'

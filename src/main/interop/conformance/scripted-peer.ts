@@ -1,7 +1,7 @@
 /** The partner: a minimal scripted node that records the calls of the node under test. */
 import { randomBytes } from 'node:crypto'
-import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { type Arc, covered, coveredFrom } from '../../chord/arcs'
 import { isVisible, nextVersion, replaces } from '../../chord/records/records'
 import { ChordError } from '../../chord/errors'

@@ -1,8 +1,8 @@
 /** One conformance run against a custom node: makes the calls and collects the violations. */
 import { randomBytes } from 'node:crypto'
 import { type Client, status } from '@grpc/grpc-js'
-import { type Id, SPACE_160 } from '../../../shared/ids'
-import type { RuleViolation, NodeRef } from '../../../shared/model'
+import { type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { RuleViolation, NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import { readAsClient } from '../../rpc/security/address'

@@ -1,5 +1,5 @@
 /** Checks that a node takes its range back, including the partner's changes, when the partner leaves. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import type { ConformanceSession } from './session'

@@ -2,8 +2,8 @@
  * Translates our RPCs into calls to Torus nodes, and emulates those that Torus has no equivalent for. A Torus node is
  * detected when it does not implement our services.
  */
-import { between, type Id, inArc } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { between, type Id, inArc } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf, StoredRecord } from '../../chord/messages'
 import type { Transport } from '../../chord/ports'

@@ -1,6 +1,6 @@
 /** The dependencies of the Torus service's methods. */
-import type { Id } from '../../../shared/ids'
-import type { FingerSpan, NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { FingerSpan, NodeRef } from '../../../shared/model/types'
 import type { Handler, Store } from '../../chord/ports'
 import type { RangeExport } from './range-export'
 import type { UnnamedValueStore } from './unnamed-values'

@@ -1,6 +1,6 @@
 /** Detects which peers are Torus nodes by calling them, never from another node's claim. */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import { RingClient } from '../../rpc/client/client'
 import type { TorusClient } from './client'

@@ -1,6 +1,6 @@
 /** One node's interoperation with Torus: its Torus service, the adapter for its calls, and their shared state. */
-import { clockwiseFrom, type Id, inArc } from '../../../shared/ids'
-import type { FingerSpan, NodeRef } from '../../../shared/model'
+import { clockwiseFrom, type Id, inArc } from '../../../shared/ring/ids'
+import type { FingerSpan, NodeRef } from '../../../shared/model/types'
 import { type Arc, idBefore } from '../../chord/arcs'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'

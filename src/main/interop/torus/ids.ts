@@ -1,7 +1,7 @@
 /** Converts ids and nodes to and from Torus's format: numbers without leading zeros, and separate host and port. */
 import { createHash } from 'node:crypto'
-import { type Id, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import { checkAddress } from '../../rpc/security/address'
 import type { Node, Node__Output as ReceivedNode } from '../../rpc/generated/protogen/Node'

@@ -1,6 +1,6 @@
 /** The key methods of the Torus service. */
-import { type Id, inArc } from '../../../shared/ids'
-import { MAX_VALUE_BYTES } from '../../../shared/limits'
+import { type Id, inArc } from '../../../shared/ring/ids'
+import { MAX_VALUE_BYTES } from '../../../shared/ring/limits'
 import { idBefore } from '../../chord/arcs'
 import { ChordError } from '../../chord/errors'
 import { isVisible } from '../../chord/records/records'

@@ -1,6 +1,6 @@
 /** Operations on a Torus node: reads its position, and accesses its store by id, which needs no lookup on its side. */
-import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { addToId, type Id, inArc, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { idBefore } from '../../chord/arcs'
 import { ChordError } from '../../chord/errors'
 import type { StoredRecord } from '../../chord/messages'

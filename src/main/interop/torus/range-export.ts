@@ -1,4 +1,4 @@
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { formatVersion } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 

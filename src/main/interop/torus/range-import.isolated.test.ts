@@ -1,6 +1,6 @@
 /** Importing a range from a Torus node while clients write at both nodes. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { StoredRecord } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import type { TorusPeer } from './peer'

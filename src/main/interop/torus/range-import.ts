@@ -4,8 +4,8 @@
  * names their key. Metadata that this node remembers from earlier is restored.
  */
 import { createHash } from 'node:crypto'
-import { clockwiseFrom, type Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { clockwiseFrom, type Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { isVisible } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'

@@ -1,6 +1,6 @@
 /** The ring methods of the Torus service. */
-import { between, distance, fingerStart, type Id, nextId, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { between, distance, fingerStart, type Id, nextId, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Neighbours } from '../../chord/messages'
 import type { TorusMethods } from '../../rpc/server/torus-service'

@@ -2,7 +2,7 @@
  * Stores the values that Torus nodes send here: replicas of other nodes' keys, and the keys of nodes that left. Torus
  * identifies a stored key only by its id, so these values are unnamed until a request supplies the key.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { ChordError } from '../../chord/errors'
 
 /** Limits on the total size and number of values. */

@@ -1,6 +1,6 @@
 /** Commands on the nodes' clock: its rate, pauses and slow motion. */
-import { nodeLabel } from '../../../shared/ids'
-import type { ClockView } from '../../../shared/model'
+import { nodeLabel } from '../../../shared/ring/ids'
+import type { ClockView } from '../../../shared/model/types'
 import { LabFailure } from '../../host/protocol/failure'
 import type { LabContext } from '../lab-context'
 import type { Commands } from './types'

@@ -1,6 +1,6 @@
 /** Commands on faults, held messages and breakpoints. */
 import type { Accepted } from '../../../shared/api/contract'
-import { conditionError, renamed, wordsOf } from '../../../shared/formats/condition'
+import { conditionError, renamed, wordsOf } from '../../../shared/model/condition'
 import {
   type Fault,
   type FaultView,
@@ -10,9 +10,9 @@ import {
   presetFaults,
   renamedFault,
   steadyDelay
-} from '../../../shared/api/fault'
-import { type Id, nodeLabel } from '../../../shared/ids'
-import { MAX_FAULTS } from '../../../shared/limits'
+} from '../../../shared/model/fault'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import { MAX_FAULTS } from '../../../shared/ring/limits'
 import { latencyOf } from '../../../shared/formats/snapshot'
 import { plural } from '../../../shared/util/words'
 import type { FaultRequest } from '../../faults/schedule'

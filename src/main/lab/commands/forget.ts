@@ -1,5 +1,5 @@
 /** Commands that remove one dead node, or all of them, from the node list. */
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { DEAD_STATES } from '../../host/protocol/operations'
 import type { Commands } from './types'

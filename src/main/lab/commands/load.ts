@@ -1,6 +1,6 @@
 /** Commands that start and stop a workload. */
-import type { Consistency } from '../../../shared/consistency'
-import type { RaftAnswer } from '../../../shared/services/raft'
+import type { Consistency } from '../../../shared/ring/consistency'
+import type { RaftAnswer } from '../../../shared/model/services/raft'
 import { plural } from '../../../shared/util/words'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { RaftLoad, groupRefusal } from '../../scenario/load/raft-load'

@@ -1,7 +1,7 @@
 /** Commands that list, validate, run and record scenarios. */
 import type { Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
-import type { ScenarioView } from '../../../shared/model'
+import type { ScenarioView } from '../../../shared/model/types'
 import { ValidationError } from '../../util/commented-json'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import { Engine } from '../../scenario/engine'

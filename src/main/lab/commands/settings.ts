@@ -1,6 +1,6 @@
 /** Commands on the settings that are saved between runs. */
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../../shared/api/settings'
-import type { LabSettings } from '../../../shared/model'
+import type { LabSettings } from '../../../shared/model/types'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 

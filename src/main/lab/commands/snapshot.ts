@@ -1,6 +1,6 @@
 /** Export, read and restore snapshots. */
 import { WrittenJson } from '../../../shared/formats/json-parts'
-import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
+import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
 import type { Snapshot } from '../../../shared/formats/snapshot'
 import { LabFailure } from '../../host/protocol/failure'
 import { withSum } from '../../recorder/checksum'

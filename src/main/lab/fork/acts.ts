@@ -1,7 +1,7 @@
 /** Converts the node state changes of a recorded run into the actions of a fork. Pure. */
 import type { ForkAct } from '../../../shared/api/fork'
-import type { NodeState } from '../../../shared/model'
-import type { Batch } from '../../../shared/api/stream'
+import type { NodeState } from '../../../shared/model/types'
+import type { Batch } from '../../../shared/model/schemas/stream'
 
 const GONE: ReadonlySet<NodeState> = new Set(['crashed', 'left', 'failed'])
 

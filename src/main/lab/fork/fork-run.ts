@@ -2,13 +2,13 @@
  * One run of a fork: the lab's own model, fault controller and host, on virtual time, starting from a recorded moment.
  * It emits the same batches as the live lab, so windows can show it like one.
  */
-import type { Fault } from '../../../shared/api/fault'
+import type { Fault } from '../../../shared/model/fault'
 import type { ForkAct, ForkRun } from '../../../shared/api/fork'
-import type { Batch } from '../../../shared/api/stream'
-import type { LabEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import type { LabSettings, LabState, LossCause, LossCounts, NodeView } from '../../../shared/model'
-import { withoutSlowMotion } from '../../../shared/slow-motion'
+import type { Batch } from '../../../shared/model/schemas/stream'
+import type { LabEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { LabSettings, LabState, LossCause, LossCounts, NodeView } from '../../../shared/model/types'
+import { withoutSlowMotion } from '../../../shared/model/slow-motion'
 import type { FaultRequest } from '../../faults/schedule'
 import { StoreBudget } from '../../host/keys/store-budget'
 import { virtualPlatform } from '../../host/platform/memory'

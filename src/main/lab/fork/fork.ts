@@ -1,9 +1,9 @@
 /** Runs a fork: the same ring twice from the same seed, once unchanged and once with the user's changes. */
 import type { ForkAct, ForkResult } from '../../../shared/api/fork'
-import { type Id, ownerOf } from '../../../shared/ids'
+import { type Id, ownerOf } from '../../../shared/ring/ids'
 import { isForkable } from '../../../shared/api/fork'
-import type { Fault } from '../../../shared/api/fault'
-import type { LabSettings, LabState } from '../../../shared/model'
+import type { Fault } from '../../../shared/model/fault'
+import type { LabSettings, LabState } from '../../../shared/model/types'
 import { DEAD_STATES } from '../../host/protocol/operations'
 import { type ForkSetup, runFrom } from './fork-run'
 

@@ -1,6 +1,6 @@
 /** Decides which changes in the ring's health produce an event. */
-import type { Id } from '../../../shared/ids'
-import { type HealthView, isRingBehind } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import { type HealthView, isRingBehind } from '../../../shared/model/types'
 import type { Timed } from '../../host/protocol/batch'
 
 /** Maximum number of nodes that a health event names. */

@@ -2,8 +2,8 @@
  * Polls the ring's foreign nodes with harmless queries, for as long as there are any. The window shows the pointers
  * that they report and the protocol rules that they violate.
  */
-import type { Id } from '../../../shared/ids'
-import type { ForeignNodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { ForeignNodeView } from '../../../shared/model/types'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
 import type { ForeignNodeReport } from './monitor'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Id, idSpace } from '../../../shared/ids'
-import type { LossCounts, NodeState, NodeView, TransferView } from '../../../shared/model'
+import { type Id, idSpace } from '../../../shared/ring/ids'
+import type { LossCounts, NodeState, NodeView, TransferView } from '../../../shared/model/types'
 import { type HealthInput, HealthMonitor } from './monitor'
 import { IdealRing } from '../../invariants/ideal-ring'
 

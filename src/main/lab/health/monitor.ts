@@ -1,9 +1,9 @@
 /**
  * Computes the ring's health: each node's pointers against the ideal ring, the invariants, and the top bar's summary.
  */
-import type { FaultView } from '../../../shared/api/fault'
-import type { Recorded } from '../../../shared/events'
-import { type Id, idSpace } from '../../../shared/ids'
+import type { FaultView } from '../../../shared/model/fault'
+import type { Recorded } from '../../../shared/model/events'
+import { type Id, idSpace } from '../../../shared/ring/ids'
 import {
   type BehindView,
   type ClockView,
@@ -17,7 +17,7 @@ import {
   type SideView,
   type ForeignNodeView,
   type TransferView
-} from '../../../shared/model'
+} from '../../../shared/model/types'
 import { type Broken, brokenSafety, notIdeal, type RingView } from '../../invariants/predicates'
 import { behindOf } from './stale-pointers'
 import { InvariantMonitor, type RecordEvent } from './invariants'

@@ -1,7 +1,7 @@
 /** Finds the ranges that no node serves yet, although every pointer is right. A takeover follows the repair of the pointers. */
-import { majorityOf } from '../../../shared/consistency'
-import { between, type Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import { majorityOf } from '../../../shared/ring/consistency'
+import { between, type Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 
 /** How many contiguous parts of the ring lack an owner that can reach a majority of its holders. */
 export function countOwnerless(live: readonly NodeView[]): number {

@@ -1,5 +1,5 @@
 /** While the network is partitioned, counts the keys that each side can write. */
-import type { HealthView } from '../../../shared/model'
+import type { HealthView } from '../../../shared/model/types'
 import type { HostClient } from '../host-client'
 import type { LabModel } from '../state/model'
 import { nameOfSide } from './monitor'

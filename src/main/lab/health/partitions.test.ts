@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Fault, presetFaults } from '../../../shared/api/fault'
-import type { NodeView } from '../../../shared/model'
+import { type Fault, presetFaults } from '../../../shared/model/fault'
+import type { NodeView } from '../../../shared/model/types'
 import { sidesOf, writableArcs } from './partitions'
 
 const RING = ['1', '3', '5', '7', '9', 'b', 'd']

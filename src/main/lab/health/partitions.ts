@@ -1,8 +1,8 @@
 /** Derives the sides of a partition from the cut links, and the arcs of the ring that each side can write. */
-import { type FaultView, type LinkFault, namesOf } from '../../../shared/api/fault'
-import { majorityOf } from '../../../shared/consistency'
-import type { Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import { type FaultView, type LinkFault, namesOf } from '../../../shared/model/fault'
+import { majorityOf } from '../../../shared/ring/consistency'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 
 type Cut = Extract<LinkFault, { kind: 'cut' }>
 

@@ -1,6 +1,6 @@
 /** Checks that a key's replicas are on different machines (M1), in a lab whose machines have several virtual nodes. */
-import type { Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 import { sharesMachine } from '../../invariants/machine-predicate'
 
 export class ReplicaPlacement {

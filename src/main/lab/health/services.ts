@@ -1,11 +1,11 @@
 /** Checks the invariants of the services (Raft, Kademlia, time), as an observer that sees all nodes. */
-import { faultyMs } from '../../../shared/services/time'
-import type { LabEvent } from '../../../shared/events'
-import type { FaultView } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
-import { LIVE_STATES, type NodeState } from '../../../shared/model'
-import { type ServiceName, SERVICES } from '../../../shared/services'
-import type { ServicesView, ServiceViolation } from '../../../shared/services/views'
+import { faultyMs } from '../../../shared/model/services/time'
+import type { LabEvent } from '../../../shared/model/events'
+import type { FaultView } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeState } from '../../../shared/model/types'
+import { type ServiceName, SERVICES } from '../../../shared/model/services/registry'
+import type { ServicesView, ServiceViolation } from '../../../shared/model/services/views'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../../chord/services/service'
 import { INVARIANT_CHECKERS } from '../../chord/services/registry'
 

@@ -1,7 +1,7 @@
 /** Compares one node's pointers with the ideal ring. */
-import { requiredPointers } from '../../../shared/ideal-ring'
-import type { Id } from '../../../shared/ids'
-import type { BehindView, FingerSpan, NodeView } from '../../../shared/model'
+import { requiredPointers } from '../../../shared/model/ideal-ring'
+import type { Id } from '../../../shared/ring/ids'
+import type { BehindView, FingerSpan, NodeView } from '../../../shared/model/types'
 import type { IdealRing } from '../../invariants/ideal-ring'
 
 /** A live node's wrong pointers, or null if all are right. */

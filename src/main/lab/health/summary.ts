@@ -1,6 +1,6 @@
 /** The health summaries, exactly as the window shows them. */
-import { splitWords } from '../../../shared/caption'
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { splitWords } from '../../../shared/summary/caption'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import {
   type BehindView,
   type HealthView,
@@ -8,7 +8,7 @@ import {
   type LossCause,
   type LossCounts,
   type ReplicaCountsView
-} from '../../../shared/model'
+} from '../../../shared/model/types'
 import { plural, seconds } from '../../../shared/util/words'
 
 export type Summary = Required<Pick<HealthView, 'sentence' | 'short'>>

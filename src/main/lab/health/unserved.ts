@@ -1,7 +1,7 @@
 /** The silent nodes of a lab's ring, and the ranges that no node serves because they wait for them. */
-import { inArc, nodeLabel } from '../../../shared/ids'
-import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model'
-import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/range-waits'
+import { inArc, nodeLabel } from '../../../shared/ring/ids'
+import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
+import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
 import { plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
 

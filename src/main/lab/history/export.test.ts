@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest'
-import type { LabState } from '../../../shared/model'
+import type { LabState } from '../../../shared/model/types'
 import type { Lab } from '../lab'
 import { ok, refusal, settled, virtualLab, waitFor } from '../test/testing'
 

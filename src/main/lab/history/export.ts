@@ -1,7 +1,7 @@
 /** Exports a span of a recording as text: a report or trace to share, or a snapshot to open elsewhere. */
 import type { Accepted } from '../../../shared/api/contract'
 import { jsonParts, LongText } from '../../../shared/formats/json-parts'
-import type { LabState } from '../../../shared/model'
+import type { LabState } from '../../../shared/model/types'
 import { SNAPSHOT_VERSION, type Snapshot, type SnapshotRecord } from '../../../shared/formats/snapshot'
 import { LabFailure } from '../../host/protocol/failure'
 import { Pacer, paced } from '../../util/pace'

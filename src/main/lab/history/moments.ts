@@ -1,8 +1,8 @@
 /** Resolves the recording that a command names, live or opened, and reads its state and keys at a past moment. */
 import type { KeyHistoryView, KeyRow } from '../../../shared/api/responses'
 import type { KeySpan } from '../../../shared/recording/key-span'
-import { MAX_SNAPSHOT_KEYS } from '../../../shared/limits'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import type { Moment } from '../../../shared/recording/types'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { LabFailure } from '../../host/protocol/failure'

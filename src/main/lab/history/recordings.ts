@@ -3,7 +3,7 @@
  * recording gets a name that is never reused.
  */
 import type { KeySpan } from '../../../shared/recording/key-span'
-import { MAX_SAVED_RECORDING_BYTES, OPENED_RECORDS } from '../../../shared/limits'
+import { MAX_SAVED_RECORDING_BYTES, OPENED_RECORDS } from '../../../shared/ring/limits'
 import type { OpenedRecording } from '../../../shared/recording/types'
 import { type RecordedKeys, keysOfSpans } from '../../host/keys/recorded-keys'
 import { spanIn } from '../../recorder/key-lines'

@@ -1,6 +1,6 @@
 /** The folder of saved runs: all that recordings need from a disk. The web build takes run-folder.web.ts instead. */
 import { join } from 'node:path'
-import { MAX_SAVED_RECORDING_BYTES, MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
+import { MAX_SAVED_RECORDING_BYTES, MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { decodeLines } from '../../../shared/recording/text'
 import type { SavedRunInfo } from '../../../shared/recording/types'
 import type { ReadRecording } from '../../recorder/recording-lines'

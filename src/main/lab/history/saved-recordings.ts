@@ -1,5 +1,5 @@
 /** Recordings on disk: saves this run's while the setting is on, and opens those of earlier runs read-only. */
-import { MAX_SAVED_RECORDING_BYTES } from '../../../shared/limits'
+import { MAX_SAVED_RECORDING_BYTES } from '../../../shared/ring/limits'
 import type { KeySpan } from '../../../shared/recording/key-span'
 import type { SavedRuns } from '../../../shared/recording/types'
 import { quoted } from '../../../shared/util/text'

@@ -1,7 +1,7 @@
 /** Compares two recordings in files, without a lab. */
 import { statSync } from 'node:fs'
 import { type Comparison, compareRecords } from '../../../shared/recording/compare'
-import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
+import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { decodeSnapshot } from '../../../shared/recording/text'
 import { readTextFile, whyUnread } from '../../util/regular-file'
 import { Recording } from '../../recorder/recording'

@@ -4,7 +4,7 @@
  */
 import { CsvError, parse as parseCsv } from 'csv-parse/sync'
 import { fromCell } from '../../../shared/formats/csv'
-import { MAX_BULK_KEYS, MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../../shared/limits'
+import { MAX_BULK_KEYS, MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../../shared/ring/limits'
 import { lineAt, wholeText } from '../../../shared/util/text'
 import { LabFailure } from '../../host/protocol/failure'
 import { excerpt } from '../../host/keys/values'

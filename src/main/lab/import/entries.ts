@@ -1,5 +1,5 @@
 /** Parses key-value entries from JSON or CSV. All or nothing: a malformed entry fails with its line number. */
-import { MAX_BULK_KEYS, MAX_TTL_MS } from '../../../shared/limits'
+import { MAX_BULK_KEYS, MAX_TTL_MS } from '../../../shared/ring/limits'
 import { quoted } from '../../../shared/util/text'
 import { readJson } from '../../util/json'
 import { LabFailure } from '../../host/protocol/failure'

@@ -1,7 +1,7 @@
 /**
  * The lab's CPU-heavy jobs: parsing, exporting and running forks. They are plain functions, so a worker can run them.
  */
-import type { LabState } from '../../../shared/model'
+import type { LabState } from '../../../shared/model/types'
 import type { Snapshot } from '../../../shared/formats/snapshot'
 import { jsonParts } from '../../../shared/formats/json-parts'
 import { readJson } from '../../util/json'

@@ -2,7 +2,7 @@
  * Parses text and runs forks for the lab. The input determines how long that takes, so each job gets a worker thread
  * with time and memory limits, and the main thread stays responsive.
  */
-import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/limits'
+import { MAX_READ_MS, MAX_READER_MEMORY_MB } from '../../../shared/ring/limits'
 import { LabFailure } from '../../host/protocol/failure'
 import { ChunkedPort } from '../../util/chunked-port'
 import type { FromReader, Job } from './jobs'

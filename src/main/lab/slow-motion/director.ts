@@ -2,10 +2,10 @@
  * Decides which moment of the narration the window shows, and how fast the clock runs: at the chosen speed under a drawn
  * message, not at all at a key moment, and fast otherwise. Pure.
  */
-import type { Beat, Narration } from '../../../shared/api/narration'
-import type { Id } from '../../../shared/ids'
-import { isSettled } from '../../../shared/settled'
-import type { Brakes } from '../../../shared/slow-motion'
+import type { Beat, Narration } from '../../../shared/model/schemas/narration'
+import type { Id } from '../../../shared/ring/ids'
+import { isSettled } from '../../../shared/model/settled'
+import type { Brakes } from '../../../shared/model/slow-motion'
 import {
   actorOf,
   areKeysLost,

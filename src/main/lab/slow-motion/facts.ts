@@ -1,6 +1,6 @@
 /** What the pure parts of slow motion know about the lab. */
-import type { FlightView } from '../../../shared/api/slow-motion'
-import type { FollowedKey, LabState } from '../../../shared/model'
+import type { FlightView } from '../../../shared/model/schemas/slow-motion'
+import type { FollowedKey, LabState } from '../../../shared/model/types'
 
 /** The lab at the moment of an input. `nodes` are in ring order. */
 export interface Facts extends Pick<LabState, 'nodes' | 'health' | 'settings' | 'faults'> {

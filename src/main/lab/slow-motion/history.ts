@@ -2,9 +2,9 @@
  * Remembers the changes since a repair began, so that the narration can turn to a range whose keys are lost. By then the
  * nodes that knew that range's holders are dead. Pure.
  */
-import type { Narration } from '../../../shared/api/narration'
-import type { Recorded } from '../../../shared/events'
-import { type Id, idSpace, inArc } from '../../../shared/ids'
+import type { Narration } from '../../../shared/model/schemas/narration'
+import type { Recorded } from '../../../shared/model/events'
+import { type Id, idSpace, inArc } from '../../../shared/ring/ids'
 import { beginNarration, narrationAfter } from '../../../shared/narration/fold'
 import { areKeysLost, type World } from '../../../shared/narration/frame'
 import { rangeEnd, type Topic } from '../../../shared/narration/topic'

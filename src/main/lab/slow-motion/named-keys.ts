@@ -1,8 +1,8 @@
 /** Keeps the keys that a narration names up to date while the user follows, puts and deletes keys. Pure. */
-import type { Narration } from '../../../shared/api/narration'
-import type { Recorded } from '../../../shared/events'
-import { type Id, inArc } from '../../../shared/ids'
-import type { FollowedKey } from '../../../shared/model'
+import type { Narration } from '../../../shared/model/schemas/narration'
+import type { Recorded } from '../../../shared/model/events'
+import { type Id, inArc } from '../../../shared/ring/ids'
+import type { FollowedKey } from '../../../shared/model/types'
 import { including } from '../../../shared/narration/fold'
 import type { World } from '../../../shared/narration/frame'
 import { followedName, type KeyListing, namesOf, withKeys } from '../../../shared/narration/keys'

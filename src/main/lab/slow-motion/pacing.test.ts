@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { blankView } from '../../../shared/node-view'
+import { blankView } from '../../../shared/model/node-view'
 import { beginPacing, type Effect, pacingAfter } from './pacing'
 
 const IDS = ['1', '4', '7', 'a', 'd'].map((digit) => digit.padEnd(40, '0'))

@@ -4,9 +4,9 @@
  */
 import isEqual from 'fast-deep-equal'
 import type { Accepted } from '../../../shared/api/contract'
-import type { FlightView, SlowView } from '../../../shared/api/slow-motion'
-import type { Batch } from '../../../shared/api/stream'
-import { HOST_ENDED } from '../../../shared/model'
+import type { FlightView, SlowView } from '../../../shared/model/schemas/slow-motion'
+import type { Batch } from '../../../shared/model/schemas/stream'
+import { HOST_ENDED } from '../../../shared/model/types'
 import type { KeyListing } from '../../../shared/narration/keys'
 import {
   type Brakes,
@@ -17,8 +17,8 @@ import {
   outdatedNodes,
   slowMotionObstacle,
   slowTimeAt
-} from '../../../shared/slow-motion'
-import { endsStep } from '../../../shared/stepping'
+} from '../../../shared/model/slow-motion'
+import { endsStep } from '../../../shared/model/stepping'
 import type { ClockRequest } from '../../host/protocol/operations'
 import { brakesOf, directed, type Director, newDirector, withNarrator } from './director'
 import type { Facts } from './facts'

@@ -1,8 +1,8 @@
 /** What slow motion waits for: the events that are progress, and Raft's elections. Pure. */
-import { majorityOf } from '../../../shared/consistency'
-import type { LabEvent } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import { majorityOf } from '../../../shared/ring/consistency'
+import type { LabEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 
 /** Whether these nodes hold the majority of a Raft group, but not all of them follow one leader among them. */
 export function isElecting(nodes: readonly NodeView[]): boolean {

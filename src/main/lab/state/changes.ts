@@ -1,7 +1,7 @@
 /** The changes to the lab's state since the last batch. */
-import { DENSITY_BINS } from '../../../shared/model'
-import type { StabilizeTimes } from '../../../shared/api/slow-motion'
-import type { Batch } from '../../../shared/api/stream'
+import { DENSITY_BINS } from '../../../shared/model/types'
+import type { StabilizeTimes } from '../../../shared/model/schemas/slow-motion'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import type { SlowChanges } from '../../host/protocol/batch'
 
 export type Changes = Omit<Batch, 'kind' | 'firstSeq' | 'lastSeq' | 'atMs' | 'events'>

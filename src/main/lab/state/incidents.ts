@@ -1,8 +1,8 @@
 /** Collects the crashes, faults and membership changes during a load, for the explanation of a violation. */
-import { faultWords } from '../../../shared/api/fault'
-import type { LoadIncident } from '../../../shared/api/load'
-import type { LabEvent } from '../../../shared/events'
-import { nodeLabel } from '../../../shared/ids'
+import { faultWords } from '../../../shared/model/fault'
+import type { LoadIncident } from '../../../shared/model/load'
+import type { LabEvent } from '../../../shared/model/events'
+import { nodeLabel } from '../../../shared/ring/ids'
 import type { LabModel } from './model'
 
 const MAX_INCIDENTS = 100_000

@@ -2,8 +2,8 @@
  * Counts lost keys and tracks the latest loss. The notice of a loss lasts until the user acknowledges it or it expires.
  * The counts stay for as long as the keys are lost.
  */
-import type { LabEvent, Recorded } from '../../../shared/events'
-import type { LossCause, LossCounts } from '../../../shared/model'
+import type { LabEvent, Recorded } from '../../../shared/model/events'
+import type { LossCause, LossCounts } from '../../../shared/model/types'
 
 /** How long a loss leads the health summary. */
 export const LOSS_NOTICE_MS = 20_000

@@ -1,7 +1,7 @@
 /** Collects events and state changes, numbers the events, and sends both to the recording and subscribers in batches. */
-import type { Batch, Update } from '../../../shared/api/stream'
-import { type Recorded, TIMED_TYPES } from '../../../shared/events'
-import { BATCH_INTERVAL_MS } from '../../../shared/limits'
+import type { Batch, Update } from '../../../shared/model/schemas/stream'
+import { type Recorded, TIMED_TYPES } from '../../../shared/model/events'
+import { BATCH_INTERVAL_MS } from '../../../shared/ring/limits'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import type { Timed } from '../../host/protocol/batch'
 import type { Recording } from '../../recorder/recording'

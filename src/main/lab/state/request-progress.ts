@@ -2,13 +2,13 @@
  * Follows a user's request through its messages in slow motion. The origin reports its path only with the answer, so
  * the lab rebuilds the path so far from the calls and replies in flight.
  */
-import type { HeldView } from '../../../shared/api/held-messages'
-import type { FlightView } from '../../../shared/api/slow-motion'
-import { isRouting } from '../../../shared/hops'
-import type { Id } from '../../../shared/ids'
-import type { Hop, NodeView } from '../../../shared/model'
-import type { RequestProgress, RequestRef } from '../../../shared/request-path'
-import { endsOf, FLIGHT_MS } from '../../../shared/slow-motion'
+import type { HeldView } from '../../../shared/model/held-messages'
+import type { FlightView } from '../../../shared/model/schemas/slow-motion'
+import { isRouting } from '../../../shared/model/hops'
+import type { Id } from '../../../shared/ring/ids'
+import type { Hop, NodeView } from '../../../shared/model/types'
+import type { RequestProgress, RequestRef } from '../../../shared/model/schemas/request-path'
+import { endsOf, FLIGHT_MS } from '../../../shared/model/slow-motion'
 
 type Nodes = ReadonlyMap<Id, NodeView>
 

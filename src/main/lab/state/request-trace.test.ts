@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import type { Hop, LookupView, NodeView } from '../../../shared/model'
+import type { Hop, LookupView, NodeView } from '../../../shared/model/types'
 import { RpcLog } from '../../../shared/recording/rpc-columns'
 import { ScaledTime } from '../../util/scaled-time'
 import { RequestTraces } from './request-trace'
 import { IdealRing } from '../../invariants/ideal-ring'
-import { idSpace } from '../../../shared/ids'
+import { idSpace } from '../../../shared/ring/ids'
 
 const RING = ['10', '30', '50', '70']
 const TRACE = 7

@@ -2,9 +2,9 @@
  * Adds to a request's result what its origin cannot know: which replicas the owner contacted and, if it failed, why. A
  * node sees only its own RPCs; the lab sees all RPCs and the cut links.
  */
-import type { ContactedView, RequestRef, StopView } from '../../../shared/request-path'
-import { type Id, inArc, nodeLabel } from '../../../shared/ids'
-import { LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
+import type { ContactedView, RequestRef, StopView } from '../../../shared/model/schemas/request-path'
+import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
+import { LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model/types'
 import { type RpcColumns, tracedRpcAt } from '../../../shared/recording/rpc-columns'
 import { processNumbers } from '../../host/nodes/trace-ids'
 import type { LabModel } from './model'

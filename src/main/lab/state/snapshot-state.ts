@@ -1,8 +1,8 @@
 /** Converts a snapshot to a lab state, so that it can be viewed without a live ring. */
-import { idSpace, turnOf } from '../../../shared/ids'
-import { DENSITY_BINS, type LabState, type NodeView } from '../../../shared/model'
-import { portOf } from '../../../shared/node-view'
-import type { Fault, FaultView } from '../../../shared/api/fault'
+import { idSpace, turnOf } from '../../../shared/ring/ids'
+import { DENSITY_BINS, type LabState, type NodeView } from '../../../shared/model/types'
+import { portOf } from '../../../shared/model/node-view'
+import type { Fault, FaultView } from '../../../shared/model/fault'
 import { delaysOf, type Snapshot } from '../../../shared/formats/snapshot'
 import { HealthMonitor } from '../health/monitor'
 

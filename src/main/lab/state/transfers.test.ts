@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LabEvent, Recorded } from '../../../shared/events'
+import type { LabEvent, Recorded } from '../../../shared/model/events'
 import { Transfers } from './transfers'
 
 type TransferEvent = Recorded<Extract<LabEvent, { type: 'transfer' }>>

@@ -1,8 +1,8 @@
 /** Tracks key transfers between nodes, from the nodes' events. */
-import { exactLabel } from '../../../shared/ids'
-import type { LabEvent, Recorded } from '../../../shared/events'
-import { foldTransfers } from '../../../shared/lab-state'
-import type { TransferView } from '../../../shared/model'
+import { exactLabel } from '../../../shared/ring/ids'
+import type { LabEvent, Recorded } from '../../../shared/model/events'
+import { foldTransfers } from '../../../shared/model/lab-state'
+import type { TransferView } from '../../../shared/model/types'
 import { DEAD_STATES } from '../../host/protocol/operations'
 
 type TransferEvent = Extract<LabEvent, { type: 'transfer' }>

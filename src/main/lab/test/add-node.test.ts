@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
-import { idSpace, SPACE_160, turnOf } from '../../../shared/ids'
+import { idSpace, SPACE_160, turnOf } from '../../../shared/ring/ids'
 import { VirtualLab } from '../virtual-lab'
 import { ok, refusal } from './testing'
 import { hashId } from '../../rpc/wire/hash'

@@ -1,8 +1,8 @@
 /** Every refused command names the value and changes nothing. */
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { CommandName, FailureCode } from '../../../shared/api/contract'
-import { SPACE_160 } from '../../../shared/ids'
-import type { LabState } from '../../../shared/model'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import type { LabState } from '../../../shared/model/types'
 import { hashId } from '../../rpc/wire/hash'
 import type { Lab } from '../lab'
 import { inlineLab, ok, refusal, settled } from './testing'

@@ -2,8 +2,8 @@
  * Judges the sentences of captions and of the header by the ring's state and by the test's own list of keys. It reads
  * no events, which captions are made of. A sentence that no rule knows counts as false.
  */
-import { type Id, inArc, nodeLabel, ownerOf, SPACE_160 } from '../../../shared/ids'
-import { type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
+import { type Id, inArc, nodeLabel, ownerOf, SPACE_160 } from '../../../shared/ring/ids'
+import { type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model/types'
 import { hashId } from '../../rpc/wire/hash'
 
 /** What the test knows about one of its actions. */

@@ -4,7 +4,7 @@
 import fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { CommandName, Request } from '../../../shared/api/contract'
-import { LIVE_STATES } from '../../../shared/model'
+import { LIVE_STATES } from '../../../shared/model/types'
 import type { Lab } from '../lab'
 import { inlineLab, ok, send } from './testing'
 

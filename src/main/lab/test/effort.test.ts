@@ -1,6 +1,6 @@
 /** Work that the lab avoids while its ring is idle, counted on virtual time. */
 import { expect, onTestFinished, test } from 'vitest'
-import { CALM_AFTER_MS } from '../../../shared/limits'
+import { CALM_AFTER_MS } from '../../../shared/ring/limits'
 import { ok, virtualLab } from './testing'
 
 test('an idle ring rarely sends node updates, and RPC rates fall to zero during a pause', async () => {

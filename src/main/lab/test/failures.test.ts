@@ -1,6 +1,6 @@
 /** The effect of a hung node, which accepts connections and never answers, on the others. */
 import { afterEach, describe, expect, test } from 'vitest'
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import type { Lab } from '../lab'
 import { keysSettled, ok, send, settled, virtualLab, waitFor } from './testing'
 

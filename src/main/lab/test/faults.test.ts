@@ -1,7 +1,7 @@
 /** Faults, held messages, breakpoints and scenario runs of a lab. */
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { afterEach, expect, test } from 'vitest'
-import { isLinkFault, namesOf } from '../../../shared/api/fault'
+import { isLinkFault, namesOf } from '../../../shared/model/fault'
 import type { Lab } from '../lab'
 import { nodeOf, ok, refusal, settled, virtualLab, waitFor } from './testing'
 

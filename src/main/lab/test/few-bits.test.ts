@@ -1,6 +1,6 @@
 /** Kademlia with short ids, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import type { SearchView } from '../../../shared/services/kademlia'
+import type { SearchView } from '../../../shared/model/services/kademlia'
 import type { Lab } from '../lab'
 import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 

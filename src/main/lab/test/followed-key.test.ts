@@ -1,7 +1,7 @@
 /** The key that the window follows, in narrations and in their replays. */
 import { expect, test } from 'vitest'
-import { inArc, nodeLabel } from '../../../shared/ids'
-import { PAPER_RING } from '../../../shared/paper-ring'
+import { inArc, nodeLabel } from '../../../shared/ring/ids'
+import { PAPER_RING } from '../../../shared/ring/paper-ring'
 import { Watcher } from './narration-oracle'
 import { ok, refusal, send } from './testing'
 import { latest, ringAtRest, stepOf } from './walkthrough-oracle'

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from 'vitest'
-import type { Recorded } from '../../../shared/events'
-import type { PredicateView } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import type { PredicateView } from '../../../shared/model/types'
 import type { Lab } from '../lab'
 import { Listener, ok, settled, virtualLab } from './testing'
 

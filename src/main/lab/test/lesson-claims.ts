@@ -2,9 +2,9 @@
  * What each step of each built-in lesson must say. Phrases are computed from the ring, not from the lesson's own
  * measures, and the test refuses any node name or number that no phrase covers.
  */
-import { distance, nodeLabel, SPACE_160, toNumber } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
-import type { SearchView } from '../../../shared/services/kademlia'
+import { distance, nodeLabel, SPACE_160, toNumber } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
+import type { SearchView } from '../../../shared/model/services/kademlia'
 import { plural } from '../../../shared/util/words'
 import { BUCKET_SIZE } from '../../chord/services/kademlia/buckets'
 import { AT_A_TIME } from '../../chord/services/kademlia/query'

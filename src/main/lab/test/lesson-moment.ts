@@ -1,7 +1,7 @@
 /** Answers the questions that the lessons' claims ask about a ring. */
 import type { KeyRow } from '../../../shared/api/responses'
-import { type Id, nodeLabel, ownerOf, SPACE_160, toNumber } from '../../../shared/ids'
-import { type LabState, LIVE_STATES, type NodeView } from '../../../shared/model'
+import { type Id, nodeLabel, ownerOf, SPACE_160, toNumber } from '../../../shared/ring/ids'
+import { type LabState, LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { hashId } from '../../rpc/wire/hash'
 
 export const idOf = (key: string): Id => hashId(SPACE_160, key)

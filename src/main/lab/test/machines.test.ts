@@ -1,6 +1,6 @@
 /** Machines with several virtual nodes: nodes that join, leave and share keys as one machine. */
 import { afterEach, expect, test } from 'vitest'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import type { Lab } from '../lab'
 import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 

@@ -4,10 +4,10 @@
  */
 import { randomBytes } from 'node:crypto'
 import { expect, test, vi } from 'vitest'
-import type { Batch } from '../../../shared/api/stream'
-import { SPACE_160 } from '../../../shared/ids'
-import * as limits from '../../../shared/limits'
-import type { LabState } from '../../../shared/model'
+import type { Batch } from '../../../shared/model/schemas/stream'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import * as limits from '../../../shared/ring/limits'
+import type { LabState } from '../../../shared/model/types'
 import type { StoredRecord } from '../../chord/messages'
 import { recordWith } from '../../chord/test/testing'
 import { KeyIndex } from '../../host/keys/key-index'
@@ -22,7 +22,7 @@ import { MIB, usedBytes } from '../../util/test/memory'
 import { ok, send, settled, virtualLab } from './testing'
 
 // Through this variable, `npm run nightly` also fills the real limits (`full`), and runs a lab for hours (`churn`).
-vi.mock('../../../shared/limits', async (original) => {
+vi.mock('../../../shared/ring/limits', async (original) => {
   const scaled = {
     MAX_KEY_CHANGE_BYTES: 6 * 2 ** 20,
     MAX_RECORDING_BYTES: 3 * 2 ** 20,

@@ -1,6 +1,6 @@
 /** Overlapping failures of a key's holders: the caption, the close-up, the status and the replay must agree. */
 import { expect, test } from 'vitest'
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { subjectsIn } from '../../../shared/walkthrough/subjects'
 import { Watcher } from './narration-oracle'
 import { ok, send } from './testing'

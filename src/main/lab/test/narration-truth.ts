@@ -1,10 +1,10 @@
 /** The ring at one exact moment, rebuilt from events alone, and the rules that a narration must meet at that moment. */
-import type { FlightView } from '../../../shared/api/slow-motion'
-import type { Narration } from '../../../shared/api/narration'
+import type { FlightView } from '../../../shared/model/schemas/slow-motion'
+import type { Narration } from '../../../shared/model/schemas/narration'
 import type { KeyRow } from '../../../shared/api/responses'
-import type { Recorded } from '../../../shared/events'
-import { type Id, inArc, nodeLabel } from '../../../shared/ids'
-import { type LabState, LIVE_STATES, type NodeState } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
+import { type LabState, LIVE_STATES, type NodeState } from '../../../shared/model/types'
 import { plainName } from '../../../shared/narration/names'
 import type { CloseUp, EventOf } from '../../../shared/walkthrough/types'
 

@@ -1,6 +1,6 @@
 /** The narration of an action in slow motion, on virtual time. `FUZZ_SEED` runs many more seeds. */
 import { expect, test } from 'vitest'
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { SimRandom } from '../../sim/random'
 import { Watcher } from './narration-oracle'
 import { ok, send } from './testing'

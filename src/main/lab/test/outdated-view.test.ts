@@ -1,6 +1,6 @@
 /** A node that was cut off while its fellow holders stopped returns no old value, and the lab says what it waits for. */
 import { afterEach, expect, test } from 'vitest'
-import { inArc, nodeLabel, SPACE_160 } from '../../../shared/ids'
+import { inArc, nodeLabel, SPACE_160 } from '../../../shared/ring/ids'
 import { hashId } from '../../rpc/wire/hash'
 import type { Lab } from '../lab'
 import { inlineLab, nodeOf, ok, send, settled, virtualLab, waitFor } from './testing'

@@ -1,8 +1,8 @@
 /** The effect of a network partition on real nodes with real sockets, and how their rings merge again. */
 import { afterEach, expect, test, vi } from 'vitest'
-import type { NodeEvent } from '../../../shared/events'
-import { presetFaults } from '../../../shared/api/fault'
-import { type Id, idSpace } from '../../../shared/ids'
+import type { NodeEvent } from '../../../shared/model/events'
+import { presetFaults } from '../../../shared/model/fault'
+import { type Id, idSpace } from '../../../shared/ring/ids'
 import { hashId } from '../../rpc/wire/hash'
 import { KeyIndex } from '../../host/keys/key-index'
 import { RunningNode } from '../../host/nodes/running-node'

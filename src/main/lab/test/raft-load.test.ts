@@ -1,7 +1,7 @@
 /** A load on a Raft group whose members are killed, hung and cut off: the clients' history is linearizable. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { unjudgedWords } from '../../../shared/api/load'
-import { leaderOf } from '../../../shared/services/raft-members'
+import { unjudgedWords } from '../../../shared/model/load'
+import { leaderOf } from '../../../shared/model/services/raft-members'
 import type { Lab } from '../lab'
 import { ok, refusal, settled, virtualLab, waitFor } from './testing'
 

@@ -1,7 +1,7 @@
 /** A Raft group of real nodes, driven by the commands that a window sends. */
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import type { RaftOrder, RaftView } from '../../../shared/services/raft'
-import { leaderOf } from '../../../shared/services/raft-members'
+import type { RaftOrder, RaftView } from '../../../shared/model/services/raft'
+import { leaderOf } from '../../../shared/model/services/raft-members'
 import { TestPeer } from '../../interop/torus/test/test-peer'
 import type { Lab } from '../lab'
 import { inlineLab, ok, refusal, settled } from './testing'

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
-import type { FaultInput } from '../../../shared/api/fault'
-import { foldBatch } from '../../../shared/lab-state'
-import type { LabState } from '../../../shared/model'
-import type { Batch } from '../../../shared/api/stream'
+import type { FaultInput } from '../../../shared/model/fault'
+import { foldBatch } from '../../../shared/model/lab-state'
+import type { LabState } from '../../../shared/model/types'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import type { Lab } from '../lab'
 import { Listener, ok, send, refusal, settled, virtualLab, waitFor } from './testing'
 

@@ -1,8 +1,8 @@
 /** When a restore fails after the previous ring has stopped, that ring is brought back. */
-import { steadyDelay } from '../../../shared/api/fault'
+import { steadyDelay } from '../../../shared/model/fault'
 import { latencyOf } from '../../../shared/formats/snapshot'
 import { afterEach, expect, test } from 'vitest'
-import type { LabState } from '../../../shared/model'
+import type { LabState } from '../../../shared/model/types'
 import type { HostOp } from '../../host/protocol/operations'
 import type { HostOptions } from '../../host/protocol/connection'
 import { createLab } from '../create-lab'

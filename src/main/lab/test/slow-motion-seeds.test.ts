@@ -1,7 +1,7 @@
 /** Random speeds and pauses on virtual time, with clients, TTLs, Raft and faults. `FUZZ_SEED` runs many more seeds. */
 import { expect, onTestFinished, test } from 'vitest'
-import type { RaftAnswer } from '../../../shared/services/raft'
-import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/limits'
+import type { RaftAnswer } from '../../../shared/model/services/raft'
+import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/ring/limits'
 import { isLinearizable } from '../../invariants/linearizability'
 import { History } from '../../scenario/load/history'
 import { SimRandom } from '../../sim/random'

@@ -1,5 +1,5 @@
-import { isRoutine } from '../../../shared/events'
-import { steadyDelay } from '../../../shared/api/fault'
+import { isRoutine } from '../../../shared/model/events'
+import { steadyDelay } from '../../../shared/model/fault'
 import { afterEach, expect, test } from 'vitest'
 import { latencyOf, snapshotSchema } from '../../../shared/formats/snapshot'
 import type { Lab } from '../lab'

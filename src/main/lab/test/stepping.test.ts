@@ -1,7 +1,7 @@
 /** Stepping through a ring, one change at a time. */
 import { expect, test } from 'vitest'
-import type { Recorded } from '../../../shared/events'
-import { endsStep } from '../../../shared/stepping'
+import type { Recorded } from '../../../shared/model/events'
+import { endsStep } from '../../../shared/model/stepping'
 import type { VirtualLab } from '../virtual-lab'
 import { ok, refusal, send } from './testing'
 import { eventsOf, ringAtRest } from './walkthrough-oracle'

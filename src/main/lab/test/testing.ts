@@ -11,8 +11,8 @@ import {
   type Responses
 } from '../../../shared/api/contract'
 import { LongText, WrittenJson } from '../../../shared/formats/json-parts'
-import type { LabSettings, LabState, NodeView } from '../../../shared/model'
-import type { Update, Batch } from '../../../shared/api/stream'
+import type { LabSettings, LabState, NodeView } from '../../../shared/model/types'
+import type { Update, Batch } from '../../../shared/model/schemas/stream'
 import { LabFailure } from '../../host/protocol/failure'
 import { InlineHost } from '../../host/inline-host'
 import type { HostOp, HostRequest, HostResponse } from '../../host/protocol/operations'

@@ -1,6 +1,6 @@
 /** Checks that every highlighted line of pseudocode ran, by the evidence that the line leaves in the recording. */
-import type { Recorded } from '../../../shared/events'
-import { between, type Id, inArc } from '../../../shared/ids'
+import type { Recorded } from '../../../shared/model/events'
+import { between, type Id, inArc } from '../../../shared/ring/ids'
 import type { EventOf, Step } from '../../../shared/walkthrough/types'
 
 /** What the actor of a step did between the start of the walkthrough and that step. Without an actor: any node. */

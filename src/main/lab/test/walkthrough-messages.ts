@@ -1,5 +1,5 @@
 /** Checks that the caption, the arrows and the listed calls of a step describe the same messages. */
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import type { Step } from '../../../shared/walkthrough/types'
 
 /** A message by the labels of its ends. A caption may leave the receiver open. */

@@ -1,8 +1,8 @@
 /** Reads walkthroughs from a lab on virtual time, and checks what they say against the lab itself. */
 import { expect, onTestFinished } from 'vitest'
-import type { Recorded } from '../../../shared/events'
-import { arcLabel, type Id, nodeLabel } from '../../../shared/ids'
-import type { LabSettings } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import { arcLabel, type Id, nodeLabel } from '../../../shared/ring/ids'
+import type { LabSettings } from '../../../shared/model/types'
 import { WalkthroughReader } from '../../../shared/walkthrough/reader'
 import { SIMULTANEOUS_MS } from '../../../shared/walkthrough/script'
 import { subjectsIn } from '../../../shared/walkthrough/subjects'

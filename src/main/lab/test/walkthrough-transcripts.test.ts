@@ -1,7 +1,7 @@
 /** Walkthroughs on the Chord paper's ring as text, so that a diff shows what a student sees. Update them with `-u`. */
 import { expect, onTestFinished, test } from 'vitest'
-import { arcLabel, nodeLabel } from '../../../shared/ids'
-import { PAPER_RING } from '../../../shared/paper-ring'
+import { arcLabel, nodeLabel } from '../../../shared/ring/ids'
+import { PAPER_RING } from '../../../shared/ring/paper-ring'
 import { subjectAt } from '../../../shared/walkthrough/subjects'
 import type { Step, Walkthrough } from '../../../shared/walkthrough/types'
 import { VirtualLab } from '../virtual-lab'

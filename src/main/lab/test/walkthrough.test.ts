@@ -1,7 +1,7 @@
 /** The steps of every walkthrough, from recordings of a whole lab. */
 import { expect, test } from 'vitest'
-import { type Id, inArc, nodeLabel } from '../../../shared/ids'
-import { NO_NARRATIVES, narrativesAfter } from '../../../shared/narrative'
+import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
+import { NO_NARRATIVES, narrativesAfter } from '../../../shared/summary/fold'
 import { PSEUDOCODE, code } from '../../../shared/walkthrough/pseudocode'
 import { subjectAt, subjectsIn } from '../../../shared/walkthrough/subjects'
 import type { Walkthrough } from '../../../shared/walkthrough/types'

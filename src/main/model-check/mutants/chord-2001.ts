@@ -4,7 +4,7 @@
  * first successor is dropped without padding, and a dead predecessor is forgotten.
  */
 import type { NeighboursReply, RingState, Stepped } from '../../chord/ring/steps'
-import { between, type Id } from '../../../shared/ids'
+import { between, type Id } from '../../../shared/ring/ids'
 import type { Rules } from '../rules'
 
 /** The predecessor of a node that knows none. */

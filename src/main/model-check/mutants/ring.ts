@@ -1,6 +1,6 @@
 /** Mutants of the ring protocol, each a small bug in one step. They test the checker, which must catch them. */
 import type { NeighboursReply, RingState, Stepped } from '../../chord/ring/steps'
-import { between, type Id, type IdSpace, nextId, toId, toNumber } from '../../../shared/ids'
+import { between, type Id, type IdSpace, nextId, toId, toNumber } from '../../../shared/ring/ids'
 import { CORRECT_RULES, type Rules } from '../rules'
 import { forgetDeadPredecessor, ORIGINAL_RULES, originalJoin, UNSET } from './chord-2001'
 

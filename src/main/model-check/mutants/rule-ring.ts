@@ -2,7 +2,7 @@
  * A ring that moves only on command: a join, a crash, or one full round of one node. It replays a schedule exactly,
  * with the correct rules or a mutant's.
  */
-import type { Id, IdSpace } from '../../../shared/ids'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
 import type { NeighboursReply, RingState } from '../../chord/ring/steps'
 import type { Rules } from '../rules'
 import { idealRing, type RingView } from '../../invariants/predicates'

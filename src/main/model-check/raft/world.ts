@@ -1,6 +1,6 @@
 /** The state of the Raft model, as plain data: a few members and the messages in flight between them. */
-import type { Id } from '../../../shared/ids'
-import type { RaftView } from '../../../shared/services/raft'
+import type { Id } from '../../../shared/ring/ids'
+import type { RaftView } from '../../../shared/model/services/raft'
 import type { AppendAnswer, VoteAnswer, VoteRequest } from '../../chord/services/raft/messages'
 import { EMPTY_LOG, type RaftMember } from '../../chord/services/raft/log'
 import type { LeaderMessage } from '../../chord/services/raft/log-steps'

@@ -2,7 +2,7 @@
  * The exhaustive model checker for view changes: a breadth-first search over four nodes and one key with three
  * replicas, so that the first violation has the shortest schedule.
  */
-import { majorityOf } from '../../../shared/consistency'
+import { majorityOf } from '../../../shared/ring/consistency'
 import { overlaps } from '../../chord/arcs'
 import type { View } from '../../chord/replication/view'
 import { type Exploration, explore, type Model, played } from '../explore'

@@ -2,8 +2,8 @@
  * The transitions of the view model: the pure steps of `chord/replication` in their drivers' order, one request and
  * reply at a time. A reply may be lost, and a node may learn of a decision at any time or never.
  */
-import { majorityOf } from '../../../shared/consistency'
-import type { Id } from '../../../shared/ids'
+import { majorityOf } from '../../../shared/ring/consistency'
+import type { Id } from '../../../shared/ring/ids'
 import type { Incarnation } from '../../chord/incarnation'
 import { begin, type ViewChangeState, type ChangeInput, step } from '../../chord/replication/view-change-steps'
 import { accept, type AcceptorReply, install, prepare, support } from '../../chord/replication/acceptor-steps'

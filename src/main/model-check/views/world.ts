@@ -1,7 +1,7 @@
 /**
  * The state of the view model, as plain data: four nodes, one key with three replicas, and any view change in progress.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { ViewChangeState } from '../../chord/replication/view-change-steps'
 import { type Acceptor, install, noViews, type ReplicaState } from '../../chord/replication/acceptor-steps'
 import { coordinatorOf, type ViewMember, NO_PAST, type View, type ViewName } from '../../chord/replication/view'

@@ -1,5 +1,5 @@
 /** Explains why calls failed. */
-import { between, type Id, isId } from '../../../shared/ids'
+import { between, type Id, isId } from '../../../shared/ring/ids'
 import { type ClientRequest, type Evidence, hasFailed, lastOf, receiverOf, senderOf } from '../judge/evidence'
 import { isReply } from '../protocol'
 import type { Call, Step, Trace } from '../ring'

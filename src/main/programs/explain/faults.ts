@@ -1,5 +1,5 @@
 /** Explains a node that crashed, hung or broke the protocol: where that happened, and what usually causes it. */
-import { type Frame, lastStack } from '../../../shared/python-stack'
+import { type Frame, lastStack } from '../../../shared/programs/python-stack'
 import { quoted } from '../../../shared/util/text'
 import type { Evidence } from '../judge/evidence'
 import { isReply, type ProgramFault } from '../protocol'

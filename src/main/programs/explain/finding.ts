@@ -1,6 +1,6 @@
 /** A failure in words, and the phrases that need a run's history. */
-import type { LevelFailure } from '../../../shared/api/levels'
-import type { Id } from '../../../shared/ids'
+import type { LevelFailure } from '../../../shared/programs/level-result'
+import type { Id } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import type { Evidence } from '../judge/evidence'
 import type { Step } from '../ring'

@@ -1,5 +1,5 @@
 /** Explains wrong fingers. */
-import { fingerStart, type Id } from '../../../shared/ids'
+import { fingerStart, type Id } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { type Evidence, senderOf, type WrongFinger } from '../judge/evidence'
 import type { Call, Step } from '../ring'

@@ -1,5 +1,5 @@
 /** Explains a key that did not reach the node that joined. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { isForKey } from '../hold'
 import { type ClientRequest, type Evidence, hasFailed, lastOf, receiverOf, senderOf } from '../judge/evidence'

@@ -1,5 +1,5 @@
 /** What happened to a key between the last time that it was right and a read that was wrong. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { type ClientRequest, type Evidence, lastOf } from '../judge/evidence'
 import { changeBefore, endOf, servedBy, valueOf } from '../judge/requests'
 import { ago, fate } from './finding'

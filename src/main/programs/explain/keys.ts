@@ -1,5 +1,5 @@
 /** Explains failed and wrong reads and writes. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { quoted } from '../../../shared/util/text'
 import { type ClientRequest, type Evidence, hasFailed, lastOf, senderOf } from '../judge/evidence'
 import {

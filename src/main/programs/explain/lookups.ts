@@ -1,5 +1,5 @@
 /** Explains wrong lookups and slow lookups. */
-import { between, distance, type Id, inArc } from '../../../shared/ids'
+import { between, distance, type Id, inArc } from '../../../shared/ring/ids'
 import { type ClientRequest, type Evidence, lastOf, senderOf } from '../judge/evidence'
 import { answerOf, mentions, reaches } from '../judge/requests'
 import { isReply } from '../protocol'

@@ -1,5 +1,5 @@
 /** Explains a ring that did not become ideal. The rules go from causes to symptoms. */
-import { between, type Id } from '../../../shared/ids'
+import { between, type Id } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { type Evidence, hasFailed, lastOf } from '../judge/evidence'
 import { mentions } from '../judge/requests'

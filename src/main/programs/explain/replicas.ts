@@ -1,5 +1,5 @@
 /** Explains too many copies, and values that did not survive the end of their owner. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { quoted } from '../../../shared/util/text'
 import { arrivalsOf } from '../judge/replicas'
 import { type ClientRequest, type Evidence, lastOf } from '../judge/evidence'

@@ -1,5 +1,5 @@
 /** Explains a node that crashed over the state that its `start` had left. */
-import type { ProgramState } from '../../../shared/api/levels'
+import type { ProgramState } from '../../../shared/programs/level-result'
 import { type Evidence, hasFailed, lastOf } from '../judge/evidence'
 import type { Step } from '../ring'
 import { causeIn } from '../step-rules'

@@ -1,5 +1,5 @@
 /** Explains failures whose cause is a wrong use of a starter, which does not stop the node. */
-import { neverAwaited } from '../../../shared/python-stack'
+import { neverAwaited } from '../../../shared/programs/python-stack'
 import type { Evidence } from '../judge/evidence'
 import type { Finding } from './finding'
 import { handlerOf } from './handlers'

@@ -1,5 +1,5 @@
 /** The outcome of one submission, from which all reports are made. */
-import type { LevelResult } from '../../../shared/api/levels'
+import type { LevelResult } from '../../../shared/programs/level-result'
 import { reviewOf } from '../levels'
 import { detailsOf } from '../report'
 import type { Student } from './download-names'

@@ -1,7 +1,7 @@
 /** Finds the program in an unpacked submission: the folder to run in, and the command if the teacher gave none. */
 import { copyFileSync, readdirSync } from 'node:fs'
 import { isAbsolute, join, posix } from 'node:path'
-import { starterOf } from '../../../shared/starters'
+import { starterOf } from '../../../shared/programs/starters'
 import { wordsOf } from '../launch'
 import { plainName, Sources } from './candidates'
 import { isArchive, isDocument } from './entries'

@@ -1,5 +1,5 @@
 /** Writes the grades as pages: one for the class, and one for each student that links to nothing outside its folder. */
-import type { LevelResult } from '../../../shared/api/levels'
+import type { LevelResult } from '../../../shared/programs/level-result'
 import { plural } from '../../../shared/util/words'
 import { escaped, pageOf, table } from '../../recorder/exports/page'
 import { titleOf } from '../report'

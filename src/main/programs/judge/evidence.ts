@@ -1,6 +1,6 @@
 /** What the rules know about a run: every step, the clients' requests, and the true ring. */
-import { idealNeighbours } from '../../../shared/ideal-ring'
-import { fingerStart, type Id, ownerOf } from '../../../shared/ids'
+import { idealNeighbours } from '../../../shared/model/ideal-ring'
+import { fingerStart, type Id, ownerOf } from '../../../shared/ring/ids'
 import { type Call, isUp, type ProgramNode, type ProgramRing, type Step } from '../ring'
 import { callError, isSameList } from '../views'
 

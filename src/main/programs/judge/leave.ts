@@ -1,5 +1,5 @@
 /** The rules for a node that leaves. They read only what its `leave` caused, because timeouts would repair the ring too. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { Call, Step } from '../ring'
 import { type Evidence, hasFailed, lastOf } from './evidence'
 import type { Violation } from './violation'

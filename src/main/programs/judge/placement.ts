@@ -2,7 +2,7 @@
  * The rules for where keys are. The count that a node reports is optional and may count anything, so the evidence is
  * what messages carry and what reads return. A program may encode its keys, so their absence from messages proves nothing.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { Step } from '../ring'
 import { type ClientRequest, type Evidence, lastOf } from './evidence'
 import { judgeRead } from './keys'

@@ -1,5 +1,5 @@
 /** The limit on replication. The lab sees a copy only as a value in a message. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { Call, Step } from '../ring'
 import type { ClientRequest, Evidence } from './evidence'
 import { endOf, valueOf } from './requests'

@@ -1,5 +1,5 @@
 /** The rules for single steps. A ring can converge although its nodes break them. */
-import { between, type Id } from '../../../shared/ids'
+import { between, type Id } from '../../../shared/ring/ids'
 import type { Step } from '../ring'
 import { type Evidence, senderOf } from './evidence'
 import type { Violation } from './violation'

@@ -1,6 +1,6 @@
 /** The reasons for which a run fails. They hold facts only; `explain/` puts them into words. */
 import type { Expectation } from '../../../shared/formats/scenario'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { ProgramFault } from '../protocol'
 import type { Call, Step } from '../ring'
 import type { ClientRequest } from './evidence'

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { createRequire } from 'node:module'
 import { loadPyodide } from 'pyodide'
 import { beforeAll, expect, test } from 'vitest'
-import { OLDEST_PYTHON } from '../../../shared/python-versions'
+import { OLDEST_PYTHON } from '../../../shared/programs/python-versions'
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, path), 'utf8')
 let notesOn: (source: string) => [line: number, text: string][]

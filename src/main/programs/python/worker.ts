@@ -4,7 +4,7 @@ import { loadPyodide, type PyodideAPI } from 'pyodide'
 import { info } from 'pyodide/pyodide-lock.json'
 // @ts-expect-error The package has no types for this file.
 import createPyodideModule from 'pyodide/pyodide.asm.mjs'
-import { OLDEST_PYTHON } from '../../../shared/python-versions'
+import { OLDEST_PYTHON } from '../../../shared/programs/python-versions'
 import { messageOf } from '../../../shared/util/errors'
 import { MAX_STEP_CHARS, MAX_STEP_MESSAGES, START_FACTOR, STDERR_CHARS } from '../step-rules'
 import { emptyReport, type ToPython } from './messages'

@@ -2,7 +2,7 @@
  * Stops a ring in the middle of a join, a crash or a leave, and sends requests for keys that keep their owners. Such a
  * request may fail, but its answer must not be wrong. The moments in question last a few milliseconds on a running ring.
  */
-import { addToId, between, distance, type Id, inArc } from '../../../shared/ids'
+import { addToId, between, distance, type Id, inArc } from '../../../shared/ring/ids'
 import type { VirtualLab } from '../../lab/virtual-lab'
 import type { ProgramDriver } from '../driver'
 import { isForKey } from '../hold'

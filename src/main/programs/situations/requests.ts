@@ -1,5 +1,5 @@
 /** The requests that a situation sends as a client. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { VirtualLab } from '../../lab/virtual-lab'
 
 /** A client's request. Without `from`, requests go to the nodes in turn. */

@@ -1,6 +1,6 @@
 /** The operations of a situation. Each waits as long as the protocol page allows, and then checks every key at every node. */
 import type { Expectation } from '../../../shared/formats/scenario'
-import { type Id, nextId } from '../../../shared/ids'
+import { type Id, nextId } from '../../../shared/ring/ids'
 import type { Engine } from '../../scenario/engine'
 import { unmetExpectations } from '../../scenario/expect'
 import { HEAL_ROUNDS, SETTLE_ROUNDS } from '../driver'

@@ -1,7 +1,7 @@
 /** The input of all exports: what happened in a span of a recording, and the ring at its end. */
-import { exactLabel } from '../../../shared/ids'
-import type { Recorded } from '../../../shared/events'
-import type { LabState } from '../../../shared/model'
+import { exactLabel } from '../../../shared/ring/ids'
+import type { Recorded } from '../../../shared/model/events'
+import type { LabState } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 
 export interface ReportEvidence {

@@ -1,6 +1,6 @@
 /** The export formats for a span of a recording, and the function that writes them. */
 import type { ExportFormat } from '../../../shared/recording/types'
-import { MAX_SNAPSHOT_CHARS } from '../../../shared/limits'
+import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { TextError } from '../../../shared/util/text'
 import { tracedRpcAt, type TracedRpc } from '../../../shared/recording/rpc-columns'
 import { Recording } from '../recording'

@@ -1,7 +1,7 @@
 /** Exports traces as OTLP JSON, which Jaeger, Tempo and the OpenTelemetry collector read. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { type TracedRpc } from '../../../shared/recording/rpc-columns'
-import { NO_RPC, servedSpanIdOf, spanIdOf, type TraceKind, traceIdOf } from '../../../shared/recording/trace'
+import { NO_RPC, servedSpanIdOf, spanIdOf, type TraceKind, traceIdOf } from '../../../shared/model/trace'
 import { type Attribute, type Span, SPAN_KIND, spanStatus, spanTimes } from './otlp-types'
 import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
 

@@ -1,6 +1,6 @@
 /** Building blocks for self-contained HTML pages: the style sheet, a picture of the ring, and tables. */
-import { type IdSpace, turnOf, nodeLabel } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import { type IdSpace, turnOf, nodeLabel } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { isDown } from '../traces'
 import { reportLabel } from './evidence'

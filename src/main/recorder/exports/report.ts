@@ -1,7 +1,7 @@
 /** Exports a span as a self-contained HTML page: SVG pictures, invariant verdicts, call statistics and events. */
-import type { Recorded } from '../../../shared/events'
-import { idSpace } from '../../../shared/ids'
-import type { PredicateView } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import { idSpace } from '../../../shared/ring/ids'
+import type { PredicateView } from '../../../shared/model/types'
 import { quantile } from '../../../shared/util/quantile'
 import { plural } from '../../../shared/util/words'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'

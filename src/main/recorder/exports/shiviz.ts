@@ -2,7 +2,7 @@
  * Exports a span as a ShiViz log (Beschastnikh et al., CACM 2016). Each event takes two lines: the host with its vector
  * clock, and a description. docs/learn/time-travel.md has the parser expression.
  */
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
 
 interface Step {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import type { LabState, NodeView } from '../../../shared/model'
+import type { LabState, NodeView } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { rpcCsv } from '../exports/csv'
 import type { ReportEvidence } from '../exports/evidence'

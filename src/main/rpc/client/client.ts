@@ -1,8 +1,8 @@
 /** A client outside the ring: makes unary calls to one node, for the command line, tests and benchmarks. */
 import type { Client, ServiceError } from '@grpc/grpc-js'
-import type { Id, IdSpace } from '../../../shared/ids'
-import { SPACE_160 } from '../../../shared/ids'
-import type { Consistency } from '../../../shared/consistency'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import type { Consistency } from '../../../shared/ring/consistency'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import { readAsClient } from '../security/address'

@@ -3,8 +3,8 @@
  * they need not implement are emulated here.
  */
 import { status } from '@grpc/grpc-js'
-import { type Id, type IdSpace, inArc } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, type IdSpace, inArc } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf, StoredRecord, RpcHandlers } from '../../chord/messages'
 import type { CallTrace } from '../../chord/tracing'

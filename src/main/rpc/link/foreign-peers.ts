@@ -1,5 +1,5 @@
 /** Peers without links: custom nodes and Torus nodes. A peer's kind is detected once, on first contact. */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Transport } from '../../chord/ports'
 import { ChordError } from '../../chord/errors'
 

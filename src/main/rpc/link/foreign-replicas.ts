@@ -2,8 +2,8 @@
  * Answers replication RPCs on behalf of foreign nodes, which have no views and hold their range unreplicated. Records
  * sent to such a node are cached here, so that anti-entropy has something to compare.
  */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Arc } from '../../chord/arcs'
 import { MerkleTree } from '../../chord/records/merkle-tree'

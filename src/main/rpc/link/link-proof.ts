@@ -1,6 +1,6 @@
 /** Verifies that a link comes from the node that it claims, by calling that node back at its own address. */
-import type { IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Clock } from '../../chord/ports'
 import type { Credentials } from '../security/credentials'
@@ -11,7 +11,7 @@ import { errorOf, status } from '../wire/status'
 import { idWidth } from '../wire/protobuf'
 import { REAL_TIME } from '../../util/timers'
 import type { Network, PipeEnd } from './network'
-import { READ_TIMEOUT_MS } from '../../../shared/limits'
+import { READ_TIMEOUT_MS } from '../../../shared/ring/limits'
 
 const PROOF_TIMEOUT_MS = 2000
 

@@ -1,7 +1,7 @@
 /** The Transport of a lab node: one link per peer, opened on first use, and closed when idle or silent. */
-import type { Id, IdSpace } from '../../../shared/ids'
-import { HALF_MESSAGE_TIMEOUT_MS, MAX_LINKS, READ_TIMEOUT_MS } from '../../../shared/limits'
-import type { NodeRef } from '../../../shared/model'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import { HALF_MESSAGE_TIMEOUT_MS, MAX_LINKS, READ_TIMEOUT_MS } from '../../../shared/ring/limits'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Cancel, Clock, Handler, Transport } from '../../chord/ports'

@@ -1,7 +1,7 @@
 /** A link: a pipe between two peers that multiplexes calls in both directions. */
-import type { IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
-import { MAX_CALLS_PER_LINK } from '../../../shared/limits'
+import type { IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
+import { MAX_CALLS_PER_LINK } from '../../../shared/ring/limits'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf, ResponseOf } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'

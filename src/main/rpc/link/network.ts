@@ -2,7 +2,7 @@
  * The network below the links. It carries bytes only, so frames, proofs and deadlines are the same code on gRPC
  * (grpc-network.ts) and in memory (pipe-network.ts).
  */
-import type { IdSpace } from '../../../shared/ids'
+import type { IdSpace } from '../../../shared/ring/ids'
 import type { ChordError } from '../../chord/errors'
 import type { Clock, Handler } from '../../chord/ports'
 import type { Credentials } from '../security/credentials'

@@ -1,6 +1,6 @@
 /** Links on the network in memory keep the same contracts as on gRPC. */
 import { expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import type { Handler } from '../../chord/ports'
 import { faultyHandler, FaultyClock } from '../../faults/faulty-node'
 import { faultyTransport } from '../../faults/faulty-transport'

@@ -2,7 +2,7 @@
  * Remembers the peers whose address another node has taken: one with another id, release or ring. The port of such a
  * peer accepts connections, so a probe has to ask who listens there.
  */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Clock } from '../../chord/ports'
 import { withTimeout } from '../../chord/timers'

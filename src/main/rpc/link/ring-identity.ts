@@ -2,7 +2,7 @@
  * The identity of a ring: a random string that both ends of a link compare. A node's id is not enough, because it is the
  * hash of an address that a node of another ring may take over.
  */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 
 export interface RingIdentityOptions {

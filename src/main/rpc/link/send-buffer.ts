@@ -1,5 +1,5 @@
 /** Counts the bytes that a link holds for a peer that reads slowly, and the sum over all links of the process. */
-import { MAX_LINK_BUFFER_BYTES, MAX_LINK_BUFFERS_BYTES } from '../../../shared/limits'
+import { MAX_LINK_BUFFER_BYTES, MAX_LINK_BUFFERS_BYTES } from '../../../shared/ring/limits'
 
 /** How much a full buffer still takes, so that a slow peer gets refusals instead of timeouts. */
 const RESERVE_BYTES = 256 * 1024

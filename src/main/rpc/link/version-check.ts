@@ -1,5 +1,5 @@
 /** Checks that both ends of a link have the same protocol version: RPCs between nodes may change with a release. */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 

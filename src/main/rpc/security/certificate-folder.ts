@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { MAX_SETTINGS_BYTES } from '../../../shared/limits'
+import { MAX_SETTINGS_BYTES } from '../../../shared/ring/limits'
 import { readTextFileSync } from '../../util/regular-file'
 
 export const AUTHORITY_FILE = 'authority.pem'

@@ -2,7 +2,7 @@
  * Verifies a peer that introduces itself by pinging the address that it claims. Otherwise any process that reaches the
  * port could add nonexistent nodes to the ring, or redirect real ones to another address.
  */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { Transport } from '../../chord/ports'
 

@@ -1,7 +1,7 @@
 /** Intercepts every call: refuses unauthorized callers, ends stalled calls, and keeps a hung server silent. */
 import { type Metadata, ServerInterceptingCall } from '@grpc/grpc-js'
 import type { ServerInterceptor } from '@grpc/grpc-js'
-import { HALF_MESSAGE_TIMEOUT_MS, READ_TIMEOUT_MS } from '../../../shared/limits'
+import { HALF_MESSAGE_TIMEOUT_MS, READ_TIMEOUT_MS } from '../../../shared/ring/limits'
 import { Credentials, type AuthRefusal } from '../security/credentials'
 import { LINK_PATH, OBSERVER_PATHS } from '../wire/protos'
 import type { Named } from '../security/ring-tls'

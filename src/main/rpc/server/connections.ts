@@ -7,7 +7,7 @@ import {
   MAX_VALUES_AT_ONCE,
   MAX_VALUES_PER_CONNECTION,
   READ_TIMEOUT_MS
-} from '../../../shared/limits'
+} from '../../../shared/ring/limits'
 import { Semaphore } from '../../../shared/util/semaphore'
 import { Backpressure } from '../../../shared/util/backpressure'
 import { type Named, namedBy, type RingTls } from '../security/ring-tls'

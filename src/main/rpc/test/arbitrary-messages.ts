@@ -1,8 +1,8 @@
 /** Arbitrary requests and responses of every method, for property tests of the wire form. */
 import fc from 'fast-check'
-import type { Id } from '../../../shared/ids'
-import { CONSISTENCIES } from '../../../shared/consistency'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import { CONSISTENCIES } from '../../../shared/ring/consistency'
+import type { NodeRef } from '../../../shared/model/types'
 import type { DataReply, Method, Methods, RouteReply, StoredRecord, Version } from '../../chord/messages'
 import type { RaftMethods } from '../../chord/services/raft/messages'
 

@@ -1,8 +1,8 @@
 /** Peers ask for several times what the buffers of links may hold, and read nothing. */
 import { connect } from 'node:http2'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
-import { MAX_LINK_BUFFER_BYTES, MAX_LINK_BUFFERS_BYTES, MAX_VALUE_BYTES } from '../../../shared/limits'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import { MAX_LINK_BUFFER_BYTES, MAX_LINK_BUFFERS_BYTES, MAX_VALUE_BYTES } from '../../../shared/ring/limits'
 import { ChordError } from '../../chord/errors'
 import { MIB, usedBytes } from '../../util/test/memory'
 import { FrameWriter } from '../wire/frames'

@@ -1,6 +1,6 @@
 /** A link whose connection delivers nothing any more, as when the peer's machine is lost. */
 import { expect, onTestFinished, test } from 'vitest'
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { GRPC_NETWORK } from '../link/grpc-network'
 import type { Network } from '../link/network'
 import { SkippedClock } from './skipped-clock'

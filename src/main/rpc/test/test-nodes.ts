@@ -1,7 +1,7 @@
 /** Real servers with links but no protocol behind them, for the tests of this module. */
-import { SPACE_160 } from '../../../shared/ids'
-import type { Id, IdSpace } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { SPACE_160 } from '../../../shared/ring/ids'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Handler } from '../../chord/ports'
 import type { Refused } from '../server/admission'
 import { SystemClock } from '../../host/time/system-clock'

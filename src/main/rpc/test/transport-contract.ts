@@ -1,6 +1,6 @@
 /** What every Transport must do; each implementation's own test file calls this. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { recordWith } from '../../chord/test/testing'
 import { ChordError, Unsent } from '../../chord/errors'
 import type { ChordErrorCode } from '../../chord/errors'

@@ -1,5 +1,5 @@
 /** Encodes and decodes whole messages, for unary methods and for streams other than links. */
-import type { IdSpace } from '../../../shared/ids'
+import type { IdSpace } from '../../../shared/ring/ids'
 import type { Shape } from './fields'
 import { idWidth, WireReader, WireWriter } from './protobuf'
 

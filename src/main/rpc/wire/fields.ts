@@ -2,9 +2,9 @@
  * Combinators that describe a protobuf message as a table with one line per field. The tables mirror the .proto files,
  * so that the hot path can encode and decode the protocol core's own objects directly.
  */
-import type { Id } from '../../../shared/ids'
-import { MAX_LISTED } from '../../../shared/limits'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import { MAX_LISTED } from '../../../shared/ring/limits'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import { checkAddress } from '../security/address'
 import { messageCodec } from './message-codec'

@@ -1,7 +1,7 @@
 import type { ServiceDefinition } from '@grpc/grpc-js'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import type { Method } from '../../chord/messages'
 import type { Incoming, Served } from '../../chord/tracing'
 import { arbitraryMessages } from '../test/arbitrary-messages'

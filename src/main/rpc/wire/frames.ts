@@ -1,6 +1,6 @@
 /** The frames of a link: requests, replies, errors and cancellations, batched into gRPC messages. */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { Method, RequestOf } from '../../chord/messages'
 import type { Shape } from './fields'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { idSpace, isId, SPACE_160, toNumber } from '../../../shared/ids'
+import { idSpace, isId, SPACE_160, toNumber } from '../../../shared/ring/ids'
 import { hasherOf, hashId } from './hash'
 
 describe('ids from names', () => {

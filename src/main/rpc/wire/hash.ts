@@ -1,5 +1,5 @@
 /** Hashes names to ids: the leading bits of SHA-256 (docs/internals/protocol.md §1). */
-import { type Id, type IdSpace, idSpace, toId } from '../../../shared/ids'
+import { type Id, type IdSpace, idSpace, toId } from '../../../shared/ring/ids'
 import { textHash } from '../../../shared/util/text'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 import { sha256 } from '../../util/bytes'

@@ -1,7 +1,7 @@
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { idSpace, SPACE_160 } from '../../../shared/ids'
+import { idSpace, SPACE_160 } from '../../../shared/ring/ids'
 import type { Method, RequestOf } from '../../chord/messages'
 import { CHUNK_RECORDS } from '../../chord/records/chunks'
 import { PAGE, replaced } from '../../chord/records/dedup-log'

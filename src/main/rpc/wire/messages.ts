@@ -1,8 +1,8 @@
 /** Field tables for the messages of proto/ring.proto, storage.proto and replicas.proto, and the table of methods. */
-import type { Id } from '../../../shared/ids'
-import { MAX_BRANCH_BYTES, MAX_KEY_BYTES, MAX_REPLICAS, MAX_VALUE_BYTES } from '../../../shared/limits'
-import { CONSISTENCIES, type Consistency } from '../../../shared/consistency'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import { MAX_BRANCH_BYTES, MAX_KEY_BYTES, MAX_REPLICAS, MAX_VALUE_BYTES } from '../../../shared/ring/limits'
+import { CONSISTENCIES, type Consistency } from '../../../shared/ring/consistency'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Incarnation } from '../../chord/incarnation'
 import { PAGE } from '../../chord/records/dedup-log'
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Id, idSpace } from '../../../shared/ids'
+import { type Id, idSpace } from '../../../shared/ring/ids'
 import { idWidth, WireReader, WireWriter } from './protobuf'
 
 /** Writes an id in one id space and reads it in another, without its last `cut` bytes. */

@@ -3,8 +3,8 @@
  * bytes, and a writer reuses one growing buffer. This was measured to be three to five times as fast as proto-loader's
  * object conversion. Tests compare the two encodings field by field.
  */
-import type { Id, IdSpace } from '../../../shared/ids'
-import { MAX_ID_BYTES } from '../../../shared/limits'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import { MAX_ID_BYTES } from '../../../shared/ring/limits'
 import { ChordError } from '../../chord/errors'
 import { isUtf8 } from '../../util/bytes'
 

@@ -1,5 +1,5 @@
 /** Field tables for the Raft messages of proto/services.proto. */
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import type { Base, Content, Entry, RaftMember } from '../../chord/services/raft/log'
 import type { AppendAnswer, RaftMethods, ClientRequest } from '../../chord/services/raft/messages'
 import type { Item } from '../../chord/services/raft/state-machine'

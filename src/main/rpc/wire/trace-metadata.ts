@@ -1,6 +1,6 @@
 /** Carries the trace context of a unary call in gRPC metadata: the `Trace` of proto/ring.proto as a binary entry. */
 import { Metadata } from '@grpc/grpc-js'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import type { Incoming } from '../../chord/tracing'
 import { readTrace, writeTrace } from './frame-trace'
 import { idWidth, WireReader, WireWriter } from './protobuf'

@@ -2,7 +2,7 @@
  * A load generator: runs clients against a ring, measures throughput, latency and errors, and checks linearizability.
  */
 import type { Accepted } from '../../../shared/api/contract'
-import type { LoadIncident, WorkloadView } from '../../../shared/api/load'
+import type { LoadIncident, WorkloadView } from '../../../shared/model/load'
 import { quantile } from '../../../shared/util/quantile'
 import { SeededRandom } from '../../faults/seeded-random'
 import type { Value } from '../../invariants/linearizability'

@@ -1,5 +1,5 @@
 /** Checks the histories of a finished load, and explains the earliest violation. */
-import type { LoadIncident, LoadViolation, WorkloadView } from '../../../shared/api/load'
+import type { LoadIncident, LoadViolation, WorkloadView } from '../../../shared/model/load'
 import { judgeInSteps, type Operation } from '../../invariants/linearizability'
 import { explain } from '../../invariants/linearizability-explain'
 import { Pacer } from '../../util/pace'

@@ -1,6 +1,6 @@
 /** Unanswered requests must not satisfy any expectation. */
 import { expect, test } from 'vitest'
-import { loadSchema, unjudgedWords } from '../../../shared/api/load'
+import { loadSchema, unjudgedWords } from '../../../shared/model/load'
 import { LoadRun } from '../load/load-run'
 import { readScenario } from '../read'
 import { playSimulated } from '../../cli/commands/scenario-run'

@@ -1,8 +1,8 @@
 /** The contract of Store. Each implementation's test file runs it. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { Id } from '../../../shared/ids'
-import { clockwiseFrom, inArc } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
+import { clockwiseFrom, inArc } from '../../../shared/ring/ids'
 import { digestOf } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'
 import type { Store } from '../../chord/ports'

@@ -2,7 +2,7 @@
  * The paper's figures (Stoica et al., SIGCOMM 2001 and ToN 11(1), 2003), and the sizes of the experiments that
  * reproduce them.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 
 /** The first 20 bytes of SHA-256 of a text, as an id. */
 export type Hash = (text: string) => Id

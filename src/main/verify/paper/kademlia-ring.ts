@@ -1,10 +1,10 @@
 /**
  * Simulated nodes that run only Kademlia. Each knows the neighbours and fingers that it would have in an ideal ring.
  */
-import { type Id, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
-import type { KademliaView, SearchView } from '../../../shared/services/kademlia'
-import { idealNeighbours } from '../../../shared/ideal-ring'
+import { type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
+import type { KademliaView, SearchView } from '../../../shared/model/services/kademlia'
+import { idealNeighbours } from '../../../shared/model/ideal-ring'
 import { Kademlia, KADEMLIA_STEPS } from '../../chord/services/kademlia/kademlia'
 import type { KademliaMethods } from '../../chord/services/kademlia/messages'
 import { KademliaInvariants } from '../../chord/services/kademlia/invariants'

@@ -2,7 +2,7 @@
  * Kademlia experiments: hops by network size and bucket size, and searches under churn checked against a sort of all
  * ids.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { Table, TABLE_STEPS } from '../../chord/services/kademlia/buckets'
 import { nearestOf } from '../../chord/services/kademlia/invariants'
 import { nearestTo, sharedBits } from '../../chord/services/kademlia/xor'

@@ -1,5 +1,5 @@
 /** Keys per node, with one or more identifiers per node (Stoica et al., SIGCOMM 2001 §6.2, figures 8 and 9). */
-import { arcShare, type Id, SPACE_160 } from '../../../shared/ids'
+import { arcShare, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import type { Hash } from './figures'
 import { gammaQuantile, percentile } from './gamma'
 import { placeAfter } from './placed-ring'

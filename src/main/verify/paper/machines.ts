@@ -2,8 +2,8 @@
  * Keys per machine with virtual nodes (Stoica et al., SIGCOMM 2001 §6.2), on real nodes: the ranges that they report
  * serving, over many rings, and the owners that lookups find in the first ring.
  */
-import { arcShare, type Id, SPACE_160 } from '../../../shared/ids'
-import { drawVirtualNodes, newMachines } from '../../../shared/machines'
+import { arcShare, type Id, SPACE_160 } from '../../../shared/ring/ids'
+import { drawVirtualNodes, newMachines } from '../../../shared/ring/machines'
 import { SimRandom } from '../../sim/random'
 import type { Hash } from './figures'
 import { gammaCdf } from './gamma'

@@ -2,9 +2,9 @@
  * A ring of real nodes that start with ideal pointers and run no maintenance. The paper's experiments measure lookups
  * in a ring that is ideal, or was ideal before some nodes failed (Stoica et al., ToN §V).
  */
-import { idealFingers, idealNeighbours } from '../../../shared/ideal-ring'
-import { type Id, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { idealFingers, idealNeighbours } from '../../../shared/model/ideal-ring'
+import { type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordNode } from '../../chord/node'
 import { MemoryStore } from '../../store/memory-store'
 import { MemoryNetwork } from '../../sim/memory-network'

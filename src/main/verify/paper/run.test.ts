@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import { type Budget, FULL, QUICK } from './figures'
 import { pageOf } from './page'
 import { type Results, checksOf, runExperiments } from './run'

@@ -3,8 +3,8 @@
  * protocol's own functions fold and search the tables, and the route is the one that real nodes take when all are live,
  * which `compareWithNodes` verifies.
  */
-import { idealNeighbours } from '../../../shared/ideal-ring'
-import { between, type Id, SPACE_160 } from '../../../shared/ids'
+import { idealNeighbours } from '../../../shared/model/ideal-ring'
+import { between, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import { closestPreceding, foldFingers, type Route, routesOf } from '../../chord/routing/fingers'
 import { fingerTargets } from './placed-ring'
 

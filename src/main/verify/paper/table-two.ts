@@ -2,7 +2,7 @@
  * Table II of the paper (Stoica et al., ToN §V-D): nodes fail simultaneously, no node stabilizes, and lookups must
  * still find the correct owner. The experiment uses the product's nodes and lookups.
  */
-import { type Id, ownerOf } from '../../../shared/ids'
+import { type Id, ownerOf } from '../../../shared/ring/ids'
 import type { RequestOutcome } from '../../chord/routing/requests'
 import { SimRandom } from '../../sim/random'
 import type { Hash } from './figures'

@@ -2,7 +2,7 @@
  * The durability oracle: the ring owes its clients the newest acknowledged write of every key. Such a debt is forgiven
  * only when the last replica that is at least as new is destroyed with its disk.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { Version } from '../../chord/messages'
 import type { Store } from '../../chord/ports'
 import { compareVersions } from '../../chord/records/records'

@@ -2,7 +2,7 @@
  * Blackouts: all processes stop at once, as when the power fails or the user quits the lab. The ring then restarts from
  * its disks: one node bootstraps it, and the others join. No node remembers the earlier views.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { PlannedFault } from './planned-fault'
 import type { SimFaults } from './fault-interpreter'
 import { SimRandom } from '../../sim/random'

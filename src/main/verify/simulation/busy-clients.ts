@@ -2,9 +2,9 @@
  * High-contention clients: they share one to three keys and hardly pause. After a short timeout, a client retries with
  * the same operation id at another node, while the first attempt may still be in flight.
  */
-import type { Consistency } from '../../../shared/consistency'
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Consistency } from '../../../shared/ring/consistency'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'

@@ -1,5 +1,5 @@
 /** Seeds with busy clients: a small ring with short call timeouts, so that much happens to a few keys in few events. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { Conditions } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import { type PlannedFault, type PlannedKind, VIEW_CHANGE_KINDS } from './planned-fault'

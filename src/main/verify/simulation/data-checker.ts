@@ -2,7 +2,7 @@
  * Checks the data predicates during a run: which nodes serve a key, which records they drop, what a leaving node leaves
  * behind, and what clients read.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import { type Arc, common, idBefore, overlaps } from '../../chord/arcs'
 import { compareVersions, forgettableMs } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'

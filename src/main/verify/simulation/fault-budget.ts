@@ -4,9 +4,9 @@
  * so the guard also checks the ring as it will be once they are applied. It uses global knowledge that no node has.
  */
 import { join, stabilizeFromSuccessor } from '../../chord/ring/steps'
-import { majorityOf } from '../../../shared/consistency'
-import { between, type Id, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { majorityOf } from '../../../shared/ring/consistency'
+import { between, type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { type Belief, principals } from '../../invariants/predicates'
 import type { Adoption } from '../../sim/network'
 import type { Slot } from './slot'

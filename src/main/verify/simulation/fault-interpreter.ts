@@ -1,9 +1,9 @@
 /**
  * Applies faults in the simulator: message and clock faults go into the fault table, and nodes crash, hang or pause.
  */
-import type { MessageCondition } from '../../../shared/formats/condition'
-import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
+import type { MessageCondition } from '../../../shared/model/condition'
+import { type Fault, type FaultView, isLinkFault, namesOf, type NodeFault } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
 import type { FaultableMessage } from '../../faults/message'
 import { type FaultRequest, FaultSchedule } from '../../faults/schedule'
 import type { Slot } from './slot'

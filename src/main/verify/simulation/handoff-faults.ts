@@ -3,10 +3,10 @@
  * pauses, the link between them is cut, or the message is dropped, duplicated or delayed past its timeout. Also leaves
  * at bad moments: right after a pause, or while the successor pauses or crashes.
  */
-import type { MessageCondition } from '../../../shared/formats/condition'
-import type { Fault } from '../../../shared/api/fault'
-import type { Decision } from '../../../shared/api/held-messages'
-import type { Id } from '../../../shared/ids'
+import type { MessageCondition } from '../../../shared/model/condition'
+import type { Fault } from '../../../shared/model/fault'
+import type { Decision } from '../../../shared/model/held-messages'
+import type { Id } from '../../../shared/ring/ids'
 import type { FaultableMessage } from '../../faults/message'
 import type { PlannedFault, HandoffKind } from './planned-fault'
 import { name, type Slot } from './slot'

@@ -2,7 +2,7 @@
  * Recognizes three limits of the protocol (docs/internals/replication.md, "Limits") by their causes. Each rule requires that the
  * nodes could not have known better, so the same symptom from any other cause still fails the run.
  */
-import { type Id, inArc } from '../../../shared/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { Arc } from '../../chord/arcs'
 import type { RequestOf, StoredRecord, Version } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'

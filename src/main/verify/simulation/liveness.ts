@@ -4,7 +4,7 @@
  * suspected. A round ends when every live node has stabilized once since the previous round; the slowest node may
  * differ each time.
  */
-import { between, idLabel, nodeLabel } from '../../../shared/ids'
+import { between, idLabel, nodeLabel } from '../../../shared/ring/ids'
 import { bestSuccessor, isIdeal, type RingView } from '../../invariants/predicates'
 import type { Slot } from './slot'
 import { STABILIZE_INTERVAL_MS, type World } from './world'

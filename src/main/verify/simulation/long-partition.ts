@@ -2,7 +2,7 @@
  * A partition that outlasts several view changes. A holder of the keys is cut off, alone or with others. Meanwhile
  * nodes stop, restart and join one at a time, so that its view becomes outdated. Then the links heal one by one.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { pause } from '../../chord/timers'
 import { SimRandom } from '../../sim/random'
 import { keepsMajorities } from './fault-budget'

@@ -2,7 +2,7 @@
  * Faults of whole machines: all their virtual nodes crash or leave together. A crash must not lose an acknowledged
  * write while fewer than a majority of its view's members are on the machine or already down.
  */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { mayFail } from './fault-budget'
 import type { PlannedFault } from './planned-fault'
 import type { SimFaults } from './fault-interpreter'

@@ -2,8 +2,8 @@
  * Runs the seed's fault schedule. Each fault picks its victim when it fires: a node joins or leaves, or faults are set
  * for a while or until the fault phase ends.
  */
-import { type Fault, faultWords } from '../../../shared/api/fault'
-import { addToId, between, type Id, SPACE_160, toId } from '../../../shared/ids'
+import { type Fault, faultWords } from '../../../shared/model/fault'
+import { addToId, between, type Id, SPACE_160, toId } from '../../../shared/ring/ids'
 import { Blackouts } from './blackouts'
 import { DiskFaults } from './disk-faults'
 import { mayFail } from './fault-budget'

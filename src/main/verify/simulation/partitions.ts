@@ -1,6 +1,6 @@
 /** The partition of a simulated network: its sides, and the links between them that have healed already. */
-import type { Fault } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
+import type { Fault } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
 import type { SimFaults } from './fault-interpreter'
 import type { World } from './world'
 

@@ -47,7 +47,7 @@ export type PlannedKind = (typeof PLANNED_KINDS)[number]
 
 /**
  * One entry of the fault schedule. When it fires, `a`, `b` and `c` select its victim and parameters from the current
- * ring, and it becomes a join, a leave, or ordinary faults (shared/api/fault.ts).
+ * ring, and it becomes a join, a leave, or ordinary faults (shared/model/fault.ts).
  */
 export interface PlannedFault {
   readonly atEvent: number

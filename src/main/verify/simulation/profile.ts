@@ -3,8 +3,8 @@
  * swarm testing: each seed turns some fault classes off and others up to the extreme, because a little of everything
  * all the time hides how two faults interact.
  */
-import type { Id, IdSpace } from '../../../shared/ids'
-import { assignVirtualNodes } from '../../../shared/machines'
+import type { Id, IdSpace } from '../../../shared/ring/ids'
+import { assignVirtualNodes } from '../../../shared/ring/machines'
 import type { Conditions } from '../../sim/network'
 import { SimRandom } from '../../sim/random'
 import {

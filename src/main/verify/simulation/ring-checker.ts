@@ -3,7 +3,7 @@
  * when that list changes, and what depends on the set of live nodes when a node joins or goes. It is tested against
  * predicates.ts, which checks a whole ring at once.
  */
-import { between, type Id } from '../../../shared/ids'
+import { between, type Id } from '../../../shared/ring/ids'
 import { sameList } from '../../chord/ring/steps'
 import { type Belief, type Broken, type Regime, type RingView, withDisorder } from '../../invariants/predicates'
 

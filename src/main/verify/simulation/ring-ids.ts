@@ -1,5 +1,5 @@
 /** Draws the ids of a simulated ring. */
-import { type Id, SPACE_160, toId } from '../../../shared/ids'
+import { type Id, SPACE_160, toId } from '../../../shared/ring/ids'
 import type { SimRandom } from '../../sim/random'
 
 /** Spread out, next to each other, around zero, or in clusters. */

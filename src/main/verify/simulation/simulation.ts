@@ -3,7 +3,7 @@
  * the ring must become Ideal within the bounds of docs/internals/protocol.md §2, serve every key once, and return every write
  * that it owes.
  */
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { ChordError } from '../../chord/errors'
 import { compareVersions, isVisible } from '../../chord/records/records'
 import type { StoredRecord } from '../../chord/messages'

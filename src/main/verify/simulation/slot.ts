@@ -1,6 +1,6 @@
 /** Slots: the per-node state of a simulated ring that survives restarts. */
-import type { Id } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import type { ChordNode } from '../../chord/node'
 import type { DurableState, Store } from '../../chord/ports'
 import type { SimDisk } from '../../sim/disk'

@@ -2,8 +2,8 @@
  * Faults aimed at the windows that the rules of replication close. Random faults rarely hit them: each lasts a round
  * trip, and matters only if the right node is replaced just afterwards.
  */
-import type { Fault } from '../../../shared/api/fault'
-import { type Id, inArc } from '../../../shared/ids'
+import type { Fault } from '../../../shared/model/fault'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { FaultableMessage } from '../../faults/message'
 import type { Actions } from './handoff-faults'
 import type { PlannedFault } from './planned-fault'

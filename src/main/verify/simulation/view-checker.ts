@@ -4,10 +4,10 @@
  * arc is reported so that other checks ignore what was lost there. Starting one while enough members are live is a
  * violation.
  */
-import { majorityOf } from '../../../shared/consistency'
-import { type Id, inArc, arcLabel, nodeLabel } from '../../../shared/ids'
-import type { RangeView } from '../../../shared/model'
-import type { NodeEvent } from '../../../shared/events'
+import { majorityOf } from '../../../shared/ring/consistency'
+import { type Id, inArc, arcLabel, nodeLabel } from '../../../shared/ring/ids'
+import type { RangeView } from '../../../shared/model/types'
+import type { NodeEvent } from '../../../shared/model/events'
 import { type Arc, covered, idBefore, overlaps, without } from '../../chord/arcs'
 import { digestOf } from '../../chord/records/records'
 import { sameView, type View, type ViewName } from '../../chord/replication/view'

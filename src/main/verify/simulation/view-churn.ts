@@ -2,8 +2,8 @@
  * Seeds with view changes in quick succession, on a small ring whose tombstones have been collected. Firewalls fork the
  * views into lineages, and the other faults make them meet in any order.
  */
-import type { Fault } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
+import type { Fault } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
 import type { FaultableMessage } from '../../faults/message'
 import { SimRandom } from '../../sim/random'
 import type { PlannedFault, PlannedKind } from './planned-fault'

@@ -1,5 +1,5 @@
 /** A store wrapper that reports each record before it is deleted. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { RangeTree } from '../../chord/records/merkle-tree'
 import type { Forgotten, RecordPosition, StoredRecord } from '../../chord/messages'
 import type { Store } from '../../chord/ports'

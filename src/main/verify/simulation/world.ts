@@ -1,7 +1,7 @@
 /** A simulated ring: its processes, disks and network, and the checkers that observe it. */
-import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ids'
-import type { NodeEvent } from '../../../shared/events'
-import { machineNumber } from '../../../shared/machines'
+import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeEvent } from '../../../shared/model/events'
+import { machineNumber } from '../../../shared/ring/machines'
 import { messageOf } from '../../../shared/util/errors'
 import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'

@@ -1,6 +1,6 @@
 /** The clients of a torture run, and the history that they observe. */
 import { performance } from 'node:perf_hooks'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import type { Lab } from '../../lab/lab'
 import type { Operation, Value } from '../../invariants/linearizability'
 import type { SimRandom } from '../../sim/random'

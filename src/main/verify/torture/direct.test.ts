@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeRef } from '../../../shared/model'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
 import { SimRandom } from '../../sim/random'

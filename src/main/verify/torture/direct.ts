@@ -3,8 +3,8 @@
  * operation id to another node, while the first attempt may still be in flight.
  */
 import { performance } from 'node:perf_hooks'
-import { type Id, SPACE_160 } from '../../../shared/ids'
-import type { NodeRef } from '../../../shared/model'
+import { type Id, SPACE_160 } from '../../../shared/ring/ids'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { DataReply, RequestOf, ResponseOf, WriteRequest } from '../../chord/messages'
 import { NO_TICKET } from '../../chord/records/recent-writes'

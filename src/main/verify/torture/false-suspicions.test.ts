@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { LabEvent } from '../../../shared/events'
-import type { NodeState } from '../../../shared/model'
-import type { Update } from '../../../shared/api/stream'
+import type { LabEvent } from '../../../shared/model/events'
+import type { NodeState } from '../../../shared/model/types'
+import type { Update } from '../../../shared/model/schemas/stream'
 import { Verdicts } from './false-suspicions'
 
 const state = (node: string, after: NodeState): LabEvent => ({

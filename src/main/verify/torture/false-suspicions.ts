@@ -1,8 +1,8 @@
 /** Counts how often nodes declared a live peer dead, from the lab's event stream. */
-import type { Id } from '../../../shared/ids'
-import type { Recorded } from '../../../shared/events'
-import type { NodeState } from '../../../shared/model'
-import type { Update, Batch } from '../../../shared/api/stream'
+import type { Id } from '../../../shared/ring/ids'
+import type { Recorded } from '../../../shared/model/events'
+import type { NodeState } from '../../../shared/model/types'
+import type { Update, Batch } from '../../../shared/model/schemas/stream'
 
 /** An outage that ended up to this long before a verdict may explain it, ms. The simulator counts the same way. */
 const AFTERMATH_MS = 5000

@@ -2,7 +2,7 @@
 import { connect, constants } from 'node:http2'
 import { connect as connectTcp } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
-import { SPACE_160 } from '../../../shared/ids'
+import { SPACE_160 } from '../../../shared/ring/ids'
 import type { Random } from '../../chord/ports'
 import { encode } from '../../rpc/wire/codec'
 import { METHODS } from '../../rpc/wire/messages'

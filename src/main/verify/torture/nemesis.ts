@@ -1,9 +1,9 @@
 /** Injects the faults of a torture run: kills, joins, leaves, hangs, pauses, cuts, cancelled calls and slow motion. */
 import { performance } from 'node:perf_hooks'
 import type { CommandName, Failure, Request, Responses } from '../../../shared/api/contract'
-import type { FaultInput } from '../../../shared/api/fault'
-import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/limits'
-import type { NodeView } from '../../../shared/model'
+import type { FaultInput } from '../../../shared/model/fault'
+import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/ring/limits'
+import type { NodeView } from '../../../shared/model/types'
 import { messageOf } from '../../../shared/util/errors'
 import type { Lab } from '../../lab/lab'
 import type { SimRandom } from '../../sim/random'

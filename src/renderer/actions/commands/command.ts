@@ -1,6 +1,6 @@
 /** The type of a window command, and the preconditions that can block one. */
-import { nodeLabel } from '../../../shared/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { chosenNodes } from '../multi-select'
 import { readOnlyReason, windowStore } from '../../state/window/lab'
 import { confirmMany } from '../bulk'

@@ -8,7 +8,7 @@ import { CLOCK_COMMANDS, REQUEST_COMMANDS } from './lab-commands'
 import { NODE_COMMANDS } from './node-commands'
 import { TIME_COMMANDS } from './time-commands'
 import { VIEW_COMMANDS } from './view-commands'
-import { EDITOR_PATH } from '../../../shared/editor-page'
+import { EDITOR_PATH } from '../../../shared/programs/editor-page'
 import { IS_IN_TAB } from '../../ui/runtime'
 import { BUILD_PANEL } from '../../state/window/preferences'
 

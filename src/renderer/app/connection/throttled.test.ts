@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { LabConnection } from '../../../shared/api/contract'
-import type { Update } from '../../../shared/api/stream'
+import type { Update } from '../../../shared/model/schemas/stream'
 import { PACE_MS, throttledConnection } from './throttled'
 
 let emit: (update: Update) => void

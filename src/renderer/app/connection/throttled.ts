@@ -1,5 +1,5 @@
 import type { LabConnection } from '../../../shared/api/contract'
-import type { Update } from '../../../shared/api/stream'
+import type { Update } from '../../../shared/model/schemas/stream'
 
 /** The user cannot distinguish updates that come faster than this, ms. */
 export const PACE_MS = 50

@@ -1,7 +1,7 @@
 import { Check } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import type { Responses } from '../../../shared/api/contract'
-import { keyText } from '../../../shared/key-text'
+import { keyText } from '../../../shared/ring/key-text'
 import { command } from '../../actions/commands/commands'
 import { runCommand } from '../../actions/commands/command'
 import { Kbd } from '../../ui/kbd'

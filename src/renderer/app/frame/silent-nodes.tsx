@@ -1,5 +1,5 @@
-import { nodeLabel } from '../../../shared/ids'
-import { silentText } from '../../../shared/range-waits'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { silentText } from '../../../shared/wording/range-waits'
 import { declareGone } from '../../actions/lab'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 

@@ -5,7 +5,7 @@ import { useHasOpenQuestion } from '../../features/lessons/lesson-store'
 import { useLab, useWindow } from '../../state/window/lab'
 import { dismissToast } from '../../actions/window'
 import { type Toast, toastWords } from '../../state/window/toasts'
-import { useLatestNarrative } from '../../state/stage/narrative'
+import { useLatestNarrative } from '../../state/stage/summaries'
 
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const

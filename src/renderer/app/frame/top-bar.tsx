@@ -1,5 +1,5 @@
-import { MAX_BITS } from '../../../shared/limits'
-import { MAX_DECIMAL_BITS } from '../../../shared/ids'
+import { MAX_BITS } from '../../../shared/ring/limits'
+import { MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
 import {
   CirclePlus,
   Crosshair,

@@ -1,5 +1,5 @@
 import { useMemo, useState, type FormEvent } from 'react'
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { Dialog } from '../../ui/dialog'
 import { Segmented } from '../../ui/segmented'

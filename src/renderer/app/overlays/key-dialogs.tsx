@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState, type FormEvent } from 'react'
-import { MAX_BULK_KEYS } from '../../../shared/limits'
+import { MAX_BULK_KEYS } from '../../../shared/ring/limits'
 import { plural, count } from '../../../shared/util/words'
 import { Dialog } from '../../ui/dialog'
 import { sendRequest } from '../../state/queries/session'

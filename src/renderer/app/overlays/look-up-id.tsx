@@ -1,5 +1,5 @@
 import { type FormEvent, useState } from 'react'
-import { idSpace, nodeLabel, parseLabel } from '../../../shared/ids'
+import { idSpace, nodeLabel, parseLabel } from '../../../shared/ring/ids'
 import { requestOrToast } from '../../actions/lab'
 import { showRequest } from '../../actions/route-drawing'
 import { openSheet } from '../../actions/window'

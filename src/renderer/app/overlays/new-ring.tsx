@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
-import { defaultCount, MAX_DECIMAL_BITS } from '../../../shared/ids'
-import { MAX_BITS, MAX_BULK_KEYS, MAX_PROGRAM_NODES, MIN_BITS } from '../../../shared/limits'
+import { defaultCount, MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
+import { MAX_BITS, MAX_BULK_KEYS, MAX_PROGRAM_NODES, MIN_BITS } from '../../../shared/ring/limits'
 import { count, plural } from '../../../shared/util/words'
 import { startNewRing, startPaperRing } from '../../actions/new-ring'
 import { usualRing } from '../../actions/settings'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { idSpace, parseLabel } from '../../../shared/ids'
+import { idSpace, parseLabel } from '../../../shared/ring/ids'
 import { toCsv } from '../../ui/clipboard'
 import { countProblem, idProblem, portProblem } from '../../ui/checks'
 import { rank } from '../palette/rank'

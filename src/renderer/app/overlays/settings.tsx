@@ -10,7 +10,7 @@ import {
   MAX_RPC_TIMEOUT_MS,
   MIN_PERIOD_MS,
   MIN_RPC_TIMEOUT_MS
-} from '../../../shared/limits'
+} from '../../../shared/ring/limits'
 import type { SavedSettings } from '../../../shared/api/settings'
 import { IS_IN_TAB, NODE_LIMIT } from '../../ui/runtime'
 import { ConsistencyField, ConsistencyPromise } from '../../widgets/consistency'

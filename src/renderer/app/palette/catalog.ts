@@ -1,9 +1,9 @@
 /** Experiments, lessons, scenarios and glossary terms as commands, so that the palette finds them. */
 import type { Lesson } from '../../../shared/formats/lesson'
 import type { ShippedScenario } from '../../../shared/formats/scenario'
-import { GLOSSARY } from '../../../shared/glossary'
-import { type Id, idLabel } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import { GLOSSARY } from '../../../shared/wording/glossary'
+import { type Id, idLabel } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 import { setFaults } from '../../actions/fault'
 import { playScenario } from '../../actions/scenario'
 import { toast } from '../../actions/window'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { FaultView } from '../../../shared/api/fault'
+import type { FaultView } from '../../../shared/model/fault'
 import { nodeView } from '../../test/node-view'
 import { clockRows, clocksSummary, endOf, rangeOf, signed } from './clock-rows'
 

@@ -1,8 +1,8 @@
 /** Computes the offset and error bound of each node's clock, and a common scale for them. Pure. */
-import type { FaultView } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
-import { aheadMs, faultyMs, type TimeView } from '../../../shared/services/time'
+import type { FaultView } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
+import { aheadMs, faultyMs, type TimeView } from '../../../shared/model/services/time'
 import { seconds } from '../../state/text/format'
 
 export interface ClockRow {

@@ -1,6 +1,6 @@
 /** Runs the editor's code, and marks the lines that its failures lead to. */
 import type { CommandName } from '../../../shared/api/contract'
-import type { LevelResult } from '../../../shared/api/levels'
+import type { LevelResult } from '../../../shared/programs/level-result'
 import type { EditorCommands, LevelOutput, LineNote } from '../../../shared/api/worker-messages'
 import { returnToLive } from '../../actions/file'
 import { indexOf, playerStore } from '../../actions/player'

@@ -1,7 +1,7 @@
 /** Finds the student's own lines in tracebacks and traces. */
-import type { LevelFailure } from '../../../shared/api/levels'
+import type { LevelFailure } from '../../../shared/programs/level-result'
 import type { LineNote } from '../../../shared/api/worker-messages'
-import { lastStack, neverAwaited } from '../../../shared/python-stack'
+import { lastStack, neverAwaited } from '../../../shared/programs/python-stack'
 
 const FILE = 'node.py'
 /** Lines that are at most this far apart are shown as one block. */

@@ -1,6 +1,6 @@
 /** What the editor adds to a verdict: the lines that may fail in grading, the nodes' output, and the hand-in. */
 import { useLayoutEffect, useRef } from 'react'
-import { EDITOR_PYTHON } from '../../../shared/python-versions'
+import { EDITOR_PYTHON } from '../../../shared/programs/python-versions'
 import { plural } from '../../../shared/util/words'
 import { useStore } from '../../ui/store'
 import { downloadCode } from './code-files'

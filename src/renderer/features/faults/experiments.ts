@@ -1,8 +1,8 @@
 /** Defines the one-click experiments: a summary, the faults to inject, and the nodes that they would affect. Pure. */
-import type { FaultInput } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
-import { nodeLabel } from '../../../shared/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import type { FaultInput } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import type { Preview } from '../../state/stage/preview'
 
 export interface Experiment {

@@ -1,5 +1,5 @@
 /** The form fields for each kind of fault: numbers and variants. They are named like the fault's own fields. */
-import type { FaultEnd, FaultInput, FaultKind } from '../../../shared/api/fault'
+import type { FaultEnd, FaultInput, FaultKind } from '../../../shared/model/fault'
 
 /** A numeric field with its initial text and its bounds. */
 export interface Figure {

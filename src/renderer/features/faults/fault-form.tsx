@@ -1,5 +1,5 @@
 import { useState, type FormEvent } from 'react'
-import type { FaultEnd, FaultKind } from '../../../shared/api/fault'
+import type { FaultEnd, FaultKind } from '../../../shared/model/fault'
 import { Select } from '../../ui/select'
 import { setFaults } from '../../actions/fault'
 import { useReadOnlyReason } from '../../state/window/lab'

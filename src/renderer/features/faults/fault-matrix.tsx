@@ -1,6 +1,6 @@
 import { type KeyboardEvent, type MouseEvent, useEffect, useMemo, useRef, useState } from 'react'
-import type { LinkView } from '../../../shared/api/fault'
-import { nodeLabel, type Id } from '../../../shared/ids'
+import type { LinkView } from '../../../shared/model/fault'
+import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import { count, plural } from '../../../shared/util/words'
 import { shallowEqual, useLab } from '../../state/window/lab'
 import type { Token } from '../../picture/figure/shape'

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { PRESETS } from '../../../shared/api/fault'
+import { PRESETS } from '../../../shared/model/fault'
 import { plural } from '../../../shared/util/words'
 import { targetNodes, setPreset } from '../../actions/fault'
 import { shallowEqual, useReadOnlyReason, useWindow } from '../../state/window/lab'

@@ -1,5 +1,5 @@
-import type { FaultEnd, FaultInput } from '../../../shared/api/fault'
-import { TRACE_KINDS, type TraceKind } from '../../../shared/recording/trace'
+import type { FaultEnd, FaultInput } from '../../../shared/model/fault'
+import { TRACE_KINDS, type TraceKind } from '../../../shared/model/trace'
 import { Select } from '../../ui/select'
 import { TRACE_WORDS } from '../../state/text/faults'
 import { Field } from './field'

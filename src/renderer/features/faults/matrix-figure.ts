@@ -1,6 +1,6 @@
 /** Geometry of the fault matrix: rows are senders, columns are receivers. Separate from the canvas for testing. */
-import type { LinkView, Fault } from '../../../shared/api/fault'
-import type { Id } from '../../../shared/ids'
+import type { LinkView, Fault } from '../../../shared/model/fault'
+import type { Id } from '../../../shared/ring/ids'
 import { cellLetter, faultsBetween, faultsOfNode } from '../../state/text/faults'
 
 export interface Grid {

@@ -1,5 +1,5 @@
 /** The conditions, other than a message, that a fault or a breakpoint can wait for. */
-import type { Condition } from '../../../shared/formats/condition'
+import type { Condition } from '../../../shared/model/condition'
 
 export const MOMENTS: Record<string, { label: string; when: Condition }> = {
   broken: { label: 'an invariant breaks', when: { predicate: 'any', level: 'broken' } },

@@ -1,4 +1,4 @@
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { plural, count } from '../../../shared/util/words'
 import { useLab } from '../../state/window/lab'
 

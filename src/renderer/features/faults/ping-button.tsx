@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { nodeLabel, type Id } from '../../../shared/ids'
+import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import { sendRequest } from '../../state/queries/session'
 import { useReadOnlyReason } from '../../state/window/lab'
 import { failureMessage } from '../../actions/lab'

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react'
-import type { LinkView } from '../../../shared/api/fault'
+import type { LinkView } from '../../../shared/model/fault'
 import { sendRequest } from '../../state/queries/session'
 import { isPast, useWindow } from '../../state/window/lab'
 

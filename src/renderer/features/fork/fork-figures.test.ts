@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { LabState } from '../../../shared/model'
-import type { Batch } from '../../../shared/api/stream'
+import type { LabState } from '../../../shared/model/types'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import { EMPTY_LAB } from '../../state/model/lab-view'
 import { figureRows, figuresOf, stateAt } from './fork-figures'
 

@@ -1,9 +1,9 @@
 /** Computes the metrics that compare the real run with a fork's runs, each from a state and its batches. Pure. */
 import type { ForkRun } from '../../../shared/api/fork'
-import { foldBatch } from '../../../shared/lab-state'
-import type { LabState } from '../../../shared/model'
+import { foldBatch } from '../../../shared/model/lab-state'
+import type { LabState } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
-import type { Batch } from '../../../shared/api/stream'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import { seconds } from '../../state/text/format'
 
 export interface ForkFigures {

@@ -1,9 +1,9 @@
 /** The form that configures a fork: settings, one extra event, duration and seed. */
 import { useId, useRef, useState } from 'react'
 import type { Request } from '../../../shared/api/contract'
-import { type Fault, presetFaults, steadyDelay } from '../../../shared/api/fault'
+import { type Fault, presetFaults, steadyDelay } from '../../../shared/model/fault'
 import type { ForkAct } from '../../../shared/api/fork'
-import { nodeLabel, type Id, addToId, distance, idSpace, type IdSpace } from '../../../shared/ids'
+import { nodeLabel, type Id, addToId, distance, idSpace, type IdSpace } from '../../../shared/ring/ids'
 import {
   MAX_FORK_MS,
   MAX_PERIOD_MS,
@@ -11,8 +11,8 @@ import {
   MAX_SUCCESSORS,
   MIN_FORK_MS,
   MIN_PERIOD_MS
-} from '../../../shared/limits'
-import type { LabState, NodeView } from '../../../shared/model'
+} from '../../../shared/ring/limits'
+import type { LabState, NodeView } from '../../../shared/model/types'
 import { useFormFocus } from '../../ui/focus'
 import { Select } from '../../ui/select'
 import { numberProblem, type NumberBounds } from '../../ui/number-row'

@@ -1,5 +1,5 @@
-import type { ForeignNodeView } from '../../../shared/model'
-import { arcShare, idSpace, arcLabel, nodeLabel } from '../../../shared/ids'
+import type { ForeignNodeView } from '../../../shared/model/types'
+import { arcShare, idSpace, arcLabel, nodeLabel } from '../../../shared/ring/ids'
 import { STATUS_TONE, NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { useLab } from '../../state/window/lab'
 import { groupId, percent } from '../../state/text/format'

@@ -1,5 +1,5 @@
 import type { ComponentType } from 'react'
-import type { ServiceName } from '../../../shared/services'
+import type { ServiceName } from '../../../shared/model/services/registry'
 import { chosenNodes } from '../../actions/multi-select'
 import { shallowEqual, useWindow } from '../../state/window/lab'
 import type { Selection } from '../../state/window/window-state'

@@ -1,6 +1,6 @@
 import type { KeyHistoryView } from '../../../shared/api/responses'
-import { type Id, arcLabel } from '../../../shared/ids'
-import type { RangeView } from '../../../shared/model'
+import { type Id, arcLabel } from '../../../shared/ring/ids'
+import type { RangeView } from '../../../shared/model/types'
 import { Term, WithTerms } from '../../ui/term'
 import { useLab } from '../../state/window/lab'
 import { viewOf } from '../../state/model/key-view'

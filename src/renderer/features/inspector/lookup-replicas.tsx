@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react'
-import type { ContactedView } from '../../../shared/request-path'
-import type { LookupView } from '../../../shared/model'
+import type { ContactedView } from '../../../shared/model/schemas/request-path'
+import type { LookupView } from '../../../shared/model/types'
 import { WithTerms } from '../../ui/term'
 import { useLab } from '../../state/window/lab'
 import { recordedLookup } from '../../state/queries/recorded'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import { fingerRows, foldAgreeing, neighbourRows } from './neighbours'
 
 const view = {

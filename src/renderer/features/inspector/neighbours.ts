@@ -1,7 +1,7 @@
 /** Compares a node's pointers with the correct ones, as table rows. Successor lists are matched by id, not index. */
 import type { NodeDetail } from '../../../shared/api/responses'
-import type { Id } from '../../../shared/ids'
-import type { FingerSpan, NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import type { FingerSpan, NodeView } from '../../../shared/model/types'
 import { predecessorOf } from '../../state/model/program-node'
 
 export interface BeliefRow {

@@ -1,6 +1,6 @@
 import { RotateCw, Trash2, Unplug } from 'lucide-react'
 import type { ReactNode } from 'react'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import { meets, type NodeNeed } from '../../actions/commands/command'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../../actions/lab'

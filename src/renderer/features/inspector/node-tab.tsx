@@ -1,6 +1,6 @@
 import { Check, ChevronDown, ChevronRight, Plus } from 'lucide-react'
 import { memo, useState } from 'react'
-import { nodeMsBetween } from '../../../shared/node-clock'
+import { nodeMsBetween } from '../../../shared/model/node-clock'
 import type { ClockOffset, NodeDetail } from '../../../shared/api/responses'
 import {
   arcShare,
@@ -12,8 +12,8 @@ import {
   toNumber,
   idLabel,
   fingerStart
-} from '../../../shared/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+} from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { Term, WithTerms } from '../../ui/term'
 import { useClockText, useNodeClock, useNow } from '../../state/window/use-now'

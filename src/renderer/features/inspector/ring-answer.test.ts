@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { NodeState, NodeView } from '../../../shared/model'
+import type { NodeState, NodeView } from '../../../shared/model/types'
 import { ringAnswer } from './ring-answer'
 
 const node = (id: string, successors: string[], servedFrom: string | null, state: NodeState = 'running'): NodeView =>

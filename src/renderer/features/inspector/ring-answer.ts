@@ -1,6 +1,6 @@
 /** The ring's reaction to an unresponsive node: which nodes still list it, and which serves its range. Pure. */
-import { inArc, nodeLabel, type Id } from '../../../shared/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { inArc, nodeLabel, type Id } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { isProgramNode } from '../../state/model/program-node'
 

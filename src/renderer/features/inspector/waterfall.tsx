@@ -1,5 +1,5 @@
-import { hopCount, hopNumbers } from '../../../shared/hops'
-import type { LookupView } from '../../../shared/model'
+import { hopCount, hopNumbers } from '../../../shared/model/hops'
+import type { LookupView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'

@@ -1,8 +1,8 @@
 /** Pairs the latest Kademlia search with the Chord lookup of the same key from the same node. Pure. */
-import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import type { LookupView, NodeView } from '../../../shared/model'
-import type { SearchView } from '../../../shared/services/kademlia'
+import type { Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { LookupView, NodeView } from '../../../shared/model/types'
+import type { SearchView } from '../../../shared/model/services/kademlia'
 
 export interface Compared {
   readonly lookup: LookupView

@@ -1,6 +1,6 @@
 import { useState } from 'react'
-import { nodeLabel } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
+import { nodeLabel } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { type Averages, manyKeys } from '../../actions/kademlia'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { ALL_DONE, afterEvents, isDone, THINGS } from './callouts'
 
 const user = (action: string): Recorded => ({ type: 'user', action, text: '', nodes: [], seq: 1, atMs: 0 })

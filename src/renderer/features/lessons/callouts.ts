@@ -1,5 +1,5 @@
 /** The first-run checklist: its three items and the events that complete them. Pure. */
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 
 export const THINGS = ['add', 'get', 'crash'] as const
 type Thing = (typeof THINGS)[number]

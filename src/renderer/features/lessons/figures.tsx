@@ -1,10 +1,10 @@
 /** The figures next to a lesson's text, drawn from the current state of the ring. */
 import { useEffect, useMemo, useState } from 'react'
 import type { KeyRow } from '../../../shared/api/responses'
-import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
+import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import type { Figure as FigureName } from '../../../shared/formats/lesson'
-import { remainder } from '../../../shared/formats/lesson-run'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { remainder } from '../../../shared/lessons/run'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'

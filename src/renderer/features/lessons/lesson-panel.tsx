@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react'
-import { filledIn } from '../../../shared/formats/lesson-answers'
+import { filledIn } from '../../../shared/lessons/answers'
 import { PanelHead } from '../../ui/panel-head'
 import { WithTerms } from '../../ui/term'
 import { indexOf, usePlayer } from '../../actions/player'

@@ -1,6 +1,6 @@
 /** Where a student is in a lesson, saved so that a reload returns there. */
 import type { Lesson } from '../../../shared/formats/lesson'
-import type { Guess } from '../../../shared/formats/lesson-answers'
+import type { Guess } from '../../../shared/lessons/answers'
 
 export interface Position {
   /** The whole lesson, since it may have come from a file. */

@@ -1,8 +1,8 @@
 /** Validates the load panel's fields and builds the request from them. Pure. */
 import type { Request } from '../../../shared/api/contract'
-import type { FaultEnd } from '../../../shared/api/fault'
-import { namesOf } from '../../../shared/api/fault'
-import { LOAD_FIGURES } from '../../../shared/api/load'
+import type { FaultEnd } from '../../../shared/model/fault'
+import { namesOf } from '../../../shared/model/fault'
+import { LOAD_FIGURES } from '../../../shared/model/load'
 import { count } from '../../../shared/util/words'
 
 type LoadRequest = Request<'load.start'>

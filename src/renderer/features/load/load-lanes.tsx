@@ -1,4 +1,4 @@
-import type { LoadViolation } from '../../../shared/api/load'
+import type { LoadViolation } from '../../../shared/model/load'
 import { clientLanes } from '../../../shared/recording/client-lanes'
 
 /** Why a load is not linearizable: one sentence, and the contradicting requests beside the crashes and faults. */

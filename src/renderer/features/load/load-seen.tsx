@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import type { WorkloadView } from '../../../shared/api/load'
+import type { WorkloadView } from '../../../shared/model/load'
 import { count } from '../../../shared/util/words'
 import { Card } from '../statistics/statistics-tab'
 import { lastSeconds } from '../../state/model/statistics'

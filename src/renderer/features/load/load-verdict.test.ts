@@ -1,7 +1,7 @@
 import { createElement } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
 import { expect, it } from 'vitest'
-import type { WorkloadView } from '../../../shared/api/load'
+import type { WorkloadView } from '../../../shared/model/load'
 import { LoadVerdict } from './load-verdict'
 
 const NOTHING = { keys: 7, operations: 40, wrongReads: 0, undecidedKeys: 0, sample: [] }

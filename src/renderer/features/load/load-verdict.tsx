@@ -1,5 +1,5 @@
 import { Check, Minus, X } from 'lucide-react'
-import { unjudgedWords, type WorkloadView } from '../../../shared/api/load'
+import { unjudgedWords, type WorkloadView } from '../../../shared/model/load'
 import { plural } from '../../../shared/util/words'
 
 /** The result of the linearizability check once it is known, or why the load is not judged. */

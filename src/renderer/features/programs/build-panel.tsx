@@ -1,9 +1,9 @@
 /** The Build Chord panel: the levels and their verdicts, or, in the HTML file without Python, how to start. */
 import { Check, Ellipsis, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
-import { starterOf } from '../../../shared/starters'
+import { starterOf } from '../../../shared/programs/starters'
 import type { Responses } from '../../../shared/api/contract'
-import type { LevelResult } from '../../../shared/api/levels'
+import type { LevelResult } from '../../../shared/programs/level-result'
 import { plural, seconds } from '../../../shared/util/words'
 import { showAtLeft } from '../../actions/window'
 import { CopyButton } from '../../ui/copy-button'

@@ -1,7 +1,7 @@
 /** Opens the recording of a failed level at its first wrong step. */
-import type { Recorded } from '../../../shared/events'
-import { inRingOrder } from '../../../shared/lab-state'
-import type { NodeView } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import { inRingOrder } from '../../../shared/model/lab-state'
+import type { NodeView } from '../../../shared/model/types'
 import { replayed } from '../../../shared/walkthrough/replay'
 import { openSnapshotText } from '../../actions/file'
 import { failureMessage } from '../../actions/lab'

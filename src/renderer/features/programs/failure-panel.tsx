@@ -1,5 +1,5 @@
 /** The side panel of a failed level: the verdict, and what a node received, sent and printed in the displayed step. */
-import type { LevelFailure, LevelResult, ProgramStep } from '../../../shared/api/levels'
+import type { LevelFailure, LevelResult, ProgramStep } from '../../../shared/programs/level-result'
 import { count } from '../../../shared/util/words'
 import { showTrace } from '../../actions/window'
 import { indexOf, type Player } from '../../actions/player'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LevelFailure, ProgramState, ProgramStep } from '../../../shared/api/levels'
+import type { LevelFailure, ProgramState, ProgramStep } from '../../../shared/programs/level-result'
 import type { Step } from '../../../shared/walkthrough/types'
 import { nodeView } from '../../test/node-view'
 import { failureSteps, WRONG_STEP } from './failure-steps'

@@ -1,7 +1,7 @@
 /** Turns a level's failure into the steps of a walkthrough: the messages that led to it, and the wrong pointer. Pure. */
-import type { LevelFailure, ProgramMessage, ProgramState, ProgramStep } from '../../../shared/api/levels'
-import { clockwiseFrom, type Id } from '../../../shared/ids'
-import type { NodeView } from '../../../shared/model'
+import type { LevelFailure, ProgramMessage, ProgramState, ProgramStep } from '../../../shared/programs/level-result'
+import { clockwiseFrom, type Id } from '../../../shared/ring/ids'
+import type { NodeView } from '../../../shared/model/types'
 import { count, shortTime } from '../../../shared/util/words'
 import type { Arrow, Column, Scene, Step } from '../../../shared/walkthrough/types'
 

@@ -1,6 +1,6 @@
 /** The levels of Build Chord: their results, and the runs that follow each save of the program. */
 import type { Responses } from '../../../shared/api/contract'
-import type { LevelResult } from '../../../shared/api/levels'
+import type { LevelResult } from '../../../shared/programs/level-result'
 import { returnToLive } from '../../actions/file'
 import { failureMessage } from '../../actions/lab'
 import { startNewRing } from '../../actions/new-ring'

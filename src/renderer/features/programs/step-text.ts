@@ -1,5 +1,5 @@
 /** Formats a step of a program: its messages, and the node's state before and after. Pure. */
-import type { LevelFailure, ProgramState, ProgramStep } from '../../../shared/api/levels'
+import type { LevelFailure, ProgramState, ProgramStep } from '../../../shared/programs/level-result'
 
 /** Adds a space after each comma and colon outside strings, so that lines break there. The JSON may be truncated. */
 export const spacedJson = (json: string): string =>

@@ -1,6 +1,6 @@
 import { type FormEvent, useRef, useState } from 'react'
-import type { Id } from '../../../shared/ids'
-import type { RaftAnswer } from '../../../shared/services/raft'
+import type { Id } from '../../../shared/ring/ids'
+import type { RaftAnswer } from '../../../shared/model/services/raft'
 import { requestOrToast } from '../../actions/lab'
 import { toast } from '../../actions/window'
 import { useFormFocus } from '../../ui/focus'

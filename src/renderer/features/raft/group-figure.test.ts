@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { NodeState, NodeView } from '../../../shared/model'
-import type { RaftView } from '../../../shared/services/raft'
-import { leaderOf } from '../../../shared/services/raft-members'
+import type { NodeState, NodeView } from '../../../shared/model/types'
+import type { RaftView } from '../../../shared/model/services/raft'
+import { leaderOf } from '../../../shared/model/services/raft-members'
 import { behindWords, entryWords, type GroupFigure, groupFigure, groupSummary, memberWords } from './group-figure'
 
 const IDS = ['aaaa', 'bbbb', 'cccc', 'dddd', 'eeee']

@@ -1,10 +1,10 @@
 /** Derives the state of the Raft group for display in its panel and on the ring. Pure. */
-import { majorityOf } from '../../../shared/consistency'
-import { type Id, nodeLabel } from '../../../shared/ids'
-import { LIVE_STATES, type NodeState, type NodeView } from '../../../shared/model'
-import type { RaftEntryView, RaftView } from '../../../shared/services/raft'
+import { majorityOf } from '../../../shared/ring/consistency'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeState, type NodeView } from '../../../shared/model/types'
+import type { RaftEntryView, RaftView } from '../../../shared/model/services/raft'
 import { plural } from '../../../shared/util/words'
-import { firstMember } from '../../../shared/services/raft-members'
+import { firstMember } from '../../../shared/model/services/raft-members'
 
 /** How many log entries fit in the panel. */
 const SHOWN = 8

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react'
-import { LIVE_STATES } from '../../../shared/model'
+import { LIVE_STATES } from '../../../shared/model/types'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import { alongChord, arrowChord, chordBetween, trimmedChord } from '../../picture/geometry/chords'
 import { px } from '../../picture/geometry/polar'

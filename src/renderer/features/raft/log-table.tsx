@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { entryAt, entryWords, type GroupFigure, type GroupMember } from './group-figure'
 
 /** How many colours the terms cycle through. Each cell also shows its term. */

@@ -1,5 +1,5 @@
 import { useEffect, useMemo } from 'react'
-import { currentGroups, type GroupState, inGroup } from '../../../shared/services/raft-members'
+import { currentGroups, type GroupState, inGroup } from '../../../shared/model/services/raft-members'
 import { useLab } from '../../state/window/lab'
 import { createStore, useStore } from '../../ui/store'
 import { type GroupFigure, groupFigure } from './group-figure'

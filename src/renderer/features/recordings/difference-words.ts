@@ -1,7 +1,7 @@
 /** Formats the differences between two recordings for a table. Pure. */
 import type { Difference } from '../../../shared/recording/compare'
-import { nodeLabel } from '../../../shared/ids'
-import type { FingerSpan } from '../../../shared/model'
+import { nodeLabel } from '../../../shared/ring/ids'
+import type { FingerSpan } from '../../../shared/model/types'
 
 const FIELDS: Readonly<Record<string, string>> = { servedFrom: 'range' }
 

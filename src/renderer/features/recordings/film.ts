@@ -1,7 +1,7 @@
 /** Makes a video of the ring by replaying a span of the recording into the browser's MediaRecorder. */
-import { foldBatch } from '../../../shared/lab-state'
-import type { LabState, LookupView } from '../../../shared/model'
-import type { Batch } from '../../../shared/api/stream'
+import { foldBatch } from '../../../shared/model/lab-state'
+import type { LabState, LookupView } from '../../../shared/model/types'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import { drawMoment, pictureCanvas } from '../../picture/export-picture'
 import { sendRequest } from '../../state/queries/session'
 import { failureMessage } from '../../actions/lab'

@@ -1,6 +1,6 @@
 import { useEffect } from 'react'
-import { nodeLabel } from '../../../shared/ids'
-import { LIVE_STATES } from '../../../shared/model'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { LIVE_STATES } from '../../../shared/model/types'
 import type { Consistencies } from '../../state/window/window-state'
 import { ConsistencyField, ConsistencyPromise } from '../../widgets/consistency'
 import { Kbd } from '../../ui/kbd'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import type { FaultView } from '../../../shared/api/fault'
-import type { HeldView } from '../../../shared/api/held-messages'
+import type { FaultView } from '../../../shared/model/fault'
+import type { HeldView } from '../../../shared/model/held-messages'
 import { faultMarks, keyMarkNames, ringMarks } from './drawn-marks'
 import { heldFigure } from '../../picture/figure/faults'
 import { flightChord, moveLines } from '../../picture/figure/moves'

@@ -1,7 +1,7 @@
 /** Finds out which marks the ring draws. It inspects the figures where it can, so that the legend cannot disagree. */
-import type { FaultView } from '../../../shared/api/fault'
-import type { HeldView } from '../../../shared/api/held-messages'
-import { isRouting } from '../../../shared/hops'
+import type { FaultView } from '../../../shared/model/fault'
+import type { HeldView } from '../../../shared/model/held-messages'
+import { isRouting } from '../../../shared/model/hops'
 import { faultsDrawn } from '../../picture/figure/faults'
 import { litArc, pointersFigure } from '../../picture/figure/focus'
 import { linkFigure } from '../../picture/figure/links'

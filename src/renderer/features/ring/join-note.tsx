@@ -1,5 +1,5 @@
 import { useLab } from '../../state/window/lab'
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { percent } from '../../state/text/format'
 import { useIsCentreTaken } from '../../widgets/centre'

@@ -1,5 +1,5 @@
-import { nodeMsBetween } from '../../../shared/node-clock'
-import { nodeLabel } from '../../../shared/ids'
+import { nodeMsBetween } from '../../../shared/model/node-clock'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { useLab } from '../../state/window/lab'
 import { stateSummary } from '../../state/text/node-status'

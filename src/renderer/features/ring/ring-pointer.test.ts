@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { placeRing } from '../../picture/figure/ring-model'
 import { ringFrame } from '../../picture/geometry/frame'
 import { pointAt } from '../../picture/geometry/polar'

@@ -1,5 +1,5 @@
 /** Hit testing: finds whether a point on the stage is on a node, on the ring, or on neither. */
-import { idSpace, toId, type Id } from '../../../shared/ids'
+import { idSpace, toId, type Id } from '../../../shared/ring/ids'
 import { KEY_LABEL, type RingLabel, ringLabels } from '../../picture/figure/ring-labels'
 import type { PlacedNode, PlacedRing } from '../../picture/figure/ring-model'
 import { distanceBetween, type Point, tooNear, turnAt } from '../../picture/geometry/polar'

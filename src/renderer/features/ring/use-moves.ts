@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from 'react'
-import { idSpace, turnOf } from '../../../shared/ids'
-import type { TransferView } from '../../../shared/model'
+import { idSpace, turnOf } from '../../../shared/ring/ids'
+import type { TransferView } from '../../../shared/model/types'
 import { useIsRaftView } from '../../state/window/use-raft-view'
 import { useIsSlow } from '../../state/stage/slow-motion'
 import { isPast as isPastShown, shallowEqual, useLab, useWindow } from '../../state/window/lab'

@@ -1,6 +1,6 @@
 /** Pointer handling for the ring: hover, selection, lasso, menus and placing. One listener serves the whole picture. */
 import { type MouseEvent, type PointerEvent, type RefObject, useMemo, useRef, useState } from 'react'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { keysAt } from '../../state/queries/typed-label'
 import { readOnlyReason, windowStore } from '../../state/window/lab'
 import { addNode } from '../../actions/lab'

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'react'
-import type { ScenarioView } from '../../../shared/model'
+import type { ScenarioView } from '../../../shared/model/types'
 import { showScenarioText } from '../../actions/scenario'
 import { showInDrawer } from '../../actions/window'
 import { PanelHead } from '../../ui/panel-head'

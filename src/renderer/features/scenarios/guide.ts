@@ -1,5 +1,5 @@
 /** Decides when the panel of a guided scenario is shown, and has its actions. */
-import type { ScenarioView } from '../../../shared/model'
+import type { ScenarioView } from '../../../shared/model/types'
 import { requestOrToast } from '../../actions/lab'
 import { clearScene, openView } from '../../actions/scene'
 import { useWindow, windowStore } from '../../state/window/lab'

@@ -2,7 +2,7 @@ import { Check, Circle, CircleStop, Play, X } from 'lucide-react'
 import { useEffect, useRef, useState, type RefObject } from 'react'
 import type { ScenarioIssue, ShippedScenario } from '../../../shared/formats/scenario'
 import { plural } from '../../../shared/util/words'
-import type { ScenarioView } from '../../../shared/model'
+import type { ScenarioView } from '../../../shared/model/types'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import {
   editScenario,

@@ -1,6 +1,6 @@
 import { type FormEvent, useState } from 'react'
-import { idSpace, MAX_DECIMAL_BITS, parseLabel } from '../../../shared/ids'
-import { keyOf } from '../../../shared/key-text'
+import { idSpace, MAX_DECIMAL_BITS, parseLabel } from '../../../shared/ring/ids'
+import { keyOf } from '../../../shared/ring/key-text'
 import { messageOf } from '../../../shared/util/errors'
 import { computeRoute } from '../../actions/route'
 import { selectLookup, toast } from '../../actions/window'

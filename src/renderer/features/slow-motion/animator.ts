@@ -1,6 +1,6 @@
 /** Moves the picture's parts on every frame, by setting attributes, so that React renders only when the state changes. */
 import { createContext, useContext, useLayoutEffect } from 'react'
-import { slowTimeAt } from '../../../shared/slow-motion'
+import { slowTimeAt } from '../../../shared/model/slow-motion'
 import { isPast, labNowMs, shownLab, windowStore } from '../../state/window/lab'
 
 /** Updates elements for a moment of slow time. */

@@ -1,8 +1,8 @@
 /** The close-up of the lab's narration, with the parts that move between two of its moments. */
 import { type SyntheticEvent, useMemo, useRef } from 'react'
-import type { Narration } from '../../../shared/api/narration'
-import type { Id } from '../../../shared/ids'
-import { FLIGHT_MS } from '../../../shared/slow-motion'
+import type { Narration } from '../../../shared/model/schemas/narration'
+import type { Id } from '../../../shared/ring/ids'
+import { FLIGHT_MS } from '../../../shared/model/slow-motion'
 import { stalePointers } from '../../../shared/narration/frame'
 import type { CloseUp } from '../../../shared/walkthrough/types'
 import { clickNode } from '../../actions/multi-select'

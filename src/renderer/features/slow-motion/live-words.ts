@@ -1,8 +1,8 @@
 /** The caption in slow motion. It describes a request's or Raft's message in flight, and otherwise the narration. */
-import type { Narration } from '../../../shared/api/narration'
-import { type Id, nodeLabel } from '../../../shared/ids'
-import { currentGroups } from '../../../shared/services/raft-members'
-import { endsOf, purposeOf } from '../../../shared/slow-motion'
+import type { Narration } from '../../../shared/model/schemas/narration'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import { currentGroups } from '../../../shared/model/services/raft-members'
+import { endsOf, purposeOf } from '../../../shared/model/slow-motion'
 import { type Caption, captionOf } from '../../../shared/narration/caption'
 import { isLive, stalePointers } from '../../../shared/narration/frame'
 import { hasEntries, type ShownFlight } from '../../state/stage/flights'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Narration } from '../../../shared/api/narration'
+import type { Narration } from '../../../shared/model/schemas/narration'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import { ringFrame } from '../../picture/geometry/frame'
 import { narrationBackdrop, narrationSpace } from './narration-stage'

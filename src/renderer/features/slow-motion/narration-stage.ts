@@ -1,5 +1,5 @@
 /** Places the live close-up on the stage, and draws what ties it to the ring. Pure. */
-import type { Narration } from '../../../shared/api/narration'
+import type { Narration } from '../../../shared/model/schemas/narration'
 import type { Space } from '../../picture/figure/close-up-layout'
 import type { PlacedRing } from '../../picture/figure/ring-model'
 import { circle, filled, type Shape } from '../../picture/figure/shape'

@@ -2,7 +2,7 @@
 import * as Ariakit from '@ariakit/react'
 import { ChevronUp } from 'lucide-react'
 import { useEffect, useState } from 'react'
-import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/slow-motion'
+import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/model/slow-motion'
 import { returnToRealTime, setMessageMs, setSlowMotion } from '../../actions/clock'
 import { slowDown } from '../../actions/slow-down'
 import {

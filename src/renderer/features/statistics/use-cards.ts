@@ -1,6 +1,6 @@
 /** The cards of the Statistics tab, recomputed at most once per second of lab time. */
 import { useMemo } from 'react'
-import type { ReplicaCountsView, LabSettings, LagView, LookupView, NodeView } from '../../../shared/model'
+import type { ReplicaCountsView, LabSettings, LagView, LookupView, NodeView } from '../../../shared/model/types'
 import { useLab } from '../../state/window/lab'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count, plural } from '../../../shared/util/words'

@@ -1,6 +1,6 @@
 import { ClipboardCopy, Search } from 'lucide-react'
 import { useMemo, useState } from 'react'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { plural, count } from '../../../shared/util/words'
 import { copyText, toCsv } from '../../ui/clipboard'
 import { DataTable, type Column } from '../../ui/data-table'

@@ -1,6 +1,6 @@
-import type { BehindView } from '../../../shared/model'
+import type { BehindView } from '../../../shared/model/types'
 import type { RingMember } from '../../state/model/members'
-import { type Id, matchesLabel } from '../../../shared/ids'
+import { type Id, matchesLabel } from '../../../shared/ring/ids'
 import { stateWord } from '../../state/text/node-status'
 
 /** Whether a node matches the filter. Each word must match its id (as a prefix), port, address, machine or state. */

@@ -1,7 +1,7 @@
 /** The columns of the node table. To add a column, add an entry. */
-import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
-import { machineNumber } from '../../../shared/machines'
-import { type BehindView, isRingBehind } from '../../../shared/model'
+import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
+import { machineNumber } from '../../../shared/ring/machines'
+import { type BehindView, isRingBehind } from '../../../shared/model/types'
 import { count } from '../../../shared/util/words'
 import type { Column } from '../../ui/data-table'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'

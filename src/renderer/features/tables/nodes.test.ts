@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import { matches } from './filter'
 
 describe('the filter', () => {

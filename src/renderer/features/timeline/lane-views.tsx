@@ -1,7 +1,7 @@
 /** The timeline lanes. Each is drawn in session pixels and shifted as a whole, so scrolling updates one attribute. */
 import { curveMonotoneX, line } from 'd3-shape'
 import { memo, type ReactNode, useMemo } from 'react'
-import type { Episode } from '../../../shared/episodes'
+import type { Episode } from '../../../shared/model/episodes'
 import { plural } from '../../../shared/util/words'
 import { NodeGlyphShape, STATUS_TONE } from '../../widgets/glyphs/node-glyph'
 import { useMedia } from '../../state/window/use-media'

@@ -1,6 +1,6 @@
 /** Lays out the model on the lanes, in pixels from the start of the session, without overlapping labels. */
-import { type Episode, type EpisodeKind, episodeTitle, isUnderway } from '../../../shared/episodes'
-import { type Id, nodeLabel } from '../../../shared/ids'
+import { type Episode, type EpisodeKind, episodeTitle, isUnderway } from '../../../shared/model/episodes'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import type { RateSample } from '../../state/model/lab-view'
 import type { NodeStatus } from '../../state/text/node-status'

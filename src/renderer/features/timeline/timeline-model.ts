@@ -2,10 +2,10 @@
  * The timeline's data: marks, spans and counts folded from events, bounded in size however long the session lasts.
  * Pure: new events give a new model, and no new events give the same object.
  */
-import { type Episode, episodesAfter } from '../../../shared/episodes'
-import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import type { HealthView, LossCause, NodeState } from '../../../shared/model'
+import { type Episode, episodesAfter } from '../../../shared/model/episodes'
+import type { Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { HealthView, LossCause, NodeState } from '../../../shared/model/types'
 import { actWords } from '../../state/text/events'
 
 /** A user action. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { LabEvent, Recorded } from '../../../shared/events'
+import type { LabEvent, Recorded } from '../../../shared/model/events'
 import { downSteps, EMPTY_MODEL, extended, MAX_MARKS, writesOnly } from './timeline-model'
 import {
   faultSpans,

@@ -1,7 +1,7 @@
 /** The timeline: recent events in lanes. */
 import { Flag } from 'lucide-react'
 import { type PointerEvent, useMemo, useRef } from 'react'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { useNow } from '../../state/window/use-now'
 import { useSize } from '../../state/window/use-media'
 import { useSession, useWindow } from '../../state/window/lab'

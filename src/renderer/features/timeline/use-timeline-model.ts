@@ -3,7 +3,7 @@ import { pacer } from '../../state/window/user-activity'
 import { sessionLab, windowStore } from '../../state/window/lab'
 import { subscribeTraffic } from '../../state/queries/traffic'
 import { createStore, useStore } from '../../ui/store'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { type TimelineModel, EMPTY_MODEL, extended, writesOnly } from './timeline-model'
 
 interface ModelState {

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { count } from '../../../shared/util/words'
 import { percentile } from '../../state/model/statistics'

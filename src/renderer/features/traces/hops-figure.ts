@@ -1,6 +1,6 @@
 /** A histogram of lookup hops against Chord's expectation for the ring size, and the longest lookups. Pure. */
-import { hopCount } from '../../../shared/hops'
-import type { LookupView } from '../../../shared/model'
+import { hopCount } from '../../../shared/model/hops'
+import type { LookupView } from '../../../shared/model/types'
 import { count } from '../../../shared/util/words'
 import { filled, type Shape, stroked, text } from '../../picture/figure/shape'
 

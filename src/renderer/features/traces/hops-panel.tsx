@@ -1,5 +1,5 @@
 import { useMemo, useRef, useState } from 'react'
-import { hopCount } from '../../../shared/hops'
+import { hopCount } from '../../../shared/model/hops'
 import { plural, count } from '../../../shared/util/words'
 import { Shapes } from '../../picture/shapes'
 import { useSize } from '../../state/window/use-media'

@@ -1,5 +1,5 @@
 /** Looks up many random ids from all running nodes in turn, to sample the hop distribution. */
-import { type Id, idSpace, toId } from '../../../shared/ids'
+import { type Id, idSpace, toId } from '../../../shared/ring/ids'
 import { sendRequest } from '../../state/queries/session'
 import { failureMessage } from '../../actions/lab'
 import { windowStore } from '../../state/window/lab'

@@ -1,5 +1,5 @@
 /** A space-time diagram of calls: nodes across in ring order, time downward, messages as slanted lines. Pure. */
-import { nodeLabel, type Id } from '../../../shared/ids'
+import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { circle, filled, type Shape, stroked, text } from '../../picture/figure/shape'
 import { millis } from '../../state/text/format'

@@ -1,10 +1,10 @@
 /** The Traces tab: one trace as a waterfall or a space-time diagram, or the hop distribution of many lookups. */
 import { Minus, Plus } from 'lucide-react'
 import { useEffect, useMemo, useRef, useState, type PointerEvent } from 'react'
-import { nodeLabel } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
+import { nodeLabel } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
-import { TRACE_KINDS } from '../../../shared/recording/trace'
+import { TRACE_KINDS } from '../../../shared/model/trace'
 import { plural } from '../../../shared/util/words'
 import { Segmented } from '../../ui/segmented'
 import { Select } from '../../ui/select'

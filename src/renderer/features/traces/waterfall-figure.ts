@@ -1,5 +1,5 @@
 /** A waterfall of a trace's calls: one row each, split into time on the wire, in the queue and in the handler. Pure. */
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { filled, type Shape, stroked, text, type Token } from '../../picture/figure/shape'
 import { millis } from '../../state/text/format'

@@ -1,5 +1,5 @@
 /** Draws one step of a walkthrough: the ring as it was at that step, with the step's close-up or text in the middle. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import type { Scene, Step, Walkthrough } from '../../../shared/walkthrough/types'
 import { ringFigure } from '../../picture/figure/ring-figure'
 import { type PlacedRing, placeRing, type RingModel } from '../../picture/figure/ring-model'

@@ -1,8 +1,8 @@
 /** The side panel of a walkthrough: its steps, and the current step's pseudocode and messages. */
 import { Check } from 'lucide-react'
 import { type SyntheticEvent, useEffect, useState } from 'react'
-import { fingerStart, idLabel, idSpace, isDecimal, nodeLabel } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
+import { fingerStart, idLabel, idSpace, isDecimal, nodeLabel } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
 import { count, plural, shortTime } from '../../../shared/util/words'
 import type { Call, Code, NodeSubject, Step } from '../../../shared/walkthrough/types'
 import { titleOf } from '../../../shared/walkthrough/walkthrough'

@@ -1,5 +1,5 @@
 /** The ring's axis: the circle and the labels of its quarters. */
-import { idSpace, toId, MAX_DECIMAL_BITS } from '../../../shared/ids'
+import { idSpace, toId, MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
 import { arcArrow, circlePath, linePath } from '../geometry/arcs'
 import type { RingFrame } from '../geometry/frame'
 import { pointAt, shortestTurn, TAU } from '../geometry/polar'

@@ -1,8 +1,8 @@
 /** Draws injected faults and held messages on the ring. */
-import type { Fault, FaultView } from '../../../shared/api/fault'
-import { isLinkFault, namesOf } from '../../../shared/api/fault'
-import type { HeldView } from '../../../shared/api/held-messages'
-import type { Id } from '../../../shared/ids'
+import type { Fault, FaultView } from '../../../shared/model/fault'
+import { isLinkFault, namesOf } from '../../../shared/model/fault'
+import type { HeldView } from '../../../shared/model/held-messages'
+import type { Id } from '../../../shared/ring/ids'
 import { alongChord, arrowChord, chordBetween, trimmedChord, type Chord } from '../geometry/chords'
 import { clearance, type PlacedNode, type PlacedRing } from './ring-model'
 import { boxAround, placeBeside } from '../geometry/beside'

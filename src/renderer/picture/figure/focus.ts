@@ -1,6 +1,6 @@
 /** Draws the selected node's arc, neighbours, fingers and stale pointers. */
-import type { FingerSpan } from '../../../shared/model'
-import { idSpace, turnOf } from '../../../shared/ids'
+import type { FingerSpan } from '../../../shared/model/types'
+import { idSpace, turnOf } from '../../../shared/ring/ids'
 import { predecessorOf } from '../../state/model/program-node'
 import { arcArrow, sectorPath, trimmedArc } from '../geometry/arcs'
 import { arrowChord, type Chord, chordBetween, chordLength, trimmedChord } from '../geometry/chords'

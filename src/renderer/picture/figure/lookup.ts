@@ -1,8 +1,8 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
-import { hopNumbers } from '../../../shared/hops'
-import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ids'
-import type { FollowedKey, Hop, LookupView } from '../../../shared/model'
-import { keyText } from '../../../shared/key-text'
+import { hopNumbers } from '../../../shared/model/hops'
+import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ring/ids'
+import type { FollowedKey, Hop, LookupView } from '../../../shared/model/types'
+import { keyText } from '../../../shared/ring/key-text'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
 import { diamondPath, trimmedArc } from '../geometry/arcs'

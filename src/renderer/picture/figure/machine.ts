@@ -1,9 +1,9 @@
 /** Draws a machine's virtual nodes, each with a spoke to the centre and the arc that it serves. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { trimmedArc } from '../geometry/arcs'
 import { pointAt } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
-import { idSpace, turnOf } from '../../../shared/ids'
+import { idSpace, turnOf } from '../../../shared/ring/ids'
 import type { PlacedRing } from './ring-model'
 import { circle, type Shape, stroked, text } from './shape'
 

@@ -1,5 +1,5 @@
 /** Draws the close-up of a narration, live and in the replay: pointers, roles, keys, votes and cuts. Pure. */
-import { nodeLabel } from '../../../shared/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { count } from '../../../shared/util/words'
 import type { Arrow, CloseUp, Column, RangeNotes } from '../../../shared/walkthrough/types'
 import { arrowChord } from '../geometry/chords'

@@ -1,6 +1,6 @@
 /** Draws unwritable ranges on the ring, and the ranges that a node owns or replicates on a second, inner ring. */
-import { idSpace, turnOf, type Id } from '../../../shared/ids'
-import type { RangeView } from '../../../shared/model'
+import { idSpace, turnOf, type Id } from '../../../shared/ring/ids'
+import type { RangeView } from '../../../shared/model/types'
 import type { WriterArc } from '../../state/model/writers'
 import { trimmedArc } from '../geometry/arcs'
 import type { DensityArc } from '../geometry/density'

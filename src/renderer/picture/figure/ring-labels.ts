@@ -1,8 +1,8 @@
 /** Chooses the ring's labels and draws them once they are placed. */
-import { isServedFromCopy } from '../../../shared/hops'
-import { inArc, nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
-import { nodeMsBetween } from '../../../shared/node-clock'
+import { isServedFromCopy } from '../../../shared/model/hops'
+import { inArc, nodeLabel, keyLabel, turnOf, idSpace } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
+import { nodeMsBetween } from '../../../shared/model/node-clock'
 import { linePath } from '../geometry/arcs'
 import { type LabelRequest, type PlacedLabel, placeLabels } from '../geometry/labels'
 import { pointAt } from '../geometry/polar'

@@ -1,9 +1,9 @@
 /** The fields of a `NodeView` that the picture depends on. */
-import { idSpace, turnOf, type Id } from '../../../shared/ids'
-import { LIVE_STATES, type FingerSpan } from '../../../shared/model'
+import { idSpace, turnOf, type Id } from '../../../shared/ring/ids'
+import { LIVE_STATES, type FingerSpan } from '../../../shared/model/types'
 import type { RingMember, RingMemberState } from '../../state/model/members'
 
-export type { Id } from '../../../shared/ids'
+export type { Id } from '../../../shared/ring/ids'
 
 export interface RingNode {
   id: Id

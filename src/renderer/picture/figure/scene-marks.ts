@@ -1,5 +1,5 @@
 /** What a step of a walkthrough or a route draws on the ring itself: ranges, fingers, keys in flight and messages. */
-import { type Id, idSpace, turnOf } from '../../../shared/ids'
+import { type Id, idSpace, turnOf } from '../../../shared/ring/ids'
 import type { Scene } from '../../../shared/walkthrough/types'
 import { clearance, type PlacedRing } from './ring-model'
 import { circle, filled, type Shape, stroked } from './shape'

@@ -1,5 +1,5 @@
 /** Draws a partition as two tinted sides and a dividing line. Sides that are not contiguous get only node colours. */
-import type { SideView } from '../../../shared/model'
+import type { SideView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { linePath, trimmedArc } from '../geometry/arcs'
 import { clockwise, distanceBetween, type Point, pointAt, px, TAU } from '../geometry/polar'

@@ -1,5 +1,5 @@
 /** A fixed ring for tests of the picture, and a lookup on it. */
-import type { LookupView } from '../../../shared/model'
+import type { LookupView } from '../../../shared/model/types'
 
 export const PICTURED_IDS = [
   '055f',

@@ -1,6 +1,6 @@
 /** A deterministic ring for snapshot tests and measurements. */
-import { idSpace, SPACE_160, toId, turnOf } from '../../../shared/ids'
-import { DENSITY_BINS, type FingerSpan, type NodeView } from '../../../shared/model'
+import { idSpace, SPACE_160, toId, turnOf } from '../../../shared/ring/ids'
+import { DENSITY_BINS, type FingerSpan, type NodeView } from '../../../shared/model/types'
 import { mulberry32 } from '../../../shared/util/random'
 import { ringNodes } from '../figure/ring-node'
 import type { RingModel } from '../figure/ring-model'

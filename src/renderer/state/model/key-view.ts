@@ -1,6 +1,6 @@
 /** Finds a key's replicas, as reported by the node that coordinates them. */
-import { type Id, inArc } from '../../../shared/ids'
-import type { NodeView, RangeView } from '../../../shared/model'
+import { type Id, inArc } from '../../../shared/ring/ids'
+import type { NodeView, RangeView } from '../../../shared/model/types'
 
 /** The newest view that any node reports for an id; null without replication, or if no node serves it. */
 export function viewOf(nodes: readonly Pick<NodeView, 'views'>[], keyId: Id): RangeView | null {

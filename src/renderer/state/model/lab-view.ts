@@ -1,10 +1,10 @@
 /** The window's copy of the lab state, and the pure reducer that applies updates to it. */
-import { TRAFFIC_TYPES, type Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import { foldBatch, inRingOrder } from '../../../shared/lab-state'
+import { TRAFFIC_TYPES, type Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import { foldBatch, inRingOrder } from '../../../shared/model/lab-state'
 import type { SecondSample, Timeline } from '../../../shared/recording/types'
-import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../../shared/model'
-import type { Update, Batch } from '../../../shared/api/stream'
+import type { HealthView, LabState, LagView, LookupView, NodeView } from '../../../shared/model/types'
+import type { Update, Batch } from '../../../shared/model/schemas/stream'
 
 /** Limits on the history that the window retains. */
 export const MAX_EVENTS = 5_000

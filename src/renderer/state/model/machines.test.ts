@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeView } from '../../../shared/model'
+import type { NodeView } from '../../../shared/model/types'
 import { machineOfAll, machinesOf, machineTitle, virtualNodesShown, withVirtualNodes } from './machines'
 
 const node = (id: string, machine: string | undefined, keys: number, state: NodeView['state'] = 'running'): NodeView =>

@@ -1,7 +1,7 @@
 /** Machines with several virtual nodes: their key counts, and estimates for other numbers of virtual nodes. */
-import type { Id } from '../../../shared/ids'
-import { machineNumber } from '../../../shared/machines'
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import type { Id } from '../../../shared/ring/ids'
+import { machineNumber } from '../../../shared/ring/machines'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 
 export interface Machine {
   name: string

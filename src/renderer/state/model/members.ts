@@ -1,6 +1,6 @@
 /** All members of the displayed ring: lab nodes, and foreign nodes as they describe themselves. Pure. */
-import type { NodeState, NodeView, ForeignNodeView } from '../../../shared/model'
-import { blankView } from '../../../shared/node-view'
+import type { NodeState, NodeView, ForeignNodeView } from '../../../shared/model/types'
+import { blankView } from '../../../shared/model/node-view'
 import type { LabView } from './lab-view'
 
 /** `faulty` is a foreign node that violates a rule. */

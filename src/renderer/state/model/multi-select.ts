@@ -1,5 +1,5 @@
 /** Operations for selecting several nodes. Pure; ids are passed and returned in ring order. */
-import { inArc, type Id } from '../../../shared/ids'
+import { inArc, type Id } from '../../../shared/ring/ids'
 
 /** A multiple selection; empty when fewer than two nodes are selected. */
 export type Choice = ReadonlySet<Id>

@@ -1,7 +1,7 @@
 /** Chooses the node at which a request starts when the user leaves that open. Pure. */
-import { hopCount } from '../../../shared/hops'
-import { clockwiseFrom, type Id } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
+import { hopCount } from '../../../shared/model/hops'
+import { clockwiseFrom, type Id } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
 import { viewOf } from './key-view'
 import type { LabView } from './lab-view'
 import { routeOf } from './route'

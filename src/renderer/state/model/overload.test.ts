@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { LagView } from '../../../shared/model'
+import type { LagView } from '../../../shared/model/types'
 import { overloadMs } from './overload'
 
 /** One sample a second. */

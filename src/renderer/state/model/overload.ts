@@ -1,5 +1,5 @@
 /** Detects an overloaded host from sustained event-loop lag. Pure. */
-import type { LagView } from '../../../shared/model'
+import type { LagView } from '../../../shared/model/types'
 
 /** A second counts as late if its maximum lag reaches `WORST_MS` or its median reaches `OFTEN_MS`. */
 const WORST_MS = 250

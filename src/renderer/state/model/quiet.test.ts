@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { LabEvent, Recorded } from '../../../shared/events'
-import type { Batch } from '../../../shared/api/stream'
+import type { LabEvent, Recorded } from '../../../shared/model/events'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import { FixtureConnection } from '../../test/fixture-connection'
 import { picturedRing } from '../../test/fixture-ring'
 import { applyUpdate, EMPTY_LAB } from './lab-view'

@@ -1,7 +1,7 @@
 /** Detects batches that contain only maintenance that changed nothing. */
-import { isRoutine } from '../../../shared/events'
-import type { HealthView, NodeView } from '../../../shared/model'
-import type { Batch } from '../../../shared/api/stream'
+import { isRoutine } from '../../../shared/model/events'
+import type { HealthView, NodeView } from '../../../shared/model/types'
+import type { Batch } from '../../../shared/model/schemas/stream'
 import type { LabView } from './lab-view'
 
 /** Whether a window that shows `view` can delay the batch without the user missing anything. */

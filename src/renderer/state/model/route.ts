@@ -4,10 +4,10 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
-import { between, type Id, idSpace, inArc, toId } from '../../../shared/ids'
-import { MAX_BITS } from '../../../shared/limits'
-import { type Hop, type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model'
-import type { RingVariant } from '../../../shared/ring-variant'
+import { between, type Id, idSpace, inArc, toId } from '../../../shared/ring/ids'
+import { MAX_BITS } from '../../../shared/ring/limits'
+import { type Hop, type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model/types'
+import type { RingVariant } from '../../../shared/ring/ring-variant'
 
 type Ring = Pick<LabState, 'settings' | 'health' | 'atMs'> & { nodes: readonly NodeView[] }
 type Pointers = Pick<NodeView, 'id' | 'successors' | 'fingers'> & { predecessor: Id | null }

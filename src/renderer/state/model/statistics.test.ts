@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { pathOfHops } from '../../test/hop-path'
-import type { LabSettings, LookupView, NodeView } from '../../../shared/model'
+import type { LabSettings, LookupView, NodeView } from '../../../shared/model/types'
 import { expectedHops, hopHistogram, keysPerNode, lastSeconds, mean, percentile, whyHopsDiffer } from './statistics'
 
 const lookup = (hops: number, ok = true) => ({ path: pathOfHops(hops), ok }) as LookupView

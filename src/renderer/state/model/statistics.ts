@@ -1,8 +1,8 @@
 /** Computes the Statistics tab's numbers from the events that the window has received. Pure. */
-import { hopCount, isShortcut } from '../../../shared/hops'
-import type { LabSettings, LookupView, NodeView } from '../../../shared/model'
-import { LIVE_STATES } from '../../../shared/model'
-import { arcShare, idSpace, nodeLabel } from '../../../shared/ids'
+import { hopCount, isShortcut } from '../../../shared/model/hops'
+import type { LabSettings, LookupView, NodeView } from '../../../shared/model/types'
+import { LIVE_STATES } from '../../../shared/model/types'
+import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count } from '../../../shared/util/words'
 

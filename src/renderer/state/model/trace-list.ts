@@ -1,7 +1,7 @@
 /** Groups the window's call events into traces, each with its first call, duration and nodes. Pure. */
-import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 
 export type RpcEvent = Extract<Recorded, { type: 'rpc' }>

@@ -1,8 +1,8 @@
 /** Computes the ideal ring's pointers from a full node list, for files, where there is no lab to query. */
 import type { NodeDetail } from '../../../shared/api/responses'
-import { idealFingers, idealNeighbours, requiredPointers } from '../../../shared/ideal-ring'
-import { arcShare, idSpace, type Id, ownerOf } from '../../../shared/ids'
-import { LIVE_STATES, type FingerSpan, type NodeView } from '../../../shared/model'
+import { idealFingers, idealNeighbours, requiredPointers } from '../../../shared/model/ideal-ring'
+import { arcShare, idSpace, type Id, ownerOf } from '../../../shared/ring/ids'
+import { LIVE_STATES, type FingerSpan, type NodeView } from '../../../shared/model/types'
 
 /** First of the sorted `live` ids at or after `id`, clockwise. */
 export function successorOf(live: readonly Id[], id: Id): Id {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeState, RangeView } from '../../../shared/model'
+import type { NodeState, RangeView } from '../../../shared/model/types'
 import { unwritableArcs, writersOf } from './writers'
 
 const view = (start: string, end: string, change: Partial<RangeView> = {}): RangeView => ({

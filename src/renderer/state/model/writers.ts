@@ -1,6 +1,6 @@
 /** Derives from the replica views which node accepts writes for each range. Pure. */
-import { firstAbove, type Id } from '../../../shared/ids'
-import { LIVE_STATES, type NodeView, type RangeView } from '../../../shared/model'
+import { firstAbove, type Id } from '../../../shared/ring/ids'
+import { LIVE_STATES, type NodeView, type RangeView } from '../../../shared/model/types'
 
 /** A range (start, end] and the node that accepts its writes; null if no node can. */
 export interface WriterArc {

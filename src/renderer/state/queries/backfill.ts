@@ -1,6 +1,6 @@
 /** Fetches the events that the lab recorded before this window subscribed, in pages, newest first. */
 import type { LabConnection } from '../../../shared/api/contract'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 
 const PAGE = 2_000
 const MOST_PAGES = 10

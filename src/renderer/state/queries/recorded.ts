@@ -1,6 +1,6 @@
 /** Fetches events and lookups that the window no longer holds from the lab's or the open file's recording. */
-import type { Recorded } from '../../../shared/events'
-import type { LookupView } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import type { LookupView } from '../../../shared/model/types'
 import { clockTime } from '../text/format'
 import { sendRequest } from './session'
 import { isOneMoment, presentMs, recordShown, windowStore } from '../window/lab'

@@ -1,8 +1,8 @@
 /** The window's connection to the lab: feeds updates to the store and sends every command. */
 import type { CommandName, Failure, LabConnection, Request, Responses } from '../../../shared/api/contract'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { messageOf } from '../../../shared/util/errors'
-import type { Update } from '../../../shared/api/stream'
+import type { Update } from '../../../shared/model/schemas/stream'
 import { pacer } from '../window/user-activity'
 import { readBack } from './backfill'
 import { type Applied, applyUpdate, backfilled, type LabView, withTimeline } from '../model/lab-view'

@@ -1,8 +1,8 @@
 /** The data sources of inspectors and tables: the live lab, its recording during a rewind, or an open file. */
 import type { KeyRow, NodeDetail } from '../../../shared/api/responses'
 import type { Request, Responses } from '../../../shared/api/contract'
-import { inArc, type Id, exactLabel, keyLabel, isDecimal } from '../../../shared/ids'
-import { LIVE_STATES, type LabState } from '../../../shared/model'
+import { inArc, type Id, exactLabel, keyLabel, isDecimal } from '../../../shared/ring/ids'
+import { LIVE_STATES, type LabState } from '../../../shared/model/types'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { sendRequest, type Answer } from './session'
 import { isOneMoment, isPast, labNowMs, pastLab, recordShown, windowStore } from '../window/lab'

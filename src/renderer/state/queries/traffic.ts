@@ -1,5 +1,5 @@
 /** Delivers new events to animations. It bypasses React, so that an animation never waits for a render. */
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 
 export interface Traffic {
   /** All events of one batch, traffic included, in order. */

@@ -1,5 +1,5 @@
 /** Recognizes a label of a small ring, such as K54 or N8, that the user typed where a key's name is expected. */
-import { type Id, idSpace, keyLabel, MAX_DECIMAL_BITS, toId } from '../../../shared/ids'
+import { type Id, idSpace, keyLabel, MAX_DECIMAL_BITS, toId } from '../../../shared/ring/ids'
 import { idOfKey } from '../model/route'
 import { keyPage } from './sources'
 

@@ -1,6 +1,6 @@
 /** Reads the position for a new node from an id, a key's name, or the label of a key's id. */
-import { addToId, type Id, idSpace, keyLabel, MAX_DECIMAL_BITS, parseLabel } from '../../../shared/ids'
-import { keyOf } from '../../../shared/key-text'
+import { addToId, type Id, idSpace, keyLabel, MAX_DECIMAL_BITS, parseLabel } from '../../../shared/ring/ids'
+import { keyOf } from '../../../shared/ring/key-text'
 import { idOfKey } from '../model/route'
 import { keyPage } from './sources'
 

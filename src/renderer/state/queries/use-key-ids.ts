@@ -1,6 +1,6 @@
 /** Fetches the ids of a small ring's keys, so that the picture can name them as the Chord paper's figures do. */
 import { useEffect, useState } from 'react'
-import { type Id, MAX_DECIMAL_BITS } from '../../../shared/ids'
+import { type Id, MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
 import { pastLab, useLab, usePreference, useWindow } from '../window/lab'
 import { keyPage } from './sources'
 

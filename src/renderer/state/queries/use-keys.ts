@@ -1,7 +1,7 @@
 /** Paged key loading for tables. Pages are fetched as they scroll into view, and again when the ring changes. */
 import { useCallback, useEffect, useRef, useState } from 'react'
 import type { KeyRow } from '../../../shared/api/responses'
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { useLab, useWindow } from '../window/lab'
 import { keyPage } from './sources'
 

@@ -1,5 +1,5 @@
 /** The nodes that a hovered action would affect, for highlighting on the ring. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { createStore, useStore } from '../../ui/store'
 
 export interface Preview {

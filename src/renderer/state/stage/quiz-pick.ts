@@ -1,5 +1,5 @@
 /** A lesson question that the user answers by clicking a position or a node. The ring marks both answers. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { createStore, useStore } from '../../ui/store'
 
 export interface Answering {

@@ -1,8 +1,8 @@
 /** Which step of a request's route the ring shows. `actions/route-drawing.ts` advances it. */
 import { useMemo } from 'react'
-import type { Id } from '../../../shared/ids'
-import type { LookupView } from '../../../shared/model'
-import type { RequestProgress } from '../../../shared/request-path'
+import type { Id } from '../../../shared/ring/ids'
+import type { LookupView } from '../../../shared/model/types'
+import type { RequestProgress } from '../../../shared/model/schemas/request-path'
 import { createStore, useStore } from '../../ui/store'
 import { useLab, useShownLookup } from '../window/lab'
 import { liveStep, type RouteStep } from './route-steps'

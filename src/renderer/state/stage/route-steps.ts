@@ -1,8 +1,8 @@
 /** The steps in which the ring draws a request's route, from its answer or from its messages in flight. Pure. */
-import { isRouting } from '../../../shared/hops'
-import { type Id, nodeLabel } from '../../../shared/ids'
-import type { Hop, LookupView } from '../../../shared/model'
-import type { RequestProgress, Route } from '../../../shared/request-path'
+import { isRouting } from '../../../shared/model/hops'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import type { Hop, LookupView } from '../../../shared/model/types'
+import type { RequestProgress, Route } from '../../../shared/model/schemas/request-path'
 import {
   acknowledgement,
   callWords,
@@ -16,7 +16,7 @@ import {
   writeSummary
 } from '../../../shared/walkthrough/route-words'
 import type { Scene } from '../../../shared/walkthrough/types'
-import { nodesListed } from '../../../shared/walkthrough/words'
+import { nodesListed } from '../../../shared/wording/lists'
 import type { LabView } from '../model/lab-view'
 
 /** One picture of a route, with its caption. */

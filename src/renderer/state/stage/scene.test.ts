@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { pictureLookup } from '../../picture/test/pictured'
 import { afterActions, afterViewChange } from './scene'
 import { initialWindow, type WindowState } from '../window/window-state'

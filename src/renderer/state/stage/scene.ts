@@ -1,5 +1,5 @@
 /** Removes the last request's path and error from the stage once the window shows something else. */
-import type { Recorded } from '../../../shared/events'
+import type { Recorded } from '../../../shared/model/events'
 import { windowStore } from '../window/lab'
 import { subscribeTraffic } from '../queries/traffic'
 import type { WindowState } from '../window/window-state'

@@ -1,7 +1,7 @@
 /** Slow motion as the window sees it: whether it can run, its narration, and the message that the user has opened. */
-import type { FlightView } from '../../../shared/api/slow-motion'
-import type { Narration } from '../../../shared/api/narration'
-import { slowMotionObstacle } from '../../../shared/slow-motion'
+import type { FlightView } from '../../../shared/model/schemas/slow-motion'
+import type { Narration } from '../../../shared/model/schemas/narration'
+import { slowMotionObstacle } from '../../../shared/model/slow-motion'
 import { createStore } from '../../ui/store'
 import { shownLab, useLab, useWindow } from '../window/lab'
 import type { WindowState } from '../window/window-state'

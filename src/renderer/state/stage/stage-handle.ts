@@ -1,5 +1,5 @@
 /** The interface through which shortcuts, the palette and the Export menu control the mounted stage. */
-import type { Id } from '../../../shared/ids'
+import type { Id } from '../../../shared/ring/ids'
 
 export interface StageHandle {
   zoomIn(): void

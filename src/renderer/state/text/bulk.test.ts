@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { NodeState } from '../../../shared/model'
+import type { NodeState } from '../../../shared/model/types'
 import { canDo, consequences, type ManyAct } from './bulk'
 import { nodeView } from '../../test/node-view'
 

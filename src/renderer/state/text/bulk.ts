@@ -1,5 +1,5 @@
 /** Describes the effects of an action on several nodes before the user confirms it. Pure. */
-import { LIVE_STATES, type NodeView } from '../../../shared/model'
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { longestRow } from '../model/multi-select'
 import { hasEnded } from '../model/members'

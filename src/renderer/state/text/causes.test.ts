@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { LabEvent, Recorded } from '../../../shared/events'
+import type { LabEvent, Recorded } from '../../../shared/model/events'
 import { causesOf, effectsOf } from './causes'
 
 const [A, B, C] = ['a000', 'b07c', 'c6b2']

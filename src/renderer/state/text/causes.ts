@@ -2,8 +2,8 @@
  * Infers cause and effect from the event log. Nodes report only what happened to them, so each event is linked to the
  * latest earlier event that explains it (a dead peer to its crash, a crash to the user's command). Pure.
  */
-import type { Recorded } from '../../../shared/events'
-import type { Id } from '../../../shared/ids'
+import type { Recorded } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
 
 /** Maps an event's sequence number to that of its cause. Events with no known cause are omitted. */
 export function causesOf(log: readonly Recorded[]): ReadonlyMap<number, number> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Fault } from '../../../shared/api/fault'
+import type { Fault } from '../../../shared/model/fault'
 import { cellLetter, effectWords, endWords, faultsBetween, faultsOfNode, faultWords } from './faults'
 
 const A = 'a'.repeat(40)

@@ -8,10 +8,10 @@ import {
   isOnLink,
   namesOf,
   type Preset
-} from '../../../shared/api/fault'
-import { nodeLabel, type Id } from '../../../shared/ids'
-import type { TraceKind } from '../../../shared/recording/trace'
-import { keyText } from '../../../shared/key-text'
+} from '../../../shared/model/fault'
+import { nodeLabel, type Id } from '../../../shared/ring/ids'
+import type { TraceKind } from '../../../shared/model/trace'
+import { keyText } from '../../../shared/ring/key-text'
 import { bytes, seconds } from './format'
 
 /** The operation that a message is part of. */

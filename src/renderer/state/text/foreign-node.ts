@@ -1,5 +1,5 @@
 /** What each kind of foreign node lacks, and which guarantees its keys lose: see docs/run/torus.md, docs/run/custom-nodes.md. */
-import type { ForeignNodeView } from '../../../shared/model'
+import type { ForeignNodeView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 
 interface ForeignKindText {

@@ -1,5 +1,5 @@
 /** Number formats: a space before the unit, one decimal for % and s, two for ms, and times as mm:ss.s. */
-import { idLabel, isDecimal, exactLabel, keyLabel } from '../../../shared/ids'
+import { idLabel, isDecimal, exactLabel, keyLabel } from '../../../shared/ring/ids'
 
 /** 79,234 ms as "01:19.2". */
 export function clockTime(ms: number): string {

@@ -1,8 +1,8 @@
 /** Descriptions of lookups and key requests. */
-import { hopCount, isServedFromCopy, isShortcut } from '../../../shared/hops'
-import { arcLabel, keyLabel, nodeLabel, isDecimal } from '../../../shared/ids'
-import type { Hop, LookupView } from '../../../shared/model'
-import { keyText } from '../../../shared/key-text'
+import { hopCount, isServedFromCopy, isShortcut } from '../../../shared/model/hops'
+import { arcLabel, keyLabel, nodeLabel, isDecimal } from '../../../shared/ring/ids'
+import type { Hop, LookupView } from '../../../shared/model/types'
+import { keyText } from '../../../shared/ring/key-text'
 import { plural } from '../../../shared/util/words'
 import { millis } from './format'
 import { isComputed } from '../model/route'

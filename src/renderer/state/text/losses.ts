@@ -1,5 +1,5 @@
 /** Descriptions of lost keys. */
-import type { HealthView, LossCause } from '../../../shared/model'
+import type { HealthView, LossCause } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 
 /** What happened to the last node that held a key's newest write. */

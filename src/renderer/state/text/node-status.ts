@@ -2,8 +2,8 @@
  * A node's status as displayed. A running node is `behind` when its neighbours differ from the ideal ring, and
  * `settling` when only its fingers do, which does not affect correctness.
  */
-import { nodeLabel, type Id } from '../../../shared/ids'
-import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../../shared/model'
+import { nodeLabel, type Id } from '../../../shared/ring/ids'
+import { type BehindView, isRingBehind, type NodeView, type TransferView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import type { RingMember, RingMemberState } from '../model/members'
 import { seconds } from './format'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { NodeState } from '../../../shared/model'
+import type { NodeState } from '../../../shared/model/types'
 import { backWords, deletedWords, parkedRingText, waitingWords } from './parked-ring'
 import { nodeView } from '../../test/node-view'
 

@@ -1,6 +1,6 @@
 /** Tells the user what happens to a ring and its keys when another ring replaces it. Pure. */
 import type { Responses } from '../../../shared/api/contract'
-import type { LabState } from '../../../shared/model'
+import type { LabState } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { hasEnded } from '../model/members'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Recorded } from '../../../shared/events'
-import type { LookupView, NodeView } from '../../../shared/model'
+import type { Recorded } from '../../../shared/model/events'
+import type { LookupView, NodeView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { eventMatches, eventWords } from './events'
 import { bytes, clockTime, expiry, groupId, longerId, millis, percent, seconds } from './format'

@@ -1,5 +1,5 @@
 /** The window's store, and the hooks that components use to read it. */
-import type { LookupView } from '../../../shared/model'
+import type { LookupView } from '../../../shared/model/types'
 import type { LabView } from '../model/lab-view'
 import type { Preferences } from './preferences'
 import { onSpeedOfOtherTab, readPreferences } from './preferences'

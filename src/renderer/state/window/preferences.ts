@@ -1,5 +1,5 @@
 /** The window's preferences, saved between runs. */
-import { DEFAULT_MESSAGE_MS, MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/slow-motion'
+import { DEFAULT_MESSAGE_MS, MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/model/slow-motion'
 import { fieldsIn, mergeChanges, onStoredByOtherTab, pageStorage } from '../../ui/storage'
 
 export type Theme = 'system' | 'dark' | 'light'

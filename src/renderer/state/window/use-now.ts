@@ -1,5 +1,5 @@
 import { useMemo, useSyncExternalStore } from 'react'
-import type { NodeClock } from '../../../shared/node-clock'
+import type { NodeClock } from '../../../shared/model/node-clock'
 import { pacer } from './user-activity'
 import { isPast, presentMs, useLab, useWindow } from './lab'
 import { clockTime } from '../text/format'

@@ -1,4 +1,4 @@
-import type { HealthView } from '../../../shared/model'
+import type { HealthView } from '../../../shared/model/types'
 
 type Level = HealthView['level'] | 'split'
 

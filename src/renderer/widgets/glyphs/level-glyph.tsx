@@ -1,4 +1,4 @@
-import type { PredicateView } from '../../../shared/model'
+import type { PredicateView } from '../../../shared/model/types'
 import { HealthGlyph } from './health-glyph'
 
 const SHAPES = { holds: 'ideal', healing: 'healing', broken: 'lost' } as const

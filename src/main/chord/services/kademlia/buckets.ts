@@ -4,8 +4,8 @@
  * a full bucket retains the contacts that still answer. A silent contact is dropped only for a replacement (§4.1), so
  * a node that is cut off for a while keeps its table.
  */
-import type { Id, IdSpace } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
+import type { Id, IdSpace } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
 import type { Random } from '../../ports'
 import { idSharing, nearestTo, sharedBits } from './xor'
 

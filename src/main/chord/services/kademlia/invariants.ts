@@ -2,9 +2,9 @@
  * Kademlia's invariants. B1: each contact is in the bucket for its shared prefix, and no bucket is over capacity. B2:
  * only a stale contact is evicted. B3: if all buckets are full, a lookup finds the closest nodes.
  */
-import type { Id } from '../../../../shared/ids'
-import type { KademliaView } from '../../../../shared/services/kademlia'
-import type { EventFields } from '../../../../shared/services/words'
+import type { Id } from '../../../../shared/ring/ids'
+import type { KademliaView } from '../../../../shared/model/services/kademlia'
+import type { EventFields } from '../../../../shared/model/services/words'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { BUCKET_SIZE } from './buckets'
 import { nearestTo, sharedBits } from './xor'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { type Id, idSpace, isId, toId, SPACE_160 } from '../../../../shared/ids'
+import { type Id, idSpace, isId, toId, SPACE_160 } from '../../../../shared/ring/ids'
 import { KademliaRing } from '../../../verify/paper/kademlia-ring'
 import { SimRandom } from '../../../sim/random'
 import { BUCKET_SIZE, Table, TABLE_STEPS } from './buckets'

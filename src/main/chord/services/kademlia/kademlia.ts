@@ -2,10 +2,10 @@
  * Kademlia routing alongside Chord. Each node keeps k-buckets by XOR distance, and finds the nodes closest to an id
  * with parallel queries. It stores no records; those stay on the Chord ring.
  */
-import { type Id, isId, exactLabel } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
-import type { OrderOf } from '../../../../shared/services'
-import type { KademliaView, SearchView } from '../../../../shared/services/kademlia'
+import { type Id, isId, exactLabel } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
+import type { OrderOf } from '../../../../shared/model/services/registry'
+import type { KademliaView, SearchView } from '../../../../shared/model/services/kademlia'
 import { ChordError, endOf } from '../../errors'
 import { AdaptiveTimeout } from '../../adaptive-timeout'
 import type { Cancel } from '../../ports'

@@ -1,6 +1,6 @@
 /** Kademlia's messages. */
-import type { Id } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
+import type { Id } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
 
 export interface KademliaMethods {
   /**

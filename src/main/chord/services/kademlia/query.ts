@@ -2,8 +2,8 @@
  * Kademlia's iterative node lookup as pure functions (Maymounkov and Mazières, §2.3). It keeps three requests in flight
  * to the closest nodes seen so far, until the k closest have answered.
  */
-import type { Id } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
+import type { Id } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
 
 /** α, the number of requests in flight. */
 export const AT_A_TIME = 3

@@ -1,6 +1,6 @@
 /** Drives a lookup (query.ts) with real calls and timers. */
-import type { Id } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
+import type { Id } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
 import type { Clock } from '../../ports'
 import { withPending, expired, type Query, type QuerySteps, type PendingRpc } from './query'
 import { detach } from '../../timers'

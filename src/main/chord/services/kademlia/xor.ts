@@ -2,7 +2,7 @@
  * The XOR metric (Maymounkov and Mazières, "Kademlia", 2002). The longer the prefix that two ids share, the closer they
  * are, and the distance is symmetric.
  */
-import type { Id } from '../../../../shared/ids'
+import type { Id } from '../../../../shared/ring/ids'
 import type { Random } from '../../ports'
 
 /** The value of the hex digit at `i`. */

@@ -1,7 +1,7 @@
 /** Client requests to a Raft group. The leader executes them, and any other member forwards them to the leader. */
-import { type Id, nodeLabel } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
-import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
+import { type Id, nodeLabel } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
+import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/ring/limits'
 import { ChordError, Unsent } from '../../errors'
 import { WAIT_SHARE } from '../../adaptive-timeout'
 import type { Random } from '../../ports'

@@ -1,5 +1,5 @@
 /** Leader election as pure functions. driver.ts runs the timers and calls, and saves the state before sending. */
-import type { VoteRefusal } from '../../../../shared/services/raft-events'
+import type { VoteRefusal } from '../../../../shared/model/services/raft-events'
 import { append, changedAt, lastIndex, lastTerm, membersOf } from './log'
 import type { VoteAnswer, VoteRequest } from './messages'
 import { committed, follow, isMajority, isUpToDate, mayStand, type Raft } from './state'

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { raftWords } from '../../../../shared/services/raft'
-import type { EventFields } from '../../../../shared/services/words'
+import { raftWords } from '../../../../shared/model/services/raft'
+import type { EventFields } from '../../../../shared/model/services/words'
 import type { RaftWorld } from '../../../verify/simulation/raft/world'
 import { formed, order, submit, view } from '../../test/services/raft/commands'
 

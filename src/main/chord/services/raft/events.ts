@@ -1,6 +1,6 @@
 /** The events that a Raft member emits: each step of an election, and the path of an entry from append to commit. */
-import type { Id } from '../../../../shared/ids'
-import type { RaftEventFacts } from '../../../../shared/services/raft-events'
+import type { Id } from '../../../../shared/ring/ids'
+import type { RaftEventFacts } from '../../../../shared/model/services/raft-events'
 import type { ServiceContext } from '../service'
 import { refusalOf } from './election-steps'
 import { type Entry, entryAt, lastIndex, lastTerm, membersOf, termAt } from './log'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/limits'
+import { MAX_GROUP, MAX_SETTINGS } from '../../../../shared/ring/limits'
 import { RaftWorld, type SimNode } from '../../../verify/simulation/raft/world'
 import { ChordError } from '../../errors'
 import { formed, order, QUIET, submit, view } from '../../test/services/raft/commands'

@@ -1,8 +1,8 @@
 /** The Raft service: handles the RPCs and user commands of one member of a Raft group. */
-import { MAX_GROUP, MIN_GROUP } from '../../../../shared/limits'
-import type { NodeRef } from '../../../../shared/model'
-import type { PlacedOrder } from '../../../../shared/services'
-import { promiseOf, type RaftAnswer, type RaftOrder, type RaftView } from '../../../../shared/services/raft'
+import { MAX_GROUP, MIN_GROUP } from '../../../../shared/ring/limits'
+import type { NodeRef } from '../../../../shared/model/types'
+import type { PlacedOrder } from '../../../../shared/model/services/registry'
+import { promiseOf, type RaftAnswer, type RaftOrder, type RaftView } from '../../../../shared/model/services/raft'
 import { ChordError } from '../../errors'
 import { Driver, RAFT_STEPS, type RaftContext } from './driver'
 import { answerVote, type Answered } from './election-steps'

@@ -3,9 +3,9 @@
  * Consensus Algorithm", 2014, figure 3): R1 Election Safety, R2 Leader Append-Only, R3 Log Matching, R4 Leader
  * Completeness and R5 State Machine Safety.
  */
-import type { Id } from '../../../../shared/ids'
-import type { RaftEntryView, RaftView } from '../../../../shared/services/raft'
-import type { EventFields } from '../../../../shared/services/words'
+import type { Id } from '../../../../shared/ring/ids'
+import type { RaftEntryView, RaftView } from '../../../../shared/model/services/raft'
+import type { EventFields } from '../../../../shared/model/services/words'
 import type { BrokenPredicate, InvariantChecker } from '../service'
 
 /** A committed entry, with the earliest term in which it was seen committed. That may be later than its own term. */

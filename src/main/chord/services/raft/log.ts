@@ -1,5 +1,5 @@
 /** The Raft log: a snapshot (`base`) of the compacted prefix, followed by entries. Immutable. */
-import type { NodeRef } from '../../../../shared/model'
+import type { NodeRef } from '../../../../shared/model/types'
 import { applied, type Registry, type RegistryEntry } from './state-machine'
 
 /** A member, identified by its `cell`, so a wiped disk makes a new member. A learner gets the log but has no vote. */

@@ -1,5 +1,5 @@
 /** Raft's messages. `from` and `to` are cells (see `PersistentState`); a node refuses messages for another cell. */
-import type { NodeRef } from '../../../../shared/model'
+import type { NodeRef } from '../../../../shared/model/types'
 import type { Base, Entry } from './log'
 import type { Item } from './state-machine'
 

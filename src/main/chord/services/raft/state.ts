@@ -1,5 +1,5 @@
 /** The state of a Raft member, and pure functions over it (Ongaro, "Consensus: Bridging Theory and Practice", 2014). */
-import { majorityOf } from '../../../../shared/consistency'
+import { majorityOf } from '../../../../shared/ring/consistency'
 import { changedAt, lastIndex, lastTerm, type Log, type RaftMember, membersOf, termAt } from './log'
 
 /** The state that must survive a crash. It is saved as JSON. */

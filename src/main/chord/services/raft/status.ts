@@ -1,6 +1,6 @@
 /** The status that a Raft member exposes to observers. */
-import { type Id, nodeLabel } from '../../../../shared/ids'
-import type { RaftView } from '../../../../shared/services/raft'
+import { type Id, nodeLabel } from '../../../../shared/ring/ids'
+import type { RaftView } from '../../../../shared/model/services/raft'
 import { type Content, lastIndex, type RaftMember, membersOf } from './log'
 import { isVoter, type Raft } from './state'
 

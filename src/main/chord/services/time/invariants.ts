@@ -1,6 +1,6 @@
 /** Invariant T1: a node's clock error is within the bound that the node reports. */
-import type { Id } from '../../../../shared/ids'
-import { aheadMs, type TimeView } from '../../../../shared/services/time'
+import type { Id } from '../../../../shared/ring/ids'
+import { aheadMs, type TimeView } from '../../../../shared/model/services/time'
 import type { BrokenPredicate, GroundTruth, InvariantChecker } from '../service'
 import { DRIFT, GRAIN_MS } from './samples'
 

@@ -1,5 +1,5 @@
 /** The messages of clock synchronization. */
-import type { Id } from '../../../../shared/ids'
+import type { Id } from '../../../../shared/ring/ids'
 
 /** A node's clock reading, in ms since 1970. */
 export interface Reading {

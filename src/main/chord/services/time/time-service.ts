@@ -1,8 +1,8 @@
 /** Synchronizes a node's clock with another, or with the mean of several, from the fastest of its periodic probes. */
-import { type Id, exactLabel } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
-import type { OrderAnswer, OrderOf, PlacedOrder } from '../../../../shared/services'
-import type { TimeView } from '../../../../shared/services/time'
+import { type Id, exactLabel } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
+import type { OrderAnswer, OrderOf, PlacedOrder } from '../../../../shared/model/services/registry'
+import type { TimeView } from '../../../../shared/model/services/time'
 import { ChordError } from '../../errors'
 import type { Cancel } from '../../ports'
 import type { ServiceContext, Service } from '../service'

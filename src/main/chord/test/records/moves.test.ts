@@ -1,6 +1,6 @@
 /** Range hand-offs with retries and orphans in flight, and hostile requests. */
 import { describe, expect, test } from 'vitest'
-import { idSpace } from '../../../../shared/ids'
+import { idSpace } from '../../../../shared/ring/ids'
 import { MemoryRing } from '../memory-ring'
 import { ChordError } from '../../errors'
 import type { Method, RequestOf } from '../../messages'

@@ -1,6 +1,6 @@
 /** Nodes that hang and return must not lose, resurrect or invent data: docs/internals/protocol.md §5. */
 import { describe, expect, test } from 'vitest'
-import { nodeLabel } from '../../../../shared/ids'
+import { nodeLabel } from '../../../../shared/ring/ids'
 import { MemoryRing } from '../memory-ring'
 import { ChordError } from '../../errors'
 import type { StoredRecord } from '../../messages'

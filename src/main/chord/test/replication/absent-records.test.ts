@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { ChordNode } from '../../node'
 import { MemoryRing } from '../memory-ring'
-import { addToId } from '../../../../shared/ids'
+import { addToId } from '../../../../shared/ring/ids'
 import { bytes, inOrder, text, until } from '../ring-keys'
 import { intercept, KEY } from '../three-replicas'
 import {

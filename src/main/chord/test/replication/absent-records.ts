@@ -2,7 +2,7 @@
  * Schedules in which a node lacks an old record that no client deleted, while the range has a tombstone horizon. Each
  * leaves the ring free to heal, and the key must then still be readable.
  */
-import { addToId, inArc } from '../../../../shared/ids'
+import { addToId, inArc } from '../../../../shared/ring/ids'
 import type { ChordNode } from '../../node'
 import type { View } from '../../replication/view'
 import type { MemoryRing } from '../memory-ring'

@@ -2,7 +2,7 @@
 import type { MemoryTransport } from '../../../sim/memory-network'
 import { MemoryRing } from '../memory-ring'
 import { after, bytes, fill, inOrder, missing, ownerOf, text, until } from '../ring-keys'
-import { addToId } from '../../../../shared/ids'
+import { addToId } from '../../../../shared/ring/ids'
 import { MemoryStore } from '../../../store/memory-store'
 import type { StoredRecord } from '../../messages'
 import type { ChordNode } from '../../node'

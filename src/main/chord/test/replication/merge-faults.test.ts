@@ -1,6 +1,6 @@
 /** Merges combined with learners, collected tombstones and missed views. */
 import { afterEach, expect, test, vi } from 'vitest'
-import { inArc } from '../../../../shared/ids'
+import { inArc } from '../../../../shared/ring/ids'
 import { MemoryRing } from '../memory-ring'
 import { bytes, fill, inOrder, missing, until } from '../ring-keys'
 import type { Method, RequestOf } from '../../messages'

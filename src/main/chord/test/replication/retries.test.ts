@@ -1,5 +1,5 @@
 /** A retried write is applied once, however much was written in between. */
-import { clockwiseFrom } from '../../../../shared/ids'
+import { clockwiseFrom } from '../../../../shared/ring/ids'
 import { MemoryRing } from '../memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../ring-keys'
 import { KEY, type Message, setting } from '../three-replicas'

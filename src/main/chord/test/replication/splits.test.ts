@@ -1,5 +1,5 @@
 /** Every part of a range is served, whichever node dies during a split. */
-import { clockwiseFrom } from '../../../../shared/ids'
+import { clockwiseFrom } from '../../../../shared/ring/ids'
 import { bytes, inOrder, ownerOf, text } from '../ring-keys'
 import { KEY, setting } from '../three-replicas'
 import { expect, test } from 'vitest'

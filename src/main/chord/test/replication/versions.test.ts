@@ -1,6 +1,6 @@
 /** Versions only increase, whatever the clocks show and whichever node dies, so the later write wins. */
 import { expect, test } from 'vitest'
-import { inArc } from '../../../../shared/ids'
+import { inArc } from '../../../../shared/ring/ids'
 import type { MemoryRing } from '../memory-ring'
 import { after, bytes, inOrder, ownerOf, text, until } from '../ring-keys'
 import { KEY, setting } from '../three-replicas'

@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { inflateRawSync } from 'node:zlib'
 import { WebSocket } from 'ws'
-import type { Update } from '../../../../shared/api/stream'
+import type { Update } from '../../../../shared/model/schemas/stream'
 import {
   FRAME_ID_BYTES,
   FRAMES_PER_ACK,

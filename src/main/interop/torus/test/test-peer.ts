@@ -5,8 +5,8 @@
  */
 import { createHash } from 'node:crypto'
 import { Server, ServerCredentials, type ServiceDefinition, status } from '@grpc/grpc-js'
-import { addToId, between, type Id, inArc, SPACE_160 } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
+import { addToId, between, type Id, inArc, SPACE_160 } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
 import { type TorusMethod, type TorusMethods, torusDefinition } from '../../../rpc/server/torus-service'
 import { TorusClient } from '../client'
 import { hexOf, idFromBytes, idFromHex, idToBytes, nodeFromWire, nodeToWire } from '../ids'

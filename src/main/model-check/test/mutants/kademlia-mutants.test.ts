@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { SPACE_160 } from '../../../../shared/ids'
+import { SPACE_160 } from '../../../../shared/ring/ids'
 import { KademliaRing } from '../../../verify/paper/kademlia-ring'
 import { KADEMLIA_MUTANTS } from './kademlia-table'
 import { hashId } from '../../../rpc/wire/hash'

@@ -1,5 +1,5 @@
 /** Mutants of Kademlia, each a small bug in one step, with the predicate that it violates. */
-import { type Id, toNumber } from '../../../../shared/ids'
+import { type Id, toNumber } from '../../../../shared/ring/ids'
 import { KADEMLIA_STEPS } from '../../../chord/services/kademlia/kademlia'
 
 export interface KademliaMutant {

@@ -1,5 +1,5 @@
 /** Mutants of Raft, each a small bug in one step, with the small configuration in which the checker must catch it. */
-import { majorityOf } from '../../../../shared/consistency'
+import { majorityOf } from '../../../../shared/ring/consistency'
 import { answerVote, countVote } from '../../../chord/services/raft/election-steps'
 import { append, lastIndex, type Log, membersOf } from '../../../chord/services/raft/log'
 import { answerAppend, countAppend } from '../../../chord/services/raft/log-steps'

@@ -3,7 +3,7 @@
  * and leave, while clients read and write. It checks R1 to R5 at every change, linearizability, the final membership, recovery after
  * the faults, and an election in which only one member reaches a majority.
  */
-import { majorityOf } from '../../../../shared/consistency'
+import { majorityOf } from '../../../../shared/ring/consistency'
 import { ChordError } from '../../../chord/errors'
 import type { GroupOrder } from '../../../chord/services/raft/group'
 import { judge, type Operation } from '../../../invariants/linearizability'

@@ -1,10 +1,10 @@
 /**
  * A simulated world for Raft alone: nodes with disks, a network that drops and delays messages, and hooks for faults.
  */
-import { SPACE_160 } from '../../../../shared/ids'
-import type { NodeRef } from '../../../../shared/model'
-import type { RaftView } from '../../../../shared/services/raft'
-import type { EventFields } from '../../../../shared/services/words'
+import { SPACE_160 } from '../../../../shared/ring/ids'
+import type { NodeRef } from '../../../../shared/model/types'
+import type { RaftView } from '../../../../shared/model/services/raft'
+import type { EventFields } from '../../../../shared/model/services/words'
 import { ChordError, Unsent } from '../../../chord/errors'
 import { RaftGroup } from '../../../chord/services/raft/group'
 import type { RaftMethods } from '../../../chord/services/raft/messages'

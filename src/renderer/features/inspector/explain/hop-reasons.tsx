@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'react'
-import { hopCount } from '../../../../shared/hops'
-import type { LabState, LookupView } from '../../../../shared/model'
+import { hopCount } from '../../../../shared/model/hops'
+import type { LabState, LookupView } from '../../../../shared/model/types'
 import { plural } from '../../../../shared/util/words'
 import { NodeLink } from '../../../widgets/node-link'
 import { momentOf } from '../../../state/queries/sources'

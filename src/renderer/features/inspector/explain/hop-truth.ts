@@ -1,7 +1,7 @@
 /** Compares each hop of a lookup with the ideal ring of that moment: the pointer used and the correct one. Pure. */
-import { isRouting, isServedFromCopy, isShortcut } from '../../../../shared/hops'
-import { between, nodeLabel, type Id } from '../../../../shared/ids'
-import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../../../shared/model'
+import { isRouting, isServedFromCopy, isShortcut } from '../../../../shared/model/hops'
+import { between, nodeLabel, type Id } from '../../../../shared/ring/ids'
+import { LIVE_STATES, type Hop, type LabState, type LookupView, type NodeView } from '../../../../shared/model/types'
 import { plural } from '../../../../shared/util/words'
 import { listedOwner } from '../../../state/model/route'
 import { successorOf, trueFingers } from '../../../state/model/truth'

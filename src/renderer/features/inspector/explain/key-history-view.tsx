@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import type { KeyHistoryView } from '../../../../shared/api/responses'
-import { nodeLabel, type Id } from '../../../../shared/ids'
+import { nodeLabel, type Id } from '../../../../shared/ring/ids'
 import { useLab } from '../../../state/window/lab'
 import { clockTime } from '../../../state/text/format'
 import { historyOf, placementReason } from './key-history'

@@ -1,7 +1,7 @@
 /** Describes a key's history: where it was written, which hand-offs moved it, and where it was copied or lost. Pure. */
 import type { KeyHistoryView } from '../../../../shared/api/responses'
-import type { Recorded } from '../../../../shared/events'
-import { inArc, nodeLabel, type Id } from '../../../../shared/ids'
+import type { Recorded } from '../../../../shared/model/events'
+import { inArc, nodeLabel, type Id } from '../../../../shared/ring/ids'
 import type { KeyChange } from '../../../../shared/recording/types'
 import { hasEnded } from '../../../state/model/members'
 

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import type { NodeView } from '../../../../shared/model'
+import type { NodeView } from '../../../../shared/model/types'
 import { plural } from '../../../../shared/util/words'
 import { ScrollRegion } from '../../../ui/scroll-region'
 import { useLab } from '../../../state/window/lab'

@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
-import type { Recorded } from '../../../../shared/events'
-import { nodeMsBetween } from '../../../../shared/node-clock'
+import type { Recorded } from '../../../../shared/model/events'
+import { nodeMsBetween } from '../../../../shared/model/node-clock'
 import { count } from '../../../../shared/util/words'
 import { shownLab, windowStore } from '../../../state/window/lab'
 import { useNodeClock } from '../../../state/window/use-now'

@@ -1,5 +1,5 @@
 /** Builds the causal tree of an event's effects, and pairs a predicate's violation with its recovery. Pure. */
-import type { Recorded } from '../../../../shared/events'
+import type { Recorded } from '../../../../shared/model/events'
 import { eventWords } from '../../../state/text/events'
 
 export interface Branch {

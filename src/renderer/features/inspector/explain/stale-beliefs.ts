@@ -1,8 +1,8 @@
 /** Finds a node's wrong pointers, and dates each from the later of two changes: the node's own and the ring's. Pure. */
 import type { NodeDetail } from '../../../../shared/api/responses'
-import type { Recorded } from '../../../../shared/events'
-import { nodeLabel, type Id } from '../../../../shared/ids'
-import { LIVE_STATES, type NodeState, type NodeView } from '../../../../shared/model'
+import type { Recorded } from '../../../../shared/model/events'
+import { nodeLabel, type Id } from '../../../../shared/ring/ids'
+import { LIVE_STATES, type NodeState, type NodeView } from '../../../../shared/model/types'
 import { fingerRows, neighbourRows } from '../neighbours'
 
 export interface WrongBelief {

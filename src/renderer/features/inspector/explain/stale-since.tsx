@@ -1,6 +1,6 @@
 import { useMemo } from 'react'
 import type { NodeDetail } from '../../../../shared/api/responses'
-import type { NodeView } from '../../../../shared/model'
+import type { NodeView } from '../../../../shared/model/types'
 import { shallowEqual, useLab } from '../../../state/window/lab'
 import { clockTime } from '../../../state/text/format'
 import { wrongBeliefs } from './stale-beliefs'

@@ -1,6 +1,6 @@
 /** Shows a history as a timeline and a list. Each step links to its event and its moment. */
 import type { ReactNode } from 'react'
-import type { Recorded } from '../../../../shared/events'
+import type { Recorded } from '../../../../shared/model/events'
 import { plural } from '../../../../shared/util/words'
 import { MomentLink } from '../../../widgets/moment-link'
 import { goTo } from '../../../actions/rewind'

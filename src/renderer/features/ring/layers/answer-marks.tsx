@@ -1,4 +1,4 @@
-import { idSpace, idLabel, turnOf, type Id } from '../../../../shared/ids'
+import { idSpace, idLabel, turnOf, type Id } from '../../../../shared/ring/ids'
 import { useAnswering } from '../../../state/stage/quiz-pick'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { diamondPath } from '../../../picture/geometry/arcs'

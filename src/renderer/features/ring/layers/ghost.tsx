@@ -1,4 +1,4 @@
-import { idLabel } from '../../../../shared/ids'
+import { idLabel } from '../../../../shared/ring/ids'
 import { useWindow } from '../../../state/window/lab'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { type Point, pointAt, turnAt } from '../../../picture/geometry/polar'

@@ -1,4 +1,4 @@
-import { nodeLabel } from '../../../../shared/ids'
+import { nodeLabel } from '../../../../shared/ring/ids'
 import { usePreview } from '../../../state/stage/preview'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 

@@ -1,5 +1,5 @@
 import { useMemo } from 'react'
-import { LIVE_STATES } from '../../../../shared/model'
+import { LIVE_STATES } from '../../../../shared/model/types'
 import { useLab, usePreference } from '../../../state/window/lab'
 import { unwritableArcs } from '../../../state/model/writers'
 import { replicasFigure, darkFigure } from '../../../picture/figure/replicas'

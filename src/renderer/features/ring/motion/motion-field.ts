@@ -1,5 +1,5 @@
 /** Draws all animations of the ring on one canvas. It runs outside React, and only while something moves. */
-import { idSpace, turnOf, type Id } from '../../../../shared/ids'
+import { idSpace, turnOf, type Id } from '../../../../shared/ring/ids'
 import { flightChord } from '../../../picture/figure/moves'
 import type { PlacedNode, PlacedRing } from '../../../picture/figure/ring-model'
 import type { Token } from '../../../picture/figure/shape'

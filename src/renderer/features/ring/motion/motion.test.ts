@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { Recorded } from '../../../../shared/events'
-import type { TransferView } from '../../../../shared/model'
+import type { Recorded } from '../../../../shared/model/events'
+import type { TransferView } from '../../../../shared/model/types'
 import { easeMove, KEY_DOT_MS, MOVE_STAYS_MS, MAX_KEY_DOTS } from '../../../picture/ease'
 import { paceAfter } from './frame-pace'
 import { MoveBoard } from './move-board'

@@ -3,7 +3,7 @@
  * dots at a visible speed and keeps the transfer on screen for a while. It never shows more keys than the transfer
  * reports.
  */
-import type { TransferView } from '../../../../shared/model'
+import type { TransferView } from '../../../../shared/model/types'
 import { KEY_DOT_GAP_MS, KEY_DOT_MS, MOVE_STAYS_MS, MAX_KEY_DOTS } from '../../../picture/ease'
 
 /** More dots would take too long to watch, so beyond this each dot represents several keys. */

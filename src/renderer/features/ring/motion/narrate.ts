@@ -1,7 +1,7 @@
 /** Maps events to motions. Every motion corresponds to a real event. */
-import type { Id } from '../../../../shared/ids'
-import { LOOKUP_METHODS, type Recorded } from '../../../../shared/events'
-import type { TraceKind } from '../../../../shared/recording/trace'
+import type { Id } from '../../../../shared/ring/ids'
+import { LOOKUP_METHODS, type Recorded } from '../../../../shared/model/events'
+import type { TraceKind } from '../../../../shared/model/trace'
 import { HOP_MS, MOVE_MS } from '../../../picture/ease'
 import type { Token } from '../../../picture/figure/shape'
 

@@ -2,7 +2,7 @@
  * Limits the traffic that is drawn. Up to 400 messages a second get a dot each. The rest are summed into one flow per
  * link, and the window shows how many of the total it drew.
  */
-import type { Id } from '../../../../shared/ids'
+import type { Id } from '../../../../shared/ring/ids'
 
 export interface Flow {
   from: Id

@@ -1,4 +1,4 @@
-import { keyText } from '../../../../shared/key-text'
+import { keyText } from '../../../../shared/ring/key-text'
 import { plural, count } from '../../../../shared/util/words'
 import { useSelection } from '../../../state/window/lab'
 import type { PlacedRing } from '../../../picture/figure/ring-model'

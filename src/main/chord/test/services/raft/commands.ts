@@ -1,6 +1,6 @@
 /** Test support: sends commands to a Raft group on simulated time. */
 import { expect } from 'vitest'
-import type { RaftAnswer } from '../../../../../shared/services/raft'
+import type { RaftAnswer } from '../../../../../shared/model/services/raft'
 import { RaftWorld } from '../../../../verify/simulation/raft/world'
 import { ChordError } from '../../../errors'
 import type { GroupOrder } from '../../../services/raft/group'

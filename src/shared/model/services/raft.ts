@@ -1,0 +1,126 @@
+/** The Raft service: its commands, replies and view, and descriptions of its events (docs/learn/raft.md). */
+import { z } from 'zod'
+import { nodeName } from '../condition'
+import { majorityOf } from '../../ring/consistency'
+import { MAX_GROUP, MAX_SETTING_BYTES } from '../../ring/limits'
+import { describeRaftEvent, RAFT_STEP_EVENTS } from './raft-events'
+import type { ServiceWords } from './words'
+import { plural } from '../../util/words'
+
+/** The longest time to live of an entry: one day. */
+export const MAX_TTL_MS = 24 * 3_600_000
+
+const NAME = /^(config|service)\/[\w.:/-]{0,119}$/
+const name = z.string().regex(NAME, { error: ({ input }) => nameError(String(input)) })
+const settingName = name.refine((text) => !text.endsWith('/'), 'a name does not end in a slash')
+const nodes = z
+  .array(nodeName)
+  .min(1)
+  .max(MAX_GROUP - 1)
+
+/** Why a text does not match NAME. */
+function nameError(text: string): string {
+  if (!/^(config|service)\//.test(text)) return 'a name begins with config/ or service/, such as config/colour'
+  const [other] = /[^\w.:/-]/u.exec(text) ?? []
+  if (other === undefined) return 'a name has at most 119 characters after config/ or service/'
+  return `a name has only ASCII letters, digits and _ . : / -, not ${JSON.stringify(other)}`
+}
+
+export const raftOrder = z.discriminatedUnion('do', [
+  /** Forms a group of these nodes and the one that receives the command. */
+  z.strictObject({ do: z.literal('form'), nodes }),
+  z.strictObject({ do: z.literal('add'), nodes }),
+  z.strictObject({ do: z.literal('remove'), nodes }),
+  z.strictObject({
+    do: z.literal('set'),
+    name: settingName,
+    value: z
+      .string()
+      .refine(
+        (text) => new TextEncoder().encode(text).length <= MAX_SETTING_BYTES,
+        `a value has at most ${MAX_SETTING_BYTES} bytes`
+      ),
+    /** The entry expires after this time unless it is set again. */
+    ttlMs: z.int().min(1000).max(MAX_TTL_MS).optional()
+  }),
+  z.strictObject({ do: z.literal('delete'), name: settingName }),
+  /** A name that ends in a slash returns everything below it. */
+  z.strictObject({ do: z.literal('get'), name }),
+  /** Discards committed log entries and keeps only the state that they produced. */
+  z.strictObject({ do: z.literal('compact') }),
+  /** Makes the node start an election, even if there is a leader. */
+  z.strictObject({ do: z.literal('time-out') })
+])
+export type RaftOrder = z.output<typeof raftOrder>
+
+/** A member's reply to a command. */
+export type RaftAnswer = {
+  /** The log entry that applied the command, or at which the read was served. */
+  readonly index: number
+  readonly found: readonly { readonly name: string; readonly value: string }[]
+  /** A sentence for the user; may be empty. */
+  readonly note: string
+  /** After a membership change, the members that have a vote. */
+  readonly voters?: readonly string[]
+}
+
+const id = z.string()
+const whole = z.int()
+
+const raftEntryView = z.strictObject({
+  index: whole,
+  term: whole,
+  /** A short description. */
+  text: z.string()
+})
+export type RaftEntryView = z.output<typeof raftEntryView>
+
+/** A member as observers see it. */
+export const raftView = z.strictObject({
+  /** Identifies the group. A later group of the same nodes has another name. */
+  group: z.string(),
+  role: z.enum(['leader', 'candidate', 'follower', 'learner']),
+  term: whole,
+  leader: id.nullable(),
+  /** The node that it voted for in this term. */
+  vote: id.nullable(),
+  /** The nodes that voted for it, while it is a candidate or the leader. */
+  votes: z.array(id),
+  members: z.array(z.strictObject({ id, isLearner: z.boolean() })),
+  commit: whole,
+  /** The last entry of its log, committed or not. */
+  last: whole,
+  /** The tail of its log. */
+  entries: z.array(raftEntryView)
+})
+export type RaftView = z.output<typeof raftView>
+
+export const raftWords: ServiceWords = {
+  title: 'Raft group',
+  noun: 'Raft group',
+  predicates: {
+    R1: 'ElectionSafety',
+    R2: 'LeaderAppendOnly',
+    R3: 'LogMatching',
+    R4: 'LeaderCompleteness',
+    R5: 'StateMachineSafety'
+  },
+  quiet: RAFT_STEP_EVENTS,
+  describe: describeRaftEvent
+}
+
+/**
+ * Describes how many failures a group survives, and the cost of an even size. `machines` names the machine of each
+ * voter: voters on one machine fail together.
+ */
+export function promiseOf(machines: readonly string[]): string {
+  const voters = machines.length
+  const majority = majorityOf(voters)
+  const sizes = [...new Set(machines)].map((machine) => machines.filter((one) => one === machine).length)
+  let left = voters
+  const failures = sizes.sort((a, b) => b - a).filter((size) => (left -= size) >= majority).length
+  const survives = `the group survives ${plural(failures, 'failure')}`
+  const start = `A majority is ${majority} of ${voters}`
+  if (failures < voters - majority) return `${start}, but ${sizes[0]} members share a machine, so ${survives}.`
+  return `${start}, so ${survives}${voters % 2 === 0 ? `, as would ${voters - 1} with a smaller majority` : ''}.`
+}

@@ -1,0 +1,187 @@
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { captionOf } from './caption'
+import type { Recorded } from '../model/events'
+import { NO_NARRATIVES, type Narratives, narrativesAfter } from './fold'
+
+/** Events from rings of eight real nodes with 50 keys, with one replica and with three. Ids are cut to 8 digits. */
+const RECORDED = readFileSync(new URL('test/events.recorded.jsonl', import.meta.url), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line) as Recorded & { fixture: string })
+
+const eventsOf = (name: string): Recorded[] => RECORDED.filter((event) => event.fixture === name)
+
+/** The text of the last caption after these events. */
+function captionAfter(events: readonly Recorded[], before: Narratives = NO_NARRATIVES): string {
+  const last = narrativesAfter(before, events).all.at(-1)
+  if (last === undefined) return ''
+  const { what, why, follows } = captionOf(last)
+  return [what, why, follows].filter((part) => part !== '').join(' ')
+}
+
+test.each([
+  ['join 1', '40c9 joined. 4 of 50 keys belong to it now; before, 44de owned them.'],
+  [
+    'join 3',
+    '97ff joined. 14 of 50 keys belong to it now; before, aaa4 owned them. It also keeps copies of 9 keys that other nodes own.'
+  ],
+  [
+    'crash 1',
+    '3977 crashed. 14 keys are lost: no other node has them. de40 noticed in 0.3 s, and 40c9 took over its range.'
+  ],
+  ['crash 3', '97ff crashed. 5267 noticed in 0.1 s, and aaa4 took over its 14 keys. No keys were lost.'],
+  ['leave 1', 'd5f3 left. It handed its 13 keys to da6d. No keys were lost.'],
+  ['leave 3', 'aaa4 left. It handed its 18 keys to ab1f. No keys were lost.'],
+  ['put 3', 'apple was stored at 5267. The reply waited for 2 of 3 copies. 5267 answered locally, in 69 ms.'],
+  [
+    'get 1',
+    'Get user:0006 stopped at 40c9. Its owner, 9276, is on the other side of the split. Heal the split, or ask a node of the other side, such as 9276.'
+  ],
+  [
+    'get 3',
+    'Get user:0015 stopped at 3502. Its owner, c5b0, is on the other side of the split. Heal the split, or ask a node of the other side, such as c5b0.'
+  ],
+  [
+    'split 3',
+    'Partition: 3 nodes cannot reach 4. No messages pass between them. A key can be written where its owner, or most of its copies, can be reached.'
+  ]
+])('%s', (name, expected) => {
+  expect(captionAfter(eventsOf(name))).toBe(expected)
+})
+
+test('a node that noticed a crash and took over is named once', () => {
+  const events = eventsOf('crash 3').filter((event) => event.type !== 'peer-dead' || event.node.startsWith('aaa4'))
+  expect(captionAfter(events)).toBe('97ff crashed. aaa4 noticed in 0.1 s and took over its 14 keys. No keys were lost.')
+})
+
+test('a partition heals, and ends when all nodes form one ring', () => {
+  const partitioned = narrativesAfter(NO_NARRATIVES, eventsOf('split 3'))
+  const healing = eventsOf('heal 3')
+  const first = healing.findIndex(({ type }) => type === 'health-changed')
+  expect(captionAfter(healing.slice(0, first + 1), partitioned)).toBe(
+    'The partition healed. It lasted 9.6 s. The sides are merging and comparing their keys.'
+  )
+  expect(captionAfter(healing, partitioned)).toBe(
+    'The partition healed. It lasted 9.6 s. The sides were one ring again 4.0 s later.'
+  )
+})
+
+test('the caption of a join says that the old owner still serves the keys', () => {
+  const events = eventsOf('join 1')
+  const arrived = events.findIndex((event) => event.type === 'transfer' && event.phase === 'progress')
+  expect(captionAfter(events.slice(0, arrived + 1))).toBe(
+    '40c9 is joining. 4 of 4 keys have arrived; 44de still serves them.'
+  )
+})
+
+test('narratives are the same whether events come one by one or together, and have no duplicates', () => {
+  const events = [...eventsOf('join 3'), ...eventsOf('crash 3'), ...eventsOf('leave 3'), ...eventsOf('put 3')]
+  const together = narrativesAfter(NO_NARRATIVES, events)
+  expect(events.reduce((narratives, event) => narrativesAfter(narratives, [event]), NO_NARRATIVES)).toEqual(together)
+  expect(together.all.map(({ kind }) => kind)).toEqual(['join', 'crashed', 'leaving', 'request'])
+  const { seq, atMs } = eventsOf('crash 3')[0] as Recorded
+  expect(captionOf(together.all[1]!)).toMatchObject({ seq, atMs })
+})
+
+const state = (node: string, before: string, after: string, seq: number): Recorded =>
+  ({ type: 'node-state', node, address: '', before, after, keys: 7, seq, atMs: seq * 1000 }) as Recorded
+
+test('a bulk insert says where the keys are, and a reset clears the captions', () => {
+  const put = (replicas: number): Recorded => ({ type: 'keys-put', keys: 200, copies: replicas, seq: 5, atMs: 14_000 })
+  expect(captionAfter([put(3)])).toBe(
+    '200 keys were stored. Each is on three nodes: its owner and two of its successors.'
+  )
+  expect(captionAfter([put(2)])).toBe(
+    '200 keys were stored. Each is on two nodes: its owner and one of its successors.'
+  )
+  expect(captionAfter([put(1)])).toBe(
+    '200 keys were stored. Each is on its owner: the first node at or after its position.'
+  )
+  const reset: Recorded = { type: 'user', action: 'lab.reset', text: 'reset', nodes: [], seq: 6, atMs: 15_000 }
+  expect(captionAfter([put(3), reset])).toBe('')
+})
+
+test('nodes that join at once share a caption, and a hung node has one until it resumes', () => {
+  const joining = ['aaaa', 'bbbb', 'cccc'].map((node, i) => state(node, 'starting', 'joining', i + 1))
+  const started = narrativesAfter(NO_NARRATIVES, [...joining, state('aaaa', 'joining', 'running', 4)])
+  expect(captionAfter([], started)).toBe('2 nodes are joining. 1 more has joined.')
+  const hung = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1)])
+  expect(captionAfter([], hung)).toBe('aaaa hung. It accepts calls but never answers; no node has noticed.')
+  const loss = { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 34, sample: [], seq: 2, atMs: 1000 } as Recorded
+  expect(captionAfter([loss], hung)).toContain('aaaa hung. 34 keys are unreachable until it resumes. It accepts calls')
+  expect(captionAfter([state('aaaa', 'hung', 'running', 9)], hung)).toBe('aaaa answers again. It was hung for 8.0 s.')
+})
+
+test('a healed partition and a resumed node become the newest caption', () => {
+  const [request] = eventsOf('get 3').filter(({ type }) => type === 'lookup')
+  const partitioned = narrativesAfter(NO_NARRATIVES, [...eventsOf('split 3'), request!])
+  expect(captionAfter([], partitioned)).toContain('stopped at')
+  const healed = narrativesAfter(partitioned, eventsOf('heal 3'))
+  expect(captionAfter([], healed)).toContain('The partition healed. It lasted 9.6 s.')
+  const healing = eventsOf('heal 3').find(({ type }) => type === 'health-changed')!
+  expect(captionOf(healed.all.at(-1)!)).toMatchObject({ seq: healing.seq, atMs: healing.atMs })
+  const hung = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1), request!])
+  expect(captionAfter([state('aaaa', 'hung', 'running', 9)], hung)).toContain('aaaa answers again.')
+})
+
+test('the same service event on many nodes gets one caption', () => {
+  const step = (node: string, seq: number, byMs = -90_000) => ({
+    ...{ type: 'service', service: 'time', what: 'step', facts: { byMs } },
+    ...{ node: node.repeat(40), seq, atMs: seq }
+  })
+  const events = [step('a', 1), step('b', 2)] as unknown as Recorded[]
+  const { what, why } = captionOf(narrativesAfter(NO_NARRATIVES, events).all.at(-1)!)
+  expect([what, why]).toEqual(['bbbb set its clock back by 90.0 s.', 'So did 1 other node.'])
+  expect(captionAfter([step('a', 1), step('b', 2, -5000)] as unknown as Recorded[])).not.toContain('So did')
+})
+
+const event = (seq: number, fields: object): Recorded => ({ ...fields, seq, atMs: seq * 1000 }) as Recorded
+
+test('a crash that one node has noticed is not told as repaired', () => {
+  const noticed = [
+    state('bbbb', 'running', 'crashed', 1),
+    event(1.01, { type: 'peer-dead', node: 'ffff', peer: 'bbbb', evidence: 'refused' })
+  ]
+  expect(captionAfter(noticed)).toBe('bbbb crashed. ffff noticed at once, but the ring has not closed the gap yet.')
+  const bypassed = event(2, { type: 'successors-changed', node: 'aaaa', before: ['bbbb', 'cccc'], after: ['cccc'] })
+  expect(captionAfter([...noticed, bypassed])).toContain('but no node has taken over its range yet.')
+})
+
+test('nodes that crash together share a caption', () => {
+  const crashes = Array.from({ length: 20 }, (_, i) => state(`a0${i + 10}`, 'running', 'crashed', 1 + i / 100))
+  expect(captionAfter(crashes)).toBe('20 nodes crashed. No node has taken over their ranges yet.')
+  expect(captionAfter(crashes.slice(0, 3))).toContain('a010, a011 and a012 crashed.')
+  const losses = ['a010', 'a029'].map((node) => event(2, { type: 'keys-lost', node, keys: 4, sample: [] }))
+  const takeover = event(3, { type: 'served-changed', node: 'b000', before: 'a029', after: 'a019' })
+  expect(captionAfter([...crashes, ...losses, takeover])).toBe(
+    '20 nodes crashed. 8 keys are lost: no other node has them. Ranges taken over so far: 10 of 20.'
+  )
+  expect(captionAfter([...crashes, state('ffff', 'running', 'crashed', 9)])).toContain('ffff crashed.')
+})
+
+test('a node that crashes while it joins is no longer joining', () => {
+  const events = [state('aaaa', 'starting', 'joining', 1), state('aaaa', 'joining', 'crashed', 2)]
+  expect(captionAfter(events)).toBe('aaaa crashed while joining.')
+  expect(captionAfter([...events, state('bbbb', 'starting', 'joining', 9)])).toBe(
+    'bbbb is joining. It serves no keys yet.'
+  )
+})
+
+test('a partition whose one side has crashed has not healed', () => {
+  const cut = event(1, { type: 'health-changed', level: 'healing', sides: [['aaaa', 'bbbb'], ['cccc']] })
+  const over = event(3, { type: 'health-changed', level: 'healing' })
+  expect(captionAfter([cut, state('cccc', 'running', 'crashed', 2), over])).toContain('cccc crashed.')
+})
+
+test('a put has the same caption in a snapshot, which has no replica writes', () => {
+  const live = eventsOf('put 3')
+  expect(captionAfter(live.filter(({ type }) => type !== 'record-written'))).toBe(captionAfter(live))
+})
+
+test('a lookup that asks no other node is answered by its origin, not by the owner', () => {
+  const lookup = { op: 'lookup', key: 'carol', origin: '47d0', owner: '5e91', path: [], tookMs: 12, ok: true }
+  expect(captionAfter([event(1, { type: 'lookup', lookup })])).toBe(
+    'carol belongs to 5e91. 47d0 answered locally, in 12 ms.'
+  )
+})

@@ -1,0 +1,323 @@
+/**
+ * The caption under the ring: what just happened and why, in a sentence or two. The window folds events into narratives
+ * (`narrativesAfter`) and shows the caption of the last one; `[` and `]` step through them. A caption links to the
+ * moment `seq`, `atMs`. If it is too long, `follows` is dropped first, then `why`. A caption depends only on its
+ * narrative, never on the current ring, so a replay shows the same text.
+ */
+import type { Departure } from './departure'
+import { episodeTitle } from '../model/episodes'
+import { type Id, keyLabel, nodeLabel } from '../ring/ids'
+import { keyText } from '../ring/key-text'
+import { hopCount, isShortcut } from '../model/hops'
+import type { LookupView } from '../model/types'
+import { SERVICE_WORDS } from '../model/services/registry'
+import type { Newcomer, Narrative } from './fold'
+import { count, plural, seconds, shortTime } from '../util/words'
+
+export interface Caption {
+  seq: number
+  atMs: number
+  /** What happened, as a full sentence. Shown in bold. */
+  what: string
+  /** The reason or the progress; may be empty. */
+  why: string
+  /** The consequence. */
+  follows: string
+  /** The nodes that it is about. */
+  nodes: Id[]
+}
+
+type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
+type Words = Omit<Caption, 'seq' | 'atMs'>
+
+/** Turns a narrative into text. */
+export function captionOf(narrative: Narrative): Caption {
+  const { seq, atMs } = narrative
+  return { seq, atMs, ...wordsOf(narrative) }
+}
+
+function wordsOf(narrative: Narrative): Words {
+  switch (narrative.kind) {
+    case 'join': {
+      const [first, ...others] = narrative.newcomers
+      return first === undefined || others.length > 0 ? joins(narrative.newcomers) : join(first)
+    }
+    case 'crashed':
+    case 'hung':
+    case 'resumed':
+    case 'leaving': {
+      const { kind, departures } = narrative
+      const [first, ...others] = departures
+      const phrases = first === undefined || others.length > 0 ? OF_MANY[kind](departures) : OF_ONE[kind](first)
+      return { ...phrases, nodes: departures.map(({ node }) => node) }
+    }
+    case 'split':
+      return split(narrative)
+    case 'keys':
+      return { ...keysPut(narrative), nodes: [] }
+    case 'request':
+      return request(narrative)
+    case 'service':
+      return service(narrative)
+  }
+}
+
+function service({ nodes, event }: NarrativeOf<'service'>): Words {
+  const { node, service: name, what, facts } = event
+  const action = SERVICE_WORDS[name].describe(what, facts, nodeLabel)
+  const others = nodes.length === 1 ? '' : `So did ${plural(nodes.length - 1, 'other node')}.`
+  return { what: `${nodeLabel(node)} ${action}.`, why: others, follows: '', nodes: [...nodes] }
+}
+
+const keysOf = (keys: number): string => (keys === 1 ? 'its key' : `its ${plural(keys, 'key')}`)
+
+const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0)
+
+/** Up to this many nodes are named; more are counted. */
+const MOST_NAMED = 3
+
+/** "8f22", "8f22 and a6b4", "20 nodes". */
+function namesOf(some: readonly { node: Id }[]): string {
+  if (some.length === 0 || some.length > MOST_NAMED) return plural(some.length, 'node')
+  const names = some.map(({ node }) => nodeLabel(node))
+  return [names.slice(0, -1).join(', '), names.at(-1)].filter((part) => part !== '').join(' and ')
+}
+
+function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
+  const name = nodeLabel(node)
+  const owned = ranges.filter(({ isOwned }) => isOwned)
+  const givers = [...new Set(owned.map(({ from }) => from))]
+  const nodes = [node, ...givers]
+  const from = namesOf(givers.map((giver) => ({ node: giver })))
+  const total = sum(owned.map((range) => range.total))
+  if (state === 'failed' || state === 'down')
+    return { what: `${name} could not join.`, why: punctuated(reason ?? ''), follows: '', nodes }
+  if (state === 'joining') {
+    const arrived = `${count(sum(owned.map(({ moved }) => moved)))} of ${plural(total, 'key')} ${total === 1 ? 'has' : 'have'}`
+    const why =
+      total === 0
+        ? 'It serves no keys yet.'
+        : `${arrived} arrived; ${from} still ${givers.length === 1 ? 'serves' : 'serve'} ${them(total)}.`
+    return { what: `${name} is joining.`, why, follows: '', nodes }
+  }
+  const what = `${name} joined.`
+  const replicas = sum(ranges.map((range) => (range.isOwned ? 0 : range.total)))
+  const follows = replicas === 0 ? '' : `It also keeps copies of ${plural(replicas, 'key')} that other nodes own.`
+  if (recovered > 0) return { what, why: `It brought back ${plural(recovered, 'lost key')}.`, follows, nodes }
+  if (total === 0) return { what, why: owned.length === 0 ? '' : `${from} had no keys in its range.`, follows, nodes }
+  const ringKeys = owned[0]?.ringKeys ?? 0
+  const share = ringKeys < total ? plural(total, 'key') : `${count(total)} of ${plural(ringKeys, 'key')}`
+  const why = `${share} ${total === 1 ? 'belongs' : 'belong'} to it now; before, ${from} owned ${them(total)}.`
+  return { what, why, follows, nodes }
+}
+
+const them = (keys: number): string => (keys === 1 ? 'it' : 'them')
+
+function joins(newcomers: readonly Newcomer[]): Words {
+  const nodes = newcomers.map(({ node }) => node)
+  const joined = newcomers.filter(({ state }) => state === 'in')
+  const joining = newcomers.filter(({ state }) => state === 'joining')
+  const unable = nodes.length - joined.length - joining.length
+  const failed = unable === 0 ? '' : `${plural(unable, 'node')} could not join.`
+  if (joining.length > 0) {
+    const what = `${plural(joining.length, 'node')} ${joining.length === 1 ? 'is' : 'are'} joining.`
+    const why =
+      joined.length === 0 ? '' : `${count(joined.length)} more ${joined.length === 1 ? 'has' : 'have'} joined.`
+    return { what, why, follows: failed, nodes }
+  }
+  if (joined.length === 0) return { what: failed, why: '', follows: '', nodes }
+  // Keys that pass from one new node to another are counted when they reach the first.
+  const taken = joined.flatMap(({ ranges }) => ranges.filter(({ isOwned, from }) => isOwned && !nodes.includes(from)))
+  const moved = sum(taken.map(({ total }) => total))
+  const why = moved === 0 ? '' : `${plural(moved, 'key')} changed owner.`
+  return { what: `${episodeTitle('join', joined.length)}.`, why, follows: failed, nodes }
+}
+
+type Phrases = Omit<Words, 'nodes'>
+
+const OF_ONE = { crashed: crash, hung: hang, resumed: resume, leaving: leave }
+const OF_MANY = { crashed: crashes, hung: hangs, resumed: resumes, leaving: leaves }
+
+const NONE_LOST = 'No keys were lost.'
+
+/** A loss matters most, so it goes in `why`, which survives when space is short. */
+const withLoss = (what: string, loss: string, repair: string, otherwise = ''): Phrases =>
+  loss === '' ? { what, why: repair, follows: otherwise } : { what, why: loss, follows: repair }
+
+function crash({ node, beganAtMs, wasJoining, keys, noticed, isBypassed, newOwner, lost }: Departure): Phrases {
+  if (wasJoining && newOwner === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
+  const what = `${nodeLabel(node)} crashed.`
+  const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - beganAtMs)}`
+  if (newOwner === null) {
+    const open = isBypassed ? 'no node has taken over its range yet' : 'the ring has not closed the gap yet'
+    return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
+  }
+  const taken = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
+  return withLoss(what, lossOf(lost), `${tookOver(first, noticed, newOwner)} ${taken}.`, keys === 0 ? '' : NONE_LOST)
+}
+
+/** Continues the clause about the node that noticed, and names the new owner only if it is another node. */
+function tookOver(first: string, noticed: Departure['noticed'], newOwner: Id): string {
+  if (noticed === null) return `${nodeLabel(newOwner)} took over`
+  return noticed.by === newOwner ? `${first} and took over` : `${first}, and ${nodeLabel(newOwner)} took over`
+}
+
+function crashes(all: readonly Departure[]): Phrases {
+  const isRepaired = all.every(({ newOwner, wasJoining }) => newOwner !== null || wasJoining)
+  return withLoss(
+    `${episodeTitle('crash', namesOf(all))}.`,
+    lossOf(lostWith(all)),
+    takeovers(all),
+    isRepaired ? NONE_LOST : ''
+  )
+}
+
+const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) => lost))
+
+function takeovers(all: readonly Departure[]): string {
+  const taken = all.filter(({ newOwner }) => newOwner !== null).length
+  const ranges = all.filter(({ newOwner, wasJoining }) => newOwner !== null || !wasJoining).length
+  if (taken === 0) return ranges === 0 ? '' : 'No node has taken over their ranges yet.'
+  return taken === ranges ? 'Their ranges were taken over.' : `Ranges taken over so far: ${taken} of ${ranges}.`
+}
+
+const after = (ms: number): string => (ms < 50 ? 'at once' : `in ${seconds(ms)}`)
+
+function lossOf(lost: number): string {
+  return lost === 0 ? '' : `${plural(lost, 'key')} ${lost === 1 ? 'is' : 'are'} lost: no other node has ${them(lost)}.`
+}
+
+function unreachable(keys: number, until: string): string {
+  return keys === 0 ? '' : `${plural(keys, 'key')} ${keys === 1 ? 'is' : 'are'} unreachable until ${until}.`
+}
+
+function hang({ node, beganAtMs, noticed, newOwner, lost }: Departure): Phrases {
+  const gaveUp =
+    noticed === null ? '' : `${nodeLabel(noticed.by)} gave up on it after ${seconds(noticed.atMs - beganAtMs)}`
+  const reaction = newOwner === null ? gaveUp : `${tookOver(gaveUp, noticed, newOwner)} its range`
+  const silence = reaction === '' ? 'It accepts calls but never answers; no node has noticed.' : `${reaction}.`
+  return withLoss(`${nodeLabel(node)} hung.`, unreachable(lost, 'it resumes'), silence)
+}
+
+function hangs(all: readonly Departure[]): Phrases {
+  return withLoss(`${episodeTitle('hang', namesOf(all))}.`, unreachable(lostWith(all), 'they resume'), takeovers(all))
+}
+
+function resume({ node, beganAtMs, endedAtMs, newOwner }: Departure): Phrases {
+  const why = `It was hung for ${seconds((endedAtMs ?? beganAtMs) - beganAtMs)}.`
+  const follows = newOwner === null ? '' : `${nodeLabel(newOwner)} took over its range meanwhile.`
+  return { what: `${nodeLabel(node)} answers again.`, why, follows }
+}
+
+function resumes(all: readonly Departure[]): Phrases {
+  return { what: `${namesOf(all)} answer again.`, why: '', follows: '' }
+}
+
+function leave({ node, keys, newOwner, lost, end }: Departure): Phrases {
+  const name = nodeLabel(node)
+  if (end === 'back') return { what: `${name} stays.`, why: 'It could not hand over all its keys.', follows: '' }
+  const mine = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
+  if (end !== 'left') return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
+  const handed = newOwner === null ? '' : `It handed ${mine} to ${nodeLabel(newOwner)}.`
+  return withLoss(`${name} left.`, lossOf(lost), handed, keys === 0 ? '' : NONE_LOST)
+}
+
+function leaves(all: readonly Departure[]): Phrases {
+  const withEnd = (end: Departure['end']): Departure[] => all.filter((one) => one.end === end)
+  const [leaving, left, staying] = [withEnd(null), withEnd('left'), withEnd('back')]
+  const stay = staying.length === 0 ? '' : `${namesOf(staying)} could not leave.`
+  if (leaving.length > 0) {
+    const why = left.length === 0 ? '' : `${count(left.length)} more ${left.length === 1 ? 'has' : 'have'} left.`
+    return { what: `${namesOf(leaving)} ${leaving.length === 1 ? 'is' : 'are'} leaving.`, why, follows: stay }
+  }
+  if (left.length === 0 && stay !== '') return { what: stay, why: '', follows: '' }
+  return { what: `${episodeTitle('leave', namesOf(left))}.`, why: lossOf(lostWith(all)) || NONE_LOST, follows: stay }
+}
+
+/** "7 nodes cannot reach 9", "3 groups of nodes cannot reach each other". */
+export function splitWords(sides: readonly (readonly Id[])[]): string {
+  const [first, second, ...more] = [...sides].sort((a, b) => a.length - b.length)
+  if (first === undefined || second === undefined) return ''
+  if (more.length > 0) return `${sides.length} groups of nodes cannot reach each other`
+  return `${plural(first.length, 'node')} cannot reach ${second.length}`
+}
+
+function split({ sides, sinceMs, healedAtMs, wholeAtMs }: NarrativeOf<'split'>): Words {
+  const nodes = sides.flat()
+  if (healedAtMs === null) {
+    const follows = 'A key can be written where its owner, or most of its copies, can be reached.'
+    return { what: `Partition: ${splitWords(sides)}.`, why: 'No messages pass between them.', follows, nodes }
+  }
+  const why = `It lasted ${seconds(healedAtMs - sinceMs)}.`
+  const follows =
+    wholeAtMs === null
+      ? 'The sides are merging and comparing their keys.'
+      : `The sides were one ring again ${seconds(wholeAtMs - healedAtMs)} later.`
+  return { what: 'The partition healed.', why, follows, nodes }
+}
+
+function keysPut({ keys, replicas }: NarrativeOf<'keys'>): Phrases {
+  const what = `${plural(keys, 'key')} ${keys === 1 ? 'was' : 'were'} stored.`
+  const word = (number: number): string => (NUMBERS[number] ?? String(number)).toLowerCase()
+  const why =
+    replicas === 1
+      ? 'Each is on its owner: the first node at or after its position.'
+      : `Each is on ${word(replicas)} nodes: its owner and ${word(replicas - 1)} of its successors.`
+  return { what, why, follows: '' }
+}
+
+const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine', 'Ten']
+/** Longer keys are truncated. */
+const MOST_KEY = 32
+
+function request({ lookup }: NarrativeOf<'request'>): Words {
+  const { op, key, target, origin, path, tookMs, owner, ok, result, stopped } = lookup
+  const text = key === null ? keyLabel(target) : keyText(key)
+  const name = text.length > MOST_KEY ? `${text.slice(0, MOST_KEY)}…` : text
+  const nodes = [...new Set([origin, ...path.map(({ to }) => to)])]
+  if (!ok || owner === null) {
+    const verb = op.charAt(0).toUpperCase() + op.slice(1)
+    if (stopped === undefined) return { what: `${verb} ${name} failed.`, why: punctuated(result), follows: '', nodes }
+    return {
+      what: `${verb} ${name} stopped at ${nodeLabel(stopped.at)}.`,
+      why: stopped.why,
+      follows: stopped.help,
+      nodes
+    }
+  }
+  const from = nodeLabel(origin)
+  const why =
+    path.length === 0
+      ? `${from} answered locally, in ${shortTime(tookMs)}.`
+      : isShortcut(lookup)
+        ? `${from} had the owner in its successor list.`
+        : `The route from ${from} took ${plural(hopCount(lookup), 'hop')}.`
+  if (result === 'not found')
+    return {
+      what: `${name} was not found.`,
+      why: `Its owner, ${nodeLabel(owner)}, has no such key.`,
+      follows: '',
+      nodes
+    }
+  const what =
+    op === 'lookup' ? `${name} belongs to ${nodeLabel(owner)}.` : `${name} was ${result} at ${nodeLabel(owner)}.`
+  const replicas = replicasClause(lookup)
+  return replicas === '' ? { what, why, follows: '', nodes } : { what, why: replicas, follows: why, nodes }
+}
+
+/** How many replicas had to acknowledge a write. Only the reply says so, which every recording and snapshot has. */
+function replicasClause({ copies }: LookupView): string {
+  if (copies === undefined || copies.of < 2) return ''
+  const { held, of } = copies
+  return `The reply waited for ${held >= of ? 'all' : `${held} of`} ${of} copies.`
+}
+
+/** Shortens the ids in a text to 4 digits. */
+export const withShortIds = (text: string): string => text.replace(/\b[0-9a-f]{16,40}\b/g, nodeLabel)
+
+/** Turns a message into a sentence: capitalized, with a full stop and 4-digit ids. */
+function punctuated(message: string): string {
+  if (message === '') return ''
+  const short = withShortIds(message)
+  return `${short.charAt(0).toUpperCase()}${short.slice(1)}${/[.!?]$/.test(short) ? '' : '.'}`
+}

@@ -1,0 +1,287 @@
+/**
+ * Folds events into narratives: a join, a crash and its repair, a leave, a partition and its healing, a request. A
+ * narrative collects related events even if others come in between; caption.ts turns it into text. The fold is pure, so
+ * the same events give the same narratives live, after a rewind, and from a file.
+ */
+import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
+import { SERVICE_WORDS } from '../model/services/registry'
+import { type Episode, episodeOf, episodesAfter, isReset } from '../model/episodes'
+import type { Id } from '../ring/ids'
+import type { LookupView } from '../model/types'
+import { afterEvent, type Departure, departureOf } from './departure'
+
+/** The event that began the narrative, or last brought it to the front. The caption links to it. */
+interface Begun {
+  readonly seq: number
+  readonly atMs: number
+}
+
+/** The progress of one range's transfer to a joining node. */
+export interface Received {
+  readonly from: Id
+  /** The end of the range. */
+  readonly end: Id
+  readonly moved: number
+  readonly total: number
+  /** Whether the node will own the range, or only replicate it. */
+  readonly isOwned: boolean
+  /** Keys in the whole ring at the time. */
+  readonly ringKeys?: number
+}
+
+/** A joining node. */
+export interface Newcomer {
+  readonly node: Id
+  readonly sinceMs: number
+  /** `down`: it crashed, hung or left before it had joined. */
+  readonly state: 'joining' | 'in' | 'failed' | 'down'
+  readonly reason?: string
+  readonly ranges: readonly Received[]
+  /** Lost keys that came back with its disk. */
+  readonly recovered: number
+}
+
+export type Narrative =
+  | (Begun & { readonly kind: 'join'; readonly episode: number; readonly newcomers: readonly Newcomer[] })
+  /** Nodes that crashed, hung, resumed or began to leave at about the same time, oldest first. */
+  | (Begun & {
+      readonly kind: 'crashed' | 'hung' | 'resumed' | 'leaving'
+      readonly episode: number
+      readonly departures: readonly Departure[]
+    })
+  | (Begun & {
+      readonly kind: 'split'
+      readonly sides: readonly (readonly Id[])[]
+      /** When the partition began. These three times are on the nodes' clock. */
+      readonly sinceMs: number
+      readonly healedAtMs: number | null
+      /** When all nodes were one ring again. */
+      readonly wholeAtMs: number | null
+    })
+  /** A bulk insert. */
+  | (Begun & { readonly kind: 'keys'; readonly keys: number; readonly replicas: number })
+  | (Begun & { readonly kind: 'request'; readonly lookup: LookupView })
+  /** Service events with the same description; `event` is the latest. */
+  | (Begun & {
+      readonly kind: 'service'
+      readonly nodes: readonly Id[]
+      readonly event: Omit<EventOf<'service'>, keyof Begun>
+    })
+
+type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
+type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
+type All = readonly Narrative[]
+type Episodes = readonly Episode[]
+
+/** The state of the fold. */
+export interface Narratives {
+  /** Oldest first. */
+  readonly all: All
+  /** They decide which membership changes share a narrative. Its `episode` is the `seq` of one of these. */
+  readonly episodes: Episodes
+}
+
+export const NO_NARRATIVES: Narratives = { all: [], episodes: [] }
+
+/** How many narratives are retained. */
+const MOST = 200
+/** The same service event on several nodes within this time is one narrative. */
+const SIMULTANEOUS_MS = 500
+const EPISODE_KINDS = { crashed: 'crash', hung: 'hang', resumed: 'resume', leaving: 'leave' } as const
+
+/** Folds further events into the narratives. Unchanged parts keep their identity. */
+export function narrativesAfter(before: Narratives, events: readonly Recorded[]): Narratives {
+  return events.reduce(after, before)
+}
+
+function after(before: Narratives, event: Recorded): Narratives {
+  if (isReset(event)) return NO_NARRATIVES
+  const episodes = episodesAfter(before.episodes, [event])
+  const all = changed(withReactions(before.all, event), event, episodes)
+  return all === before.all && episodes === before.episodes ? before : { all: all.slice(-MOST), episodes }
+}
+
+function changed(all: All, event: Recorded, episodes: Episodes): All {
+  const { seq, atMs } = event
+  switch (event.type) {
+    case 'node-state':
+      return withState(all, event, episodes)
+    case 'transfer':
+      return withTransfer(all, event)
+    case 'keys-found':
+      return newcomer(all, event.node, ({ recovered }) => ({ recovered: recovered + event.keys }))
+    case 'health-changed':
+      return withHealth(all, event)
+    case 'lookup':
+      return [...all, { kind: 'request', seq, atMs, lookup: event.lookup }]
+    case 'keys-put':
+      return [...all, { kind: 'keys', seq, atMs, keys: event.keys, replicas: event.copies }]
+    case 'service':
+      return withService(all, event)
+    default:
+      return all
+  }
+}
+
+function withService(all: All, event: EventOf<'service'>): All {
+  const { seq, atMs, ...details } = event
+  if (SERVICE_WORDS[event.service].quiet?.includes(event.what) === true) return all
+  const wordsOf = ({ service, what, facts }: typeof details): string =>
+    SERVICE_WORDS[service].describe(what, facts, (id) => id)
+  const last = all.at(-1)
+  const isSame =
+    last?.kind === 'service' && atMs - last.atMs < SIMULTANEOUS_MS && wordsOf(last.event) === wordsOf(details)
+  const nodes = isSame ? [...last.nodes.filter((one) => one !== event.node), event.node] : [event.node]
+  return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: details }]
+}
+
+/** The newest narrative of this kind that satisfies `fits`. */
+function newest<K extends Narrative['kind']>(
+  all: All,
+  kind: K,
+  fits: (narrative: NarrativeOf<K>) => boolean
+): NarrativeOf<K> | undefined {
+  return all.filter((one): one is NarrativeOf<K> => one.kind === kind && fits(one as NarrativeOf<K>)).at(-1)
+}
+
+const replaced = (all: All, old: Narrative, next: Narrative): All => all.map((one) => (one === old ? next : one))
+
+/** Replaces a narrative and makes it the newest, so that its caption is shown again. */
+const promoted = (all: All, old: Narrative, next: Narrative): All => [...all.filter((one) => one !== old), next]
+
+const REACTIONS: ReadonlySet<LabEvent['type']> = new Set([
+  'node-state',
+  'peer-dead',
+  'successors-changed',
+  'served-changed',
+  'health-changed',
+  'keys-lost',
+  'keys-found'
+] as const)
+
+/** Applies an event to every departure that it concerns. */
+function withReactions(all: All, event: Recorded): All {
+  if (!REACTIONS.has(event.type)) return all
+  return mapped(all, (one) => {
+    if (!('departures' in one)) return one
+    const departures = mapped(one.departures, (departure) => afterEvent(departure, event))
+    return departures === one.departures ? one : { ...one, departures }
+  })
+}
+
+/** Like `map`, but returns `items` itself if no item changed. */
+function mapped<T>(items: readonly T[], change: (item: T) => T): readonly T[] {
+  const next = items.map(change)
+  return next.every((item, at) => item === items[at]) ? items : next
+}
+
+function withState(all: All, event: EventOf<'node-state'>, episodes: Episodes): All {
+  const { node, before, after: state, reason } = event
+  if (before === 'hung' && (state === 'running' || state === 'joining' || state === 'leaving')) {
+    const isMine = (one: Departure): boolean => one.node === node
+    const hung = newest(all, 'hung', ({ departures }) => departures.some(isMine))?.departures.find(isMine)
+    return hung === undefined ? all : withDeparture(all, 'resumed', hung, event, episodes)
+  }
+  switch (state) {
+    case 'joining':
+      return withNewcomer(all, event, episodes)
+    case 'running':
+      return before === 'leaving' ? all : withJoined(all, event, episodes)
+    case 'failed':
+      return newcomer(withNewcomer(all, event, episodes), node, () => ({
+        state: 'failed',
+        ...(reason === undefined ? {} : { reason })
+      }))
+    case 'crashed':
+    case 'hung':
+    case 'leaving': {
+      const rest = newcomer(all, node, (one) => (one.state === 'joining' ? { state: 'down' } : {}))
+      return withDeparture(withoutSide(rest, node, state), state, departureOf(event), event, episodes)
+    }
+    case 'left':
+      return withoutSide(all, node, state)
+    case 'starting':
+      return all
+  }
+}
+
+/** Adds the node to the narrative of its episode, or begins that narrative. */
+function withDeparture(
+  all: All,
+  kind: keyof typeof EPISODE_KINDS,
+  departure: Departure,
+  { seq, atMs }: Begun,
+  episodes: Episodes
+): All {
+  const episode = episodeOf(episodes, EPISODE_KINDS[kind], departure.node)?.seq ?? seq
+  const open = newest(all, kind, (one) => one.episode === episode)
+  if (open === undefined) return [...all, { kind, seq, atMs, episode, departures: [departure] }]
+  return promoted(all, open, { ...open, departures: [...open.departures, departure] })
+}
+
+/** The same for a joining node. */
+function withNewcomer(all: All, { seq, atMs, node }: EventOf<'node-state'>, episodes: Episodes): All {
+  const one: Newcomer = { node, sinceMs: atMs, state: 'joining', ranges: [], recovered: 0 }
+  const episode = episodeOf(episodes, 'join', node)?.seq ?? seq
+  const open = newest(all, 'join', (join) => join.episode === episode)
+  if (open === undefined) return [...all, { kind: 'join', seq, atMs, episode, newcomers: [one] }]
+  if (open.newcomers.some((other) => other.node === node && other.state === 'joining')) return all
+  return promoted(all, open, { ...open, newcomers: [...open.newcomers.filter((other) => other.node !== node), one] })
+}
+
+/** A node that hung in the middle of its join completes it after it resumes. */
+function withJoined(all: All, event: EventOf<'node-state'>, episodes: Episodes): All {
+  const latest = newest(all, 'join', ({ newcomers }) => newcomers.some(({ node }) => node === event.node))
+  const wasDown = latest?.newcomers.some(({ node, state }) => node === event.node && state === 'down') === true
+  const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, episodes) : all
+  return newcomer(joining, event.node, ({ state }) => (state === 'joining' ? { state: 'in' } : {}))
+}
+
+/** Updates the node's entry in the newest join that includes it. */
+function newcomer(all: All, node: Id, factsOf: (one: Newcomer) => Partial<Newcomer>): All {
+  const join = newest(all, 'join', ({ newcomers }) => newcomers.some((one) => one.node === node))
+  if (join === undefined) return all
+  const newcomers = join.newcomers.map((one) => (one.node === node ? { ...one, ...factsOf(one) } : one))
+  return replaced(all, join, { ...join, newcomers })
+}
+
+function withTransfer(all: All, event: EventOf<'transfer'>): All {
+  // Older files have no `brings`; there, only the cause `join` transfers ownership.
+  const { phase, cause, from, to, end, moved, total, ringKeys } = event
+  const isOwned = event.brings === undefined ? cause === 'join' : event.brings === 'ownership'
+  // Replicas that arrive after some other event are not part of the join.
+  if (!isOwned && (phase !== 'committed' || all.filter(({ kind }) => kind !== 'request').at(-1)?.kind !== 'join'))
+    return all
+  const range: Received = { from, end, moved, total, isOwned, ...(ringKeys === undefined ? {} : { ringKeys }) }
+  return newcomer(all, to, ({ state, ranges }) => {
+    if (isOwned && state !== 'joining') return {}
+    // A range can be copied more than once.
+    const others = ranges.filter((one) => one.end !== end)
+    return { ranges: phase === 'failed' ? others : [...others, range] }
+  })
+}
+
+const isCut = ({ healedAtMs }: NarrativeOf<'split'>): boolean => healedAtMs === null
+
+/** Takes a node off its side. A partition that ends because one side has no nodes left has not healed. */
+function withoutSide(all: All, node: Id, state: EventOf<'node-state'>['after']): All {
+  const open = newest(all, 'split', isCut)
+  if (open === undefined || state === 'leaving') return all
+  const sides = open.sides.map((side) => side.filter((id) => id !== node)).filter((side) => side.length > 0)
+  return sides.length < 2 ? all.filter((one) => one !== open) : replaced(all, open, { ...open, sides })
+}
+
+function withHealth(all: All, event: EventOf<'health-changed'>): All {
+  const { sides, level, seq, atMs } = event
+  const nodeMs = nodeMsOf(event)
+  const open = newest(all, 'split', isCut)
+  if (sides !== undefined) {
+    if (open === undefined)
+      return [...all, { kind: 'split', seq, atMs, sides, sinceMs: nodeMs, healedAtMs: null, wholeAtMs: null }]
+    return open.sides.join(' ') === sides.join(' ') ? all : replaced(all, open, { ...open, sides })
+  }
+  const healed = open === undefined ? all : promoted(all, open, { ...open, seq, atMs, healedAtMs: nodeMs })
+  if (level !== 'ideal' && level !== 'lost') return healed
+  const merging = newest(healed, 'split', ({ wholeAtMs }) => wholeAtMs === null)
+  return merging === undefined ? healed : replaced(healed, merging, { ...merging, wholeAtMs: nodeMs })
+}
