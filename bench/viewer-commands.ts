@@ -1,7 +1,8 @@
 /** What each command that viewers may send costs a large lab, and how it slows the presenter's puts. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TestViewer } from '../src/main/gateway/share/test/test-viewer'
-import { VIEWER_COMMANDS, WALKTHROUGH_COMMAND } from '../src/shared/api/viewer'
+import { VIEWER_COMMANDS } from '../src/shared/api/viewer'
+import { WALKTHROUGH_COMMAND } from '../src/shared/walkthrough/for-viewers'
 import { DEFAULT_REPLICAS, MAX_BULK_KEYS } from '../src/shared/ring/limits'
 import { subjectsIn } from '../src/shared/walkthrough/subjects'
 import { median, quantile, type Report } from './figures'

@@ -1,7 +1,8 @@
 /** What a class of viewers costs a shared lab, against the same lab doing the same joins without them. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { bodyOf, TestViewer } from '../src/main/gateway/share/test/test-viewer'
-import { type ViewerReply, WALKTHROUGH_COMMAND, type WalkthroughAnswer } from '../src/shared/api/viewer'
+import type { ViewerReply } from '../src/shared/api/viewer'
+import { WALKTHROUGH_COMMAND, type WalkthroughAnswer } from '../src/shared/walkthrough/for-viewers'
 import { subjectsIn } from '../src/shared/walkthrough/subjects'
 import type { Subject } from '../src/shared/walkthrough/types'
 import type { Report } from './figures'

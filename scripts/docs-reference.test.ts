@@ -97,8 +97,8 @@ test('every number in limits.md is the value of the constant beside it', () => {
 test('limits.md has every limit of limits.ts', () => {
   const listed = quoted(read('docs/reference/limits.md'))
   const unlisted = Object.keys(limits).filter((name) => /^M(AX|IN)_/.test(name) && !listed.includes(name))
-  // These follow from the id width and from JavaScript's dates, or only shorten messages.
-  expect(unlisted.sort()).toEqual(['MAX_DATE_MS', 'MAX_ID_BYTES', 'MAX_QUOTED_CHARS'])
+  // These follow from the id width and from JavaScript's dates.
+  expect(unlisted.sort()).toEqual(['MAX_DATE_MS', 'MAX_ID_BYTES'])
 })
 
 test('settings.md has every setting with its default', () => {

@@ -3,7 +3,11 @@ import { TestViewer } from '../../src/main/gateway/share/test/test-viewer'
 import { shared } from '../../src/main/gateway/share/test/share-testing'
 import { Listener, ok, settled } from '../../src/main/lab/test/testing'
 import { VirtualLab } from '../../src/main/lab/virtual-lab'
-import { unpackWalkthrough, WALKTHROUGH_COMMAND, type WalkthroughAnswer } from '../../src/shared/api/viewer'
+import {
+  unpackWalkthrough,
+  WALKTHROUGH_COMMAND,
+  type WalkthroughAnswer
+} from '../../src/shared/walkthrough/for-viewers'
 import { WalkthroughReader } from '../../src/shared/walkthrough/reader'
 import { subjectsIn } from '../../src/shared/walkthrough/subjects'
 

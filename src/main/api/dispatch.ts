@@ -1,7 +1,6 @@
 import { type Caller, type Reply, isCommand, parseRequest } from '../../shared/api/contract'
 import { refused } from '../../shared/api/connection'
-import { MAX_QUOTED_CHARS } from '../../shared/ring/limits'
-import { quoted } from '../../shared/util/text'
+import { MAX_QUOTED_CHARS, quoted } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import type { LabApi } from './lab-api'
 import { openingRing } from './opening'

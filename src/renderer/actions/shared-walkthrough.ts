@@ -5,7 +5,7 @@ import {
   WALKTHROUGH_COMMAND,
   type WalkthroughAnswer,
   type WalkthroughRequest
-} from '../../shared/api/viewer'
+} from '../../shared/walkthrough/for-viewers'
 import type { Subject, Walkthrough } from '../../shared/walkthrough/types'
 import { sendRequest } from '../state/queries/session'
 

@@ -3,8 +3,6 @@
  * frames: a call's id, or 0 for updates, and then deflated JSON. That JSON is the same for every viewer, so the lab
  * encodes it once.
  */
-import type { NodeView } from '../model/types'
-import type { Step, Subject, Walkthrough } from '../walkthrough/types'
 import type { CommandName, Failure } from './contract'
 import type { Update } from '../model/schemas/stream'
 
@@ -48,35 +46,3 @@ export interface ViewerUpdates {
 
 /** The body of a reply. `retryAfterMs` marks a request over a limit, as 429 and `Retry-After` do in HTTP. */
 export type ViewerReply<T = unknown> = { ok: true; value: T } | { ok: false; error: Failure; retryAfterMs?: number }
-
-/** The command, for viewers only, that returns a walkthrough which the lab has built. */
-export const WALKTHROUGH_COMMAND = 'walkthrough.read'
-
-/** `known` is the version that the viewer already has. */
-export interface WalkthroughRequest {
-  subject: Subject
-  known?: string | undefined
-}
-
-/** `walkthrough` is absent if the viewer has this version. */
-export interface WalkthroughAnswer {
-  version: string
-  walkthrough?: PackedWalkthrough
-}
-
-/** A walkthrough whose steps refer to node views by index. Most views are the same in all steps. */
-interface PackedWalkthrough extends Omit<Walkthrough, 'steps'> {
-  views: NodeView[]
-  steps: (Omit<Step, 'nodes'> & { nodes: number[] })[]
-}
-
-export function packWalkthrough(walkthrough: Walkthrough): PackedWalkthrough {
-  const indexes = new Map<NodeView, number>()
-  const indexOf = (view: NodeView): number => indexes.get(view) ?? indexes.set(view, indexes.size).size - 1
-  const steps = walkthrough.steps.map((step) => ({ ...step, nodes: step.nodes.map(indexOf) }))
-  return { ...walkthrough, steps, views: [...indexes.keys()] }
-}
-
-export function unpackWalkthrough({ views, steps, ...rest }: PackedWalkthrough): Walkthrough {
-  return { ...rest, steps: steps.map((step) => ({ ...step, nodes: step.nodes.map((at) => views[at] as NodeView) })) }
-}

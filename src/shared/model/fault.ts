@@ -1,64 +1,12 @@
-/** The commands on faults, with presets and helpers. fault-spec.ts defines the faults themselves. */
-import { z } from 'zod'
-import { type Condition, conditionError, conditionSchema, nodeName } from './condition'
-import { MAX_FAULT_MS, MAX_FAULTS_AT_ONCE, MAX_LATENCY_MS, MAX_NODES } from '../ring/limits'
-import { type Fault, type FaultEnd, faultSchema, type LinkFault, type NodeFault } from './fault-spec'
+/** Presets of faults, and functions on them. fault-spec.ts defines the faults themselves. */
+import { type Condition, conditionError } from './condition'
+import type { Fault, FaultEnd, LinkFault, NodeFault } from './fault-spec'
 
 export * from './fault-spec'
 export type { FaultView, LatencyRule, LinkView, PingView } from './schemas/faults'
 
-/** When faults begin and how long they last. By default they begin now and last until they are cleared. */
-const timing = {
-  afterMs: z.number().min(0).max(MAX_FAULT_MS).optional(),
-  when: conditionSchema.optional(),
-  forMs: z.number().gt(0).max(MAX_FAULT_MS).optional(),
-  /** Alternates between on and off once the fault has begun. */
-  flap: z
-    .strictObject({ onMs: z.number().min(1).max(MAX_FAULT_MS), offMs: z.number().min(1).max(MAX_FAULT_MS) })
-    .optional()
-}
-
 export const PRESETS = ['slow', 'flaky', 'one-way', 'isolated', 'split-brain', 'flapping'] as const
 export type Preset = (typeof PRESETS)[number]
-
-export const faultCommands = {
-  /** Sets faults as one group. Each replaces an older fault of the same kind and target. */
-  'fault.set': z.object({
-    faults: z.array(faultSchema).min(1).max(MAX_FAULTS_AT_ONCE),
-    title: z.string().min(1).max(80).optional(),
-    ...timing
-  }),
-  /** Sets a common fault on `nodes` by name. `others` is the far end or other side; by default, all other nodes. */
-  'fault.preset': z.object({
-    preset: z.enum(PRESETS),
-    nodes: z.array(nodeName).min(1).max(MAX_NODES),
-    others: z.array(nodeName).min(1).max(MAX_NODES).optional(),
-    ...timing
-  }),
-  /** Clears the named faults, a group, or all faults. */
-  'fault.clear': z.object({
-    faults: z.array(z.string().max(32)).min(1).max(MAX_FAULTS_AT_ONCE).optional(),
-    group: z.string().max(32).optional()
-  }),
-  /** Shorthand for a constant delay between two nodes (null for any node); 0 clears it. */
-  'latency.set': z.object({ from: nodeName.nullable(), to: nodeName.nullable(), ms: z.number().min(0).max(60_000) }),
-  'fault.list': z.object({}),
-  /** Sets the seed for all randomness in faults, and restarts every random sequence. */
-  'fault.seed': z.object({
-    seed: z
-      .int()
-      .min(0)
-      .max(2 ** 31 - 1)
-  }),
-  /** Measured round-trip times and loss rates of the pairs that communicated since `sinceMs`. */
-  'fault.measured': z.object({ sinceMs: z.number().min(0).default(0) }),
-  /** Pings one node from another, subject to the faults between them. */
-  'fault.ping': z.object({
-    from: nodeName,
-    to: nodeName,
-    timeoutMs: z.number().min(1).max(MAX_LATENCY_MS).default(1000)
-  })
-} as const
 
 export function isLinkFault(fault: Fault): fault is LinkFault {
   return 'from' in fault

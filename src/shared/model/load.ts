@@ -1,4 +1,4 @@
-/** Commands and parameters of the load generator. */
+/** The parameters of the load generator, and why a load is not judged. */
 import { z } from 'zod'
 import { nodeName } from './condition'
 import { CONSISTENCIES } from '../ring/consistency'
@@ -26,7 +26,8 @@ const figure = (name: keyof typeof LOAD_FIGURES) => {
   return z.int().min(least).max(most).default(standard)
 }
 
-const loadFields = {
+/** The parameters of a load. */
+export const loadFields = {
   /** The target: the ring's keys, or the settings of the Raft group (docs/learn/raft.md). */
   asks: z.enum(['keys', 'group']).default('keys'),
   /** Shares of reads, writes and deletes. */
@@ -57,13 +58,6 @@ const loadFields = {
 
 /** A load in a scenario file. */
 export const loadSchema = z.strictObject(loadFields)
-
-export const loadCommands = {
-  /** Starts a load. Only one can run at a time. */
-  'load.start': z.object(loadFields),
-  /** Stops the load. Replies once its last requests have ended and its histories are checked. */
-  'load.stop': z.object({})
-} as const
 
 /**
  * Briefly, why a finished load is not judged, which is never a pass. Null if it is still running, if it has a violation,

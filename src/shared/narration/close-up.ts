@@ -3,7 +3,7 @@ import type { Narration, NarrationNode } from '../model/schemas/narration'
 import { majorityOf } from '../ring/consistency'
 import { arcLabel, type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
-import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from '../walkthrough/types'
+import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from './close-up-types'
 import { actorOf, areKeysLost, isLive, servingOwner } from './frame'
 import { keyCount, NAMED_KEYS } from './keys'
 

@@ -120,8 +120,6 @@ export const MAX_SAVED_RECORDING_BYTES = 160 * 1024 * 1024
 /** The time limit for parsing a text, and the memory limit of the parsing thread. */
 export const MAX_READ_MS = 60_000
 export const MAX_READER_MEMORY_MB = 2000
-/** How much of a value an error message quotes. */
-export const MAX_QUOTED_CHARS = 80
 
 /** The time to finish receiving a preface, header or message once it has begun. */
 export const HALF_MESSAGE_TIMEOUT_MS = 10_000

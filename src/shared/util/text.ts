@@ -1,5 +1,7 @@
 /** Strict decoding of input text, and short quotations of it for error messages. */
-import { MAX_QUOTED_CHARS } from '../ring/limits'
+
+/** How much of a value an error message quotes. */
+export const MAX_QUOTED_CHARS = 80
 
 /** Malformed text; the message names the line. */
 export class TextError extends Error {

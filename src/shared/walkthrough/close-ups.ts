@@ -7,7 +7,8 @@ import { pointerChangeOf, withoutReplaced } from '../narration/fold'
 import { framed, type Sides } from '../narration/frame'
 import type { Script } from './script'
 import type { SampleKey } from './span'
-import type { Arrow, Call, Column, Message, Scene } from './types'
+import type { Call, Message, Scene } from './types'
+import type { Arrow, Column } from '../narration/close-up-types'
 import { unique } from '../wording/lists'
 
 const ROLES: Readonly<Record<string, string>> = { starting: 'new', running: '' }

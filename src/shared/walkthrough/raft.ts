@@ -6,7 +6,8 @@ import { plural } from '../util/words'
 import { columnOf } from './close-ups'
 import { code } from './pseudocode'
 import { type Draft, type Script, SIMULTANEOUS_MS } from './script'
-import type { Arrow, Call, Chip, EventOf, RaftSubject, Scene } from './types'
+import type { Call, EventOf, RaftSubject, Scene } from './types'
+import type { Arrow, Chip } from '../narration/close-up-types'
 import { nodesListed, unique, verb } from '../wording/lists'
 
 type RaftEvent = EventOf<'service'>

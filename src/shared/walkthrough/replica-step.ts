@@ -6,7 +6,8 @@ import { columnOf, holdsAt } from './close-ups'
 import { code } from './pseudocode'
 import { acknowledgement, confirmation, writeSummary } from './route-words'
 import type { Draft, Script } from './script'
-import type { Arrow, Call, Chip, CloseUp } from './types'
+import type { Call } from './types'
+import type { Arrow, Chip, CloseUp } from '../narration/close-up-types'
 import { nodesListed, unique } from '../wording/lists'
 
 type Words = Pick<Draft, 'what' | 'why' | 'code'>

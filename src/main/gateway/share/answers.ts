@@ -1,7 +1,8 @@
 /** Answers viewers' commands. Viewers mostly ask the same things at the same time, so they share the replies. */
 import { refused } from '../../../shared/api/connection'
 import { isCommand, parseRequest, type Reply } from '../../../shared/api/contract'
-import { VIEWER_COMMANDS, WALKTHROUGH_COMMAND } from '../../../shared/api/viewer'
+import { VIEWER_COMMANDS } from '../../../shared/api/viewer'
+import { WALKTHROUGH_COMMAND } from '../../../shared/walkthrough/for-viewers'
 import { keepNewest } from '../../../shared/util/bounded-map'
 import type { CallLab } from '../../../shared/walkthrough/reader'
 import type { LabApi } from '../../api/lab-api'

@@ -6,7 +6,8 @@ import type { Recorded } from '../../../shared/model/events'
 import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import { type LabState, LIVE_STATES, type NodeState } from '../../../shared/model/types'
 import { plainName } from '../../../shared/narration/names'
-import type { CloseUp, EventOf } from '../../../shared/walkthrough/types'
+import type { EventOf } from '../../../shared/walkthrough/types'
+import type { CloseUp } from '../../../shared/narration/close-up-types'
 
 type View = { start: Id; end: Id; members: Id[]; lossy?: boolean }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { loadCommands } from '../../../shared/model/load'
+import { loadCommands } from '../../../shared/api/load'
 import { loadProblems, loadRequest, DEFAULT_LOAD } from './load-figures'
 
 it('builds a request from the fields that the lab accepts', () => {

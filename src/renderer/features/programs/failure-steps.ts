@@ -3,7 +3,8 @@ import type { LevelFailure, ProgramMessage, ProgramState, ProgramStep } from '..
 import { clockwiseFrom, type Id } from '../../../shared/ring/ids'
 import type { NodeView } from '../../../shared/model/types'
 import { count, shortTime } from '../../../shared/util/words'
-import type { Arrow, Column, Scene, Step } from '../../../shared/walkthrough/types'
+import type { Scene, Step } from '../../../shared/walkthrough/types'
+import type { Arrow, Column } from '../../../shared/narration/close-up-types'
 
 type Pointer = NonNullable<LevelFailure['pointer']>
 

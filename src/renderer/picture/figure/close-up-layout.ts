@@ -1,5 +1,5 @@
 /** Lays out a close-up in a box: the row of nodes, the height of the arrows, and how many chips fit. */
-import type { CloseUp, Column } from '../../../shared/walkthrough/types'
+import type { CloseUp, Column } from '../../../shared/narration/close-up-types'
 import type { Point } from '../geometry/polar'
 
 /** The space for a close-up. The row of nodes may be `reach` wide on either side, since a circle is widest there. */

@@ -1,7 +1,7 @@
 /** Draws the close-up of a narration, live and in the replay: pointers, roles, keys, votes and cuts. Pure. */
 import { nodeLabel } from '../../../shared/ring/ids'
 import { count } from '../../../shared/util/words'
-import type { Arrow, CloseUp, Column, RangeNotes } from '../../../shared/walkthrough/types'
+import type { Arrow, CloseUp, Column, RangeNotes } from '../../../shared/narration/close-up-types'
 import { arrowChord } from '../geometry/chords'
 import { px } from '../geometry/polar'
 import { ARROWS, dashed, type Figure, laidOutFigure, listFigure, pill } from './close-up'

@@ -1,5 +1,5 @@
 /** Lays out the close-up of a narration: pointers around a row of nodes, lanes for messages, and each node's keys. */
-import type { CloseUp } from '../../../shared/walkthrough/types'
+import type { CloseUp } from '../../../shared/narration/close-up-types'
 import type { RingFrame } from '../geometry/frame'
 import type { Point } from '../geometry/polar'
 import type { Layout, Space } from './close-up-layout'
