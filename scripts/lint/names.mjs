@@ -40,7 +40,7 @@ const REPLACEMENTS = [
   ['shelf shelve shelved shelves', 'store, or the name of the store or slot'],
   ['stake', 'at risk'],
   ['stir stirs stirred', 'wake or keep awake'],
-  ['story stories', 'scenario, narrative or trace'],
+  ['story stories', 'scenario, narration, summary or trace'],
   ['stray strays', 'orphan'],
   ['stretch stretched stretches', 'span or extend'],
   ['tape tapes', 'timeline or recording'],

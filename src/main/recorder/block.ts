@@ -10,7 +10,7 @@ import { columnsFromBytes, columnsToBytes, pack, unpack, unpackLater } from './c
 
 /**
  * How much of a span is retained. `whole`: everything. `quiet`: no individual calls, records or rounds. `coarse`: only
- * the checkpoint and the events, so the narrative is complete but only one moment can be shown.
+ * the checkpoint and the events, so the log is complete but only one moment can be shown.
  */
 export type Detail = 'whole' | 'quiet' | 'coarse'
 

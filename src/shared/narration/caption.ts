@@ -7,11 +7,11 @@ import { actorOf, areKeysLost, columnOf, isLive, needsNewOwner, servingOwner, st
 import { earlierKeys, keyCount, shortName, theKeys } from './keys'
 import { plainName } from './names'
 
-export type Caption = readonly [headline: string, detail: string]
+export type NarrationCaption = readonly [headline: string, detail: string]
 
 const FAST = 'The clock runs fast meanwhile.'
 
-export function captionOf(narration: Narration): Caption {
+export function narrationCaption(narration: Narration): NarrationCaption {
   const { beat } = narration
   const [node, peer] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
   const call = plainName(beat.method ?? '')
@@ -73,7 +73,7 @@ function ownership(narration: Narration): string | null {
 const stoppedMembers = (narration: Narration): Id[] =>
   narration.members.filter((id) => !isLive(columnOf(narration, id)))
 
-function copying(narration: Narration): Caption {
+function copying(narration: Narration): NarrationCaption {
   const { beat, push, nodes, firstMembers } = narration
   const [node, peer] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
   const headline = `${node} copies ${push?.isWhole === false ? 'some of ' : ''}${theKeys(narration)} to ${peer}.`
@@ -88,7 +88,7 @@ function copying(narration: Narration): Caption {
   return [headline, (isReplacing ? null : ownership(narration)) ?? 'That replaces a missing copy.']
 }
 
-function voting(narration: Narration): Caption {
+function voting(narration: Narration): NarrationCaption {
   const { members, servingSide } = narration
   if (!needsNewOwner(narration)) return ['The holders vote on which nodes hold the range from now on.', '']
   if (servingSide !== null)
@@ -105,7 +105,7 @@ function voting(narration: Narration): Caption {
   ]
 }
 
-function beginning(narration: Narration): Caption {
+function beginning(narration: Narration): NarrationCaption {
   const { kind, beat, survivors, holders, subject } = narration
   const state = columnOf(narration, beat.node)?.state
   const node = nodeLabel(beat.node)
@@ -150,7 +150,7 @@ function sidesWords(narration: Narration): string {
   return `${nodesListed(serving)} ${verb(serving.length, 'have', 'has')} ${share}, so only that side can serve ${theKeys(narration)}.`
 }
 
-function staleness(narration: Narration): Caption {
+function staleness(narration: Narration): NarrationCaption {
   const [pointer] = stalePointers(narration)
   if (pointer === undefined) return ['The pointers are right, but the copies have not settled.', FAST]
   return [`The ${pointer.kind} of ${nodeLabel(pointer.node)} is still ${nodeLabel(pointer.target)}.`, FAST]
@@ -174,7 +174,7 @@ function silenceOf(narration: Narration): string {
   return callee !== undefined && callee.side !== caller?.side ? 'the message is lost at the cut' : 'the message is lost'
 }
 
-function fallback(beat: Beat): Caption {
+function fallback(beat: Beat): NarrationCaption {
   const [node, next] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
   const old = nodeLabel(beat.dropped ?? beat.node)
   const isListed = beat.list?.includes(beat.peer ?? '') === true
@@ -189,14 +189,14 @@ function fallback(beat: Beat): Caption {
   return [`${node} tries its successors one by one.`, 'Each costs a timeout, so the clock runs fast.']
 }
 
-function placement({ beat: { node }, pointers }: Narration): Caption {
+function placement({ beat: { node }, pointers }: Narration): NarrationCaption {
   const own = pointers
     .filter((one) => one.node === node)
     .map(({ kind, target }) => `Its ${kind} is ${nodeLabel(target)}.`)
   return [`${nodeLabel(node)} has found its place on the ring.`, own.join(' ')]
 }
 
-function newOwner(narration: Narration): Caption {
+function newOwner(narration: Narration): NarrationCaption {
   const { beat, firstMembers, holders, waived = [] } = narration
   const node = nodeLabel(beat.node)
   if (areKeysLost(narration)) return [`${node} takes over the range, but it is empty.`, lossWords(narration)]
@@ -238,7 +238,7 @@ const theKeysAre = (narration: Narration): string =>
   `${theKeys(narration, true)} ${verb(keyCount(narration), 'are', 'is')}`
 
 /** Where the keys are at the end, and whether any was lost. The replay ends with the same words. */
-export function result(narration: Narration): Caption {
+export function result(narration: Narration): NarrationCaption {
   const { keys, members, survivors } = narration
   if (keys === null) return ['The pointers are right again.', '']
   if (areKeysLost(narration)) return [`${theKeysAre(earlierKeys(narration))} lost.`, lossWords(narration)]

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { captionOf } from './caption'
+import { summaryCaption } from './caption'
 import type { Recorded } from '../model/events'
-import { NO_NARRATIVES, type Narratives, narrativesAfter } from './fold'
+import { NO_SUMMARIES, type Summaries, summariesAfter } from './fold'
 
 /** Events from rings of eight real nodes with 50 keys, with one replica and with three. Ids are cut to 8 digits. */
 const RECORDED = readFileSync(new URL('test/events.recorded.jsonl', import.meta.url), 'utf8')
@@ -13,10 +13,10 @@ const RECORDED = readFileSync(new URL('test/events.recorded.jsonl', import.meta.
 const eventsOf = (name: string): Recorded[] => RECORDED.filter((event) => event.fixture === name)
 
 /** The text of the last caption after these events. */
-function captionAfter(events: readonly Recorded[], before: Narratives = NO_NARRATIVES): string {
-  const last = narrativesAfter(before, events).all.at(-1)
+function captionAfter(events: readonly Recorded[], before: Summaries = NO_SUMMARIES): string {
+  const last = summariesAfter(before, events).all.at(-1)
   if (last === undefined) return ''
-  const { what, why, follows } = captionOf(last)
+  const { what, why, follows } = summaryCaption(last)
   return [what, why, follows].filter((part) => part !== '').join(' ')
 }
 
@@ -56,7 +56,7 @@ test('a node that noticed a crash and took over is named once', () => {
 })
 
 test('a partition heals, and ends when all nodes form one ring', () => {
-  const partitioned = narrativesAfter(NO_NARRATIVES, eventsOf('split 3'))
+  const partitioned = summariesAfter(NO_SUMMARIES, eventsOf('split 3'))
   const healing = eventsOf('heal 3')
   const first = healing.findIndex(({ type }) => type === 'health-changed')
   expect(captionAfter(healing.slice(0, first + 1), partitioned)).toBe(
@@ -75,13 +75,13 @@ test('the caption of a join says that the old owner still serves the keys', () =
   )
 })
 
-test('narratives are the same whether events come one by one or together, and have no duplicates', () => {
+test('summaries are the same whether events come one by one or together, and have no duplicates', () => {
   const events = [...eventsOf('join 3'), ...eventsOf('crash 3'), ...eventsOf('leave 3'), ...eventsOf('put 3')]
-  const together = narrativesAfter(NO_NARRATIVES, events)
-  expect(events.reduce((narratives, event) => narrativesAfter(narratives, [event]), NO_NARRATIVES)).toEqual(together)
+  const together = summariesAfter(NO_SUMMARIES, events)
+  expect(events.reduce((summaries, event) => summariesAfter(summaries, [event]), NO_SUMMARIES)).toEqual(together)
   expect(together.all.map(({ kind }) => kind)).toEqual(['join', 'crashed', 'leaving', 'request'])
   const { seq, atMs } = eventsOf('crash 3')[0] as Recorded
-  expect(captionOf(together.all[1]!)).toMatchObject({ seq, atMs })
+  expect(summaryCaption(together.all[1]!)).toMatchObject({ seq, atMs })
 })
 
 const state = (node: string, before: string, after: string, seq: number): Recorded =>
@@ -104,9 +104,9 @@ test('a bulk insert says where the keys are, and a reset clears the captions', (
 
 test('nodes that join at once share a caption, and a hung node has one until it resumes', () => {
   const joining = ['aaaa', 'bbbb', 'cccc'].map((node, i) => state(node, 'starting', 'joining', i + 1))
-  const started = narrativesAfter(NO_NARRATIVES, [...joining, state('aaaa', 'joining', 'running', 4)])
+  const started = summariesAfter(NO_SUMMARIES, [...joining, state('aaaa', 'joining', 'running', 4)])
   expect(captionAfter([], started)).toBe('2 nodes are joining. 1 more has joined.')
-  const hung = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1)])
+  const hung = summariesAfter(NO_SUMMARIES, [state('aaaa', 'running', 'hung', 1)])
   expect(captionAfter([], hung)).toBe('aaaa hung. It accepts calls but never answers; no node has noticed.')
   const loss = { type: 'keys-lost', node: 'aaaa', cause: 'hung', keys: 34, sample: [], seq: 2, atMs: 1000 } as Recorded
   expect(captionAfter([loss], hung)).toContain('aaaa hung. 34 keys are unreachable until it resumes. It accepts calls')
@@ -115,13 +115,13 @@ test('nodes that join at once share a caption, and a hung node has one until it 
 
 test('a healed partition and a resumed node become the newest caption', () => {
   const [request] = eventsOf('get 3').filter(({ type }) => type === 'lookup')
-  const partitioned = narrativesAfter(NO_NARRATIVES, [...eventsOf('split 3'), request!])
+  const partitioned = summariesAfter(NO_SUMMARIES, [...eventsOf('split 3'), request!])
   expect(captionAfter([], partitioned)).toContain('stopped at')
-  const healed = narrativesAfter(partitioned, eventsOf('heal 3'))
+  const healed = summariesAfter(partitioned, eventsOf('heal 3'))
   expect(captionAfter([], healed)).toContain('The partition healed. It lasted 9.6 s.')
   const healing = eventsOf('heal 3').find(({ type }) => type === 'health-changed')!
-  expect(captionOf(healed.all.at(-1)!)).toMatchObject({ seq: healing.seq, atMs: healing.atMs })
-  const hung = narrativesAfter(NO_NARRATIVES, [state('aaaa', 'running', 'hung', 1), request!])
+  expect(summaryCaption(healed.all.at(-1)!)).toMatchObject({ seq: healing.seq, atMs: healing.atMs })
+  const hung = summariesAfter(NO_SUMMARIES, [state('aaaa', 'running', 'hung', 1), request!])
   expect(captionAfter([state('aaaa', 'hung', 'running', 9)], hung)).toContain('aaaa answers again.')
 })
 
@@ -131,7 +131,7 @@ test('the same service event on many nodes gets one caption', () => {
     ...{ node: node.repeat(40), seq, atMs: seq }
   })
   const events = [step('a', 1), step('b', 2)] as unknown as Recorded[]
-  const { what, why } = captionOf(narrativesAfter(NO_NARRATIVES, events).all.at(-1)!)
+  const { what, why } = summaryCaption(summariesAfter(NO_SUMMARIES, events).all.at(-1)!)
   expect([what, why]).toEqual(['bbbb set its clock back by 90.0 s.', 'So did 1 other node.'])
   expect(captionAfter([step('a', 1), step('b', 2, -5000)] as unknown as Recorded[])).not.toContain('So did')
 })

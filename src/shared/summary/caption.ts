@@ -1,8 +1,8 @@
 /**
- * The caption under the ring: what just happened and why, in a sentence or two. The window folds events into narratives
- * (`narrativesAfter`) and shows the caption of the last one; `[` and `]` step through them. A caption links to the
+ * The caption under the ring: what just happened and why, in a sentence or two. The window folds events into summaries
+ * (`summariesAfter`) and shows the caption of the last one; `[` and `]` step through them. A caption links to the
  * moment `seq`, `atMs`. If it is too long, `follows` is dropped first, then `why`. A caption depends only on its
- * narrative, never on the current ring, so a replay shows the same text.
+ * summary, never on the current ring, so a replay shows the same text.
  */
 import type { Departure } from './departure'
 import { episodeTitle } from '../model/episodes'
@@ -11,10 +11,10 @@ import { keyText } from '../ring/key-text'
 import { hopCount, isShortcut } from '../model/hops'
 import type { LookupView } from '../model/types'
 import { SERVICE_WORDS } from '../model/services/registry'
-import type { Newcomer, Narrative } from './fold'
+import type { Newcomer, Summary } from './fold'
 import { count, plural, seconds, shortTime } from '../util/words'
 
-export interface Caption {
+export interface SummaryCaption {
   seq: number
   atMs: number
   /** What happened, as a full sentence. Shown in bold. */
@@ -27,42 +27,42 @@ export interface Caption {
   nodes: Id[]
 }
 
-type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
-type Words = Omit<Caption, 'seq' | 'atMs'>
+type SummaryOf<K extends Summary['kind']> = Summary & { kind: K }
+type Words = Omit<SummaryCaption, 'seq' | 'atMs'>
 
-/** Turns a narrative into text. */
-export function captionOf(narrative: Narrative): Caption {
-  const { seq, atMs } = narrative
-  return { seq, atMs, ...wordsOf(narrative) }
+/** Turns a summary into text. */
+export function summaryCaption(summary: Summary): SummaryCaption {
+  const { seq, atMs } = summary
+  return { seq, atMs, ...wordsOf(summary) }
 }
 
-function wordsOf(narrative: Narrative): Words {
-  switch (narrative.kind) {
+function wordsOf(summary: Summary): Words {
+  switch (summary.kind) {
     case 'join': {
-      const [first, ...others] = narrative.newcomers
-      return first === undefined || others.length > 0 ? joins(narrative.newcomers) : join(first)
+      const [first, ...others] = summary.newcomers
+      return first === undefined || others.length > 0 ? joins(summary.newcomers) : join(first)
     }
     case 'crashed':
     case 'hung':
     case 'resumed':
     case 'leaving': {
-      const { kind, departures } = narrative
+      const { kind, departures } = summary
       const [first, ...others] = departures
       const phrases = first === undefined || others.length > 0 ? OF_MANY[kind](departures) : OF_ONE[kind](first)
       return { ...phrases, nodes: departures.map(({ node }) => node) }
     }
     case 'split':
-      return split(narrative)
+      return split(summary)
     case 'keys':
-      return { ...keysPut(narrative), nodes: [] }
+      return { ...keysPut(summary), nodes: [] }
     case 'request':
-      return request(narrative)
+      return request(summary)
     case 'service':
-      return service(narrative)
+      return service(summary)
   }
 }
 
-function service({ nodes, event }: NarrativeOf<'service'>): Words {
+function service({ nodes, event }: SummaryOf<'service'>): Words {
   const { node, service: name, what, facts } = event
   const action = SERVICE_WORDS[name].describe(what, facts, nodeLabel)
   const others = nodes.length === 1 ? '' : `So did ${plural(nodes.length - 1, 'other node')}.`
@@ -242,7 +242,7 @@ export function splitWords(sides: readonly (readonly Id[])[]): string {
   return `${plural(first.length, 'node')} cannot reach ${second.length}`
 }
 
-function split({ sides, sinceMs, healedAtMs, wholeAtMs }: NarrativeOf<'split'>): Words {
+function split({ sides, sinceMs, healedAtMs, wholeAtMs }: SummaryOf<'split'>): Words {
   const nodes = sides.flat()
   if (healedAtMs === null) {
     const follows = 'A key can be written where its owner, or most of its copies, can be reached.'
@@ -256,7 +256,7 @@ function split({ sides, sinceMs, healedAtMs, wholeAtMs }: NarrativeOf<'split'>):
   return { what: 'The partition healed.', why, follows, nodes }
 }
 
-function keysPut({ keys, replicas }: NarrativeOf<'keys'>): Phrases {
+function keysPut({ keys, replicas }: SummaryOf<'keys'>): Phrases {
   const what = `${plural(keys, 'key')} ${keys === 1 ? 'was' : 'were'} stored.`
   const word = (number: number): string => (NUMBERS[number] ?? String(number)).toLowerCase()
   const why =
@@ -270,7 +270,7 @@ const NUMBERS = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'E
 /** Longer keys are truncated. */
 const MOST_KEY = 32
 
-function request({ lookup }: NarrativeOf<'request'>): Words {
+function request({ lookup }: SummaryOf<'request'>): Words {
   const { op, key, target, origin, path, tookMs, owner, ok, result, stopped } = lookup
   const text = key === null ? keyLabel(target) : keyText(key)
   const name = text.length > MOST_KEY ? `${text.slice(0, MOST_KEY)}…` : text

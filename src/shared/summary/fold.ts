@@ -1,7 +1,8 @@
 /**
- * Folds events into narratives: a join, a crash and its repair, a leave, a partition and its healing, a request. A
- * narrative collects related events even if others come in between; caption.ts turns it into text. The fold is pure, so
- * the same events give the same narratives live, after a rewind, and from a file.
+ * Folds events into summaries: of a join, a crash and its repair, a leave, a partition and its healing, a request. A
+ * summary accumulates the outcome so far, where a narration (../narration/) follows single messages in slow motion. It
+ * collects related events even if others come in between; caption.ts turns it into text. The fold is pure, so the same
+ * events give the same summaries live, after a rewind, and from a file.
  */
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
 import { SERVICE_WORDS } from '../model/services/registry'
@@ -10,7 +11,7 @@ import type { Id } from '../ring/ids'
 import type { LookupView } from '../model/types'
 import { afterEvent, type Departure, departureOf } from './departure'
 
-/** The event that began the narrative, or last brought it to the front. The caption links to it. */
+/** The event that began the summary, or last brought it to the front. The caption links to it. */
 interface Begun {
   readonly seq: number
   readonly atMs: number
@@ -41,7 +42,7 @@ export interface Newcomer {
   readonly recovered: number
 }
 
-export type Narrative =
+export type Summary =
   | (Begun & { readonly kind: 'join'; readonly episode: number; readonly newcomers: readonly Newcomer[] })
   /** Nodes that crashed, hung, resumed or began to leave at about the same time, oldest first. */
   | (Begun & {
@@ -68,34 +69,34 @@ export type Narrative =
       readonly event: Omit<EventOf<'service'>, keyof Begun>
     })
 
-type NarrativeOf<K extends Narrative['kind']> = Narrative & { kind: K }
+type SummaryOf<K extends Summary['kind']> = Summary & { kind: K }
 type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
-type All = readonly Narrative[]
+type All = readonly Summary[]
 type Episodes = readonly Episode[]
 
 /** The state of the fold. */
-export interface Narratives {
+export interface Summaries {
   /** Oldest first. */
   readonly all: All
-  /** They decide which membership changes share a narrative. Its `episode` is the `seq` of one of these. */
+  /** They decide which membership changes share a summary. Its `episode` is the `seq` of one of these. */
   readonly episodes: Episodes
 }
 
-export const NO_NARRATIVES: Narratives = { all: [], episodes: [] }
+export const NO_SUMMARIES: Summaries = { all: [], episodes: [] }
 
-/** How many narratives are retained. */
+/** How many summaries are retained. */
 const MOST = 200
-/** The same service event on several nodes within this time is one narrative. */
+/** The same service event on several nodes within this time is one summary. */
 const SIMULTANEOUS_MS = 500
 const EPISODE_KINDS = { crashed: 'crash', hung: 'hang', resumed: 'resume', leaving: 'leave' } as const
 
-/** Folds further events into the narratives. Unchanged parts keep their identity. */
-export function narrativesAfter(before: Narratives, events: readonly Recorded[]): Narratives {
+/** Folds further events into the summaries. Unchanged parts keep their identity. */
+export function summariesAfter(before: Summaries, events: readonly Recorded[]): Summaries {
   return events.reduce(after, before)
 }
 
-function after(before: Narratives, event: Recorded): Narratives {
-  if (isReset(event)) return NO_NARRATIVES
+function after(before: Summaries, event: Recorded): Summaries {
+  if (isReset(event)) return NO_SUMMARIES
   const episodes = episodesAfter(before.episodes, [event])
   const all = changed(withReactions(before.all, event), event, episodes)
   return all === before.all && episodes === before.episodes ? before : { all: all.slice(-MOST), episodes }
@@ -135,19 +136,19 @@ function withService(all: All, event: EventOf<'service'>): All {
   return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: details }]
 }
 
-/** The newest narrative of this kind that satisfies `fits`. */
-function newest<K extends Narrative['kind']>(
+/** The newest summary of this kind that satisfies `fits`. */
+function newest<K extends Summary['kind']>(
   all: All,
   kind: K,
-  fits: (narrative: NarrativeOf<K>) => boolean
-): NarrativeOf<K> | undefined {
-  return all.filter((one): one is NarrativeOf<K> => one.kind === kind && fits(one as NarrativeOf<K>)).at(-1)
+  fits: (summary: SummaryOf<K>) => boolean
+): SummaryOf<K> | undefined {
+  return all.filter((one): one is SummaryOf<K> => one.kind === kind && fits(one as SummaryOf<K>)).at(-1)
 }
 
-const replaced = (all: All, old: Narrative, next: Narrative): All => all.map((one) => (one === old ? next : one))
+const replaced = (all: All, old: Summary, next: Summary): All => all.map((one) => (one === old ? next : one))
 
-/** Replaces a narrative and makes it the newest, so that its caption is shown again. */
-const promoted = (all: All, old: Narrative, next: Narrative): All => [...all.filter((one) => one !== old), next]
+/** Replaces a summary and makes it the newest, so that its caption is shown again. */
+const promoted = (all: All, old: Summary, next: Summary): All => [...all.filter((one) => one !== old), next]
 
 const REACTIONS: ReadonlySet<LabEvent['type']> = new Set([
   'node-state',
@@ -205,7 +206,7 @@ function withState(all: All, event: EventOf<'node-state'>, episodes: Episodes): 
   }
 }
 
-/** Adds the node to the narrative of its episode, or begins that narrative. */
+/** Adds the node to the summary of its episode, or begins that summary. */
 function withDeparture(
   all: All,
   kind: keyof typeof EPISODE_KINDS,
@@ -261,7 +262,7 @@ function withTransfer(all: All, event: EventOf<'transfer'>): All {
   })
 }
 
-const isCut = ({ healedAtMs }: NarrativeOf<'split'>): boolean => healedAtMs === null
+const isCut = ({ healedAtMs }: SummaryOf<'split'>): boolean => healedAtMs === null
 
 /** Takes a node off its side. A partition that ends because one side has no nodes left has not healed. */
 function withoutSide(all: All, node: Id, state: EventOf<'node-state'>['after']): All {

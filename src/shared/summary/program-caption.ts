@@ -1,5 +1,5 @@
 /** Captions for a ring of a student's program. They say what the lab observed, and assume no protocol. */
-import type { Caption } from './caption'
+import type { SummaryCaption } from './caption'
 import type { Recorded } from '../model/events'
 import { keyLabel, nodeLabel } from '../ring/ids'
 import { keyText } from '../ring/key-text'
@@ -16,7 +16,7 @@ export const hasCaption = (event: Recorded): event is Captioned =>
   event.type === 'node-state' || event.type === 'lookup' || event.type === 'error'
 
 /** The caption of a node's change of state, a request or a fault. */
-export function programCaption(event: Captioned): Caption {
+export function programCaption(event: Captioned): SummaryCaption {
   const base = { seq: event.seq, atMs: event.atMs, why: '', follows: '' }
   if (event.type === 'error') return { ...base, what: event.text.replaceAll('`', ''), nodes: event.nodes }
   if (event.type === 'node-state')

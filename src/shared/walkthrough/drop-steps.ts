@@ -1,6 +1,6 @@
 /** The steps of a message that the user dropped in slow motion: its loss, the timeout, and the retry. */
 import type { Beat } from '../model/schemas/narration'
-import { captionOf } from '../narration/caption'
+import { narrationCaption } from '../narration/caption'
 import { narrationScene, requestOf } from './close-ups'
 import type { Phase, Script } from './script'
 import type { Call, EventOf } from './types'
@@ -30,7 +30,7 @@ function phasesOf(script: Script, { seq, atMs, nodes, text }: EventOf<'user'>): 
   const phase = (kind: Beat['kind'], title: string, stepMs: number, call: Call, why: string): Phase => {
     const add = (): void => {
       const beat = { kind, node, peer, method, isAnswer: nodes[0] !== node }
-      const [what, detail] = captionOf({ ...script.narration, beat })
+      const [what, detail] = narrationCaption({ ...script.narration, beat })
       const scene = narrationScene(script, { nodes: [node, peer], messages: [requestOf(call)] })
       script.add({
         id: `${kind}-${seq}`,

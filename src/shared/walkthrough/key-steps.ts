@@ -1,7 +1,7 @@
 /** Steps in which keys are copied or change owner. Each function adds its step only if the recording has the event. */
 import { arcLabel, type Id, inArc, nodeLabel } from '../ring/ids'
 import type { Narration } from '../model/schemas/narration'
-import { captionOf } from '../narration/caption'
+import { narrationCaption } from '../narration/caption'
 import { covers } from '../narration/fold'
 import { areKeysLost } from '../narration/frame'
 import { theKeys } from '../narration/keys'
@@ -66,7 +66,7 @@ function ownerParts(
 ): { narration: Narration; what: string; why: string; scene: Scene } {
   const whole = script.narrationOf(script.keys, 'owner')
   const narration: Narration = { ...whole, beat: { kind: 'owner', node: view.node } }
-  const [what, why] = captionOf(narration)
+  const [what, why] = narrationCaption(narration)
   return { narration, what, why, scene: narrationScene(script, { whole, beat: narration.beat }) }
 }
 
@@ -236,7 +236,7 @@ function replicateStep(script: Script, events: readonly Transfer[]): void {
   script.apply(events)
   const copying = script.narrationOf(script.replicated, 'copying')
   if (copying.push === null) return
-  const [what, why] = captionOf(copying)
+  const [what, why] = narrationCaption(copying)
   const calls = transferCalls(script, events)
   script.add({
     id: 'replicate',

@@ -6,7 +6,7 @@ import type { Batch } from '../../../shared/model/schemas/stream'
 import type { Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
 import type { HealthView, LabSettings } from '../../../shared/model/types'
-import { captionOf } from '../../../shared/narration/caption'
+import { narrationCaption } from '../../../shared/narration/caption'
 import { closeUpOf } from '../../../shared/narration/close-up'
 import { servingOwner } from '../../../shared/narration/frame'
 import type { CloseUp } from '../../../shared/narration/close-up-types'
@@ -120,7 +120,7 @@ export class Watcher {
     const { narration, speed = 0 } = this.#slow ?? {}
     if (narration === undefined || (clock === undefined && speed === 0)) return
     const closeUp = closeUpOf(narration)
-    const parts = captionOf(narration)
+    const parts = narrationCaption(narration)
     const roles = closeUp.columns.map(({ role }) => role).join('|')
     const caption = parts.join(' ').trim()
     if (clock !== undefined)

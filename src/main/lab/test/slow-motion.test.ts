@@ -1,10 +1,10 @@
 /** Slow motion on virtual time: its commands, and when an automatic run ends. */
 import { describe, expect, onTestFinished, test } from 'vitest'
 import type { FlightView } from '../../../shared/model/schemas/slow-motion'
-import { captionOf } from '../../../shared/summary/caption'
+import { summaryCaption } from '../../../shared/summary/caption'
 import { foldBatch } from '../../../shared/model/lab-state'
 import type { LabSettings, LabState } from '../../../shared/model/types'
-import { narrativesAfter, NO_NARRATIVES } from '../../../shared/summary/fold'
+import { summariesAfter, NO_SUMMARIES } from '../../../shared/summary/fold'
 import { nodeMsBetween } from '../../../shared/model/node-clock'
 import { leaderOf } from '../../../shared/model/services/raft-members'
 import { FLIGHT_MS, slowTimeAt } from '../../../shared/model/slow-motion'
@@ -141,7 +141,7 @@ describe('the slow clock', () => {
     await ok(lab, 'node.hang', { node: ids[1] })
     await pause()
     await untilRealTime(lab)
-    const { why } = captionOf(narrativesAfter(NO_NARRATIVES, events()).all.at(-1)!)
+    const { why } = summaryCaption(summariesAfter(NO_SUMMARIES, events()).all.at(-1)!)
     expect(why).toMatch(/gave up on it after \d\.\d s/)
   })
 

@@ -1,12 +1,12 @@
 /** Plays seeded runs on virtual time, and checks every caption and header against the ring, batch by batch. */
 import { afterEach, expect, test } from 'vitest'
 import type { Batch } from '../../../shared/model/schemas/stream'
-import { captionOf } from '../../../shared/summary/caption'
+import { summaryCaption } from '../../../shared/summary/caption'
 import { type Id, ownerOf, SPACE_160 } from '../../../shared/ring/ids'
 import { idealNeighbours } from '../../../shared/model/ideal-ring'
 import { foldBatch } from '../../../shared/model/lab-state'
 import type { LabState } from '../../../shared/model/types'
-import { NO_NARRATIVES, narrativesAfter } from '../../../shared/summary/fold'
+import { NO_SUMMARIES, summariesAfter } from '../../../shared/summary/fold'
 import { SeededRandom } from '../../faults/seeded-random'
 import { hashId } from '../../rpc/wire/hash'
 import { VirtualLab } from '../virtual-lab'
@@ -28,7 +28,7 @@ class Run {
   readonly captions = new Set<string>()
   readonly keys = new Set<string>()
   readonly #random: SeededRandom
-  #narratives = NO_NARRATIVES
+  #summaries = NO_SUMMARIES
   #scene: Scene | null = null
   #state!: LabState
 
@@ -42,15 +42,15 @@ class Run {
 
   #check(batch: Batch): void {
     this.#state = foldBatch(this.#state, batch)
-    this.#narratives = narrativesAfter(this.#narratives, batch.events)
+    this.#summaries = summariesAfter(this.#summaries, batch.events)
     const scene = this.#scene
-    const narrative = this.#narratives.all.at(-1)
+    const summary = this.#summaries.all.at(-1)
     if (scene === null) return
     scene.now = this.#state
     for (const event of batch.events) if (event.type === 'lookup') scene.lookup = event.lookup
     if (batch.health !== undefined) for (const part of falseInHeader(scene)) this.errors.add(`header: ${part}`)
-    if (narrative === undefined || narrative.seq <= scene.before.seq) return
-    const { what, why, follows } = captionOf(narrative)
+    if (summary === undefined || summary.seq <= scene.before.seq) return
+    const { what, why, follows } = summaryCaption(summary)
     const caption = [what, why, follows].filter((part) => part !== '').join(' ')
     this.captions.add(caption)
     for (const clause of falseClauses(caption, scene)) this.errors.add(`“${clause}” in: ${caption}`)

@@ -1,7 +1,7 @@
 /** The steps of every walkthrough, from recordings of a whole lab. */
 import { expect, test } from 'vitest'
 import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
-import { NO_NARRATIVES, narrativesAfter } from '../../../shared/summary/fold'
+import { NO_SUMMARIES, summariesAfter } from '../../../shared/summary/fold'
 import { PSEUDOCODE, code } from '../../../shared/walkthrough/pseudocode'
 import { subjectAt, subjectsIn } from '../../../shared/walkthrough/subjects'
 import type { Walkthrough } from '../../../shared/walkthrough/types'
@@ -315,6 +315,6 @@ test('a join right after a restore is narrated separately, although a restored n
   const events = eventsOf(lab)
   const added = events.filter((event) => event.type === 'user' && event.action === 'node.add').at(-1)!
   expect(subjectAt(events, added.seq)).toMatchObject({ kind: 'join', node: full('50') })
-  const joins = narrativesAfter(NO_NARRATIVES, events).episodes.map(({ members }) => members.length)
+  const joins = summariesAfter(NO_SUMMARIES, events).episodes.map(({ members }) => members.length)
   expect(joins).toEqual([11, 1])
 })

@@ -5,7 +5,7 @@ import { useHasOpenQuestion } from '../../features/lessons/lesson-store'
 import { useLab, useWindow } from '../../state/window/lab'
 import { dismissToast } from '../../actions/window'
 import { type Toast, toastWords } from '../../state/window/toasts'
-import { useLatestNarrative } from '../../state/stage/summaries'
+import { useLatestSummary } from '../../state/stage/summaries'
 
 const ICONS = { info: Info, ok: Check, warn: TriangleAlert, bad: CircleAlert } as const
 const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' } as const
@@ -66,7 +66,7 @@ export function LiveRegion() {
   const level = useLab((lab) => lab.health.level)
   const summary = useLab((lab) => (lab.loaded ? lab.health.short : ''))
   const hasOpenQuestion = useHasOpenQuestion()
-  const what = useLatestNarrative()?.caption.what ?? ''
+  const what = useLatestSummary()?.caption.what ?? ''
   const caption = hasOpenQuestion ? '' : what
   const latest = useRef('')
   const spokenAt = useRef(0)

@@ -1,12 +1,12 @@
 import type { ComponentType, ReactNode } from 'react'
-import type { Caption as Sentences } from '../../../shared/summary/caption'
+import type { SummaryCaption } from '../../../shared/summary/caption'
 import { keyOf } from '../../../shared/ring/key-text'
-import type { Narrative } from '../../../shared/summary/fold'
+import type { Summary } from '../../../shared/summary/fold'
 import { WithTerms } from '../../ui/term'
 import { useWaitedMs } from '../../state/window/use-now'
 import { MomentLink } from '../../widgets/moment-link'
 import { useLab, useWindow } from '../../state/window/lab'
-import { useLatestNarrative } from '../../state/stage/summaries'
+import { useLatestSummary } from '../../state/stage/summaries'
 import type { WindowState } from '../../state/window/window-state'
 import { seconds } from '../../state/text/format'
 import { ReplayButton } from '../../widgets/replay-button'
@@ -58,9 +58,9 @@ export function Caption({ frame, Slow }: { frame: RingFrame; Slow: CaptionWrappe
 
 /** What just happened, why, and its consequence. The time links to that moment. `free` is the width that it may take. */
 function LatestCaption({ frame, free }: { frame: RingFrame; free: number }) {
-  const latest = useLatestNarrative()
+  const latest = useLatestSummary()
   const caption = useCaption(latest)
-  const refused = useWindow((state) => refusalOf(state, latest?.narrative ?? null))
+  const refused = useWindow((state) => refusalOf(state, latest?.summary ?? null))
   const waiting = useWaiting()
   if (caption === null && refused === null && waiting === null) return null
   // On a phone, or between two panels of a narrow window, the text needs the room of Replay's label.
@@ -89,16 +89,16 @@ function LatestCaption({ frame, free }: { frame: RingFrame; free: number }) {
           <ReplayButton seq={caption.seq} form={form} />
         </>
       )}
-      {latest === null || refused !== null || waiting !== null ? null : <Cells narrative={latest.narrative} />}
+      {latest === null || refused !== null || waiting !== null ? null : <Cells summary={latest.summary} />}
     </div>
   )
 }
 
 /** A ring of a student's program gets captions that do not describe the lab's own protocol. */
-function useCaption(latest: ReturnType<typeof useLatestNarrative>): Sentences | null {
+function useCaption(latest: ReturnType<typeof useLatestSummary>): SummaryCaption | null {
   const event = useLab(({ settings, events }) => (settings.program === true ? events.findLast(hasCaption) : undefined))
   if (!useIsProgram()) return latest?.caption ?? null
-  const isPartition = latest?.narrative.kind === 'split' && latest.caption.seq > (event?.seq ?? 0)
+  const isPartition = latest?.summary.kind === 'split' && latest.caption.seq > (event?.seq ?? 0)
   return isPartition ? { ...latest.caption, follows: '' } : event === undefined ? null : programCaption(event)
 }
 
@@ -116,15 +116,15 @@ function useWaiting(): string | null {
 }
 
 /** The failure of a request that left no event: it was never sent, or its outcome is unknown. */
-function refusalOf({ outcome, request }: WindowState, narrative: Narrative | null) {
+function refusalOf({ outcome, request }: WindowState, summary: Summary | null) {
   if (outcome.state !== 'failed') return null
-  if (narrative === null || outcome.isInDoubt === true) return outcome
-  const isNarrated = narrative.kind === 'request' && !narrative.lookup.ok && narrative.lookup.key === keyOf(request.key)
-  return isNarrated || narrative.seq > outcome.afterSeq ? null : outcome
+  if (summary === null || outcome.isInDoubt === true) return outcome
+  const isNarrated = summary.kind === 'request' && !summary.lookup.ok && summary.lookup.key === keyOf(request.key)
+  return isNarrated || summary.seq > outcome.afterSeq ? null : outcome
 }
 
 /** Drops sentences from the end if they do not all fit. */
-function Words({ caption, space }: { caption: Sentences; space: number }) {
+function Words({ caption, space }: { caption: SummaryCaption; space: number }) {
   const { atMs, seq, what, why, follows } = caption
   const letters = (space - TIME_PX) / LETTER_PX
   const hasWhy = what.length + why.length < letters
@@ -140,8 +140,8 @@ function Words({ caption, space }: { caption: Sentences; space: number }) {
 }
 
 /** A progress bar with one cell per key, while a joining node takes over its range. */
-function Cells({ narrative }: { narrative: Narrative }) {
-  const [newcomer, ...others] = narrative.kind === 'join' ? narrative.newcomers : []
+function Cells({ summary }: { summary: Summary }) {
+  const [newcomer, ...others] = summary.kind === 'join' ? summary.newcomers : []
   const owned =
     newcomer?.state === 'joining' && others.length === 0 ? newcomer.ranges.find(({ isOwned }) => isOwned) : undefined
   if (owned === undefined || owned.total === 0) return null

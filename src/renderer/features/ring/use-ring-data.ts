@@ -22,7 +22,7 @@ import type { LabView } from '../../state/model/lab-view'
 import { useHasNarration } from '../../state/stage/slow-motion'
 import { type Stored, useRouteStep, useStored } from '../../state/stage/route-drawing'
 import type { RouteStep } from '../../state/stage/route-steps'
-import { useNarrativeFact } from '../../state/stage/summaries'
+import { useSummaryFact } from '../../state/stage/summaries'
 import type { Labels, Layers, Spacing } from '../../state/window/preferences'
 import { farthestPath } from '../../state/text/lookups'
 import { behindById } from '../../state/text/node-status'
@@ -116,9 +116,9 @@ function useRoute(hasCloseUp: boolean): Pick<RingData, 'lookup' | 'routeStep' | 
 
 /** The node that recently took over from a departed one. The object changes only when the nodes do. */
 function useTakeover(atMs: number): Takeover | null {
-  return useNarrativeFact((narrative) => {
-    const isRecent = narrative !== undefined && atMs - narrative.atMs < TAKEOVER_SHOWN_MS
-    const last = isRecent && 'departures' in narrative ? narrative.departures.at(-1) : undefined
+  return useSummaryFact((summary) => {
+    const isRecent = summary !== undefined && atMs - summary.atMs < TAKEOVER_SHOWN_MS
+    const last = isRecent && 'departures' in summary ? summary.departures.at(-1) : undefined
     return last === undefined || last.end === 'back' || last.newOwner === null
       ? null
       : { id: last.newOwner, of: last.node }

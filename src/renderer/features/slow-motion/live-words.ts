@@ -3,14 +3,14 @@ import type { Narration } from '../../../shared/model/schemas/narration'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { currentGroups } from '../../../shared/model/services/raft-members'
 import { endsOf, purposeOf } from '../../../shared/model/slow-motion'
-import { type Caption, captionOf } from '../../../shared/narration/caption'
+import { type NarrationCaption, narrationCaption } from '../../../shared/narration/caption'
 import { isLive, stalePointers } from '../../../shared/narration/frame'
 import { hasEntries, type ShownFlight } from '../../state/stage/flights'
 import type { RouteStep } from '../../state/stage/route-steps'
 import type { LabView } from '../../state/model/lab-view'
 
 export interface LiveWords {
-  readonly caption: Caption
+  readonly caption: NarrationCaption
   /** Whether it describes a message that the narration does not know. The reply to that leaves a moment after it arrives. */
   readonly isOfMessage: boolean
 }
@@ -32,13 +32,17 @@ export function narrate(
   )
   if (step !== undefined)
     return { caption: [step, narration === null ? '' : outstanding(narration)], isOfMessage: true }
-  if (narration !== null) return { caption: captionOf(narration), isOfMessage: false }
+  if (narration !== null) return { caption: narrationCaption(narration), isOfMessage: false }
   const state = (showsRaft ? electionState(lab) : null) ?? dropState(lab)
   return state === null ? null : { caption: [state, ''], isOfMessage: false }
 }
 
 /** The lab knows before the origin does that a call will get no answer. */
-function requestCaption({ what, why, awaited }: RouteStep, flights: readonly ShownFlight[], lab: LabView): Caption {
+function requestCaption(
+  { what, why, awaited }: RouteStep,
+  flights: readonly ShownFlight[],
+  lab: LabView
+): NarrationCaption {
   const own = flights.filter(({ message }) => message.progress !== undefined)
   const dropped = own.length === 0 && lab.clock.slow !== undefined ? dropState(lab) : null
   if (dropped !== null) return [dropped, '']

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { captionOf } from '../../../shared/summary/caption'
+import { summaryCaption } from '../../../shared/summary/caption'
 import type { Recorded } from '../../../shared/model/events'
-import { NO_NARRATIVES, narrativesAfter } from '../../../shared/summary/fold'
+import { NO_SUMMARIES, summariesAfter } from '../../../shared/summary/fold'
 import { subjectAt } from '../../../shared/walkthrough/subjects'
 import { titleOf } from '../../../shared/walkthrough/walkthrough'
 import { memberMarks } from './lanes'
@@ -29,7 +29,7 @@ test.each([
   ['a pause', [...wave(0, 3, 0, 100), ...wave(3, 4, 9000, 9100)], 4]
 ])('the caption, the walkthrough and the timeline count the same nodes: %s', (_, unsorted, joined) => {
   const events = unsorted.sort((a, b) => a.atMs - b.atMs).map((event, i) => ({ ...event, seq: i + 1 }) as Recorded)
-  const caption = captionOf(narrativesAfter(NO_NARRATIVES, events).all.at(-1)!)
+  const caption = summaryCaption(summariesAfter(NO_SUMMARIES, events).all.at(-1)!)
   expect(caption.what).toBe(`${joined} nodes joined.`)
   expect(titleOf(subjectAt(events, caption.seq)!)).toBe(`${joined} nodes joined`)
   const scale = { fromMs: 0, toMs: 60_000, pxPerMs: 0.02, liveMs: 60_000 }

@@ -1,39 +1,39 @@
-/** The captions' store: narratives of recent events on the displayed ring, folded from live or past events. */
+/** The captions' store: summaries of recent events on the displayed ring, folded from live or past events. */
 import { useEffect, useMemo } from 'react'
-import { type Caption, captionOf } from '../../../shared/summary/caption'
+import { type SummaryCaption, summaryCaption } from '../../../shared/summary/caption'
 import type { Recorded } from '../../../shared/model/events'
-import { NO_NARRATIVES, type Narratives, narrativesAfter, type Narrative } from '../../../shared/summary/fold'
+import { NO_SUMMARIES, type Summaries, summariesAfter, type Summary } from '../../../shared/summary/fold'
 import { useIsRaftView } from '../window/use-raft-view'
 import { pacer } from '../window/user-activity'
 import { shownLab, useWindow, windowStore } from '../window/lab'
 import { createStore, type IsEqual, useStore } from '../../ui/store'
 
-interface NarrativeState {
+interface SummaryState {
   /** Identifies the ring and the moment. */
   source: string
   lastSeq: number
-  narratives: Narratives
-  /** The narrative that was the newest when the captions were cleared. */
-  cleared?: Narrative | undefined
+  summaries: Summaries
+  /** The summary that was the newest when the captions were cleared. */
+  cleared?: Summary | undefined
 }
 
-const NOTHING: NarrativeState = { source: '', lastSeq: 0, narratives: NO_NARRATIVES }
-const store = createStore<NarrativeState>(NOTHING)
+const NOTHING: SummaryState = { source: '', lastSeq: 0, summaries: NO_SUMMARIES }
+const store = createStore<SummaryState>(NOTHING)
 
 /** How many recent events to read when the ring changes. */
 const MOST_EVENTS = 1_500
 
-/** Keeps the narratives up to date. Call it from one component only, or events would count twice. */
-export function useNarratives(): void {
+/** Keeps the summaries up to date. Call it from one component only, or events would count twice. */
+export function useSummaries(): void {
   useEffect(() => pacer.subscribe(grow), [])
   const past = useWindow((state) => state.rewound?.lab ?? state.snapshot?.lab ?? null)
   useEffect(grow, [past])
 }
 
-/** Selects from the newest narrative, so that the caller renders only when its part changes. */
-export function useNarrativeFact<T>(select: (narrative: Narrative | undefined) => T, isEqual?: IsEqual<T>): T {
+/** Selects from the newest summary, so that the caller renders only when its part changes. */
+export function useSummaryFact<T>(select: (summary: Summary | undefined) => T, isEqual?: IsEqual<T>): T {
   const isRaft = useIsRaftView()
-  const selectNewest = ({ narratives: { all }, cleared }: NarrativeState): T => {
+  const selectNewest = ({ summaries: { all }, cleared }: SummaryState): T => {
     // The other kinds describe Chord's repair.
     const newest = all.findLast((one) => !isRaft || one === cleared || one.kind === 'service' || one.kind === 'request')
     return select(newest === cleared ? undefined : newest)
@@ -41,16 +41,16 @@ export function useNarrativeFact<T>(select: (narrative: Narrative | undefined) =
   return useStore(store, selectNewest, isEqual)
 }
 
-/** The newest narrative and its caption; null if nothing has happened yet. */
-export function useLatestNarrative(): { narrative: Narrative; caption: Caption } | null {
-  const narrative = useNarrativeFact((newest) => newest)
-  return useMemo(() => (narrative === undefined ? null : { narrative, caption: captionOf(narrative) }), [narrative])
+/** The newest summary and its caption; null if nothing has happened yet. */
+export function useLatestSummary(): { summary: Summary; caption: SummaryCaption } | null {
+  const summary = useSummaryFact((newest) => newest)
+  return useMemo(() => (summary === undefined ? null : { summary, caption: summaryCaption(summary) }), [summary])
 }
 
-/** Hides the current caption until something happens or its narrative continues. */
+/** Hides the current caption until something happens or its summary continues. */
 export function clearCaptions(): void {
   grow()
-  store.update((state) => ({ ...state, cleared: state.narratives.all.at(-1) }))
+  store.update((state) => ({ ...state, cleared: state.summaries.all.at(-1) }))
 }
 
 function grow(): void {
@@ -65,7 +65,7 @@ function grow(): void {
       ...base,
       source,
       lastSeq: Math.max(base.lastSeq, events.at(-1)?.seq ?? 0),
-      narratives: narrativesAfter(base.narratives, fresh)
+      summaries: summariesAfter(base.summaries, fresh)
     }
   })
 }
