@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { beforeAll, expect, it } from 'vitest'
@@ -77,6 +77,9 @@ const violations: [path: string, text: string, message: string][] = [
   ['src/main/host/nodes/x.ts', "import '../host'", 'nodes may not import host'],
   ['src/main/host/misc/x.ts', "import '../keys/write'", 'unknown layer of src/main/host: misc'],
   ['src/main/cluster/remote/x.ts', "import '../pool/totals'", 'remote may not import pool'],
+  ['src/shared/formats/x.ts', "import '../api/contract'", 'formats may not import api'],
+  ['src/shared/narration/x.ts', "import '../walkthrough/types'", 'narration may not import walkthrough'],
+  ['src/shared/misc/x.ts', "import '../ring/ids'", 'unknown layer of src/shared: misc'],
   ['src/renderer/state/model/x.ts', "import '../window/lab'", 'model may not import window'],
   ['src/main/host/x.ts', "import '../lab/lab'", 'imports point down only'],
   ['src/main/sim/x.ts', "import '../host/slot'", 'imports point down only'],
@@ -193,15 +196,27 @@ it('the import rules match the diagram in ARCHITECTURE.md', () => {
   for (const module of Object.keys(MODULES)) expect(text).toMatch(new RegExp(`^(  |src/)${module}/ +\\w`, 'm'))
 })
 
+/** The folders in the table of one section of ARCHITECTURE.md. */
+function layersUnder(heading: string) {
+  const sections = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8').split(/^## /m)
+  const section = sections.find((one) => one.startsWith(heading)) ?? ''
+  return [...section.matchAll(/^\| `(\w+)\/` \|/gm)].map(([, layer]) => layer)
+}
+
 it('the order of subfolders in the linter matches ARCHITECTURE.md', () => {
   const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
-  for (const layers of Object.values(FOLDER_LAYERS)) expect(text).toContain(` ${layers.join(' ')}\n`)
+  const { 'src/shared': shared, ...others } = FOLDER_LAYERS
+  for (const layers of Object.values(others)) expect(text).toContain(` ${layers.join(' ')}\n`)
+  expect(layersUnder('Shared code')).toEqual(shared)
+})
+
+it('src/shared has no file outside its layers', () => {
+  expect(readdirSync(join(root, 'src/shared')).filter((name) => /\.tsx?$/.test(name))).toEqual([])
 })
 
 it('the renderer’s layers in the linter match ARCHITECTURE.md', () => {
   const text = readFileSync(join(root, 'ARCHITECTURE.md'), 'utf8')
-  const listed = [...text.matchAll(/^\| `(\w+)\/` \|/gm)].map(([, layer]) => layer)
-  expect(listed).toEqual(WINDOW_LAYERS)
+  expect(layersUnder('The window')).toEqual(WINDOW_LAYERS)
   for (const [feature, others] of Object.entries(FEATURE_IMPORTS))
     for (const other of others) expect(text).toContain(`\`${feature}\` → \`${other}\``)
 })

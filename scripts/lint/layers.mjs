@@ -54,6 +54,9 @@ export const WINDOW_LAYERS = ['ui', 'state', 'picture', 'actions', 'widgets', 'f
 
 /** The folders that are layered inside, lowest first. The files beside a folder's layers are on top of them all. */
 export const FOLDER_LAYERS = {
+  'src/shared': 'util ring model recording programs formats api wording summary narration walkthrough lessons'.split(
+    ' '
+  ),
   'src/main/host': 'protocol time metrics keys data load platform nodes reporting lifecycle'.split(' '),
   'src/main/cluster': ['thread', 'observer', 'remote', 'pool'],
   'src/renderer/state': ['model', 'text', 'window', 'queries', 'stage']
