@@ -31,13 +31,13 @@ export function mayFail(world: World, how: 'crash' | 'leave', ...victims: readon
 /**
  * In a run that stays within the guarantee, whether every current view keeps a majority without these nodes, a member
  * that knows it, and a link to the other nodes. A sole holder may still leave, because it stays until it has handed over.
+ * No other node need know its view, so a node that has found it silent counts as a link too.
  */
 export function keepsMajorities(world: World, how: 'crash' | 'leave', victims: readonly Id[]): boolean {
   if (world.profile.withinGuarantee !== true) return true
   const leaving = world.slots.filter((slot) => slot.leaving).map((slot) => slot.id)
   const gone = [...victims, ...leaving]
   return world.views.current.every(({ end, epoch, members }) => {
-    if (members.length === 1) return how === 'leave' || !victims.some((id) => id === members[0]?.id)
     const survivors = members.flatMap(({ id, life }) =>
       world.slots.filter((slot) => slot.id === id && slot.node?.life === life && !gone.includes(id))
     )
@@ -46,7 +46,13 @@ export function keepsMajorities(world: World, how: 'crash' | 'leave', victims: r
       (slot) => slot.node !== null && !gone.includes(slot.id) && !survivors.includes(slot)
     )
     const isLinked = others.length === 0 || others.some((slot) => leadsTo(slot, survivors, end, epoch))
-    return isKnown && isLinked && members.length - survivors.length < majorityOf(members.length)
+    if (members.length > 1) return isKnown && isLinked && members.length - survivors.length < majorityOf(members.length)
+    const isHolder = (id: Id): boolean => id === members[0]?.id
+    if (survivors.length === 0) return how === 'leave' || !victims.some(isHolder)
+    const isSuspect = others.some(({ node }) => node?.silentPeers.some(({ id }) => isHolder(id)))
+    // A leaving node passes on the views of silent nodes, but not its suspects.
+    const leavers = world.slots.filter((slot) => (victims.includes(slot.id) ? how === 'leave' : slot.leaving))
+    return isLinked || isSuspect || leavers.some(({ node }) => (node?.epochAt(end) ?? 0) >= epoch)
   })
 }
 
