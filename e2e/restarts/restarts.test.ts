@@ -1,4 +1,4 @@
-/** A selection from every-restart.ts, and the restarts in which a node must warn. */
+/** A selection from cases.ts, and the restarts in which a node must warn. */
 import { describe, expect, test } from 'vitest'
 import { startProgram } from '../harness/process'
 import { CLI, type Member, ProcessRing } from './process-ring'

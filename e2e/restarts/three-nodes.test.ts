@@ -1,3 +1,3 @@
-import { testEveryRestart } from './every-restart'
+import { testRestarts } from './run-cases'
 
-testEveryRestart(3)
+testRestarts(3)
