@@ -6,7 +6,7 @@ import { numbered } from '../../src/main/programs/levels'
 import { programLab } from '../../src/main/programs/program-lab'
 import { readScenario } from '../../src/main/scenario/read'
 import { MAX_RPC_TIMEOUT_MS } from '../../src/shared/ring/limits'
-import { outdatedNodes } from '../../src/shared/model/slow-motion'
+import { outdatedNodes } from '../../src/shared/model/settled'
 import { folderWith, reference, ROOT } from './testing'
 
 const base64 = (bytes: Buffer) => ({ encoding: 'base64', data: bytes.toString('base64') }) as const

@@ -1,7 +1,7 @@
 /** The conditions that a lesson's `wait` act can wait for. Pure. */
-import { isRingBehind, type LabState, LIVE_STATES, type NodeView } from '../model/types'
+import { type LabState, LIVE_STATES, type NodeView } from '../model/types'
 import { leaderOf, membersUp } from '../model/services/raft-members'
-import { isSettled } from '../model/settled'
+import { isIdeal, isSettled } from '../model/settled'
 import type { LessonAct } from '../formats/lesson'
 
 export type Goal = Extract<LessonAct, { do: 'wait' }>['for']
@@ -10,7 +10,7 @@ export const isLive = (node: NodeView): boolean => LIVE_STATES.includes(node.sta
 
 /** Each goal's test, and the error if it is not reached. */
 export const GOALS: Readonly<Record<Goal, { isReached(state: LabState): boolean; error: string }>> = {
-  ideal: { isReached: isIdeal, error: 'ring is not ideal' },
+  ideal: { isReached: ({ health }) => isIdeal(health), error: 'ring is not ideal' },
   settled: { isReached: (state) => isSettled(state, 'all'), error: 'ring is not settled' },
   leader: { isReached: hasLeader, error: 'no leader' },
   buckets: {
@@ -24,11 +24,6 @@ export const GOALS: Readonly<Record<Goal, { isReached(state: LabState): boolean;
         .every(({ services }) => services?.time?.does === 'nothing' || services?.time?.withinMs !== null),
     error: 'clocks are not synchronized'
   }
-}
-
-function isIdeal({ health }: LabState): boolean {
-  const { level, joining, behind } = health
-  return level !== 'healing' && level !== 'starting' && joining === 0 && !behind.some(isRingBehind)
 }
 
 function hasLeader({ nodes, faults }: LabState): boolean {

@@ -1,14 +1,22 @@
-/** Decides whether a ring has settled after a change. Slow motion, walkthroughs and lessons all ask here. Pure. */
+/**
+ * The two meanings of "the ring has repaired itself". Slow motion, walkthroughs, lessons and forks all ask here. Pure.
+ *
+ * - *Ideal* is Zave's goal: all live nodes form one ring. It says nothing about keys, and a partitioned ring is not ideal.
+ * - *Settled* means that the nodes have repaired all that they can, on each side of a partition.
+ */
 import { majorityOf } from '../ring/consistency'
 import { type Id, inArc } from '../ring/ids'
-import { type LabState, LIVE_STATES, type NodeState, type NodeView } from './types'
-import { outdatedNodes } from './slow-motion'
+import { type HealthView, isRingBehind, type LabState, LIVE_STATES, type NodeState, type NodeView } from './types'
 
 /**
- * How much of the repair must be complete. `owners`: successors, predecessors and the owner of each range. `replicas`:
- * the replica sets too. `all`: also successor lists, fingers and every copy.
+ * What must have settled.
+ *
+ * - `pointers`: the ring is ideal, or each side of a partition is a ring of its own.
+ * - `owners`: first successors, predecessors, and the owner of each range.
+ * - `replicas`: those and the replica sets.
+ * - `all`: also successor lists, fingers and every copy.
  */
-export type Depth = 'owners' | 'replicas' | 'all'
+export type Depth = 'pointers' | 'owners' | 'replicas' | 'all'
 
 /** `nodes` must be in ring order. */
 type Ring = Pick<LabState, 'nodes' | 'health' | 'settings' | 'faults' | 'copies'>
@@ -23,28 +31,34 @@ interface Reach {
 
 const IN_TRANSITION: readonly NodeState[] = ['starting', 'joining', 'leaving']
 
+/** Whether a health level is that of an ideal ring. `lost` only adds a notice of lost keys. */
+export const isIdealLevel = (level: string): boolean => level === 'ideal' || level === 'lost'
+
+/** Whether no node is joining, and every successor list and predecessor is right. This holds for an empty ring too. */
+export function isIdeal({ level, joining, behind }: HealthView): boolean {
+  return (isIdealLevel(level) || level === 'none') && joining === 0 && !behind.some(isRingBehind)
+}
+
 /** Whether the ring has settled as far as it can, on each side of a partition. `among` limits the check to some nodes. */
 export function isSettled(ring: Ring, depth: Depth, among?: readonly Id[]): boolean {
   const { nodes, health, settings, faults } = ring
   const isChecked = ({ id }: { id: Id }): boolean => among?.includes(id) ?? true
   if (nodes.some((node) => isChecked(node) && IN_TRANSITION.includes(node.state))) return false
   // Only the health check knows the pointers of foreign nodes, and it judges a partitioned ring as one.
-  const usesHealth = depth === 'all' && health.sides === undefined
-  if (usesHealth && !isIdeal(ring)) return false
+  const usesHealth = (depth === 'pointers' || depth === 'all') && health.sides === undefined
+  if (usesHealth && depth === 'pointers') return isIdeal(health)
+  if (usesHealth && !(isIdeal(health) && hasFingersAndReplicas(ring))) return false
   // A fault on a link can keep a range from its owner for as long as it lasts.
   if (usesHealth && faults.some(({ what }) => what.kind !== 'hang' && what.kind !== 'crash')) return true
   const up = nodes.filter(({ state }) => state === 'hung' || LIVE_STATES.includes(state))
   return partsOf(ring).every((part) => {
     const outdated = usesHealth ? new Set<Id>() : outdatedNodes(part)
     const wanted = Math.min(settings.replicas ?? 1, new Set(part.map(({ id, machine }) => machine ?? id)).size)
-    return part
-      .filter(isChecked)
-      .every(
-        (node) =>
-          !outdated.has(node.id) &&
-          servesItsArc(node, part, up) &&
-          (depth === 'owners' || hasItsReplicas(node, { part, up, wanted, depth }))
-      )
+    const hasSettled = (node: NodeView): boolean =>
+      !outdated.has(node.id) &&
+      (depth === 'pointers' || servesItsArc(node, part, up)) &&
+      (depth === 'pointers' || depth === 'owners' || hasItsReplicas(node, { part, up, wanted, depth }))
+    return part.filter(isChecked).every(hasSettled)
   })
 }
 
@@ -54,10 +68,20 @@ export function partsOf({ nodes, health }: Pick<Ring, 'nodes' | 'health'>): Node
   return health.sides?.map((side) => live.filter(({ id }) => side.nodes.includes(id))) ?? [live]
 }
 
-function isIdeal({ health: { level, joining, behind, predicates }, copies }: Ring): boolean {
+/** The live nodes whose successor is not the next live node, or is not yet aware of them. `nodes` are in ring order. */
+export function outdatedNodes(nodes: readonly NodeView[]): Set<Id> {
+  const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
+  const isOutdated = ({ id, successors }: NodeView, i: number): boolean => {
+    const next = live[(i + 1) % live.length] as NodeView
+    return live.length > 1 && (successors[0] !== next.id || next.predecessor !== id)
+  }
+  return new Set(live.filter(isOutdated).map(({ id }) => id))
+}
+
+/** Whether every finger is right, and every key has all its copies, on different machines. */
+function hasFingersAndReplicas({ health: { behind, predicates }, copies }: Ring): boolean {
   const areApart = predicates.every((one) => one.name !== 'M1' || one.level === 'holds')
-  const isRepaired = level !== 'healing' && level !== 'starting' && joining === 0
-  return isRepaired && behind.length === 0 && (copies?.short ?? 0) === 0 && areApart
+  return behind.length === 0 && (copies?.short ?? 0) === 0 && areApart
 }
 
 const countIn = (part: readonly NodeView[], members: readonly { id: Id }[]): number =>

@@ -1,7 +1,7 @@
 /** Slow motion: the nodes' whole clock runs slowly, and every message takes the same time on that clock. */
 import type { FlightChange, FlightView, SlowView } from './schemas/slow-motion'
 import type { Id } from '../ring/ids'
-import { type ClockView, type LabState, LIVE_STATES, type NodeView } from './types'
+import { type ClockView, type LabState, LIVE_STATES } from './types'
 
 /** How long a message takes on the nodes' clock. */
 export const FLIGHT_MS = 50
@@ -87,16 +87,6 @@ export function purposeOf({ method, trace, isPeriodic }: FlightView): Purpose {
   if (KEYS.has(method)) return 'keys'
   if (AGREEMENT.has(method) || (method === 'ping' && trace?.kind !== 'probe')) return 'agreement'
   return isPeriodic ? 'routine' : 'pointers'
-}
-
-/** The live nodes whose successor is not the next live node, or is not yet aware of them. `nodes` are in ring order. */
-export function outdatedNodes(nodes: readonly NodeView[]): Set<Id> {
-  const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
-  const isOutdated = ({ id, successors }: NodeView, i: number): boolean => {
-    const next = live[(i + 1) % live.length] as NodeView
-    return live.length > 1 && (successors[0] !== next.id || next.predecessor !== id)
-  }
-  return new Set(live.filter(isOutdated).map(({ id }) => id))
 }
 
 /** Whether a message is background. A routine round is not if it is about to find a change. */

@@ -1,5 +1,6 @@
 /** Follows a node that crashed, hung or began to leave, and how the other nodes react. Pure. */
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
+import { isIdealLevel } from '../model/settled'
 import { type Id, inArc } from '../ring/ids'
 
 export interface Departure {
@@ -47,7 +48,7 @@ export function afterEvent(one: Departure, event: Recorded): Departure {
     case 'successors-changed':
       return !one.isBypassed && event.before[0] === node && event.after[0] !== node ? { ...one, isBypassed: true } : one
     case 'health-changed':
-      return !one.isBypassed && (event.level === 'ideal' || event.level === 'lost') ? { ...one, isBypassed: true } : one
+      return !one.isBypassed && isIdealLevel(event.level) ? { ...one, isBypassed: true } : one
     case 'served-changed': {
       const covers = (start: Id | null): boolean => start !== null && inArc(start, node, event.node)
       const isNewOwner = one.newOwner === null && event.node !== node && covers(event.after) && !covers(event.before)

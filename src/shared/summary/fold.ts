@@ -8,6 +8,7 @@ import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
 import { SERVICE_WORDS } from '../model/services/registry'
 import { type Episode, episodeOf, episodesAfter, isReset } from '../model/episodes'
 import type { Id } from '../ring/ids'
+import { isIdealLevel } from '../model/settled'
 import type { LookupView } from '../model/types'
 import { afterEvent, type Departure, departureOf } from './departure'
 
@@ -282,7 +283,7 @@ function withHealth(all: All, event: EventOf<'health-changed'>): All {
     return open.sides.join(' ') === sides.join(' ') ? all : replaced(all, open, { ...open, sides })
   }
   const healed = open === undefined ? all : promoted(all, open, { ...open, seq, atMs, healedAtMs: nodeMs })
-  if (level !== 'ideal' && level !== 'lost') return healed
+  if (!isIdealLevel(level)) return healed
   const merging = newest(healed, 'split', ({ wholeAtMs }) => wholeAtMs === null)
   return merging === undefined ? healed : replaced(healed, merging, { ...merging, wholeAtMs: nodeMs })
 }

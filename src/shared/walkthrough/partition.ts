@@ -10,7 +10,6 @@ import { catchUpStep, fallBackStep, type HeadChange, headChanges, notifyStep, ve
 import { code } from './pseudocode'
 import { replayed, type Ring } from './replay'
 import type { Script } from './script'
-import { isClosed } from './span'
 import { isMerge, mergePhase, stabilizePhases } from './stabilize-steps'
 import { nodesListed, unique, verb } from '../wording/lists'
 
@@ -105,8 +104,8 @@ function ringsStep(script: Script, sides: Sides): boolean {
   const changes = pendingPointers(script)
   const end = replayed(script.ring, changes)
   const closed = sides.filter((side) => side.length > 1 && isClosed(end, side))
-  const isSettled = closed.length === sides.filter(({ length }) => length > 1).length
-  if (closed.length === 0 || !(isSettled || script.span.isComplete)) return false
+  const areAllClosed = closed.length === sides.filter(({ length }) => length > 1).length
+  if (closed.length === 0 || !(areAllClosed || script.span.isComplete)) return false
   script.apply(changes)
   const links = newSuccessors(script.span.ring, script.ring, closed.flat())
   script.add({
@@ -234,5 +233,13 @@ function reconcileStep(script: Script): void {
     },
     code: code('reconcile', null, moved > 0 ? ['compare', 'copy'] : ['compare']),
     calls: transferCalls(script, compared)
+  })
+}
+
+/** Whether these nodes, given in ring order, point to each other as a ring of their own. */
+function isClosed(ring: Ring, ids: readonly Id[]): boolean {
+  return ids.every((id, i) => {
+    const node = ring.get(id)
+    return node?.successors[0] === ids[(i + 1) % ids.length] && node?.predecessor === ids.at(i - 1)
   })
 }

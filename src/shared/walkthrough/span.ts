@@ -163,7 +163,7 @@ class Progress {
     // A hung or isolated node keeps changing its pointers, with no effect on the others.
     const isolated = (state.health.sides ?? []).flatMap(({ nodes }) => (nodes.length === 1 ? nodes : []))
     this.#ignored = new Set([...state.nodes.filter((node) => node.state === 'hung').map(({ id }) => id), ...isolated])
-    this.#isRepaired = this.#isRequest || isRepaired(state, this.#parts)
+    this.#isRepaired = this.#isRequest || isSettled(state, 'pointers')
     const quietMs = nowMs - this.#changedMs
     const isAtRest =
       this.#isRequest || (this.#isRepaired && isSettled(state, state.health.sides === undefined ? 'all' : 'owners'))
@@ -171,23 +171,4 @@ class Progress {
     const isLong = nowMs - this.#subject.atMs > MAX_SPAN_MS
     this.isOver = (isAtRest && quietMs > QUIET_MS) || isStuck || isLong || state.health.live === 0
   }
-}
-
-/** Whether the nodes of `parts` have finished, and every successor and predecessor is right. */
-function isRepaired({ health, nodes }: LabState, parts: readonly NodeSubject[]): boolean {
-  const isBusy = nodes.some(
-    ({ id, state }) => ['starting', 'joining', 'leaving'].includes(state) && parts.some(({ node }) => node === id)
-  )
-  if (isBusy) return false
-  if (health.sides === undefined) return health.level === 'ideal' || health.level === 'lost'
-  const ring = new Map(nodes.map((node) => [node.id, node]))
-  return health.sides.every((side) => side.nodes.length === 1 || isClosed(ring, side.nodes))
-}
-
-/** Whether these nodes, given in ring order, point to each other as a ring of their own. */
-export function isClosed(ring: Ring, ids: readonly Id[]): boolean {
-  return ids.every((id, i) => {
-    const node = ring.get(id)
-    return node?.successors[0] === ids[(i + 1) % ids.length] && node?.predecessor === ids.at(i - 1)
-  })
 }

@@ -1,12 +1,12 @@
 /** Metrics that are read from the current state at scrape time. */
 import type { Metric } from 'prom-client'
+import { isIdealLevel } from '../../../shared/model/settled'
 import { isRingBehind, LIVE_STATES, type LabState, type NodeState, type NodeView } from '../../../shared/model/types'
 import { counter, gauge, type MetricSample } from './tally'
 
 const STATES: readonly NodeState[] = ['starting', 'joining', 'running', 'leaving', 'hung', 'crashed', 'left', 'failed']
 const LEVELS = ['holds', 'healing', 'broken'] as const
-/** `lost` is an ideal ring whose loss of keys the user has not acknowledged. */
-const IDEAL_LEVELS: ReadonlySet<string> = new Set(['ideal', 'lost'])
+
 const NODE = ['node', 'address']
 
 /** Gauges for the nodes of a lab, or for a single node. */
@@ -55,7 +55,7 @@ const one = (value: number): MetricSample[] => [{ labels: {}, value }]
 /** Gauges that need a view of the whole ring. */
 const LAB_GAUGES: Gauge[] = [
   ['torus_keys', 'Distinct live keys in the ring.', [], ({ keys }) => one(keys)],
-  ['torus_ring_ideal', 'Whether the ring is ideal.', [], ({ health }) => one(IDEAL_LEVELS.has(health.level) ? 1 : 0)],
+  ['torus_ring_ideal', 'Whether the ring is ideal.', [], ({ health }) => one(isIdealLevel(health.level) ? 1 : 0)],
   [
     'torus_ring_healing_seconds',
     'Time since the ring was last ideal; 0 while it is.',

@@ -14,10 +14,10 @@ import {
   FLIGHT_MS,
   isBackground,
   MIN_MESSAGE_MS,
-  outdatedNodes,
   slowMotionObstacle,
   slowTimeAt
 } from '../../../shared/model/slow-motion'
+import { outdatedNodes } from '../../../shared/model/settled'
 import { endsStep } from '../../../shared/model/stepping'
 import type { ClockRequest } from '../../host/protocol/operations'
 import { brakesOf, directed, type Director, newDirector, withNarrator } from './director'

@@ -1,6 +1,7 @@
 /** Computes the metrics that compare the real run with a fork's runs, each from a state and its batches. Pure. */
 import type { ForkRun } from '../../../shared/api/fork'
 import { foldBatch } from '../../../shared/model/lab-state'
+import { isIdeal } from '../../../shared/model/settled'
 import type { LabState } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import type { Batch } from '../../../shared/model/schemas/stream'
@@ -34,11 +35,11 @@ export function stateAt({ state, batches }: ForkRun, atMs: number): LabState {
 export function figuresOf({ state, batches }: ForkRun, toMs: number): ForkFigures {
   const shown = batches.filter((batch) => batch.atMs <= toMs)
   let at = state
-  let brokenAtMs: number | null = isIdeal(state) ? null : state.atMs
-  let idealMs: number | null = isIdeal(state) ? state.atMs : null
+  let brokenAtMs: number | null = isIdealRing(state) ? null : state.atMs
+  let idealMs: number | null = isIdealRing(state) ? state.atMs : null
   for (const batch of shown) {
     at = foldBatch(at, batch)
-    if (!isIdeal(at)) {
+    if (!isIdealRing(at)) {
       brokenAtMs ??= batch.atMs
       idealMs = null
     } else idealMs ??= batch.atMs
@@ -56,8 +57,7 @@ export function figuresOf({ state, batches }: ForkRun, toMs: number): ForkFigure
   }
 }
 
-const isIdeal = ({ health }: LabState): boolean =>
-  health.broken.length === 0 && health.live > 0 && health.sinceMs === null
+const isIdealRing = ({ health }: LabState): boolean => health.live > 0 && isIdeal(health)
 
 function roundsUntil(batches: readonly Batch[], toMs: number): number {
   const rounds = new Map<string, number>()
