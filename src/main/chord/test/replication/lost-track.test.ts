@@ -1,5 +1,5 @@
 /**
- * Two exceptions to the guarantees of docs/internals/replication.md, in which a node restarts a range whose holder is
+ * Exceptions to the guarantees of docs/internals/replication.md, in which a node restarts a range whose holder is
  * running. The operator's only sign is the lossy view, which the log reports.
  */
 import { expect, test } from 'vitest'
@@ -44,4 +44,20 @@ test('with one copy, a node that missed a hand-off across a partition reports th
   await until(ring, () => next.beliefs().servedFrom === before.self.id)
   expect(newOwner.coordinates(leaver.self.id)).toBe(true)
   expectLossyView(ring, next)
+})
+
+test('with one copy, a node that starts during a partition, after a leave on the other side, reports that writes may be lost', async () => {
+  const [ring, nodes] = await ringOf('159d', 8)
+  const [before, leaver, newOwner] = nodes as [ChordNode, ChordNode, ChordNode]
+  const isFar = (node: ChordNode | undefined): boolean => node === leaver || node === newOwner
+  const partition = () => intercept(ring, { lose: ({ from, to }) => to !== undefined && isFar(from) !== isFar(to) })
+  partition()
+  await ring.clock.run(10_000)
+  expect(await ring.leave(leaver)).toMatchObject({ complete: true })
+  const newcomer = ring.make('node-6', '6'.repeat(40))
+  partition()
+  await ring.finish(newcomer.join([before.self]))
+  await until(ring, () => newcomer.coordinates(leaver.self.id))
+  expect(newOwner.coordinates(leaver.self.id)).toBe(true)
+  expectLossyView(ring, newcomer)
 })
