@@ -153,6 +153,7 @@ function sidesWords(narration: Narration): string {
 function staleness(narration: Narration): NarrationCaption {
   const [pointer] = stalePointers(narration)
   if (pointer === undefined) return ['The pointers are right, but the copies have not settled.', FAST]
+  if (pointer.isPadding === true) return [`${nodeLabel(pointer.node)} has no working successor.`, FAST]
   return [`The ${pointer.kind} of ${nodeLabel(pointer.node)} is still ${nodeLabel(pointer.target)}.`, FAST]
 }
 
@@ -175,18 +176,20 @@ function silenceOf(narration: Narration): string {
 }
 
 function fallback(beat: Beat): NarrationCaption {
-  const [node, next] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
+  const [node, step] = [nodeLabel(beat.node), fallbackStep(beat)]
+  if (beat.kind !== 'skipping' && beat.dropped === undefined) return [`${node} ${step}.`, '']
   const old = nodeLabel(beat.dropped ?? beat.node)
-  const isListed = beat.list?.includes(beat.peer ?? '') === true
-  const step =
-    beat.peer === beat.node
-      ? 'is now alone'
-      : isListed
-        ? `falls back to the next node in its list, ${next}`
-        : `has used up its list, and turns to ${next}`
   if (beat.kind === 'refused') return [`${old} refuses the connection.`, `${node} ${step}.`]
   if (beat.kind === 'gave-up') return [`${node} gives up on ${old}.`, `It ${step}.`]
   return [`${node} tries its successors one by one.`, 'Each costs a timeout, so the clock runs fast.']
+}
+
+function fallbackStep({ node, peer, list }: Beat): string {
+  if (peer === undefined) return 'has no working successor'
+  if (peer === node) return 'is now alone'
+  return list?.includes(peer) === true
+    ? `falls back to the next node in its list, ${nodeLabel(peer)}`
+    : `has used up its list, and turns to ${nodeLabel(peer)}`
 }
 
 function placement({ beat: { node }, pointers }: Narration): NarrationCaption {
@@ -244,6 +247,8 @@ export function result(narration: Narration): NarrationCaption {
   if (areKeysLost(narration)) return [`${theKeysAre(earlierKeys(narration))} lost.`, lossWords(narration)]
   const [owner, all] = [servingOwner(narration), theKeys(narration)]
   const holders = members.filter((id) => survivors.includes(id))
+  if (owner === null && narration.servingSide !== null && survivors.length > 0)
+    return [`No node serves ${all} yet.`, 'A majority of the holders answers, but none has taken over.']
   if (owner === null) {
     const why =
       survivors.length === 0

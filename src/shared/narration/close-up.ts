@@ -93,7 +93,7 @@ function shownVotes({ votes, beat, servingSide, waived = [] }: Narration): Narra
 }
 
 function arrowsOf(narration: Narration): Arrow[] {
-  return narration.pointers.flatMap(({ node, kind, target, isStale }) => {
+  return narration.pointers.flatMap(({ node, kind, target, isStale, isPadding }) => {
     const from = indexOf(narration, node)
     const change = narration.changes.find((one) => one.node === node && one.kind === kind)
     const label = isStale && narration.beat.kind === 'stale' ? 'stale' : kind
@@ -107,7 +107,8 @@ function arrowsOf(narration: Narration): Arrow[] {
       if (failure !== null) return [{ from, to: at, label: failure, side, state: 'failed' }]
       return [{ from, to: at, label: state === 'old' ? '' : label, side, state }]
     }
-    return [...arrow(change?.replaced, 'old'), ...arrow(target, isStale ? 'stale' : change ? 'new' : 'steady')]
+    const old = arrow(change?.replaced, 'old')
+    return isPadding === true ? old : [...old, ...arrow(target, isStale ? 'stale' : change ? 'new' : 'steady')]
   })
 }
 

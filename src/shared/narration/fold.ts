@@ -148,7 +148,12 @@ function afterPointer(
     narration.beat.node === node && narration.beat.list?.includes(peer) === true ? narration.beat.list : undefined
   const count = narration.beat.node === node ? (narration.beat.count ?? 0) : 0
   const kind = isRefused ? 'refused' : isStale ? 'skipping' : 'gave-up'
-  return [next, { kind, node, peer, dropped: change.replaced, list: earlier ?? listOf(event.before, world), count }]
+  // Padding has almost the id of the entry before it, so a caption would give it that node's label.
+  const ends = {
+    ...(world.ring.has(peer) && { peer }),
+    ...(world.ring.has(change.replaced) && { dropped: change.replaced })
+  }
+  return [next, { kind, node, ...ends, list: earlier ?? listOf(event.before, world), count }]
 }
 
 /** A successor list without its padding, which names no nodes. */

@@ -152,7 +152,8 @@ function pointersOf(
       const isShown = isInner(i, kind) || earlier.some((one) => one.node === view.id && one.kind === kind)
       if (!isLive(view) || !isShown || target === undefined) return []
       const right = rightTargets(view.id, kind, world)
-      return [{ node: view.id, kind, target, ideal: right.at(-1) ?? view.id, isStale: !right.includes(target) }]
+      const pointer = { node: view.id, kind, target, ideal: right.at(-1) ?? view.id, isStale: !right.includes(target) }
+      return [kind === 'successor' && !world.ring.has(target) ? { ...pointer, isPadding: true } : pointer]
     })
   )
 }

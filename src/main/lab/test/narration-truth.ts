@@ -92,6 +92,7 @@ export class Truth {
     for (const { from, to, outside, side, state } of arrows) {
       const [node, target] = [columns[from]!.node, outside ?? columns[to]!.node]
       const actual = this.#nodes.get(node)?.[side === 'above' ? 'successor' : 'predecessor']
+      if (!this.#nodes.has(target)) errors.push(`arrow from ${nodeLabel(node)} to no node`)
       if (state !== 'old' && state !== 'failed' && actual !== target) errors.push(`wrong arrow from ${nodeLabel(node)}`)
     }
     const stated = /^(\d+) cop/.exec(range?.agreement ?? '')?.[1]
@@ -231,6 +232,7 @@ export class Truth {
       ],
       [/gives up on/, () => had('peer-dead', (e) => e.node === a && e.peer === b)],
       [/falls back to|used up its list/, () => points(actor, named.at(-1)!, 'successor')],
+      [/has no working successor/, () => !this.#nodes.has(this.#nodes.get(a)!.successor!)],
       [/is now alone/, () => points(actor, actor, 'successor') || points(actor, actor, 'predecessor')],
       [/one by one\.$|has a new successor/, () => had('successors-changed', (e) => e.node === actor)],
       [/is now the \w+ of/, () => points(b, a)],
@@ -242,7 +244,8 @@ export class Truth {
       [/only copy was on/, () => gone.length > 0 && gone.every(({ crashed }) => crashed.size === 1)],
       [/No node that answers has/, () => survivors.length === 0],
       [/^None was lost|^It was not lost/, () => gone.length === 0 && this.#lost === 0],
-      [/no working owner|No node can serve/, () => !isServed],
+      [/no working owner|No node (can serve|serves)/, () => !isServed],
+      [/holders answers, but none has taken over/, () => hasMajority(members) && !isServed],
       [
         /replaces a missing/,
         () =>

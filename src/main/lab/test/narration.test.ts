@@ -1,5 +1,6 @@
 /** The narration of an action in slow motion, on virtual time. `FUZZ_SEED` runs many more seeds. */
 import { expect, test } from 'vitest'
+import type { Recorded } from '../../../shared/model/events'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { SimRandom } from '../../sim/random'
 import { Watcher } from './narration-oracle'
@@ -95,6 +96,18 @@ test.each([
     expect(watcher.frames.at(-1)?.caption).toMatch(last)
   }
 )
+
+test.each([
+  ['a partition', (nodes: Id[]) => ['fault.preset', { preset: 'split-brain', nodes }] as const],
+  ['three crashes', (nodes: Id[]) => ['node.bulk', { act: 'crash', nodes, confirm: true }] as const],
+  ['three hangs', (nodes: Id[]) => ['node.bulk', { act: 'hang', nodes, confirm: true }] as const]
+])('when a successor list runs out after %s, its padding is not shown as a node', async (_, commandFor) => {
+  const watcher = await Watcher.start(8, 60, { successors: 3 })
+  const [command, request] = commandFor(watcher.ids.slice(3, 6))
+  await watcher.play(() => ok(watcher.lab, command, request as never))
+  const isPadded = (event: Recorded) => event.type === 'successors-changed' && !watcher.ids.includes(event.after[0]!)
+  expect(watcher.events.some(isPadded)).toBe(true)
+})
 
 test('a dropped notify is followed by its timeout and its retry', async () => {
   const watcher = await Watcher.start(8, 60)

@@ -29,8 +29,15 @@ const pointerKind = z.enum(['successor', 'predecessor'])
 const pointerChange = z.strictObject({ node: id, kind: pointerKind, replaced: id.optional() })
 export type PointerChange = z.output<typeof pointerChange>
 
-/** `ideal` is the node that the pointer should lead to. */
-const narrationPointer = z.strictObject({ node: id, kind: pointerKind, target: id, ideal: id, isStale: z.boolean() })
+/** `ideal` is the node that the pointer should lead to. A `target` that `isPadding` of a successor list is no node. */
+const narrationPointer = z.strictObject({
+  node: id,
+  kind: pointerKind,
+  target: id,
+  ideal: id,
+  isStale: z.boolean(),
+  isPadding: z.literal(true).optional()
+})
 export type NarrationPointer = z.output<typeof narrationPointer>
 
 /**
