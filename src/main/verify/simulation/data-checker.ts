@@ -171,6 +171,8 @@ export class DataChecker {
     const now = this.#world.clock.now()
     const holders = this.#holders(slot, record)
     if (holders.some((one) => one.node !== null) || this.#world.views.hasForgotten(keyId, forgettableMs(record))) return
+    // `views` hears of horizons from messages, and a sole member raises its horizon without one.
+    if (this.wasForgotten(keyId, version)) return
     // The node that confirmed it may have died while the confirmation was in flight.
     if (holders.length > 0) return void this.#away.add(record.keyId)
     if (this.#world.ledger.wasDestroyed(keyId, version, now)) return
