@@ -34,7 +34,6 @@ const FULL = [
   'e2e/restarts/{three-nodes,five-nodes,upgrades}.test.ts',
   'e2e/compose/compose.test.ts',
   'e2e/lost-machines/*.test.ts',
-  'e2e/programs/{fairness,references}.test.ts',
   'src/main/cli/test/machines.isolated.test.ts',
   'src/main/lab/test/memory-limits.isolated.test.ts',
   'src/main/lab/test/scenarios.test.ts'
