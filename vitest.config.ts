@@ -11,10 +11,32 @@ const cores = availableParallelism()
  */
 const ISOLATED = ['{src,e2e}/**/*.isolated.test.ts']
 const PURE_MODULES = '{api,chord,desktop,faults,recorder,scenario,startup,store,util,web}'
+/** The tests of the narration and of the grader that need no socket and no process. */
+const NARRATION_AND_GRADER = [
+  'src/main/lab/slow-motion/*.test.ts',
+  'src/main/lab/test/narration.test.ts',
+  'src/main/programs/**/!(portability|*.isolated).test.ts',
+  'e2e/programs/{choice,launch,time-meter}.test.ts'
+]
 /** Tests that compute and hardly wait. */
-const PURE = ['src/{renderer,shared}/**/*.test.{ts,tsx}', `src/main/${PURE_MODULES}/**/*.test.ts`, 'bench/**/*.test.ts']
+const PURE = [
+  'src/{renderer,shared}/**/*.test.{ts,tsx}',
+  `src/main/${PURE_MODULES}/**/*.test.ts`,
+  'bench/**/*.test.ts',
+  ...NARRATION_AND_GRADER
+]
+/** Tests of pure modules that take too long for `npm test`: seconds for each file, and together half of its time. */
+const HEAVY = [
+  'src/main/chord/records/merkle-tree.test.ts',
+  'src/main/chord/replication/{merges,range-manager}.test.ts',
+  'src/main/chord/services/kademlia/kademlia.test.ts',
+  'src/main/chord/test/replication-factor.test.ts',
+  'src/main/chord/test/replication/{deletions,load,merge-faults,outdated-view,retries,versions}.test.ts',
+  'src/main/scenario/test/silence.test.ts'
+]
 /** Tests that search thousands of histories, seeds or states. */
 const SEARCHES = [
+  ...HEAVY,
   'src/main/{invariants,model-check,sim}/**/*.test.ts',
   'src/main/verify/{paper,simulation,test}/**/*.test.ts'
 ]
@@ -26,7 +48,11 @@ const RINGS = [
   API_TESTS
 ]
 /** The part of `npm test` that needs separate processes: one real ring, and the isolated tests of pure modules. */
-const QUICK_ISOLATED = ['src/main/lab/lab.test.ts', `src/main/${PURE_MODULES}/**/*.isolated.test.ts`]
+const QUICK_ISOLATED = [
+  'src/main/lab/lab.test.ts',
+  `src/main/${PURE_MODULES}/**/*.isolated.test.ts`,
+  'src/main/programs/*.isolated.test.ts'
+]
 
 /** Only `npm run test:full` runs these, because each takes more than a minute. */
 const FULL = [
@@ -47,6 +73,7 @@ const LONG = [
   'e2e/api/go-client.test.ts',
   'e2e/api/custom-node.test.ts',
   'src/main/lab/test/scenarios.test.ts',
+  'src/main/lab/test/narration.test.ts',
   'src/main/lab/test/small-disks.test.ts',
   'src/main/interop/conformance/test/mutants.test.ts',
   'src/main/verify/simulation/simulation.test.ts',
@@ -108,9 +135,9 @@ export default defineConfig({
     hookTimeout: 180_000,
     expect: { poll: { timeout: 60_000 } },
     sequence,
-    // `npm test` runs the first and the third, `npm test -- --rest` the others.
+    // `npm test` runs `pure` and `ring`, and `.ci/run` all but `full`.
     projects: [
-      { extends: true, test: { name: 'pure', include: PURE, exclude: ISOLATED, ...together } },
+      { extends: true, test: { name: 'pure', include: PURE, exclude: [...ISOLATED, ...HEAVY], ...together } },
       { extends: true, test: { name: 'searches', include: SEARCHES, exclude: ISOLATED, ...together } },
       { extends: true, test: { name: 'ring', include: QUICK_ISOLATED, ...apart } },
       {
@@ -118,7 +145,7 @@ export default defineConfig({
         test: {
           name: 'rings',
           include: RINGS,
-          exclude: [...ISOLATED, ...QUICK_ISOLATED, ...FULL],
+          exclude: [...ISOLATED, ...QUICK_ISOLATED, ...NARRATION_AND_GRADER, ...FULL],
           ...apart,
           ...sharing
         }
@@ -128,7 +155,7 @@ export default defineConfig({
         test: {
           name: 'programs',
           include: [...ISOLATED, '{src/preload,src/main/programs,scripts,e2e}/**/*.test.ts'],
-          exclude: ['**/node_modules/**', ...QUICK_ISOLATED, ...FULL, API_TESTS],
+          exclude: ['**/node_modules/**', ...QUICK_ISOLATED, ...NARRATION_AND_GRADER, ...FULL, API_TESTS],
           ...apart
         }
       },

@@ -1,8 +1,7 @@
-// npm test: the tests most likely to catch a mistake, in a few minutes: quick unit tests, one real ring, the window's
-// basics.
-// `--ci` runs all unit tests and a journey through each feature, as `.ci/run` does.
-// `--all` runs every test, and `--rest` all that `npm test` leaves out.
-// `--ci`, `--all` and `--rest` run the unit tests on the Node that ships, and the end-to-end tests on the oldest supported one.
+// npm test: the quick tier, with the pure unit tests, one real ring and the desktop app's main workflow.
+// `--ci` runs nearly all unit tests and a journey through each feature, as `.ci/run` does.
+// `--all` runs the full tier.
+// `--ci` and `--all` run the unit tests on the Node that ships, and the end-to-end tests on the oldest supported one.
 // `--only unit|simulator|e2e|browser|web|firefox|electron|packaged|platforms` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
@@ -45,12 +44,11 @@ const GROUPS = {
 /** The suites, unit test projects (vitest.config.ts) and end-to-end tags of each part. */
 const PARTS = {
   first: {
-    suites: ['unit', 'browser', 'electron'],
+    suites: ['unit', 'electron', 'browser'],
     projects: ['pure', 'ring'],
     tag: ['--grep=@first'],
     onCurrentNode: true
   },
-  rest: { suites: FULL, projects: ['searches', 'rings', 'programs', 'full'], tag: ['--grep-invert=@first'] },
   ci: {
     suites: ALL.filter((suite) => suite !== 'firefox'),
     projects: ['pure', 'searches', 'ring', 'rings', 'programs'],
@@ -225,7 +223,6 @@ async function runSuite(name, part, nodes, more) {
 function readArgs() {
   const options = {
     only: { type: 'string' },
-    rest: { type: 'boolean' },
     ci: { type: 'boolean' },
     all: { type: 'boolean' }
   }
@@ -253,6 +250,8 @@ async function main() {
     const took = ((performance.now() - startedMs) / 1000).toFixed(0)
     print(`${name}: ${results.passed} passed, ${results.failed.length} failed, ${results.skipped} skipped in ${took} s`)
     sum = addResults(sum, results)
+    // The browser's quick tests repeat the desktop app's workflow, so outside CI they only stand in for it.
+    if (part === PARTS.first && name === 'electron' && results.skipped === 0 && !isCi) break
   }
   if (part === PARTS.first)
     print('\nLeft out: most tests of rings, of the window and of the app, searches, and the packed program.')
