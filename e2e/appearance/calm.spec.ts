@@ -82,3 +82,21 @@ test.describe('with copies', () => {
     }
   )
 })
+
+test('a node’s disc stays visible while its status changes', async ({ win, page, lab }) => {
+  const faded = await page.evaluateHandle(async () => {
+    await Promise.allSettled(document.getAnimations().map(({ finished }) => finished))
+    const nodes: string[] = []
+    // A fade can pass between two polls.
+    new MutationObserver(() => {
+      for (const glyph of document.querySelectorAll('[data-node] > .ring-glyph'))
+        if (getComputedStyle(glyph).opacity !== '1') nodes.push(glyph.parentElement?.getAttribute('data-node') ?? '')
+    }).observe(document.body, { subtree: true, childList: true, attributeFilter: ['data-look'] })
+    return nodes
+  })
+  await lab.call('fault.preset', { preset: 'split-brain', nodes: RING_16.ids.slice(0, 7) })
+  await expect(win.ring.locator('[data-look=behind]').first()).toBeAttached()
+  await lab.call('fault.clear', {})
+  await win.expectIdeal(16)
+  expect(await faded.jsonValue()).toEqual([])
+})

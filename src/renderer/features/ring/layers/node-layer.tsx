@@ -25,7 +25,8 @@ const NodeView = memo(function NodeView({ id, state, x, y, focused, ...mark }: N
       data-look={releasedName(glyph)}
       transform={`translate(${x} ${y})`}
     >
-      <g key={glyph} className="ring-glyph">
+      {/* It fades in when it mounts, so a key would hide the node at every change of its status. */}
+      <g className="ring-glyph">
         <Shapes shapes={nodeFigure(mark)} />
       </g>
       {focused ? <circle className="ring-focus" r={r + 9} /> : null}
