@@ -49,6 +49,31 @@ test(
 test.describe('in real time', () => {
   test.use({ messageMs: null })
 
+  test('the window asks the lab once to follow the key of a request', async ({ win, calls }) => {
+    await win.request('Put', 'watermelon', { value: 'green' })
+    await expect(win.outcome).toContainText('watermelon was stored')
+    await win.request('Get', 'user:0003')
+    await expect(win.inspector).toContainText('value of user:0003')
+    await win.page.getByRole('textbox', { name: 'Key', exact: true }).fill('')
+    await expect
+      .poll(() => calls.filter(({ command }) => command === 'key.follow').map(({ request }) => request))
+      .toEqual([{ keys: ['watermelon'] }, { keys: ['user:0003'] }, { keys: [] }])
+  })
+
+  test('after a reload, the request bar shows the followed key, and clearing it removes the mark', async ({
+    win,
+    page
+  }) => {
+    const field = page.getByRole('textbox', { name: 'Key', exact: true })
+    await win.request('Put', 'watermelon', { value: 'green' })
+    await expect(win.outcome).toContainText('watermelon was stored')
+    await page.reload()
+    await expect(labelsOf(win)).toContainText('watermelon')
+    await expect(field).toHaveValue('watermelon')
+    await field.fill('')
+    await expect(labelsOf(win)).not.toContainText('watermelon')
+  })
+
   test('a node at the name of a key, or at the label of its id, takes that key', async ({ win, lab }) => {
     const rowOf = async (key: string) => (await lab.call('key.history', { key })).row!
     const [first, second] = [await rowOf('user:0003'), await rowOf('user:0004')]
