@@ -1,4 +1,5 @@
 /** Slow motion in the window: watching an action, and interfering with it. */
+import { DEFAULT_SAMPLE_KEYS } from '../../src/shared/ring/limits'
 import { expectClean } from '../window/axe'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
@@ -141,6 +142,21 @@ test(
     expect(calls.map(({ command }) => command)).not.toContain('clock.slow')
   }
 )
+
+test.describe('on an empty lab', () => {
+  test.use({ seed: { ...RING_8, ids: [], replicas: 3 } })
+
+  test('Always slows a new ring only after its sample keys are in', { tag: '@served' }, async ({ win, page, lab }) => {
+    await win.button(/^Slow motion:/).click()
+    await page.getByRole('radio', { name: 'Always' }).click()
+    await win.escape()
+    await win.button(/^Start \d+ nodes/).click()
+    await expect(win.slowMotion).toBeAttached()
+    const { keys, tasks } = await lab.call('lab.state', {})
+    expect(keys).toBe(DEFAULT_SAMPLE_KEYS)
+    expect(tasks.filter(({ state }) => state === 'running')).toEqual([])
+  })
+})
 
 test('a second tab follows the chosen speed, and its actions keep it', async ({ win, page, context, lab }) => {
   const other = await context.newPage()

@@ -13,6 +13,7 @@ import {
   useWindow,
   windowStore
 } from '../../state/window/lab'
+import { sendRequest } from '../../state/queries/session'
 import { slowMotionBlocker } from '../../state/stage/slow-motion'
 import { useMedia } from '../../state/window/use-media'
 import { Segmented } from '../../ui/segmented'
@@ -29,6 +30,8 @@ const STOPS = [MAX_MESSAGE_MS, 1500, 1200, 800, 600, 400, 200, MIN_MESSAGE_MS]
 
 /** In a narrower window, the slider would leave no room for the session's strip. */
 const WIDE_BAR = '(min-width: 1000px) and (min-height: 500px)'
+
+const START_POLL_MS = 250
 
 const perMessage = (ms: number): string => `${ms / 1000} s per message`
 
@@ -119,6 +122,23 @@ export function useSlowMotionAtStart(): void {
       slowMotionBlocker(state.live) === null
   )
   useEffect(() => {
-    if (isReady && windowStore.get().preferences.slowMotion === 'always') void slowDown()
+    if (!isReady) return
+    let isCurrent = true
+    const isWanted = (): boolean => isCurrent && windowStore.get().preferences.slowMotion === 'always'
+    void (async () => {
+      while (isWanted() && (await isStarting())) await new Promise((resolve) => setTimeout(resolve, START_POLL_MS))
+      if (isWanted()) await slowDown()
+    })()
+    return () => void (isCurrent = false)
   }, [isReady])
+}
+
+/**
+ * Whether nodes are starting, or their sample keys are being inserted. The window's copy of the state cannot tell,
+ * because one batch between these two steps shows a ring at rest.
+ */
+async function isStarting(): Promise<boolean> {
+  const answer = await sendRequest('lab.state', {})
+  if (!answer.ok) return false
+  return answer.value.health.level === 'starting' || answer.value.tasks.some(({ state }) => state === 'running')
 }
