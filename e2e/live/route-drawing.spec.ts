@@ -84,6 +84,17 @@ test.describe('at the slowest speed', () => {
     expect(await stepOf(win).count()).toBe(0)
   })
 
+  test('the caption keeps clear of the legend at 1280 px', async ({ win, page }) => {
+    await page.setViewportSize({ width: 1280, height: 800 })
+    await win.request('Put', 'watermelon', { value: 'green' })
+    const legend = page.getByRole('list', { name: 'Legend' })
+    await expect(legend).toContainText('Finger not taken')
+    await expect(win.outcome).toContainText('before watermelon')
+    const [list, caption] = [(await legend.boundingBox())!, (await win.outcome.boundingBox())!]
+    expect(caption.x).toBeGreaterThanOrEqual(list.x + list.width + 8)
+    expect(caption.x + caption.width).toBeLessThan((await win.inspector.boundingBox())!.x)
+  })
+
   test('a request during a join is narrated, and its route keeps out of the close-up', async ({ win, page }) => {
     await win.button('Add node').click()
     await expect(page.getByTestId('live-close-up')).toBeVisible()
