@@ -27,6 +27,8 @@ test(
     await win.request('Put', 'watermelon', { value: 'green' })
     await expect.poll(async () => (await lab.call('key.history', { key: 'watermelon' })).row?.holders.length).toBe(3)
     const { owner } = (await lab.call('key.history', { key: 'watermelon' })).row!
+    // At the file's speed, the narration can end before a busy machine delivers the click on Pause.
+    await page.getByRole('slider', { name: 'Speed of slow motion' }).press('Home')
     await win.select(owner)
     await win.inspector.getByRole('button', { name: /^Crash/ }).click()
     await pauseInNarration(win)
