@@ -14,7 +14,7 @@ const FINGERPRINTS = new Set([
   '4a0a285d89658f6f',
   '24c4a968c80bc718',
   'c9f6ae5ddffdf69f',
-  // After 0.6.0, with the same node.go
+  // 0.7.0, with the same node.go
   '8ab515e64ab53f71',
   'de9b77b6b4c4940d'
 ])
