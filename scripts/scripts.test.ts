@@ -2,13 +2,14 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { installedDiffers } from './lib/install.mjs'
 import { missingOptionals, unpinnedActions, withoutIntegrity } from './lib/lock.mjs'
 import { makeWhole } from './lib/make-whole.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { run } from './lib/project.mjs'
 import { playwrightResults, searchFailure, unhandledResults, vitestResults } from './lib/results.mjs'
+import { setUpElectron } from './lib/setup.mjs'
 
 const lock = {
   '': { version: '1.0.0' },
@@ -52,6 +53,17 @@ describe('a script that is asked to stop', () => {
     expect(readdirSync(dirname(file))).toEqual([])
     await makeWhole(file, (part: string) => run('sh', ['-c', 'echo whole > "$1"', 'sh', part], { quiet: true }))
     expect(readFileSync(file, 'utf8')).toBe('whole\n')
+  })
+})
+
+describe.skipIf(process.platform === 'win32')('the Electron of the tests', () => {
+  it('comes from the script that TORUS_LAB_ELECTRON_RUNTIME names', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'runtime-'))
+    writeFileSync(join(folder, 'script'), `#!/bin/sh\necho '${folder}'\n`, { mode: 0o755 })
+    vi.stubEnv('ELECTRON_OVERRIDE_DIST_PATH', '')
+    vi.stubEnv('TORUS_LAB_ELECTRON_RUNTIME', join(folder, 'script'))
+    onTestFinished(() => void vi.unstubAllEnvs())
+    expect(await setUpElectron()).toEqual({ folder })
   })
 })
 

@@ -2,6 +2,7 @@
  * Finds or installs what the tests need: Chromium, a display, Electron and system tools. Reports why if one is missing.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { resolve } from 'node:path'
 import { findElectron } from '../../src/main/cli/launch/electron.mjs'
 import { ROOT, inRoot, run, runNpm, print } from './project.mjs'
 
@@ -122,15 +123,12 @@ export async function setUpDisplay() {
  * named by TORUS_LAB_ELECTRON_RUNTIME may print the folder to use.
  */
 export async function setUpElectron() {
-  const override = process.env.ELECTRON_OVERRIDE_DIST_PATH
-  if (!override) {
-    const script = inRoot(process.env.TORUS_LAB_ELECTRON_RUNTIME ?? '../shared/tools/electron-runtime')
-    if (existsSync(script)) {
-      const { code, output } = await run(script, [], { quiet: true })
-      const folder = output.trim().split('\n').at(-1)
-      if (code === 0 && folder && existsSync(folder)) return { folder }
-      print(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
-    }
+  const { ELECTRON_OVERRIDE_DIST_PATH: override, TORUS_LAB_ELECTRON_RUNTIME: script } = process.env
+  if (!override && script) {
+    const { code, output } = await run(resolve(ROOT, script), [], { quiet: true })
+    const folder = output.trim().split('\n').at(-1)
+    if (code === 0 && folder && existsSync(folder)) return { folder }
+    print(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
   }
   const { missing } = await findElectron(ROOT)
   return missing === undefined ? { folder: override ?? null } : { missing }
