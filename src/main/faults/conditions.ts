@@ -1,5 +1,6 @@
 /** Evaluates the conditions that trigger faults against the observed state of a ring. */
 import { type Condition, isMessage } from '../../shared/model/condition'
+import { isIdealLevel } from '../../shared/model/settled'
 import { type HealthView, LIVE_STATES, type NodeState, type PredicateView } from '../../shared/model/types'
 import type { ServicesView } from '../../shared/model/services/views'
 
@@ -20,17 +21,14 @@ export interface RingFacts {
   servicesOf(node: string): ServicesView | undefined
 }
 
-/** Whether the ring has the expected level. `lost` is shown for a while over an ideal ring, so it counts as ideal. */
-export const isRing = (level: HealthView['level'], expected: HealthView['level']): boolean =>
-  level === expected || (level === 'lost' && expected === 'ideal')
-
 /** Whether the condition holds now. A message condition never holds on facts alone. */
 export function holds(condition: Condition, facts: RingFacts): boolean {
   if (isMessage(condition)) return false
   if ('not' in condition) return !holds(condition.not, facts)
   if ('all' in condition) return condition.all.every((one) => holds(one, facts))
   if ('any' in condition) return condition.any.some((one) => holds(one, facts))
-  if ('ring' in condition) return isRing(facts.level, condition.ring)
+  if ('ring' in condition)
+    return condition.ring === 'ideal' ? isIdealLevel(facts.level) : facts.level === condition.ring
   if ('live' in condition) return facts.live >= condition.live && facts.joining === 0
   if ('keys' in condition) return facts.keys >= condition.keys
   if ('lostKeys' in condition) return facts.lostKeys >= condition.lostKeys

@@ -8,7 +8,7 @@ import type { RaftAnswer } from '../../shared/model/services/raft'
 import { quoted } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import { plural } from '../../shared/util/words'
-import { type RingFacts, holds, isRing } from '../faults/conditions'
+import { type RingFacts, holds } from '../faults/conditions'
 import { resolve, type NamedRing } from './names'
 import { DEFAULT_WITHIN_MS, type ScenarioDriver, type Written } from './driver'
 
@@ -50,7 +50,7 @@ export async function unmetExpectations(
 function stateErrors(expect: Expectation, { ring }: RunState, driver: ScenarioDriver): string[] {
   const facts = driver.facts()
   const errors: string[] = []
-  if (expect.ring !== undefined && !isRing(facts.level, expect.ring))
+  if (expect.ring !== undefined && !holds({ ring: expect.ring }, facts))
     errors.push(`ring ${expect.ring} expected: ${facts.level}`)
   if (expect.live !== undefined && (facts.live !== expect.live || facts.joining > 0))
     errors.push(`${expect.live} live nodes expected: ${liveWords(facts)}`)

@@ -7,13 +7,14 @@ import { type Id, type IdSpace, idSpace } from '../../shared/ring/ids'
 import { foldBatch } from '../../shared/model/lab-state'
 import type { WorkloadView } from '../../shared/model/load'
 import type { VirtualNode } from '../../shared/ring/machines'
+import { isIdealLevel } from '../../shared/model/settled'
 import type { LabState } from '../../shared/model/types'
 import type { Order, OrderAnswer } from '../../shared/model/services/registry'
 import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
 import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION, type Snapshot } from '../../shared/formats/snapshot'
 import type { ServicesView } from '../../shared/model/services/views'
 import type { Update } from '../../shared/model/schemas/stream'
-import { type RingFacts, isRing } from '../faults/conditions'
+import type { RingFacts } from '../faults/conditions'
 import type { FaultRequest } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
 import type { NodePicture } from '../recorder/exports/page'
@@ -85,7 +86,7 @@ export class LabDriver implements ScenarioDriver {
     }
     await this.#call('fault.seed', { seed: scenario.seed })
     this.#violated.clear()
-    if (!(await this.until(() => isRing(this.#state.health.level, 'ideal'), START_LIMIT_MS)))
+    if (!(await this.until(() => isIdealLevel(this.#state.health.level), START_LIMIT_MS)))
       throw new Error(`ring not ideal within ${START_LIMIT_MS} ms: ${this.#state.health.sentence}`)
     this.#violated.clear()
   }

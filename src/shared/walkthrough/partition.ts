@@ -1,5 +1,6 @@
 /** The steps of a partition, and of its healing. */
 import { nodeMsOf, type Recorded } from '../model/events'
+import { outdatedNodes } from '../model/settled'
 import { between, type Id, nodeLabel } from '../ring/ids'
 import type { Sides } from '../narration/frame'
 import { cutTopic } from '../narration/topic'
@@ -99,11 +100,15 @@ function newSuccessors(before: Ring, after: Ring, nodes: readonly Id[]): string[
   })
 }
 
+/** The sides whose nodes point to each other as a ring of their own. */
+const ringsAmong = (sides: Sides, ring: Ring): Sides =>
+  sides.filter((side) => side.length > 1 && outdatedNodes(side.flatMap((id) => ring.get(id) ?? [])).size === 0)
+
 /** Returns whether any side has become a ring. */
 function ringsStep(script: Script, sides: Sides): boolean {
   const changes = pendingPointers(script)
   const end = replayed(script.ring, changes)
-  const closed = sides.filter((side) => side.length > 1 && isClosed(end, side))
+  const closed = ringsAmong(sides, end)
   const areAllClosed = closed.length === sides.filter(({ length }) => length > 1).length
   if (closed.length === 0 || !(areAllClosed || script.span.isComplete)) return false
   script.apply(changes)
@@ -156,7 +161,7 @@ function writesStep(script: Script): void {
 export function healSteps(script: Script, sides: Sides): void {
   script.partition = { sides, isCut: false }
   script.action = { kind: 'heal', actor: actorOfCut(script, sides) }
-  const rings = sides.filter((side) => side.length > 1 && isClosed(script.ring, side)).length
+  const rings = ringsAmong(sides, script.ring).length
   script.add({
     id: 'heal',
     title: 'The network heals',
@@ -233,13 +238,5 @@ function reconcileStep(script: Script): void {
     },
     code: code('reconcile', null, moved > 0 ? ['compare', 'copy'] : ['compare']),
     calls: transferCalls(script, compared)
-  })
-}
-
-/** Whether these nodes, given in ring order, point to each other as a ring of their own. */
-function isClosed(ring: Ring, ids: readonly Id[]): boolean {
-  return ids.every((id, i) => {
-    const node = ring.get(id)
-    return node?.successors[0] === ids[(i + 1) % ids.length] && node?.predecessor === ids.at(i - 1)
   })
 }
