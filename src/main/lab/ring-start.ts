@@ -23,7 +23,7 @@ export async function startNodes(
   request: HostRequest<'start'>,
   saved: readonly ManifestNode[] = []
 ): Promise<Started> {
-  const { nodes, folderErrors = [] } = await lab.host.call('start', request)
+  const { nodes, folderErrors = [] } = await lab.model.starting.until(request.count, lab.host.call('start', request))
   const first = folderErrors.find(({ code }) => code !== undefined)
   if (nodes.length === 0 && first?.code !== undefined) throw new LabFailure(first.code, first.text)
   if (folderErrors.length === 0) return { nodes }

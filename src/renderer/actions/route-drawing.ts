@@ -5,7 +5,7 @@ import type { LookupView } from '../../shared/model/types'
 import type { RequestProgress } from '../../shared/model/schemas/request-path'
 import { subscribeActions } from '../state/queries/session'
 import { keyHistory } from '../state/queries/sources'
-import { subscribeTraffic } from '../state/queries/traffic'
+import { subscribeTraffic, type Traffic } from '../state/queries/traffic'
 import { clearCaptions } from '../state/stage/summaries'
 import { routeDrawing, type Stored } from '../state/stage/route-drawing'
 import { answerTo, followedRequest, type RouteStep, routeSteps, storedStep } from '../state/stage/route-steps'
@@ -18,8 +18,6 @@ import { selectLookup } from './window'
 /** How long a step lasts, and how long the key takes to land on its holders, in messages of slow motion. */
 const STEP_MESSAGES = 1.5
 const LANDING_MESSAGES = 3
-/** The last replica stores a write after the reply, and the lab hears of that with a later batch. */
-const REPLICAS_KNOWN_MS = 300
 /** Requests that follow each other faster than this come from a program, and a viewer's ring does not draw them. */
 const MIN_REQUEST_GAP_MS = 700
 
@@ -57,7 +55,7 @@ async function drawRoute(lookup: LookupView): Promise<void> {
   const wasFollowed = lookup.trace !== undefined && lookup.trace === followedTrace
   answeredTrace = lookup.trace
   if (wasFollowed) showProgress(null)
-  const stored = readStored(lookup)
+  void readStored(lookup)
   // The caption must say at once why a request failed. A close-up or a service's view needs the middle of the ring.
   const isFree = shownNarration(state) === null && state.pinned?.kind !== 'service'
   if (slowMotion === 'off' || wasFollowed || !lookup.ok || !isFree) return
@@ -66,7 +64,7 @@ async function drawRoute(lookup: LookupView): Promise<void> {
     await sleep(STEP_MESSAGES * messageMs)
     if (mine !== generation) return
   }
-  const landed = await stored
+  const landed = await readStored(lookup)
   if (landed !== null && mine === generation) {
     showStep(storedStep(lookup, landed.server, landed.peers))
     await sleep(LANDING_MESSAGES * messageMs)
@@ -79,7 +77,6 @@ async function readStored(lookup: LookupView): Promise<Stored | null> {
   const { op, key, owner: server, atMs, ok } = lookup
   if (!ok || key === null || server === null || op === 'get' || op === 'lookup') return null
   if (windowStore.get().live.settings.program === true) return null
-  await sleep(REPLICAS_KNOWN_MS)
   const history = await keyHistory(key)
   const changes = (history?.ok === true ? history.value.changes : []).filter(({ did }) => did !== 'dropped')
   const version = changes.find((change) => change.node === server && change.atMs >= atMs)?.version
@@ -88,6 +85,15 @@ async function readStored(lookup: LookupView): Promise<Stored | null> {
   const stored = { lookup, server, peers: [...nodes].filter((node) => node !== server).sort(clockwiseFrom(server)) }
   routeDrawing.update((drawing) => ({ ...drawing, stored }))
   return stored
+}
+
+/** The last replica stores a write after the reply, and the lab hears of that with a later batch. */
+function onTraffic({ events, dropped }: Traffic): void {
+  const [lookup, { stored }] = [windowStore.get().shownLookup, routeDrawing.get()]
+  if (lookup === null || lookup.trace !== answeredTrace) return
+  if (stored?.lookup === lookup && stored.peers.length + 1 >= (lookup.copies?.of ?? 1)) return
+  const isWritten = events.some((event) => event.type === 'record-written' && event.keyId === lookup.target)
+  if (isWritten || dropped > 0) void readStored(lookup)
 }
 
 const showRoute = (shownLookup: LookupView): void => windowStore.update((state) => ({ ...state, shownLookup }))
@@ -133,6 +139,7 @@ export function watchRoutes(): () => void {
       onStateChange(before, last)
     }),
     subscribeActions(endRouteDrawing),
+    subscribeTraffic(onTraffic),
     ...(IS_VIEWER ? [watchPresenter()] : [])
   ]
   return () => stops.forEach((stop) => stop())

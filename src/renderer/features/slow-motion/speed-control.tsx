@@ -1,7 +1,7 @@
 /** The control for slow motion: how long a message takes, and when. */
 import * as Ariakit from '@ariakit/react'
 import { ChevronUp } from 'lucide-react'
-import { useEffect, useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import { MAX_MESSAGE_MS, MIN_MESSAGE_MS } from '../../../shared/model/slow-motion'
 import { returnToRealTime, setMessageMs, setSlowMotion } from '../../actions/clock'
 import { slowDown } from '../../actions/slow-down'
@@ -13,7 +13,6 @@ import {
   useWindow,
   windowStore
 } from '../../state/window/lab'
-import { sendRequest } from '../../state/queries/session'
 import { slowMotionBlocker } from '../../state/stage/slow-motion'
 import { useMedia } from '../../state/window/use-media'
 import { Segmented } from '../../ui/segmented'
@@ -30,8 +29,6 @@ const STOPS = [MAX_MESSAGE_MS, 1500, 1200, 800, 600, 400, 200, MIN_MESSAGE_MS]
 
 /** In a narrower window, the slider would leave no room for the session's strip. */
 const WIDE_BAR = '(min-width: 1000px) and (min-height: 500px)'
-
-const START_POLL_MS = 250
 
 const perMessage = (ms: number): string => `${ms / 1000} s per message`
 
@@ -121,24 +118,13 @@ export function useSlowMotionAtStart(): void {
       state.live.health.live > 0 &&
       slowMotionBlocker(state.live) === null
   )
+  // A later join has the same level, so the preference is due only once for each time that the ring becomes ready.
+  const isStarting = useWindow((state) => state.live.health.level === 'starting')
+  const isDue = useRef(false)
+  useEffect(() => void (isDue.current = isReady), [isReady])
   useEffect(() => {
-    if (!isReady) return
-    let isCurrent = true
-    const isWanted = (): boolean => isCurrent && windowStore.get().preferences.slowMotion === 'always'
-    void (async () => {
-      while (isWanted() && (await isStarting())) await new Promise((resolve) => setTimeout(resolve, START_POLL_MS))
-      if (isWanted()) await slowDown()
-    })()
-    return () => void (isCurrent = false)
-  }, [isReady])
-}
-
-/**
- * Whether nodes are starting, or their sample keys are being inserted. The window's copy of the state cannot tell,
- * because one batch between these two steps shows a ring at rest.
- */
-async function isStarting(): Promise<boolean> {
-  const answer = await sendRequest('lab.state', {})
-  if (!answer.ok) return false
-  return answer.value.health.level === 'starting' || answer.value.tasks.some(({ state }) => state === 'running')
+    if (!isDue.current || isStarting) return
+    isDue.current = false
+    if (windowStore.get().preferences.slowMotion === 'always') void slowDown()
+  }, [isReady, isStarting])
 }
