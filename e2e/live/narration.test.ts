@@ -8,6 +8,7 @@ import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
 import { followedRequest, liveStep } from '../../src/renderer/state/stage/route-steps'
 import type { RequestProgress } from '../../src/shared/model/schemas/request-path'
 import { leaderOf } from '../../src/shared/model/services/raft-members'
+import { nodeLabel, ownerOf } from '../../src/shared/ring/ids'
 import { idOf, RING_8 } from '../window/ring'
 
 let lab: VirtualLab
@@ -31,7 +32,8 @@ async function watch({ showsRaft = false, prepare = async () => {} } = {}) {
     for (const { label } of flights) if (label !== null) shown.labels.add(label.replace(/\b[\da-f]{4}\b/, 'N'))
     request = followedRequest(view, request)
     const step = request === null ? null : liveStep(request, view)
-    const line = `${narrate(view, narration, flights, showsRaft, step)?.caption[0] ?? ''}\n`
+    const words = narrate(view, narration, flights, showsRaft, step)
+    const line = `${[words?.caption[0] ?? '', words?.note ?? ''].join(' ').trim()}\n`
     if (!shown.headlines.endsWith(line)) shown.headlines += line
   })
   await ok(lab, 'clock.slow', { automatic: true, paced: !showsRaft })
@@ -76,4 +78,20 @@ test('a Raft election is labelled and narrated', async () => {
   await untilRealTime()
   expect([...shown.labels]).toEqual(expect.arrayContaining(['PreVote 2', 'RequestVote 2', 'granted']))
   expect(shown.headlines).toMatch(/has no leader[^]*has timed out[^]*asks for votes in term 2/)
+})
+
+test.each([0, 300, 3000, 6000])('a get %i ms after its owner crashed waits for the narrated takeover', async (ms) => {
+  const shown = await watch()
+  const key = 'user:0003'
+  const { id, holders } = (await ok(lab, 'key.history', { key })).row!
+  await ok(lab, 'key.follow', { keys: [key] })
+  const owner = ownerOf(RING_8.ids, id)!
+  await ok(lab, 'node.crash', { node: owner })
+  await lab.time.pass(ms)
+  const from = RING_8.ids.find((node) => !holders.includes(node))!
+  expect((await ok(lab, 'key.get', { key, from })).result).toBe('found')
+  await untilRealTime()
+  expect(shown.headlines).toMatch(/refuses the connection[^]*The get waits for a new owner[^]*now owns user:0003/)
+  expect(shown.headlines).not.toMatch(new RegExp(`${nodeLabel(from)} (asks|sends|calls)|replies to`))
+  expect(shown.headlines.slice(shown.headlines.indexOf('now owns'))).not.toContain('waits')
 })

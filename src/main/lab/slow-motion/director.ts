@@ -15,6 +15,7 @@ import {
   stalePointers,
   type World
 } from '../../../shared/narration/frame'
+import { isRequestShown } from '../../../shared/narration/request'
 import { cuesOf, hasNewCopy, isKeyVote } from './calls'
 import type { Facts } from './facts'
 import { following, isOver, type Moment, movedTo, type Narrator, newNarrator } from './narrator'
@@ -159,7 +160,9 @@ function running(
     beatAtMs: isDrawing || number !== before.shown?.number ? facts.nowMs : before.beatAtMs,
     drawnAtMs: isDrawing ? facts.nowMs : before.drawnAtMs
   }
-  const pace = isOver(director.narrator) ? (isHolding ? 0 : null) : paceOf(director, narration, scale, facts)
+  const hasRetry = facts.flights.some(({ progress }) => progress !== undefined && !isRequestShown(narration, progress))
+  const finalPace = isHolding ? 0 : hasRetry ? FAST_PACE : null
+  const pace = isOver(director.narrator) ? finalPace : paceOf(director, narration, scale, facts)
   const waitAtNodeMs = pace === WAIT_PACE ? director.waitAtNodeMs : facts.nodeMs
   // A long wait shows its length, which is what a timeout costs.
   const waitedMs = WAIT_STEP_MS * Math.floor((facts.nodeMs - waitAtNodeMs) / WAIT_STEP_MS)
@@ -178,14 +181,10 @@ function running(
   return { ...director, shown: { narration: shown, number }, pace, waitAtNodeMs }
 }
 
-function paceOf(
-  director: Director,
-  { drawn, push, beat }: Narration,
-  scale: number,
-  { nowMs, flights }: Facts
-): number {
+function paceOf(director: Director, narration: Narration, scale: number, { nowMs, flights }: Facts): number {
+  const { drawn, push, beat } = narration
   if (drawn.length > 0) return push === null ? 1 : KEYS_PACE
-  const hasRequest = flights.some(({ trace }) => trace?.kind === 'request')
+  const hasRequest = flights.some(({ progress }) => progress !== undefined && isRequestShown(narration, progress))
   const awaitsReply = director.narrator.calls.awaited !== null && nowMs - director.drawnAtMs < REPLY_MS
   if (hasRequest || awaitsReply) return 1
   const isWaiting = beat.kind !== 'voting' && nowMs - director.beatAtMs > WAIT_AFTER_MS * scale

@@ -5,12 +5,15 @@ import { currentGroups } from '../../../shared/model/services/raft-members'
 import { endsOf, purposeOf } from '../../../shared/model/slow-motion'
 import { type NarrationCaption, narrationCaption } from '../../../shared/narration/caption'
 import { isLive, stalePointers } from '../../../shared/narration/frame'
+import { awaitsTakeover } from '../../../shared/narration/request'
 import { hasEntries, type ShownFlight } from '../../state/stage/flights'
 import type { RouteStep } from '../../state/stage/route-steps'
 import type { LabView } from '../../state/model/lab-view'
 
 export interface LiveWords {
   readonly caption: NarrationCaption
+  /** A sentence about the user's request, which follows the caption's detail and outlasts it if space is short. */
+  readonly note?: string
   /** Whether it describes a message that the narration does not know. The reply to that leaves a moment after it arrives. */
   readonly isOfMessage: boolean
 }
@@ -23,16 +26,23 @@ export function narrate(
   showsRaft: boolean,
   routeStep: RouteStep | null
 ): LiveWords | null {
-  // A request can wait for the very repair that the narration is about.
-  const isFollowed = narration === null || flights.some(({ message }) => message.progress !== undefined)
+  // The clock stops so that a key moment of the narration can be read.
+  const isHeld = lab.clock.slow?.speed === 0 && !lab.clock.paused
+  const isFollowed =
+    narration === null || (!isHeld && flights.some(({ message, isMain }) => isMain && message.progress !== undefined))
   if (routeStep !== null && isFollowed && !showsRaft)
     return { caption: requestCaption(routeStep, flights, lab), isOfMessage: narration !== null }
   const [step] = flights.flatMap((flight) =>
-    narration?.drawn.includes(flight.message.flight) === true ? [] : (stepOf(flight, lab) ?? [])
+    narration !== null && (isHeld || narration.drawn.includes(flight.message.flight)) ? [] : (stepOf(flight, lab) ?? [])
   )
   if (step !== undefined)
     return { caption: [step, narration === null ? '' : outstanding(narration)], isOfMessage: true }
-  if (narration !== null) return { caption: narrationCaption(narration), isOfMessage: false }
+  if (narration !== null) {
+    const isWaiting =
+      routeStep !== null && routeStep.route.op !== 'lookup' && awaitsTakeover(narration, routeStep.route)
+    const note = isWaiting ? `The ${routeStep.route.op} waits for a new owner.` : ''
+    return { caption: narrationCaption(narration), note, isOfMessage: false }
+  }
   const state = (showsRaft ? electionState(lab) : null) ?? dropState(lab)
   return state === null ? null : { caption: [state, ''], isOfMessage: false }
 }
