@@ -114,6 +114,11 @@ it('compares the pointer that each hop used with the correct one', () => {
   ])
   expect(truths.map(hopVerdict)).toEqual(['the correct node was N42', 'N51 was gone; correct pointers lead to N56'])
   expect(liveIds(nodes)).not.toContain('33')
+
+  // A node that is cut off cannot be the correct one.
+  const sides = [liveIds(nodes).filter((id) => id !== '2a'), ['2a']].map((ids) => ({ nodes: ids }))
+  const [hop] = hopTruths(lookup, { nodes, settings, health: { sides } } as unknown as LabState)
+  expect([hop?.verdict, hop?.best]).toEqual(['right', '30'])
 })
 
 it('says since when a pointer is wrong, and why', () => {

@@ -5,7 +5,7 @@ import { plural } from '../../../../shared/util/words'
 import { NodeLink } from '../../../widgets/node-link'
 import { momentOf } from '../../../state/queries/sources'
 import { expectedHops } from '../../../state/model/statistics'
-import { bestPath, type HopTruth, hopTruths, hopVerdict, liveIds, routeVerdict } from './hop-truth'
+import { bestPath, type HopTruth, hopTruths, hopVerdict, reachableIds, routeVerdict } from './hop-truth'
 import './explain.css'
 
 /** Each hop checked against the ideal ring, in order. Empty until that moment is loaded, or if it is unrecorded. */
@@ -32,11 +32,12 @@ export function HopVerdict({ truth }: { truth: HopTruth | undefined }) {
 /** Compares the lookup's hop count with what it would be if all pointers were correct. */
 export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabState | null }) {
   const path = useMemo(
-    () => (moment === null ? null : bestPath(liveIds(moment.nodes), lookup, moment.settings)),
+    () => (moment === null ? null : bestPath(reachableIds(moment, lookup.origin), lookup, moment.settings)),
     [lookup, moment]
   )
   if (path === null || moment === null) return null
-  const live = liveIds(moment.nodes).length
+  const live = reachableIds(moment, lookup.origin).length
+  const state = moment.health.sides === undefined ? 'live' : 'on this side'
   const { verdict, why } = routeVerdict(lookup, path)
   return (
     <section className="section" aria-label="Why these hops">
@@ -45,7 +46,7 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
         <span className="end soft">{verdict}</span>
       </h3>
       <p className="why soft">
-        {`${plural(live, 'node')} ${live === 1 ? 'was' : 'were'} live; ½·log₂ N is ${expectedHops(live).toFixed(1)}. `}
+        {`${plural(live, 'node')} ${live === 1 ? 'was' : 'were'} ${state}; ½·log₂ N is ${expectedHops(live).toFixed(1)}. `}
         {why === '' ? 'With correct pointers: ' : why}
         {(why === '' ? path : []).map((id, i) => (
           <span key={`${id} ${i}`}>

@@ -25,14 +25,23 @@ export const liveIds = (nodes: readonly NodeView[]): Id[] =>
     .map((node) => node.id)
     .sort()
 
+type Moment = Pick<LabState, 'nodes' | 'settings'> & { health?: Pick<LabState['health'], 'sides'> }
+
+/** The live ids that `origin` can reach, in ring order. In a partition, correct pointers stay on its side. */
+export function reachableIds({ nodes, health }: Moment, origin: Id): Id[] {
+  const side = health?.sides?.find((one) => one.nodes.includes(origin))
+  return liveIds(nodes).filter((id) => side?.nodes.includes(id) ?? true)
+}
+
 /** Checks each hop against the state of the lab when the lookup began. */
-export function hopTruths(lookup: LookupView, { nodes, settings }: Pick<LabState, 'nodes' | 'settings'>): HopTruth[] {
-  const live = liveIds(nodes)
+export function hopTruths(lookup: LookupView, moment: Moment): HopTruth[] {
+  const { nodes, settings } = moment
+  const live = reachableIds(moment, lookup.origin)
   const byId = new Map(nodes.map((node) => [node.id, node]))
   return lookup.path.map((hop) => {
     const believed = believedBy(byId.get(hop.from), hop)
     const truth = truthOf(hop, lookup, live, settings)
-    const isLive = live.includes(hop.to)
+    const isLive = liveIds(nodes).includes(hop.to)
     const verdict = !isLive ? 'dead' : !hop.ok ? 'silent' : truth === hop.to ? 'right' : 'wrong'
     return { hop, believed, truth, verdict, best: bestFrom(live, hop.from, lookup.target, settings) }
   })
