@@ -1,6 +1,7 @@
 /** Chooses ports for new nodes, so that their hashes are apart in the picture and a join is worth watching. */
 import { type Id, type IdSpace, idSpace, inArc, turnOf } from '../../shared/ring/ids'
 import { idealNeighbours } from '../../shared/model/ideal-ring'
+import { hasSpaceAfter, minGap } from '../../shared/ring/spacing'
 import type { Random } from '../chord/ports'
 import { failureOf } from '../host/protocol/failure'
 import type { HostResponse } from '../host/protocol/operations'
@@ -16,14 +17,6 @@ interface RingOutline {
   /** The number of keys in each of equal parts of the ring, clockwise from 0. */
   density: number[]
 }
-
-/** Two nodes' dots touch on the smallest ring that the window draws at about this share of a turn. */
-const DOT_TURNS = 1 / 40
-/** On a fuller ring, this share of the mean gap has to do. It leaves a fifth of the ring free for the next node. */
-const CROWDED = 0.4
-
-/** The least share of a turn between two nodes of a ring of this size. */
-const minGap = (nodes: number): number => Math.min(DOT_TURNS, CROWDED / nodes)
 
 /** The share of a turn from `id` to the nearest of the `others`. */
 function gapAround(space: IdSpace, id: Id, others: readonly Id[]): number {
@@ -83,8 +76,8 @@ interface Position {
   id: Id
 }
 
-/** The best of a few random positions, best first: those that take the followed key, then by their rating. None on an empty ring, where every position is as good. */
-function bestPositions({ model, random }: LabContext, pending: Iterable<Id>): Position[] {
+/** The best of a few random positions, best first: those that take the followed key if there is room, then by their rating. None on an empty ring, where every position is as good. */
+function bestPositions({ model, random }: LabContext, pending: ReadonlySet<Id>): Position[] {
   const nodes = [...model.nodes.values()]
   const host = nodes.find(({ outside }) => outside !== true)?.address.replace(/:\d+$/, '')
   if (host === undefined) return []
@@ -94,11 +87,12 @@ function bestPositions({ model, random }: LabContext, pending: Iterable<Id>): Po
     listed: [...new Set([...model.nodes.keys(), ...pending])],
     density: model.state().density
   }
-  const [followed] = model.followed ?? []
-  const sorted = [...ring.live].sort()
+  const sorted = [...new Set([...ring.live, ...pending])].sort()
+  const followed = model.followed?.slice(0, 1).find(({ id }) => hasSpaceAfter(space, id, sorted))
   const takesKey = (id: Id): boolean =>
     followed !== undefined && inArc(idealNeighbours(sorted, id, 1).predecessor, followed.id, id)
   const rated: (Position & { rating: number; isPreferred: boolean })[] = []
+  // The search goes on while the key can only be taken by crowding a neighbour, to find the widest gap.
   let [isApart, isPreferred] = [false, false]
   for (let drawn = 0; drawn < (followed === undefined ? MAX_DRAWN : MAX_DRAWN_FOR_KEY); drawn++) {
     const hasEnough = drawn >= PORTS_COMPARED && isApart
@@ -107,7 +101,7 @@ function bestPositions({ model, random }: LabContext, pending: Iterable<Id>): Po
     const id = hashId(space, `${host}:${port}`)
     if (nodes.some((node) => node.port === port) || ((hasEnough || drawn >= MAX_DRAWN) && !takesKey(id))) continue
     const rating = rateJoin(space, ring, id)
-    rated.push({ port, id, rating, isPreferred: rating >= 0 && takesKey(id) })
+    rated.push({ port, id, rating, isPreferred: takesKey(id) })
     isApart ||= rating >= 0
     isPreferred ||= rating >= 0 && takesKey(id)
   }

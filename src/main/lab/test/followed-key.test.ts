@@ -1,7 +1,9 @@
 /** The key that the window follows, in narrations and in their replays. */
 import { expect, test } from 'vitest'
-import { inArc, nodeLabel } from '../../../shared/ring/ids'
+import { inArc, nodeLabel, SPACE_160, toId, turnOf } from '../../../shared/ring/ids'
 import { PAPER_RING } from '../../../shared/ring/paper-ring'
+import { hasSpaceAfter } from '../../../shared/ring/spacing'
+import { hashId } from '../../rpc/wire/hash'
 import { Watcher } from './narration-oracle'
 import { ok, refusal, send } from './testing'
 import { latest, ringAtRest, stepOf } from './walkthrough-oracle'
@@ -114,16 +116,19 @@ test('on the paper’s ring, the followed key has its name and its number', asyn
   expect(stepOf((await latest(lab, 'crash'))!, 'take-over').what).toMatch(/^N1 now owns willow \(K54\) and/)
 })
 
-test('Add node takes the followed key whenever that crowds no neighbour', async () => {
-  const { lab, nodes } = await ringAtRest(['0', '4', '8', 'c'])
-  for (const key of ['apple', 'pear', 'plum']) {
-    const [{ id }] = (await ok(lab, 'key.follow', { keys: [key] })).followed as [{ key: string; id: string }]
-    const { node } = await ok(lab, 'node.add', { mostKeys: true })
-    const owner = nodes.find((one) => one > id) ?? nodes[0]!
-    const share = ((parseInt(owner.slice(0, 4), 16) - parseInt(id.slice(0, 4), 16) + 65_536) % 65_536) / 65_536
-    expect([key, inArc(node.predecessor, id, node.id)]).toEqual([key, share > 1 / 40])
-    await ok(lab, 'node.leave', { node: node.id })
-    await ok(lab, 'node.forget', { node: node.id })
-    await lab.time.pass(2000)
-  }
+test.each([
+  ['far', 0.2],
+  ['close', 0.01],
+  ['very close', 0.004],
+  ['too close', 0.001]
+])('Add node takes a followed key that is %s to its owner if a node fits between them', async (_, share) => {
+  const key = hashId(SPACE_160, KEY)
+  const at = (turns: number) => toId(SPACE_160, BigInt(`0x${key}`) + BigInt(Math.round(turns * 2 ** 32)) * 2n ** 128n)
+  const { lab, nodes } = await ringAtRest([share, 0.4, 0.6, 0.98].map(at))
+  await ok(lab, 'key.follow', { keys: [KEY] })
+  const { node } = await ok(lab, 'node.add', { mostKeys: true })
+  const fits = share > 0.001
+  expect([inArc(node.predecessor, key, node.id), hasSpaceAfter(SPACE_160, key, nodes)]).toEqual([fits, fits])
+  const gaps = nodes.map((other) => Math.abs(turnOf(SPACE_160, other) - turnOf(SPACE_160, node.id)))
+  expect(Math.min(...gaps)).toBeGreaterThan(Math.min(1 / 40, share / 2))
 })
