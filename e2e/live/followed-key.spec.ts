@@ -48,8 +48,46 @@ test(
   }
 )
 
+test('a get during a crash waits for the takeover, and then shows its value', async ({ win, lab, page }) => {
+  const { owner } = (await lab.call('key.history', { key: 'user:0003' })).row!
+  await page.getByRole('slider', { name: 'Speed of slow motion' }).press('Home')
+  await win.select(owner)
+  await win.inspector.getByRole('button', { name: /^Crash/ }).click()
+  await expect(closeUpOf(win)).toBeVisible()
+  await win.request('Get', 'user:0003')
+  await expect(win.outcome).toContainText('The get waits for a new owner.')
+  await page.getByRole('slider', { name: 'Speed of slow motion' }).press('End')
+  await expect(win.outcome).toContainText(/user:0003 was found at \w+: “value of user:0003”/, { timeout: 30_000 })
+})
+
 test.describe('in real time', () => {
   test.use({ messageMs: null })
+
+  test('the next action closes a request’s panel unless it is pinned, and the key names its owner', async ({
+    win,
+    lab
+  }) => {
+    const { id, owner } = (await lab.call('key.history', { key: 'user:0003' })).row!
+    await win.request('Get', 'user:0003')
+    await expect(win.inspector.getByRole('region').getByRole('region').first()).toHaveAccessibleName('Value')
+    await addAt(win, 'user:0003')
+    await expect(labelsOf(win)).toContainText(`owner ${id.slice(0, 4)}`)
+    await expect(win.inspector.getByRole('heading', { name: 'get user:0003' })).toBeHidden()
+
+    await win.request('Get', 'user:0003')
+    await expect(win.inspector).toContainText(`so ${id.slice(0, 4)} owns it`)
+    await win.inspector.getByRole('button', { name: /^Pin/ }).click()
+    await lab.call('node.crash', { node: id })
+    await expect(win.inspector).toContainText(`${owner.slice(0, 4)} owns the key now`)
+  })
+
+  test('Add node says why it joins far from the followed key', async ({ win }) => {
+    await win.request('Get', 'user:0003')
+    await addAt(win, 'user:0003')
+    await win.expectIdeal(9)
+    await win.button('Add node').click()
+    await expect(win.messages).toContainText('there is no room between user:0003 and the next node')
+  })
 
   test('the window asks the lab once to follow the key of a request', async ({ win, calls }) => {
     await win.request('Put', 'watermelon', { value: 'green' })

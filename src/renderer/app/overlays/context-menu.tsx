@@ -1,13 +1,14 @@
 import * as Ariakit from '@ariakit/react'
 import { Copy, Crosshair, Plus, Search } from 'lucide-react'
 import { useEffect } from 'react'
-import { inArc, idLabel, isDecimal, nodeLabel, type Id } from '../../../shared/ring/ids'
+import { idLabel, isDecimal, nodeLabel, type Id } from '../../../shared/ring/ids'
 import { LIVE_STATES, type ForeignNodeView } from '../../../shared/model/types'
 import { keyText } from '../../../shared/ring/key-text'
 import { copyText } from '../../ui/clipboard'
 import { MenuItem, MenuLine, MenuTitle } from '../../ui/menu'
 import { actionsOf } from '../../features/inspector/node-actions'
 import { meets } from '../../actions/commands/command'
+import { ownerOfKey } from '../../state/model/key-view'
 import { sendRequest } from '../../state/queries/session'
 import { addNode, failureMessage } from '../../actions/lab'
 import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
@@ -134,9 +135,7 @@ const ForeignNodeItems = ({ foreignNode: { id, address } }: { foreignNode: Forei
 
 function ArcItems({ id }: { id: Id }) {
   const readOnly = useReadOnlyReason()
-  const owner = useLab(
-    (lab) => lab.nodes.find((node) => node.servedFrom !== null && inArc(node.servedFrom, id, node.id))?.id ?? null
-  )
+  const owner = useLab((lab) => ownerOfKey(lab.nodes, id))
   const lookUp = async () => {
     const answer = await sendRequest('key.lookup', { id })
     if (answer.ok) showRequest(answer.value)

@@ -7,7 +7,8 @@ import { programAnswer } from '../../../shared/summary/program-caption'
 import { plural } from '../../../shared/util/words'
 import { Term, WithTerms } from '../../ui/term'
 import { repeatWithKademlia } from '../../actions/kademlia'
-import { useReadOnlyReason, useWindow } from '../../state/window/lab'
+import { laterOwner } from '../../state/model/key-view'
+import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { repeatLookup } from '../../actions/request'
 import { selectKey, showTrace } from '../../actions/window'
 import { groupId } from '../../state/text/format'
@@ -38,6 +39,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
   )
   const { truths, moment } = useHopTruths(lookup)
   const contacted = useContacted(lookup)
+  const current = useLab((lab) => laterOwner(lab, lookup))
   if (useIsProgram()) return <ProgramLookup lookup={whole} value={value} moment={moment} />
   return (
     <>
@@ -49,6 +51,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
       />
       <div className="inspector-body head-line">
         <ScrollRegion label="Lookup">
+          {value === null ? null : <ValueView value={value} />}
           <RepeatBar lookup={lookup} />
           <section className="section" aria-label="Route">
             <h3 className="row-head">
@@ -71,14 +74,13 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
             )}
             {lookup.stopped === undefined ? (
               <p className="why soft">
-                <WithTerms text={ownerReason(lookup)} />
+                <WithTerms text={ownerReason(lookup, current)} />
               </p>
             ) : null}
             <KademliaButton lookup={lookup} />
           </section>
           <LookupReplicas lookup={lookup} contacted={contacted} />
           <Stopped lookup={lookup} />
-          {value === null ? null : <ValueView value={value} />}
           {lookup.stopped === undefined ? <WhyHops lookup={lookup} moment={moment} /> : null}
           <LookupFacts lookup={lookup} />
         </ScrollRegion>
@@ -105,6 +107,7 @@ function ProgramLookup(props: {
       />
       <div className="inspector-body head-line">
         <ScrollRegion label="Lookup">
+          {value === null ? null : <ValueView value={value} />}
           <RepeatBar lookup={lookup} />
           <section className="section" aria-label="Route">
             <h3 className="row-head">
@@ -118,7 +121,6 @@ function ProgramLookup(props: {
               </p>
             )}
           </section>
-          {value === null ? null : <ValueView value={value} />}
         </ScrollRegion>
       </div>
     </>

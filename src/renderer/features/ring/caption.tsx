@@ -7,7 +7,8 @@ import { useWaitedMs } from '../../state/window/use-now'
 import { MomentLink } from '../../widgets/moment-link'
 import { useLab, useWindow } from '../../state/window/lab'
 import { useLatestSummary } from '../../state/stage/summaries'
-import type { WindowState } from '../../state/window/window-state'
+import { excerptOf } from '../../state/text/value'
+import type { ShownRequest, WindowState } from '../../state/window/window-state'
 import { seconds } from '../../state/text/format'
 import { ReplayButton } from '../../widgets/replay-button'
 import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
@@ -97,9 +98,19 @@ function LatestCaption({ frame, free }: { frame: RingFrame; free: number }) {
 /** A ring of a student's program gets captions that do not describe the lab's own protocol. */
 function useCaption(latest: ReturnType<typeof useLatestSummary>): SummaryCaption | null {
   const event = useLab(({ settings, events }) => (settings.program === true ? events.findLast(hasCaption) : undefined))
-  if (!useIsProgram()) return latest?.caption ?? null
+  const outcome = useWindow((state) => state.outcome)
+  if (!useIsProgram()) return latest === null ? null : withValue(latest.caption, latest.summary, outcome)
   const isPartition = latest?.summary.kind === 'split' && latest.caption.seq > (event?.seq ?? 0)
   return isPartition ? { ...latest.caption, follows: '' } : event === undefined ? null : programCaption(event)
+}
+
+/** Adds the value to the caption of the user's get. Only the reply has it: events carry no values. */
+function withValue(caption: SummaryCaption, summary: Summary, outcome: ShownRequest): SummaryCaption {
+  if (summary.kind !== 'request' || outcome.state !== 'done' || outcome.lookup.lookup !== summary.lookup.lookup)
+    return caption
+  return outcome.value === null
+    ? caption
+    : { ...caption, what: `${caption.what.slice(0, -1)}: ${excerptOf(outcome.value)}.` }
 }
 
 /** Faster requests get no waiting message, ms. */

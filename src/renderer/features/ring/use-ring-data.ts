@@ -5,7 +5,7 @@ import type { NodeClock } from '../../../shared/model/node-clock'
 import type { Id } from '../../../shared/ring/ids'
 import { useIsRaftView } from '../../state/window/use-raft-view'
 import { useNodeClock } from '../../state/window/use-now'
-import { viewOf } from '../../state/model/key-view'
+import { ownerOfKey, viewOf } from '../../state/model/key-view'
 import {
   isPast,
   labNowMs,
@@ -26,7 +26,7 @@ import { useSummaryFact } from '../../state/stage/summaries'
 import type { Labels, Layers, Spacing } from '../../state/window/preferences'
 import { farthestPath } from '../../state/text/lookups'
 import { behindById } from '../../state/text/node-status'
-import type { Takeover } from '../../picture/figure/ring-model'
+import type { MarkedKey, Takeover } from '../../picture/figure/ring-model'
 import { type RingNode, ringNodes } from '../../picture/figure/ring-node'
 
 export interface RingData {
@@ -50,7 +50,7 @@ export interface RingData {
   /** Lab time, precise enough for the ages in the labels. */
   atMs: number
   nodeClock: NodeClock
-  followed: readonly FollowedKey[]
+  followed: readonly MarkedKey[]
 }
 
 /** Everything that the static picture depends on. */
@@ -89,8 +89,15 @@ export function useRingData(): RingData {
     spacing: usePreference('spacing'),
     atMs,
     nodeClock: useNodeClock(),
-    followed: useWindow((state) => (isRaft ? undefined : sessionLab(state).followed) ?? NO_KEYS)
+    followed: useFollowed(isRaft)
   }
+}
+
+/** The followed keys, with their owners at the displayed moment. */
+function useFollowed(isHidden: boolean): readonly MarkedKey[] {
+  const keys = useWindow((state) => (isHidden ? undefined : sessionLab(state).followed) ?? NO_KEYS)
+  const owners = useLab((lab) => keys.map(({ id }) => ownerOfKey(lab.nodes, id)), shallowEqual)
+  return useMemo(() => keys.map((key, i) => ({ ...key, owner: owners[i] ?? null })), [keys, owners])
 }
 
 /** Selects the ring's nodes. Its result keeps its identity while only their counters change, so traffic renders nothing. */

@@ -1,7 +1,7 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
 import { hopNumbers } from '../../../shared/model/hops'
-import { idSpace, keyLabel, turnOf, isDecimal } from '../../../shared/ring/ids'
-import type { FollowedKey, Hop, LookupView } from '../../../shared/model/types'
+import { idSpace, keyLabel, nodeLabel, turnOf, isDecimal } from '../../../shared/ring/ids'
+import type { Hop, LookupView } from '../../../shared/model/types'
 import { keyText } from '../../../shared/ring/key-text'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
@@ -10,7 +10,7 @@ import { alongChord, arrowChord, type Chord, chordBetween, chordLength, trimmedC
 import { placeOnChords } from '../geometry/pills'
 import { distanceBetween, type Point, pointAt, px } from '../geometry/polar'
 import { shownTurn } from '../geometry/spacing'
-import { clearance, type PlacedRing, type Marked, type RingScene } from './ring-model'
+import { clearance, type PlacedRing, type Marked, type MarkedKey, type RingScene } from './ring-model'
 import { circle, filled, type Shape, stroked, text } from './shape'
 
 /** A hop ready to draw. An unanswered hop ends partway, with a cross instead of an arrowhead. */
@@ -168,7 +168,7 @@ export function keyFigure(ring: PlacedRing<LookupInput>): Shape[] {
 const keyDiamond = (at: Point): Shape[] => [filled(diamondPath(at, 14), 'bg'), filled(diamondPath(at, 10), 'accent')]
 
 /** The followed keys that need a mark of their own: one for each position, except that of the lookup's key. */
-export const markedKeys = ({ followed, lookup }: Pick<RingScene, 'followed' | 'lookup'>): FollowedKey[] =>
+export const markedKeys = ({ followed, lookup }: Pick<RingScene, 'followed' | 'lookup'>): MarkedKey[] =>
   followed.filter(({ id }, i) => id !== lookup?.target && followed.findIndex((other) => other.id === id) === i)
 
 export const followedFigure = (ring: PlacedRing<'followed' | 'lookup' | 'spacing' | 'bits'>): Shape[] =>
@@ -176,12 +176,17 @@ export const followedFigure = (ring: PlacedRing<'followed' | 'lookup' | 'spacing
     keyDiamond(pointAt(ring.frame.centre, ring.frame.radius, keyTurn(ring, { target: id })))
   )
 
-/** The key's label: its name, with the start of its id below. */
-export function keyWords(lookup: Pick<LookupView, 'key' | 'target'>): { name: string; note: string | null } {
+/** The key's label: its name, with its owner or else the start of its id below. */
+export function keyWords(
+  lookup: Pick<LookupView, 'key' | 'target'>,
+  owner: string | null = null
+): { name: string; note: string | null } {
   const id = keyLabel(lookup.target)
   if (lookup.key === null) return { name: isDecimal(lookup.target) ? id : `id ${id}`, note: null }
   const name = keyText(lookup.key)
-  return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note: isDecimal(lookup.target) ? id : `key ${id}` }
+  const place = isDecimal(lookup.target) ? id : `key ${id}`
+  const note = owner === null ? place : `${isDecimal(lookup.target) ? `${id}, ` : ''}owner ${nodeLabel(owner)}`
+  return { name: name.length > 18 ? `${name.slice(0, 17)}…` : name, note }
 }
 
 /** The nodes on the path and those that have stored the write, which get the accent colour. */

@@ -79,9 +79,9 @@ function wordsOf(ring: PlacedRing<LabelInput>): Words[] {
   const labels = ring.nodes.map((placed) =>
     nodeWords(ring, placed, { onPath: path.has(placed.node.id), near, side: sides.get(placed.node.id) })
   )
-  const keyLabelOf = (id: string, key: Pick<LookupView, 'key' | 'target'>): Words => ({
+  const keyLabelOf = (id: string, key: Pick<LookupView, 'key' | 'target'>, owner?: string | null): Words => ({
     id,
-    ...keyWords(key),
+    ...keyWords(key, owner),
     role: null,
     tone: 'accent',
     noteTone: 'fg-2',
@@ -95,7 +95,7 @@ function wordsOf(ring: PlacedRing<LabelInput>): Words[] {
   return [
     ...labels,
     ...(lookup === null ? [] : [keyLabelOf(KEY_LABEL, lookup)]),
-    ...markedKeys(ring.model).map(({ key, id }) => keyLabelOf(`${KEY_LABEL} ${id}`, { key, target: id })),
+    ...markedKeys(ring.model).map(({ key, id, owner }) => keyLabelOf(`${KEY_LABEL} ${id}`, { key, target: id }, owner)),
     ...keyIdWords(ring)
   ]
 }
@@ -133,7 +133,7 @@ function nodeWords(
   const interest = interestOf(placed, {
     selected,
     hovered: model.hovered === id,
-    role: role !== null,
+    role: role !== null || model.followed.some(({ owner }) => owner === id),
     onPath,
     near: near.has(id)
   })

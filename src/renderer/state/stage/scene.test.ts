@@ -4,9 +4,11 @@ import { pictureLookup } from '../../picture/test/pictured'
 import { afterActions, afterViewChange } from './scene'
 import { initialWindow, type WindowState } from '../window/window-state'
 
+const lookup = { ...pictureLookup(), atMs: 100 }
 const FAILED: WindowState = {
   ...initialWindow(),
-  shownLookup: { ...pictureLookup(), atMs: 100 },
+  shownLookup: lookup,
+  selection: { kind: 'lookup', lookup },
   outcome: { state: 'failed', message: 'No answer.', isInDoubt: true, afterSeq: 100 }
 }
 const CLEARED = { shownLookup: null, outcome: { state: 'idle' } }
@@ -20,10 +22,10 @@ const user = (action: string, atMs: number): Recorded => ({
   atMs
 })
 
-test.each(['node.add', 'node.crash', 'fault.set', 'fault.clear', 'snapshot.restore', 'scenario.run'])(
-  '%s removes the path and the error of an earlier request, not of a later one',
+test.each(['node.add', 'node.crash', 'lab.reset', 'fault.set', 'fault.clear', 'snapshot.restore', 'scenario.run'])(
+  '%s removes the path, the panel and the error of an earlier request, not of a later one',
   (action) => {
-    expect(afterActions(FAILED, [user(action, 200)])).toMatchObject(CLEARED)
+    expect(afterActions(FAILED, [user(action, 200)])).toMatchObject({ ...CLEARED, selection: null })
     expect(afterActions(FAILED, [user(action, 50)])).toBe(FAILED)
   }
 )

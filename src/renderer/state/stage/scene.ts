@@ -1,6 +1,8 @@
-/** Removes the last request's path and error from the stage once the window shows something else. */
+/** Removes the last request's path, panel and error once the window shows something else. */
 import type { Recorded } from '../../../shared/model/events'
-import { windowStore } from '../window/lab'
+import { laterOwner } from '../model/key-view'
+import { isPast, windowStore } from '../window/lab'
+import { shownNarration } from './slow-motion'
 import { subscribeTraffic } from '../queries/traffic'
 import type { WindowState } from '../window/window-state'
 
@@ -10,19 +12,24 @@ const NEW_SCENE = /^(node\.(?!order)|fault\.|latency\.|lab\.|ring\.|scenario\.|s
 const withoutPath = (state: WindowState): WindowState =>
   state.shownLookup === null ? state : { ...state, shownLookup: null }
 
+/** The inspector keeps showing a pinned request. */
+const withoutPanel = (state: WindowState): WindowState =>
+  state.selection?.kind === 'lookup' ? { ...state, selection: null } : state
+
 const withoutError = (state: WindowState): WindowState =>
   state.outcome.state === 'failed' ? { ...state, outcome: { state: 'idle' } } : state
 
 /** Takes the lookup path off the ring. */
 export const hidePath = (): void => windowStore.update(withoutPath)
 
-/** The state without the path and the error that these live events outdate. */
+/** The state without the path, the panel and the error that these live events outdate. */
 export function afterActions(state: WindowState, events: readonly Recorded[]): WindowState {
   const action = events.findLast((event) => event.type === 'user' && NEW_SCENE.test(event.action))
   if (action === undefined) return state
-  const { shownLookup, outcome } = state
+  const { shownLookup, selection, outcome } = state
   // A reply can overtake the events of an earlier action, so compare when they happened, not when they arrived.
-  const next = shownLookup !== null && shownLookup.atMs < action.atMs ? withoutPath(state) : state
+  const shown = selection?.kind === 'lookup' && selection.lookup.atMs < action.atMs ? withoutPanel(state) : state
+  const next = shownLookup !== null && shownLookup.atMs < action.atMs ? withoutPath(shown) : shown
   return outcome.state === 'failed' && outcome.afterSeq < action.seq ? withoutError(next) : next
 }
 
@@ -34,8 +41,14 @@ export function afterViewChange(before: WindowState, state: WindowState): Window
   // Kademlia's view draws its route beside the lookup's.
   const isNewService = service !== serviceOf(before) && service !== null && service !== 'kademlia'
   const isOtherRing = state.snapshot !== before.snapshot || state.live.startedAt !== before.live.startedAt
-  if (isNewService || isOtherRing)
-    return withoutError(state.shownLookup === before.shownLookup ? withoutPath(state) : state)
+  if (isNewService || isOtherRing) {
+    const shown = isOtherRing && state.selection === before.selection ? withoutPanel(state) : state
+    return withoutError(state.shownLookup === before.shownLookup ? withoutPath(shown) : shown)
+  }
+  // A request that was answered during a join has named an owner that the join then replaced.
+  const hasNarrationEnded = shownNarration(before) !== null && shownNarration(state) === null && !isPast(state)
+  if (hasNarrationEnded && state.shownLookup !== null && laterOwner(state.live, state.shownLookup) !== null)
+    return withoutPath(state)
   return state.rewound !== null && before.rewound === null ? withoutError(state) : state
 }
 

@@ -1,6 +1,6 @@
 /** Descriptions of lookups and key requests. */
 import { hopCount, isServedFromCopy, isShortcut } from '../../../shared/model/hops'
-import { arcLabel, keyLabel, nodeLabel, isDecimal } from '../../../shared/ring/ids'
+import { arcLabel, type Id, keyLabel, nodeLabel, isDecimal } from '../../../shared/ring/ids'
 import type { Hop, LookupView } from '../../../shared/model/types'
 import { keyText } from '../../../shared/ring/key-text'
 import { plural } from '../../../shared/util/words'
@@ -74,7 +74,7 @@ export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponen
     case 'owner':
       if (isShortcut(lookup)) return { text: 'the owner is in its successor list', exponent: null, rest: '' }
       return {
-        text: ok && hop.to === owner ? 'it owns the key' : `${from} takes it for the owner`,
+        text: ok && hop.to === owner ? 'it answers as the owner' : `${from} takes it for the owner`,
         exponent: null,
         rest: ''
       }
@@ -90,10 +90,11 @@ export function localReason(lookup: LookupView): string {
   return `${name} received the request and ${owner === origin ? 'owns the key' : 'knew the owner'}.`
 }
 
-/** Explains ownership: "Key d90a lies in (c6b2, f360], so f360 owns it." */
-export function ownerReason(lookup: LookupView): string {
+/** Explains ownership: "Key d90a lies in (c6b2, f360], so f360 owns it." `current` is another node that owns the key now. */
+export function ownerReason(lookup: LookupView, current: Id | null = null): string {
   if (lookup.owner === null) return `No owner of ${keyLabel(lookup.target)} was found.`
   const owner = nodeLabel(lookup.owner)
+  if (current !== null) return `The request went to ${owner}, but ${nodeLabel(current)} owns the key now.`
   if (isServedFromCopy(lookup)) return 'Any holder can serve a request that names a number of copies.'
   if (lookup.predecessor === null) return `${owner} owns ${keyLabel(lookup.target)}.`
   return `${isDecimal(lookup.target) ? '' : 'Key '}${keyLabel(lookup.target)} lies in ${arcLabel(lookup.predecessor, lookup.owner)}, so ${owner} owns it.`

@@ -1,4 +1,5 @@
 /** Renders a stored value as text, JSON or a hex dump. */
+import { bytes as sizeText } from './format'
 
 export interface RawValue {
   encoding: 'utf8' | 'base64'
@@ -19,6 +20,17 @@ export function textOf(value: RawValue): string | null {
   } catch {
     return null
   }
+}
+
+const EXCERPT_CHARS = 24
+
+/** The start of a text in quotes and on one line, or the size of a binary value. */
+export function excerptOf(value: RawValue): string {
+  const text = textOf(value)
+  if (text === null) return sizeText(bytesOf(value).length)
+  // A character takes up to two code units.
+  const characters = [...text.slice(0, 2 * EXCERPT_CHARS + 1).replace(/\s/g, ' ')]
+  return `“${characters.slice(0, EXCERPT_CHARS).join('')}${characters.length > EXCERPT_CHARS ? '…' : ''}”`
 }
 
 /** The text as pretty-printed JSON, or null if it is not a JSON object or array. */

@@ -112,7 +112,7 @@ describe('a request', () => {
     const [first, , last] = LOOKUP.path
     if (first === undefined || last === undefined) throw new Error('no path')
     expect(hopReason(first, LOOKUP)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
-    expect(hopReason(last, LOOKUP).text).toBe('it owns the key')
+    expect(hopReason(last, LOOKUP).text).toBe('it answers as the owner')
     // During a partition, the last node on this side is not the owner.
     expect(hopReason(last, { ...LOOKUP, ok: false, owner: null }).text).toBe('c6b2 takes it for the owner')
     expect(localReason(LOOKUP)).toBe('12da received the request and knew the owner.')
