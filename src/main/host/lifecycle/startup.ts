@@ -18,7 +18,7 @@ import type { FolderError, BootstrapStep, HostRequest, HostResponse } from '../p
 import type { Reporter } from '../reporting/reporter'
 import type { NodeTable } from '../nodes/node-table'
 import type { Unlock, CommandQueues } from './command-queue'
-import { placeRecorded, type RecordedRing } from './recorded-ring'
+import { linkNeighbours, placeRecorded, type RecordedRing } from './recorded-ring'
 
 /** The limit on concurrent joins. More nodes would wait for each other's replies until they suspected each other. */
 const WAVE = 64
@@ -91,11 +91,12 @@ export class Startup {
 
   /** Starts the nodes of a recorded moment. Does not wait for those that were still joining. */
   async resume(ring: RecordedRing): Promise<void> {
-    const { nodeTable, factory, begin, prepare, bringUp } = this.#deps
+    const { nodeTable, platform, begin, prepare, bringUp } = this.#deps
     const queues = await begin()
     const starting: StartingNode[] = []
     for (const { id, port, machine } of ring.nodes) starting.push(await prepare(queues, id, port, machine))
-    const joining = new Set(placeRecorded(nodeTable, ring, factory.settings.successors))
+    await linkNeighbours(nodeTable, ring, platform.timers)
+    const joining = new Set(placeRecorded(nodeTable, ring))
     for (const { entry, unlock } of starting) {
       // On failure, the node's entry holds the error.
       if (joining.has(entry.id)) bringUp(entry).then(unlock, unlock)

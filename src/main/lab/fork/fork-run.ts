@@ -15,12 +15,13 @@ import { virtualPlatform } from '../../host/platform/memory'
 import { PlatformHost } from '../../host/platform-host'
 import { DEAD_STATES } from '../../host/protocol/operations'
 import type { HostBatch } from '../../host/protocol/batch'
-import type { RecordedRing } from '../../host/lifecycle/recorded-ring'
+import { LINKING_MS, type RecordedRing } from '../../host/lifecycle/recorded-ring'
 import { VirtualTime } from '../../sim/virtual-time'
 import { FaultController } from '../fault-controller'
 import { PartitionKeys } from '../health/partition-keys'
 import { HostClient } from '../host-client'
 import { LabModel } from '../state/model'
+import { startOf } from './start'
 
 export interface ForkSetup {
   state: LabState
@@ -40,10 +41,11 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
   const { state: before, settings, seed } = setup
   const { startedAt, version, seq } = before
   // Reading this clock takes no time, so that the run starts at its moment however long the setup is.
-  const time = new VirtualTime(startedAt + before.atMs, 0)
+  const setupAtMs = before.atMs - LINKING_MS
+  const time = new VirtualTime(startedAt + setupAtMs, 0)
   // A fork may make more copies than the live ring had room for.
   const platform = { ...virtualPlatform(time, `fork ${seed}`), budget: new StoreBudget(Infinity) }
-  const start = { startedAt, startedTick: -before.atMs }
+  const start = { startedAt, startedTick: -setupAtMs }
   const model = new LabModel({ settings, startedAt, version, seq, atMs: platform.labTime(start), timers: time })
   model.losses.isMuted = true
   const view = new ForkView(before)
@@ -91,13 +93,11 @@ async function placeRing(
   faults: FaultController,
   setup: ForkSetup
 ): Promise<void> {
-  const { state, records, seed } = setup
-  // Recorded addresses may be on other machines. The nodes get local ones, and `ForkView` shows the recorded ones.
-  const nodes = state.nodes.map((node, i) => ({ ...node, port: i + 1, address: `127.0.0.1:${i + 1}` }))
+  const { state, records, settings, seed } = setup
+  const { nodes, ...ring } = startOf(state, records, settings)
   const isDead = (node: NodeView): boolean => DEAD_STATES.includes(node.state)
   await host.call('recall', { nodes: nodes.filter(isDead) })
-  const isCalm = state.health.level === 'ideal'
-  await connection.place({ nodes: nodes.filter((node) => !isDead(node)), records, isCalm })
+  await connection.place({ ...ring, nodes: nodes.filter((node) => !isDead(node)) })
   await faults.setSeed(seed)
   for (const { what, title, flap } of setup.faults) await faults.set({ faults: [what], title, flap })
   for (const { id: node, state: was } of nodes) {

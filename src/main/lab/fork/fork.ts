@@ -1,10 +1,9 @@
 /** Runs a fork: the same ring twice from the same seed, once unchanged and once with the user's changes. */
 import type { ForkAct, ForkResult } from '../../../shared/api/fork'
-import { type Id, ownerOf } from '../../../shared/ring/ids'
+import type { Id } from '../../../shared/ring/ids'
 import { isForkable } from '../../../shared/api/fork'
 import type { Fault } from '../../../shared/model/fault'
 import type { LabSettings, LabState } from '../../../shared/model/types'
-import { DEAD_STATES } from '../../host/protocol/operations'
 import { type ForkSetup, runFrom } from './fork-run'
 
 /** A key as the fork's thread receives it, without its value. */
@@ -37,12 +36,10 @@ export async function runFork(plan: ForkPlan): Promise<ForkResult> {
   const { state, keys, again, settings, acts, faults, seed, forMs } = plan
   const records = keys.map(recordOf)
   const before = state.faults.filter(({ state: phase, what }) => phase === 'on' && isForkable(what))
-  const base = { state, seed, forMs }
-  const same = await runFrom({ ...base, records, settings: state.settings, acts: again, faults: before })
-  const dropsReplicas = settings.replicas === 1 && (state.settings.replicas ?? 1) > 1
+  const base = { state, records, seed, forMs }
+  const same = await runFrom({ ...base, settings: state.settings, acts: again, faults: before })
   const changed = await runFrom({
     ...base,
-    records: dropsReplicas ? atOwners(records, state) : records,
     settings: { ...state.settings, ...settings },
     acts: [...again, ...acts].sort((a, b) => a.afterMs - b.afterMs),
     faults: [...before, ...faults.map((what) => ({ what }))]
@@ -51,16 +48,6 @@ export async function runFork(plan: ForkPlan): Promise<ForkResult> {
 }
 
 type ForkRecord = ForkSetup['records'][number]
-
-/** If the fork turns replication off, only the owner gets a key: the old replicas would hide what a crash loses. */
-function atOwners(records: readonly ForkRecord[], { nodes }: LabState): ForkRecord[] {
-  const up = new Set(nodes.filter(({ state }) => !DEAD_STATES.includes(state)).map(({ id }) => id))
-  const ring = [...up].sort()
-  return records.map(({ record, holders }) => {
-    const owner = ownerOf(ring, record.keyId)
-    return { record, holders: owner !== undefined && holders.some((id) => up.has(id)) ? [owner] : holders }
-  })
-}
 
 /** The value is zeros of the original length, because nothing reads its content. */
 function recordOf({ key, id, size, version, expiresAtMs, deleted, holders }: ForkKey): ForkRecord {
