@@ -64,7 +64,6 @@ const MEASURED: Measured = {
   numbers: { hops: 3, lost: 0 },
   nodes: { owner: wholeId('8f') },
   movedKeys: ['b', 'c'],
-  liveBefore: 2,
   show: { key: 'k', id: wholeId('2b') }
 }
 

@@ -35,8 +35,6 @@ export interface Measured {
   nodes: Readonly<Record<string, Id>>
   /** Keys that changed owner. */
   movedKeys: readonly string[]
-  /** Live nodes before the acts. */
-  liveBefore: number
   /** The node or key that the window should select. */
   show: { node: Id } | { key: string; id: Id } | null
 }
@@ -158,6 +156,8 @@ export interface Course {
   isPaused: boolean
   /** The message in flight that the lesson has paused at. */
   flight: string | null
+  /** Whether the acts repeat an earlier step, which nobody watches. */
+  isRepeat: boolean
 }
 
 /** The state at the start of a lesson. */
@@ -167,7 +167,8 @@ export const newCourse = (): Course => ({
   newest: null,
   gone: null,
   isPaused: false,
-  flight: null
+  flight: null,
+  isRepeat: false
 })
 
 /** A step of a lesson. */
@@ -186,9 +187,10 @@ export async function runActs(
   course: Course,
   step?: Step
 ): Promise<Measured> {
-  // The lesson does not wait for slow motion that the student began.
-  if (acts.length > 0 && course.flight === null && (await call(io, 'lab.state', {})).clock.slow !== undefined)
-    await call(io, 'clock.set', { paused: course.isPaused })
+  // The student may have paused or slowed the clock.
+  const { paused, rate, slow } = (await call(io, 'lab.state', {})).clock
+  if (acts.length > 0 && course.flight === null && (paused !== course.isPaused || rate !== 1 || slow !== undefined))
+    await call(io, 'clock.set', { rate: 1, paused: course.isPaused })
   const before = await census(io)
   let lookup: LookupView | null = null
   let show: Measured['show'] = null
@@ -326,7 +328,8 @@ async function crashNode(io: LessonIo, node: Id, { flight }: Course): Promise<vo
 
 /** A paused join goes on in slow motion, until the ring has settled. */
 async function setPaused(io: LessonIo, paused: boolean, course: Course): Promise<void> {
-  if (course.flight !== null && !paused) await call(io, 'clock.slow', { paused, automatic: true, paced: true })
+  if (course.flight !== null && !paused && !course.isRepeat)
+    await call(io, 'clock.slow', { paused, automatic: true, paced: true })
   else await call(io, 'clock.set', { paused })
   Object.assign(course, { isPaused: paused, flight: null })
 }
@@ -438,7 +441,7 @@ function measure(
     nodes['origin'] = lookup.origin
     if (lookup.owner !== null) nodes['owner'] = lookup.owner
   }
-  return { lookup, numbers, nodes, movedKeys, liveBefore: was.length, show }
+  return { lookup, numbers, nodes, movedKeys, show }
 }
 
 /** The server that modulo hashing assigns an id to: id mod count. */

@@ -246,7 +246,7 @@ const partition: Steps = [
       phrases: [
         `right half (${right?.[0]} to ${right?.at(-1)})`,
         `left half (${left?.[0]} to ${left?.at(-1)})`,
-        `crash of ${is.next('5e91')}`
+        `e8f6 tell a partition from a crash of ${is.next('e8f6')}`
       ]
     }
   },

@@ -1,7 +1,7 @@
 /** Plays every built-in lesson on virtual time, and checks each answer, node name and number against the ring. */
 import { afterEach, describe, expect, it } from 'vitest'
-import type { Lesson, LessonFrame, Question } from '../../../shared/formats/lesson'
-import { filledIn, type Guess, judge } from '../../../shared/lessons/answers'
+import type { Lesson, LessonFrame } from '../../../shared/formats/lesson'
+import { LessonRing } from '../../../shared/lessons/ring'
 import { type LessonIo, type Measured, newCourse, runActs, startLessonRing } from '../../../shared/lessons/run'
 import { keysNamedIn, watchedAct } from '../../../shared/lessons/watch'
 import type { Narration } from '../../../shared/model/schemas/narration'
@@ -11,7 +11,8 @@ import type { LookupView } from '../../../shared/model/types'
 import { shippedLessons } from '../lessons/shipped'
 import { VirtualLab } from '../virtual-lab'
 import { CLAIMS } from './lesson-claims'
-import { Moment } from './lesson-moment'
+import type { Moment } from './lesson-moment'
+import { anyGuess, expectClaims, joined, momentOf, whyOf } from './lesson-steps'
 import { inlineLab, ok, refusal, send } from './testing'
 
 const SEEDS = Number(process.env['LESSON_SEEDS'] ?? 1)
@@ -23,24 +24,6 @@ afterEach(async () => {
   await lab?.close()
   lab = null
 })
-
-/** Any answer of the right kind. The verdict has the correct one. */
-function anyGuess(question: Question): Guess {
-  switch (question.kind) {
-    case 'place':
-    case 'node':
-      return { kind: question.kind, id: '0'.repeat(40) }
-    case 'number':
-      return { kind: 'number', value: 1 }
-    case 'keys':
-      return { kind: 'keys', keys: [] }
-    case 'choice':
-      return { kind: 'choice', option: 0 }
-  }
-}
-
-const joined = (...texts: (string | string[] | undefined)[]): string => texts.flatMap((text) => text ?? []).join(' ')
-const whyOf = ({ ask }: LessonFrame) => (ask?.kind === 'choice' ? ask.why : undefined)
 
 /** The node names and numbers of a step that neither a checked phrase nor one of its own acts accounts for. */
 function unchecked(text: string, phrases: readonly string[], { before, act }: LessonFrame): string[] {
@@ -80,28 +63,21 @@ async function play(lesson: Lesson, seed: number, watching?: Watching): Promise<
     const narration = update.clock?.slow?.narration
     if (narration != null) watching?.narrations.set(current, narration)
   })
-  const moment = async () => new Moment(over.model.state(), (await ok(over, 'key.list', { limit: 1000 })).rows)
   const read = () => over.time.pass(seed % 2 === 0 ? READING_MS : 0)
-  await startLessonRing(io, lesson)
-  const course = newCourse()
+  const ring = new LessonRing(io, lesson)
+  await ring.setUp(0, [])
   for (const [i, frame] of lesson.frames.entries()) {
-    const { title, ask } = frame
+    const { title } = frame
     over.model.flush()
     current = title
     lookups.length = 0
-    const prepared = await runActs(io, frame.before, course)
+    const prepared = await ring.open(frame)
     await read()
-    const was = await moment()
-    const measured = await runActs(io, frame.act, course, { lesson, frame })
-    const step = { was, is: await moment(), lookups: [...lookups] }
-    const { answer, phrases = [], holds = {} } = CLAIMS[lesson.id]?.steps[i]?.(step) ?? {}
-    const truth = ask === undefined ? undefined : (await judge(io, ask, anyGuess(ask), measured)).truth
-    const text = joined(frame.text, ask?.ask, whyOf(frame), frame.verb, filledIn(joined(frame.after), measured))
-    expect.soft(truth, title).toBe(answer)
-    const revealed = highlighted(prepared, was).filter((node) => truth?.includes(node))
+    const was = await momentOf(over)
+    const result = await ring.play(frame, anyGuess(frame))
+    const { text, phrases } = expectClaims(lesson, i, { was, is: await momentOf(over), lookups }, result)
+    const revealed = highlighted(prepared, was).filter((node) => result.verdict?.truth.includes(node))
     expect.soft(revealed, `${title}: highlighted before the answer`).toEqual([])
-    for (const phrase of phrases) expect.soft(text, title).toContain(phrase)
-    for (const [fact, isTrue] of Object.entries(holds)) expect.soft(isTrue, `${title}: ${fact}`).toBe(true)
     expect.soft(unchecked(text, phrases, frame), title).toEqual([])
     await read()
   }
@@ -144,11 +120,15 @@ const watchedSteps = (lesson: Lesson) =>
   lesson.frames.filter(({ before, act }) => watchedAct(lesson, act) && !before.some((one) => one.do === 'pause'))
 
 it.each(shippedLessons().filter((lesson) => watchedSteps(lesson).length > 0))(
-  'the lesson $id has the same answers in slow motion, and narrates the keys of its questions',
+  'the lesson $id has the same answers in slow motion, and narrates the nodes and keys of its questions',
   async (lesson) => {
     const narrations = new Map<string, Narration>()
     await play(lesson, 1, { messageMs: 1000, narrations })
     expect([...narrations.keys()]).toEqual(watchedSteps(lesson).map(({ title }) => title))
+    for (const { title, ask } of watchedSteps(lesson)) {
+      const shown = narrations.get(title)?.nodes.map(({ id }) => nodeLabel(id))
+      for (const named of ask?.ask.match(/(?<!→ |:)\b[0-9a-f]{4}\b/g) ?? []) expect(shown, title).toContain(named)
+    }
     for (const frame of watchedSteps(lesson).filter(({ ask }) => ask?.kind === 'keys')) {
       const { sample, followed, staying = [] } = narrations.get(frame.title)!.keys!
       const shown = [...sample.slice(0, followed), ...staying.map(({ name }) => name)]

@@ -1,14 +1,16 @@
 /** The scenario and lesson files of each release still play, unedited. A file that two releases share is stored once. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { type Lesson, lessonSchema, type Question } from '../../../shared/formats/lesson'
-import { filledIn, type Guess, judge } from '../../../shared/lessons/answers'
-import { type LessonIo, newCourse, runActs, startLessonRing } from '../../../shared/lessons/run'
+import { type Lesson, lessonSchema } from '../../../shared/formats/lesson'
+import { filledIn } from '../../../shared/lessons/answers'
+import { LessonRing } from '../../../shared/lessons/ring'
+import type { LessonIo } from '../../../shared/lessons/run'
 import { playSimulated } from '../../cli/commands/scenario-run'
 import { readScenario } from '../../scenario/read'
 import { readBySchema } from '../../util/commented-json'
 import { shippedLessons } from '../lessons/shipped'
 import { VirtualLab } from '../virtual-lab'
+import { anyGuess } from './lesson-steps'
 import { send } from './testing'
 
 const RELEASED = new URL('released/', import.meta.url)
@@ -30,25 +32,18 @@ test.each([2, 5, 8])('the first split-brain-all.jsonc passes with seed %i too', 
   expect((await playSimulated({ ...scenario, seed }, 'split-brain-all.jsonc')).failures).toEqual([])
 })
 
-const GUESSES: Record<Question['kind'], Guess> = {
-  place: { kind: 'place', id: '0'.repeat(40) },
-  node: { kind: 'node', id: '0'.repeat(40) },
-  number: { kind: 'number', value: 1 },
-  keys: { kind: 'keys', keys: [] },
-  choice: { kind: 'choice', option: 0 }
-}
-
 test.each(filesOf('lessons'))('%s runs to its end, and each question has an answer', async (file) => {
   const lesson = readBySchema(lessonSchema, textOf(file))
   const lab = new VirtualLab()
   onTestFinished(() => lab.close())
   const io: LessonIo = { call: (command, request) => send(lab, command, request), sleep: (ms) => lab.time.pass(ms) }
-  await startLessonRing(io, lesson)
-  const course = newCourse()
-  for (const { title, before, ask, act, after = [] } of lesson.frames) {
-    await runActs(io, before, course)
-    const measured = await runActs(io, act, course)
-    if (ask !== undefined) expect((await judge(io, ask, GUESSES[ask.kind], measured)).truth, title).not.toBe('')
+  const ring = new LessonRing(io, lesson)
+  await ring.setUp(0, [])
+  for (const frame of lesson.frames) {
+    const { title, ask, after = [] } = frame
+    await ring.open(frame)
+    const { measured, verdict } = await ring.play(frame, anyGuess(frame))
+    if (ask !== undefined) expect(verdict?.truth, title).toMatch(/./)
     for (const text of [after].flat()) expect(filledIn(text, measured), title).not.toMatch(/\{[a-z]+\}/)
   }
 })

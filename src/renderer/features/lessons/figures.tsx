@@ -55,12 +55,15 @@ const live = (nodes: readonly NodeView[]): NodeView[] => nodes.filter(({ state }
 function Modulo({ run }: { run: LessonRun }) {
   const rows = useRows()
   const servers = useLab((lab) => live(lab.nodes).length)
-  const { measured, phase } = run
+  const { measured, phase, lesson, at } = run
   const isRevealed = phase === 'revealed'
-  const hasChanged = isRevealed && measured !== null && measured.liveBefore !== measured.numbers['live']
-  const [from, to] = hasChanged ? [measured.liveBefore, servers] : [servers, servers + 1]
+  const from = run.live ?? servers
+  const after = measured?.numbers['live'] ?? from
+  const hasChanged = after !== from
+  const shrinks = lesson.frames[at]?.act.some((one) => one.do === 'leave' || one.do === 'crash') === true
+  const to = hasChanged ? after : from + (shrinks ? -1 : 1)
   const moves = (row: KeyRow): boolean => isRevealed && remainder(row.id, from) !== remainder(row.id, to)
-  const moved = new Set(hasChanged ? measured.movedKeys : [])
+  const moved = new Set(hasChanged ? measured?.movedKeys : [])
   return (
     <figure className="lesson-figure" aria-label="Keys that move">
       <figcaption>

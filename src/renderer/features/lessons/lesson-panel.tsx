@@ -6,7 +6,7 @@ import { indexOf, usePlayer } from '../../actions/player'
 import { confirmFirst } from '../../actions/window'
 import { Figure } from './figures'
 import { LessonCheck } from './lesson-check'
-import { closeLesson, hasAct, isBusy, type LessonRun, nextFrame, proceed } from './lesson-store'
+import { closeLesson, hasAct, isBusy, type LessonRun, nextFrame, proceed, setUpAgain } from './lesson-store'
 import { QuestionForm } from './question-form'
 import './lessons.css'
 
@@ -88,12 +88,28 @@ function Frame({ run }: { run: LessonRun }) {
           />
         </div>
       ) : null}
-      {problem === null ? null : (
-        <p className="tone-bad" role="alert">
-          {problem}
-        </p>
-      )}
-      <Foot run={run} />
+      {problem === null ? <Foot run={run} /> : <Stopped {...problem} />}
+    </>
+  )
+}
+
+/** Why the step cannot go on, and the ways on. */
+function Stopped({ text, canSkip }: NonNullable<LessonRun['problem']>) {
+  const foot = useRef<HTMLElement>(null)
+  useEffect(() => void foot.current?.scrollIntoView({ block: 'nearest' }), [])
+  return (
+    <>
+      <p className="tone-warn" role="alert">{`${text}. Your earlier answers are kept.`}</p>
+      <footer className="lesson-foot lesson-end" ref={foot}>
+        <button type="button" className="button primary" onClick={() => void setUpAgain()}>
+          Set up the step again
+        </button>
+        {canSkip ? (
+          <button type="button" className="button" onClick={() => void nextFrame()}>
+            Skip the step
+          </button>
+        ) : null}
+      </footer>
     </>
   )
 }

@@ -5,29 +5,46 @@ import { diamondPath } from '../../../picture/geometry/arcs'
 import { pointAt } from '../../../picture/geometry/polar'
 import { shownTurn } from '../../../picture/geometry/spacing'
 
+/** The size of a label, in pixels. */
+const LABEL = { width: 64, height: 16 }
+
 /** Marks the user's answer to a lesson question and the correct answer. */
 export function AnswerMarks({ ring }: { ring: PlacedRing }) {
   const { guess, truth } = useAnswering()
-  if (guess === null && truth === null) return null
+  const { frame, model } = ring
+  const markOf = (id: Id | null) => {
+    if (id === null) return null
+    const turn = shownTurn(model.spacing, turnOf(idSpace(model.bits), id))
+    return {
+      id,
+      spot: pointAt(frame.centre, frame.radius, turn),
+      label: pointAt(frame.centre, frame.radius - 44, turn)
+    }
+  }
+  const [given, right] = [markOf(guess), markOf(truth)]
+  if (given === null) return null
+  let { y } = given.label
+  // Where the labels would overlap, the user's moves one line towards the centre.
+  if (
+    right !== null &&
+    Math.abs(given.label.x - right.label.x) < LABEL.width &&
+    Math.abs(y - right.label.y) < LABEL.height
+  )
+    y = right.label.y + (right.label.y < frame.centre.y ? LABEL.height : -LABEL.height)
   return (
     <g className="ring-answers" data-testid="answers">
-      {guess === null ? null : <Mark ring={ring} id={guess} kind="guess" />}
-      {truth === null ? null : <Mark ring={ring} id={truth} kind="truth" />}
-    </g>
-  )
-}
-
-function Mark({ ring, id, kind }: { ring: PlacedRing; id: Id; kind: 'guess' | 'truth' }) {
-  const { frame, model } = ring
-  const turn = shownTurn(model.spacing, turnOf(idSpace(model.bits), id))
-  const spot = pointAt(frame.centre, frame.radius, turn)
-  const words = pointAt(frame.centre, frame.radius - 34, turn)
-  return (
-    <g className={`answer-${kind}`} data-answer={kind} data-id={id}>
-      {kind === 'guess' ? <circle cx={spot.x} cy={spot.y} r={frame.disc + 7} /> : <path d={diamondPath(spot, 14)} />}
-      <text className="ring-mono" x={words.x} y={words.y + 4}>
-        {kind === 'guess' ? `you ${idLabel(id)}` : idLabel(id)}
-      </text>
+      <g className="answer-guess" data-answer="guess" data-id={given.id}>
+        <circle cx={given.spot.x} cy={given.spot.y} r={frame.disc + 7} />
+        <text className="ring-mono" x={given.label.x} y={y + 4}>{`you ${idLabel(given.id)}`}</text>
+      </g>
+      {right === null ? null : (
+        <g className="answer-truth" data-answer="truth" data-id={right.id}>
+          <path d={diamondPath(right.spot, 14)} />
+          <text className="ring-mono" x={right.label.x} y={right.label.y + 4}>
+            {idLabel(right.id)}
+          </text>
+        </g>
+      )}
     </g>
   )
 }
