@@ -33,9 +33,14 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
         const incidents = watchIncidents(model)
         const world = { ...worldOf(lab, group, request.consistency), incidents: incidents.list }
         const run = new LoadRun(world, { ...request, from }, identity, (view) => model.setWorkload(view))
+        // Every state after the first is that of a new ring, which must not get this load's writes.
+        const unsubscribe = model.subscribe(({ kind }) => {
+          if (kind === 'state') running?.stop()
+        })
         running = run
         void run.ended.finally(() => {
           running = null
+          unsubscribe()
           incidents.stop()
           // Best effort: delete the settings that the load wrote.
           group?.clear().catch(() => undefined)

@@ -1,5 +1,5 @@
-import { expect, it, vi } from 'vitest'
-import { inlineLab, ok, settled } from './testing'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { inlineLab, ok, settled, virtualLab } from './testing'
 
 it('the load figures count bytes and requests, and measure the host’s event loop lag', async () => {
   const lab = inlineLab()
@@ -19,4 +19,17 @@ it('the load figures count bytes and requests, and measure the host’s event lo
   while (performance.now() < until);
   await vi.waitFor(() => expect(load().lag?.maxMs).toBeGreaterThan(200), { interval: 20 })
   await lab.close()
+})
+
+it('a load stops with its ring, and writes nothing to the next one', async () => {
+  const lab = virtualLab()
+  onTestFinished(() => lab.close())
+  await ok(lab, 'lab.start', { count: 2 })
+  await ok(lab, 'load.start', { ratePerSecond: 50 })
+  await lab.time.pass(500)
+  expect(lab.model.keys).toBeGreaterThan(0)
+  await ok(lab, 'lab.reset', { confirm: true, aside: true })
+  await ok(lab, 'lab.start', { count: 2 })
+  await lab.time.pass(1000)
+  expect([lab.model.keys, lab.model.workload?.state]).toEqual([0, 'stopped'])
 })

@@ -143,7 +143,7 @@ export class LoadRun {
       if (world.now() + pauseMs > this.#startMs + forMs) return false
       if (pauseMs > 0) await world.pause(pauseMs)
     }
-    await this.#request(client, from)
+    if (!this.#clients.isStopped) await this.#request(client, from)
     return true
   }
 
