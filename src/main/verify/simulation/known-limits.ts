@@ -1,16 +1,23 @@
 /**
- * Recognizes three limits of the protocol (docs/internals/replication.md, "Limits") by their causes. Each rule requires that the
+ * Recognizes four limits of the protocol (docs/internals/replication.md) by their causes. Each rule requires that the
  * nodes could not have known better, so the same symptom from any other cause still fails the run.
  */
 import { type Id, inArc } from '../../../shared/ring/ids'
-import type { Arc } from '../../chord/arcs'
+import { type Arc, overlaps } from '../../chord/arcs'
 import type { RequestOf, StoredRecord, Version } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import { compareVersions } from '../../chord/records/records'
+import type { ViewName } from '../../chord/replication/view'
 import type { Slot } from './slot'
 
 /** A node that sent a ceiling this shortly before it died had not given up: it repeats the notice every second. */
 const STILL_SENDING_MS = 1100
+
+/** The side of a partition on which a node is. Partitions are numbered as they begin. */
+export interface Side {
+  readonly partition: number
+  readonly index: number
+}
 
 export class KnownLimits {
   /** How often the run met a limit. */
@@ -26,6 +33,9 @@ export class KnownLimits {
   readonly #highest = new Map<Id, { readonly version: Version; readonly life: string }>()
   /** The keys whose range was restarted while no live node could know their highest version. */
   readonly #exposed = new Set<Id>()
+  /** The leaves during partitions, and by incarnation those that had ended on another side when it started. */
+  readonly #leaves: { readonly id: Id; readonly ranges: readonly Arc[]; readonly side: Side }[] = []
+  readonly #missedLeaves = new Map<string, readonly { readonly id: Id; readonly ranges: readonly Arc[] }[]>()
 
   constructor(slots: readonly Slot[]) {
     this.#slots = slots
@@ -57,6 +67,16 @@ export class KnownLimits {
   died(life: string, atMs: number, wasPaused: boolean): void {
     const sentAtMs = this.#sentAtMs.get(life)
     if (sentAtMs !== undefined && (wasPaused || atMs - sentAtMs <= STILL_SENDING_MS)) this.#diedSending.add(life)
+  }
+
+  /** A node has handed over its ranges and exited. `side` is null outside a partition. */
+  left(id: Id, ranges: readonly Arc[], side: Side | null): void {
+    if (side !== null) this.#leaves.push({ id, ranges, side })
+  }
+
+  started(life: string, own: Side | null): void {
+    const across = this.#leaves.filter(({ side }) => side.partition === own?.partition && side.index !== own.index)
+    this.#missedLeaves.set(life, across)
   }
 
   /** A range was restarted without its members. */
@@ -110,6 +130,24 @@ export class KnownLimits {
     const isOfFork = record !== undefined && record.forkedAtMs !== 0
     if (isOfFork) this.met++
     return isOfFork
+  }
+
+  /**
+   * Returns whether a restart of a range that `holders` serve in `view` meets the fourth limit, which needs one copy: the
+   * range's node left during a partition, and the restarting node started later on another side. It has learned of
+   * neither the holders nor their view, and never found the leaver silent.
+   */
+  missesLeave(restart: ViewName & { readonly node: Id }, view: ViewName, holders: readonly Id[]): boolean {
+    const node = this.#slots.find(({ id }) => id === restart.node)?.node
+    if (!node || restart.epoch > view.epoch) return false
+    const { predecessor, successors } = node.beliefs()
+    if ([restart.node, predecessor, ...successors].some((id) => holders.includes(id))) return false
+    const isMissed = (this.#missedLeaves.get(node.life) ?? []).some(
+      ({ id, ranges }) =>
+        !this.#silent.get(node.life)?.has(id) && ranges.some((one) => overlaps(one, restart) && overlaps(one, view))
+    )
+    if (isMissed) this.met++
+    return isMissed
   }
 
   #isLive(life: string): boolean {

@@ -11,11 +11,16 @@ export class Partitions {
   readonly #faults: SimFaults
   #sides: Id[][] = []
   #untilMs = 0
+  #count = 0
   readonly #healed = new Set<string>()
 
   constructor(world: World, faults: SimFaults) {
     this.#world = world
     this.#faults = faults
+    world.sideOf = (id) => {
+      const index = this.#sides.findIndex((ids) => ids.includes(id))
+      return this.isActive && index >= 0 ? { partition: this.#count, index } : null
+    }
   }
 
   get isActive(): boolean {
@@ -28,6 +33,7 @@ export class Partitions {
 
   /** Cuts the sides off from each other for `ms`. */
   begin(sides: Id[][], ms: number): Promise<void> {
+    this.#count++
     this.#sides = sides
     this.#untilMs = this.#world.clock.now() + ms
     this.#healed.clear()

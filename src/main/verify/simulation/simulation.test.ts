@@ -91,6 +91,12 @@ describe('a node pauses, and its successor, which knew that, crashes', () => {
   })
 })
 
+test('with one copy, a leave and a later start across a partition are counted as a known limit', async () => {
+  const run = await simulate(8_710_029, { events: 5000, clients: 'drawn' })
+  expect(failureOf(run)).toBeNull()
+  expect(run.knownLimits).toBeGreaterThan(0)
+})
+
 describe.each(EXTRA_SEEDS.map(({ seeds, ...options }) => ({ seeds, options })))(
   'with $options',
   ({ seeds, options }) => {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { KnownLimits, type Side } from './known-limits'
 import type { Profile } from './profile'
 import type { Slot } from './slot'
 import { ViewChecker } from './view-checker'
@@ -94,4 +95,54 @@ test.each([
   const watch = new ViewChecker(slots, { replicas: 1, successors: 2, faults: [] } as unknown as Profile)
   watch.decided([{ start: '00', end: '40', epoch: 2, forgottenMs: 0, members: [{ id: '40', life: '40' }] }])
   expect(watch.survives('20', ['80'], '80')).toBe(survives)
+})
+
+/** Node 40 leaves (00, 40] to c0 on side 0. Node 80 then starts on side 1, and restarts the range from the view of 40. */
+const MISSED_LEAVE = {
+  replicas: 1,
+  withinGuarantee: false,
+  leftOn: { partition: 1, index: 0 } as Side | null,
+  startedOn: { partition: 1, index: 1 } as Side | null,
+  order: 'leave, start',
+  leftRange: { start: '00', end: '40' },
+  foundSilent: 'f0',
+  successor: 'e0',
+  epoch: 2
+}
+
+test.each<[string, Partial<typeof MISSED_LEAVE>, boolean]>([
+  ['is a known limit', {}, true],
+  ['is a known limit in a run that keeps every majority', { withinGuarantee: true }, true],
+  ['is a violation with more copies', { replicas: 2 }, false],
+  ['is a violation if the node crashed instead', { order: 'start' }, false],
+  ['is a violation if the owner started before the leave', { order: 'start, leave' }, false],
+  ['is a violation if the node left outside a partition', { leftOn: null }, false],
+  ['is a violation if the owner started outside a partition', { startedOn: null }, false],
+  ['is a violation if the owner started in a later partition', { startedOn: { partition: 2, index: 1 } }, false],
+  ['is a violation if the owner started on the same side', { startedOn: { partition: 1, index: 0 } }, false],
+  ['is a violation if the node left another range', { leftRange: { start: 'e0', end: '00' } }, false],
+  ['is a violation if the owner found the node silent', { foundSilent: '40' }, false],
+  ['is a violation if the owner points to the new holder', { successor: 'c0' }, false],
+  ['is a violation if the owner knew the view of the new holder', { epoch: 4 }, false],
+  ['is a violation in a run that keeps every majority, too', { withinGuarantee: true, order: 'start' }, false]
+])('with one copy, restarting the range of a node that left across a partition %s', (_, change, isLimit) => {
+  const { replicas, withinGuarantee, leftOn, startedOn, order, leftRange, foundSilent, successor, epoch } = {
+    ...MISSED_LEAVE,
+    ...change
+  }
+  const slots = [slotOf('40', false), slotOf('80', true, epoch), slotOf('c0', true, 3), slotOf('d0', true, 3)]
+  for (const { id, node } of slots.slice(1))
+    Object.assign(node!, { beliefs: () => ({ predecessor: '00', successors: [id === '80' ? successor : 'c0'] }) })
+  const limits = new KnownLimits(slots)
+  const profile = { replicas, withinGuarantee, successors: 2, faults: [] } as unknown as Profile
+  const watch = new ViewChecker(slots, profile, limits)
+  const range = { start: '00', end: '40' }
+  watch.decided([{ ...range, epoch: 3, forgottenMs: 0, members: [{ id: 'c0', life: 'c0' }] }])
+  for (const step of order.split(', '))
+    if (step === 'leave') limits.left('40', [leftRange], leftOn)
+    else limits.started('80', startedOn)
+  limits.foundSilent('80', foundSilent)
+  const fault = watch.began({ type: 'view-changed', node: '80', ...range, epoch, members: ['80'], lossy: true })
+  expect(fault?.predicate).toBe(isLimit ? undefined : 'V3 nothing given up while enough members live')
+  expect([limits.met, watch.wasBegunTwice(range)]).toEqual([Number(isLimit), isLimit])
 })

@@ -41,7 +41,7 @@ export class ViewChecker {
   /** The views, or parts of them, that no later view has replaced. */
   #open: OpenView[] = []
   readonly #forgotten: Pick<View, 'start' | 'end' | 'forgottenMs'>[] = []
-  /** The arcs that were restarted although their members live, because no other node knew of them. */
+  /** The arcs that were restarted although their members live, because the restarting node could not know of them. */
   readonly #hidden: Arc[] = []
   /** The arcs on which each lineage began. */
   readonly #lineages: (Arc & { lineage: number })[] = []
@@ -135,14 +135,21 @@ export class ViewChecker {
   began(event: ViewChanged): ViewFault | null {
     this.begun++
     if (event.lossy) this.lossy++
-    // No excuse applies here, whatever the nodes could know.
-    if (event.lossy && this.#isWithinGuarantee && !this.#lostMajority.some((arc) => overlaps(arc, event)))
+    const unlost = event.lossy && this.#areProofsTrue ? this.#unlost(event) : undefined
+    const liveIds = unlost?.members.filter((one) => this.#isLive(one)).map(({ id }) => id) ?? []
+    const missesLeave = unlost !== undefined && this.#replicas === 1 && this.#limits.missesLeave(event, unlost, liveIds)
+    // The fault budget rules out every other excuse here, whatever the nodes could know.
+    if (
+      event.lossy &&
+      this.#isWithinGuarantee &&
+      !missesLeave &&
+      !this.#lostMajority.some((arc) => overlaps(arc, event))
+    )
       return { predicate: NOTHING_GIVEN_UP, detail: `${shown(event)} is lossy, but no current view lost its majority` }
     // After a lossy view, which was made without the previous members, another line of views may continue elsewhere.
     const isTainted = this.#seen.some((one) => one.lossy && overlaps(one, event))
     const other = this.#seen.find((one) => one.epoch === event.epoch && overlaps(one, event) && !isSame(one, event))
     this.#seen.push(event)
-    const unlost = event.lossy && this.#areProofsTrue ? this.#unlost(event) : undefined
     const { start, end, epoch } = event
     this.#opens({
       start,
@@ -150,8 +157,8 @@ export class ViewChecker {
       epoch,
       members: event.members.map((id) => ({ id, life: this.#slot(id)?.node?.life ?? '' }))
     })
-    const liveIds = unlost?.members.filter((one) => this.#isLive(one)).map(({ id }) => id) ?? []
-    if (unlost !== undefined && this.#limits.hides(liveIds, unlost, nextEpoch(unlost, event), event.node))
+    if (missesLeave) this.#hidden.push(event)
+    else if (unlost !== undefined && this.#limits.hides(liveIds, unlost, nextEpoch(unlost, event), event.node))
       this.#hidden.push(unlost)
     else if (unlost !== undefined) {
       const detail = `${shown(event)} gives up (${unlost.start.slice(-4)}, ${unlost.end.slice(-4)}] epoch ${unlost.epoch}`

@@ -15,7 +15,7 @@ import { MemoryStore } from '../../store/memory-store'
 import { DataChecker } from './data-checker'
 import { Disks } from './disks'
 import { AckedWrites } from './acked-writes'
-import { KnownLimits } from './known-limits'
+import { KnownLimits, type Side } from './known-limits'
 import { Process } from '../../sim/process'
 import type { Profile } from './profile'
 import { RingChecker } from './ring-checker'
@@ -67,6 +67,8 @@ export class World {
   viewsChanged = false
   /** The nodes that must keep running, so that each side of a long partition keeps track of the other. */
   witnesses: readonly Id[] = []
+  /** A node's side of the current partition, if any. */
+  sideOf: (id: Id) => Side | null = () => null
   /** Busy clients start no request until this resolves. */
   clientsRest = Promise.resolve()
   readonly #dirty = new Set<Slot>()
@@ -201,6 +203,7 @@ export class World {
       }
     )
     endpoint.handler = faultyHandler(this.limits.watching(node), slot.id, faults, process)
+    this.limits.started(node.life, this.sideOf(slot.id))
     slot.node = node
     slot.endpoint = endpoint
     slot.leaving = false
@@ -277,6 +280,7 @@ export class World {
     if (node === null) return
     slot.leaving = true
     slot.together = together
+    const ranges = node.views()
     node.leave(5000, { together }).then(
       (outcome) => {
         if (slot.endpoint !== endpoint) return
@@ -286,6 +290,7 @@ export class World {
         }
         this.log(`${name(slot)} left${outcome.complete ? '' : `: ${outcome.reason}`}`)
         this.data.left(slot)
+        this.limits.left(slot.id, ranges, this.sideOf(slot.id))
         this.#end(slot, false)
         // It was not allowed to abandon keys, so a record that it failed to hand off is not forgiven.
         slot.store = new MemoryStore()
