@@ -1,9 +1,11 @@
 /** Pipes over gRPC: each is one bidirectional stream. */
+import type { Socket } from 'node:net'
 import type { Writable } from 'node:stream'
-import type { ServerDuplexStream, StatusObject } from '@grpc/grpc-js'
+import type { ClientDuplexStream, ServerDuplexStream, ServiceError, StatusObject } from '@grpc/grpc-js'
 import { status } from '@grpc/grpc-js'
 import { Backpressure } from '../../../shared/util/backpressure'
 import { sharedClientTo } from '../client/channel'
+import { isLoopback } from '../security/address'
 import type { Named } from '../security/ring-tls'
 import { asIs, LINK_PATH } from '../wire/protos'
 import { statusObject } from '../wire/status'
@@ -11,6 +13,12 @@ import type { AcceptedPipe, DialListener, DialOptions, Pipe } from './network'
 
 /** The prefix of grpc-js's error for a failed connection attempt. */
 const NO_CONNECTION = 'No connection established'
+
+/**
+ * grpc-js hides a client's socket, so a call of this method, which no server has, stands in for an HTTP/2 ping. The call
+ * and its refusal are only headers, which overtake the rest of a large message.
+ */
+const PING_PATH = '/toruslab.Connection/Ping'
 
 /** A link counts its bytes only while it is told to wait. A stream alone would take 16 messages of any size first. */
 const HIGH_WATER_BYTES = 64 * 1024
@@ -40,11 +48,14 @@ export function dialStream(address: string, listener: DialListener, { credential
   const stream = client.makeBidiStreamRequest<Buffer, Buffer>(LINK_PATH, asIs, asIs)
   const unread = new Backpressure(readMs, listener.stalled)
   const write = writerTo(stream, listener.drained, () => unread.taken())
+  let ping: ClientDuplexStream<Buffer, Buffer> | undefined
+  let isAnswered = false
   stream.on('data', listener.message)
   // A status event follows every error. Without a listener, the error would crash the process.
   stream.on('error', () => undefined)
   stream.on('status', ({ code, details }: StatusObject) => {
     unread.end()
+    ping?.cancel()
     listener.closed({ code, details, isUnsent: details.startsWith(NO_CONNECTION) })
     release()
   })
@@ -58,15 +69,34 @@ export function dialStream(address: string, listener: DialListener, { credential
       unread.end()
       stream.cancel()
       release()
+    },
+    hasProgressed: () => {
+      const wasAnswered = isAnswered
+      isAnswered = false
+      // A link to a loopback address is never replaced, and pings would add to the load of a busy process.
+      if (!isLoopback(address))
+        ping ??= client
+          .makeBidiStreamRequest<Buffer, Buffer>(PING_PATH, asIs, asIs)
+          .on('error', ({ code }: ServiceError) => {
+            ping = undefined
+            isAnswered = code === status.UNIMPLEMENTED
+          })
+      return wasAnswered
     }
   }
 }
 
 /** Wraps a stream that a server has accepted. */
-export function acceptedStream(stream: ServerDuplexStream<Buffer, Buffer>, named?: Named | null): AcceptedPipe {
+export function acceptedStream(
+  stream: ServerDuplexStream<Buffer, Buffer>,
+  connection?: { readonly named: Named | null | undefined; readonly socket: Socket }
+): AcceptedPipe {
   let onDrained: (() => void) | undefined
+  let bytesRead: number | undefined
   return {
-    named,
+    named: connection?.named,
+    // This covers both directions, because a peer that receives data sends window updates.
+    hasProgressed: () => bytesRead !== (bytesRead = connection?.socket.bytesRead),
     write: writerTo(stream, () => onDrained?.()),
     end: () => stream.end(),
     abort: (error) => stream.emit('error', statusObject(error)),

@@ -47,7 +47,7 @@ export interface LinkTransportOptions {
 
 /** How long `close` waits for peers to acknowledge the end of a link. */
 const CLOSE_GRACE_MS = 200
-/** A link is replaced after this long without an answer. That leaves TCP time for three attempts to connect. */
+/** A link is replaced after this long without progress. That leaves TCP time for three attempts to connect. */
 const SILENT_MS = 5000
 
 /**

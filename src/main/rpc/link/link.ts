@@ -37,7 +37,7 @@ export interface LinkOwner {
   opened(link: Link): void
   /** Whether this node dialled `by` on a link with this nonce. */
   vouches(by: NodeRef, nonce: string): boolean
-  /** Reports that calls have been timing out for this long, and that the peer has sent nothing meanwhile. */
+  /** Reports that calls have been timing out for this long, and that the link has made no progress meanwhile. */
   silent(link: Link, forMs: number): void
   /** Reports that the link takes no more requests. */
   retired(link: Link): void
@@ -98,6 +98,8 @@ export class Link {
   readonly #serving = new Set<number>()
   readonly #visit = (head: FrameHead): void => this.#onFrame(head)
   #gotGoodbye = false
+  /** The time of the first timeout since the link last made progress. */
+  #silentSinceMs: number | null = null
 
   /** `peer` and `nonce` are given for a dialled link. An accepted link learns them from the hello. */
   constructor(owner: LinkOwner, pipe: Pipe, peer: NodeRef | null, nonce = '') {
@@ -165,12 +167,15 @@ export class Link {
 
   /** Fails the calls that have timed out, and returns the earliest remaining deadline. */
   expire(nowMs: number): number {
+    const pending = this.#calls.size
     const earliest = this.#calls.expire(nowMs, this.peer?.address ?? '', (id) => {
       this.#writer.cancel(id)
       this.#wrote()
     })
     if (this.goodbyeAtMs !== null) this.#finish()
-    if (this.#calls.silentForMs > 0) this.#owner.silent(this, this.#calls.silentForMs)
+    if (this.#calls.size === pending) return earliest
+    if (this.#pipe.hasProgressed?.() === true || this.#silentSinceMs === null) this.#silentSinceMs = nowMs
+    this.#owner.silent(this, nowMs - this.#silentSinceMs)
     return earliest
   }
 
@@ -194,7 +199,7 @@ export class Link {
   /** Handles a message from the peer. Throws ChordError if it is malformed; the link is then unusable. */
   receive(message: Buffer): void {
     this.lastUsedMs = this.#owner.now()
-    this.#calls.onMessage()
+    this.#silentSinceMs = null
     this.#reader.each(message, this.#visit)
   }
 

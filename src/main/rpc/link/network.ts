@@ -23,6 +23,8 @@ export interface Pipe {
   end(): void
   /** Closes the pipe at once. The accepting end sends `error` to the peer. */
   abort(error: ChordError): void
+  /** Whether the connection has shown a sign of life since the last call, even in the middle of a message. */
+  hasProgressed?(): boolean
 }
 
 /** Why a pipe closed, as a gRPC status. */

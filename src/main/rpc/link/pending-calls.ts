@@ -34,10 +34,6 @@ export class PendingCalls {
   #slots: (OpenCall | undefined)[] = emptySlots(FIRST_SLOTS)
   #lastId = 0
   size = 0
-  /** The time of the first timeout since the peer last sent anything. */
-  #unansweredSinceMs = Infinity
-  /** The time from then until the latest timeout. */
-  silentForMs = 0
   /** The start times of timed-out calls, by id. */
   readonly #overdue = new Map<number, number>()
 
@@ -86,12 +82,6 @@ export class PendingCalls {
     return madeAtMs
   }
 
-  /** Records that the peer sent a message of any kind. */
-  onMessage(): void {
-    this.#unansweredSinceMs = Infinity
-    this.silentForMs = 0
-  }
-
   /** Extends every deadline by `ms`, up to the call's `latestMs`. */
   postpone(ms: number): void {
     for (const call of this.#all()) call.deadlineMs = Math.min(call.deadlineMs + ms, call.latestMs)
@@ -107,8 +97,6 @@ export class PendingCalls {
       }
       const { id } = call
       this.#remove(call)
-      this.#unansweredSinceMs = Math.min(this.#unansweredSinceMs, nowMs)
-      this.silentForMs = nowMs - this.#unansweredSinceMs
       // A reply that measures latency is useful even when it is late.
       if (PROMPT_METHODS.has(call.spec.name)) this.#overdue.set(id, call.madeAtMs)
       else cancel(id)

@@ -257,7 +257,7 @@ export class RingServer implements NodeServer {
 
   #link(stream: ServerDuplexStream<Buffer, Buffer>): void {
     if (this.#links === null) stream.emit('error', statusObject(this.#starting()))
-    else this.#links.accept(acceptedStream(stream, this.#connections.of(stream.getPeer())?.named))
+    else this.#links.accept(acceptedStream(stream, this.#connections.of(stream.getPeer())))
   }
 
   #serving(): Handler {
