@@ -80,7 +80,8 @@ test('a CSV file is imported', { tag: '@ci' }, async ({ win, lab }) => {
 
 const MALFORMED = [
   ['broken.json', '{\n  "a": "1",\n  "b": \n}', /broken\.json: Line [34]: not JSON/],
-  ['number.json', '{\n  "a": "1",\n  "b": 7\n}', /Line 3: value is not a string: .*7/],
+  ['null.json', '{\n  "a": "1",\n  "b": null\n}', /Line 3: value of "b" is not a string, number or boolean: null/],
+  ['lines.json', '{"key":"a","value":1}\n{"key":"b","value":2}', /seems to be JSON Lines.*Use one array/],
   ['entry.json', '[\n{"key":"a","value":"1"},\n{"key":"b"}\n]', /Line 3: no value/],
   ['short.csv', 'key,value\na,1\nb\n', /short\.csv: Line 3: 1 cells instead of 2/],
   ['bytes.csv', 'key,value,encoding\na,1,\nb,%%%,base64\n', /Line 3: value is not base64: "%%%"/],

@@ -2,7 +2,7 @@
  * Reads untrusted JSON. Depth and number of values are bounded before parsing. Duplicate keys are rejected, because
  * JSON.parse would silently keep the last.
  */
-import { type ParseErrorCode, printParseErrorCode, visit } from 'jsonc-parser'
+import { findNodeAtLocation, type ParseErrorCode, parseTree, printParseErrorCode, visit } from 'jsonc-parser'
 import { MAX_JSON_DEPTH, MAX_JSON_VALUES } from '../../shared/ring/limits'
 import { lineAt, quoted, TextError, wholeText } from '../../shared/util/text'
 
@@ -12,6 +12,8 @@ export interface JsonText {
   entries: JsonEntry[]
   /** The line of an entry, counted from 1. */
   lineOf(entry: JsonEntry): number
+  /** A field as it is written, such as `1.50`. It is the entry at `index`, or in an array a field of that entry. */
+  sourceOf(index: number, name: string): string
 }
 
 export interface JsonEntry {
@@ -30,7 +32,13 @@ export function readJson(given: string): JsonText {
       `line ${lineAt(text, offset)}: duplicate name, first on line ${lineAt(text, first)}: ${quoted(name)}`
     )
   }
-  return { value, entries, lineOf: ({ offset }) => lineAt(text, offset) }
+  const sourceOf = (index: number, name: string): string => {
+    // The parser tolerates what follows the entry.
+    const part = (Array.isArray(value) ? '' : '{') + text.slice(entries[index]?.offset, entries[index + 1]?.offset)
+    const { offset, length } = findNodeAtLocation(parseTree(part)!, [name])!
+    return part.slice(offset, offset + length)
+  }
+  return { value, entries, lineOf: ({ offset }) => lineAt(text, offset), sourceOf }
 }
 
 function parse(text: string): unknown {

@@ -34,7 +34,7 @@ export function checkKey(key: string): void {
   if (error !== null) throw new LabFailure('invalid', error)
 }
 
-/** The beginning of a text, for a message. */
-export function excerpt(text: string): string {
-  return quoted(text, 60)
+/** The beginning of a value as JSON, for a message. */
+export function excerpt(value: unknown): string {
+  return quoted(value, 60)
 }

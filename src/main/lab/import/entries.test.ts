@@ -25,6 +25,17 @@ test('JSON: keys keep the order and the lines of the text, whatever they look li
   ])
 })
 
+test.each(['27', '1.50', '-0', '1E3', '1e999', '12345678901234567890', 'true', 'false'])(
+  'JSON: %s is stored as it is written, as in CSV',
+  (literal) => {
+    const entries = parseEntries('csv', `key,value\nann,${literal}\n${literal},${literal}`)
+    expect(entries).toEqual([utf8('ann', literal), utf8(literal, literal)])
+    expect(parseEntries('json', `\ufeff{"\\u0061nn" :\r\n${literal} , "${literal}":${literal}}\n`)).toEqual(entries)
+    const rows = `[{"note":{"Value":0},"Value":${literal},"key":"ann"}, {"key":${literal},"value":${literal}}]`
+    expect(parseEntries('json', rows)).toEqual(entries)
+  }
+)
+
 test('JSON: a table converted to JSON gives the same entries as the table, and its extra fields are noted', () => {
   const rows = [
     { Key: 'a', Value: '1', encoding: '', ttlSeconds: '3600', comment: 'x' },
@@ -55,18 +66,22 @@ const invalid: [format: 'json' | 'csv', text: string, message: string][] = [
   ['json', '// no\n[]', 'line 1: not JSON: '],
   ['json', '"text"', 'line 1: not an array or an object: '],
   ['json', '[]', 'no entries in the JSON text'],
-  ['json', '[\n{"key":"a","value":"1"},\n7]', 'line 3: not an entry: "7"'],
+  ['json', '[\n{"key":"a","value":"1"},\n7]', 'line 3: not an entry: 7'],
   ['json', '[\n{"key":"a","value":"1"},\n\n{"value":"1"}]', 'line 4: no key'],
-  ['json', '[{"key":"a"}]', 'line 1: no value'],
-  ['json', '{"a": "1",\n"b": {}}', 'line 2: value is not a string: "{}"'],
+  ['json', '[{"key":"a"}]', 'line 1: no value for key "a"'],
+  ['json', '{"a": "1",\n"b": {}}', 'line 2: value of "b" is not a string, number or boolean: {}'],
+  ['json', '[{"key":"a","value":[1]}]', 'line 1: value of "a" is not a string, number or boolean: [1]'],
+  ['json', '[{"key":null,"value":"1"}]', 'line 1: key is not a string, number or boolean: null'],
+  ['json', '{"key":"a","value":"1"}\n{"key":"b","value":"2"}\n', 'seems to be JSON Lines, with an object on each line'],
+  ['json', '\ufeff{"a":1} \r\n\r\n{"b":2}', 'Use one array, [{"key": …, "value": …}, …], or one object'],
   ['json', '[{"key":"a","value":"1","Key":"b"}]', 'line 1: duplicate field: "Key"'],
   ['json', '[{"key":"a","value":"1","ttlSeconds":"soon"}]', 'line 1: ttl is not a number of seconds above 0: "soon"'],
-  ['json', '[{"key":"a","value":"1","ttlSeconds":0}]', 'line 1: ttl is not a number of seconds above 0: "0"'],
+  ['json', '[{"key":"a","value":"1","ttlSeconds":0}]', 'line 1: ttl is not a number of seconds above 0: 0'],
   ['json', '[{"key":"a","value":"1","encoding":"hex"}]', 'line 1: unknown encoding: "hex"'],
   ['json', '[{"key":"a","value":"1"},\n{"key":"a","value":"2"}]', 'line 2: duplicate key, first on line 1: "a"'],
   ['json', '{"dup": "1",\n"dup": "2"}', 'line 2: duplicate name, first on line 1: "dup"'],
   ['json', '[{"key":"a",\n"key":"b","value":"1"}]', 'line 2: duplicate name, first on line 1: "key"'],
-  ['json', '{"b": "1",\n"7": "2",\n"1": 3}', 'line 3: value is not a string: "3"'],
+  ['json', '{"b": "1",\n"7": "2",\n"1": null}', 'line 3: value of "1" is not a string, number or boolean: null'],
   ['json', '{"b": "1",\n"\\u0062": "2"}', 'line 2: duplicate name, first on line 1: "b"'],
   ['json', '[\n{"key":"a\ud800","value":"1"}]', 'line 2: not valid Unicode: "\\ud800'],
   ['json', '[\n{"key":"a","value":"\\udc00"}]', 'line 2: value is not valid Unicode: "\\udc00"'],

@@ -20,15 +20,24 @@ export function parseEntries(format: 'json' | 'csv', text: string): KeyEntries {
   return read
 }
 
+const JSON_LINES = /^\s*\{.*\}[ \t]*[\r\n]\s*\{/
+
 function jsonEntries(text: string): KeyEntries {
-  const { value, entries, lineOf } = readJson(text)
+  if (JSON_LINES.test(text))
+    fail(
+      'the text seems to be JSON Lines, with an object on each line. Use one array, [{"key": …, "value": …}, …], or one object, {"key": "value", …}'
+    )
+  const { value, entries, lineOf, sourceOf } = readJson(text)
+  // Parsing would turn 1.50 into 1.5, and round a long integer.
+  const asWritten = (i: number, name: string, found: unknown): unknown =>
+    typeof found === 'number' || typeof found === 'boolean' ? sourceOf(i, name) : found
   const line = (i: number) => {
     const entry = entries[i]
     return entry === undefined ? 1 : lineOf(entry)
   }
   if (Array.isArray(value)) {
     const ignored = new Set<string>()
-    const listed = collect(value.length, (i) => rowOf(value[i], ignored), line)
+    const listed = collect(value.length, (i) => rowOf(value[i], ignored, asWritten.bind(null, i)), line)
     return { entries: listed, notes: ignored.size === 0 ? [] : [`fields ignored: ${excerpt([...ignored].join(', '))}`] }
   }
   if (typeof value !== 'object' || value === null)
@@ -36,7 +45,7 @@ function jsonEntries(text: string): KeyEntries {
   const pairs = value as Record<string, unknown>
   const row = (i: number): Row => {
     const key = entries[i]?.name ?? ''
-    return { key, value: pairs[key] }
+    return { key, value: asWritten(i, key, pairs[key]) }
   }
   return { entries: collect(entries.length, row, line), notes: [] }
 }
@@ -48,7 +57,7 @@ function csvEntries(text: string): KeyEntries {
     const ttl = ttl_seconds?.trim() ?? ''
     // In semicolon-separated files, a point may be a thousands separator.
     if (table.separator === ';' && /^[1-9]\d{0,2}\.\d{3}$/.test(ttl))
-      fail(`ttl may be ${Number(ttl)} or ${ttl.replace('.', '')} seconds: ${show(ttl)}`)
+      fail(`ttl may be ${Number(ttl)} or ${ttl.replace('.', '')} seconds: ${excerpt(ttl)}`)
     return { key, value, encoding, ttlSeconds: ttl }
   }
   return { entries: collect(table.count, row, table.lineOf), notes: table.notes }
@@ -63,14 +72,14 @@ interface Row {
 }
 
 /** Reads an entry's fields by the rules for a table's columns, and adds the unknown ones to `ignored`. */
-function rowOf(item: unknown, ignored: Set<string>): Row {
-  if (typeof item !== 'object' || item === null || Array.isArray(item)) fail(`not an entry: ${show(item)}`)
+function rowOf(item: unknown, ignored: Set<string>, asWritten: (name: string, found: unknown) => unknown): Row {
+  if (typeof item !== 'object' || item === null || Array.isArray(item)) fail(`not an entry: ${excerpt(item)}`)
   const fields: Partial<Record<Column, unknown>> = {}
   for (const [name, value] of Object.entries(item)) {
     const column = columnNamed(name)
     if (column === undefined) ignored.add(name)
-    else if (column in fields) fail(`duplicate field: ${show(name)}`)
-    else fields[column] = value
+    else if (column in fields) fail(`duplicate field: ${excerpt(name)}`)
+    else fields[column] = column === 'key' || column === 'value' ? asWritten(name, value) : value
   }
   return { key: fields.key, value: fields.value, encoding: fields.encoding, ttlSeconds: fields.ttl_seconds }
 }
@@ -96,10 +105,12 @@ function collect(count: number, row: (i: number) => Row, lineOf: (i: number) => 
 
 function entryOf({ key, value, encoding: given, ttlSeconds }: Row): BulkEntry {
   const encoding = typeof given === 'string' ? given.trim().toLowerCase() || 'utf8' : (given ?? 'utf8')
-  if (typeof key !== 'string') fail(key === undefined ? 'no key' : `key is not a string: ${show(key)}`)
+  if (typeof key !== 'string')
+    fail(key === undefined ? 'no key' : `key is not a string, number or boolean: ${excerpt(key)}`)
   checkKey(key)
-  if (typeof value !== 'string') fail(value === undefined ? 'no value' : `value is not a string: ${show(value)}`)
-  if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${show(given)}`)
+  if (value === undefined) fail(`no value for key ${excerpt(key)}`)
+  if (typeof value !== 'string') fail(`value of ${excerpt(key)} is not a string, number or boolean: ${excerpt(value)}`)
+  if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${excerpt(given)}`)
   bytesOf({ encoding, data: value })
   return { key, encoding, data: value, ttlMs: ttlMs(ttlSeconds) }
 }
@@ -109,14 +120,10 @@ function ttlMs(given: unknown): number {
   if (given === undefined || given === null || text === '') return 0
   const seconds = text !== undefined && /^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text) ? Number(text) : given
   if (typeof seconds !== 'number' || !(seconds > 0) || seconds > MAX_TTL_MS / 1000)
-    fail(`ttl is not a number of seconds above 0: ${show(seconds)}`)
+    fail(`ttl is not a number of seconds above 0: ${excerpt(seconds)}`)
   return Math.max(1, Math.round(seconds * 1000))
 }
 
 function fail(message: string): never {
   throw new LabFailure('invalid', message)
-}
-
-function show(value: unknown): string {
-  return typeof value === 'string' ? excerpt(value) : excerpt(quoted(value))
 }

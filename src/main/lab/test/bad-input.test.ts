@@ -138,9 +138,9 @@ const table: Row[] = [
   ['key.import', () => ({ format: 'json', text: '[\n{"key": "a",}\n]' }), 'invalid', /^line 2: not JSON: /],
   [
     'key.import',
-    () => ({ format: 'json', text: '[\n{"key": "a", "value": 1}]' }),
+    () => ({ format: 'json', text: '[\n{"key": "a", "value": null}]' }),
     'invalid',
-    'line 2: value is not a string: "1"'
+    'line 2: value of "a" is not a string, number or boolean: null'
   ],
   ['key.import', () => ({ format: 'csv', text: 'key,value\na,1\n,2\n' }), 'invalid', 'line 3: key is empty: ""'],
   ['task.cancel', () => ({ task: 'task-0' }), 'not-found', 'unknown task: task-0'],
