@@ -12,8 +12,6 @@ test('the File menu exports a snapshot, starts a new ring and opens a snapshot',
       const file = Menu.getApplicationMenu()?.items.find((menu) => menu.label === '&File')
       file?.submenu?.items.find((item) => item.label === wanted)?.click()
     }, label)
-  // Playwright starts to intercept file pickers some time after the first listener is added.
-  page.on('filechooser', () => {})
   const win = new LabWindow(page)
   await win.expectIdeal(2)
 
@@ -28,8 +26,9 @@ test('the File menu exports a snapshot, starts a new ring and opens a snapshot',
   await dialog.getByRole('button', { name: 'Cancel' }).click()
   await expect(dialog).toBeHidden()
 
-  const chooser = page.waitForEvent('filechooser')
+  await desktop.app.evaluate(({ dialog }, path) => {
+    dialog.showOpenDialog = async () => ({ canceled: false, filePaths: [path] })
+  }, file)
   await choose('&Open…')
-  await (await chooser).setFiles(file)
   await expect(win.banner).toContainText(`Viewing ${exported()[0]}`)
 })

@@ -86,12 +86,13 @@ test('a changed ring is saved on closing under a typed name, and reopened', asyn
     const win = new LabWindow(again.page)
     await win.expectIdeal(2)
     known = await useDialogs(again)
+    // Open starts in the folder of the last run's save.
     await again.page.keyboard.press('Control+o')
     await focusNextWindow(again, known)
-    await enterName(join(folder, 'lecture 3.torus.json'))
+    await enterName('lecture 3.torus.json')
     await expect(win.banner).toContainText('Viewing lecture 3.torus.json')
 
-    // The next save starts in the folder of the last run's.
+    // So does the next save.
     await again.page.keyboard.press('Control+e')
     await focusNextWindow(again, known)
     await enterName('copy')

@@ -84,6 +84,31 @@ test('closing asks after a cancelled or failed export, and can save the ring', {
   expect(savedNodes(desktop)).toEqual([4])
 })
 
+test('three quick presses of Ctrl E open one dialog', { tag: '@ci' }, async ({ desktop: { app, page, downloads } }) => {
+  const win = new LabWindow(page)
+  await win.expectIdeal(2)
+  const dialogs = await app.evaluateHandle(({ dialog }) => {
+    delete process.env['TORUS_LAB_DOWNLOADS']
+    const opened: { name: string; answer: (filePath: string) => void }[] = []
+    dialog.showSaveDialog = ((_window: unknown, { defaultPath = '' }: Electron.SaveDialogOptions) =>
+      new Promise((resolve) => {
+        opened.push({ name: defaultPath, answer: (filePath) => resolve({ canceled: false, filePath }) })
+      })) as typeof dialog.showSaveDialog
+    return opened
+  })
+  const endings = () => dialogs.evaluate((opened) => opened.map(({ name }) => name.split('.').at(-1)))
+  for (let presses = 0; presses < 3; presses++) await page.keyboard.press('ControlOrMeta+e')
+  await expect.poll(endings).toContain('json')
+  // Another file still gets its dialog, after any that the presses would open.
+  await win.command('Export picture as SVG')
+  await expect.poll(endings).toContain('svg')
+  expect(await endings()).toEqual(['json', 'svg'])
+  await dialogs.evaluate(([first], path) => first?.answer(path), join(downloads, 'ring'))
+  await expect(win.messages).toContainText('Exported ring.torus.json')
+  await page.keyboard.press('ControlOrMeta+e')
+  await expect.poll(endings).toEqual(['json', 'svg', 'json'])
+})
+
 test('closing asks about a value written through a node’s port, in a restored window', async ({ desktop }) => {
   await new LabWindow(desktop.page).expectIdeal(2)
   await expect.poll(async () => (await labState(desktop.page)).tasks.map(({ state }) => state)).toEqual(['done'])

@@ -55,7 +55,11 @@ together('the preload exposes one object, and the page has no Node', async ({ pa
       (name) => name in window
     )
   }))
-  expect(found).toEqual({ door: ['call', 'kind', 'onFile', 'resync', 'subscribe'], kind: 'electron', node: [] })
+  expect(found).toEqual({
+    door: ['call', 'chooseFile', 'kind', 'onFile', 'resync', 'subscribe'],
+    kind: 'electron',
+    node: []
+  })
 })
 
 together('a malformed command is refused in the main process', async ({ page }) => {

@@ -61,6 +61,15 @@ test('the ring is exported as a document of the schema', { tag: '@first' }, asyn
   expect(snapshot.events.length).toBeLessThanOrEqual(5000)
 })
 
+test('an export while the past is shown says that it holds the present', async ({ win, lab }) => {
+  await lab.call('node.add', { id: idOf('7000') })
+  await win.expectIdeal(9)
+  await win.command('Previous event')
+  await expect(win.banner).toBeVisible()
+  await exported(win, 'JSON snapshot')
+  await expect(win.messages).toContainText('the present ring, not the moment shown: 9 live nodes')
+})
+
 test('the picture is exported as SVG and PNG', { tag: '@ci' }, async ({ win, lab }) => {
   await win.select(RING_8.ids[0] ?? '')
   const { bytes: svg } = await exported(win, 'Picture as SVG')
@@ -153,6 +162,19 @@ test.describe('files', () => {
     await expect(win.outcome).toContainText(`found at ${short(ownerOf(RING_8.ids, hashId('user:0013')))}`)
     await win.button('Add node').click()
     await win.expectIdeal(9)
+  })
+
+  test('the confirmation says how many of the shown keys have expired since the export', async ({ win }) => {
+    const file = snapshotOf(RING_8) as Snapshot
+    file.exportedAt = new Date(1000).toISOString()
+    // The second had expired at the export, and is not shown.
+    for (const [i, expiresAt] of [2000, 500].entries()) Object.assign(file.keys[i] ?? {}, { expiresAt })
+    await open(win, 'old.torus.json', JSON.stringify(file))
+    await expect(win.health).toContainText('59 keys')
+    await win.button('Restore as live ring').click()
+    await expect(win.page.getByRole('alertdialog')).toContainText(
+      '58 keys will start from old.torus.json. Its 1 other key has expired.'
+    )
   })
 
   test('a file that is not a snapshot of this version is refused, and the error names it', async ({ win, lab }) => {

@@ -1,7 +1,14 @@
 /** The preload script. It exposes one object to the sandboxed page, `window.torusLab`. */
 import { contextBridge, ipcRenderer } from 'electron'
 import type { OpenedFile, OpenedLink, Reply } from '../shared/api/contract'
-import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../shared/api/channels'
+import {
+  CALL_CHANNEL,
+  CHOOSE_CHANNEL,
+  CONNECT_CHANNEL,
+  FILE_CHANNEL,
+  PART_CHANNEL,
+  PORT_CHANNEL
+} from '../shared/api/channels'
 import { type NumberedUpdate, createConnection, refused } from '../shared/api/connection'
 import { type LongReply, wholeReply } from '../shared/api/long-reply'
 import { messageOf } from '../shared/util/errors'
@@ -42,5 +49,6 @@ keepPage(globalThis as unknown as PageGlobals)
 
 contextBridge.exposeInMainWorld('torusLab', {
   ...connection,
-  onFile: (listener: (opened: OpenedFile | OpenedLink) => void) => void passOpened(listener)
+  onFile: (listener: (opened: OpenedFile | OpenedLink) => void) => void passOpened(listener),
+  chooseFile: () => ipcRenderer.invoke(CHOOSE_CHANNEL)
 })

@@ -7,7 +7,7 @@ import { fileName } from '../../shared/util/file-name'
 import { plural } from '../../shared/util/words'
 import type { LabApi } from '../api/lab-api'
 import { writeNamed } from '../util/write-whole'
-import { chooseSavePath } from './save-dialog'
+import { chooseSavePath } from './file-dialogs'
 import { bringToFront } from './show-window'
 
 const BUTTONS = ['Save snapshot…', 'Cancel', 'Quit without saving']

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path'
 import { BrowserWindow, type DownloadItem, type Session, type WebContents, app } from 'electron'
 import { DOWNLOAD_EVENT, type DownloadResult } from '../../shared/api/downloads'
 import { writeNamed } from '../util/write-whole'
-import { chooseSavePath } from './save-dialog'
+import { chooseSavePath } from './file-dialogs'
 
 /** Handles a session's downloads. `onStart` may return a function to call if that download is written. */
 export function handleDownloads(session: Session, onStart?: () => (() => void) | undefined): void {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL } from '../../shared/api/channels'
+import { CALL_CHANNEL, CHOOSE_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL } from '../../shared/api/channels'
 import type { Reply } from '../../shared/api/contract'
 import { LongText } from '../../shared/formats/json-parts'
 import { type LongReply, wholeReply } from '../../shared/api/long-reply'
@@ -45,6 +45,7 @@ for (const [who, event] of Object.entries(UNTRUSTED))
       error: { message: expect.stringMatching(/^sender not allowed: /) }
     })
     expect(await call(FILE_CHANNEL)).toBeNull()
+    expect(await call(CHOOSE_CHANNEL)).toBeNull()
     expect(await call(PART_CHANNEL, 1)).toBeNull()
     expect(() => call(CONNECT_CHANNEL)).not.toThrow()
   })

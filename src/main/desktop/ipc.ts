@@ -8,12 +8,20 @@ import {
   type WebFrameMain,
   ipcMain
 } from 'electron'
-import { CALL_CHANNEL, CONNECT_CHANNEL, FILE_CHANNEL, PART_CHANNEL, PORT_CHANNEL } from '../../shared/api/channels'
+import {
+  CALL_CHANNEL,
+  CHOOSE_CHANNEL,
+  CONNECT_CHANNEL,
+  FILE_CHANNEL,
+  PART_CHANNEL,
+  PORT_CHANNEL
+} from '../../shared/api/channels'
 import { refused } from '../../shared/api/connection'
 import { dispatch } from '../api/dispatch'
 import { Subscription } from '../api/subscription'
 import type { LabApi } from '../api/lab-api'
 import { parseFromWindow } from '../api/messages'
+import { chooseFile } from './file-dialogs'
 import { LongReplies } from './long-replies'
 import type { OpenedFiles } from './opened-files'
 
@@ -38,6 +46,8 @@ export function serveIpc(lab: LabApi, files: OpenedFiles, isOwnPage: (url: strin
   )
 
   ipcMain.handle(FILE_CHANNEL, (event) => (isTrusted(event) ? files.next() : null))
+
+  ipcMain.handle(CHOOSE_CHANNEL, (event) => (isTrusted(event) ? chooseFile(event.sender) : null))
 
   ipcMain.on(CONNECT_CHANNEL, (event) => {
     if (!isTrusted(event)) return

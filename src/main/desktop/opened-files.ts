@@ -50,7 +50,8 @@ export class OpenedFiles {
   }
 }
 
-async function readOpened(path: string): Promise<OpenedFile> {
+/** Reads a file for the window, or says why it cannot be read. */
+export async function readOpened(path: string): Promise<OpenedFile> {
   const name = basename(path)
   try {
     return { name, text: await readTextFile(path, MAX_SNAPSHOT_CHARS, decodeSnapshot) }

@@ -7,11 +7,15 @@ import { toast } from './window'
 /** The editor's window has no bridge, and under `npm run dev` the lab's window has no `app:` address. */
 const isDesktop = (): boolean => location.protocol === 'app:' || 'torusLab' in window
 
+/** The files whose save dialog is open, so that a repeated click or shortcut opens no second one. */
+const saving = new Set<string>()
+
 /**
  * Downloads a file and announces it, followed by `summary`. Resolves to false if it is known not to have been written.
  * The desktop app reports the result; a browser does not.
  */
 export async function download(name: string, content: Blob, summary?: string): Promise<boolean> {
+  if (saving.has(name)) return false
   const url = URL.createObjectURL(content)
   const link = document.createElement('a')
   link.href = url
@@ -25,7 +29,9 @@ export async function download(name: string, content: Blob, summary?: string): P
     if (isFramed()) offerCopy(name, content)
     return true
   }
+  saving.add(name)
   const { state, path } = await resultOf(url)
+  saving.delete(name)
   if (state === 'saved') toast('ok', `Exported ${path.split(/[/\\]/).at(-1)}${suffix}`)
   if (state === 'failed')
     toast('bad', `Export failed: could not write ${path || name}. The folder may be read-only, or the disk full.`)

@@ -19,15 +19,23 @@ import { download } from './download'
 import { confirmFirst, toast } from './window'
 import { fileName } from '../../shared/util/file-name'
 
-/** Exports the displayed ring as a snapshot. */
-export async function exportSnapshot(): Promise<void> {
-  const { snapshot } = windowStore.get()
-  if (snapshot !== null) return void download(snapshot.fileName, jsonBlob(snapshot.text))
+let exporting: Promise<unknown> | null = null
+
+/** Exports the open file, or else the live ring, as a snapshot. Does nothing until an earlier export has ended. */
+export function exportSnapshot(): void {
+  exporting ??= saveSnapshot().finally(() => (exporting = null))
+}
+
+async function saveSnapshot(): Promise<unknown> {
+  const { snapshot, rewound } = windowStore.get()
+  if (snapshot !== null) return download(snapshot.fileName, jsonBlob(snapshot.text))
   const answer = await sendRequest('snapshot.export', {})
   if (!answer.ok) return toast('bad', `Export failed: ${failureMessage(answer.error)}`)
   const { live, keys } = countsOf(answer.value)
   const content = jsonBlob(`${JSON.stringify(answer.value, null, 2)}\n`)
-  void download(fileName(new Date(), 'torus.json'), content, `${plural(live, 'live node')}, ${plural(keys, 'key')}`)
+  const which = rewound === null ? '' : 'the present ring, not the moment shown: '
+  const summary = `${which}${plural(live, 'live node')}, ${plural(keys, 'key')}`
+  return download(fileName(new Date(), 'torus.json'), content, summary)
 }
 
 /** What a restore would bring back. A snapshot also lists nodes that are down, and deleted and expired keys. */
@@ -135,10 +143,12 @@ export function restoreSnapshot(): void {
   if (snapshot === null) return
   const saved = countsOf(snapshot.snapshot)
   const down = saved.down === 0 ? '' : ` Its ${plural(saved.down, 'other node')} will stay down.`
+  const lapsed = snapshot.lab.keys - saved.keys
+  const expired = lapsed > 0 ? ` Its ${plural(lapsed, 'other key has', 'other keys have')} expired.` : ''
   const changed = snapshot.isChanged ? ' The file has changed since it was written.' : ''
   confirmFirst({
     title: 'Restore as live ring?',
-    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(saved.live, 'node')} with the same ids and ${plural(saved.keys, 'key')} will start from ${snapshot.fileName}.${down}${changed}`,
+    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(saved.live, 'node')} with the same ids and ${plural(saved.keys, 'key')} will start from ${snapshot.fileName}.${down}${expired}${changed}`,
     verb: 'Restore',
     run: () => void restore(snapshot.text)
   })
@@ -168,6 +178,15 @@ export function readBase64(file: File): Promise<string> {
 }
 
 let chooser: HTMLInputElement | null = null
+
+/** Opens a picker for a snapshot, scenario or lesson. The desktop app's starts in the folder of the last save. */
+export async function chooseJsonFile(onFile: (file: File) => void): Promise<void> {
+  if (window.torusLab?.chooseFile === undefined) return chooseFile('.json,.jsonc,application/json', onFile)
+  const opened = await window.torusLab.chooseFile()
+  if (opened === null) return
+  if ('error' in opened) toast('bad', `${opened.name}: ${opened.error}`)
+  else onFile(new File([opened.text], opened.name))
+}
 
 /** Opens the file picker. */
 export function chooseFile(accept: string, onFile: (file: File) => void): void {

@@ -4,7 +4,7 @@ import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import { parkedRingText } from '../state/text/parked-ring'
 import { sendRequest } from '../state/queries/session'
-import { chooseFile } from './file'
+import { chooseJsonFile } from './file'
 import { readOnlyReason, windowStore } from '../state/window/lab'
 import { failureMessage, requestOrToast } from './lab'
 import { returnToParkedRing } from './parked-ring'
@@ -81,7 +81,7 @@ export async function shippedScenarios(): Promise<readonly ShippedScenario[] | n
 
 /** Opens the file picker for a scenario. */
 export function chooseScenarioFile(): void {
-  chooseFile('.json,.jsonc,application/json', (file) => void openScenarioFile(file))
+  void chooseJsonFile((file) => void openScenarioFile(file))
 }
 
 /** Loads a scenario file into the editor, without running it. */

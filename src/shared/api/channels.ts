@@ -6,3 +6,5 @@ export const CONNECT_CHANNEL = 'lab:connect'
 export const PORT_CHANNEL = 'lab:port'
 /** Requests the next file or link that the OS wants opened, and resolves when there is one. */
 export const FILE_CHANNEL = 'lab:file'
+/** Shows the dialog that opens a file. */
+export const CHOOSE_CHANNEL = 'lab:choose'

@@ -26,7 +26,7 @@ const FILE_COMMANDS: readonly Command[] = [
     keywords: 'save download backup ring state',
     group: 'Files',
     keys: ['ctrl+e'],
-    run: () => void exportSnapshot()
+    run: exportSnapshot
   },
   {
     id: 'file.svg',

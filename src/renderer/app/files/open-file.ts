@@ -3,7 +3,7 @@ import type { OpenedFile } from '../../../shared/api/contract'
 import { shortened, utf16Of } from '../../../shared/util/text'
 import { type Command, runCommand } from '../../actions/commands/command'
 import { command } from '../../actions/commands/commands'
-import { chooseFile, openSnapshotFile } from '../../actions/file'
+import { chooseFile, chooseJsonFile, openSnapshotFile } from '../../actions/file'
 import { openScenarioFile } from '../../actions/scenario'
 import { openSheet, showInDrawer, toast } from '../../actions/window'
 import { openLessonFile } from '../../features/lessons/lesson-files'
@@ -67,7 +67,10 @@ function offerImport(file: File, head: string): void {
   // The import dialog, if it is open, covers toasts and reports errors itself.
   if (nested !== null && windowStore.get().sheet !== 'import') {
     const problem = `the value of ${shortened(nested.quotedKey)} is ${nested.type}`
-    return toast('bad', `${file.name} looks like a key file, but ${problem}. Every value must be a string.`)
+    return toast(
+      'bad',
+      `${file.name} looks like a key file, but ${problem}. A value must be a string, number or boolean.`
+    )
   }
   runCommand(command('key.import'))
   if (windowStore.get().sheet === 'import') droppedKeyFile.update(() => file)
@@ -94,6 +97,6 @@ export const OPEN_COMMAND: Command = {
   keys: ['ctrl+o'],
   run: () =>
     EDITOR === null
-      ? chooseFile('.json,application/json', (file) => void openSnapshotFile(file))
+      ? void chooseJsonFile((file) => void openSnapshotFile(file))
       : chooseFile('.py,.txt,.json', (file) => void openFile(file))
 }

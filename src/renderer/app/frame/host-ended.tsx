@@ -13,7 +13,7 @@ export function HostEnded({ reason, nodes, isPartial }: HostEnd) {
         <b>{isPartial ? 'A host thread has ended' : 'The host has ended'}</b>
         {`: ${reason}. ${plural(nodes, 'node')} stopped with it; ${rest}.`}
       </p>
-      <button type="button" className="button" onClick={() => void exportSnapshot()}>
+      <button type="button" className="button" onClick={exportSnapshot}>
         Export recording
       </button>
       <button type="button" className="button" onClick={() => void restartHost()}>

@@ -3,7 +3,7 @@ import { decodeText } from '../../../shared/util/text'
 import { messageOf } from '../../../shared/util/errors'
 import { plural } from '../../../shared/util/words'
 import { sendRequest } from '../../state/queries/session'
-import { chooseFile } from '../../actions/file'
+import { chooseJsonFile } from '../../actions/file'
 import { openSheet, showAtLeft } from '../../actions/window'
 import { createStore, useStore } from '../../ui/store'
 import { currentProgress, startLesson } from './lesson-store'
@@ -25,7 +25,7 @@ export const useRefusedFile = (): Refused | null => useStore(refused, (state) =>
 
 /** Opens the file picker for a lesson. */
 export function chooseLessonFile(): void {
-  chooseFile('.json,.jsonc,application/json', (file) => void openLessonFile(file))
+  void chooseJsonFile((file) => void openLessonFile(file))
 }
 
 /** Starts the lesson in a file. Errors in the file are reported with line and column. */

@@ -1,15 +1,45 @@
-/** Asks where to save a file. The file keeps its extension, and the next dialog opens in the same folder. */
+/** Asks where to save a file, or which to open. A saved file keeps its extension, and the next dialog opens in its folder. */
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join, resolve } from 'node:path'
-import { type BrowserWindow, app, dialog } from 'electron'
+import { BrowserWindow, type WebContents, app, dialog } from 'electron'
 import { z } from 'zod'
+import type { OpenedFile } from '../../shared/api/contract'
 import { MAX_SETTINGS_BYTES } from '../../shared/ring/limits'
 import { readJson } from '../util/json'
 import { readTextFileSync } from '../util/regular-file'
 import { writeWhole } from '../util/write-whole'
+import { readOpened } from './opened-files'
 
 const stateSchema = z.object({ folder: z.string() })
 const stateFile = (): string => join(app.getPath('userData'), 'save-dialog.json')
+
+/** The folder of the last opened file, until the next save. */
+let openedFolder: string | null = null
+let isChoosing = false
+
+/** Asks for a JSON file and reads it; null if the user cancels or is being asked already. A page's own picker takes no folder. */
+export async function chooseFile(page: WebContents): Promise<OpenedFile | null> {
+  const window = BrowserWindow.fromWebContents(page)
+  if (window === null || isChoosing) return null
+  isChoosing = true
+  const filters = [
+    { name: 'JSON files', extensions: ['json', 'jsonc'] },
+    { name: 'All files', extensions: ['*'] }
+  ]
+  const {
+    filePaths: [path]
+  } = await dialog
+    .showOpenDialog(window, {
+      title: 'Open',
+      defaultPath: openedFolder ?? lastFolder(),
+      filters,
+      properties: ['openFile']
+    })
+    .finally(() => (isChoosing = false))
+  if (path === undefined) return null
+  openedFolder = dirname(path)
+  return readOpened(path)
+}
 
 /**
  * The path for a file whose suggested name is `name`; null if the user cancels. If `TORUS_LAB_DOWNLOADS` names a folder,
@@ -31,6 +61,7 @@ export async function chooseSavePath(window: BrowserWindow, name: string): Promi
     })
     if (canceled || !filePath) return null
     rememberFolder(dirname(filePath))
+    openedFolder = null
     const path = withExtensionOf(name, filePath)
     // The dialog has confirmed only the name that the user typed.
     if (path === filePath || !existsSync(path) || (await mayReplace(window, path))) return path

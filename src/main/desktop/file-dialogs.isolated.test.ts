@@ -1,9 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { BrowserWindow, SaveDialogOptions } from 'electron'
+import type { BrowserWindow, SaveDialogOptions, WebContents } from 'electron'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { chooseSavePath } from './save-dialog'
+import { chooseFile, chooseSavePath } from './file-dialogs'
 
 let home: string
 /** The user's next answers: paths typed in the save dialog, and buttons of the question. */
@@ -13,7 +13,12 @@ let dialogs: SaveDialogOptions[]
 
 vi.mock('electron', () => ({
   app: { getPath: (name: string) => join(home, name) },
+  BrowserWindow: { fromWebContents: () => ({}) },
   dialog: {
+    showOpenDialog: async (_window: unknown, options: SaveDialogOptions) => {
+      dialogs.push(options)
+      return { filePaths: typed.splice(0, 1).map((name) => join(home, name)) }
+    },
     showSaveDialog: async (_window: unknown, options: SaveDialogOptions) => {
       dialogs.push(options)
       const name = typed.shift()
@@ -69,4 +74,26 @@ test('the dialog opens in the folder of the last save while that exists', async 
   expect(await suggestion()).toBe(join(home, 'course', 'ring.png'))
   rmSync(join(home, 'course'), { recursive: true })
   expect(await suggestion()).toBe(join(home, 'downloads', 'ring.png'))
+})
+
+test('Open starts in the folder of the last save, or of a file that was opened since', async () => {
+  const open = async (...names: string[]): Promise<unknown[]> => {
+    typed = names
+    dialogs = []
+    return [await chooseFile({} as WebContents), dialogs[0]?.defaultPath]
+  }
+  mkdirSync(join(home, 'course'))
+  writeFileSync(join(home, 'handout.json'), '{}')
+  await save('ring.json', ['course/mine'])
+  expect(await open('handout.json')).toEqual([{ name: 'handout.json', text: '{}' }, join(home, 'course')])
+  expect(await open('gone.json')).toEqual([{ name: 'gone.json', error: expect.stringContaining('not readable') }, home])
+  await save('ring.json', ['course/mine'])
+  expect(await open()).toEqual([null, join(home, 'course')])
+})
+
+test('Open shows one dialog at a time', async () => {
+  typed = []
+  dialogs = []
+  await Promise.all([1, 2, 3].map(() => chooseFile({} as WebContents)))
+  expect(dialogs).toHaveLength(1)
 })
