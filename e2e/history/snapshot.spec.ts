@@ -145,10 +145,13 @@ test.describe('files', () => {
   })
 
   test('a snapshot is restored as a live ring after confirmation', { tag: '@ci' }, async ({ win, lab }) => {
-    await open(win, 'ring.torus.json', JSON.stringify(snapshotOf(RING_8)))
+    const file = snapshotOf(RING_8) as Snapshot
+    file.keys.push({ ...file.keys[0]!, key: 'session', id: hashId('session'), expiresAt: 1 })
+    await open(win, 'ring.torus.json', JSON.stringify(file))
     await win.button('Restore as live ring').click()
     const question = win.page.getByRole('alertdialog', { name: 'Restore as live ring?' })
     await expect(question).toContainText('The live ring of 2 nodes and 6 keys will be stopped')
+    await expect(question).toContainText('60 keys will start from ring.torus.json. Its 1 other key has expired.')
     await question.getByRole('button', { name: 'Cancel' }).click()
     expect((await lab.call('lab.state', {})).nodes.map(({ id }) => id)).toEqual(RING_2.ids)
 
@@ -162,19 +165,6 @@ test.describe('files', () => {
     await expect(win.outcome).toContainText(`found at ${short(ownerOf(RING_8.ids, hashId('user:0013')))}`)
     await win.button('Add node').click()
     await win.expectIdeal(9)
-  })
-
-  test('the confirmation says how many of the shown keys have expired since the export', async ({ win }) => {
-    const file = snapshotOf(RING_8) as Snapshot
-    file.exportedAt = new Date(1000).toISOString()
-    // The second had expired at the export, and is not shown.
-    for (const [i, expiresAt] of [2000, 500].entries()) Object.assign(file.keys[i] ?? {}, { expiresAt })
-    await open(win, 'old.torus.json', JSON.stringify(file))
-    await expect(win.health).toContainText('59 keys')
-    await win.button('Restore as live ring').click()
-    await expect(win.page.getByRole('alertdialog')).toContainText(
-      '58 keys will start from old.torus.json. Its 1 other key has expired.'
-    )
   })
 
   test('a file that is not a snapshot of this version is refused, and the error names it', async ({ win, lab }) => {

@@ -52,7 +52,7 @@ test('a document whose checksum does not match opens with a warning, which Resto
   expect(windowStore.get().confirmation?.text).toMatch(/The file has changed since it was written\.$/)
 })
 
-test('the Restore confirmation counts only the nodes and keys that will start', async () => {
+test('the Restore confirmation counts only the nodes and keys that will start, and accounts for the others', async () => {
   const file = JSON.parse(text)
   file.nodes[0].state = 'crashed'
   const [record] = file.keys
@@ -60,7 +60,7 @@ test('the Restore confirmation counts only the nodes and keys that will start', 
   await openSnapshotFile(new File([JSON.stringify(file)], 'a.torus.json'))
   restoreSnapshot()
   expect(windowStore.get().confirmation?.text).toContain(
-    '3 nodes with the same ids and 1 key will start from a.torus.json. Its 1 other node will stay down.'
+    '3 nodes with the same ids and 1 key will start from a.torus.json. Its 1 other node will stay down. Its 1 other key has expired.'
   )
 })
 

@@ -143,7 +143,7 @@ export function restoreSnapshot(): void {
   if (snapshot === null) return
   const saved = countsOf(snapshot.snapshot)
   const down = saved.down === 0 ? '' : ` Its ${plural(saved.down, 'other node')} will stay down.`
-  const lapsed = snapshot.lab.keys - saved.keys
+  const lapsed = snapshot.snapshot.keys.filter(({ deleted }) => !deleted).length - saved.keys
   const expired = lapsed > 0 ? ` Its ${plural(lapsed, 'other key has', 'other keys have')} expired.` : ''
   const changed = snapshot.isChanged ? ' The file has changed since it was written.' : ''
   confirmFirst({
