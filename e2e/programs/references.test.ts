@@ -1,8 +1,9 @@
-/** Correct programs pass the levels. tutorial/ plays those that follow the tutorial. */
+/** Correct programs pass the levels. tutorial/ plays further designs. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { folderWith, IS_NIGHTLY, lacks, play, reference, scratch, SEEDS, shell } from './testing'
+import { PLAIN_JAVASCRIPT, PLAIN_PYTHON } from './tutorial/node'
 import { writeMistake } from './wrong/mistakes'
 
 const LANGUAGES = [
@@ -10,7 +11,9 @@ const LANGUAGES = [
   { language: 'javascript', extension: 'mjs', command: 'node node.mjs', isSkipped: false },
   { language: 'go', extension: 'go', command: './node', isSkipped: lacks('go') }
 ]
-const QUICK = ['iterative.mjs', 'recursive.go']
+/** The plainest transcriptions of the tutorial. tutorial.test.ts plays the first on one seed. */
+const PLAIN: Record<string, string> = { 'plain.py': PLAIN_PYTHON, 'plain.mjs': PLAIN_JAVASCRIPT }
+const QUICK = ['plain.mjs', 'iterative.go']
 
 describe.each(LANGUAGES)('$language', ({ language, extension, command, isSkipped }) => {
   const compile = (cwd: string): void => {
@@ -27,10 +30,11 @@ describe.each(LANGUAGES)('$language', ({ language, extension, command, isSkipped
     }
   )
 
-  for (const file of [`iterative.${extension}`, `recursive.${extension}`]) {
+  for (const file of [`iterative.${extension}`, `recursive.${extension}`, `plain.${extension}`]) {
+    if (file === 'plain.go') continue
     if (!IS_NIGHTLY && !QUICK.includes(file)) continue
     describe.skipIf(isSkipped)(`the reference ${file}`, () => {
-      beforeAll(() => compile(folderWith(file, `node.${extension}`, reference(file))))
+      beforeAll(() => compile(folderWith(file, `node.${extension}`, PLAIN[file] ?? reference(file))))
 
       test.each(SEEDS)('passes levels 1 to 5 with seed %i', async (seed) => {
         for (const level of [1, 2, 3, 4, 5]) {

@@ -10,10 +10,69 @@ const PUT = 'await call(owner, "put", key=body["key"], id=body["id"], value=body
 const TAKE = 'await call(node.predecessor, "take", entries=moving)'
 const GET = 'return await call(owner, "get", key=body["key"])'
 
+/** Suspends handlers until another one releases them. */
+const WAITERS = `class Waiters(list):
+    def __await__(self):
+        self.append(object())
+        yield self[-1]
+
+    def release(self):
+        resume(Reply.waiting.pop(self.pop(0)))`
+const waitsIn = (handlers: string[], statement: string): Edit[] =>
+  handlers.map((name) => [`def ${name}(src, body):\n`, `def ${name}(src, body):\n    ${statement}\n`])
+
+/** Ways to defer work, which then continues in the trace of whatever releases it. */
+export const DEFERRALS = {
+  lock: [
+    added(`${WAITERS}\n\n\nnode.stabilizing, unlocked = 0, Waiters()`),
+    [
+      '    await stabilize()\n',
+      `    node.stabilizing += 1
+    await stabilize()
+    node.stabilizing -= 1
+    while unlocked and not node.stabilizing:
+        unlocked.release()
+`
+    ],
+    ...waitsIn(['lookup', 'write', 'read', 'put', 'get', 'delete'], 'if node.stabilizing:\n        await unlocked')
+  ],
+  // A recursive lookup must not wait in the queue, or two nodes could wait for each other.
+  queue: [
+    ['async def call(dest, type, /, **fields):', 'async def call_now(dest, type, /, **fields):'],
+    added(`${WAITERS}
+
+
+queues = {}
+
+
+async def call(dest, type, /, **fields):
+    if type == "lookup":
+        return await call_now(dest, type, **fields)
+    if dest in queues:
+        await queues[dest]
+    queue = queues.setdefault(dest, Waiters())
+    try:
+        return await call_now(dest, type, **fields)
+    finally:
+        if queue:
+            queue.release()
+        else:
+            del queues[dest]`)
+  ],
+  tick: [
+    added(`${WAITERS}\n\n\nnext_tick = Waiters()`),
+    ...waitsIn(['tick'], 'while next_tick:\n        next_tick.release()'),
+    ...waitsIn(['write', 'delete'], 'await next_tick')
+  ]
+} satisfies Record<string, Edit[]>
+
 /** `lacks` lists the optional levels that a design does not implement. */
 export const DESIGNS: { name: string; edits: Edit[]; lacks?: string[] }[] = [
   { name: 'the tutorial', edits: [] },
   { name: 'the tutorial of 0.4.0', edits: RELEASED },
+  { name: 'a node whose requests wait for a lock that stabilization holds', edits: DEFERRALS.lock },
+  { name: 'a node that queues its calls, and sends one at a time to each peer', edits: DEFERRALS.queue },
+  { name: 'a node whose writes and deletes wait for its next tick', edits: DEFERRALS.tick },
   {
     name: 'a node that joins on a tick, and pulls its keys once',
     lacks: ['replicas'],

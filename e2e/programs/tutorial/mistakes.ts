@@ -1,5 +1,6 @@
 /** Wrong programs that only a level's situations expose, as edits of the tutorial's node. */
 import type { Edit } from '../wrong/mistakes'
+import { DEFERRALS } from './designs'
 
 const wrong = (level: number, name: string, text: RegExp, ...edits: Edit[]) => ({ level, name, text, edits })
 const NO_REPLICAS: Edit = ['    replicate()\n', '']
@@ -153,6 +154,43 @@ export const MISTAKES = [
     'ignores a write while it has no predecessor',
     /acknowledged the write while it had no predecessor, and its count of keys did not change\. The handlers involved are `put` and `write`\./,
     ['def put(src, body):\n', 'def put(src, body):\n    if node.predecessor is None:\n        return\n']
+  ),
+  wrong(
+    5,
+    'acknowledges a write during a hand-over, and stores it later',
+    /acknowledged the write while its `take` to \w+ was open.* Hint: Acknowledge a write only once a read would show it/,
+    state('node.open, node.pending = 0, {}'),
+    [
+      `        ${TAKE}\n`,
+      `        node.open += 1
+        try:
+            ${TAKE}
+        finally:
+            node.open -= 1
+            node.store.update(node.pending)
+            node.pending = {}
+`
+    ],
+    ['    node.store[body["key"]] = {', '    (node.pending if node.open else node.store)[body["key"]] = {']
+  ),
+  wrong(
+    5,
+    'reports its keys as absent while it has no predecessor',
+    /had stored it, but did not return it while it had no predecessor\..* Hint: A node that is unsure whether it owns/,
+    ['    if body["key"] not in node.store:', '    if node.predecessor is None or body["key"] not in node.store:']
+  ),
+  wrong(
+    5,
+    'drops the last entry of its list when its successor fails',
+    /removed \w+ from its successor list, although that node is alive\..* Hint: When a call fails, remove only/,
+    ['[other for other in node.successors if other != successor]', 'node.successors[:-1]']
+  ),
+  wrong(
+    3,
+    'defers a write, and stores it at the node that the client asked',
+    /was stored at \w+, but belongs to|That write went to \w+, but the key belonged to/,
+    [PUT, PUT.replace('owner', 'node.id')],
+    ...DEFERRALS.tick
   ),
   wrong(
     5,

@@ -5,12 +5,20 @@ import { folderWith, ROOT } from '../testing'
 import { applyEdits, type Edit } from '../wrong/mistakes'
 
 export const HANDLERS_FILE = join(import.meta.dirname, 'handlers.py')
-const HANDLERS = readFileSync(HANDLERS_FILE, 'utf8')
-const STARTER = readFileSync(join(ROOT, 'resources/starters/node.py'), 'utf8')
+const read = (...path: string[]): string => readFileSync(join(...path), 'utf8')
+const HANDLERS = read(HANDLERS_FILE)
+const STARTER = read(ROOT, 'resources/starters/node.py')
 
 /** The starter, with these handlers in place of its own. */
 export const inStarter = (handlers = HANDLERS): string =>
   STARTER.replace(/^async def start[^]*(?=^# Plumbing)/m, () => `${handlers}\n\n`)
+
+/** The plainest transcriptions of levels 1 to 5, in their starters. */
+export const PLAIN_PYTHON = inStarter(read(import.meta.dirname, 'plain.py'))
+export const PLAIN_JAVASCRIPT = read(ROOT, 'resources/starters/node.mjs').replace(
+  /^async function start[^]*(?=^\/\/ Plumbing)/m,
+  () => `${read(import.meta.dirname, 'plain.mjs.txt')}\n`
+)
 
 /** Writes the tutorial's node with these edits, and returns its folder. */
 export const tutorialNode = (name: string, ...edits: Edit[]): string =>

@@ -1,10 +1,11 @@
 /** The situations of the levels fail wrong programs with their cause, and pass right ones of any design. */
 import { describe, expect, test } from 'vitest'
 import { OPTIONAL_NAMES, playLevel } from '../../../src/main/programs/levels'
+import { detailsOf } from '../../../src/main/programs/report'
 import { readScenario } from '../../../src/main/scenario/read'
 import { firstFailure, folderWith, IS_NIGHTLY, lacks, play, SCORED, SEEDS } from '../testing'
 import type { Edit } from '../wrong/mistakes'
-import { DESIGNS } from './designs'
+import { DEFERRALS, DESIGNS } from './designs'
 import { MISTAKES } from './mistakes'
 import { inStarter, RELEASED, tutorialNode } from './node'
 
@@ -15,6 +16,7 @@ const SAMPLE = [
   'owns every id after it has forgotten its predecessor',
   'assigns the keys that stay after a hand-over',
   'ignores a write while it has no predecessor',
+  'acknowledges a write during a hand-over, and stores it later',
   'empties its store when it is alone',
   'gives no keys to a joining node while its predecessor is unknown',
   'forwards reads to its successor instead of taking its keys',
@@ -39,13 +41,17 @@ describe.skipIf(lacks('python3'))('the situations', () => {
   for (const { level, name, text, edits } of MISTAKES)
     test.runIf(IS_NIGHTLY || SAMPLE.includes(name))(`level ${level} fails a node that ${name}`, async () => {
       const { failure } = await play(tutorialNode(name, ...edits), level)
-      expect(failure?.text).toMatch(text)
+      expect(`${failure?.text} Hint: ${failure?.hint}`).toMatch(text)
       if (failure?.hint.includes('A node that joins')) expect(failure.text).toMatch(/joined|handed over/)
     })
 
   test('probes do not fail a node that they find locked, and no node sees the time that they take', async () => {
     for (const { name, edits } of DESIGNS.filter((one) => /locks its store|by the clock/.test(one.name)))
       expect((await play(tutorialNode(name, ...edits), 5)).failure?.text, name).toBeUndefined()
+  })
+
+  test('a write that continues in the trace of a tick is not judged lost', async () => {
+    expect(await playOwn({ nodes: 3, keys: 6, steps: [{ after: 1 }] }, DEFERRALS.tick)).toBeNull()
   })
 
   for (const [i, { name, edits, lacks: missing = [] }] of DESIGNS.entries())
@@ -89,6 +95,40 @@ describe.skipIf(lacks('python3'))('an explanation', () => {
     const { failure } = await play(tutorialNode('forgetful', edit), 1)
     expect(failure?.text).toMatch(/Its owner, \w+, deleted \d+ keys/)
     expect(failure?.hint).not.toMatch(/join|hands? over/)
+  })
+
+  test('has no hint if the run shows no cause', async () => {
+    const edit: Edit = [
+      '    if body["key"] not in node.store:',
+      '    if body["key"] not in node.store or body["key"] == "key:3":'
+    ]
+    const result = await play(tutorialNode('choosy', edit), 1)
+    expect(result.failure).toMatchObject({ text: expect.stringContaining('"key:3"'), hint: '' })
+    expect(detailsOf(result)).not.toContain('Hint')
+  })
+
+  test('of a crash names the other run of a handler that deleted the keys during an await', async () => {
+    const notify = '    send(node.successors[0], "notify")\n'
+    const edits: Edit[] = [
+      ['node.store.pop(key, None)\n', 'del node.store[key]\n'],
+      [notify, notify.repeat(3)]
+    ]
+    const steps = [{ add: ['c000'], expect: { writes: 'kept' } }, { after: 2000 }]
+    const failure = await playOwn({ nodes: ['f000'], keys: 5, steps }, edits)
+    expect(failure?.hint).toMatch(/^While `notify` waited for a reply, another run of `notify` deleted \d keys/)
+  })
+
+  test.each<[string, Edit, RegExp]>([
+    ['a reply', ['reply["predecessor"]', 'reply["before"]'], /The reply is what `neighbors` returned/],
+    ['a body after an await', ['value=body["value"])', 'value=body["data"])'], /The body of `write` has only/],
+    [
+      'a stored entry',
+      ['not up_to(entry["id"], node.pre', 'not up_to(entry["hash"], node.pre'],
+      /^The dictionary lacks/
+    ]
+  ])('of a field that %s lacks blames no other dictionary', async (_, edit, hint) => {
+    const failure = await playOwn({ nodes: 1, keys: 1, steps: [{ after: 1000 }] }, [edit])
+    expect(failure?.hint).toMatch(hint)
   })
 
   test('of an endless lookup names its handler, and not the tick that began it', async () => {

@@ -2,9 +2,9 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { lacks, ROOT, scratch, shell } from '../testing'
+import { folderWith, lacks, ROOT, scratch, shell } from '../testing'
 import type { Edit } from '../wrong/mistakes'
-import { tutorialNode } from './node'
+import { PLAIN_PYTHON, tutorialNode } from './node'
 
 const PAGE = readFileSync(join(ROOT, 'docs/learn/build-your-own-chord.md'), 'utf8')
 const blocks = (language: string): string[] =>
@@ -53,12 +53,12 @@ describe.skipIf(lacks('python3'))('the tutorial', () => {
     expect(code).toBe(1)
   })
 
-  test('watch mode reruns the levels when the file is saved, and a finished program passes', async () => {
+  test('watch mode reruns the levels when the file is saved, and the plainest transcription passes', async () => {
     writeFileSync(join(folder, 'node.py'), 'def unfinished(')
     const { child, output, ended } = shell(watch, folder)
     await expect.poll(output).toMatch(/SyntaxError[^]*Waiting for a change/)
     // One rename is one save, whereas a write truncates the file first.
-    renameSync(join(tutorialNode('finished', ...upTo(5)), 'node.py'), join(folder, 'node.py'))
+    renameSync(join(folderWith('finished', 'node.py', PLAIN_PYTHON), 'node.py'), join(folder, 'node.py'))
     await expect.poll(output, { timeout: 500_000 }).toMatch(/node\.py was saved[^]*Waiting for a change/)
     child.kill('SIGINT')
     expect(await ended).toMatchObject({ code: 0 })

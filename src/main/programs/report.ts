@@ -50,6 +50,7 @@ function stepLines({ step, pointer }: LevelFailure, steps: number): string[] {
 
 /** A level's failure in full, and its notes. */
 export function detailsOf({ failure, notes, steps }: LevelResult): string {
-  const lines = failure === null ? [] : [failure.text, ...stepLines(failure, steps), '', `Hint: ${failure.hint}`]
-  return [...lines, ...notes].join('\n')
+  const lines = failure === null ? [] : [failure.text, ...stepLines(failure, steps)]
+  const hint = failure?.hint ? ['', `Hint: ${failure.hint}`] : []
+  return [...lines, ...hint, ...notes].join('\n')
 }

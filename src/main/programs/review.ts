@@ -3,7 +3,7 @@ import { inArc } from '../../shared/ring/ids'
 import { quoted } from '../../shared/util/text'
 import { arrivalsOf, latestWrites } from './judge/replicas'
 import type { ClientRequest, Evidence } from './judge/evidence'
-import { answerOf, isAnsweredInTrace } from './judge/requests'
+import { answerOf } from './judge/requests'
 import { leavesOf, type Unsupplied, unsuppliedIn } from './provenance'
 
 /** On a smaller ring, a successor list and the fingers can hold every node. */
@@ -50,9 +50,7 @@ function isFar({ call, id }: ClientRequest): boolean {
   return !inArc(predecessor ?? dest, id, dest) && !inArc(dest, id, successors.at(-1) ?? dest)
 }
 
-/** A request that waits in a node's queue is served in the traces of others, so the reply must be in its own. */
-const isLocal = (request: ClientRequest): boolean =>
-  isAnsweredInTrace(request) && request.call.trace.calls.every((one) => one.message.dest === request.call.message.dest)
+const isLocal = ({ steps, call }: ClientRequest): boolean => steps.every(({ node }) => node === call.message.dest)
 
 function localLookups({ requests }: Evidence): string | null {
   const far = requests.filter((one) => answerOf(one) === one.owner && isFar(one))

@@ -173,7 +173,8 @@ export class ProgramRun implements RunObserver {
     const { type, id, key = '' } = call.message.body
     const evidence = this.#evidence
     const owner = evidence.ownerOf(String(id))
-    const request = { call, type, id: String(id), key: String(key), owner, wasIdeal: evidence.isIdeal() }
+    const route = { steps: evidence.stepsAfter(call), isTraced: !evidence.ring.hasDeferredWork }
+    const request = { call, type, id: String(id), key: String(key), owner, wasIdeal: evidence.isIdeal(), ...route }
     evidence.requests.push(request)
     if (this.#judgesAnswers && !this.#isOver) this.#fail(judgeAnswer(evidence, request))
   }

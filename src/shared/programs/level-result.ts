@@ -37,7 +37,7 @@ const levelFailure = z.strictObject({
   rule: z.string(),
   /** One or two sentences on what went wrong. */
   text: z.string(),
-  /** The idea that the program lacks. */
+  /** The idea that the program lacks; empty if the run does not show which. */
   hint: z.string(),
   /** The first wrong step; null if no single step shows the mistake. */
   step: programStep.nullable(),

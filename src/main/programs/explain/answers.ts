@@ -1,7 +1,7 @@
 /** Explains an answer that hid a failed call, or guessed the owner. */
 import { quoted } from '../../../shared/util/text'
 import { type ClientRequest, type Evidence, hasFailed } from '../judge/evidence'
-import { answerOf, changeBefore, hasSucceeded, servedBy, stepsOf } from '../judge/requests'
+import { answerOf, changeBefore, hasSucceeded, servedBy } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
 import { ERROR_CODES, isReply } from '../protocol'
 import type { Step } from '../ring'
@@ -22,9 +22,7 @@ export function hiddenFailure(evidence: Evidence, { request, failed }: Violation
   const { owner, call } = request
   const { src, dest, body } = failed.message
   const origin = call.message.dest
-  const afterFailure = stepsOf(request).filter(
-    (one) => isReply(one.received) && one.call !== null && hasFailed(one.call)
-  )
+  const afterFailure = request.steps.filter((one) => isReply(one.received) && one.call !== null && hasFailed(one.call))
   const step = afterFailure.find(({ sent }) =>
     sent.some((one) => isReply(one) && (one.body.type !== 'error' || one.body['code'] === ERROR_CODES.absent))
   )
@@ -40,7 +38,7 @@ export function hiddenFailure(evidence: Evidence, { request, failed }: Violation
 export function guessedOwner(evidence: Evidence, { request }: ViolationOf<'guessed-owner'>): Finding {
   const { call, owner } = request
   const origin = call.message.dest
-  const steps = stepsOf(request)
+  const steps = request.steps
   const opening = `${origin} ${outcomeOf(evidence, request)}.`
   const lacksPredecessor = ({ node, before }: Step): boolean => (before.predecessor ?? node) === node
   const named = answerOf(request) ?? servedBy(request)?.node ?? origin

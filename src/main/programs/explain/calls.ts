@@ -22,7 +22,8 @@ export const SEARCH_HINT =
 
 /** Describes a trace whose calls repeat without end, or returns null. */
 export function cycleIn(evidence: Evidence, { calls }: Trace): Cause | null {
-  if (calls.length < evidence.ring.nodes.size + REPEATS) return null
+  // A trace that releases deferred work holds the calls of many requests.
+  if (evidence.ring.hasDeferredWork || calls.length < evidence.ring.nodes.size + REPEATS) return null
   // Numbers are ignored, because a program may count its hops.
   const names = calls.map(({ message: { dest, body } }) =>
     JSON.stringify([dest, ...Object.values(body).filter((value) => typeof value === 'string')])

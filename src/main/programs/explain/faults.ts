@@ -9,6 +9,7 @@ import { FAULT_HINTS, JAVASCRIPT_HINTS } from './fault-hints'
 import type { Finding } from './finding'
 import { handlersText, sourceOf } from './handlers'
 import { PLUMBING_HINTS, PYTHON_HINTS } from './python-hints'
+import { beginningOf, raceHint } from './races'
 import { capitalized, code, faultText, type HintTable, ownFrames, trigger } from './words'
 
 type Wording = Pick<Finding, 'text' | 'hint'>
@@ -21,6 +22,10 @@ const JAVASCRIPT_FRAME = /^ +at (?:async )?(?:(?:\S+\.)?(\S+) \()?(.+):(\d+):\d+
 const CALLERS = ['main', 'resume', 'serve', '_begin']
 const CALLEES = ['call', 'send', 'log', '_write', '_check_address', '__await__']
 const SHOWN_CALLERS = 3
+/** Python's `reply["owner"]`. */
+const FIELD_ACCESS = /(\w+|\W)\[["']([^"']+)["']\]/g
+/** The usual names of a reply, and the end of `(await call(...))`. */
+const REPLY_NAMES = /^(\)|r|re[ps]\w*|ans\w*|\w*reply)$/
 
 const hintIn = (table: HintTable, text: string): string | undefined =>
   table.find(([pattern]) => pattern.test(text))?.[1]
@@ -42,7 +47,7 @@ function placeText(frames: readonly [Frame, ...Frame[]]): string {
   return `line ${line} of ${file}${own === undefined ? '' : `, in ${own}${from}`}`
 }
 
-function usageError(step: Step, stderr: string): Wording | null {
+function usageError(evidence: Evidence, step: Step, stderr: string): Wording | null {
   const [, problem, hint] = USAGE_ERROR.exec(stderr) ?? []
   if (problem === undefined || hint === undefined) return null
   const [, name, file, line] = JAVASCRIPT_FRAME.exec(stderr) ?? []
@@ -50,43 +55,59 @@ function usageError(step: Step, stderr: string): Wording | null {
   const inPython = stack?.cause?.startsWith('UsageError') === true ? stack.frames.at(-1) : undefined
   const frame = file === undefined ? inPython : { file, line: Number(line), name }
   const where = frame === undefined ? handlersText(step) : `See ${placeText([frame])}.`
-  return { text: `${capitalized(trigger(step))}, node ${step.node} stopped: ${problem}. ${where}`, hint }
+  const text = `${capitalized(trigger(step))}, node ${step.node} stopped: ${problem}. ${where}`
+  return { text, hint: raceHint(evidence, step, problem) ?? hint }
 }
 
-/** The missing key is either a client's key, or a field that the step's message may lack. */
-function keyErrorHint(step: Step, cause: string): string | undefined {
-  const key = /^KeyError: '(.*)'$/.exec(cause)?.[1]
-  if (key === undefined) return undefined
-  const { type, msg_id: _id, in_reply_to: _to, ...fields } = step.received.body
-  if (key === fields['key'] || key === step.trace.root.body['key'])
-    return 'The dictionary lacks this key. Test for it with `in`, and answer a read of an absent key with `raise RpcError(KEY_ABSENT)`.'
-  if (key in fields || step.call === null) return undefined
+/** The hint for a field that a message lacks. `holder` is the name, or the `)`, before the field in the source. */
+function missingFieldHint(step: Step, field: string, holder: string): string | undefined {
+  const isOfReply = isReply(step.received) && REPLY_NAMES.test(holder)
+  if (!isOfReply && holder !== 'body') return undefined
+  const carrier = isOfReply ? step : beginningOf(step)
+  const { type, msg_id: _id, in_reply_to: _to, ...fields } = carrier.received.body
+  if (field in fields) return undefined
   const names = Object.keys(fields).map((name) => quoted(name))
-  const source = sourceOf(step)
-  const subject = isReply(step.received)
+  const source = sourceOf(carrier)
+  const subject = isOfReply
     ? `The reply is what ${code(source ?? type)} returned, and`
     : `The body of ${code(type)}${source === undefined ? '' : `, which ${code(source)} sent,`}`
   const has = names.length === 0 ? 'no fields' : `only ${names.join(', ')}`
-  return `The dictionary has no ${quoted(key)}. ${subject} has ${has}.`
+  return `The dictionary has no ${quoted(field)}. ${subject} has ${has}.`
 }
 
-function crash(step: Step, fault: ProgramFault, stderr: string, hasStarted: boolean): Wording {
+/** The hint that the step's messages, or the steps before it, give for an error. */
+function evidentHint(evidence: Evidence, step: Step, stderr: string, cause: string): string | undefined {
+  const key = /^KeyError: '(.*)'$/.exec(cause)?.[1]
+  const lastFrame = stderr.slice(stderr.lastIndexOf('  File "'))
+  const [, holder] = [...lastFrame.matchAll(FIELD_ACCESS)].find(([, , field]) => field === key) ?? []
+  if (key !== undefined && holder !== undefined) return missingFieldHint(step, key, holder)
+  const isRead = key !== undefined && step.trace.root.body.type === 'read' && key === step.trace.root.body['key']
+  return (
+    raceHint(evidence, step, cause) ??
+    (isRead
+      ? 'The dictionary lacks this key. Test for it with `in`, and answer a read of an absent key with `raise RpcError(KEY_ABSENT)`.'
+      : undefined)
+  )
+}
+
+function crash(evidence: Evidence, step: Step, fault: ProgramFault): Wording {
+  const { stderr, chars } = evidence.node(step.node).process
   const cause = causeIn(stderr)
   const [frame, ...callers] = studentFrames(stderr)
   const hint =
-    keyErrorHint(step, cause) ??
+    evidentHint(evidence, step, stderr, cause) ??
     (frame === undefined ? hintIn(PLUMBING_HINTS, cause) : undefined) ??
     hintIn(lastStack(stderr) === null ? JAVASCRIPT_HINTS : PYTHON_HINTS, cause) ??
     hintIn(FAULT_HINTS, fault.message) ??
     fault.hint
   // After an empty block, Python names the next statement, and its message names the block.
   const hasPlace = frame !== undefined && !/ on line \d+$/.test(cause)
-  const where = hasPlace ? ` See ${placeText([frame, ...callers])}.` : hasStarted ? ` ${handlersText(step)}` : ''
+  const where = hasPlace ? ` See ${placeText([frame, ...callers])}.` : chars > 0 ? ` ${handlersText(step)}` : ''
   return { text: `${faultText(step, fault)}${where}`, hint }
 }
 
 export function explainFault(evidence: Evidence, step: Step, fault: ProgramFault): Wording {
-  const { stderr, chars } = evidence.node(step.node).process
-  if (fault.rule === 'exit') return usageError(step, stderr) ?? crash(step, fault, stderr, chars > 0)
+  const { stderr } = evidence.node(step.node).process
+  if (fault.rule === 'exit') return usageError(evidence, step, stderr) ?? crash(evidence, step, fault)
   return { text: faultText(step, fault), hint: hintIn(FAULT_HINTS, fault.message) ?? fault.hint }
 }

@@ -2,16 +2,7 @@
 import type { Id } from '../../../shared/ring/ids'
 import { quoted } from '../../../shared/util/text'
 import { type ClientRequest, type Evidence, hasFailed, lastOf, senderOf } from '../judge/evidence'
-import {
-  changeBefore,
-  endOf,
-  isAnsweredInTrace,
-  mentions,
-  reaches,
-  servedBy,
-  stepsOf,
-  valueOf
-} from '../judge/requests'
+import { changeBefore, endOf, mentions, reaches, servedBy, valueOf } from '../judge/requests'
 import type { ViolationOf } from '../judge/violation'
 import { isForKey } from '../hold'
 import type { Call, Step } from '../ring'
@@ -19,7 +10,7 @@ import { causeIn, firstAttempt, requestFailure } from './calls'
 import { historyOf, historyText, type KeyHistory } from './key-history'
 import { CLEAN_UP_HINT, MOVE_HINT, moved, notHandedOver } from './hand-overs'
 import { handlersOf } from './handlers'
-import { droppedKey, ignoredChange, KEEP_HINT } from './lost-keys'
+import { deniedKey, droppedKey, ignoredChange, KEEP_HINT } from './lost-keys'
 import { failedChange, lostWithOwner } from './replicas'
 import { ago, type Finding, type KeyCause, keysAdded } from './finding'
 import { code, errorText } from './words'
@@ -56,10 +47,11 @@ export function failedRequest(evidence: Evidence, request: ClientRequest): Findi
   const isUnwritten = type === 'read' && !evidence.requests.some((one) => one.type === 'write' && one.key === key)
   const absent = isUnwritten ? 'The key was never written, so the answer must be an error with code 20.' : ''
   const isAlone = evidence.ring.nodes.size === 1
+  const routeHint = isAlone ? ALONE_HINT : reaches(request, request.owner) ? '' : ROUTE_HINT
   const earlier = cause.text === '' ? earlierFailure(evidence, call) : ''
   return {
     rule: `failed-${type}`,
-    hint: isUnwritten ? ABSENT_HINT : earlier !== '' ? CLEAN_UP_HINT : isAlone ? ALONE_HINT : ROUTE_HINT,
+    hint: isUnwritten ? ABSENT_HINT : earlier !== '' ? CLEAN_UP_HINT : routeHint,
     nodes: [call.message.dest],
     ...cause,
     text: [
@@ -81,14 +73,14 @@ const earlyReply = (write: ClientRequest): Finding => ({
   rule: 'early-reply',
   hint: ROUTE_HINT,
   nodes: [...new Set([write.call.message.dest, write.owner])],
-  step: stepsOf(write).at(-1),
+  step: write.steps.at(-1),
   text: `${write.call.message.dest} acknowledged the ${write.type} of ${quoted(write.key)} before its owner, ${write.owner}, had received it.`
 })
 
 export function misplacedWrite(write: ClientRequest): Finding {
   const { call, owner } = write
   const served = servedBy(write)
-  const stored = stepsOf(write).find((step) => keysAdded(step) > 0)
+  const stored = write.steps.find((step) => keysAdded(step) > 0)
   const origin = call.message.dest
   if (stored === undefined && isInFlight(write)) return earlyReply(write)
   const where = stored === undefined ? `went no further than ${served?.node ?? origin}` : `was stored at ${stored.node}`
@@ -108,7 +100,7 @@ export function misplacedDelete(deletion: ClientRequest): Finding {
     rule: 'key-not-deleted',
     hint: ROUTE_HINT,
     nodes: [origin, deletion.owner],
-    step: stepsOf(deletion).at(-1),
+    step: deletion.steps.at(-1),
     text: `${origin} acknowledged the delete of ${nameOf(deletion)}, which had not reached its owner, ${deletion.owner}.`
   }
 }
@@ -123,7 +115,7 @@ function notDeleted(evidence: Evidence, read: ClientRequest, deletion: ClientReq
   if (!reaches(deletion, deletion.owner))
     return {
       ...found,
-      step: stepsOf(deletion).at(-1),
+      step: deletion.steps.at(-1),
       hint: ROUTE_HINT,
       text: `${opening} ${deletion.call.message.dest} acknowledged the delete, which had not reached its owner, ${deletion.owner}.`
     }
@@ -173,7 +165,7 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
       hint:
         other.id === read.id
           ? 'Different keys can have the same id.'
-          : `Store each value under its exact key. ${CONCURRENCY_HINT}`
+          : withConcurrency('Store each value under its exact key.', evidence, other, read)
     }
   if (write === undefined)
     return { ...found, text: `${opening}, but it was never written.`, hint: 'An absent key is an error with code 20.' }
@@ -191,8 +183,15 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
   const text = [`${opening}, ${wrote}.`, ...(isSelfContained ? [] : [historyText(evidence, history)]), cause.text].join(
     ' '
   )
-  const hint = isBuried && ofRequests === null ? `${TOMBSTONE_HINT} ${cause.hint}` : cause.hint
+  const hint = isBuried && ofRequests === null ? `${TOMBSTONE_HINT} ${cause.hint}`.trim() : cause.hint
   return { ...found, ...cause, text, hint }
+}
+
+/** Adds the hint about concurrency if one of these requests ran at the same time as another. */
+function withConcurrency(hint: string, { requests }: Evidence, ...suspects: ClientRequest[]): string {
+  const overlap = ({ call: a }: ClientRequest, { call: b }: ClientRequest): boolean =>
+    a !== b && a.startedMs < (b.endedMs ?? 0) && b.startedMs < (a.endedMs ?? 0)
+  return suspects.some((one) => requests.some((other) => overlap(one, other))) ? `${hint} ${CONCURRENCY_HINT}` : hint
 }
 
 /** A wrong value may be the fault of the write or of the read. */
@@ -202,7 +201,7 @@ const handlersOfKey = (...requests: ClientRequest[]): string[] =>
 /** A request whose messages name another key, and never its own. */
 function otherKeyIn({ requests }: Evidence, request: ClientRequest): KeyCause | null {
   const { calls } = request.call.trace
-  if (calls.some(({ message }) => mentions(message.body, request.key))) return null
+  if (!request.isTraced || calls.some(({ message }) => mentions(message.body, request.key))) return null
   for (const call of calls) {
     const { src, dest, body } = call.message
     const other = requests.find(({ type, key }) => type !== 'lookup' && Object.values(body).includes(key))
@@ -226,7 +225,7 @@ function otherKeyIn({ requests }: Evidence, request: ClientRequest): KeyCause | 
 function misroutedWrite(evidence: Evidence, write: ClientRequest): KeyCause | null {
   const served = servedBy(write)
   const mixUp = otherKeyIn(evidence, write)
-  if (mixUp !== null || served === undefined || !isAnsweredInTrace(write)) return mixUp
+  if (mixUp !== null || served === undefined || !write.isTraced) return mixUp
   const { node, received, call } = served
   const found = { step: (call && senderOf(call)) ?? served, nodes: [...new Set([write.call.message.dest, node])] }
   const carries = (one: ClientRequest): boolean => mentions(received.body, String(valueOf(one)))
@@ -240,12 +239,12 @@ function misroutedWrite(evidence: Evidence, write: ClientRequest): KeyCause | nu
   // The owner may have passed the write on to its replicas, and a program may encode its keys.
   const hasStored = (step: Step): boolean =>
     keysAdded(step) > 0 || call === write.call || (step.call !== write.call && mentions(step.received.body, write.key))
-  if (stepsOf(write).some((step) => step.node === write.owner && hasStored(step))) return null
+  if (write.steps.some((step) => step.node === write.owner && hasStored(step))) return null
   return {
     ...found,
     rule: 'misplaced-key',
     text: `That write went to ${node}, but the key belonged to ${write.owner}.`,
-    hint: write.wasIdeal ? `${ROUTE_HINT} ${CONCURRENCY_HINT}` : OWNERSHIP_HINT
+    hint: write.wasIdeal ? withConcurrency(ROUTE_HINT, evidence, write) : OWNERSHIP_HINT
   }
 }
 
@@ -263,7 +262,7 @@ function senderOfLateKey({ steps }: Evidence, read: ClientRequest): Id | undefin
 function mistakenRequest(evidence: Evidence, read: ClientRequest, write: ClientRequest): KeyCause | null {
   const { key } = read
   const failure = causeIn(evidence, read.call.trace)
-  if (failure !== null && valueOf(read) === null)
+  if (failure !== null && read.isTraced && valueOf(read) === null)
     return {
       ...failure,
       hint: 'A call that failed says nothing about the key. Reply with code 20 only if the owner lacks it.'
@@ -278,6 +277,16 @@ function mistakenRequest(evidence: Evidence, read: ClientRequest, write: ClientR
   return otherKeyIn(evidence, read) ?? misroutedWrite(evidence, write)
 }
 
+/** The hint for an owner that got both the write and the read; empty if their values suggest none. */
+function storeHint({ requests }: Evidence, read: ClientRequest, write: ClientRequest): string {
+  const reads = requests.filter((one) => one.type === 'read' && valueOf(one) !== null)
+  if (reads.length === 0) return 'Store each value under its key, and read it under the same key.'
+  if (valueOf(write) === '' && !reads.some((one) => valueOf(one) === ''))
+    return 'An empty string is a value too. Test whether the store has the key, and not whether the value is true.'
+  const isOld = requests.some((one) => one.type === 'write' && one.key === read.key && valueOf(one) === valueOf(read))
+  return isOld ? 'A read must return the value of the latest write that was acknowledged.' : ''
+}
+
 /** Follows a key from the last time that it was right to a read that missed it. */
 function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, history: KeyHistory): KeyCause {
   const { owner, key } = read
@@ -286,7 +295,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
   const server = servedBy(read)?.node ?? read.call.message.dest
   const change = failedChange(evidence, write, changes)
   if (change?.isJoin === false && reaches(read, owner)) return lostWithOwner(evidence, write, change)
-  if (isInFlight(write) && !stepsOf(write).some((step) => keysAdded(step) > 0)) return earlyReply(write)
+  if (isInFlight(write) && !write.steps.some((step) => keysAdded(step) > 0)) return earlyReply(write)
   const between = evidence.steps.filter(
     ({ atMs, trace }) => atMs >= endOf(lastRight) && atMs <= endOf(read) && trace.kind !== 'request'
   )
@@ -325,12 +334,13 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
       hint: 'Store the keys that are handed over as you store those that are written.',
       text: `${moved(move)}, but ${owner} does not return it.`
     }
-  const ignored = ignoredChange(evidence, write)
-  if (ignored !== null) return ignored
+  const denied = valueOf(read) === null ? deniedKey(evidence, read, lastRight) : null
+  const unserved = denied ?? (lastRight === write ? ignoredChange(evidence, write) : null)
+  if (unserved !== null) return unserved
   return {
     ...(valueOf(read) === null ? {} : { step: servedBy(write) }),
     handlers: handlersOfKey(write, read),
-    hint: 'Store each value, even an empty one, under its key, replacing any earlier value. Read it under the same key.',
+    hint: storeHint(evidence, read, write),
     text: `Both the write and the read were served by its owner, ${owner}.`
   }
 }

@@ -55,9 +55,13 @@ export function wrongLookup(
     ? ': the same lookup succeeds when no others are in progress'
     : patternOf(evidence, wrong, lookups.length)
   const truth = `The owner is ${owner}${owner === id ? ' itself' : ''}${pattern}.`
+  // An error, or a crashed node as the answer, says nothing about the program's intervals.
+  const isMiscalculated = pattern !== '' || evidence.isLive(String(answerOf(first)))
   const hint = isMixUp
     ? 'A node serves several requests at once. Keep the state of each apart.'
-    : 'The successor owns the ids in (node, successor]: open on the left and closed on the right. Pass any other id on.'
+    : isMiscalculated
+      ? 'The successor owns the ids in (node, successor]: open on the left and closed on the right. Pass any other id on.'
+      : ''
   const found = { rule: 'wrong-lookup', hint, nodes: [...new Set([origin, owner])] }
   const opening = `Asked for the owner of ${id}, node ${origin}`
   if (callError(call) !== null || call.reply?.type === 'error') {

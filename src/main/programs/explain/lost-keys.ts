@@ -2,15 +2,17 @@
 import { plural } from '../../../shared/util/words'
 import { isForKey } from '../hold'
 import { type ClientRequest, type Evidence, hasFailed } from '../judge/evidence'
-import { mentions, servedBy, stepsOf } from '../judge/requests'
-import { isReply } from '../protocol'
-import type { Step } from '../ring'
+import { changeBefore, mentions, servedBy } from '../judge/requests'
+import { isReply, type Message } from '../protocol'
+import type { Call, Step } from '../ring'
 import { type KeyCause, keysAdded } from './finding'
 import { code, trigger } from './words'
 
 export const KEEP_HINT = 'A node keeps the keys in (its predecessor, itself], and hands over only the others.'
 const AWAIT_HINT =
   'Other handlers change the store during a call. Afterwards, change only the keys concerned, and do not assign an earlier copy of the store.'
+const UNSURE_HINT =
+  'A node that is unsure whether it owns a key must either serve the request from its store or reply with error 11.'
 const FAILURE_HINT = 'A call that fails changes only pointers. A node keeps its keys, even if it is the last one.'
 
 /** Whether the step continues a call that was open when its node served the write. */
@@ -19,11 +21,19 @@ function spansWrite({ received, call }: Step, write: ClientRequest): boolean {
   return isReply(received) && call !== null && served !== undefined && call.startedMs < served.atMs
 }
 
+/** How many written keys these messages carry. */
+function keysIn({ requests }: Evidence, messages: readonly Message[]): number {
+  const keys = new Set(requests.flatMap(({ type, key }) => (type === 'write' ? key : [])))
+  return [...keys].filter((key) => messages.some(({ body }) => mentions(body, key))).length
+}
+
 /** Whether the step continues a call that carried keys. */
-const endsTransfer = ({ requests }: Evidence, { received, call }: Step): boolean =>
-  isReply(received) &&
-  call !== null &&
-  requests.some(({ type, key }) => type === 'write' && mentions(call.message.body, key))
+const endsTransfer = (evidence: Evidence, { received, call }: Step): boolean =>
+  isReply(received) && call !== null && keysIn(evidence, [call.message]) > 0
+
+/** Whether the step removed just as many keys as it handed over. */
+const isHandOver = (evidence: Evidence, step: Step): boolean =>
+  -keysAdded(step) === keysIn(evidence, [step.call?.message ?? step.received, ...step.sent])
 
 /** The step in which the owner removed the key, from `sinceMs` on; null if none shows it. */
 export function droppedKey(
@@ -33,11 +43,11 @@ export function droppedKey(
   sinceMs: number
 ): KeyCause | null {
   const { owner } = read
-  const steps = evidence.stepsOf(owner, sinceMs).filter(({ trace }) => !isForKey(trace))
-  const wasStored = stepsOf(write).some((one) => keysAdded(one) > 0)
-  const step =
-    steps.find((one) => keysAdded(one) < 0) ??
-    steps.find((one) => wasStored && keysAdded(one) !== 0 && spansWrite(one, write))
+  const steps = evidence
+    .stepsOf(owner, sinceMs)
+    .filter((one) => !isForKey(one.trace) && keysAdded(one) !== 0 && !isHandOver(evidence, one))
+  const wasStored = write.steps.some((one) => keysAdded(one) > 0)
+  const step = steps.find((one) => keysAdded(one) < 0) ?? steps.find((one) => wasStored && spansWrite(one, write))
   if (step === undefined) return null
   const change = keysAdded(step) < 0 ? `deleted ${plural(-keysAdded(step), 'key')}` : 'changed its store'
   const found = { rule: 'key-dropped', step, text: `Its owner, ${owner}, ${change} ${trigger(step)}.` }
@@ -55,18 +65,45 @@ export function droppedKey(
   }
 }
 
-/** A write or delete that the owner seems to have ignored because of its predecessor; null if that was a live node. */
+/** "it had no predecessor"; null if the node of the step had a live one. */
+function missingPredecessor(evidence: Evidence, { before: { predecessor } }: Step): string | null {
+  if (predecessor === null) return 'it had no predecessor'
+  return evidence.isLive(predecessor) ? null : `its predecessor was still ${predecessor}`
+}
+
+/** A write or delete that the owner seems to have ignored for lack of a predecessor, or postponed for a hand-over. */
 export function ignoredChange(evidence: Evidence, change: ClientRequest): KeyCause | null {
   const step = servedBy(change)
-  if (step?.node !== change.owner || change.wasIdeal || stepsOf(change).some((one) => keysAdded(one) !== 0)) return null
-  const { predecessor, keys } = step.before
-  if (predecessor !== null && evidence.isLive(predecessor)) return null
-  const state = predecessor === null ? 'it had no predecessor' : `its predecessor was still ${predecessor}`
-  const count = keys === null ? '' : ', and its count of keys did not change'
+  if (step?.node !== change.owner || change.steps.some((one) => keysAdded(one) !== 0)) return null
+  const count = step.before.keys === null ? '' : ', and its count of keys did not change'
+  const found = (state: string, hint: string): KeyCause => {
+    const text = `Its owner, ${step.node}, acknowledged the ${change.type} while ${state}${count}.`
+    return { rule: `ignored-${change.type}`, step, text, hint }
+  }
+  const state = change.wasIdeal ? null : missingPredecessor(evidence, step)
+  if (state !== null) return found(state, UNSURE_HINT)
+  const isOpen = ({ trace, startedMs, endedMs = Infinity }: Call): boolean =>
+    !isForKey(trace) && startedMs <= step.atMs && step.atMs < endedMs
+  const open = evidence.callsOf(step.node).find((one) => isOpen(one) && keysIn(evidence, [one.message]) > 0)
+  // An overwrite never changes the count.
+  const isOverwrite = change.type === 'write' && changeBefore(evidence, change)?.type === 'write'
+  if (open === undefined || count === '' || isOverwrite) return null
+  return found(
+    `its ${code(open.message.body.type)} to ${open.message.dest} was open`,
+    `Acknowledge a ${change.type} only once a read would show it. A node that postpones one must postpone the reply too.`
+  )
+}
+
+/** A key that its owner reported as absent while it lacked a predecessor, although it had stored the key. */
+export function deniedKey(evidence: Evidence, read: ClientRequest, lastRight: ClientRequest): KeyCause | null {
+  const step = servedBy(read)
+  const wasStored = lastRight.type === 'read' || lastRight.steps.some((one) => keysAdded(one) > 0)
+  if (step === undefined || !wasStored || lastRight.owner !== step.node || !step.before.keys) return null
+  const state = missingPredecessor(evidence, step)
+  if (state === null) return null
   return {
-    rule: `ignored-${change.type}`,
     step,
-    text: `Its owner, ${step.node}, acknowledged the ${change.type} while ${state}${count}.`,
-    hint: `A node that is unsure whether it owns a key must either carry out ${code(step.received.body.type)} or reply with an error.`
+    text: `Its owner, ${step.node}, had stored it, but did not return it while ${state}.`,
+    hint: UNSURE_HINT
   }
 }

@@ -228,6 +228,17 @@ function ignoredPredecessor(evidence: Evidence): Finding | null {
   return { ...found, step: received[0], text }
 }
 
+const firstSuccessor = (evidence: Evidence, id: Id): Id | undefined =>
+  evidence.stepsOf(id).find(({ after }) => after?.successors[0] !== undefined)?.after?.successors[0]
+
+/** A live node that a step removed from the successor list when a call to another node had failed. */
+function discardedSuccessor(evidence: Evidence, { node, call, received, before, after }: Step): Id | undefined {
+  if (call === null || !isReply(received) || !hasFailed(call)) return undefined
+  return before.successors.find(
+    (one) => one !== node && one !== received.src && evidence.isLive(one) && after?.successors.includes(one) === false
+  )
+}
+
 /** Every node agrees with its neighbors, but the successors do not form one ordered ring. */
 function splitRing(evidence: Evidence): Finding | null {
   const wrong = evidence.live().filter((node) => successorOf(node) !== evidence.ideal(node.id).successors[0])
@@ -242,27 +253,31 @@ function splitRing(evidence: Evidence): Finding | null {
   const when = step === undefined ? '' : ` ${trigger(step)}`
   const [call] = evidence.callsOf(id)
   const cause = call === undefined || actual !== id ? null : causeIn(evidence, call.trace)
-  const given = evidence.stepsOf(id).find(({ after }) => after?.successors[0] !== undefined)?.after?.successors[0] ?? id
+  const given = firstSuccessor(evidence, id) ?? id
+  const pointer = { kind: 'successor' as const, actual, expected }
+  const found = { rule: 'split-ring', step, nodes: [id, expected], pointer }
   if (actual === id && !evidence.isLive(given))
     return {
-      rule: 'split-ring',
+      ...found,
       text: `${id} is a ring of its own: it joined with ${given} as its only successor, which ${fate(evidence, given)}, and made itself its successor${when}.`,
-      hint: 'A lookup can name a node that has crashed. Join only once the successor has answered with its list, and otherwise try again.',
-      step,
-      nodes: [id, expected],
-      pointer: { kind: 'successor', actual, expected }
+      hint: 'A lookup can name a node that has crashed. Join only once the successor has answered with its list, and otherwise try again.'
     }
   const text =
     actual === id && contact !== null
       ? `${id} is a ring of its own: it made itself its successor${when}, although it was to join through ${contact}.`
       : `The successors do not form one ring in the order of the ids: ${id} took ${actual}${when}, but ${expected} comes first.`
+  const hasCreated = evidence.live().some((one) => one.contact !== null && firstSuccessor(evidence, one.id) === one.id)
+  if (hasCreated) {
+    const hint = 'Only the first node creates a ring. Any other asks its contact for the owner of its own id.'
+    return { ...found, hint, text: cause === null ? text : `${text} ${cause.text}` }
+  }
+  const loss = evidence.steps.find((one) => discardedSuccessor(evidence, one) !== undefined)
+  if (loss === undefined) return { ...found, hint: '', text }
   return {
-    rule: 'split-ring',
-    text: cause === null ? text : `${text} ${cause.text}`,
-    hint: 'Only the first node creates a ring. Any other asks its contact for the owner of its own id.',
-    step,
-    nodes: [id, expected],
-    pointer: { kind: 'successor', actual, expected }
+    ...found,
+    step: loss,
+    text: `${text} Earlier, ${trigger(loss)}, ${loss.node} removed ${discardedSuccessor(evidence, loss)} from its successor list, although that node is alive.`,
+    hint: 'When a call fails, remove only the node that it went to. The rest of the list keeps the ring together.'
   }
 }
 

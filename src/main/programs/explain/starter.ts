@@ -30,7 +30,7 @@ function missingAwait(evidence: Evidence, finding: Finding): Finding | null {
 function openCall({ ring }: Evidence, finding: Finding): Finding | null {
   const [warning] = [...ring.nodes.values()].flatMap(({ process }) => OPEN_CALL.exec(process.stderr)?.[1] ?? [])
   if (warning === undefined) return null
-  return { ...finding, hint: `${warning}. Unless you intend that, an \`await\` is missing. ${finding.hint}` }
+  return { ...finding, hint: `${warning}. Unless you intend that, an \`await\` is missing. ${finding.hint}`.trim() }
 }
 
 function stub(finding: Finding): Finding | null {

@@ -17,6 +17,10 @@ export interface ClientRequest {
   readonly owner: Id
   /** Whether the ring was ideal at that time. */
   readonly wasIdeal: boolean
+  /** The steps that may have served it. */
+  readonly steps: readonly Step[]
+  /** Whether those are the steps of its trace. Otherwise they include other work. */
+  readonly isTraced: boolean
 }
 
 export interface WrongFinger {
@@ -119,6 +123,25 @@ export class Evidence {
   /** The steps of a node, from a lab time on. */
   stepsOf(id: Id, sinceMs = 0): Step[] {
     return this.steps.filter(({ node, atMs }) => node === id && atMs >= sinceMs)
+  }
+
+  /**
+   * The steps so far that a client's call may have caused. Deferred work continues in the trace that releases it. For a
+   * program that defers work, these are therefore all steps that any chain of messages connects to the call.
+   */
+  stepsAfter({ trace, message, startedMs }: Call): Step[] {
+    if (!this.ring.hasDeferredWork) return [...trace.steps]
+    const { steps } = this
+    let first = steps.length
+    while (first > 0 && (steps[first - 1] as Step).atMs >= startedMs) first--
+    const reached = new Set<Id>()
+    const bodies = new Set([message.body])
+    return steps.slice(first).filter(({ node, received, sent }) => {
+      if (!reached.has(node) && !bodies.has(received.body)) return false
+      reached.add(node)
+      for (const { body } of sent) bodies.add(body)
+      return true
+    })
   }
 
   /** The calls that a node has made, from a lab time on. */

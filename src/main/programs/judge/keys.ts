@@ -4,7 +4,7 @@ import type { ClientRequest, Evidence } from './evidence'
 import { changeBefore, endOf, reaches, valueOf } from './requests'
 import type { Violation } from './violation'
 
-/** Requires that the owner got an acknowledged write or delete. Other nodes may store copies. */
+/** Requires that a write or delete can have reached the owner before it was acknowledged. Other nodes may store copies. */
 export function judgeChange(evidence: Evidence, request: ClientRequest): Violation | null {
   if (reaches(request, request.owner)) return null
   if (request.type === 'write') return { kind: 'misplaced-write', write: request }

@@ -1,4 +1,4 @@
-/** The rules for a node that leaves. They read only what its `leave` caused, because timeouts would repair the ring too. */
+/** The rules for a node that leaves. They read only what its `leave` may have caused, because timeouts would repair the ring too. */
 import type { Id } from '../../../shared/ring/ids'
 import type { Call, Step } from '../ring'
 import { type Evidence, hasFailed, lastOf } from './evidence'
@@ -19,7 +19,7 @@ export function judgeHiddenLeave(evidence: Evidence, leave: Call): Violation | n
   )
   if (reply?.type !== 'leave_ok' || failed === undefined) return null
   const successor = evidence.ownerOf(message.dest)
-  return trace.steps.some(({ node }) => node === successor)
+  return evidence.stepsAfter(leave).some(({ node }) => node === successor)
     ? null
     : { kind: 'hidden-leave-failure', leave, failed, successor }
 }
@@ -36,7 +36,7 @@ export function judgeLeave(evidence: Evidence, leave: Call): Violation | null {
   for (const { pointer, neighbor } of neighbors) {
     const hasDropped = ({ node: at, after }: Step): boolean =>
       at === neighbor && (pointer === 'successor' ? after?.successors[0] : after?.predecessor) !== node
-    if (!leave.trace.steps.some(hasDropped)) return { kind: 'stale-neighbor', leave, neighbor, pointer }
+    if (!evidence.stepsAfter(leave).some(hasDropped)) return { kind: 'stale-neighbor', leave, neighbor, pointer }
   }
   return null
 }

@@ -7,7 +7,7 @@ import type { Step } from '../ring'
 import { type ClientRequest, type Evidence, lastOf } from './evidence'
 import { judgeRead } from './keys'
 import { arrivalsOf } from './replicas'
-import { endOf, isChange, mentions, reaches, stepsOf, valueOf } from './requests'
+import { endOf, isChange, mentions, reaches, valueOf } from './requests'
 import type { Violation } from './violation'
 
 /** The acknowledged writes that no later write, delete or crash may have undone. */
@@ -33,7 +33,7 @@ export function judgeOwnersRead(read: ClientRequest): Violation | null {
   const value = valueOf(read)
   // Any message may hold an empty string.
   if (typeof value !== 'string' || value === '') return null
-  const step = stepsOf(read).find(({ sent }) => sent.some(({ body }) => mentions(body, value)))
+  const step = read.steps.find(({ sent }) => sent.some(({ body }) => mentions(body, value)))
   return step === undefined || step.node === read.owner ? null : { kind: 'key-not-at-owner', read, step }
 }
 
@@ -43,6 +43,8 @@ export const judgeReadAfterLeave = (evidence: Evidence, read: ClientRequest): Vi
 
 /** Requires that a key does not travel to its new owner by way of other nodes' stores. It can still arrive in time. */
 export function judgeHandOvers(evidence: Evidence): Violation | null {
+  // Only traces tell a hand-over from a client's request, and a detour from a route.
+  if (evidence.ring.hasDeferredWork) return null
   const live = evidence.liveIds()
   const steps = evidence.steps.filter(({ trace }) => trace.kind !== 'request')
   const texts = new Map(steps.map((step) => [step, JSON.stringify(step.received.body)]))

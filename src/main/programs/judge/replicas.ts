@@ -44,7 +44,7 @@ export function judgeReplicas(evidence: Evidence, limit: number): Violation | nu
     const write = writes[i] as ClientRequest
     const path = pathOf(
       write,
-      write.call.trace.steps.find((step) => step === arrivals.get(write.owner))
+      write.steps.find((step) => step === arrivals.get(write.owner))
     )
     const replicas = [...arrivals.values()].filter(({ node }) => !path.has(node))
     if (replicas.length >= limit) return { kind: 'too-many-copies', write, replicas, limit }

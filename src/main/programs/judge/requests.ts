@@ -1,4 +1,4 @@
-/** Reads a client's request from its trace. The lab sees a key only in messages. */
+/** Reads a client's request from its steps. The lab sees a key only in messages. */
 import type { Body } from '../protocol'
 import type { Step } from '../ring'
 import { callError } from '../views'
@@ -15,10 +15,6 @@ export const endOf = ({ call }: ClientRequest): number =>
 export const hasSucceeded = ({ type, call }: ClientRequest): boolean =>
   callError(call) === null && (type === 'read' || type === 'delete' || call.reply?.type !== 'error')
 
-/** Whether the reply was sent in the request's own trace. A node that queues or defers requests sends it in another. */
-export const isAnsweredInTrace = ({ call: { trace, reply } }: ClientRequest): boolean =>
-  trace.steps.some(({ sent }) => sent.some(({ body }) => body === reply))
-
 /** The value that was written or read; null if the key was absent. An error has no value, whatever its fields. */
 export const valueOf = ({ type, call }: ClientRequest): unknown =>
   type === 'write' ? call.message.body['value'] : call.reply?.type === 'read_ok' ? call.reply['value'] : null
@@ -26,16 +22,12 @@ export const valueOf = ({ type, call }: ClientRequest): unknown =>
 export const answerOf = ({ call: { reply } }: ClientRequest): unknown =>
   reply?.type === 'lookup_ok' ? reply['owner'] : undefined
 
-/** The steps of a request up to its reply. */
-export const stepsOf = ({ call }: ClientRequest): Step[] =>
-  call.trace.steps.filter(({ atMs }) => atMs <= (call.endedMs ?? 0))
-
-export const reaches = (request: ClientRequest, node: string): boolean =>
-  stepsOf(request).some((step) => step.node === node)
+/** Whether the request may have reached a node before its reply. */
+export const reaches = ({ steps }: ClientRequest, node: string): boolean => steps.some((step) => step.node === node)
 
 /** The last step that got the key in a request, which is where the request was served. */
 export const servedBy = (request: ClientRequest): Step | undefined =>
-  lastOf(stepsOf(request), ({ received }) => received.body.in_reply_to == null && mentions(received.body, request.key))
+  lastOf(request.steps, ({ received }) => received.body.in_reply_to == null && mentions(received.body, request.key))
 
 export const isChange = ({ type }: ClientRequest): boolean => type === 'write' || type === 'delete'
 

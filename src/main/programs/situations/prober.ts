@@ -31,6 +31,9 @@ export interface ProberDeps {
   readonly fail: (violation: Violation | null) => void
 }
 
+/** The requests that each probe sends. With `read-back`, a read follows each acknowledged write or delete at once. */
+export type ProbeTypes = readonly (Request['type'] | 'read-back')[]
+
 interface Probe extends Request {
   readonly from: Id
   readonly owner: Id
@@ -48,6 +51,7 @@ export interface ProbeResults {
 export class Prober {
   readonly #deps: ProberDeps
   readonly #types: readonly Request['type'][]
+  readonly #readsBack: boolean
   /** The key that is read and looked up, by its owner. */
   readonly #stored = new Map<Id, string>()
   /** The keys that a probe may delete, by their owner. */
@@ -61,9 +65,10 @@ export class Prober {
   readonly #keyPrefix: string
   #keys = 0
 
-  constructor(deps: ProberDeps, types: readonly Request['type'][]) {
+  constructor(deps: ProberDeps, types: ProbeTypes) {
     this.#deps = deps
-    this.#types = types
+    this.#types = types.filter((type) => type !== 'read-back')
+    this.#readsBack = types.includes('read-back')
     this.#keyPrefix = `probe:${deps.evidence.requests.length}.`
   }
 
@@ -204,6 +209,7 @@ export class Prober {
     this.#acknowledged.set(key, { value: type === 'write' ? (probe.value ?? '') : null, owner })
     // A write that failed may still take effect, and undo a delete.
     if (type === 'write' && isFirst) this.#deletable.set(owner, [...(this.#deletable.get(owner) ?? []), key])
+    if (this.#readsBack) await this.#send({ type: 'read', key, from, owner }, false)
     return true
   }
 }

@@ -11,7 +11,7 @@ import { hasSucceeded, valueOf } from '../judge/requests'
 import type { Violation } from '../judge/violation'
 import type { Step } from '../ring'
 import { type Entries, UNWRITTEN } from './entries'
-import { Prober, type ProberDeps } from './prober'
+import { Prober, type ProberDeps, type ProbeTypes } from './prober'
 import { type Request, sendRequest } from './requests'
 
 /** Until fingers have recovered from a crash or a leave, any request or join may fail. */
@@ -20,9 +20,6 @@ const RECOVERY_ROUNDS = 240
 const EXCHANGE_MS = 50
 /** How long a node may take to notice that its predecessor has crashed. */
 const DETECTION_ROUNDS = 6
-
-/** The requests that each probe sends. */
-type ProbeTypes = readonly Request['type'][]
 
 export interface TestRingDeps extends ProberDeps {
   readonly engine: Engine
@@ -249,7 +246,7 @@ export class TestRing {
 
   async #update(requests: readonly Request[]): Promise<void> {
     const { evidence } = this.#deps
-    // A node that queues concurrent requests serves them in each other's traces.
+    // Reads explain better what a node has mixed up among concurrent requests.
     const judge = (one: ClientRequest): Violation | null => (requests.length > 1 ? null : judgeChange(evidence, one))
     await this.#retry(requests, evidence.atMs(), 0, judge)
     for (const { type, key, value = '' } of requests) this.#expected.set(key, type === 'write' ? value : null)
