@@ -13,7 +13,7 @@ test('a key is put, read and deleted from a chosen node', { tag: '@first' }, asy
   expect((await lab.call('key.get', { key: 'colour' })).value?.data).toBe('a deep blue')
 
   await win.request('Get', 'colour')
-  await expect(win.outcome).toContainText(`colour was found at ${ownerOfKey('colour')}: “`)
+  await expect(win.outcome).toContainText(`colour is “a deep blue”, found at ${ownerOfKey('colour')}.`)
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('a deep blue')
 
   await win.request('Delete', 'colour')

@@ -57,7 +57,7 @@ test('a get during a crash waits for the takeover, and then shows its value', as
   await win.request('Get', 'user:0003')
   await expect(win.outcome).toContainText('The get waits for a new owner.')
   await page.getByRole('slider', { name: 'Speed of slow motion' }).press('End')
-  await expect(win.outcome).toContainText(/user:0003 was found at \w+: “value of user:0003”/, { timeout: 30_000 })
+  await expect(win.outcome).toContainText('user:0003 is “value of user:0003”, found at', { timeout: 30_000 })
 })
 
 test.describe('in real time', () => {

@@ -109,7 +109,7 @@ test.describe('at the default speed', () => {
 
 test('a get answers at once, unless the ring is paused: then Step takes it to its answer', async ({ win, calls }) => {
   await win.request('Get', 'user:0001')
-  await expect(win.outcome).toContainText('user:0001 was found')
+  await expect(win.outcome).toContainText(/user:0001 is “.+”, found at/)
   expect(calls.map(({ command }) => command)).not.toContain('clock.slow')
   await win.button('Pause the ring').click()
   // A get through the owner would send no labelled message.
@@ -190,7 +190,7 @@ test('a click on the label of a node or a key selects it', { tag: '@ci' }, async
   await click(idOf('47d0'))
   await expect(win.inspector.getByRole('heading', { name: '47d0', exact: true })).toBeVisible()
   await win.request('Get', 'user:0003')
-  await expect(win.outcome).toContainText('user:0003 was found')
+  await expect(win.outcome).toContainText(/user:0003 is “.+”, found at/)
   await click('key')
   await expect(win.inspector.getByRole('heading', { name: 'user:0003', exact: true })).toBeVisible()
 })

@@ -57,7 +57,7 @@ for (const input of ['mouse', 'keyboard'] as const)
       await page.keyboard.type('user:0007')
       await page.keyboard.press('Enter')
     }
-    await expect(win.outcome).toContainText('user:0007 was found at')
+    await expect(win.outcome).toContainText(/user:0007 is “.+”, found at/)
     await (isMouse ? press(win.button('Close the inspector')) : page.keyboard.press('Escape'))
 
     await press(win.barButton('Experiments'))

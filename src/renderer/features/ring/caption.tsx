@@ -1,6 +1,8 @@
 import type { ComponentType, ReactNode } from 'react'
 import type { SummaryCaption } from '../../../shared/summary/caption'
 import { keyOf } from '../../../shared/ring/key-text'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { keyNameOf } from '../../../shared/walkthrough/route-words'
 import type { Summary } from '../../../shared/summary/fold'
 import { WithTerms } from '../../ui/term'
 import { useWaitedMs } from '../../state/window/use-now'
@@ -106,11 +108,10 @@ function useCaption(latest: ReturnType<typeof useLatestSummary>): SummaryCaption
 
 /** Adds the value to the caption of the user's get. Only the reply has it: events carry no values. */
 function withValue(caption: SummaryCaption, summary: Summary, outcome: ShownRequest): SummaryCaption {
-  if (summary.kind !== 'request' || outcome.state !== 'done' || outcome.lookup.lookup !== summary.lookup.lookup)
-    return caption
-  return outcome.value === null
-    ? caption
-    : { ...caption, what: `${caption.what.slice(0, -1)}: ${excerptOf(outcome.value)}.` }
+  if (summary.kind !== 'request' || outcome.state !== 'done') return caption
+  const { lookup, value } = outcome
+  if (lookup.lookup !== summary.lookup.lookup || value === null || lookup.owner === null) return caption
+  return { ...caption, what: `${keyNameOf(lookup)} is ${excerptOf(value)}, found at ${nodeLabel(lookup.owner)}.` }
 }
 
 /** Faster requests get no waiting message, ms. */

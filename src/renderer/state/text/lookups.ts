@@ -74,7 +74,7 @@ export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponen
     case 'owner':
       if (isShortcut(lookup)) return { text: 'the owner is in its successor list', exponent: null, rest: '' }
       return {
-        text: ok && hop.to === owner ? 'it answers as the owner' : `${from} takes it for the owner`,
+        text: ok && hop.ok && hop.to === owner ? 'it answers as the owner' : `${from} takes it for the owner`,
         exponent: null,
         rest: ''
       }

@@ -27,7 +27,7 @@ const EXCERPT_CHARS = 24
 /** The start of a text in quotes and on one line, or the size of a binary value. */
 export function excerptOf(value: RawValue): string {
   const text = textOf(value)
-  if (text === null) return sizeText(bytesOf(value).length)
+  if (text === null) return `${sizeText(bytesOf(value).length)} of binary data`
   // A character takes up to two code units.
   const characters = [...text.slice(0, 2 * EXCERPT_CHARS + 1).replace(/\s/g, ' ')]
   return `“${characters.slice(0, EXCERPT_CHARS).join('')}${characters.length > EXCERPT_CHARS ? '…' : ''}”`

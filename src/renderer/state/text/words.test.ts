@@ -8,7 +8,7 @@ import { farthestPath, hopReason, localReason, ownerReason, resultLine } from '.
 import { unnamedLosses } from './losses'
 import { behindWords, statusOf, stateSummary, stateWord } from './node-status'
 import { splitSummary } from './summary'
-import { bytesOf, hexOf, jsonOf, textOf } from './value'
+import { bytesOf, excerptOf, hexOf, jsonOf, textOf } from './value'
 import { fileName } from '../../../shared/util/file-name'
 
 const id = (short: string) => short.padEnd(40, '0')
@@ -213,6 +213,8 @@ describe('a value', () => {
     const binary = { encoding: 'base64', data: '/wBB' } as const
     expect(textOf(binary)).toBeNull()
     expect(hexOf(bytesOf(binary))).toBe('0000  ff 00 41                 ··A')
+    expect(excerptOf(binary)).toBe('3 B of binary data')
+    expect(excerptOf({ encoding: 'utf8', data: `a\n${'🍉'.repeat(99)}` })).toBe(`“a ${'🍉'.repeat(22)}…”`)
   })
 })
 
