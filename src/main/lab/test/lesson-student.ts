@@ -117,7 +117,7 @@ const QUERIES: readonly string[] = ['lab.state', 'key.list', 'record.tape', 'key
  */
 export async function expectPlayable({ lesson, action, when }: Case): Promise<number[]> {
   const lab = new VirtualLab({ settings: { replicas: 3 } })
-  let lookups: LookupView[] = []
+  const lookups: LookupView[] = []
   let lastLookup: LookupView | null = null
   lab.subscribe((update) => {
     for (const event of update.kind === 'batch' ? update.events : [])
@@ -180,8 +180,7 @@ export async function expectPlayable({ lesson, action, when }: Case): Promise<nu
 
   const playStep = async (at: number, frame: LessonFrame, acts: boolean): Promise<void> => {
     if (acts && when === 'before') await act(frame)
-    lab.model.flush()
-    lookups = []
+    const openedAtMs = lab.model.atMs()
     await ring.open(frame)
     const was = await momentOf(lab)
     if (acts && when === 'reading') await act(frame)
@@ -205,7 +204,9 @@ export async function expectPlayable({ lesson, action, when }: Case): Promise<nu
     const played = ring.play(frame, anyGuess(frame))
     try {
       const result = await Promise.race([played, stopped])
-      expectClaims(lesson, at, { was, is: await momentOf(lab), lookups }, result)
+      // A request to the previous ring can time out during this step.
+      const own = lookups.filter(({ atMs }) => atMs >= openedAtMs)
+      expectClaims(lesson, at, { was, is: await momentOf(lab), lookups: own }, result)
     } finally {
       isOver = true
       onCommand = null
