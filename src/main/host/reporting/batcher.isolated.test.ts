@@ -90,6 +90,13 @@ test('traffic events over the cap are dropped and counted, while other events an
   expect({ droppedPulses, rpcs }).toEqual({ droppedPulses: 100, rpcs: MAX_TRAFFIC_PER_BATCH + 100 })
 })
 
+test('a burst of calls does not crowd out the events of records', () => {
+  for (let i = 0; i < MAX_TRAFFIC_PER_BATCH + 100; i++) batcher.emitTraffic(traffic())
+  batcher.emitTraffic({ type: 'record-dropped', node: 'a', keyId: 'b', key: 'apple', cause: 'handed-off' })
+  batcher.flush()
+  expect(sent[0]!.events.at(-1)).toMatchObject({ key: 'apple' })
+})
+
 test('after a batch overflows, fewer traffic events are sent until the traffic drops', () => {
   for (const count of [3, 3, 1, 1].map((times) => times * MAX_TRAFFIC_PER_BATCH)) {
     for (let i = 0; i < count; i++) batcher.emitTraffic(traffic())

@@ -28,15 +28,21 @@ const MAX_UNACKNOWLEDGED = 4
 /** A flood is only sampled anyway, and copying full batches takes a tenth of the thread's time. */
 const FLOOD_SHARE = 1 / 4
 
+/** The traffic events of one kind in the next batch. `share` is the fraction of the cap that they get. */
+interface Budget {
+  readonly share: number
+  emitted: number
+  dropped: number
+}
+
 export class Batcher {
   readonly #options: BatcherOptions
-  /** The cap on traffic events per batch. The threads of one ring split the total between them. */
+  /** The cap on the traffic events of each kind in a batch. The threads of one ring split the total between them. */
   maxTraffic = MAX_TRAFFIC_PER_BATCH
-  /** The fraction of that cap that the next batch gets. */
-  #share = 1
+  /** Narrations follow the keys by their events, so a burst of calls must not crowd those out. */
+  #calls: Budget = { share: 1, emitted: 0, dropped: 0 }
+  #records: Budget = { ...this.#calls }
   #events: Timed[] = []
-  #traffic = 0
-  #dropped = 0
   #rpcs = 0
   #unacknowledged = 0
   /** How long pending data may wait; infinite when nothing is pending. */
@@ -57,11 +63,12 @@ export class Batcher {
 
   /** Emits an event that may be dropped under load. */
   emitTraffic(event: LabEvent): void {
-    if (this.#traffic >= this.maxTraffic * this.#share) {
-      this.#dropped++
+    const budget = event.type === 'record-written' || event.type === 'record-dropped' ? this.#records : this.#calls
+    if (budget.emitted >= this.maxTraffic * budget.share) {
+      budget.dropped++
       return
     }
-    this.#traffic++
+    budget.emitted++
     const atMs = this.#append(event)
     if (isRoutine(event)) this.canWait()
     else this.changed(atMs)
@@ -144,13 +151,17 @@ export class Batcher {
     const collected = this.#options.collect()
     this.stop()
     const events = this.#events
-    const droppedPulses = this.#dropped
+    const droppedPulses = this.#calls.dropped + this.#records.dropped
     const rpcs = this.#rpcs
     const atMs = this.#options.atMs()
-    this.#share = droppedPulses > this.maxTraffic ? FLOOD_SHARE : 1
+    const next = ({ dropped }: Budget): Budget => ({
+      share: dropped > this.maxTraffic ? FLOOD_SHARE : 1,
+      emitted: 0,
+      dropped: 0
+    })
+    this.#calls = next(this.#calls)
+    this.#records = next(this.#records)
     this.#events = []
-    this.#traffic = 0
-    this.#dropped = 0
     this.#rpcs = 0
     this.#maxWaitMs = Infinity
     this.#lastMs = atMs
