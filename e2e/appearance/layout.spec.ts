@@ -162,9 +162,7 @@ test.describe('lookups', () => {
     expect(moved).toBeGreaterThan(0)
     await lab.call('node.add', { id: joiner })
     await expect(win.page.getByRole('main', { name: 'Ring' })).toContainText('Changing owner')
-    await expect(win.outcome).toContainText(
-      `4200 joined. ${moved} of 200 keys belong to it now; before, ${short(giver)} owned them.`
-    )
+    await expect(win.outcome).toContainText(`4200 joined. It took over ${moved} of 200 keys from ${short(giver)}.`)
     expect((await lab.call('node.detail', { node: joiner })).view.keys).toBe(moved)
   })
 })

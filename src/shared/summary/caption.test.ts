@@ -21,11 +21,8 @@ function captionAfter(events: readonly Recorded[], before: Summaries = NO_SUMMAR
 }
 
 test.each([
-  ['join 1', '40c9 joined. 4 of 50 keys belong to it now; before, 44de owned them.'],
-  [
-    'join 3',
-    '97ff joined. 14 of 50 keys belong to it now; before, aaa4 owned them. It also keeps copies of 9 keys that other nodes own.'
-  ],
+  ['join 1', '40c9 joined. It took over 4 of 50 keys from 44de.'],
+  ['join 3', '97ff joined. It took over 14 of 50 keys from aaa4. It also keeps copies of 9 keys that other nodes own.'],
   [
     'crash 1',
     '3977 crashed. 14 keys are lost: no other node has them. de40 noticed in 0.3 s, and 40c9 took over its range.'
@@ -143,7 +140,7 @@ test('a crash that one node has noticed is not told as repaired', () => {
     state('bbbb', 'running', 'crashed', 1),
     event(1.01, { type: 'peer-dead', node: 'ffff', peer: 'bbbb', evidence: 'refused' })
   ]
-  expect(captionAfter(noticed)).toBe('bbbb crashed. ffff noticed at once, but the ring has not closed the gap yet.')
+  expect(captionAfter(noticed)).toBe('bbbb crashed. ffff noticed at once, but no node has taken over its range yet.')
   const bypassed = event(2, { type: 'successors-changed', node: 'aaaa', before: ['bbbb', 'cccc'], after: ['cccc'] })
   expect(captionAfter([...noticed, bypassed])).toContain('but no node has taken over its range yet.')
 })

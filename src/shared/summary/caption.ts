@@ -107,7 +107,7 @@ function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
   if (total === 0) return { what, why: owned.length === 0 ? '' : `${from} had no keys in its range.`, follows, nodes }
   const ringKeys = owned[0]?.ringKeys ?? 0
   const share = ringKeys < total ? plural(total, 'key') : `${count(total)} of ${plural(ringKeys, 'key')}`
-  const why = `${share} ${total === 1 ? 'belongs' : 'belong'} to it now; before, ${from} owned ${them(total)}.`
+  const why = `It took over ${share} from ${from}.`
   return { what, why, follows, nodes }
 }
 
@@ -144,12 +144,12 @@ const NONE_LOST = 'No keys were lost.'
 const withLoss = (what: string, loss: string, repair: string, otherwise = ''): Phrases =>
   loss === '' ? { what, why: repair, follows: otherwise } : { what, why: loss, follows: repair }
 
-function crash({ node, beganAtMs, wasJoining, keys, noticed, isBypassed, newOwner, lost }: Departure): Phrases {
+function crash({ node, beganAtMs, wasJoining, keys, noticed, newOwner, lost }: Departure): Phrases {
   if (wasJoining && newOwner === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
   const what = `${nodeLabel(node)} crashed.`
   const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - beganAtMs)}`
   if (newOwner === null) {
-    const open = isBypassed ? 'no node has taken over its range yet' : 'the ring has not closed the gap yet'
+    const open = 'no node has taken over its range yet'
     return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
   }
   const taken = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)

@@ -1,6 +1,5 @@
 /** Follows a node that crashed, hung or began to leave, and how the other nodes react. Pure. */
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
-import { isIdealLevel } from '../model/settled'
 import { type Id, inArc } from '../ring/ids'
 
 export interface Departure {
@@ -15,8 +14,6 @@ export interface Departure {
   readonly keys: number | null
   /** The first node that found it down. */
   readonly noticed: { readonly by: Id; readonly atMs: number } | null
-  /** Whether its predecessor has moved on to another successor. */
-  readonly isBypassed: boolean
   /** The node that took over its range. */
   readonly newOwner: Id | null
   /** Keys whose newest write was lost with it and has not come back. */
@@ -30,7 +27,7 @@ export interface Departure {
 export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-state' }>>): Departure {
   const { node, before, atMs: sinceMs, keys = null } = event
   const wasJoining = before === 'joining' || before === 'starting'
-  const reactions = { noticed: null, isBypassed: false, newOwner: null, lost: 0, end: null, endedAtMs: null }
+  const reactions = { noticed: null, newOwner: null, lost: 0, end: null, endedAtMs: null }
   return { node, sinceMs, beganAtMs: nodeMsOf(event), wasJoining, keys, ...reactions }
 }
 
@@ -40,20 +37,23 @@ export function afterEvent(one: Departure, event: Recorded): Departure {
   const { node } = one
   switch (event.type) {
     case 'node-state':
-      return event.node === node ? { ...one, end: endOf(event.after), endedAtMs: nodeMsOf(event) } : one
+      return event.node === node && one.end === null
+        ? { ...one, end: endOf(event.after), endedAtMs: nodeMsOf(event) }
+        : one
     case 'peer-dead':
       return event.peer === node && one.noticed === null
         ? { ...one, noticed: { by: event.node, atMs: nodeMsOf(event) } }
         : one
-    case 'successors-changed':
-      return !one.isBypassed && event.before[0] === node && event.after[0] !== node ? { ...one, isBypassed: true } : one
-    case 'health-changed':
-      return !one.isBypassed && isIdealLevel(event.level) ? { ...one, isBypassed: true } : one
     case 'served-changed': {
       const covers = (start: Id | null): boolean => start !== null && inArc(start, node, event.node)
       const isNewOwner = one.newOwner === null && event.node !== node && covers(event.after) && !covers(event.before)
       return isNewOwner ? { ...one, newOwner: event.node } : one
     }
+    case 'view-changed':
+      // This is the only sign of a takeover by a node whose other ranges do not adjoin this one.
+      return one.newOwner === null && event.node !== node && inArc(event.start, node, event.end)
+        ? { ...one, newOwner: event.node }
+        : one
     case 'keys-lost':
       return event.node === node ? { ...one, lost: one.lost + event.keys } : one
     case 'keys-found':

@@ -7,7 +7,7 @@
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
 import { SERVICE_WORDS } from '../model/services/registry'
 import { type Episode, episodeOf, episodesAfter, isReset } from '../model/episodes'
-import type { Id } from '../ring/ids'
+import { type Id, inArc } from '../ring/ids'
 import { isIdealLevel } from '../model/settled'
 import type { LookupView } from '../model/types'
 import { afterEvent, type Departure, departureOf } from './departure'
@@ -81,9 +81,11 @@ export interface Summaries {
   readonly all: All
   /** They decide which membership changes share a summary. Its `episode` is the `seq` of one of these. */
   readonly episodes: Episodes
+  /** Each node that answers serves (start, node], as far as the events have told. */
+  readonly served: readonly { readonly start: Id; readonly node: Id }[]
 }
 
-export const NO_SUMMARIES: Summaries = { all: [], episodes: [] }
+export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [] }
 
 /** How many summaries are retained. */
 const MOST = 200
@@ -99,15 +101,26 @@ export function summariesAfter(before: Summaries, events: readonly Recorded[]): 
 function after(before: Summaries, event: Recorded): Summaries {
   if (isReset(event)) return NO_SUMMARIES
   const episodes = episodesAfter(before.episodes, [event])
-  const all = changed(withReactions(before.all, event), event, episodes)
-  return all === before.all && episodes === before.episodes ? before : { all: all.slice(-MOST), episodes }
+  const served = servedAfter(before.served, event)
+  const all = changed(withReactions(before.all, event), event, { episodes, served })
+  const isSame = all === before.all && episodes === before.episodes && served === before.served
+  return isSame ? before : { all: all.slice(-MOST), episodes, served }
 }
 
-function changed(all: All, event: Recorded, episodes: Episodes): All {
+function servedAfter(served: Summaries['served'], event: Recorded): Summaries['served'] {
+  const isDown = event.type === 'node-state' && ['crashed', 'hung', 'left'].includes(event.after)
+  if (event.type !== 'served-changed' && !isDown) return served
+  const others = served.filter(({ node }) => node !== event.node)
+  return event.type === 'served-changed' && event.after !== null
+    ? [{ start: event.after, node: event.node }, ...others]
+    : others
+}
+
+function changed(all: All, event: Recorded, ring: Omit<Summaries, 'all'>): All {
   const { seq, atMs } = event
   switch (event.type) {
     case 'node-state':
-      return withState(all, event, episodes)
+      return withState(all, event, ring)
     case 'transfer':
       return withTransfer(all, event)
     case 'keys-found':
@@ -154,9 +167,8 @@ const promoted = (all: All, old: Summary, next: Summary): All => [...all.filter(
 const REACTIONS: ReadonlySet<LabEvent['type']> = new Set([
   'node-state',
   'peer-dead',
-  'successors-changed',
   'served-changed',
-  'health-changed',
+  'view-changed',
   'keys-lost',
   'keys-found'
 ] as const)
@@ -177,7 +189,7 @@ function mapped<T>(items: readonly T[], change: (item: T) => T): readonly T[] {
   return next.every((item, at) => item === items[at]) ? items : next
 }
 
-function withState(all: All, event: EventOf<'node-state'>, episodes: Episodes): All {
+function withState(all: All, event: EventOf<'node-state'>, { episodes, served }: Omit<Summaries, 'all'>): All {
   const { node, before, after: state, reason } = event
   if (before === 'hung' && (state === 'running' || state === 'joining' || state === 'leaving')) {
     const isMine = (one: Departure): boolean => one.node === node
@@ -198,7 +210,10 @@ function withState(all: All, event: EventOf<'node-state'>, episodes: Episodes): 
     case 'hung':
     case 'leaving': {
       const rest = newcomer(all, node, (one) => (one.state === 'joining' ? { state: 'down' } : {}))
-      return withDeparture(withoutSide(rest, node, state), state, departureOf(event), event, episodes)
+      // A node that hung, was cut off or has handed over its range may have lost it before.
+      const owner = served.find((one) => one.node !== node && inArc(one.start, node, one.node))
+      const departure = { ...departureOf(event), ...(owner && { newOwner: owner.node, keys: null }) }
+      return withDeparture(withoutSide(rest, node, state), state, departure, event, episodes)
     }
     case 'left':
       return withoutSide(all, node, state)

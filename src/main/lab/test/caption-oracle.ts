@@ -138,10 +138,6 @@ const DEPARTURES: readonly Rule[] = [
   ['no node has noticed', (f) => f.gone.every(({ id }) => f.listsNaming(nodeLabel(id)) > 0)],
   [`${NODE} noticed (?:at once|in ${TIME})`, (f, who, time) => f.node(who)?.state === 'running' && f.isPast(time)],
   [`${NODE} gave up on it after ${TIME}`, (f, who, time) => f.node(who)?.state === 'running' && f.isPast(time)],
-  [
-    '[Tt]he ring has not closed the gap yet',
-    (f) => f.scene.now.nodes.some((node) => isLive(node) && node.successors[0] === f.gone[0]?.id)
-  ],
   ['[Nn]o node has taken over (?:its range|their ranges) yet', (f) => taken(f) === 0],
   ['Their ranges were taken over', (f) => taken(f) === f.gone.length],
   [
@@ -188,10 +184,9 @@ const JOINS: readonly Rule[] = [
   ],
   [`${NODE} still serves (?:it|them)`, (f, who) => who === f.giver],
   [
-    '(\\d+) of (\\d+) keys? belongs? to it now',
-    (f, n, of) => numberOf(n) === gained(f) && numberOf(of) === f.scene.keys.size
+    `It took over (\\d+) of (\\d+) keys? from ${NODE}`,
+    (f, n, of, who) => numberOf(n) === gained(f) && numberOf(of) === f.scene.keys.size && who === f.giver
   ],
-  [`before, ${NODE} owned (?:it|them)`, (f, who) => who === f.giver],
   [`${NODE} had no keys in its range`, (f, who) => who === f.giver && gained(f) === 0],
   ['(\\d+) keys? changed owner', (f, n) => numberOf(n) === f.owned(f.scene.now, f.became('running')).length],
   [

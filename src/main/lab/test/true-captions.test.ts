@@ -160,7 +160,13 @@ test.each(CASES)(
     for (const action of run.some(Object.values(ACTIONS), Object.keys(ACTIONS).length)) await action(run)
     expect([...run.errors]).toEqual([])
     const captions = [...run.captions].join('\n')
-    for (const words of ['5 nodes joined', '4 nodes crashed', 'not closed the gap', 'one ring again', 'answers again'])
+    for (const words of [
+      '5 nodes joined',
+      '4 nodes crashed',
+      'taken over its range yet',
+      'one ring again',
+      'answers again'
+    ])
       expect(captions).toContain(words)
   }
 )
