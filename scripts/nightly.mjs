@@ -8,6 +8,7 @@ process.env.FUZZ_SEED ??= String(Date.now() % 2 ** 31)
 process.env.FUZZ_CALLS ??= '5000'
 process.env.TORUS_LAB_CHURNS ??= '50'
 process.env.TORUS_LAB_PROGRAM_SEEDS ??= '100'
+process.env.TORUS_LAB_USERS ??= '500'
 process.env.TORUS_LAB_RESTARTS ??= 'all'
 
 const app = inRoot('out/main/cli.cjs')

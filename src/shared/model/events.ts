@@ -71,7 +71,17 @@ export type NodeEvent =
       brings?: TransferView['brings']
       ringKeys?: number
     }
-  | { type: 'record-written'; node: Id; keyId: Id; key: string; size: number; deleted: boolean; cause: RecordCause }
+  | {
+      type: 'record-written'
+      node: Id
+      keyId: Id
+      key: string
+      size: number
+      deleted: boolean
+      cause: RecordCause
+      /** Unix ms; absent if the record does not expire, and in older files. */
+      expiresAtMs?: number
+    }
   | { type: 'record-dropped'; node: Id; keyId: Id; key: string; cause: 'handed-off' | 'expired' | 'collected' }
   /** Emitted when injected latency delays a message, so that it can be shown in flight. */
   | { type: 'rpc-started'; from: Id; to: Id; method: string; latencyMs: number; rpc?: number; trace?: number }

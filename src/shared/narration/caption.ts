@@ -3,15 +3,36 @@ import type { Beat, Narration } from '../model/schemas/narration'
 import { type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import { listed, nodesListed, verb } from '../wording/lists'
-import { actorOf, areKeysLost, columnOf, isLive, needsNewOwner, servingOwner, stalePointers } from './frame'
-import { earlierKeys, keyCount, shortName, theKeys } from './keys'
+import { actorOf, areKeysLost, columnOf, needsNewOwner, servingOwner, stalePointers } from './frame'
+import { keyCount, shortName, theKeys } from './keys'
 import { plainName } from './names'
+import { isLive } from './ring-state'
 
 export type NarrationCaption = readonly [headline: string, detail: string]
 
-const FAST = 'The clock runs fast meanwhile.'
-
+/** If actions overlap, a reason could belong to any of them. The caption then says what happens, and who holds the keys. */
 export function narrationCaption(narration: Narration): NarrationCaption {
+  const { beat, isOverlapping } = narration
+  if (isOutdated(narration)) return narrationCaption({ ...narration, beat: { kind: 'stale', node: beat.node } })
+  if (isOverlapping !== true) return fullCaption(narration)
+  if (['done', 'stuck', 'voting', 'lingering'].includes(beat.kind)) return situation(narration)
+  if (beat.kind === 'stale' && stalePointers(narration).length === 0) return situation(narration)
+  if (beat.kind === 'owner') return [ownership(narration, 'now owns'), whereabouts(narration)]
+  return [fullCaption(narration)[0], whereabouts(narration)]
+}
+
+/** Whether the beat is about a pointer that has moved on since, or about keys that are gone. */
+function isOutdated(narration: Narration): boolean {
+  const { beat, pointers } = narration
+  if (beat.kind === 'copying' || beat.kind === 'copied') return keyCount(narration) === 0 || areKeysLost(narration)
+  if (!['successor', 'predecessor', 'refused', 'gave-up', 'skipping', 'closer'].includes(beat.kind)) return false
+  const kind = beat.kind === 'predecessor' ? beat.kind : 'successor'
+  const pointer = pointers.find((one) => one.node === beat.node && one.kind === kind)
+  if (beat.kind === 'skipping' || beat.kind === 'closer') return pointer?.isStale !== true
+  return beat.peer === undefined ? pointer?.isPadding !== true : pointer?.target !== beat.peer
+}
+
+function fullCaption(narration: Narration): NarrationCaption {
   const { beat } = narration
   const [node, peer] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
   const call = plainName(beat.method ?? '')
@@ -49,24 +70,51 @@ export function narrationCaption(narration: Narration): NarrationCaption {
     case 'copying':
       return copying(narration)
     case 'copied':
-      return [`${node} now has a copy.`, ownership(narration) ?? 'The range has no working owner yet.']
+      return [`${node} now has a copy.`, ownership(narration, 'still owns')]
     case 'voting':
       return voting(narration)
     case 'owner':
       return newOwner(narration)
     case 'lingering':
-      return [`${node} stays until its copies of other ranges are replaced too.`, FAST]
+      return [`${node} stays until its copies of other ranges are replaced too.`, paceOf(narration)]
     case 'stuck':
-      if (areKeysLost(narration)) return result(narration)
-      return ['The repair makes no more progress.', staleness(narration)[0]]
+      if (areKeysLost(narration) || stalePointers(narration).length === 0) return result(narration)
+      return [staleness(narration)[0], whereabouts(narration)]
     case 'done':
       return result(narration)
   }
 }
 
-function ownership(narration: Narration): string | null {
+const paceOf = ({ waitedMs }: Narration): string => (waitedMs === undefined ? '' : 'The clock runs fast meanwhile.')
+
+/** Empty if the replica set is unknown. */
+function ownership(narration: Narration, owns: string): string {
+  if (narration.members.length === 0) return ''
   const owner = servingOwner(narration)
-  return owner === null ? null : `${nodeLabel(owner)} still owns the range.`
+  return owner === null ? 'The range has no working owner yet.' : `${nodeLabel(owner)} ${owns} the range.`
+}
+
+const theKeysAre = (narration: Narration): string =>
+  `${theKeys(narration, true)} ${verb(keyCount(narration), 'are', 'is')}`
+
+const allListed = (nodes: readonly Id[]): string => listed(nodes.map(nodeLabel), nodes.length, nodes.length)
+
+/** Who holds the keys; empty if there are none, or no node has them all. */
+function whereabouts(narration: Narration): string {
+  const { keys, survivors } = narration
+  if (keyCount(narration) === 0 || keys?.fate === 'scattered') return ''
+  if (areKeysLost(narration)) return `${theKeysAre(narration)} lost.`
+  return survivors.length > 0
+    ? `${theKeysAre(narration)} on ${allListed(survivors)}.`
+    : `No node that answers has a copy of ${theKeys(narration)}.`
+}
+
+/** Who holds the keys and who owns the range, without any reason. */
+function situation(narration: Narration): NarrationCaption {
+  const [holding, owning] = [whereabouts(narration), ownership(narration, 'owns')]
+  return holding === ''
+    ? [owning || beginning({ ...narration, beat: { kind: 'began', node: actorOf(narration) } })[0], '']
+    : [holding, owning]
 }
 
 /** The members that have crashed, left or hang. */
@@ -85,7 +133,8 @@ function copying(narration: Narration): NarrationCaption {
   if (skipped?.onMachineOf !== undefined)
     return [headline, `${nodeLabel(skipped.id)} is skipped: it is on the machine of ${nodeLabel(skipped.onMachineOf)}.`]
   const isReplacing = firstMembers.some((id) => !isLive(columnOf(narration, id)))
-  return [headline, (isReplacing ? null : ownership(narration)) ?? 'That replaces a missing copy.']
+  const isServed = servingOwner(narration) !== null
+  return [headline, isReplacing || !isServed ? 'That replaces a missing copy.' : ownership(narration, 'still owns')]
 }
 
 function voting(narration: Narration): NarrationCaption {
@@ -106,7 +155,7 @@ function voting(narration: Narration): NarrationCaption {
 }
 
 function beginning(narration: Narration): NarrationCaption {
-  const { kind, beat, survivors, holders, subject } = narration
+  const { kind, beat, survivors, members, subject } = narration
   const state = columnOf(narration, beat.node)?.state
   const node = nodeLabel(beat.node)
   const owner = servingOwner(narration)
@@ -115,15 +164,17 @@ function beginning(narration: Narration): NarrationCaption {
     const down = narration.nodes.filter((one) => one.state === state).map(({ id }) => id)
     const what = state === 'hung' ? verb(down.length, 'hang') : `${verb(down.length, 'have', 'has')} crashed`
     const detail =
-      survivors.length > 0
+      hasKeys && survivors.length > 0
         ? `${nodesListed(survivors)} still ${verb(survivors.length, 'have', 'has')} ${theKeys(narration)}.`
-        : `No node that answers has a copy of ${theKeys(narration)}.`
-    return [`${nodesListed(down)} ${what}.`, hasKeys ? detail : '']
+        : whereabouts(narration)
+    return [`${nodesListed(down)} ${what}.`, detail]
   }
+  if (state === 'left') return [`${node} has left.`, whereabouts(narration)]
   const isOwn = hasKeys && beat.node === subject
   if (state === 'leaving') {
+    const isHolder = survivors.includes(beat.node) && members.includes(beat.node)
     const what = beat.node === owner ? theKeys(narration) : `its copy of ${theKeys(narration)}`
-    return [`${node} is about to leave.`, hasKeys && holders.includes(beat.node) ? `It first hands over ${what}.` : '']
+    return [`${node} is about to leave.`, hasKeys && isHolder ? `It first hands over ${what}.` : '']
   }
   if (state === 'starting' || state === 'joining') {
     if (hasKeys && beat.node === narration.actor)
@@ -132,6 +183,7 @@ function beginning(narration: Narration): NarrationCaption {
     return [`${node} joins.`, isTaking ? `It will take over ${theKeys(narration)} from ${nodeLabel(owner)}.` : '']
   }
   const isFirst = beat.node === actorOf(narration)
+  if (isFirst && kind === 'join') return [`${node} has joined.`, whereabouts(narration)]
   if (isFirst && kind === 'partition') return ['The network is partitioned.', sidesWords(narration)]
   const meanwhile =
     isFirst && hasKeys && owner !== null && owner !== beat.node ? `${nodeLabel(owner)} owns ${theKeys(narration)}.` : ''
@@ -140,21 +192,23 @@ function beginning(narration: Narration): NarrationCaption {
 
 /** Which side of a partition has a majority of the range's holders. */
 function sidesWords(narration: Narration): string {
-  if (narration.keys === null) return 'No node knows yet.'
+  if (narration.keys === null) return ''
   const { members, servingSide } = narration
   const serving = members.filter(
     (id) => columnOf(narration, id)?.side === servingSide && isLive(columnOf(narration, id))
   )
   if (serving.length === 0) return `No side has a majority of the copies of ${theKeys(narration)}.`
+  if (!serving.every((id) => narration.survivors.includes(id))) return ''
   const share = members.length === 1 ? 'the only copy' : `a majority of the ${members.length} copies`
   return `${nodesListed(serving)} ${verb(serving.length, 'have', 'has')} ${share}, so only that side can serve ${theKeys(narration)}.`
 }
 
 function staleness(narration: Narration): NarrationCaption {
   const [pointer] = stalePointers(narration)
-  if (pointer === undefined) return ['The pointers are right, but the copies have not settled.', FAST]
-  if (pointer.isPadding === true) return [`${nodeLabel(pointer.node)} has no working successor.`, FAST]
-  return [`The ${pointer.kind} of ${nodeLabel(pointer.node)} is still ${nodeLabel(pointer.target)}.`, FAST]
+  const pace = paceOf(narration)
+  if (pointer === undefined) return [situation(narration)[0], pace]
+  if (pointer.isPadding === true) return [`${nodeLabel(pointer.node)} has no working successor.`, pace]
+  return [`The ${pointer.kind} of ${nodeLabel(pointer.node)} is still ${nodeLabel(pointer.target)}.`, pace]
 }
 
 function callWords({ node, peer = node, method = '' }: Beat): string {
@@ -181,7 +235,7 @@ function fallback(beat: Beat): NarrationCaption {
   const old = nodeLabel(beat.dropped ?? beat.node)
   if (beat.kind === 'refused') return [`${old} refuses the connection.`, `${node} ${step}.`]
   if (beat.kind === 'gave-up') return [`${node} gives up on ${old}.`, `It ${step}.`]
-  return [`${node} tries its successors one by one.`, 'Each costs a timeout, so the clock runs fast.']
+  return [`${node} tries its successors one by one.`, 'Each silent one costs a timeout.']
 }
 
 function fallbackStep({ node, peer, list }: Beat): string {
@@ -202,7 +256,11 @@ function placement({ beat: { node }, pointers }: Narration): NarrationCaption {
 function newOwner(narration: Narration): NarrationCaption {
   const { beat, firstMembers, holders, waived = [] } = narration
   const node = nodeLabel(beat.node)
-  if (areKeysLost(narration)) return [`${node} takes over the range, but it is empty.`, lossWords(narration)]
+  if (areKeysLost(narration))
+    return [
+      `${node} takes over the range, but ${theKeys(narration)} ${verb(keyCount(narration), 'are', 'is')} lost.`,
+      lossWords(narration)
+    ]
   const owns = beat.node === firstMembers[0] ? 'still owns' : 'now owns'
   const headline = `${node} ${owns} ${holders.includes(beat.node) ? theKeys(narration) : 'the range'}`
   if (waived.length > 0) return [`${headline}, without a majority.`, waiverWords(narration, waived)]
@@ -230,44 +288,37 @@ function stayingWords({ keys }: Narration): string {
     : `${names} is outside the range, and stays with ${nodeLabel(only.owner)}.`
 }
 
-function lossWords({ holders, keys, lostKeys = 0 }: Narration): string {
-  const inAll = lostKeys > (keys?.total ?? 0) ? ` With other ranges, ${plural(lostKeys, 'key')} are lost.` : ''
-  return holders.length > 1
-    ? `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.${inAll}`
-    : `The only copy was on the node that crashed.${inAll || ' More copies would have saved them.'}`
+function lossWords({ holders, firstMembers, keys, lostKeys = 0 }: Narration): string {
+  const inAll = lostKeys > (keys?.total ?? 0) ? `With other ranges, ${plural(lostKeys, 'key')} were lost.` : ''
+  const all = `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.`
+  const only = firstMembers.length === 1 && holders.length === 1 ? 'The only copy was on the node that crashed.' : ''
+  return `${holders.length > 1 ? all : only} ${inAll}`.trim()
 }
-
-const theKeysAre = (narration: Narration): string =>
-  `${theKeys(narration, true)} ${verb(keyCount(narration), 'are', 'is')}`
 
 /** Where the keys are at the end, and whether any was lost. The replay ends with the same words. */
 export function result(narration: Narration): NarrationCaption {
   const { keys, members, survivors } = narration
   if (keys === null) return ['The pointers are right again.', '']
-  if (areKeysLost(narration)) return [`${theKeysAre(earlierKeys(narration))} lost.`, lossWords(narration)]
+  if (narration.isOverlapping === true || keys.fate === 'scattered') return situation(narration)
+  if (areKeysLost(narration)) return [whereabouts(narration), lossWords(narration)]
   const [owner, all] = [servingOwner(narration), theKeys(narration)]
   const holders = members.filter((id) => survivors.includes(id))
   if (owner === null && narration.servingSide !== null && survivors.length > 0)
     return [`No node serves ${all} yet.`, 'A majority of the holders answers, but none has taken over.']
   if (owner === null) {
-    const why =
-      survivors.length === 0
-        ? 'No node that answers has a copy.'
-        : `That takes a majority of the ${members.length} holders, and no majority can be reached.`
-    return [`No node can serve ${all} for now.`, why]
+    const majority = `That takes a majority of the ${members.length} holders, and no majority can be reached.`
+    const why = survivors.length === 0 && keyCount(narration) > 0 ? 'No node that answers has a copy.' : ''
+    return [`No node can serve ${all} for now.`, why || (members.length > 1 ? majority : '')]
   }
   if (keyCount(narration) === 0) return [`${nodeLabel(owner)} owns the range, which has no keys.`, '']
-  if (holders.length === 0)
-    return [`${nodeLabel(owner)} serves the range without ${all}.`, 'No node that answers has a copy.']
-  return [
-    `${theKeysAre(narration)} on ${listed(holders.map(nodeLabel), holders.length, holders.length)}.`,
-    aftermath(narration, holders)
-  ]
+  if (holders.length === 0) return situation(narration)
+  return [`${theKeysAre(narration)} on ${allListed(holders)}.`, aftermath(narration, holders)]
 }
 
 function aftermath(narration: Narration, holders: readonly Id[]): string {
   const { lostKeys = 0, survivors, servingSide, nodes } = narration
-  if (lostKeys > 0) return `But the newest write of ${plural(lostKeys, 'key')} is lost: only nodes that stopped had it.`
+  if (lostKeys > 0)
+    return `But the newest write of ${plural(lostKeys, 'key')} was lost: only nodes that stopped had it.`
   const none = keyCount(narration) === 1 ? 'It was not lost' : 'None was lost'
   if (narration.isLossy) return `${none}, because every write had reached a node that survived.`
   const others = survivors.filter((id) => !holders.includes(id))

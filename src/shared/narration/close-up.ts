@@ -4,8 +4,9 @@ import { majorityOf } from '../ring/consistency'
 import { arcLabel, type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from './close-up-types'
-import { actorOf, areKeysLost, isLive, servingOwner } from './frame'
-import { keyCount, NAMED_KEYS } from './keys'
+import { actorOf, areKeysLost, servingOwner } from './frame'
+import { keyCount } from './keys'
+import { isLive } from './ring-state'
 
 export function closeUpOf(narration: Narration): CloseUp {
   const list = listOf(narration)
@@ -28,23 +29,18 @@ function columnOf(narration: Narration, node: NarrationNode): Column {
   const [role, tone, chipState] = keys === null ? plainRoleOf(node) : roleOf(narration, node)
   const votes = shownVotes(narration)
   const vote = votes?.accepted.includes(id) ? 'accepted' : votes?.promised.includes(id) ? 'promised' : undefined
-  return { node: id, style, role, tone, chips: chipsOf(narration, node, chipState), ...(vote && { vote }) }
+  return { node: id, style, role, tone, chips: chipsOf(narration, id, chipState), ...(vote && { vote }) }
 }
 
-/** A chip for each named key. A key that was put during the narration has reached only some of the holders. */
-function chipsOf(narration: Narration, node: NarrationNode, state: Chip['state'] | null): Chip[] {
-  if (narration.keys === null || state === null) return []
-  const { sample, followed = 0, added = [] } = narration.keys
-  const fresh = added.map(({ name, holders }): Chip => {
-    if (!holders.includes(node.id)) return { text: name, state: state === 'arriving' ? state : 'absent' }
-    const own = node.id === servingOwner(narration) ? 'owned' : 'held'
-    return { text: name, state: state !== 'absent' ? state : isLive(node) ? own : 'dropped' }
-  })
-  const chips = [...fresh, ...sample.map((text) => ({ text, state }))].slice(
-    0,
-    Math.max(sample.length, added.length + followed, NAMED_KEYS)
-  )
-  return chips.map((chip, row) => (row < added.length + followed ? { ...chip, isFollowed: true } : chip))
+/** A chip for each named key. `state` is that of a copy which the node has. */
+function chipsOf({ keys, holders }: Narration, node: Id, state: Chip['state'] | null): Chip[] {
+  if (keys === null || state === null) return []
+  const { sample, followed = 0 } = keys
+  return sample.map((text, row) => ({
+    text,
+    state: state === 'arriving' || (keys.holders?.[row] ?? holders).includes(node) ? state : 'absent',
+    ...(row < followed && { isFollowed: true })
+  }))
 }
 
 type Role = readonly [name: string, tone: NonNullable<Column['tone']>, chips: Chip['state'] | null]
@@ -56,33 +52,34 @@ function plainRoleOf({ state, keys }: NarrationNode): Role {
 
 /** A node's part in the narration's range. */
 function roleOf(narration: Narration, { id, state, side, onMachineOf }: NarrationNode): Role {
-  const { members, firstMembers, servingSide } = narration
-  const hasKeys = narration.holders.includes(id)
+  const { members, firstMembers, servingSide, keys } = narration
+  const hasAll = narration.holders.includes(id)
   if (state === 'left') return [state, 'fg-3', 'absent']
-  if (state === 'crashed' || state === 'failed') return [state, 'bad', hasKeys ? 'dropped' : 'absent']
-  if (state === 'hung') return [state, 'bad', hasKeys ? 'spare' : 'absent']
+  if (state === 'crashed' || state === 'failed') return [state, 'bad', 'dropped']
+  if (state === 'hung') return [state, 'bad', 'spare']
   if (id === narration.push?.to) return ['receiving', 'move', 'arriving']
-  if (id === servingOwner(narration)) {
-    if (!hasKeys) return ['new owner', 'fg', 'absent']
-    return id === firstMembers[0] ? ['owner', 'fg', 'owned'] : ['new owner', 'ok', 'owned']
+  // A node that has restarted is not the member that it was.
+  const isMember = members.includes(id) && (hasAll || state === 'running' || state === 'leaving')
+  const isNew = firstMembers.length > 0 && !firstMembers.includes(id)
+  if (isMember && id === servingOwner(narration)) {
+    const isNewOwner = firstMembers.length > 0 && id !== firstMembers[0]
+    return [isNewOwner ? 'new owner' : 'owner', isNewOwner && hasAll ? 'ok' : 'fg', 'owned']
   }
-  if (!hasKeys) {
-    // The nodes before the range have no part in it, and their space holds its name.
-    const isBefore = indexOf(narration, id) < indexOf(narration, narration.subject)
-    if (isBefore) return ['', 'fg-3', null]
-    if (members.includes(id)) return [id === members[0] ? 'owner' : 'new replica', 'fg-2', 'absent']
-    return onMachineOf !== undefined
-      ? ['same machine', 'fg-3', 'absent']
-      : [state === 'leaving' ? state : 'no copy', 'fg-3', 'absent']
-  }
-  if (narration.nodes.some((other) => other.side !== side) && side !== servingSide) return ['cut off', 'bad', 'spare']
+  const isCutOff = members.length > 0 && side !== servingSide && narration.nodes.some((other) => other.side !== side)
+  if (hasAll && isCutOff) return ['cut off', 'bad', 'spare']
   // An owner without a majority has its keys, but cannot serve them.
-  if (id === members[0]) return ['owner', 'bad', 'held']
-  if (members.includes(id))
-    return firstMembers.includes(id) ? ['replica', 'fg-2', 'held'] : ['new replica', 'ok', 'held']
+  if (isMember && id === members[0]) return ['owner', 'bad', 'held']
+  if (isMember) return isNew ? ['new replica', hasAll ? 'ok' : 'fg-2', 'held'] : ['replica', 'fg-2', 'held']
+  if (!hasAll) {
+    if (keys?.holders?.some((nodes) => nodes.includes(id)) === true) return ['', 'fg-3', 'spare']
+    // The nodes before the range have no part in it, and their space holds its name.
+    if (indexOf(narration, id) < indexOf(narration, narration.subject)) return ['', 'fg-3', null]
+    return [onMachineOf !== undefined ? 'same machine' : state === 'leaving' ? state : 'no copy', 'fg-3', 'absent']
+  }
   if (state === 'leaving') return [state, 'fg-3', 'spare']
+  if (narration.isOverlapping === true) return ['copy', 'fg-2', 'spare']
   if (id === narration.subject && narration.hasOldCopy) return ['old copy', 'fg-3', 'spare']
-  const isSpare = [...firstMembers, ...(narration.spares ?? [])].includes(id) || narration.beat.kind === 'done'
+  const isSpare = !isNew || narration.spares?.includes(id) === true || narration.beat.kind === 'done'
   return isSpare ? ['spare copy', 'fg-3', 'spare'] : ['new copy', 'move', 'fresh']
 }
 
@@ -136,13 +133,13 @@ function notesOf(narration: Narration): RangeNotes {
   const cuts = nodes.flatMap(({ side }, i) => (i > 0 && side !== nodes[i - 1]?.side ? [i] : []))
   if (keys === null) return { cuts }
   const isLost = areKeysLost(narration)
-  const total = isLost ? keys.total : keyCount(narration)
+  const { total } = keys
   return {
     cuts,
     keys: {
       title: total === 0 ? 'No keys in' : `${plural(total, 'key')} ${isLost ? 'lost' : 'in'}`,
       arc: arcLabel(narration.start, narration.subject),
-      total: keyCount(narration),
+      total,
       isLost,
       serving: nodes.map(({ side }) => side === servingSide)
     },
@@ -162,7 +159,7 @@ function tallyOf(narration: Narration): Pick<RangeNotes, 'agreement' | 'tone'> {
   }
   const lacksMajority =
     beat.kind === 'voting' ? narration.servingSide === null : beat.kind === 'owner' && waived.length > 0
-  if (lacksMajority && !areKeysLost(narration)) return { agreement: 'no majority', tone: 'warn' }
+  if (lacksMajority && !areKeysLost(narration) && members.length > 0) return { agreement: 'no majority', tone: 'warn' }
   const held = members.filter((id) => survivors.includes(id)).length
   const isSafe = beat.kind === 'done' && servingOwner(narration) !== null && held > 0 && keyCount(narration) > 0
   return isSafe ? { agreement: plural(held, 'copy', 'copies'), tone: 'ok' } : {}

@@ -2,24 +2,17 @@
 import type { Beat, PointerChange, Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
 import { type Id, inArc } from '../ring/ids'
-import { columnOf, framed, isLive, nodesFrom, type World } from './frame'
-import { membersAt, type Topic } from './topic'
+import { columnOf, framed, nodesFrom, type World } from './frame'
+import { actionOf, isLive, membersAt } from './ring-state'
+import type { Topic } from './topic'
 
 type EventOf<T extends Recorded['type']> = Extract<Recorded, { type: T }>
 
-/** The action that a change of a node's state begins; null if it only continues one. */
-export function actionOf({ before, after }: Pick<EventOf<'node-state'>, 'before' | 'after'>): Narration['kind'] | null {
-  const kinds = { starting: 'join', leaving: 'leave', crashed: 'crash', hung: 'hang' } as const
-  if (after in kinds) return kinds[after as keyof typeof kinds]
-  return before === 'hung' && isLive({ state: after }) ? 'resume' : null
-}
-
-/** The narration at its first moment. `world` must still have the views of a subject that has just stopped. */
+/** The narration at its first moment. Until the keys are listed, the members count as their holders. */
 export function beginNarration({ kind, subject, actor }: Topic, world: World): Narration {
   const members = membersAt(subject, world)
   // A node that returns has kept its copy, even if the others have replaced it.
   const hasOldCopy = (kind === 'resume' || kind === 'heal') && !members.includes(subject)
-  const holders = hasOldCopy ? [...members, subject] : members
   const narration: Narration = {
     kind,
     start: nodesFrom(subject, world, []).at(-1)?.id ?? subject,
@@ -32,7 +25,7 @@ export function beginNarration({ kind, subject, actor }: Topic, world: World): N
     refusals: [],
     firstMembers: members,
     members,
-    holders,
+    holders: members,
     survivors: [],
     servingSide: null,
     isLossy: false,
@@ -69,20 +62,17 @@ export function narrationAfter(narration: Narration, event: Recorded, world: Wor
       return afterPointer(narration, event, world)
     case 'rpc':
       return afterCall(narration, event)
-    case 'record-written': {
-      const isArrival = event.cause === 'restore' || (narration.push?.to === event.node && narration.push.isWhole)
-      return isArrival && inArc(narration.start, event.keyId, narration.subject)
-        ? afterCopy(narration, event.node, world)
-        : [narration]
+    case 'record-written':
+      return narration.push?.to === event.node ? afterCopy(narration, event.node, world) : [narration]
+    case 'transfer': {
+      if (!covers(narration, event) || event.phase === 'started' || event.phase === 'progress') return [narration]
+      const [next, beat] = afterCopy(narration, event.to, world)
+      return next.push?.to === event.to && next.push.from === event.from
+        ? [{ ...next, push: null }]
+        : beat
+          ? [next, beat]
+          : [next]
     }
-    case 'record-dropped':
-      return event.cause === 'handed-off' && inArc(narration.start, event.keyId, narration.subject)
-        ? [afterDrop(narration, event.node, world)]
-        : [narration]
-    case 'transfer':
-      if (!covers(narration, event) || !narration.holders.includes(event.from)) return [narration]
-      if (event.phase === 'failed' && narration.push?.to === event.to) return [{ ...narration, push: null }]
-      return event.phase === 'committed' ? afterCopy(narration, event.to, world) : [narration]
     case 'keys-lost':
     case 'keys-found':
       return [afterLoss(narration, event)]
@@ -99,11 +89,9 @@ function afterState(narration: Narration, event: EventOf<'node-state'>, world: W
   // A new node sets both of its pointers just before it counts as joining.
   if (after === 'joining' && event.before === 'starting') return [framed(narration, world), { kind: 'placed', node }]
   if (actionOf(event) === null) return [framed(narration, world)]
-  // A second action among the same nodes continues the narration. A node that restarts has lost its memory.
-  const without = (ids: Id[]): Id[] => (after === 'starting' ? ids.filter((id) => id !== node) : ids)
+  // A second action among the same nodes continues the narration.
   const push = narration.push?.from === node || narration.push?.to === node ? null : narration.push
-  const next = { ...narration, holders: without(narration.holders), push, votes: null }
-  return [framed(next, world), { kind: 'began', node }]
+  return [framed({ ...narration, push, votes: null }, world), { kind: 'began', node }]
 }
 
 /** A key that only a hung node has is out of reach, not lost. */
@@ -141,7 +129,8 @@ function afterPointer(
   const { node, target: peer, isStale, ideal } = pointer
   if (ideal === node && isStale) return [next]
   if (event.type === 'predecessor-changed') return isStale ? [next] : [next, { kind: 'predecessor', node, peer }]
-  if (event.cause !== 'dead') return [next, { kind: isStale ? 'closer' : 'successor', node, peer }]
+  if (event.cause !== 'dead' || change.replaced === node)
+    return [next, { kind: isStale ? 'closer' : 'successor', node, peer }]
   const isRefused = narration.refusals.some((one) => one.node === node && one.peer === change.replaced)
   // A node that passes over several successors keeps its first list on show.
   const earlier =
@@ -170,34 +159,31 @@ function afterCall(narration: Narration, { from, to, error }: EventOf<'rpc'>): F
     : [narration]
 }
 
-function afterCopy(narration: Narration, node: Id, world: World): Folded {
+/** Records have arrived at a node. The push is over once that node has every key. */
+function afterCopy(before: Narration, node: Id, world: World): Folded {
+  const narration = framed(before, world)
+  if (narration.push?.to !== node || !narration.survivors.includes(node)) return [narration]
+  const { spares, hasOldCopy, subject, changes } = narration
   const next = {
     ...narration,
-    holders: including(narration.holders, node),
-    ...(narration.spares && { spares: narration.spares.filter((id) => id !== node) }),
-    hasOldCopy: narration.hasOldCopy && node !== narration.subject
+    ...(spares && { spares: spares.filter((id) => id !== node) }),
+    hasOldCopy: hasOldCopy && node !== subject
   }
-  if (narration.push?.to !== node) return [framed(next, world)]
-  return [framed({ ...next, push: null, changes: withoutReplaced(narration.changes) }, world), { kind: 'copied', node }]
-}
-
-function afterDrop(narration: Narration, node: Id, world: World): Narration {
-  if (narration.members.includes(node) || !narration.holders.includes(node)) return narration
-  return framed({ ...narration, holders: narration.holders.filter((id) => id !== node) }, world)
+  return [
+    { ...next, push: null, changes: withoutReplaced(changes) },
+    { kind: 'copied', node }
+  ]
 }
 
 function afterView(narration: Narration, { node, members, lossy }: EventOf<'view-changed'>, world: World): Folded {
   const isLossy = narration.isLossy || lossy
-  // The vote itself brings every new member up to date, from the old members that are left.
-  const hasKeys = !isLossy || members.some((id) => narration.survivors.includes(id))
-  const holders = hasKeys ? members.reduce(including, narration.holders) : narration.holders
   const dead = narration.members.filter((id) => !isLive(world.ring.get(id)))
   // With one copy there is no vote to waive.
   const isWaived = narration.servingSide === null && narration.members.length > 1 && dead.length > 0
   const isNewOwner = node !== narration.members[0] || isWaived || (lossy && !narration.isLossy)
-  const push = holders.includes(narration.push?.to ?? '') ? null : narration.push
+  const push = members.includes(narration.push?.to ?? '') ? null : narration.push
   const changes = withoutReplaced(narration.changes)
   const vote = isWaived ? { waived: dead } : isNewOwner && narration.waived !== undefined ? { waived: [] } : {}
-  const next = framed({ ...narration, ...vote, members, holders, isLossy, push, changes }, world)
+  const next = framed({ ...narration, ...vote, members, holders: members, isLossy, push, changes }, world)
   return isNewOwner ? [next, { kind: 'owner', node }] : [next]
 }

@@ -1,17 +1,15 @@
 /** Chooses the nodes of a narration's close-up, and reads their states and pointers from the ring. */
 import type { Narration, NarrationNode, NarrationPointer } from '../model/schemas/narration'
 import { majorityOf } from '../ring/consistency'
-import type { Id } from '../ring/ids'
+import { between, type Id } from '../ring/ids'
 import { inRingOrder } from '../model/lab-state'
-import { LIVE_STATES, type NodeState, type NodeView } from '../model/types'
+import type { NodeView } from '../model/types'
+import { type Placement, keysIn } from './placement'
+import { isLive, type RingState, type Sides, viewAt } from './ring-state'
 
-export type Sides = readonly (readonly Id[])[]
-
-/** The ring at one moment. `sides` is empty unless the network is partitioned. */
-export interface World {
-  readonly ring: ReadonlyMap<Id, NodeView>
-  readonly sides: Sides
-  readonly replicas: number
+/** The ring at one moment, with the copies of the narration's keys once those have been listed. */
+export interface World extends RingState {
+  readonly placement?: Placement | undefined
 }
 
 /** Columns that the narration can do without are added only up to this number. */
@@ -19,21 +17,23 @@ const MAX_COLUMNS = 7
 /** The close-up reaches back over this many stopped nodes at most. */
 const MAX_STOPPED_BEFORE = 2
 
-export const isLive = (node: { state: NodeState } | undefined): boolean =>
-  node !== undefined && LIVE_STATES.includes(node.state)
-
 export const sideOf = (sides: Sides, id: Id): number =>
   Math.max(
     0,
     sides.findIndex((side) => side.includes(id))
   )
 
-/** The nodes that are on the ring or still pointed at, and those of `retained`, clockwise from `first`. */
+/** The nodes that are on the ring, about to join or still pointed at, and those of `retained`, clockwise from `first`. */
 export function nodesFrom(first: Id, { ring }: Pick<World, 'ring'>, retained: readonly Id[]): NodeView[] {
   const all = inRingOrder(ring.values())
   const targets = new Set(all.filter(isLive).flatMap(({ predecessor, successors }) => [predecessor, successors[0]]))
   const nodes = all.filter(
-    (node) => isLive(node) || targets.has(node.id) || node.id === first || retained.includes(node.id)
+    (node) =>
+      isLive(node) ||
+      node.state === 'starting' ||
+      targets.has(node.id) ||
+      node.id === first ||
+      retained.includes(node.id)
   )
   const at = nodes.findIndex(({ id }) => id === first)
   return [...nodes.slice(at), ...nodes.slice(0, at)]
@@ -103,8 +103,9 @@ function skippedNodes(ring: readonly NodeView[], members: readonly Id[], holders
 }
 
 /** The narration as the ring is now. `only` replaces the columns that it would choose. */
-export function framed(before: Narration, world: World, only?: readonly Id[]): Narration {
-  const { ring, sides } = world
+export function framed(earlier: Narration, world: World, only?: readonly Id[]): Narration {
+  const { ring, sides, placement } = world
+  const before = placement === undefined ? earlier : withKeys(earlier, placement, world)
   const answering = (ids: readonly Id[]): Id[] => ids.filter((id) => isLive(ring.get(id)))
   const memberSides = answering(before.members).map((id) => sideOf(sides, id))
   const hasMajority = (side: number): boolean =>
@@ -123,8 +124,22 @@ export function framed(before: Narration, world: World, only?: readonly Id[]): N
     keys,
     side: sideOf(sides, id)
   }))
-  const earlier = only === undefined ? narration.pointers : []
-  return { ...narration, nodes, pointers: pointersOf(views, actorOf(narration), earlier, world) }
+  const shown = only === undefined ? narration.pointers : []
+  return { ...narration, nodes, pointers: pointersOf(views, actorOf(narration), shown, world) }
+}
+
+/** A claim about the range's holders is true only within one view, so the range shrinks if that view does. */
+function withKeys(before: Narration, placement: Placement, world: World): Narration {
+  const { start = placement.start } = viewAt(before.subject, world) ?? {}
+  const narration = { ...before, start: between(placement.start, start, before.subject) ? start : placement.start }
+  const { keys, holders } = keysIn(narration, placement, world)
+  const spares = before.keys === null ? holders.filter((id) => !narration.members.includes(id)) : []
+  // A push does not carry a key that was put after it left.
+  const push = before.push && {
+    ...before.push,
+    isWhole: before.push.isWhole && keys.total <= (before.keys?.total ?? 0)
+  }
+  return { ...narration, keys, holders, push, ...(spares.length > 0 && { spares }) }
 }
 
 /** The pointers between the live neighbours of the actor and of each stopped node, and those shown `earlier`. */
@@ -184,11 +199,11 @@ export function servingOwner(narration: Narration): Id | null {
   return column === undefined || (isLive(column) && column.side === narration.servingSide) ? owner : null
 }
 
-/** Whether every copy of the keys was on a node that has stopped. */
-export const areKeysLost = (narration: Narration): boolean =>
-  (narration.keys?.total ?? 0) > 0 &&
-  narration.survivors.length === 0 &&
-  !narration.holders.some((id) => ['hung', 'starting'].includes(columnOf(narration, id)?.state ?? ''))
+/** Whether every copy of the keys was on a node that has crashed. */
+export const areKeysLost = ({ keys, holders, nodes }: Narration): boolean =>
+  keys?.fate === undefined
+    ? (keys?.total ?? 0) > 0 && holders.every((id) => nodes.some((node) => node.id === id && node.state === 'crashed'))
+    : keys.fate === 'lost'
 
 /** Whether the range has yet to pass to the first node at or after its end that stays on the serving side. */
 export function needsNewOwner(narration: Narration): boolean {

@@ -1,8 +1,9 @@
 /** Chooses the range that the narration of an action follows. Pure. */
 import type { Narration } from '../model/schemas/narration'
-import { type Id, inArc, ownerOf } from '../ring/ids'
+import { type Id, ownerOf } from '../ring/ids'
 import type { NodeView } from '../model/types'
-import { idealHolders, isLive, nodesFrom, sideOf, type Sides, type World } from './frame'
+import { idealHolders, nodesFrom, sideOf, type World } from './frame'
+import { isLive, membersAt, type Sides, viewAt } from './ring-state'
 
 /** An action at the node `actor`, narrated for the range that ends at `subject`. */
 export interface Topic {
@@ -11,21 +12,10 @@ export interface Topic {
   readonly subject: Id
 }
 
-/** The newest replica set of the position `id`. Without replication, a node reports only the range that it serves. */
-export function membersAt(id: Id, { ring }: Pick<World, 'ring'>): Id[] {
-  const nodes = [...ring.values()]
-  const [view] = nodes
-    .flatMap(({ views = [] }) => views)
-    .filter(({ start, end }) => inArc(start, id, end))
-    .sort((a, b) => b.epoch - a.epoch)
-  if (view !== undefined) return view.members.map((member) => member.id)
-  const servers = nodes.filter((node) => node.servedFrom !== null && inArc(node.servedFrom, id, node.id))
-  return servers.slice(0, 1).map((node) => node.id)
-}
-
-/** The node at the end of the range that contains `id`. It may be `actor`, or one that has only just stopped. */
-export function rangeEnd(id: Id, actor: Id, world: Pick<World, 'ring'>): Id {
-  const ends = nodesFrom(actor, world, []).map((node) => node.id)
+/** The node at the end of the range that contains `id`. It may be `actor`, or one whose view has outlasted it. */
+export function rangeEnd(id: Id, actor: Id, world: World): Id {
+  const { end = actor } = viewAt(id, world) ?? {}
+  const ends = nodesFrom(actor, world, [end]).map((node) => node.id)
   return ownerOf(ends.sort(), id) ?? actor
 }
 

@@ -4,7 +4,7 @@ import type { Narration } from '../model/schemas/narration'
 import { narrationCaption } from '../narration/caption'
 import { covers } from '../narration/fold'
 import { areKeysLost } from '../narration/frame'
-import { theKeys } from '../narration/keys'
+import { keyCount, theKeys } from '../narration/keys'
 import { count, plural } from '../util/words'
 import { narrationScene, requestsOf } from './close-ups'
 import { voteCalls } from './narrated'
@@ -140,7 +140,7 @@ export function switchStep(script: Script, subject: Id, view: ViewChange | undef
   if (view === undefined) return
   applyView(script, view, subject)
   // A node that returns from a hang may propose the view itself.
-  const proposer = script.causeOf(view)[0]?.from ?? previous
+  const proposer = script.causeOf(view)[0]?.from ?? (view.by?.rpc === 0 ? view.node : previous)
   const { narration, what, why, scene } = ownerParts(script, view)
   const calls = agreementCalls(script, view, narration)
   const agreement =
@@ -168,7 +168,7 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
   applyView(script, view, subject)
   const { narration, what, why, scene } = ownerParts(script, view)
   const isEmpty = !narration.holders.includes(view.node)
-  const total = script.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
+  const total = narration.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
   script.add({
     id: 'take-over',
     title: areKeysLost(narration) ? 'Its keys are lost' : isEmpty ? 'The successor takes over' : 'A replica takes over',
@@ -183,14 +183,16 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
 
 function waitStep(script: Script, subject: Id, lost: number): void {
   if (script.ring.get(subject)?.state !== 'hung' || script.keys === null || script.all('peer-dead').length === 0) return
-  const range = arcLabel(script.keys.start, script.keys.end)
+  const whole = script.narrationOf(script.keys)
+  if (whole.servingSide !== null) return
+  const range = arcLabel(whole.start, whole.subject)
   script.add({
     id: 'take-over',
     title: 'Its range waits',
-    tally: plural(script.keys.total, 'key'),
+    tally: plural(keyCount(whole), 'key'),
     what: `No node has taken over ${range}${lost > 0 ? `, so ${plural(lost, 'key')} ${verb(lost, 'are', 'is')} out of reach` : ''}.`,
     why: `${nodeLabel(subject)} may still be alive, and a takeover needs a majority of the range's holders.`,
-    scene: narrationScene(script, { whole: script.narrationOf(script.keys) }),
+    scene: narrationScene(script, { whole }),
     code: code('takeOver', null, ['wait'])
   })
 }

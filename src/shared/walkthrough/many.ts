@@ -50,7 +50,7 @@ function detectStep(script: Script, subjects: readonly Id[]): void {
     what: `${plural(witnesses.length, 'node')} ${verb(witnesses.length, 'find')} that ${plural(down.length, 'peer')} ${verb(down.length, 'are', 'is')} down.`,
     why: 'A node notices only the peers that it calls or is connected to.',
     scene: { marked: witnesses, text: [`${plural(down.length, 'peer')} found down`] },
-    code: code('detect', null, unique(verdicts.map(({ evidence }) => (evidence === 'refused' ? 'refused' : 'silent')))),
+    code: code('detect', null, [verdicts[0]?.evidence === 'refused' ? 'refused' : 'silent']),
     calls: script.span.calls.filter(({ to, ok }) => !ok && down.includes(to))
   })
 }

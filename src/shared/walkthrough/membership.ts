@@ -1,4 +1,7 @@
-/** The steps of a join, a crash, a leave, a hang and a resume. */
+/**
+ * The steps of a join, a crash, a leave, a hang and a resume. If another action overlaps, a transfer or a new owner could
+ * belong to either, so only the summary says what became of the keys.
+ */
 import type { Recorded } from '../model/events'
 import { arcLabel, type Id, idLabel, inArc, nodeLabel } from '../ring/ids'
 import { listOf } from '../narration/fold'
@@ -16,7 +19,7 @@ import { nodesListed } from '../wording/lists'
 export function membershipSteps(script: Script, { kind, node, seq }: NodeSubject): void {
   script.action = { kind, actor: node }
   script.apply(script.all('node-state', (event) => event.seq === seq))
-  if (kind !== 'crash' && kind !== 'hang') script.interruptWith(replicatePhases(script))
+  if (kind !== 'crash' && kind !== 'hang' && !script.isOverlapping) script.interruptWith(replicatePhases(script))
   if (kind === 'join') joinSteps(script, node)
   else if (kind === 'resume') resumeSteps(script, node)
   else if (kind === 'leave') leaveSteps(script, node)
@@ -74,7 +77,7 @@ export function copyListStep(
     id: 'copy-list',
     title: 'Copy the successor list',
     what: `${me} takes ${after} as its successor, and ${before} as its predecessor.`,
-    why: `It copies the successor list of ${before}. So far, only its own pointers have changed.`,
+    why: `It copies the successor list of ${before}. ${script.alone('So far, only its own pointers have changed.')}`,
     scene: narrationScene(script, {
       nodes,
       changes: [list, pred],
@@ -93,9 +96,11 @@ function resumeSteps(script: Script, node: Id): void {
     id: 'resume',
     title: 'It answers again',
     what: `${nodeLabel(node)} answers again, and still has its keys.`,
-    why: wasDropped
-      ? 'The ring has closed without it, so it returns much as a new node would.'
-      : `${nodeLabel(before)} still points to it.`,
+    why: script.alone(
+      wasDropped
+        ? 'The ring has closed without it, so it returns much as a new node would.'
+        : `${nodeLabel(before)} still points to it.`
+    ),
     scene: narrationScene(script, {}),
     code: null
   })
@@ -120,10 +125,12 @@ function arrivalSteps(script: Script, node: Id, own: EventOf<'successors-changed
   const view = viewOver(script, node, (owner) => owner === node)
   const previous = handOffs[0]?.from ?? ownerBefore(script, node)
   const pointers = stabilizePhases(script, adopted)
-  const keys: Phase[] = [
-    [handOffs[0]?.atMs, () => migrateStep(script, node, handOffs)],
-    [view?.atMs, () => (previous === undefined ? undefined : switchStep(script, node, view, previous))]
-  ]
+  const keys: Phase[] = script.isOverlapping
+    ? []
+    : [
+        [handOffs[0]?.atMs, () => migrateStep(script, node, handOffs)],
+        [view?.atMs, () => (previous === undefined ? undefined : switchStep(script, node, view, previous))]
+      ]
   script.inOrder(
     [notified?.atMs, () => notifyStep(script, notified)],
     // Without an announcement, the predecessor waits for its timer, whereas the keys move at once.
@@ -163,7 +170,7 @@ function failureSteps(script: Script, node: Id, kind: 'crash' | 'hang'): void {
   const keyPhases: Phase[] = early.some(({ start, end }) => inArc(start, node, end))
     ? [[early.at(-1)?.atMs, () => restoreStep(script, node, early)], takeOver]
     : [takeOver, [view && Math.max(view.atMs, copied.at(-1)?.atMs ?? 0), () => restoreStep(script, node, copied)]]
-  script.inOrder(...phases, ...keyPhases)
+  script.inOrder(...phases, ...(script.isOverlapping ? [] : keyPhases))
   catchUpStep(script, null)
   summaryStep(script, node, changes)
 }
@@ -185,24 +192,31 @@ function linkUp(script: Script, node: Id): { changes: (Recorded | undefined)[]; 
 }
 
 function leaveSteps(script: Script, node: Id): void {
-  const keys = script.keys?.total ?? script.ring.get(node)?.keys ?? 0
+  const own = script.narrationOf(script.keys)
+  const keys = own.keys?.total ?? script.ring.get(node)?.keys ?? 0
   const calls = script.calls(['retire'], ({ from }) => from === node)
   script.add({
     id: 'leave',
     title: 'The node prepares to leave',
-    what: `${nodeLabel(node)} is about to leave. It owns ${plural(keys, 'key')}.`,
+    what: `${nodeLabel(node)} is about to leave. ${script.alone(`It owns ${plural(keys, 'key')}.`)}`.trim(),
     why: 'Unlike a node that crashes, it hands over its range first, and then tells its neighbours.',
     scene: narrationScene(script, {}),
     code: code('leave', node, calls.length === 0 ? [] : ['retire']),
     calls
   })
-  migrateStep(
-    script,
-    node,
-    transfers(script, ({ from, cause }) => from === node && cause === 'leave')
-  )
-  const view = viewOver(script, node, (owner) => owner !== node)
-  switchStep(script, node, view, node)
+  if (!script.isOverlapping) {
+    migrateStep(
+      script,
+      node,
+      transfers(script, ({ from, cause }) => from === node && cause === 'leave')
+    )
+    switchStep(
+      script,
+      node,
+      viewOver(script, node, (owner) => owner !== node),
+      node
+    )
+  }
   script.apply(script.all('node-state', (event) => event.node === node && event.before === 'leaving'))
   const { changes, phases } = linkUp(script, node)
   script.inOrder(...phases)

@@ -1,21 +1,23 @@
 /** Folds a recording into the narration that slow motion would have shown. Pure. */
 import type { Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
-import type { Id } from '../ring/ids'
 import { afterPush, afterVote, afterVoteRequest, isVote } from '../narration/exchanges'
 import { beginNarration, covers, type Folded, narrationAfter } from '../narration/fold'
-import type { World } from '../narration/frame'
-import { withKeys } from '../narration/keys'
+import { framed, type World } from '../narration/frame'
+import { ringStateOf } from '../narration/ring-state'
 import type { Topic } from '../narration/topic'
-import { replayed, type Ring } from './replay'
-import type { KeySample, Span } from './span'
+import { worldAfter } from './replay'
+import type { Span } from './span'
 import type { Call, EventOf } from './types'
 
-/** The ring at the first moment of a span, when `actor` has just changed its state. Every node still has its views. */
-export function firstRing({ ring, states, events }: Span, actor: Id | null): Ring {
-  const views = new Map(states[0].nodes.map((node) => [node.id, node.views ?? []]))
-  const before = new Map([...ring].map(([id, node]) => [id, { ...node, views: views.get(id) ?? [] }]))
-  return replayed(before, events.filter((event) => event.type === 'node-state' && event.node === actor).slice(0, 1))
+/** The ring just after the event `seq`, with which a span begins. `placement` is that at its origin. */
+export function firstWorld(
+  { origin, earlier, events, hasGaps }: Span,
+  seq: number,
+  known: Partial<Pick<World, 'placement' | 'followed'>> = {}
+): World {
+  const first = events.filter((event) => event.seq === seq)
+  return [...earlier, ...first].reduce(worldAfter, { ...ringStateOf(origin), hasGaps, ...known })
 }
 
 /** The calls of the vote that chose a view. A recorded call does not name its range, so its trace has to tell. */
@@ -29,30 +31,32 @@ export function voteCalls(view: EventOf<'view-changed'>, calls: readonly Call[])
   return traced.length > 0 || proposer === view.node ? traced : own
 }
 
-/** The narration after `events`, and at each of its beats. */
+/** The narration and the ring after `events`, and the narration at each of its beats. */
 export function narrated(
   topic: Topic,
-  keys: KeySample | null,
   first: World,
   events: readonly Recorded[],
-  calls: readonly Call[]
-): { last: Narration; beats: Narration[] } {
+  { calls, events: all }: Span
+): { last: Narration; world: World; beats: Narration[] } {
   let world = first
   let last = beginNarration(topic, world)
-  if (keys !== null) last = withKeys(last, { total: keys.total, rows: keys.keys, followed: keys.followed ?? [] }, world)
   const beats: Narration[] = []
   const take = ([narration, beat]: Folded): void => {
     last = narration
     if (beat !== undefined) beats.push({ ...narration, beat })
   }
   for (const event of events) {
-    if (event.type === 'transfer' && event.phase === 'committed' && covers(last, event))
-      take(afterPush(last, event, event.moved, 0))
+    if (event.type === 'transfer' && event.phase === 'started' && covers(last, event)) {
+      const end = all.find(
+        (one) => one.type === 'transfer' && one.transfer === event.transfer && one.phase === 'committed'
+      )
+      if (end?.type === 'transfer') take(afterPush(framed(last, world), event, end.moved, 0))
+    }
     if (event.type === 'view-changed' && covers(last, event)) last = afterVotes(last, voteCalls(event, calls))
-    world = { ...world, ring: replayed(world.ring, [event]) }
+    world = worldAfter(world, event)
     take(narrationAfter(last, event, world))
   }
-  return { last, beats }
+  return { last: framed(last, world), world, beats }
 }
 
 function afterVotes(before: Narration, calls: readonly Call[]): Narration {

@@ -2,12 +2,20 @@
 import { nodeMsOf, type Recorded } from '../model/events'
 import { outdatedNodes } from '../model/settled'
 import { between, type Id, nodeLabel } from '../ring/ids'
-import type { Sides } from '../narration/frame'
+import type { Sides } from '../narration/ring-state'
 import { cutTopic } from '../narration/topic'
 import { count, plural, shortTime } from '../util/words'
 import { narrationScene, sidesScene } from './close-ups'
 import { movedBy, transferCalls, transferLines, transfers, transferScene } from './key-steps'
-import { catchUpStep, fallBackStep, type HeadChange, headChanges, notifyStep, verdictParts } from './pointer-steps'
+import {
+  catchUpStep,
+  fallBackStep,
+  type HeadChange,
+  headChanges,
+  notifyStep,
+  summaryStep,
+  verdictParts
+} from './pointer-steps'
 import { code } from './pseudocode'
 import { replayed, type Ring } from './replay'
 import type { Script } from './script'
@@ -40,13 +48,14 @@ export function partitionSteps(script: Script, sides: Sides): void {
     id: 'cut',
     title: 'The network is cut',
     what: `The network splits into sides of ${sizes(sides)}.`,
-    why: 'Messages between the sides are lost. No node has crashed, and none knows yet.',
+    why: 'Messages between the sides are lost. No node is told.',
     scene: narrationScene(script, {}),
     code: null
   })
   // The close-ups follow one cut. A node that is cut off alone has no side to link up with, but its predecessor has.
   const isAlone = sides.some((side) => side.length === 1 && side[0] === subject)
   cutSteps(script, isAlone ? (script.ring.get(subject)?.predecessor ?? subject) : subject)
+  if (script.isOverlapping) return endSteps(script)
   if (ringsStep(script, sides) && script.span.isComplete) writesStep(script)
 }
 
@@ -174,8 +183,15 @@ export function healSteps(script: Script, sides: Sides): void {
     code: null
   })
   mergeSteps(script, sides)
+  if (script.isOverlapping) return endSteps(script)
   reconcileStep(script)
   catchUpStep(script, null)
+}
+
+/** What remains to be said if another action overlaps. */
+function endSteps(script: Script): void {
+  catchUpStep(script, null)
+  summaryStep(script, script.action.actor, [])
 }
 
 /** The first cut to close, in close-ups, and then all of them. */

@@ -45,7 +45,9 @@ export function notifyStep(script: Script, event: EventOf<'predecessor-changed'>
     title: isCloser ? 'Notify the successor' : 'Notify the new successor',
     what: `${sender} notifies ${me}, and ${me} accepts it as its predecessor.`,
     why: !isCloser
-      ? `Both nodes now skip ${old}, so ${script.partition === null ? 'the ring is closed again' : 'this gap is closed'}.`
+      ? script.ring.get(after)?.successors[0] === node
+        ? `Both nodes now skip ${old}, so this gap is closed.`
+        : ''
       : isUnaware
         ? `${old} does not know yet: its successor is still ${me}.`
         : `A node always accepts a closer predecessor.`,
@@ -75,7 +77,7 @@ export function fallBackStep(script: Script, event: HeadChange | undefined): voi
     title: hasLeft ? 'Neighbours link up' : 'Fall back to the next successor',
     what: hasLeft ? `${dropped} says that it is leaving, so ${me} ${change}.` : `${me} drops ${dropped} and ${change}.`,
     why: hasLeft
-      ? 'No node has to wait for a timeout.'
+      ? `So ${me} does not have to wait for a timeout.`
       : script.partition === null
         ? 'This is why a node keeps a successor list, not a single successor.'
         : 'It skips every node that it cannot reach, just as it would after a crash.',
@@ -200,8 +202,22 @@ export function summaryStep(script: Script, subject: Id, events: readonly (Recor
   const changes = [...events]
     .sort((a, b) => (a?.seq ?? 0) - (b?.seq ?? 0))
     .flatMap((event) => (event === undefined ? [] : (pointerChange(event) ?? [])))
-  if (changes.length === 0 || !script.span.isComplete) return
+  if (!script.span.isComplete) return
   const { narration } = script
+  if (script.isOverlapping && narration.keys !== null) {
+    const [what, why] = result(narration)
+    const atMs = script.span.events.at(-1)?.atMs ?? 0
+    return script.add({
+      id: 'summary',
+      title: 'Summary',
+      what,
+      why,
+      atMs,
+      scene: narrationScene(script, {}),
+      code: null
+    })
+  }
+  if (changes.length === 0) return
   const nodes = events.flatMap((event) => (event !== undefined && 'node' in event ? [event.node] : []))
   script.add({
     id: 'summary',

@@ -3,14 +3,15 @@ import type { CommandName, Request, Responses } from '../api/contract'
 import type { Batch } from '../model/schemas/stream'
 import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
-import { type LabState, LIVE_STATES } from '../model/types'
+import { type FollowedKey, type LabState, LIVE_STATES } from '../model/types'
+import { type ListedKey, MAX_LISTED_KEYS } from '../narration/placement'
 import { nodesFrom } from '../narration/frame'
-import { type KeyListing, NAMED_KEYS } from '../narration/keys'
+import { isAtRest } from '../narration/ring-state'
 import { cutTopic, nodeTopic } from '../narration/topic'
 import { holdsAt } from './close-ups'
-import { firstRing } from './narrated'
+import { firstWorld } from './narrated'
 import { type Excerpt, type KeySample, type SampleKey, type Span, spanOf } from './span'
-import { isNodeSubject } from './subjects'
+import { isNodeSubject, MAX_SPAN_MS } from './subjects'
 import type { Subject, Walkthrough } from './types'
 import { walkthroughOf } from './walkthrough'
 import { unique } from '../wording/lists'
@@ -23,6 +24,8 @@ type Samples = Required<Pick<Excerpt, 'keys' | 'replicated'>>
 const NO_SAMPLES: Samples = { keys: null, replicated: null }
 /** The excerpt begins this long before its subject, because a batch can be stamped a little before its events. */
 const LEAD_MS = 250
+/** A series of crashes is read from its first one, if that is among so many. */
+const MAX_EARLIER_CRASHES = 4
 /** Batches to read at a time: about two busy seconds. */
 const PAGE = 60
 
@@ -62,20 +65,31 @@ export class WalkthroughReader {
     return walkthroughOf(subject, { state, batches, ...samples, isFinal: this.#source.of !== undefined })
   }
 
+  /** The state before the subject. If the ring was still repairing earlier crashes, the state before those. */
   async #firstState(): Promise<LabState> {
     const { fromMs } = await this.#call('record.info', this.#source)
-    const atMs = Math.max(this.#subject.atMs - LEAD_MS, Math.min(fromMs, this.#subject.atMs))
-    return (await this.#call('record.moment', { atMs, events: 0, ...this.#source })).state
+    const before = async (ms: number): Promise<LabState> => {
+      const atMs = Math.max(ms - LEAD_MS, Math.min(fromMs, ms))
+      return (await this.#call('record.moment', { atMs, events: 0, ...this.#source })).state
+    }
+    const { kind, atMs } = this.#subject
+    let state = await before(atMs)
+    for (let i = 0; kind !== 'request' && i < MAX_EARLIER_CRASHES && !isAtRest(state); i++) {
+      const crashMs = Math.max(...state.nodes.flatMap((node) => (node.state === 'crashed' ? [node.sinceMs] : [])))
+      if (crashMs < Math.max(fromMs, state.atMs - MAX_SPAN_MS)) break
+      state = await before(crashMs)
+    }
+    return state
   }
 
-  /** The sampled keys with their changes in the span. The key history has them all, whereas events can be dropped. */
+  /** The subject's keys. That of a request comes with its changes, whose versions the events lack. */
   async #keys(span: Span): Promise<Samples> {
     const { keys, replicated } = (this.#samples ??= await this.#firstKeys(span))
-    if (keys === null) return NO_SAMPLES
+    if (keys === null || this.#subject.kind !== 'request') return { keys, replicated }
     const atMs = (span.states.at(-1) as LabState).atMs
     const withChanges = async (key: SampleKey): Promise<SampleKey> => {
       const { changes } = await this.#call('key.history', { key: key.key, atMs, ...this.#source })
-      const earlier = { ...key, changes: changes.filter((change) => change.atMs <= this.#beforeMs) }
+      const earlier = { ...key, changes: changes.filter((change) => change.atMs <= this.#subject.atMs) }
       // A listing names only live holders, so the history adds those that hang.
       const holders = unique([...key.holders, ...earlier.changes.map(({ node }) => node)])
       return {
@@ -87,24 +101,9 @@ export class WalkthroughReader {
     return { keys: { ...keys, keys: await Promise.all(keys.keys.map(withChanges)) }, replicated }
   }
 
-  /** A crashing node loses its replicas just before its event is stamped. */
-  get #beforeMs(): number {
-    const { seq, atMs } = this.#subject
-    const earlier = this.#batches.filter((batch) => batch.lastSeq < seq && batch.atMs < atMs).at(-1)
-    const action = this.#batches
-      .flatMap(({ events }) => events)
-      .filter((one) => one.type === 'user' && one.seq < seq && one.atMs <= atMs)
-      .at(-1)
-    return Math.max(
-      earlier?.atMs ?? this.#state?.atMs ?? 0,
-      action?.atMs ?? 0,
-      this.#subject.kind === 'request' ? atMs : 0
-    )
-  }
-
   async #firstKeys(span: Span): Promise<Samples> {
     const subject = this.#subject
-    const at = { atMs: this.#beforeMs, ...this.#source }
+    const at = { atMs: subject.kind === 'request' ? subject.atMs : span.origin.atMs, ...this.#source }
     if (subject.kind === 'request') {
       const { key, target: id } = subject.lookup
       if (key === null) return NO_SAMPLES
@@ -117,21 +116,19 @@ export class WalkthroughReader {
       }
     }
     if (!isNodeSubject(subject) && !('sides' in subject)) return NO_SAMPLES
-    const ring = firstRing(span, 'sides' in subject ? null : subject.node)
-    const world = { ring, sides: [], replicas: span.states[0].settings.replicas ?? 1 }
+    const world = firstWorld(span, subject.seq)
     const followed = await this.#followedKeys(span)
     const ids = followed.map(({ id }) => id)
     const sampleOf = async (end: Id): Promise<KeySample> => {
       const start = nodesFrom(end, world, []).at(-1)?.id ?? end
-      const query = { within: { after: start, upTo: end }, limit: NAMED_KEYS, sort: 'key', ...at } as const
+      const query = { within: { after: start, upTo: end }, limit: MAX_LISTED_KEYS, sort: 'key', ...at } as const
       const { total, rows } = await this.#call('key.list', query)
-      return {
-        start,
-        end,
-        total,
-        followed,
-        keys: rows.map(({ key, id, holders }) => ({ key, id, holders, changes: [] }))
-      }
+      // A row names only live holders.
+      const hung = span.origin.nodes.flatMap(({ id, state }) => (state === 'hung' ? [id] : []))
+      const hidden = await Promise.all(hung.map((node) => this.#call('key.list', { ...query, node })))
+      const hungWith = (key: string): Id[] => hung.filter((_, i) => hidden[i]?.rows.some((row) => row.key === key))
+      const keys = rows.map((row) => ({ ...row, holders: [...row.holders, ...hungWith(row.key)], changes: [] }))
+      return { start, end, total, followed, keys }
     }
     if ('sides' in subject) {
       const topic = cutTopic(subject.kind, subject.sides, ids, world)
@@ -141,13 +138,22 @@ export class WalkthroughReader {
     return { keys: await sampleOf(actor), replicated: end === actor ? null : await sampleOf(end) }
   }
 
-  /** The keys that are followed now, and then those that were at the time, if they were stored. */
-  async #followedKeys({ states }: Span): Promise<KeyListing['followed']> {
+  /** The keys that are followed now, and then those that were at the time. One that was not stored has no holders. */
+  async #followedKeys({ origin, states }: Span): Promise<ListedKey[]> {
     const { toMs } = await this.#call('record.info', this.#source)
     const { state } = await this.#call('record.moment', { atMs: toMs, events: 0, ...this.#source })
-    const keys = unique([state, states.at(-1), states[0]].flatMap((one) => one?.followed ?? []).map(({ key }) => key))
-    const query = { limit: 1, atMs: this.#beforeMs, ...this.#source }
-    const histories = await Promise.all(keys.map((key) => this.#call('key.history', { key, ...query })))
-    return histories.flatMap(({ row }) => row ?? [])
+    const all = [state, states.at(-1), states[0]].flatMap((one) => one?.followed ?? [])
+    const keys = [...new Map(all.map((one) => [one.key, one])).values()]
+    const query = { limit: 1, atMs: origin.atMs, ...this.#source }
+    return Promise.all(
+      keys.map(async (one) => listedKey(one, await this.#call('key.history', { key: one.key, ...query })))
+    )
   }
+}
+
+/** A followed key, from its history. A key that is deleted or has expired still has a row, but no value. */
+export function listedKey({ key, id }: FollowedKey, { row, value, copies }: Responses['key.history']): ListedKey {
+  const holders = copies?.flatMap(({ node, deleted }) => (deleted ? [] : [node])) ?? (value && row?.holders) ?? []
+  const tombstones = copies?.flatMap(({ node, deleted, stale }) => (deleted && !stale ? [node] : [])) ?? []
+  return { key, id, holders, tombstones, expiresAt: row?.expiresAt ?? null }
 }

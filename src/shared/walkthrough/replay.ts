@@ -3,6 +3,9 @@ import type { Recorded } from '../model/events'
 import type { Id } from '../ring/ids'
 import type { NodeView } from '../model/types'
 import { blankView } from '../model/node-view'
+import { placementAfter } from '../narration/placement'
+import type { World } from '../narration/frame'
+import type { View } from '../narration/ring-state'
 import type { EventOf } from './types'
 
 export type Ring = ReadonlyMap<Id, NodeView>
@@ -33,6 +36,21 @@ export function replayed(before: Ring, events: readonly Recorded[]): Ring {
     else if (event.type === 'served-changed') update(event.node, { servedFrom: event.after })
   }
   return ring
+}
+
+/** The pointers, the sides, the views and the keys after an event. */
+export function worldAfter(world: World, event: Recorded): World {
+  const { ring, sides, views, placement } = world
+  const isOther = ({ start, end }: View): boolean =>
+    event.type !== 'view-changed' || start !== event.start || end !== event.end
+  return {
+    ...world,
+    atMs: Math.max(world.atMs, event.atMs),
+    ring: replayed(ring, [event]),
+    sides: event.type === 'health-changed' ? (event.sides ?? []) : sides,
+    views: event.type === 'view-changed' ? [event, ...views.filter(isOther)] : views,
+    placement: placement && placementAfter(placement, event, world)
+  }
 }
 
 function newNode({ node: id, address, after: state, atMs }: EventOf<'node-state'>): NodeView {

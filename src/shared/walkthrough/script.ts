@@ -5,14 +5,16 @@ import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
 import { inRingOrder } from '../model/lab-state'
 import { type LabState, LIVE_STATES } from '../model/types'
-import { framed, type Sides, type World } from '../narration/frame'
+import { placementOf } from '../narration/placement'
+import { framed, type World } from '../narration/frame'
+import { isAtRest, isSimple, ringStateOf, type Sides } from '../narration/ring-state'
 import type { Topic } from '../narration/topic'
 import { blankView } from '../model/node-view'
 import { plural } from '../util/words'
-import { firstRing, narrated } from './narrated'
+import { firstWorld, narrated } from './narrated'
 import { replayed, type Ring } from './replay'
 import type { Excerpt, KeySample, Span } from './span'
-import type { Call, EventOf, Step } from './types'
+import type { Call, EventOf, Step, Subject } from './types'
 
 /** A step as its author gives it. The tally defaults to the number of calls. */
 export type Draft = Omit<Step, 'nodes' | 'atMs' | 'tally' | 'calls'> & Partial<Pick<Step, 'atMs' | 'tally' | 'calls'>>
@@ -23,10 +25,16 @@ export type Phase = readonly [atMs: number | undefined, add: () => void]
 /** Events this close together count as simultaneous, so that jitter does not reorder the steps from run to run. */
 export const SIMULTANEOUS_MS = 100
 
+/** The events that steps may show in another order than they happened. */
+const isPointerEvent = ({ type }: Recorded): boolean =>
+  type === 'successors-changed' || type === 'predecessor-changed' || type === 'fingers-changed' || type === 'peer-dead'
+
 export class Script {
   readonly span: Span
   readonly keys: KeySample | null
   readonly replicated: KeySample | null
+  /** Whether overlapping actions have no simple explanation. The steps then give no reason that is about this ring. */
+  readonly isOverlapping: boolean
   readonly steps: Step[] = []
   /** The ring after the events applied so far. */
   ring: Ring
@@ -38,19 +46,26 @@ export class Script {
   #interruptions: Phase[] = []
   readonly #applied = new Set<Recorded>()
   readonly #subjects: ReadonlySet<Id>
+  /** The ring at the subject's first moment. */
+  readonly #first: World
+  readonly #seq: number
   #atMs: number
 
   /** Steps apply the state changes of `subjects` themselves. Those of other nodes are applied as time passes. */
   constructor(
     span: Span,
     { keys, replicated = null }: Pick<Excerpt, 'keys' | 'replicated'>,
-    atMs: number,
+    { atMs, seq }: Pick<Subject, 'atMs' | 'seq'>,
     subjects: readonly Id[] = []
   ) {
     this.span = span
     this.keys = keys
     this.replicated = replicated
     this.ring = span.ring
+    const { origin, earlier, events } = span
+    this.isOverlapping = !isAtRest(origin) || !isSimple([...earlier, ...events], ringStateOf(origin).sides)
+    this.#first = firstWorld(span, seq)
+    this.#seq = seq
     this.#atMs = atMs
     this.#subjects = new Set(subjects)
   }
@@ -62,17 +77,9 @@ export class Script {
 
   /** The ring at this step, as the narration reads it. */
   get world(): World {
-    return this.#worldOf(this.ring)
-  }
-
-  #worldOf(ring: Ring): World {
     // The lab knows neither the state nor the pointers of a foreign node.
     const foreign = (this.last.health.strangers ?? []).map((node) => [node.id, blankView(node, 'running', 0)] as const)
-    return {
-      ring: foreign.length === 0 ? ring : new Map([...foreign, ...ring]),
-      sides: this.partition?.isCut === true ? this.partition.sides : [],
-      replicas: this.last.settings.replicas ?? 1
-    }
+    return { ...this.#first, ring: foreign.length === 0 ? this.ring : new Map([...foreign, ...this.ring]) }
   }
 
   /** The narration of `action` after the events applied so far. It follows the same range as in slow motion. */
@@ -80,14 +87,28 @@ export class Script {
     return this.narrationOf(this.replicated ?? this.keys)
   }
 
-  /** The narration of the range of `keys`; without keys, of the actor's. With `at`, as it was at its first such beat. */
+  /** The narration of the range of `keys`; without keys, of the actor's. With `at`, at its first such beat. */
   narrationOf(keys: KeySample | null, at?: Beat['kind']): Narration {
     const { span, action } = this
-    const world = this.#worldOf(firstRing(span, this.partition === null ? action.actor : null))
-    const events = span.events.filter((event) => this.#applied.has(event))
+    const known = keys === null ? {} : { placement: placementOf(keys), followed: keys.followed ?? [] }
+    // The keys and their views are always shown as they were at one moment.
+    const applied = span.events.filter((event) => this.#applied.has(event))
+    const until = applied.filter((event) => !isPointerEvent(event)).at(-1) ?? { seq: 0, atMs: 0 }
+    const events = span.events.flatMap((event) => {
+      if (!isPointerEvent(event)) return event.seq <= until.seq ? [event] : []
+      return this.#applied.has(event) ? [{ ...event, atMs: until.atMs }] : []
+    })
     const topic = { ...action, subject: keys?.end ?? action.actor }
-    const { last, beats } = narrated(topic, keys, world, events, span.calls)
-    return framed(beats.find(({ beat }) => beat.kind === at) ?? last, this.world)
+    const { last, world, beats } = narrated(topic, firstWorld(span, this.#seq, known), events, span)
+    const beat = beats.find((one) => one.beat.kind === at) ?? last
+    const moment = at === 'copying' ? { ...last, beat: beat.beat, push: beat.push } : beat
+    const narration = framed(moment, { ...this.world, sides: world.sides })
+    return this.isOverlapping ? { ...narration, isOverlapping: true } : narration
+  }
+
+  /** A sentence that is true only if the subject has the ring to itself. */
+  alone(claim: string): string {
+    return this.isOverlapping ? '' : claim
   }
 
   /** The span's events of one type that satisfy `fits`. */
@@ -141,7 +162,7 @@ export class Script {
     const tally = calls.length === 0 ? '' : plural(calls.length, 'call')
     // A step's picture includes all earlier steps, so it shows the ring no earlier than they do.
     const atMs = Math.max(draft.atMs ?? this.#atMs, this.steps.at(-1)?.atMs ?? 0)
-    this.steps.push({ tally, calls, ...draft, atMs, nodes: inRingOrder(this.ring.values()) })
+    this.steps.push({ tally, calls, ...draft, why: draft.why.trim(), atMs, nodes: inRingOrder(this.ring.values()) })
   }
 
   /** Adds steps in the order of their times. Simultaneous ones keep the given order, and those without a time come last. */

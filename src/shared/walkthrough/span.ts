@@ -4,29 +4,20 @@ import type { Recorded } from '../model/events'
 import type { Id } from '../ring/ids'
 import { foldBatch } from '../model/lab-state'
 import type { LabState } from '../model/types'
-import type { KeyListing } from '../narration/keys'
+import type { KeyListing, ListedKey } from '../narration/placement'
 import type { KeyChange } from '../recording/types'
 import { isSettled } from '../model/settled'
 import { replayed, type Ring } from './replay'
 import { isNodeSubject, isReset, kindOf, MAX_SPAN_MS } from './subjects'
 import type { Call, NodeSubject, Subject } from './types'
 
-/** A key, the nodes that held it when the subject began, and the later changes to its replicas. */
-export interface SampleKey {
-  readonly key: string
-  readonly id: Id
-  readonly holders: readonly Id[]
+/** A key, the nodes that held it when the excerpt or the request began, and the changes that a request made to them. */
+export interface SampleKey extends ListedKey {
   readonly changes: readonly KeyChange[]
 }
 
-/** The first few of `total` keys in (start, end]. */
-export interface KeySample {
-  readonly start: Id
-  readonly end: Id
-  readonly total: number
+export interface KeySample extends KeyListing {
   readonly keys: readonly SampleKey[]
-  /** The followed keys that are stored, in any range. */
-  readonly followed?: KeyListing['followed']
 }
 
 /** A state from before a subject, and the batches that follow it. `isFinal`: the recording will not grow. */
@@ -41,6 +32,9 @@ export interface Excerpt {
 }
 
 export interface Span {
+  /** The first state of the excerpt, and the events from there to the subject. */
+  readonly origin: LabState
+  readonly earlier: readonly Recorded[]
   /** The nodes just before the subject. */
   readonly ring: Ring
   /** The last whole state before the subject, then the state after each batch. */
@@ -49,6 +43,8 @@ export interface Span {
   readonly calls: readonly Call[]
   /** Calls that were made but are not in the recording. */
   readonly missingCalls: number
+  /** Whether the recording has omitted traffic events. */
+  readonly hasGaps: boolean
   readonly isComplete: boolean
   /** The time from the subject's start to a lab time, on the nodes' clock, which does not count pauses. */
   elapsedMs(atMs: number): number
@@ -100,7 +96,9 @@ export function spanOf(subject: Subject, excerpt: Pick<Excerpt, 'state' | 'batch
       const fromMs = i === 0 ? subject.atMs : Math.max(atMs, subject.atMs)
       return sum + Math.max(0, Math.min(toMs, states[i + 1]?.atMs ?? toMs) - fromMs) * (clock.slow?.speed ?? 1)
     }, 0)
-  return { ring, states, events, calls, missingCalls, isComplete: progress.isOver || excerpt.isFinal, elapsedMs }
+  const hasGaps = excerpt.batches.some(({ droppedPulses, atMs }) => droppedPulses > 0 && atMs <= state.atMs)
+  const isComplete = progress.isOver || excerpt.isFinal
+  return { origin: excerpt.state, earlier, ring, states, events, calls, missingCalls, hasGaps, isComplete, elapsedMs }
 }
 
 /** Follows a subject through events and states, and decides where it ends. */

@@ -29,7 +29,10 @@ export function stabilizePhases(script: Script, event: HeadChange | undefined): 
   const learned = isMerge(script, event)
     ? mergePhase(script, event, nodes[1])
     : (queryPhase(script, nodes, round) ?? announcementPhase(script, nodes, event.atMs))
-  return [...(learned === null ? [] : [learned]), [event.atMs, () => adoptStep(script, event, nodes)]]
+  return [
+    ...(learned === null || script.isOverlapping ? [] : [learned]),
+    [event.atMs, () => adoptStep(script, event, nodes)]
+  ]
 }
 
 function adoptStep(script: Script, event: HeadChange, nodes: Trio): void {

@@ -44,7 +44,7 @@ export function walkthroughOf(subject: Subject, excerpt: Excerpt): Walkthrough {
   const script = new Script(
     span,
     excerpt,
-    subject.atMs,
+    subject,
     partsOf(subject).map(({ node }) => node)
   )
   if (isNodeSubject(subject) || 'sides' in subject) script.interruptWith(dropPhases(script))
@@ -73,7 +73,7 @@ export function walkthroughOf(subject: Subject, excerpt: Excerpt): Walkthrough {
     followed: excerpt.keys?.followed?.map(({ key, id }) => ({ key, id })) ?? [],
     nodeClock: { clock: { rate: 1, paused: false }, clockLag: script.last.clockLag ?? [] },
     isComplete: span.isComplete,
-    notes: [...interference(subject, span, toMs), ...gaps(span)],
+    notes: [...interference(subject, span, toMs), ...overlap(script, subject), ...gaps(span)],
     parts: subject.kind === 'many' ? subject.parts : []
   }
 }
@@ -108,6 +108,11 @@ function interference(subject: Subject, { events }: Span, toMs: number): string[
   const all = [...changes, ...(faults.length === 0 ? [] : [`${plural(faults.length, 'fault')} began`])]
   return all.length === 0 ? [] : [`Meanwhile, ${listed(all)}. The steps show what really happened.`]
 }
+
+const overlap = ({ isOverlapping }: Script, subject: Subject): string[] =>
+  isOverlapping && (isNodeSubject(subject) || 'sides' in subject)
+    ? ['Other actions overlap this one, so some steps and reasons are left out.']
+    : []
 
 function gaps({ missingCalls, calls }: Span): string[] {
   if (missingCalls === 0) return []

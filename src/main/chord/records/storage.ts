@@ -230,8 +230,10 @@ export class Storage {
     this.store.set(record)
     if (this.#latestMs !== null) this.#latestMs = Math.max(this.#latestMs, record.version.wallMs)
     this.#onStored(record, overwritten)
-    const { keyId, key, deleted } = record
-    this.#emit({ type: 'record-written', node: this.#self, keyId, key, size: record.value.length, deleted, cause })
+    const { keyId, key, deleted, expiresAtMs } = record
+    const size = record.value.length
+    const event = { type: 'record-written', node: this.#self, keyId, key, size, deleted, cause } as const
+    this.#emit(expiresAtMs === 0 ? event : { ...event, expiresAtMs })
   }
 
   drop(record: StoredRecord, cause: 'handed-off' | 'collected'): void {

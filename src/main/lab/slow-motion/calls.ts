@@ -2,13 +2,13 @@
 import type { FlightView } from '../../../shared/model/schemas/slow-motion'
 import type { Beat, Narration } from '../../../shared/model/schemas/narration'
 import type { Recorded } from '../../../shared/model/events'
-import { type Id, inArc } from '../../../shared/ring/ids'
 import { MAX_REPLICAS } from '../../../shared/ring/limits'
 import { type Cue, endsOf, isCued } from '../../../shared/model/slow-motion'
 import { afterPush, afterVote, afterVoteRequest, isAboutRange, isVote } from '../../../shared/narration/exchanges'
 import { including } from '../../../shared/narration/fold'
 import { keyCount } from '../../../shared/narration/keys'
-import { columnOf, isLive, needsNewOwner, stalePointers } from '../../../shared/narration/frame'
+import { columnOf, needsNewOwner, stalePointers } from '../../../shared/narration/frame'
+import { isLive } from '../../../shared/narration/ring-state'
 
 /** What a narration remembers about calls. Each call is named by its method and its two nodes. */
 export interface Calls {
@@ -18,15 +18,13 @@ export interface Calls {
   readonly ballots: readonly string[]
   /** The messages of the present vote, both requests and replies. */
   readonly voteFlights: readonly string[]
-  /** The nodes that a push of the whole range is on its way to. Only one such push is drawn. */
-  readonly receivers: readonly Id[]
   /** The drawn call whose reply is drawn too. */
   readonly awaited: string | null
   /** The call that the user dropped, until its caller makes it again. */
   readonly dropped: (Required<Omit<Cue, 'isLost'>> & { readonly hasTimedOut: boolean }) | null
 }
 
-export const NO_CALLS: Calls = { drawn: [], ballots: [], voteFlights: [], receivers: [], awaited: null, dropped: null }
+export const NO_CALLS: Calls = { drawn: [], ballots: [], voteFlights: [], awaited: null, dropped: null }
 
 /** A narration with its calls, and a new beat if the last change is worth a caption. */
 export interface Tracked {
@@ -95,7 +93,7 @@ export function afterDeparture(tracked: Tracked, flight: FlightView): Tracked {
   const call = nameOf({ from: node, to: peer, method })
   if (isAnswer && call === calls.awaited)
     return { narration: { ...narration, drawn: [flight.flight] }, calls: { ...calls, awaited: null } }
-  const voted = isVote(flight) ? afterBallot(tracked, flight, call) : withReceiver(tracked, flight)
+  const voted = isVote(flight) ? afterBallot(tracked, flight, call) : tracked
   const cue = cuesOf(tracked).find((one) => isCued(one, flight))
   // Two nodes exchange these calls about several ranges.
   const isOtherRange = (isVote(flight) || method === 'push') && !isAboutRange(narration, flight)
@@ -149,23 +147,6 @@ export function afterTimeout(tracked: Tracked, event: Recorded): Tracked {
     calls: { ...calls, dropped: { ...dropped, hasTimedOut: true } },
     beat: { kind: 'timeout', node: event.from, peer: event.to, method: event.method }
   }
-}
-
-function withReceiver(tracked: Tracked, flight: FlightView): Tracked {
-  const { narration, calls } = tracked
-  const isWhole = flight.method === 'push' && flight.keys >= Math.max(1, keyCount(narration))
-  if (!isWhole || !isAboutRange(narration, flight)) return tracked
-  return { narration, calls: { ...calls, receivers: including(calls.receivers, flight.to) } }
-}
-
-/** The narration after an event, which may be the arrival of a push that is not drawn. */
-export function afterArrival(tracked: Tracked, event: Recorded): Tracked {
-  const { narration, calls } = tracked
-  if (event.type !== 'record-written' || !calls.receivers.includes(event.node)) return tracked
-  if (!inArc(narration.start, event.keyId, narration.subject) || event.cause === 'put') return tracked
-  const [holders, survivors] = [including(narration.holders, event.node), including(narration.survivors, event.node)]
-  const receivers = calls.receivers.filter((id) => id !== event.node)
-  return { ...tracked, narration: { ...narration, holders, survivors }, calls: { ...calls, receivers } }
 }
 
 function afterBallot(tracked: Tracked, flight: FlightView, call: string): Tracked {

@@ -16,6 +16,7 @@ import {
   type World
 } from '../../../shared/narration/frame'
 import { isRequestShown } from '../../../shared/narration/request'
+import { membersAt } from '../../../shared/narration/ring-state'
 import { cuesOf, hasNewCopy, isKeyVote } from './calls'
 import type { Facts } from './facts'
 import { following, isOver, type Moment, movedTo, type Narrator, newNarrator } from './narrator'
@@ -100,14 +101,16 @@ export function brakesOf({ narrator }: Director): Brakes {
 
 /** Replaces the narrator, and queues those of its new beats that stop the clock. */
 export function withNarrator(director: Omit<Director, 'narrator'>, narrator: Narrator): Director {
+  // The beats get their keys with the listing.
+  if (narrator.isListing) return { ...director, narrator }
   let { holds, seen, holdUntilMs } = director
-  for (const { isFirst, ...moment } of narrator.unseen) {
-    const { kind, method } = moment.narration.beat
+  for (const { isFirst, narration, number } of narrator.unseen) {
+    const { kind, method } = narration.beat
     if (isFirst) seen = []
     // The user's action is shown at once.
     if (kind === 'began' || kind === 'dropped') [holds, holdUntilMs] = [[], 0]
     const isRepeated = HELD_ONCE.includes(kind) && seen.includes(kind) && method === undefined
-    if (HOLD_MS[kind] !== undefined && !isRepeated) holds = [...holds, moment]
+    if (HOLD_MS[kind] !== undefined && !isRepeated) holds = [...holds, { narration, number }]
     if (!seen.includes(kind)) seen = [...seen, kind]
   }
   return { ...director, holds, seen, holdUntilMs, narrator: { ...narrator, unseen: [] } }
@@ -132,13 +135,7 @@ export function directed(before: Director, circumstances: Circumstances, facts: 
       : director.holds.filter(({ number }) => isOver(narrator) && number === latest.number)
   if (held === undefined) return running({ ...director, holds }, latest, { scale, isHolding, isPaused }, facts)
   const untilMs = nowMs + holdMsOf(held.narration) * scale
-  // The first moments are from before the keys were listed.
-  const isUnlisted = held.narration.keys === null && latest.narration.keys !== null
-  const narration = isUnlisted
-    ? { ...latest.narration, beat: held.narration.beat }
-    : { ...held.narration, keys: latest.narration.keys }
-  const shown = { ...held, narration }
-  return { ...director, holds, shown, pace: 0, holdUntilMs: untilMs, beatAtMs: untilMs, waitAtNodeMs: nodeMs }
+  return { ...director, holds, shown: held, pace: 0, holdUntilMs: untilMs, beatAtMs: untilMs, waitAtNodeMs: nodeMs }
 }
 
 function holdMsOf(narration: Narration): number {
@@ -209,11 +206,15 @@ function concludedBeat(
     return next('voting', votes.proposer)
   const actor = actorOf(narration)
   const isReplaced = columnOf(narration, actor)?.state === 'leaving' && !narration.members.includes(actor)
-  if (isReplaced && (beat.kind === 'owner' || beat.kind === 'voting')) return next('lingering', actor)
-  if (beat.kind === 'voting' && votes === null) return next('stale')
+  const lingers = isReplaced && isReplicaElsewhere(actor, narrator.world)
+  if (lingers && (beat.kind === 'owner' || beat.kind === 'voting')) return next('lingering', actor)
+  if ((beat.kind === 'voting' && votes === null) || (beat.kind === 'lingering' && !lingers)) return next('stale')
   const isWaiting = narrator.beatNumber === shown?.number && facts.nowMs - beatAtMs > EXPLAIN_AFTER_MS * scale
   return isWaiting && !WAITS.includes(beat.kind) ? next('stale') : null
 }
+
+const isReplicaElsewhere = (node: Id, world: World): boolean =>
+  world.views.some(({ end }) => membersAt(end, world).indexOf(node) > 0)
 
 /** Whether a node is due to replace a holder. The present ones are a full set, so only the ring's order shows it. */
 function awaitsHolder(narration: Narration, world: World, { nodes, faults }: Facts): boolean {

@@ -3,7 +3,7 @@ import type { FlightView } from '../../../shared/model/schemas/slow-motion'
 import type { FollowedKey, LabState } from '../../../shared/model/types'
 
 /** The lab at the moment of an input. `nodes` are in ring order. */
-export interface Facts extends Pick<LabState, 'nodes' | 'health' | 'settings' | 'faults'> {
+export interface Facts extends Pick<LabState, 'nodes' | 'health' | 'settings' | 'faults' | 'startedAt'> {
   /** The time on the lab's clock, and on the nodes'. */
   readonly nowMs: number
   readonly nodeMs: number

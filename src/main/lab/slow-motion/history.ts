@@ -1,48 +1,38 @@
 /**
- * Remembers the changes since a repair began, so that the narration can turn to a range whose keys are lost. By then the
- * nodes that knew that range's holders are dead. Pure.
+ * Remembers what has happened since the ring was last at rest. Every narration takes its keys from this, and one can turn
+ * to a range whose keys are lost. Pure.
  */
 import type { Narration } from '../../../shared/model/schemas/narration'
 import type { Recorded } from '../../../shared/model/events'
 import { type Id, idSpace, inArc } from '../../../shared/ring/ids'
+import { type Placement, placementAfter, placementOf, type KeyListing } from '../../../shared/narration/placement'
 import { beginNarration, narrationAfter } from '../../../shared/narration/fold'
 import { areKeysLost, type World } from '../../../shared/narration/frame'
-import { rangeEnd, type Topic } from '../../../shared/narration/topic'
-import { replayed } from '../../../shared/walkthrough/replay'
+import { isLive, isSimple, type Sides } from '../../../shared/narration/ring-state'
+import { rangeEnd } from '../../../shared/narration/topic'
+import { worldAfter } from '../../../shared/walkthrough/replay'
 import type { EventOf } from '../../../shared/walkthrough/types'
 import { hashId } from '../../rpc/wire/hash'
 
 export interface History {
-  /** The first action, the ring at its first moment, and a lab time just before it. */
-  readonly topic: Topic
+  /** The node of the first action, and the ring at that action's first moment. */
+  readonly actor: Id
   readonly world: World
+  /** A lab time just before the action, and the events from then up to the action. */
   readonly atMs: number
+  readonly earlier: readonly Recorded[]
+  /** The sides of the ring before the action; null if the ring was not at rest. */
+  readonly sides: Sides | null
+  /** The action's own event, and all since. */
   readonly events: readonly Recorded[]
   /** The losses since the present narration began. */
   readonly losses: readonly EventOf<'keys-lost'>[]
 }
 
-const CHANGES: ReadonlySet<Recorded['type']> = new Set([
-  'node-state',
-  'successors-changed',
-  'predecessor-changed',
-  'peer-dead',
-  'transfer',
-  'view-changed',
-  'keys-lost',
-  'keys-found'
-])
-
-export const newHistory = (topic: Topic, world: World, atMs: number): History => ({
-  topic,
-  world,
-  atMs,
-  events: [],
-  losses: []
-})
+const ROUTINE: ReadonlySet<Recorded['type']> = new Set(['rpc', 'rpc-started', 'stabilized', 'fingers-changed'])
 
 export function historyAfter(history: History, event: Recorded): History {
-  if (!CHANGES.has(event.type)) return history
+  if (ROUTINE.has(event.type)) return history
   const isLoss = event.type === 'keys-lost' && event.cause !== 'hung'
   return {
     ...history,
@@ -51,11 +41,22 @@ export function historyAfter(history: History, event: Recorded): History {
   }
 }
 
+/** Marks a narration whose action overlaps another. */
+export const withOverlap = (narration: Narration, { events, sides }: History): Narration =>
+  sides !== null && isSimple(events, sides) ? narration : { ...narration, isOverlapping: true }
+
+/** The placement in `world`, which is the ring after the event `seq`. `listing` is from the history's start. */
+export function placementAt({ earlier, events }: History, listing: KeyListing, world: World, seq: number): Placement {
+  return [...earlier, ...events]
+    .filter((event) => event.seq <= seq)
+    .reduce((placement, event) => placementAfter(placement, event, world), placementOf(listing))
+}
+
 /** The narration of a range that has lost keys, preferably a followed one. Null if `shown` is about a loss, or none happened. */
 export function narrationOfLoss(
   shown: Narration,
   history: History,
-  followed: readonly Id[],
+  { followed, ring }: World,
   bits: number
 ): Narration | null {
   const loss = history.losses.at(-1)
@@ -64,16 +65,17 @@ export function narrationOfLoss(
   const isShown = (id: Id): boolean => inArc(shown.start, id, shown.subject)
   const last = lost.at(-1)
   if (last === undefined || lost.some(isShown)) return null
-  const candidates = followed.filter((id) => !isShown(id)).map((id) => refolded(history, id, loss.node))
-  return candidates.find(({ survivors }) => survivors.length === 0) ?? refolded(history, last, loss.node)
+  const candidates = followed.filter(({ id }) => !isShown(id)).map(({ id }) => refolded(history, id, loss.node))
+  const isLost = ({ firstMembers }: Narration): boolean => !firstMembers.some((id) => isLive(ring.get(id)))
+  return candidates.find(isLost) ?? refolded(history, last, loss.node)
 }
 
 /** The narration of the range that contains `id`, up to the action at `actor`. */
-function refolded({ topic, world: first, events }: History, id: Id, actor: Id): Narration {
+function refolded({ actor: firstActor, world: first, events }: History, id: Id, actor: Id): Narration {
   let world = first
-  let narration = beginNarration({ kind: 'crash', actor, subject: rangeEnd(id, topic.actor, world) }, world)
+  let narration = beginNarration({ kind: 'crash', actor, subject: rangeEnd(id, firstActor, world) }, world)
   for (const event of events) {
-    world = { ...world, ring: replayed(world.ring, [event]) }
+    world = worldAfter(world, event)
     narration = narrationAfter(narration, event, world)[0]
   }
   return narration

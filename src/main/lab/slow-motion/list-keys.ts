@@ -1,14 +1,27 @@
 /** Answers a narration's query for its keys from the recording. */
-import { type KeyListing, NAMED_KEYS } from '../../../shared/narration/keys'
+import type { FollowedKey } from '../../../shared/model/types'
+import { type KeyListing, MAX_LISTED_KEYS } from '../../../shared/narration/placement'
+import type { Id } from '../../../shared/ring/ids'
+import { listedKey } from '../../../shared/walkthrough/reader'
 import { pastOf, type RecordingSource } from '../history/moments'
-import type { KeyQuery } from './named-keys'
+
+/** Asks for the keys in (start, end] at a lab time. Queries are numbered, so that a late answer is ignored. */
+export interface KeyQuery {
+  readonly number: number
+  readonly start: Id
+  readonly end: Id
+  readonly atMs: number
+  readonly followed: readonly FollowedKey[]
+}
 
 export async function listKeys(source: RecordingSource, { start, end, atMs, followed }: KeyQuery): Promise<KeyListing> {
-  const { past } = pastOf(source, atMs)
-  const query = { within: { after: start, upTo: end }, limit: NAMED_KEYS, sort: 'key' } as const
-  const [page, ...histories] = await Promise.all([
-    source.keys.page({ ...query, search: '', node: null, offset: 0, descending: false }, past),
-    ...followed.map(({ key }) => source.keys.historyOf(key, past, 1))
+  const { past, nodes } = pastOf(source, atMs)
+  const query = { within: { after: start, upTo: end }, limit: MAX_LISTED_KEYS, sort: 'key' } as const
+  // A row names only the holders that count as live, and those that hang are wanted too.
+  const live = [...nodes.keys()].sort()
+  const [{ total, rows }, keys] = await Promise.all([
+    source.keys.page({ ...query, search: '', node: null, offset: 0, descending: false }, { ...past, live }),
+    Promise.all(followed.map(async (one) => listedKey(one, await source.keys.historyOf(one.key, past, 1))))
   ])
-  return { ...page, followed: histories.flatMap(({ row }) => row ?? []) }
+  return { start, end, total, keys: rows, followed: keys }
 }

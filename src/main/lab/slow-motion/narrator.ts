@@ -4,16 +4,16 @@ import type { Beat, Narration } from '../../../shared/model/schemas/narration'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import type { Recorded } from '../../../shared/model/events'
 import { type Id, inArc } from '../../../shared/ring/ids'
-import type { FollowedKey } from '../../../shared/model/types'
-import { actionOf, beginNarration, narrationAfter } from '../../../shared/narration/fold'
-import { columnOf, framed, isLive, nodesFrom, type World } from '../../../shared/narration/frame'
-import type { KeyListing } from '../../../shared/narration/keys'
+import type { KeyListing } from '../../../shared/narration/placement'
+import { beginNarration, narrationAfter } from '../../../shared/narration/fold'
+import { columnOf, framed, nodesFrom, type World } from '../../../shared/narration/frame'
+import { actionOf, isAtRest, isLive, ringStateOf, type Sides } from '../../../shared/narration/ring-state'
 import { cutTopic, nodeTopic, type Topic } from '../../../shared/narration/topic'
-import { replayed } from '../../../shared/walkthrough/replay'
-import { afterArrival, afterDeparture, afterDrop, afterTimeout, type Calls, NO_CALLS, type Tracked } from './calls'
+import { worldAfter } from '../../../shared/walkthrough/replay'
+import { afterDeparture, afterDrop, afterTimeout, type Calls, NO_CALLS, type Tracked } from './calls'
 import type { Facts } from './facts'
-import { type History, historyAfter, newHistory, narrationOfLoss } from './history'
-import { afterKeyEvent, type KeyQuery, type Named, NOTHING_NAMED, withListing } from './named-keys'
+import { placementAt, type History, historyAfter, narrationOfLoss, withOverlap } from './history'
+import type { KeyQuery } from './list-keys'
 
 /** The narration at one beat. Beats are numbered, since two of them can be equal. */
 export interface Moment {
@@ -24,15 +24,19 @@ export interface Moment {
 export interface Narrator {
   /** The ring as of the last event. The model is a whole batch ahead, and has forgotten a crashed node's views. */
   readonly world: World
+  /** The last event, and those of the last two batches. */
+  readonly seq: number
+  readonly recent: readonly Recorded[]
+  /** When the narrator began, when it got the last batch, and whether the ring was at rest then. */
+  readonly sinceMs: number
   readonly lastBatchAtMs: number
+  readonly wasAtRest: boolean
   /** A student's program has messages of its own, which the window narrates, and does not report its keys. */
   readonly isProgram: boolean
   readonly bits: number
-  readonly followed: readonly FollowedKey[]
   readonly narration: Narration | null
   readonly calls: Calls
-  readonly named: Named
-  /** What has happened since the ring was last at rest. Null before the first action. */
+  /** What has happened since the ring was last at rest. Null while it is. */
   readonly history: History | null
   /** Whether the user has acted since the narration began. If not, a further change is part of the same action. */
   readonly hasUserActed: boolean
@@ -41,11 +45,15 @@ export interface Narrator {
   readonly query: KeyQuery | null
   readonly isListing: boolean
   /** The beats that the director has not seen yet. `isFirst`: the beat begins a narration. */
-  readonly unseen: readonly (Moment & { readonly isFirst: boolean })[]
+  readonly unseen: readonly (Moment & Pick<Narrator, 'world' | 'seq'> & { readonly isFirst: boolean })[]
 }
 
 /** A crashing node loses its keys just before its event is stamped. */
 const CRASH_LEAD_MS = 5
+/** A ring that never comes to rest has its history dropped at this length, once the narration is over. */
+const MAX_HISTORY = 5000
+
+const isUnderway = (narrator: Narrator): boolean => narrator.narration !== null && !isOver(narrator)
 
 export const isOver = ({ narration }: Narrator): boolean =>
   narration?.beat.kind === 'done' || narration?.beat.kind === 'stuck'
@@ -56,25 +64,21 @@ export function following(narrator: Narrator): Tracked | null {
   return narration === null || isOver(narrator) || isProgram ? null : { narration, calls }
 }
 
-const worldOf = ({ nodes, health, settings }: Facts): World => ({
-  ring: new Map(nodes.map((node) => [node.id, node])),
-  sides: health.sides?.map((side) => side.nodes) ?? [],
-  replicas: settings.replicas ?? 1
-})
-
 /** Slow motion may begin half-way through a repair, as when the user pauses the ring. The narrator then picks it up. */
 export function newNarrator(facts: Facts): Narrator {
-  const world = worldOf(facts)
   const isProgram = facts.settings.program === true
+  const world = ringStateOf({ ...facts, atMs: facts.nowMs, followed: isProgram ? [] : [...facts.followed] })
   const narrator: Narrator = {
     world,
+    seq: 0,
+    recent: [],
+    sinceMs: facts.nowMs,
     lastBatchAtMs: facts.nowMs,
+    wasAtRest: isAtRest(facts),
     isProgram,
     bits: facts.settings.bits,
-    followed: isProgram ? [] : facts.followed,
     narration: null,
     calls: NO_CALLS,
-    named: NOTHING_NAMED,
     history: null,
     hasUserActed: false,
     beatNumber: 0,
@@ -83,20 +87,26 @@ export function newNarrator(facts: Facts): Narrator {
     unseen: []
   }
   const first = facts.nodes.find(isLive)
-  const starting = facts.nodes.filter(({ state }) => state === 'starting').map(({ id }) => id)
-  const [node] = (first === undefined ? [] : nodesFrom(first.id, world, starting))
+  const [node] = (first === undefined ? [] : nodesFrom(first.id, world, []))
     .filter(({ state }) => state !== 'running' && state !== 'left' && state !== 'failed')
     .sort((a, b) => b.sinceMs - a.sinceMs)
   if (node === undefined || !facts.nodes.some((other) => isLive(other) && other.id !== node.id)) return narrator
   const kind = actionOf({ before: null, after: node.state }) ?? 'join'
-  return begun(narrator, nodeTopic(kind, node.id, followedIds(narrator), world), node.sinceMs - CRASH_LEAD_MS)
+  const history = { actor: node.id, world, atMs: facts.nowMs, earlier: [], sides: null, events: [], losses: [] }
+  return opened({ ...narrator, history }, beginNarration(nodeTopic(kind, node.id, followedIds(narrator), world), world))
 }
 
-const followedIds = ({ followed }: Narrator): Id[] => followed.map(({ id }) => id)
+const followedIds = ({ world }: Narrator): Id[] => world.followed.map(({ id }) => id)
 
-export function afterBatch(before: Narrator, { events, flights, followed, atMs }: Batch, facts: Facts): Narrator {
-  const folded = events.reduce(afterEvent, followed === undefined ? before : withFollowed(before, followed))
-  const narrator = showingLoss({ ...folded, world: worldOf(facts), lastBatchAtMs: atMs })
+export function afterBatch(before: Narrator, batch: Batch, facts: Facts): Narrator {
+  const { events, flights, followed, droppedPulses, atMs } = batch
+  const recent = [...before.recent.filter((one) => one.atMs >= before.lastBatchAtMs - CRASH_LEAD_MS), ...events]
+  const changes = { ...(followed && !before.isProgram && { followed }), ...(droppedPulses > 0 && { hasGaps: true }) }
+  const folded = events.reduce(afterEvent, { ...before, recent, world: { ...before.world, ...changes } })
+  const world = { ...folded.world, ring: new Map(facts.nodes.map((node) => [node.id, node])), atMs }
+  const wasAtRest = isAtRest(facts)
+  const isPast = (wasAtRest || (folded.history?.events.length ?? 0) > MAX_HISTORY) && !isUnderway(folded)
+  const narrator = showingLoss({ ...folded, world, lastBatchAtMs: atMs, wasAtRest, ...(isPast && { history: null }) })
   if (narrator.narration === null) return narrator
   // A message that left and arrived within one batch was never seen.
   const inFlight = (narration: Narration): Narration => ({
@@ -124,30 +134,25 @@ export function afterUserDrop(narrator: Narrator, flight: FlightView): Narrator 
 
 /** The answer to a query has arrived. `keys` is null if it failed: a narration without keys is better than none. */
 export function afterListing(narrator: Narrator, number: number, keys: KeyListing | null): Narrator {
-  const { narration, named, query, world } = narrator
+  const { narration, query, history, unseen } = narrator
   if (query?.number !== number) return narrator
-  const listed = keys === null || narration === null ? {} : withListing({ narration, named }, query, keys, world)
-  return showingLoss({ ...narrator, ...listed, isListing: false })
-}
-
-/** A key that the user takes up during a narration is named from then on. */
-function withFollowed(before: Narrator, followed: readonly FollowedKey[]): Narrator {
-  if (before.isProgram) return before
-  const narrator = { ...before, followed }
-  return narrator.narration === null || narrator.query === null ? narrator : listing(narrator, narrator.query)
-}
-
-function listing(narrator: Narrator, { start, end, atMs }: Pick<KeyQuery, 'start' | 'end' | 'atMs'>): Narrator {
-  const query = { number: (narrator.query?.number ?? 0) + 1, start, end, atMs, followed: narrator.followed }
-  return narrator.isProgram ? narrator : { ...narrator, query, isListing: true }
+  if (keys === null || narration === null || history === null) return { ...narrator, isListing: false }
+  const listed = ({ world, seq }: Pick<Narrator, 'world' | 'seq'>): World => ({
+    ...world,
+    placement: placementAt(history, keys, world, seq)
+  })
+  const moments = unseen.map((moment) => ({ ...moment, narration: framed(moment.narration, listed(moment)) }))
+  const world = listed(narrator)
+  return showingLoss({ ...narrator, world, narration: framed(narration, world), unseen: moments, isListing: false })
 }
 
 /** If the action has lost the keys of another range, the narration turns to that range. */
 function showingLoss(narrator: Narrator): Narrator {
   const { narration, history, isListing, bits } = narrator
-  if (narration === null || narration.keys === null || history === null || isListing) return narrator
-  const lost = narrationOfLoss(narration, history, followedIds(narrator), bits)
-  return lost === null ? narrator : opened(narrator, framed(lost, narrator.world), history.atMs)
+  if (narration === null || narration.keys === null || history === null || isListing || isOver(narrator))
+    return narrator
+  const lost = narrationOfLoss(narration, history, narrator.world, bits)
+  return lost === null ? narrator : opened({ ...narrator, history: { ...history, losses: [] } }, lost)
 }
 
 /** Moves on to a beat that no single event marks. */
@@ -157,35 +162,34 @@ export function movedTo(narrator: Narrator, beat: Beat): Narrator {
 }
 
 function afterEvent(before: Narrator, event: Recorded): Narrator {
-  const beforeMs = Math.min(before.lastBatchAtMs, event.atMs - CRASH_LEAD_MS)
-  if (event.type === 'health-changed') return afterSides(before, event.sides ?? [], beforeMs)
-  const world = { ...before.world, ring: replayed(before.world.ring, [event]) }
-  const history = before.history === null || isOver(before) ? before.history : historyAfter(before.history, event)
+  const world = worldAfter(before.world, event)
+  const history = before.history && historyAfter(before.history, event)
   const isAction = event.type === 'user' && !event.action.startsWith('clock.')
-  const narrator = { ...before, world, history, hasUserActed: before.hasUserActed || isAction }
-  const kind = event.type === 'node-state' ? actionOf(event) : null
-  const topic = kind !== null && 'node' in event ? nodeTopic(kind, event.node, followedIds(narrator), world) : null
-  if (topic !== null && !continues(narrator, topic)) return begun(narrator, topic, beforeMs)
+  const narrator = { ...before, world, seq: event.seq, history, hasUserActed: before.hasUserActed || isAction }
+  const topic = topicOf(event, before.world.sides, narrator)
+  if (topic !== undefined && !continues(narrator, topic)) return begun(narrator, topic, event, before.world.sides)
   if (narrator.narration === null) return narrator
   // The result stays on show until the user does something else.
-  if (isOver(narrator) && isAction) return { ...narrator, narration: null }
-  const { narration, named } = afterKeyEvent({ narration: narrator.narration, named: narrator.named }, event)
+  if (isOver(narrator) && isAction) return { ...narrator, narration: null, world: { ...world, placement: undefined } }
+  const narration =
+    topic === undefined || history === null ? narrator.narration : withOverlap(narrator.narration, history)
   const [folded, beat] = narrationAfter(narration, event, world)
-  const tracked = afterArrival({ narration: folded, calls: narrator.calls, beat }, event)
-  const next = advanced({ ...narrator, named }, afterTimeout(tracked, event))
+  const next = advanced(narrator, afterTimeout({ narration: folded, calls: narrator.calls, beat }, event))
   // The hold at a new owner shows the votes that chose it.
   const hasNewView = folded.members !== narration.members
   return hasNewView ? { ...next, narration: { ...(next.narration as Narration), votes: null } } : next
 }
 
-function afterSides(before: Narrator, sides: World['sides'], beforeMs: number): Narrator {
-  const narrator = { ...before, world: { ...before.world, sides } }
-  if (sides.length === before.world.sides.length) return narrator
+/** The action that an event begins, if any. `sides` are those before the event. */
+function topicOf(event: Recorded, sides: Sides, narrator: Narrator): Topic | undefined {
+  const { world } = narrator
+  const kind = event.type === 'node-state' ? actionOf(event) : null
+  if (kind !== null && 'node' in event) return nodeTopic(kind, event.node, followedIds(narrator), world)
+  if (world.sides.length === sides.length) return undefined
   // A side also vanishes when its last node stops, which has a narration of its own.
-  const [kind, cut] =
-    sides.length > before.world.sides.length ? (['partition', sides] as const) : (['heal', before.world.sides] as const)
-  const topic = cutTopic(kind, cut, followedIds(narrator), narrator.world)
-  return topic === undefined ? narrator : begun(narrator, topic, beforeMs)
+  return world.sides.length > sides.length
+    ? cutTopic('partition', world.sides, followedIds(narrator), world)
+    : cutTopic('heal', sides, followedIds(narrator), world)
 }
 
 function advanced(narrator: Narrator, { narration, calls, beat }: Tracked): Narrator {
@@ -196,26 +200,39 @@ function advanced(narrator: Narrator, { narration, calls, beat }: Tracked): Narr
 
 function withBeat(narrator: Narrator, narration: Narration, isFirst: boolean): Narrator {
   const number = narrator.beatNumber + 1
-  return { ...narrator, narration, beatNumber: number, unseen: [...narrator.unseen, { narration, number, isFirst }] }
+  const { world, seq, unseen } = narrator
+  const moment = { narration: framed(narration, world), number, world, seq, isFirst }
+  return { ...narrator, narration: moment.narration, beatNumber: number, unseen: [...(isFirst ? [] : unseen), moment] }
 }
 
-function begun(before: Narrator, topic: Topic, atMs: number): Narrator {
-  const { history, narration, world } = before
-  const isUnderway = history !== null && narration !== null && !isOver(before)
-  const narrator = { ...before, history: isUnderway ? { ...history, losses: [] } : newHistory(topic, world, atMs) }
-  return opened(narrator, beginNarration(topic, world), atMs)
+/** Begins the narration of the action `event`. `sides` are those before it. */
+function begun(before: Narrator, topic: Topic, event: Recorded, sides: Sides): Narrator {
+  const world = { ...before.world, placement: undefined }
+  const atMs = Math.max(before.sinceMs, Math.min(before.lastBatchAtMs, event.atMs - CRASH_LEAD_MS))
+  const earlier = before.recent.filter((one) => one.atMs >= atMs && one.seq < event.seq)
+  const first = { actor: topic.actor, world, atMs, earlier, sides: before.wasAtRest ? sides : null, events: [event] }
+  return opened({ ...before, history: { ...(before.history ?? first), losses: [] } }, beginNarration(topic, world))
 }
 
-/** Replaces the narration, and asks for its keys as of `atMs`. */
-function opened(before: Narrator, narration: Narration, atMs: number): Narrator {
-  const narrator = withBeat({ ...before, calls: NO_CALLS, named: NOTHING_NAMED, hasUserActed: false }, narration, true)
-  return listing(narrator, { start: narration.start, end: narration.subject, atMs })
+/** Replaces the narration, and asks for its keys as of the history's start. */
+function opened(before: Narrator & { history: History }, narration: Narration): Narrator {
+  const { history, query, isProgram } = before
+  const world = { ...before.world, placement: undefined }
+  const narrator = withBeat(
+    { ...before, world, calls: NO_CALLS, hasUserActed: false },
+    withOverlap(narration, history),
+    true
+  )
+  const range = { start: narration.start, end: narration.subject }
+  const next = { number: (query?.number ?? 0) + 1, ...range, atMs: history.atMs, followed: world.followed }
+  return isProgram ? narrator : { ...narrator, query: next, isListing: true }
 }
 
 /** Whether an action is part of the running narration. A join splits a range, and so has its own. */
 function continues(narrator: Narrator, { kind, actor, subject }: Topic): boolean {
   const { narration } = narrator
   if (narration === null || isOver(narrator) || !narration.nodes.some(isLive)) return false
+  if (kind === 'partition' || kind === 'heal') return false
   const isFollowed = (start: Id, end: Id): boolean => followedIds(narrator).some((id) => inArc(start, id, end))
   const hasFollowedKey = isFollowed(narration.start, narration.subject)
   const before = nodesFrom(subject, narrator.world, []).at(-1)?.id ?? subject

@@ -31,7 +31,7 @@ const batch = (...events: object[]) => ({ type: 'batch', events })
 const TICK = { type: 'tick' }
 const WATCH = choose({ automatic: true, paced: true })
 const CRASH = batch({ type: 'node-state', node: B, before: 'running', after: 'crashed' })
-const KEYS = { type: 'keys', query: 1, keys: { total: 2, rows: [], followed: [] } }
+const KEYS = { type: 'keys', query: 1, keys: { start: A, end: B, total: 0, keys: [] } }
 const NEW_PREDECESSOR = batch({ type: 'predecessor-changed', node: C, before: B, after: A, cause: 'notify' })
 
 /** An effect in words. A clock is given as a multiple of the default speed, with the beat that it shows. */

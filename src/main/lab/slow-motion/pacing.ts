@@ -7,7 +7,7 @@ import type { Accepted } from '../../../shared/api/contract'
 import type { FlightView, SlowView } from '../../../shared/model/schemas/slow-motion'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import { HOST_ENDED } from '../../../shared/model/types'
-import type { KeyListing } from '../../../shared/narration/keys'
+import type { KeyListing } from '../../../shared/narration/placement'
 import {
   type Brakes,
   DEFAULT_MESSAGE_MS,
@@ -22,7 +22,7 @@ import { endsStep } from '../../../shared/model/stepping'
 import type { ClockRequest } from '../../host/protocol/operations'
 import { brakesOf, directed, type Director, newDirector, withNarrator } from './director'
 import type { Facts } from './facts'
-import type { KeyQuery } from './named-keys'
+import type { KeyQuery } from './list-keys'
 import { afterBatch, afterListing, afterUserDrop, type Narrator } from './narrator'
 import { isProgress } from './progress'
 import { type Activity, isAtRest, isRepairing, isRunOver, isStalled, lacksProgress } from './run-end'

@@ -4,7 +4,7 @@ import { inArc, nodeLabel, SPACE_160, toId, turnOf } from '../../../shared/ring/
 import { PAPER_RING } from '../../../shared/ring/paper-ring'
 import { hasSpaceAfter } from '../../../shared/ring/spacing'
 import { hashId } from '../../rpc/wire/hash'
-import { Watcher } from './narration-oracle'
+import { Watcher } from './oracle/watcher'
 import { ok, refusal, send } from './testing'
 import { latest, ringAtRest, stepOf } from './walkthrough-oracle'
 

@@ -13,6 +13,7 @@ import { VirtualLab } from '../virtual-lab'
 import { CLAIMS } from './lesson-claims'
 import type { Moment } from './lesson-moment'
 import { anyGuess, expectClaims, joined, momentOf, whyOf } from './lesson-steps'
+import { Watcher } from './oracle/watcher'
 import { inlineLab, ok, refusal, send } from './testing'
 
 const SEEDS = Number(process.env['LESSON_SEEDS'] ?? 1)
@@ -66,6 +67,7 @@ async function play(lesson: Lesson, seed: number, watching?: Watching): Promise<
   const read = () => over.time.pass(seed % 2 === 0 ? READING_MS : 0)
   const ring = new LessonRing(io, lesson)
   await ring.setUp(0, [])
+  const watcher = await Watcher.of(over)
   for (const [i, frame] of lesson.frames.entries()) {
     const { title } = frame
     over.model.flush()
@@ -81,6 +83,7 @@ async function play(lesson: Lesson, seed: number, watching?: Watching): Promise<
     expect.soft(unchecked(text, phrases, frame), title).toEqual([])
     await read()
   }
+  expect([...watcher.errors], watcher.transcript).toEqual([])
   return lesson.frames.length
 }
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { subjectsIn } from '../../../shared/walkthrough/subjects'
-import { Watcher } from './narration-oracle'
+import { Watcher } from './oracle/watcher'
 import { ok, send } from './testing'
 import { eventsOf, latest, read, stepOf } from './walkthrough-oracle'
 

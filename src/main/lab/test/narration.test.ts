@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Recorded } from '../../../shared/model/events'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { SimRandom } from '../../sim/random'
-import { Watcher } from './narration-oracle'
+import { Watcher } from './oracle/watcher'
 import { ok, send } from './testing'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 4)
@@ -136,7 +136,7 @@ test('pausing the ring half-way through a repair picks up its narration', async 
   await ok(lab, 'clock.slow', { paused: true })
   await lab.time.pass(200)
   expect(watcher.frames.at(-1)?.caption).toMatch(
-    `${nodeLabel(ids[3]!)} hangs. ${nodeLabel(ids[4]!)} and ${nodeLabel(ids[5]!)} still have`
+    `${nodeLabel(ids[3]!)} hangs. The 3 keys are on ${nodeLabel(ids[4]!)} and ${nodeLabel(ids[5]!)}.`
   )
 })
 

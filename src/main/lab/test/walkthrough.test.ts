@@ -84,7 +84,7 @@ test('a crash ends in a new copy and then a takeover with three copies, and in a
   const { keysLost } = await ok(single.lab, 'node.crash', { node: full('88') })
   const loss = await latest(single.lab, 'crash')
   expect(ids(loss)).not.toContain('restore')
-  expect(stepOf(loss, 'take-over').what).toBe('a000 takes over the range, but it is empty.')
+  expect(stepOf(loss, 'take-over').what).toBe('a000 takes over the range, but the 8 keys are lost.')
   expect(stepOf(loss, 'summary').why).toMatch(new RegExp(`^The ${keysLost} keys are lost. The only copy was on`))
 })
 

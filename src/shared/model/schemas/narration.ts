@@ -58,7 +58,11 @@ const narrationKeys = z.strictObject({
   sample: z.array(z.string()),
   /** How many of the first names in `sample` are followed keys. */
   followed: count.optional(),
-  /** The followed keys that were put since the action, newest first. Not all of `holders` have them. */
+  /** For each name in `sample`, the nodes that have the key, or had it when they crashed. Absent in older files. */
+  holders: z.array(ids).optional(),
+  /** `scattered`: nodes that answer have some of the keys, but none has all. Absent in older files. */
+  fate: z.enum(['stored', 'scattered', 'lost']).optional(),
+  /** Only in older files: followed keys that were put since the action, and that `total` does not count. */
   added: z.array(z.strictObject({ name: z.string(), holders: ids })).optional(),
   /** In a join, the followed keys outside the range. */
   staying: z.array(z.strictObject({ name: z.string(), owner: id })).optional()
@@ -72,17 +76,19 @@ export const narration = z.strictObject({
   subject: id,
   /** The node that the action happened to, if that is not `subject`. It holds a copy of the keys, or will. */
   actor: id.optional(),
-  /** The number of those keys before the action, and the names of a few; null if the ring does not report them. */
+  /** The number of those keys, or of the lost ones, and the names of a few; null if the ring does not report them. */
   keys: narrationKeys.nullable(),
+  /** Set if overlapping actions have no simple explanation. The captions then give no reasons, only who holds the keys. */
+  isOverlapping: z.literal(true).optional(),
   /** The close-up's columns, clockwise. */
   nodes: z.array(narrationNode),
   pointers: z.array(narrationPointer),
   changes: z.array(pointerChange),
   refusals: z.array(z.strictObject({ node: id, peer: id })),
-  /** The range's replica set before the action and now, each with the owner first. */
+  /** The range's replica set before the action and now, each with the owner first; empty if it is unknown. */
   firstMembers: ids,
   members: ids,
-  /** The nodes that have the keys, or had them when they stopped. `survivors` are those that still answer. */
+  /** The nodes that have all the keys, or had them when they crashed. `survivors` are those that still answer. */
   holders: ids,
   survivors: ids,
   /** Those of `holders` whose copy is left over from before the action. */

@@ -1,0 +1,304 @@
+/** The rules that the caption and the close-up of a narration must meet. Every reason that a caption gives is checked too. */
+import type { FlightView } from '../../../../shared/model/schemas/slow-motion'
+import type { CloseUp } from '../../../../shared/narration/close-up-types'
+import { plainName } from '../../../../shared/narration/names'
+import { type Id, inArc, keyLabel, nodeLabel } from '../../../../shared/ring/ids'
+import { holds, type Key, type Range, sameSet, type Truth } from './truth'
+
+/** What a caption refers to without naming it. */
+export interface Context extends Range {
+  /** The node that "it" means. */
+  readonly actor: Id
+  readonly columns: readonly Id[]
+  /** Whether the clock runs faster than the chosen speed, or is about to. */
+  readonly isFast: boolean
+}
+
+/** Whether the keys that a sentence names and counts are exactly these. */
+function means(statement: string, keys: readonly Key[], truth: Truth): boolean {
+  const words = ` ${statement.replace(/[,.]/g, ' ')} `
+  const named = [...truth.keys.values()].filter((key) => words.includes(` ${key.key} `))
+  const [, others] = /(\d+) other key/.exec(statement) ?? /the (\d+) keys/i.exec(statement) ?? []
+  if (others === undefined && named.length === 0) return !/the key\b/i.test(statement) || keys.length === 1
+  return named.every((key) => keys.includes(key)) && named.length + Number(others ?? 0) === keys.length
+}
+
+/** The keys of a range that were lost since each of the actions that lost some. */
+function lossesIn(truth: Truth, range: Range): Key[][] {
+  const lost = truth.lost(range)
+  return [...new Set(lost.map(({ lostSeq }) => lostSeq))].map((seq) => lost.filter(({ lostSeq }) => lostSeq >= seq))
+}
+
+export function isTrueOfRange(statement: string, context: Context, truth: Truth): boolean {
+  const { actor, subject, start } = context
+  const { named, numbers } = truth.read(statement, context.columns)
+  const [a = '', b = '', c = ''] = named
+  const { isLive, is, hasMajority, sideOf } = truth
+  const stored = truth.stored(context)
+  const losses = lossesIn(truth, context)
+  if (/is outside the range|are outside the range/.test(statement)) return isOutside(statement, a, context, truth)
+  const isOfLoss = /(are|is) lost\.$/.test(statement) && !statement.includes('“') && !statement.includes('message')
+  if (!(isOfLoss ? losses : [stored]).some((keys) => means(statement, keys, truth))) return false
+
+  const sent = (from: Id, to: Id | null, fits: (flight: FlightView) => boolean) =>
+    truth.flights.some((one) => one.from === from && one.to === (to ?? one.to) && fits(one))
+  const called = (method: string, to: Id | null = b) => sent(a, to, (one) => one.method === method)
+  const pushed = (fits: (keys: number) => boolean) =>
+    stored.some(({ holders }) => holders.has(a)) && sent(a, b, ({ method, keys }) => method === 'push' && fits(keys))
+  const hasAll = (id: Id) => stored.every(({ holders }) => holders.has(id))
+  const survivors = stored.length === 0 ? [] : truth.live.filter(hasAll)
+  const kind = statement.includes('successor') ? 'successor' : 'predecessor'
+  const points = (node: Id, target: Id, pointer: typeof kind = kind) => truth.pointer(node, pointer) === target
+  const views = truth.viewsAt(subject)
+  const members = truth.membersAt(subject)
+  const [owner = ''] = members
+  const ownsAll = (id: Id) => owner === id && stored.every((key) => truth.membersAt(key.id)[0] === id)
+  const isServed = 2 * truth.reachable(owner, members).length > members.length && isLive(owner)
+  // The views that the present owner got, or kept, without a majority of the view before.
+  const waived = views.filter(
+    (_, i) => i > 0 && !hasMajority(views[i - 1]!.members) && views.slice(i).every((one) => one.members[0] === owner)
+  )
+  const lastAction = truth.actions.at(-1) ?? 0
+  const hadCopyBefore = (id: Id) =>
+    stored.some((key) => key.holders.has(id) && (key.sinceSeq.get(id) ?? 0) < lastAction)
+  const isNoneLost = () =>
+    truth.lost(context).every(({ lostSeq }) => lostSeq < lastAction) && truth.lostWritesSince(lastAction) === 0
+  const lostWrites = () => truth.actions.map((seq) => truth.lostWritesSince(seq))
+  const isVoting = () => sent(actor, null, ({ method }) => method === 'prepare' || method === 'accept')
+  const isDead = is('crashed', 'left', 'failed')
+  const isUnreachable = (id: Id) => !isLive(id) || sideOf(id) !== sideOf(actor)
+  const lostCall = (from: Id, to: Id | null) => sent(from, to, ({ isLost }) => isLost === true)
+  const dropped = (nodes: Id[]) =>
+    truth.had('user', (e) => e.text.startsWith('drop') && nodes.every((id) => e.nodes.includes(id)))
+  const timedOut = (from: Id, to: Id | null) =>
+    truth.had('rpc', (e) => e.from === from && e.to === (to ?? e.to) && e.error === 'timeout')
+  const changed = (node: Id, causes: string[]) =>
+    truth.had('successors-changed', (e) => e.node === node && causes.includes(e.cause))
+  const lastList = () => truth.all('successors-changed', (e) => e.node === actor).at(-1)?.before ?? []
+  const closerTo = (id: Id) => truth.live.filter((one) => one !== id && inArc(start, one, id) && id !== subject)
+  const machinesBefore = (id: Id) =>
+    new Set(truth.reachable(id, closerTo(id)).map((one) => truth.nodes.get(one)!.machine ?? one)).size
+
+  return holds(statement, [
+    [/^The holders vote on (who owns|which nodes hold) the range/, () => isVoting() && hasMajority(members)],
+    [/^A majority must agree, so it never has two owners\.$/, () => isVoting() && hasMajority(members)],
+    [/^The holders try to vote, but no side has a majority of them\.$/, () => isVoting() && !hasMajority(members)],
+    [/^That is no majority\.$|^No side has a majority of the copies of/, () => !hasMajority(members)],
+    [
+      /^That takes a majority of the \d+ holders, and no majority can be reached\.$/,
+      () => numbers[0] === members.length && !hasMajority(members)
+    ],
+    [/holders, only .* can vote\.$/, () => numbers[0] === members.length && sameSet(named, members.filter(isLive))],
+    [/may still be alive, so the range must wait\.$/, () => named.every(is('hung')) && !hasMajority(members)],
+    [/^The range can go on without one once .* proven dead\.$/, () => sameSet(named, members.filter(isDead))],
+    [/proven dead(, so (it|they) cannot choose another owner)?\.$/, () => named.every(isDead) && waived.length > 0],
+    [/ owns .*, without a majority\.$/, () => ownsAll(a) && waived.length > 0],
+    [
+      /cannot serve the range without a majority\.$/,
+      () => named.every((id) => hasAll(id) && 2 * truth.reachable(id, members).length <= members.length)
+    ],
+    [/^The risk is a write that only (it|they) had\.$/, () => waived.some(({ lossy }) => lossy)],
+    [/^\w+ joins\.$/, () => is('starting', 'joining')(a)],
+    [/^Its place is among the holders of/, () => machinesBefore(actor) < truth.replicas],
+    [/ ha(s|ve) crashed\.$/, () => named.every(is('crashed'))],
+    [/^\w+ has joined\.$/, () => is('running')(a)],
+    [/^\w+ has left\.$/, () => is('left')(a)],
+    [/ calls \w+, but \w+ hangs\.$/, () => lostCall(a, b) && b === c && is('hung')(c)],
+    [/ calls \w+, but the message is lost at the cut\.$/, () => lostCall(a, b) && sideOf(a) !== sideOf(b)],
+    [/ calls \w+, but the message is lost\.$/, () => lostCall(a, b)],
+    [/^\w+ waits for a reply\.$/, () => !isDead(a) && lostCall(a, null)],
+    [/^\w+ cannot know that, and waits for a reply\.$/, () => dropped([a])],
+    [/ hangs?\.$/, () => named.every(is('hung'))],
+    [/^\w+ is about to leave\.$/, () => is('leaving')(a)],
+    [
+      /^\w+ stays until its copies of other ranges are replaced too\.$/,
+      () => is('leaving')(a) && truth.views.some(({ end }) => truth.membersAt(end).indexOf(a) > 0)
+    ],
+    [/^It first hands over its copy of/, () => hasAll(actor) && members.indexOf(actor) > 0],
+    [/^It first hands over/, () => hasAll(actor) && owner === actor],
+    [
+      /^\w+ answers again\.$/,
+      () => isLive(a) && truth.all('node-state', (e) => e.node === a).at(-1)?.before === 'hung'
+    ],
+    [/^The network is partitioned\.$/, () => truth.sides.length > 0],
+    [/^The partition has healed\.$/, () => truth.sides.length === 0],
+    [
+      / still ha(s|ve) /,
+      () => named.every((id) => survivors.includes(id)) && survivors.length === named.length + moreIn(statement)
+    ],
+    [/^\w+ now has a copy\.$/, () => survivors.includes(a)],
+    [
+      /^\w+ is skipped: it is on the machine of \w+\.$/,
+      () => truth.nodes.get(a)!.machine === truth.nodes.get(b)!.machine && !hasAll(a)
+    ],
+    [
+      /(are|is) on [\w, ]+\.$/,
+      () =>
+        named.length > 0 &&
+        [survivors, survivors.filter((id) => members.includes(id))].some((nodes) => sameSet(named, nodes))
+    ],
+    [
+      /(a majority of the \d copies|the only copy), so only that side can serve/,
+      () => named.every(hasAll) && 2 * truth.reachable(a, members).length > members.length
+    ],
+    [
+      /^The spare cop(y|ies) on .* will be deleted\.$/,
+      () => named.every((id) => hasAll(id) && !members.includes(id)) && members.every(isLive)
+    ],
+    [
+      /^It was a replica, so it already had a copy\.$/,
+      () => views.some((view) => view.members.indexOf(actor) > 0) && hadCopyBefore(actor)
+    ],
+    [/^It will take over .* from \w+\.$/, () => ownsAll(a) && isServed && actor === subject],
+    [/^\w+ owns the range, which has no keys\.$/, () => ownsAll(a) && isServed && stored.length === 0],
+    [/^\w+ (still |now )?owns [^.]*\.$/, () => !statement.includes('because') && ownsAll(a) && isServed],
+    [/^\w+ serves the range without /, () => ownsAll(a) && isServed && survivors.length === 0],
+    [/^\w+ takes over the range, but .* lost\.$/, () => owner === a && losses.length > 0],
+    [/^\w+ looks up its own id, to find its successor\.$/, () => called('route', null)],
+    [/^\w+ has found its place on the ring\.$/, () => is('joining', 'running')(a) && !points(a, a, 'successor')],
+    [/^Its (successor|predecessor) is \w+\.$/, () => points(actor, a)],
+    [/ notifies \w+: /, () => called('notify')],
+    [/ stabilizes: it asks \w+ for its predecessor\.$/, () => called('neighbours')],
+    [/ that its pointers have changed\.$/, () => called('changed')],
+    [/ that it is leaving\.$/, () => called('leaving')],
+    [/ copies some of .* to \w+\.$/, () => pushed((keys) => keys > 0)],
+    [/ copies .* to \w+\.$/, () => pushed((keys) => keys >= stored.length)],
+    [/ tries again: /, () => sent(a, b, ({ method }) => statement.includes(`“${plainName(method)}”`))],
+    [/ from \w+ to \w+ is lost\.$/, () => dropped([a, b])],
+    [/times? out\.$/, () => timedOut(a, b)],
+    [/^\w+ cannot tell why, so it tries several times\.$/, () => timedOut(a, null)],
+    [
+      /^\w+ refuses the connection\.$/,
+      () => truth.had('peer-dead', (e) => e.peer === a && e.node === actor && e.evidence === 'refused')
+    ],
+    [/^\w+ gives up on \w+\.$/, () => truth.had('peer-dead', (e) => e.node === a && e.peer === b)],
+    [/ falls back to the next node in its list, \w+\.$/, () => points(actor, named.at(-1)!, 'successor')],
+    [
+      / has used up its list, and turns to \w+\.$/,
+      () => points(actor, named.at(-1)!, 'successor') && !lastList().includes(named.at(-1)!)
+    ],
+    [/ has no working successor\.$/, () => !isLive(truth.pointer(a === '' ? actor : a, 'successor')!)],
+    [/ is now alone\.$/, () => points(actor, actor, 'successor') || points(actor, actor, 'predecessor')],
+    [/^\w+ tries its successors one by one\.$/, () => changed(a, ['dead']) && !truth.isRight(a, 'successor')],
+    [/^Each silent one costs a timeout\.$/, () => timedOut(actor, null)],
+    [/ has a new successor, but not yet the right one\.$/, () => !truth.isRight(a, 'successor')],
+    [/^It learns of closer nodes one by one\.$/, () => changed(actor, ['stabilize'])],
+    [/^\w+ is now the \w+ of \w+\.$/, () => points(b, a)],
+    [/^The \w+ of \w+ is still \w+\.$/, () => points(a, b) && !truth.isRight(a, kind)],
+    [/^The pointers are right/, () => context.columns.every((id) => isDead(id) || truth.hasRightPointers(id))],
+    [
+      /^With other ranges, \d+ keys (are|were) lost\.$/,
+      () => lostWrites().includes(numbers[0]!) && losses.some(({ length }) => length < numbers[0]!)
+    ],
+    [
+      /^But the newest write of \d+ keys? (is|was) lost: only nodes that stopped had it\.$/,
+      () => lostWrites().includes(numbers[0]!)
+    ],
+    [/(are|is) lost\.$/, () => losses.length > 0],
+    [
+      /^(Both|All \d+) copies were on nodes that crashed\.$/,
+      () =>
+        (numbers[0] ?? 2) <= truth.replicas &&
+        losses.some((keys) => keys.every(({ crashed }) => crashed.size >= (numbers[0] ?? 2)))
+    ],
+    [
+      /^The only copy was on the node that crashed\.$/,
+      () => losses.some((keys) => keys.every(({ crashed }) => crashed.size === 1))
+    ],
+    [
+      /^No node that answers has a copy( of [^.]*)?\.$/,
+      () => stored.length > 0 && stored.every(({ holders }) => ![...holders].some(isLive))
+    ],
+    [/^(None was|It was not) lost\.$/, isNoneLost],
+    [
+      /^(None was|It was not) lost, because other nodes had copies\.$/,
+      () => isNoneLost() && survivors.some(hadCopyBefore) && views.some((view) => !view.members.every(isLive))
+    ],
+    [
+      /^(None was|It was not) lost, because every write had reached a node that survived\.$/,
+      () => isNoneLost() && views.some(({ lossy }) => lossy)
+    ],
+    [/^The range has no working owner yet\.$|^No node (can serve .* for now|serves .* yet)\.$/, () => !isServed],
+    [/^A majority of the holders answers, but none has taken over\.$/, () => hasMajority(members) && !isServed],
+    [
+      /^That replaces a missing copy\.$/,
+      () => views.slice(-3).some((view) => view.members.length < truth.replicas || view.members.some(isUnreachable))
+    ],
+    [/^The clock runs fast meanwhile\.$/, () => context.isFast]
+  ])
+}
+
+const moreIn = (statement: string): number => Number(/and (\d+) more/.exec(statement)?.[1] ?? 0)
+
+/** The keys are stored in other ranges, and no node is about to take them from their owner. */
+function isOutside(statement: string, owner: Id, { start, subject }: Range, truth: Truth): boolean {
+  const words = ` ${statement.replace(/[,.]/g, ' ')} `
+  const named = [...truth.keys.values()].filter((key) => words.includes(` ${key.key} `))
+  const ends = [...truth.nodes.keys()].filter(truth.is('starting', 'joining', 'running')).sort()
+  const stays = (key: Key): boolean => {
+    const [present] = truth.membersAt(key.id)
+    const due = ends.find((id) => id >= key.id) ?? ends[0]
+    return (
+      truth.stored().includes(key) && !inArc(start, key.id, subject) && present === due && present === (owner || due)
+    )
+  }
+  return named.length > 0 && named.every(stays)
+}
+
+/** What is false in the keys, the roles and the counts of a close-up. */
+export function rangeErrors({ columns, range }: CloseUp, context: Range, truth: Truth): string[] {
+  if (range?.keys === undefined) return []
+  const members = truth.membersAt(context.subject)
+  const stored = truth.stored(context)
+  const groups = range.keys.isLost ? lossesIn(truth, context) : [stored]
+  const errors = groups.some(({ length }) => length === Number(/^\d+/.exec(range.keys!.title)?.[0] ?? 0))
+    ? []
+    : [`wrong count: ${range.keys.title}`]
+  const isNamed = columns.some(({ role }) => /owner|replica/.test(role))
+  for (const id of isNamed ? members : [])
+    if (truth.nodes.has(id) && !columns.some(({ node }) => node === id)) errors.push(`no column: ${nodeLabel(id)}`)
+  for (const { node, role, chips } of columns) {
+    const hasAll = stored.every(({ holders }) => holders.has(node))
+    const isRight = holds(role, [
+      [/owner$/, () => members[0] === node],
+      [/replica$/, () => members.indexOf(node) > 0],
+      [/^(spare|new|old) copy$/, () => stored.length > 0 && hasAll && !members.includes(node)],
+      [/^copy$/, () => stored.length > 0 && hasAll],
+      [/^no copy$|^same machine$/, () => range.keys!.isLost || stored.length === 0 || !hasAll],
+      [/^cut off$/, () => truth.sides.length > 0],
+      [/^receiving$/, () => truth.is('starting', 'joining', 'running', 'leaving')(node)],
+      [/^(crashed|hung|left|leaving|failed)$/, () => truth.nodes.get(node)?.state === role],
+      [/^$/, () => true]
+    ])
+    if (!isRight) errors.push(`${nodeLabel(node)} is not “${role}”`)
+    for (const { text, state } of chips) {
+      const key = truth.keys.get(text.split(' ')[0]!) ?? groups.flat().find(({ id }) => keyLabel(id) === text)
+      const isStored = key !== undefined && stored.includes(key) && key.holders.has(node)
+      const isTrue =
+        state === 'dropped'
+          ? key?.crashed.has(node) === true
+          : state === 'arriving' || isStored === (state !== 'absent')
+      if (!isTrue || !groups.some((keys) => keys.includes(key!)))
+        errors.push(`${text} is not ${state} on ${nodeLabel(node)}`)
+    }
+  }
+  const stated = /^(\d+) cop/.exec(range.agreement ?? '')?.[1]
+  const counted = members.filter((id) => truth.isLive(id) && stored.every(({ holders }) => holders.has(id)))
+  if (stated !== undefined && Number(stated) !== counted.length) errors.push(`not ${stated} copies`)
+  const [, votes, of] = /^(\d) of (\d)/.exec(range.agreement ?? '') ?? []
+  if (votes !== undefined && (range.tone === 'ok') !== 2 * Number(votes) > Number(of))
+    errors.push(`wrong colour: ${range.agreement}`)
+  return errors
+}
+
+/** What is false in the pointers of a close-up. */
+export function arrowErrors({ columns, arrows }: CloseUp, truth: Truth): string[] {
+  return arrows.flatMap(({ from, to, outside, side, state }) => {
+    const [node, target] = [columns[from]!.node, outside ?? columns[to]!.node]
+    const kind = side === 'above' ? 'successor' : 'predecessor'
+    if (!truth.nodes.has(target)) return [`arrow from ${nodeLabel(node)} to no node`]
+    if (state === 'old' || state === 'failed') return []
+    const isTrue = truth.pointer(node, kind) === target && truth.isRight(node, kind) === (state !== 'stale')
+    return isTrue ? [] : [`wrong ${state} ${kind} of ${nodeLabel(node)}`]
+  })
+}

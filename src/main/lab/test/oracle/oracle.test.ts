@@ -1,0 +1,65 @@
+/** The oracle rejects planted lies, and the runs in which the window once told some. */
+import { expect, test } from 'vitest'
+import { nodeLabel } from '../../../../shared/ring/ids'
+import { ok } from '../testing'
+import { isTrueOfRange } from './narration-rules'
+import { statusErrors } from './summary-rules'
+import { type Action, playRun, type Run } from './user'
+import { contextOf, Watcher } from './watcher'
+
+test('the oracle rejects false reasons, and rules that do not apply', async () => {
+  const watcher = await Watcher.start(8, 60)
+  const { lab, ids, present } = watcher
+  const [before, hung, next] = ids.slice(2, 5).map(nodeLabel)
+  await ok(lab, 'clock.slow', { paced: true })
+  await ok(lab, 'node.hang', { node: ids[3]! })
+  await watcher.until(() => watcher.frames.at(-1)?.narration.beat.kind === 'unanswered')
+  present.flights = [...lab.model.flights]
+  const { narration } = watcher.frames.at(-1)!
+  const isTrue = (statement: string) => isTrueOfRange(statement, contextOf(narration, false), present)
+  const [caller, callee] = [narration.beat.node, narration.beat.peer!].map(nodeLabel)
+
+  const facts = [
+    `The successor of ${before} is still ${hung}.`,
+    `${caller} calls ${callee}, but ${hung} hangs.`,
+    'None was lost.'
+  ]
+  expect(facts.filter((statement) => !isTrue(statement))).toEqual([])
+  const lies = [
+    'The pointers are right again.',
+    'The pointers are right, but the copies have not settled.',
+    `${caller} calls ${callee}, but the message is lost at the cut.`,
+    'None was lost, because the node left politely.',
+    'None was lost, because every write had reached a node that survived.',
+    'A majority must agree, so it never has two owners.',
+    'The clock runs fast meanwhile.',
+    `${next} waits for a reply, because it is slow.`,
+    `${next} now owns the range.`,
+    'The only copy was on the node that crashed.'
+  ]
+  expect(lies.filter(isTrue)).toEqual([])
+  expect(statusErrors('8 nodes · ring ideal · 59 keys', 0, present)).toEqual(['8 nodes', 'ring ideal', '59 keys'])
+})
+
+const RING = { machines: 16, virtualNodes: 1, replicas: 3, keys: 200, followsKey: true, slowMotion: 'actions' } as const
+const after = (afterMs: number, kind: Action['kind'], node = 0): Action => ({ kind, afterMs, node })
+
+test.each<[string, Run['actions'], RegExp]>([
+  ['Add node twice', [after(1000, 'add'), after(7000, 'add')], /watermelon/],
+  [
+    'Add node after a delete',
+    [after(1000, 'delete'), after(1000, 'get'), after(1000, 'add')],
+    /^(?![^]*watermelon)[^]*now owns/
+  ],
+  ['Add node after a TTL has run out', [after(1000, 'ttl'), after(5000, 'add')], /^(?![^]*watermelon)[^]*now owns/],
+  [
+    'three crashes, some seconds apart',
+    [after(1000, 'crash'), after(2000, 'crash'), after(2000, 'crash')],
+    /watermelon and \d+ other keys are lost\. All 3 copies were on nodes that crashed/
+  ],
+  ['a restart after a leave', [after(1000, 'leave'), after(25_000, 'restart'), after(100, 'esc')], /is about to leave/]
+])('the window stays true under %s', async (_, actions, pattern) => {
+  const { errors, transcript } = await playRun({ ...RING, seed: 1, actions })
+  expect(errors).toEqual([])
+  expect(transcript).toMatch(pattern)
+})

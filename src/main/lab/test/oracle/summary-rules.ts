@@ -1,0 +1,197 @@
+/** The rules that the status and the caption at normal speed must meet, whatever actions overlap. */
+import type { LookupView } from '../../../../shared/model/types'
+import { type Id, inArc } from '../../../../shared/ring/ids'
+import type { Summary } from '../../../../shared/summary/fold'
+import { holds, type Truth } from './truth'
+
+/** What is false in the status. `lostKeys` is the length of the lab's list of losses. */
+export function statusErrors(status: string, lostKeys: number, truth: Truth): string[] {
+  const { live, is } = truth
+  const replicas = Math.min(truth.replicas, live.length)
+  const stored = truth.stored()
+  const expiring = [...truth.keys.values()].filter(({ expiresAt }) => expiresAt !== null).length
+  const liveAmong = (nodes: ReadonlySet<Id>) => [...nodes].filter(truth.isLive).length
+  const short = stored.filter(({ holders }) => liveAmong(holders) < replicas)
+  // A write counts once its client has the reply.
+  const isBeingWritten = ({ key }: { key: string }) =>
+    (truth.all('record-written', (e) => e.key === key).at(-1)?.seq ?? 0) >
+    (truth.all('lookup', (e) => e.lookup.key === key).at(-1)?.seq ?? 0)
+  const isServed = (id: Id) => truth.isLive(truth.membersAt(id)[0] ?? '') && truth.hasMajority(truth.membersAt(id))
+  const naming = (id: Id) => live.filter((node) => truth.nodes.get(node)!.successors.includes(id)).length
+  const isTrue = (clause: string): boolean => {
+    const { named, numbers } = truth.read(clause)
+    const [n = 0, m = 0] = numbers
+    const [a = ''] = named
+    const who = (...states: Parameters<typeof is>) =>
+      a === '' ? [...truth.nodes.keys()].filter(is(...states)).length === n : is(...states)(a)
+    return holds(clause, [
+      [/^\d+ nodes?$/, () => n === live.length],
+      [/^ring ideal$/, () => live.every((id) => truth.hasRightPointers(id) && isServed(id))],
+      // A key with a TTL outlives it by the time that the nodes' clock is behind.
+      [/^\d+ keys?$/, () => n >= stored.length && n <= stored.length + expiring],
+      [/^\d+ copies each$/, () => n <= replicas && short.every((key) => key.holders.size >= n || isBeingWritten(key))],
+      [/^\d+ with fewer than \d+ copies$/, () => m <= replicas && n <= stored.length + expiring],
+      [/^\d+ (keys? )?lost$/, () => n === lostKeys && n >= truth.lost().length],
+      [/^\d+ keys? out of reach$/, () => n <= lostKeys && [...truth.nodes.keys()].some(is('hung'))],
+      [/^all copies crashed$|^\d+ crashed$/, () => truth.had('keys-lost', ({ cause }) => cause === 'crashed')],
+      [/^held only by hung nodes$|^\d+ held by hung nodes$/, () => [...truth.nodes.keys()].some(is('hung'))],
+      [/ joining [\d.]+ s$/, () => who('starting', 'joining')],
+      [/ leaving [\d.]+ s$/, () => who('leaving')],
+      [
+        /^\d+ of \d+ keys? moved$/,
+        () =>
+          n <= m && m <= truth.keys.size * [...truth.nodes.keys()].filter(is('starting', 'joining', 'leaving')).length
+      ],
+      [/^\d+ successor lists? still names? \w+$/, () => n <= naming(a) || !truth.nodes.has(a)],
+      [/^\d+ successor lists? miss(es)? \w+$/, () => truth.isLive(a) && n <= live.length - naming(a)],
+      [/^\d+ predecessors? out of date$/, () => live.some((id) => !truth.isRight(id, 'predecessor'))],
+      [/^\d+ ranges? without a working owner$/, () => truth.actions.length > 0],
+      [
+        /^\d+ ranges? not served$|^waiting for |^\d+ silent$/,
+        () => truth.had('peer-dead', (e) => e.evidence === 'timeout')
+      ],
+      [/^Healing( [\d.]+ s)?$|^\d+ fingers? still settling$/, () => truth.actions.length > 0],
+      [
+        /^Partition$|^\d+ nodes? cannot reach \d+$/,
+        () => truth.sides.length === 2 && (n === 0 || sizesOf(truth) === `${n},${m}`)
+      ],
+      [/^\d+ faults? on$/, () => truth.had('fault', ({ phase }) => phase === 'began')]
+    ])
+  }
+  return status.split(/ · |: |, /).filter((clause) => !isTrue(clause))
+}
+
+const sizesOf = ({ sides }: Truth): string =>
+  sides
+    .map(({ length }) => length)
+    .sort((a, b) => a - b)
+    .join()
+
+/** The false clauses in the caption of the newest summary. */
+export function summaryErrors(caption: string, summary: Summary, truth: Truth): string[] {
+  if (summary.kind === 'keys' || summary.kind === 'service') return []
+  // Two predicates with one subject are judged as two clauses.
+  const expanded = caption.replace(/(\w+)( (?:noticed|gave up) [^,]*?) and took over/, '$1$2, and $1 took over')
+  const clauses = expanded.split(/\.(?: |$)|; |, (?:and|but) /).filter((clause) => clause !== '')
+  if (summary.kind === 'request') return clauses.filter((clause) => !isTrueOfRequest(clause, summary.lookup, truth))
+  return clauses.filter((clause) => !isTrueOfChange(clause, summary, truth))
+}
+
+/** A request's caption reports its reply, so only what it says about the ring can be false. */
+function isTrueOfRequest(clause: string, { ok, origin, owner, key, target }: LookupView, truth: Truth): boolean {
+  const [a = ''] = truth.read(clause).named
+  const hasOwned = (id: Id) => truth.viewsAt(target).some(({ members }) => members[0] === id)
+  return holds(clause, [
+    [/ belongs to \w+$/, () => a === owner && truth.nodes.has(a)],
+    [/ was (stored|found|deleted) at \w+$/, () => a === owner && hasOwned(a)],
+    [/ was not found$|^Its owner, \w+, has no such key$/, () => key !== null && owner !== null && hasOwned(owner)],
+    [/ answered locally, in | had the owner in its successor list$|^The route from /, () => a === origin],
+    [/^The reply waited for /, () => truth.replicas > 1],
+    [/./, () => !ok]
+  ])
+}
+
+function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'request' }>, truth: Truth): boolean {
+  const departures = 'departures' in summary ? summary.departures : []
+  const actors = ('newcomers' in summary ? summary.newcomers : departures).map(({ node }) => node)
+  const [actor = ''] = actors
+  const { named, numbers } = truth.read(clause, actors)
+  const [[a = ''], [n = 1, m = 0]] = [named, numbers]
+  const { is, isLive } = truth
+  const some = (fits: (id: Id) => boolean) => (named.length > 0 ? named.every(fits) : actors.filter(fits).length === n)
+  const became = (state: string, before?: string) => (id: Id) =>
+    truth.had('node-state', (e) => e.node === id && e.after === state && e.before === (before ?? e.before))
+  const ownerAt = (id: Id) => truth.membersAt(id)[0] ?? ''
+  const hasOwned = (node: Id, id: Id) => truth.viewsAt(id).some(({ members }) => members[0] === node)
+  const isTaken = (id: Id) => ownerAt(id) !== id && (isLive(ownerAt(id)) || hasOwned(id, id))
+  /** Whether the count is that of the keys which the node owned, or of a range that it had. */
+  const hadKeys = (id: Id) =>
+    n === truth.ownedAtChange.get(id) ||
+    truth.viewsAt(id).some(({ start, end, members }) => {
+      const keys = [...truth.keys.values()].filter((key) => inArc(start, key.id, end))
+      const steady = keys.filter(
+        ({ key, expiresAt, lostSeq }) =>
+          key.startsWith('user:') && expiresAt === null && lostSeq === 0 && !isWritten(key)
+      )
+      return members[0] === id && steady.length <= n && n <= keys.length
+    })
+  const isWritten = (key: string) =>
+    truth.had('record-written', (e) => e.key === key && (e.deleted || e.cause === 'put'))
+  const lostWith = (isHung: boolean) =>
+    [...truth.all('keys-lost'), ...truth.all('keys-found')]
+      .filter((e) => actors.includes(e.node) && e.seq > summary.seq && (e.cause === 'hung') === isHung)
+      .reduce((sum, e) => sum + (e.type === 'keys-lost' ? e.keys : -e.keys), 0)
+  const received = (fits: (e: { from: Id; total: number }) => boolean) =>
+    truth.had('transfer', (e) => actors.includes(e.to) && fits(e))
+  const receivedKeys = () =>
+    truth
+      .all('transfer', (e) => e.to === actor && e.phase === 'committed' && e.brings === 'ownership')
+      .reduce((sum, e) => sum + e.total, 0)
+  const noticed = (id: Id) => truth.had('peer-dead', (e) => e.node === id && e.peer === actor && e.seq > summary.seq)
+  return holds(clause, [
+    [/ crashed$/, () => some(became('crashed'))],
+    [/ crashed while joining$/, () => became('crashed', 'joining')(a) || became('crashed', 'starting')(a)],
+    [/ hung$/, () => some(became('hung'))],
+    [/ (is|are) leaving$/, () => some(is('leaving'))],
+    [/ left$/, () => some(became('left'))],
+    [/ (is|are) joining$/, () => some(is('joining'))],
+    [/ joined$/, () => some(became('running', 'joining'))],
+    [/ could not join$/, () => some((id) => !is('running', 'joining')(id))],
+    [/ stays$| could not leave$/, () => some(became('running', 'leaving'))],
+    [/^It could not hand over all its keys$/, () => became('running', 'leaving')(actor)],
+    [/ answers? again$/, () => some((id) => truth.had('node-state', (e) => e.node === id && e.before === 'hung'))],
+    [/^It was hung for /, () => became('hung')(actor)],
+    [/^It accepts calls but never answers$/, () => is('hung')(actor)],
+    [/^no node has noticed$/, () => !truth.live.some(noticed)],
+    [/^\w+ (noticed|gave up on it) /, () => noticed(a)],
+    [
+      /^[Nn]o node has taken over (its range|their ranges) yet$/,
+      () => actors.every((id) => !isLive(ownerAt(id)) || ownerAt(id) === id)
+    ],
+    [/^Their ranges were taken over$/, () => actors.every(isTaken)],
+    [
+      /^Ranges taken over so far: /,
+      () => m <= actors.length && actors.filter((id) => !isLive(ownerAt(id))).length >= m - n
+    ],
+    [/^\w+ took over its range( meanwhile)?$|^It handed its range to /, () => hasOwned(a, actor)],
+    [
+      /^\w+ took over its (\d+ keys|key)$|^It handed its (\d+ keys|key) to /,
+      () => hasOwned(a, actor) && hadKeys(actor)
+    ],
+    [/^It hands over its range first$/, () => is('leaving')(actor)],
+    [/^It hands over its (\d+ keys|key) first$/, () => hadKeys(actor)],
+    [
+      /^\d+ keys? (is|are|was|were) lost: no other node ha[sd] (it|them)$/,
+      () => n >= lostWith(false) && n <= truth.lostWritesSince(0)
+    ],
+    [
+      /^\d+ keys? (is|are) unreachable until /,
+      () => n >= lostWith(true) && truth.had('keys-lost', (e) => e.cause === 'hung')
+    ],
+    [/^No keys were lost$/, () => truth.lostWritesSince(summary.seq) === 0],
+    [/^It serves no keys yet$/, () => truth.stored().every(({ id }) => ownerAt(id) !== actor)],
+    [/^\d+ of \d+ keys? ha(s|ve) arrived$/, () => n <= m && received(({ total }) => total <= m)],
+    [/ still serves? (it|them)$/, () => named.includes(ownerAt(actor))],
+    [
+      /^It took over \d+ (of \d+ )?keys? from /,
+      () => named.every((id) => received(({ from }) => from === id)) && n <= receivedKeys() && hasOwned(actor, actor)
+    ],
+    [/ had no keys in its range$/, () => received(({ from, total }) => from === a && total === 0)],
+    [/^\d+ keys? changed owner$/, () => received(({ total }) => total > 0) && n <= truth.keys.size],
+    [
+      /^It also keeps copies of \d+ keys? that other nodes own$/,
+      () => truth.replicas > 1 && received(({ total }) => total > 0)
+    ],
+    [/^It brought back /, () => truth.had('keys-found', ({ node }) => node === actor)],
+    [/^Partition: /, () => sizesOf(truth) === `${n},${m}`],
+    [/^No messages pass between them$|^A key can be written where /, () => truth.sides.length > 0],
+    [/^The partition healed$|^It lasted /, () => truth.sides.length === 0],
+    [/^The sides are merging and comparing their keys$/, () => truth.all('health-changed').at(-1)?.level !== 'ideal'],
+    [
+      /^The sides were one ring again /,
+      () => truth.had('health-changed', (e) => e.seq >= summary.seq && /ideal|lost/.test(e.level))
+    ],
+    // The reason why a join failed is the node's own error message.
+    [/./, () => 'newcomers' in summary && summary.newcomers.some(({ reason }) => reason !== undefined)]
+  ])
+}

@@ -1,0 +1,216 @@
+/** The ring at one exact moment, rebuilt from events alone. The rules for captions and pictures query it. */
+import type { KeyRow } from '../../../../shared/api/responses'
+import type { Recorded } from '../../../../shared/model/events'
+import type { FlightView } from '../../../../shared/model/schemas/slow-motion'
+import { type LabState, LIVE_STATES, type NodeState } from '../../../../shared/model/types'
+import { type Id, inArc, nodeLabel } from '../../../../shared/ring/ids'
+import type { EventOf } from '../../../../shared/walkthrough/types'
+
+export type Pointer = 'successor' | 'predecessor'
+export type View = { start: Id; end: Id; members: Id[]; lossy?: boolean; seq: number }
+export type Range = { start: Id; subject: Id }
+
+export interface Key {
+  readonly key: string
+  readonly id: Id
+  /** The nodes that store a value, those that store a newer tombstone, and those that crashed with a value. */
+  readonly holders: Set<Id>
+  readonly tombstones: Set<Id>
+  readonly crashed: Set<Id>
+  /** When each holder got its copy, and when the last copy vanished. */
+  readonly sinceSeq: Map<Id, number>
+  lostSeq: number
+  expiresAt: number | null
+}
+
+export const sameSet = (a: readonly Id[], b: readonly Id[]) => [...a].sort().join() === [...b].sort().join()
+
+/** A caption's sentences. */
+export const statementsOf = (parts: readonly string[]): string[] =>
+  parts.flatMap((part) => part.split(/(?<=\.”?) /)).filter((one) => one !== '')
+
+/** A sentence that no rule matches counts as false. */
+export const holds = (statement: string, rules: readonly [RegExp, () => boolean][]): boolean =>
+  rules.find(([pattern]) => pattern.test(statement))?.[1]() ?? false
+
+const ACTIONS: readonly NodeState[] = ['starting', 'leaving', 'crashed', 'hung']
+
+export class Truth {
+  readonly nodes = new Map<Id, { state: NodeState; successors: Id[]; predecessor?: Id; machine?: string }>()
+  readonly keys = new Map<string, Key>()
+  /** Oldest first. */
+  readonly views: View[]
+  readonly events: Recorded[] = []
+  /** The events with which a node or the network was changed. */
+  readonly actions: number[] = []
+  /** How many keys each node owned when its state last changed. */
+  readonly ownedAtChange = new Map<Id, number>()
+  readonly replicas: number
+  sides: Id[][]
+  flights: FlightView[] = []
+  atMs: number
+  #seq = 0
+  readonly #startedAt: number
+
+  /** `state` must be at rest, with no node hung. */
+  constructor({ nodes, settings, health, startedAt, atMs }: LabState, rows: readonly KeyRow[]) {
+    for (const { id, state, successors, predecessor, machine } of nodes)
+      this.nodes.set(id, { state, successors, predecessor, machine })
+    for (const { key, id, holders, expiresAt } of rows) {
+      const entry = Object.assign(this.#keyOf(key, id), { expiresAt })
+      for (const node of holders) entry.holders.add(node)
+    }
+    this.views = nodes
+      .filter(({ id }) => this.isLive(id))
+      .flatMap(
+        ({ id, predecessor, views }) =>
+          views?.map((view) => ({ ...view, members: view.members.map((one) => one.id), seq: 0 })) ?? [
+            { start: predecessor, end: id, members: [id], seq: 0 }
+          ]
+      )
+    this.replicas = settings.replicas ?? 1
+    this.sides = health.sides?.map((side) => side.nodes) ?? []
+    this.#startedAt = startedAt
+    this.atMs = atMs
+  }
+
+  #keyOf(key: string, id: Id): Key {
+    const sets = { holders: new Set<Id>(), tombstones: new Set<Id>(), crashed: new Set<Id>() }
+    const entry = this.keys.get(key) ?? { key, id, ...sets, sinceSeq: new Map(), lostSeq: 0, expiresAt: null }
+    this.keys.set(key, entry)
+    return entry
+  }
+
+  apply(event: Recorded): void {
+    this.atMs = Math.max(this.atMs, event.atMs)
+    this.#seq = event.seq
+    if (event.type === 'stabilized' || (event.type === 'rpc' && event.ok)) return
+    this.events.push(event)
+    const node = 'node' in event ? this.nodes.get(event.node) : undefined
+    if (event.type === 'node-state') this.#changeState(event)
+    else if (event.type === 'successors-changed') node!.successors = event.after
+    else if (event.type === 'predecessor-changed') node!.predecessor = event.after
+    else if (event.type === 'view-changed') this.views.push(event)
+    else if (event.type === 'record-written') this.#write(event)
+    else if (event.type === 'record-dropped') {
+      if (event.cause === 'handed-off') this.#drop(this.#keyOf(event.key, event.keyId), event.node)
+      else if (event.cause === 'expired') this.#keyOf(event.key, event.keyId).expiresAt = 0
+    } else if (event.type === 'health-changed') {
+      if ((event.sides ?? []).length !== this.sides.length) this.actions.push(event.seq)
+      this.sides = event.sides ?? []
+    }
+  }
+
+  #changeState({ node, before, after, seq }: EventOf<'node-state'>): void {
+    const old = this.nodes.get(node)
+    if (after !== 'left')
+      this.ownedAtChange.set(node, this.stored().filter(({ id }) => this.membersAt(id)[0] === node).length)
+    const fresh = { successors: [node], predecessor: node, machine: old?.machine }
+    this.nodes.set(node, { ...(old === undefined || after === 'starting' ? fresh : old), state: after })
+    if (ACTIONS.includes(after) || before === 'hung') this.actions.push(seq)
+    if (after !== 'crashed' && after !== 'left' && after !== 'failed') return
+    for (const key of this.keys.values()) {
+      if (key.holders.has(node) && after === 'crashed') key.crashed.add(node)
+      this.#drop(key, node)
+    }
+  }
+
+  #write({ key, keyId, node, deleted, cause, seq, expiresAtMs }: EventOf<'record-written'>): void {
+    const entry = this.#keyOf(key, keyId)
+    if (cause === 'put') {
+      entry.tombstones.clear()
+      if (entry.holders.size === 0) entry.crashed.clear()
+      entry.expiresAt = expiresAtMs ?? null
+    }
+    if (!entry.holders.has(node)) entry.sinceSeq.set(node, seq)
+    entry[deleted ? 'tombstones' : 'holders'].add(node)
+    entry[deleted ? 'holders' : 'tombstones'].delete(node)
+  }
+
+  #drop(key: Key, node: Id): void {
+    key.tombstones.delete(node)
+    if (key.holders.delete(node) && key.holders.size === 0 && key.tombstones.size === 0) key.lostSeq = this.#seq
+  }
+
+  #exists = ({ tombstones, expiresAt }: Key) =>
+    tombstones.size === 0 && (expiresAt === null || expiresAt > this.#startedAt + this.atMs)
+
+  /** The keys that some node stores. */
+  stored(range?: Range): Key[] {
+    return this.#within(range).filter((key) => key.holders.size > 0 && this.#exists(key))
+  }
+
+  /** The keys whose last copy has vanished, earliest first. */
+  lost(range?: Range): Key[] {
+    return this.#within(range)
+      .filter((key) => key.holders.size === 0 && key.lostSeq > 0 && this.#exists(key))
+      .sort((a, b) => a.lostSeq - b.lostSeq)
+  }
+
+  #within = (range?: Range) =>
+    [...this.keys.values()].filter(({ id }) => range === undefined || inArc(range.start, id, range.subject))
+
+  /** How many keys have lost their newest write since an event, and not got it back. */
+  lostWritesSince(seq: number): number {
+    return this.events.reduce((sum, event) => {
+      if ((event.type !== 'keys-lost' && event.type !== 'keys-found') || event.cause === 'hung') return sum
+      return event.seq < seq ? sum : Math.max(0, sum + (event.type === 'keys-lost' ? event.keys : -event.keys))
+    }, 0)
+  }
+
+  isLive = (id: Id) => LIVE_STATES.includes(this.nodes.get(id)?.state ?? 'failed')
+  is =
+    (...states: NodeState[]) =>
+    (id: Id) =>
+      states.includes(this.nodes.get(id)?.state ?? 'failed')
+  sideOf = (id: Id) =>
+    Math.max(
+      0,
+      this.sides.findIndex((side) => side.includes(id))
+    )
+  viewsAt = (id: Id) => this.views.filter(({ start, end }) => inArc(start, id, end))
+  membersAt = (id: Id) => this.viewsAt(id).at(-1)?.members ?? []
+  pointer = (id: Id, kind: Pointer) =>
+    kind === 'successor' ? this.nodes.get(id)?.successors[0] : this.nodes.get(id)?.predecessor
+
+  get live(): Id[] {
+    return [...this.nodes.keys()].filter(this.isLive).sort()
+  }
+
+  /** The nodes that `from` can reach, itself included. */
+  reachable = (from: Id, nodes: readonly Id[]) =>
+    nodes.filter((id) => this.isLive(id) && this.sideOf(id) === this.sideOf(from))
+
+  hasMajority = (members: readonly Id[]) =>
+    members.some((id) => 2 * this.reachable(id, members).length > members.length)
+
+  /** Whether a pointer leads to the nearest node that its node can reach. It may already pass over one that leaves. */
+  isRight(id: Id, kind: Pointer): boolean {
+    const others = this.reachable(id, this.live).filter((other) => other !== id)
+    const clockwise = [...others.filter((other) => other > id), ...others.filter((other) => other < id)]
+    const order = [...(kind === 'successor' ? clockwise : clockwise.reverse()), id]
+    const at = order.indexOf(this.pointer(id, kind) ?? '')
+    return at >= 0 && order.slice(0, at).every(this.is('leaving'))
+  }
+
+  hasRightPointers = (id: Id) => this.isRight(id, 'successor') && this.isRight(id, 'predecessor')
+
+  had<T extends Recorded['type']>(type: T, fits: (event: EventOf<T>) => boolean): boolean {
+    return this.all(type, fits).length > 0
+  }
+
+  all<T extends Recorded['type']>(type: T, fits: (event: EventOf<T>) => boolean = () => true): EventOf<T>[] {
+    return this.events.filter((event): event is EventOf<T> => event.type === type && fits(event as EventOf<T>))
+  }
+
+  /** The nodes that a sentence names, and its numbers. Of two nodes with one label, the `preferred` one is meant. */
+  read(statement: string, preferred: readonly Id[] = []): { named: Id[]; numbers: number[] } {
+    const ids = new Map([...this.nodes.keys(), ...preferred].map((id) => [nodeLabel(id), id]))
+    const words = statement.replace(/user:\d+|\([^\])]*[\])]|\d+(\.\d+)? [mµ]?s\b/g, '').match(/\w+/g) ?? []
+    const isLabel = (word: string) => ids.has(word) || (/^([\da-f]{4}|N\d+)$/.test(word) && word !== 'dead')
+    return {
+      named: words.filter(isLabel).map((word) => ids.get(word) ?? word),
+      numbers: words.filter((word) => /^\d+$/.test(word) && !isLabel(word)).map(Number)
+    }
+  }
+}

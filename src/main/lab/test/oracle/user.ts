@@ -1,0 +1,210 @@
+/** Generates what a user does in the window, plays it on virtual time, and reduces a run with a false frame. */
+import type { CommandName, Request } from '../../../../shared/api/contract'
+import { effectOf } from '../../../../shared/api/slowed-commands'
+import { isSettled } from '../../../../shared/model/settled'
+import type { NodeState } from '../../../../shared/model/types'
+import { clockwiseFrom, type Id, nodeLabel, SPACE_160 } from '../../../../shared/ring/ids'
+import { hashId } from '../../../rpc/wire/hash'
+import { SimRandom } from '../../../sim/random'
+import { VirtualLab } from '../../virtual-lab'
+import { ok, send } from '../testing'
+import { replayErrors } from './replay-rules'
+import { Watcher } from './watcher'
+
+const CHANGES = ['add', 'add', 'add', 'crash', 'crash', 'crash', 'leave', 'leave', 'hang', 'partition'] as const
+const OTHERS = ['put', 'get', 'delete', 'ttl', 'other key', 'esc'] as const
+const UNDO = { crash: 'restart', leave: 'restart', hang: 'resume', partition: 'heal' } as const
+
+export interface Action {
+  readonly kind: (typeof CHANGES)[number] | (typeof OTHERS)[number] | (typeof UNDO)[keyof typeof UNDO]
+  /** The time since the previous action. */
+  readonly afterMs: number
+  /** Which of the eligible nodes it acts on, counted clockwise from the followed key. 0 is the key's owner. */
+  readonly node: number
+}
+
+export interface Run {
+  readonly seed: number
+  readonly machines: number
+  readonly virtualNodes: number
+  readonly replicas: number
+  readonly keys: number
+  /** Whether the user first puts a key, which the window then follows. */
+  readonly followsKey: boolean
+  readonly slowMotion: 'actions' | 'always'
+  readonly actions: readonly Action[]
+}
+
+export function generateRun(seed: number): Run {
+  const random = new SimRandom(`${seed}/user`)
+  const virtualNodes = random.pick([1, 1, 1, 1, 1, 2, 3])
+  const kinds: Action['kind'][] = []
+  const length = random.pick([2, 3, 4, 5, 6])
+  while (kinds.length < length) {
+    const undoing = kinds.flatMap((kind) => UNDO[kind as keyof typeof UNDO] ?? [])
+    kinds.push(random.pick([...CHANGES, ...OTHERS, ...undoing, ...undoing]))
+  }
+  return {
+    seed,
+    machines: random.pick(virtualNodes === 1 ? [3, 4, 6, 8, 10, 16] : [3, 4, 5]),
+    virtualNodes,
+    replicas: random.pick([1, 2, 3, 3, 3, 3, 5]),
+    keys: random.pick([0, 10, 60, 60, 200]),
+    followsKey: random.pick([true, true, true, false]),
+    slowMotion: random.pick(['actions', 'actions', 'actions', 'actions', 'actions', 'always'] as const),
+    actions: kinds.map((kind) => ({
+      kind,
+      afterMs: Math.round(random.pick([random.magnitude(100, 25_000), random.magnitude(1000, 25_000)])),
+      node: random.pick([0, 0, 0, 1, 1, 2, 3, -1, 5, 8])
+    }))
+  }
+}
+
+const KEY = 'watermelon'
+const VALUE = { encoding: 'utf8', data: 'green' } as const
+/** How long the user watches after the last action, at most, and then at normal speed. */
+const WATCH_MS = 90_000
+const REST_MS = 3000
+
+/** Sends the commands that the window sends for each action. */
+class User {
+  readonly #lab: VirtualLab
+  readonly #run: Run
+  #key = KEY
+
+  constructor(lab: VirtualLab, run: Run) {
+    this.#lab = lab
+    this.#run = run
+  }
+
+  /** The window does not wait for a reply before it accepts the next click. */
+  async #send<C extends CommandName>(command: C, request: Request<C>): Promise<void> {
+    const lab = this.#lab
+    const automatic = this.#run.slowMotion === 'actions'
+    if (effectOf(command, request, lab.model) === 'starts' || (!automatic && command !== 'key.follow'))
+      await ok(lab, 'clock.slow', { automatic, paced: true })
+    void send(lab, command, request)
+  }
+
+  #nodes(...states: NodeState[]): Id[] {
+    const ids = [...this.#lab.model.nodes.values()].filter(({ state }) => states.includes(state)).map(({ id }) => id)
+    return ids.sort(clockwiseFrom(hashId(SPACE_160, this.#key)))
+  }
+
+  async #request<C extends CommandName>(command: C, request: Request<C>): Promise<void> {
+    await this.#send('key.follow', { keys: [this.#key] })
+    await this.#send(command, request)
+  }
+
+  /** Does nothing if the window does not offer the action now. */
+  async act({ kind, node: index }: Action): Promise<unknown> {
+    const [key, live] = [this.#key, this.#nodes('joining', 'running', 'leaving')]
+    const on = (command: `node.${'crash' | 'leave' | 'hang' | 'resume' | 'restart'}`, nodes: Id[]) =>
+      nodes.length === 0 ? undefined : this.#send(command, { node: nodes.at(index % nodes.length)! })
+    switch (kind) {
+      case 'add':
+        return this.#send('node.add', index < 3 ? { mostKeys: true } : {})
+      case 'crash':
+        return on('node.crash', live.length > 1 ? this.#nodes('joining', 'running', 'leaving', 'hung') : [])
+      case 'leave':
+      case 'hang':
+        return on(`node.${kind}`, live.length > 1 ? this.#nodes('running') : [])
+      case 'resume':
+        return on('node.resume', this.#nodes('hung'))
+      case 'restart':
+        return on('node.restart', this.#nodes('crashed', 'left'))
+      case 'partition': {
+        if (this.#lab.model.health.sides !== undefined || live.length < 2) return undefined
+        const from = (index + live.length) % live.length
+        const nodes = [...live, ...live].slice(from, from + 1 + (this.#run.seed % (live.length >> 1)))
+        return this.#send('fault.preset', { preset: 'split-brain', nodes })
+      }
+      case 'heal':
+        return this.#send('fault.clear', {})
+      case 'put':
+        return this.#request('key.put', { key, value: VALUE })
+      case 'ttl':
+        return this.#request('key.put', { key, value: VALUE, ttlSeconds: index + 2 })
+      case 'get':
+        return this.#request('key.get', { key })
+      case 'delete':
+        return this.#request('key.delete', { key })
+      case 'other key':
+        this.#key = `user:000${index + 1}`
+        return this.#request('key.get', { key: this.#key })
+      case 'esc':
+        return this.#lab.model.clock.slow?.automatic === true && ok(this.#lab, 'clock.set', { rate: 1, paused: false })
+    }
+  }
+}
+
+export interface Outcome {
+  readonly errors: readonly string[]
+  readonly transcript: string
+  /** The frames of slow motion and the replays, and how many of each said less because actions overlapped. */
+  readonly counts: { frames: number; briefFrames: number; replays: number; briefReplays: number; unjudged: number }
+}
+
+export async function playRun(run: Run): Promise<Outcome> {
+  const { seed, machines, virtualNodes, replicas, keys } = run
+  const lab = new VirtualLab({ seed, settings: { replicas } })
+  try {
+    await ok(lab, 'lab.start', { count: machines, places: virtualNodes, sampleKeys: keys, spaced: virtualNodes === 1 })
+    await lab.time.until(() => isSettled(lab.model.state(), 'all'), 20_000)
+    await lab.time.pass(1000)
+    const watcher = await Watcher.of(lab)
+    const user = new User(lab, run)
+    if (run.followsKey) await user.act({ kind: 'put', afterMs: 0, node: 0 })
+    for (const action of run.actions) {
+      await lab.time.pass(action.afterMs)
+      await user.act(action)
+    }
+    await lab.time.pass(500)
+    const hasEnded = ({ slow } = lab.model.clock) =>
+      slow === undefined || (!slow.automatic && ['done', 'stuck', undefined].includes(slow.narration?.beat.kind))
+    await lab.time.until(() => hasEnded() || watcher.errors.size > 0, WATCH_MS)
+    await ok(lab, 'clock.set', { rate: 1, paused: false })
+    await lab.time.pass(REST_MS)
+    const replays = await replayErrors(watcher)
+    const briefFrames = watcher.frames.filter(({ narration }) => narration.isOverlapping === true).length
+    const errors = [...watcher.errors, ...replays.errors, ...(await keyErrors(watcher))]
+    const ids = [...watcher.present.nodes.keys()]
+    // The oracle reads labels, so it cannot judge a ring on which two nodes have the same one.
+    const isAmbiguous = errors.length > 0 && new Set(ids.map(nodeLabel)).size < ids.length
+    return {
+      errors: isAmbiguous ? [] : errors,
+      transcript: watcher.transcript,
+      counts: {
+        frames: watcher.frames.length,
+        briefFrames,
+        replays: replays.count,
+        briefReplays: replays.brief,
+        unjudged: Number(isAmbiguous)
+      }
+    }
+  } finally {
+    await lab.close()
+  }
+}
+
+/** The oracle and the window both follow the keys by events, so the key index checks the oracle. */
+async function keyErrors({ lab, present }: Watcher): Promise<string[]> {
+  lab.model.flush()
+  const { rows } = await ok(lab, 'key.list', { limit: 1000, atMs: present.atMs })
+  const listed = new Set(rows.map(({ key }) => key))
+  const stored = new Set(present.stored().map(({ key }) => key))
+  return [...listed, ...stored]
+    .filter((key) => listed.has(key) !== stored.has(key))
+    .map((key) => `the oracle and the key index disagree on ${key}`)
+}
+
+/** The same run without every action that it does not need in order to fail. */
+export async function shortestRun(run: Run): Promise<Run> {
+  for (const [i, { afterMs }] of run.actions.entries()) {
+    const actions = run.actions
+      .map((action, at) => (at === i + 1 ? { ...action, afterMs: action.afterMs + afterMs } : action))
+      .filter((_, at) => at !== i)
+    if ((await playRun({ ...run, actions })).errors.length > 0) return shortestRun({ ...run, actions })
+  }
+  return run
+}

@@ -1,0 +1,158 @@
+/**
+ * Tracks which node stores which key of a narration's range. It begins with a listing, and follows every write, drop and
+ * crash from then on, so that each claim about a key comes from the moment that is shown. Pure.
+ */
+import type { Recorded } from '../model/events'
+import type { Narration, NarrationKeys } from '../model/schemas/narration'
+import { clockwiseFrom, type Id, inArc } from '../ring/ids'
+import { unique } from '../wording/lists'
+import { followedName, keyName, NAMED_KEYS } from './keys'
+import { isLive, membersAt, type RingState } from './ring-state'
+
+/** `holders` include the nodes that hang. A key is deleted while some node stores its tombstone. `expiresAt` is in Unix ms. */
+export interface ListedKey {
+  readonly key: string
+  readonly id: Id
+  readonly holders: readonly Id[]
+  readonly tombstones?: readonly Id[]
+  readonly expiresAt?: number | null
+}
+
+/** The number of keys in (start, end], up to `MAX_LISTED_KEYS` of them, and the followed keys in any range. */
+export interface KeyListing {
+  readonly start: Id
+  readonly end: Id
+  readonly total: number
+  readonly keys: readonly ListedKey[]
+  readonly followed?: readonly ListedKey[]
+}
+
+/** In a larger range, the listed keys stand for the others. */
+export const MAX_LISTED_KEYS = 500
+
+/** `crashed` are the nodes that stored it when they crashed. */
+interface TrackedKey extends ListedKey {
+  readonly tombstones: readonly Id[]
+  readonly crashed: readonly Id[]
+}
+
+/** Where the listed keys of (start, end] and the followed keys are, and how many more keys the range has. */
+export interface Placement {
+  readonly start: Id
+  readonly end: Id
+  readonly keys: ReadonlyMap<string, TrackedKey>
+  readonly unlisted: number
+}
+
+const NO_NODES = { holders: [], tombstones: [], crashed: [] }
+
+/** The placement at the time of a listing. */
+export function placementOf({ start, end, total, keys, followed = [] }: KeyListing): Placement {
+  const tracked = new Map([...followed, ...keys].map((row) => [row.key, { ...NO_NODES, ...row }]))
+  const further = followed.filter(
+    ({ key, id, holders, tombstones = [] }) =>
+      holders.length > 0 && tombstones.length === 0 && inArc(start, id, end) && !keys.some((row) => row.key === key)
+  )
+  return { start, end, keys: tracked, unlisted: Math.max(0, total - keys.length - further.length) }
+}
+
+const without = (ids: readonly Id[], id: Id): Id[] => ids.filter((one) => one !== id)
+
+/** The placement after an event. Applying an event that the listing already reflects does no harm. */
+export function placementAfter(placement: Placement, event: Recorded, { followed, hasGaps }: RingState): Placement {
+  const changing = (keys: Iterable<TrackedKey>, change: (key: TrackedKey) => Partial<TrackedKey>): Placement => {
+    const next = new Map(placement.keys)
+    for (const key of keys) next.set(key.key, { ...key, ...change(key) })
+    return { ...placement, keys: next }
+  }
+  const dropping = (node: Id, { holders, tombstones }: TrackedKey): Partial<TrackedKey> => ({
+    holders: without(holders, node),
+    tombstones: without(tombstones, node)
+  })
+  switch (event.type) {
+    case 'record-written': {
+      const { key, keyId: id, node, cause, deleted, expiresAtMs = null } = event
+      const isWanted =
+        (placement.unlisted === 0 && inArc(placement.start, id, placement.end)) ||
+        followed.some((one) => one.key === key)
+      const isNew = isWanted && !deleted && (cause === 'put' || cause === 'restore')
+      const known = placement.keys.get(key) ?? (isNew ? { key, id, ...NO_NODES, expiresAt: expiresAtMs } : null)
+      if (known === null) return placement
+      return changing([known], (old) => ({
+        ...dropping(node, old),
+        ...(cause === 'put' && { tombstones: [], crashed: [], expiresAt: expiresAtMs }),
+        ...(deleted ? { tombstones: unique([...old.tombstones, node]) } : { holders: unique([...old.holders, node]) })
+      }))
+    }
+    case 'record-dropped': {
+      const known = placement.keys.get(event.key)
+      if (known === undefined) return placement
+      return changing([known], (old) => (event.cause === 'handed-off' ? dropping(event.node, old) : { expiresAt: 0 }))
+    }
+    case 'node-state': {
+      const { node, after } = event
+      if (after === 'starting')
+        return changing(placement.keys.values(), (old) => ({ crashed: without(old.crashed, node) }))
+      if (after === 'hung' || isLive({ state: after })) return placement
+      return changing(placement.keys.values(), (old) => ({
+        ...dropping(node, old),
+        ...(after === 'crashed' && old.holders.includes(node) && { crashed: [...old.crashed, node] })
+      }))
+    }
+    case 'transfer':
+    case 'view-changed': {
+      // A busy stream omits writes, but never these events.
+      if (hasGaps !== true || (event.type === 'transfer' && event.phase !== 'committed')) return placement
+      const nodes = event.type === 'transfer' ? [event.from, event.to] : event.members
+      const shared = [...placement.keys.values()].filter(
+        ({ id, holders }) => inArc(event.start, id, event.end) && holders.some((node) => nodes.includes(node))
+      )
+      return changing(shared, ({ holders }) => ({ holders: unique([...holders, ...nodes]) }))
+    }
+    default:
+      return placement
+  }
+}
+
+/**
+ * The keys that a narration speaks of, and the nodes that have them all or had them when they crashed. If the range has
+ * lost keys, it speaks of those, unless a followed key is among the others.
+ */
+export function keysIn(
+  narration: Narration,
+  placement: Placement,
+  world: RingState
+): { keys: NarrationKeys; holders: Id[] } {
+  const { start, subject, members } = narration
+  const isFollowed = ({ key }: TrackedKey): boolean => world.followed.some((one) => one.key === key)
+  const isStored = ({ holders }: TrackedKey): boolean => holders.length > 0
+  const existing = [...placement.keys.values()].filter(
+    ({ tombstones, expiresAt }) => tombstones.length === 0 && (expiresAt ?? Infinity) > world.startedAt + world.atMs
+  )
+  const inside = existing.filter(({ id }) => inArc(start, id, subject))
+  const [stored, lost] = [inside.filter(isStored), inside.filter((key) => !isStored(key) && key.crashed.length > 0)]
+  const isLost = lost.length > 0 && (lost.some(isFollowed) || !stored.some(isFollowed))
+  const group = isLost ? lost : stored
+  const nodesOf = (key: TrackedKey): Id[] => [...key.holders, ...key.crashed.slice(-world.replicas)]
+  const followed = group.filter(isFollowed)
+  const named = unique([...followed, ...group.slice(0, NAMED_KEYS)]).slice(0, Math.max(NAMED_KEYS, followed.length))
+  const [first] = group
+  const holders = first && nodesOf(first).filter((node) => group.every((key) => nodesOf(key).includes(node)))
+  const answers = (node: Id): boolean => isLive(world.ring.get(node))
+  const isScattered = holders?.some(answers) === false && group.some((key) => key.holders.some(answers))
+  const staying = existing.flatMap((key) => {
+    const [owner] = narration.kind === 'join' && isFollowed(key) && isStored(key) ? membersAt(key.id, world) : []
+    return owner === undefined || inArc(placement.start, key.id, placement.end)
+      ? []
+      : [{ name: followedName(key), owner }]
+  })
+  const keys: NarrationKeys = {
+    total: group.length + placement.unlisted,
+    sample: named.map((key) => (isFollowed(key) ? followedName(key) : keyName(key))),
+    holders: named.map(nodesOf),
+    fate: isLost ? 'lost' : isScattered ? 'scattered' : 'stored',
+    ...(followed.length > 0 && { followed: followed.length }),
+    ...(staying.length > 0 && { staying })
+  }
+  return { keys, holders: holders?.sort(clockwiseFrom(subject)) ?? members }
+}
