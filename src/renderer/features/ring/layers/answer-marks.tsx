@@ -18,7 +18,7 @@ export function AnswerMarks({ ring }: { ring: PlacedRing }) {
     return {
       id,
       spot: pointAt(frame.centre, frame.radius, turn),
-      label: pointAt(frame.centre, frame.radius - 44, turn)
+      label: pointAt(frame.centre, frame.radius - 34, turn)
     }
   }
   const [given, right] = [markOf(guess), markOf(truth)]
