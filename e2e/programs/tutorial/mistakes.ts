@@ -83,6 +83,13 @@ export const MISTAKES = [
   ),
   wrong(
     5,
+    'queues its calls, and reports a key as absent when its owner times out',
+    /After that call failed, \w+ answered that .* is absent/,
+    onError(GET, 'raise RpcError(KEY_ABSENT)'),
+    ...DEFERRALS.queue
+  ),
+  wrong(
+    5,
     'reads its own store when the owner times out',
     /After that call failed, \w+ answered that .* is absent/,
     onError(GET, 'return await get(src, body)')

@@ -12,7 +12,7 @@ export const EXPECTED: Record<string, [level: number, says: RegExp]> = {
     /^`start` never sets .* is the first node and has no contact, but has not created the ring/
   ],
   'joins-on-every-tick': [2, /^On a tick, node \w+ replaced its successor/],
-  'join-result-dropped': [2, /it got \{"owner":"\w+"\} but did not join/],
+  'join-result-dropped': [2, /its `neighbors` from \w+, it got \{"predecessor":.*\} but did not join/],
   'never-notifies': [2, /sends it only `neighbors`, and none of that changes its predecessor/],
   'notify-accepts-anyone': [2, /^On `notify` .* replaced its predecessor .* is alive and closer/],
   'notify-only-once': [2, /is closer and has it as its successor\. It changed nothing on `notify`/],
