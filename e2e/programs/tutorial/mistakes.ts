@@ -195,7 +195,7 @@ export const MISTAKES = [
   wrong(
     3,
     'defers a write, and stores it at the node that the client asked',
-    /was stored at \w+, but belongs to|That write went to \w+, but the key belonged to/,
+    /is absent, although it was written\. The handlers involved are `write` and `read`\. Hint: $/,
     [PUT, PUT.replace('owner', 'node.id')],
     ...DEFERRALS.tick
   ),

@@ -184,7 +184,7 @@ export function wrongRead(evidence: Evidence, read: ClientRequest): Finding {
     ' '
   )
   const hint = isBuried && ofRequests === null ? `${TOMBSTONE_HINT} ${cause.hint}`.trim() : cause.hint
-  return { ...found, ...cause, text, hint }
+  return { ...found, ...cause, text: text.trim(), hint }
 }
 
 /** Adds the hint about concurrency if one of these requests ran at the same time as another. */
@@ -287,8 +287,13 @@ function storeHint({ requests }: Evidence, read: ClientRequest, write: ClientReq
   return isOld ? 'A read must return the value of the latest write that was acknowledged.' : ''
 }
 
+/** Whether the last message with the key is the request's own. After deferred work, it may be another's, or a copy. */
+const hasKnownServer = (request: ClientRequest): boolean => servedBy(request)?.trace === request.call.trace
+
 /** Follows a key from the last time that it was right to a read that missed it. */
 function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, history: KeyHistory): KeyCause {
+  const unknown = { text: '', hint: '', step: read.steps[0], handlers: [write.type, read.type] }
+  if (!hasKnownServer(read)) return unknown
   const { owner, key } = read
   const { lastRight, changes } = history
   const holder = servedBy(lastRight)?.node ?? lastRight.owner
@@ -334,6 +339,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
       hint: 'Store the keys that are handed over as you store those that are written.',
       text: `${moved(move)}, but ${owner} does not return it.`
     }
+  if (!hasKnownServer(write)) return unknown
   const denied = valueOf(read) === null ? deniedKey(evidence, read, lastRight) : null
   const unserved = denied ?? (lastRight === write ? ignoredChange(evidence, write) : null)
   if (unserved !== null) return unserved
