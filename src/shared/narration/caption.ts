@@ -169,6 +169,7 @@ function beginning(narration: Narration): NarrationCaption {
         : whereabouts(narration)
     return [`${nodesListed(down)} ${what}.`, detail]
   }
+  if (state === 'failed') return [`${node} could not join.`, whereabouts(narration)]
   if (state === 'left') return [`${node} has left.`, whereabouts(narration)]
   const isOwn = hasKeys && beat.node === subject
   if (state === 'leaving') {

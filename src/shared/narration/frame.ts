@@ -134,12 +134,14 @@ function withKeys(before: Narration, placement: Placement, world: World): Narrat
   const narration = { ...before, start: between(placement.start, start, before.subject) ? start : placement.start }
   const { keys, holders } = keysIn(narration, placement, world)
   const spares = before.keys === null ? holders.filter((id) => !narration.members.includes(id)) : []
+  // An earlier action has stopped the only node that reported the view.
+  const unknown = before.firstMembers.length === 0 && ({ isOverlapping: true } as const)
   // A push does not carry a key that was put after it left.
   const push = before.push && {
     ...before.push,
     isWhole: before.push.isWhole && keys.total <= (before.keys?.total ?? 0)
   }
-  return { ...narration, keys, holders, push, ...(spares.length > 0 && { spares }) }
+  return { ...narration, keys, holders, push, ...(spares.length > 0 && { spares }), ...unknown }
 }
 
 /** The pointers between the live neighbours of the actor and of each stopped node, and those shown `earlier`. */

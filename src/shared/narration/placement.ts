@@ -48,7 +48,7 @@ const NO_NODES = { holders: [], tombstones: [], crashed: [] }
 
 /** The placement at the time of a listing. */
 export function placementOf({ start, end, total, keys, followed = [] }: KeyListing): Placement {
-  const tracked = new Map([...followed, ...keys].map((row) => [row.key, { ...NO_NODES, ...row }]))
+  const tracked = new Map([...keys, ...followed].map((row) => [row.key, { ...NO_NODES, ...row }]))
   const further = followed.filter(
     ({ key, id, holders, tombstones = [] }) =>
       holders.length > 0 && tombstones.length === 0 && inArc(start, id, end) && !keys.some((row) => row.key === key)
@@ -78,10 +78,13 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
       const isNew = isWanted && !deleted && (cause === 'put' || cause === 'restore')
       const known = placement.keys.get(key) ?? (isNew ? { key, id, ...NO_NODES, expiresAt: expiresAtMs } : null)
       if (known === null) return placement
+      // The copy of a tombstone can arrive after the key has been put again.
+      const isDeletion = deleted && (cause === 'delete' || known.tombstones.length > 0)
       return changing([known], (old) => ({
         ...dropping(node, old),
         ...(cause === 'put' && { tombstones: [], crashed: [], expiresAt: expiresAtMs }),
-        ...(deleted ? { tombstones: unique([...old.tombstones, node]) } : { holders: unique([...old.holders, node]) })
+        ...(isDeletion && { tombstones: unique([...old.tombstones, node]) }),
+        ...(!deleted && { holders: unique([...old.holders, node]) })
       }))
     }
     case 'record-dropped': {

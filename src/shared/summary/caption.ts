@@ -126,9 +126,9 @@ function joins(newcomers: readonly Newcomer[]): Words {
     return { what, why, follows: failed, nodes }
   }
   if (joined.length === 0) return { what: failed, why: '', follows: '', nodes }
-  // Keys that pass from one new node to another are counted when they reach the first.
+  // Keys that pass from one new node to another are counted once.
   const taken = joined.flatMap(({ ranges }) => ranges.filter(({ isOwned, from }) => isOwned && !nodes.includes(from)))
-  const moved = sum(taken.map(({ total }) => total))
+  const moved = sum([...new Map(taken.map(({ end, total }) => [end, total])).values()])
   const why = moved === 0 ? '' : `${plural(moved, 'key')} changed owner.`
   return { what: `${episodeTitle('join', joined.length)}.`, why, follows: failed, nodes }
 }

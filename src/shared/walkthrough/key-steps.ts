@@ -3,7 +3,7 @@ import { arcLabel, type Id, inArc, nodeLabel } from '../ring/ids'
 import type { Narration } from '../model/schemas/narration'
 import { narrationCaption } from '../narration/caption'
 import { covers } from '../narration/fold'
-import { areKeysLost } from '../narration/frame'
+import { areKeysLost, servingOwner } from '../narration/frame'
 import { keyCount, theKeys } from '../narration/keys'
 import { count, plural } from '../util/words'
 import { narrationScene, requestsOf } from './close-ups'
@@ -64,7 +64,7 @@ function ownerParts(
   script: Script,
   view: ViewChange
 ): { narration: Narration; what: string; why: string; scene: Scene } {
-  const whole = script.narrationOf(script.keys, 'owner')
+  const whole = script.narrationOf(script.keys)
   const narration: Narration = { ...whole, beat: { kind: 'owner', node: view.node } }
   const [what, why] = narrationCaption(narration)
   return { narration, what, why, scene: narrationScene(script, { whole, beat: narration.beat }) }
@@ -140,8 +140,9 @@ export function switchStep(script: Script, subject: Id, view: ViewChange | undef
   if (view === undefined) return
   applyView(script, view, subject)
   // A node that returns from a hang may propose the view itself.
-  const proposer = script.causeOf(view)[0]?.from ?? (view.by?.rpc === 0 ? view.node : previous)
+  const proposer = script.causeOf(view)[0]?.from ?? view.node
   const { narration, what, why, scene } = ownerParts(script, view)
+  if (servingOwner(narration) !== view.node) return
   const calls = agreementCalls(script, view, narration)
   const agreement =
     narration.firstMembers.length > 1 && (narration.waived ?? []).length === 0
@@ -167,6 +168,7 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
   if (view === undefined) return script.span.isComplete ? waitStep(script, subject, lost) : undefined
   applyView(script, view, subject)
   const { narration, what, why, scene } = ownerParts(script, view)
+  if (servingOwner(narration) !== view.node) return
   const isEmpty = !narration.holders.includes(view.node)
   const total = narration.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
   script.add({

@@ -179,7 +179,11 @@ function failureSteps(script: Script, node: Id, kind: 'crash' | 'hang'): void {
 function linkUp(script: Script, node: Id): { changes: (Recorded | undefined)[]; phases: Phase[] } {
   const [dropped] = headChanges(
     script,
-    (event) => event.before[0] === node && !event.after.includes(node) && script.isUp(event.node)
+    (event) =>
+      event.before[0] === node &&
+      !event.after.includes(node) &&
+      script.isUp(event.node) &&
+      (event.cause !== 'stabilize' || !script.isOverlapping)
   )
   const notified = script.all('predecessor-changed', (event) => event.before === node && event.cause === 'notify')[0]
   return {
@@ -192,8 +196,7 @@ function linkUp(script: Script, node: Id): { changes: (Recorded | undefined)[]; 
 }
 
 function leaveSteps(script: Script, node: Id): void {
-  const own = script.narrationOf(script.keys)
-  const keys = own.keys?.total ?? script.ring.get(node)?.keys ?? 0
+  const [{ keys = script.ring.get(node)?.keys ?? 0 } = {}] = script.all('node-state', (event) => event.node === node)
   const calls = script.calls(['retire'], ({ from }) => from === node)
   script.add({
     id: 'leave',

@@ -31,19 +31,19 @@ export function voteCalls(view: EventOf<'view-changed'>, calls: readonly Call[])
   return traced.length > 0 || proposer === view.node ? traced : own
 }
 
-/** The narration and the ring after `events`, and the narration at each of its beats. */
+/** The narration and the ring after `events`, and the narration at its first push. */
 export function narrated(
   topic: Topic,
   first: World,
   events: readonly Recorded[],
   { calls, events: all }: Span
-): { last: Narration; world: World; beats: Narration[] } {
+): { last: Narration; world: World; copying: Narration | undefined } {
   let world = first
   let last = beginNarration(topic, world)
-  const beats: Narration[] = []
+  let copying: Narration | undefined
   const take = ([narration, beat]: Folded): void => {
     last = narration
-    if (beat !== undefined) beats.push({ ...narration, beat })
+    if (beat?.kind === 'copying') copying ??= { ...narration, beat }
   }
   for (const event of events) {
     if (event.type === 'transfer' && event.phase === 'started' && covers(last, event)) {
@@ -56,7 +56,7 @@ export function narrated(
     world = worldAfter(world, event)
     take(narrationAfter(last, event, world))
   }
-  return { last: framed(last, world), world, beats }
+  return { last: framed(last, world), world, copying }
 }
 
 function afterVotes(before: Narration, calls: readonly Call[]): Narration {

@@ -59,8 +59,19 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     (_, i) => i > 0 && !hasMajority(views[i - 1]!.members) && views.slice(i).every((one) => one.members[0] === owner)
   )
   const lastAction = truth.actions.at(-1) ?? 0
+  // A put that is still on its way reaches the members after the action.
   const hadCopyBefore = (id: Id) =>
-    stored.some((key) => key.holders.has(id) && (key.sinceSeq.get(id) ?? 0) < lastAction)
+    stored.some(({ holders, sinceSeq }) => {
+      const seq = sinceSeq.get(id) ?? 0
+      return (
+        holders.has(id) &&
+        (seq < lastAction ||
+          views
+            .filter((view) => view.seq < seq)
+            .at(-1)!
+            .members.includes(id))
+      )
+    })
   const isNoneLost = () =>
     truth.lost(context).every(({ lostSeq }) => lostSeq < lastAction) && truth.lostWritesSince(lastAction) === 0
   const lostWrites = () => truth.actions.map((seq) => truth.lostWritesSince(seq))
@@ -74,7 +85,8 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     truth.had('rpc', (e) => e.from === from && e.to === (to ?? e.to) && e.error === 'timeout')
   const changed = (node: Id, causes: string[]) =>
     truth.had('successors-changed', (e) => e.node === node && causes.includes(e.cause))
-  const lastList = () => truth.all('successors-changed', (e) => e.node === actor).at(-1)?.before ?? []
+  const lastList = () =>
+    truth.all('successors-changed', (e) => e.node === actor && e.before[0] !== e.after[0]).at(-1)?.before ?? []
   const closerTo = (id: Id) => truth.live.filter((one) => one !== id && inArc(start, one, id) && id !== subject)
   const machinesBefore = (id: Id) =>
     new Set(truth.reachable(id, closerTo(id)).map((one) => truth.nodes.get(one)!.machine ?? one)).size
@@ -102,6 +114,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/^Its place is among the holders of/, () => machinesBefore(actor) < truth.replicas],
     [/ ha(s|ve) crashed\.$/, () => named.every(is('crashed'))],
     [/^\w+ has joined\.$/, () => is('running')(a)],
+    [/^\w+ could not join\.$/, () => is('failed')(a)],
     [/^\w+ has left\.$/, () => is('left')(a)],
     [/ calls \w+, but \w+ hangs\.$/, () => lostCall(a, b) && b === c && is('hung')(c)],
     [/ calls \w+, but the message is lost at the cut\.$/, () => lostCall(a, b) && sideOf(a) !== sideOf(b)],

@@ -10,6 +10,9 @@ import { type Context, isTrueOfRange, rangeErrors } from './narration-rules'
 import { holds, statementsOf, type Truth } from './truth'
 import type { Watcher } from './watcher'
 
+/** A replay ends after 0.7 s without a change, which slow motion stretches. */
+const SUMMARY_MS = 30_000
+
 /** Reads the replay of every action that the watcher has seen, and returns what is false in them. */
 export async function replayErrors(watcher: Watcher): Promise<{ errors: string[]; count: number; brief: number }> {
   const { lab, events } = watcher
@@ -26,10 +29,9 @@ export async function replayErrors(watcher: Watcher): Promise<{ errors: string[]
   return { errors, count: changes.length + Math.min(1, groups.length), brief }
 }
 
-/** A call that ends after the next action has begun is not in the replay. */
-const isFalsehood = (error: string): boolean => !error.includes('named, but not')
-
-const latestMs = ({ atMs, nodes }: Step): number => 1 + Math.max(atMs, ...nodes.map(({ sinceMs }) => sinceMs))
+/** The summary is about the end of the whole replay, which has no step of its own. */
+const latestMs = ({ id, atMs, nodes }: Step): number =>
+  id === 'summary' ? atMs + SUMMARY_MS : 1 + Math.max(atMs, ...nodes.map(({ sinceMs }) => sinceMs))
 
 /** A step may show an earlier moment than the step before, because steps are ordered by cause. */
 function errorsIn(replay: Walkthrough, subject: Subject, { events, newTruth }: Watcher): string[] {
@@ -50,14 +52,16 @@ function errorsIn(replay: Walkthrough, subject: Subject, { events, newTruth }: W
   }
   const lastMs = Math.max(...replay.steps.map(latestMs))
   for (const event of events) {
-    if (event.atMs > lastMs) break
+    if (truth.atMs > lastMs) break
     truth.apply(event)
     if (event.seq >= subject.seq && event.type !== 'rpc' && event.type !== 'stabilized') check()
   }
+  // The pseudocode is checked by the step's calls. One that ends after the next action has begun is not in the replay.
   return replay.steps.flatMap((step) =>
-    [...(wrong.get(step) ?? []), ...stepErrors(step, since).filter(isFalsehood)].map(
-      (error) => `${error} | replay of ${replay.title}, ${step.id}: ${step.what} ${step.why}`
-    )
+    [
+      ...(wrong.get(step) ?? []),
+      ...(step.calls.length === 0 ? [] : stepErrors(step, since).filter((error) => !error.includes('named, but not')))
+    ].map((error) => `${error} | replay of ${replay.title}, ${step.id}: ${step.what} ${step.why}`)
   )
 }
 
@@ -194,7 +198,7 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
       () => truth.live.every((id) => id === actor || truth.pointer(id, 'successor') !== actor)
     ],
     [/^\w+ still points to it\.$/, () => truth.pointer(a, 'successor') === actor],
-    [/^It owns \d+ keys?\.$/, () => n === truth.stored().filter(({ id }) => truth.membersAt(id)[0] === actor).length],
+    [/^It owns \d+ keys?\.$/, () => truth.isCount(n, truth.ownedAtChange.get(actor))],
     [
       /^Unlike a node that crashes, it hands over its range first, and then tells its neighbours\.$/,
       () => is('leaving')(actor)

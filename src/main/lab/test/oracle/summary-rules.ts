@@ -9,7 +9,6 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
   const { live, is } = truth
   const replicas = Math.min(truth.replicas, live.length)
   const stored = truth.stored()
-  const expiring = [...truth.keys.values()].filter(({ expiresAt }) => expiresAt !== null).length
   const liveAmong = (nodes: ReadonlySet<Id>) => [...nodes].filter(truth.isLive).length
   const short = stored.filter(({ holders }) => liveAmong(holders) < replicas)
   // A write counts once its client has the reply.
@@ -27,10 +26,9 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
     return holds(clause, [
       [/^\d+ nodes?$/, () => n === live.length],
       [/^ring ideal$/, () => live.every((id) => truth.hasRightPointers(id) && isServed(id))],
-      // A key with a TTL outlives it by the time that the nodes' clock is behind.
-      [/^\d+ keys?$/, () => n >= stored.length && n <= stored.length + expiring],
+      [/^\d+ keys?$/, () => truth.isCount(n, stored.length)],
       [/^\d+ copies each$/, () => n <= replicas && short.every((key) => key.holders.size >= n || isBeingWritten(key))],
-      [/^\d+ with fewer than \d+ copies$/, () => m <= replicas && n <= stored.length + expiring],
+      [/^\d+ with fewer than \d+ copies$/, () => m <= replicas && n <= truth.keys.size],
       [/^\d+ (keys? )?lost$/, () => n === lostKeys && n >= truth.lost().length],
       [/^\d+ keys? out of reach$/, () => n <= lostKeys && [...truth.nodes.keys()].some(is('hung'))],
       [/^all copies crashed$|^\d+ crashed$/, () => truth.had('keys-lost', ({ cause }) => cause === 'crashed')],
@@ -106,7 +104,7 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
   const isTaken = (id: Id) => ownerAt(id) !== id && (isLive(ownerAt(id)) || hasOwned(id, id))
   /** Whether the count is that of the keys which the node owned, or of a range that it had. */
   const hadKeys = (id: Id) =>
-    n === truth.ownedAtChange.get(id) ||
+    truth.isCount(n, truth.ownedAtChange.get(id)) ||
     truth.viewsAt(id).some(({ start, end, members }) => {
       const keys = [...truth.keys.values()].filter((key) => inArc(start, key.id, end))
       const steady = keys.filter(
@@ -169,7 +167,10 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
       () => n >= lostWith(true) && truth.had('keys-lost', (e) => e.cause === 'hung')
     ],
     [/^No keys were lost$/, () => truth.lostWritesSince(summary.seq) === 0],
-    [/^It serves no keys yet$/, () => truth.stored().every(({ id }) => ownerAt(id) !== actor)],
+    [
+      /^It serves no keys yet$/,
+      () => truth.stored().every(({ id }) => ownerAt(id) !== actor || truth.viewsAt(id).at(-1)!.seq < summary.seq)
+    ],
     [/^\d+ of \d+ keys? ha(s|ve) arrived$/, () => n <= m && received(({ total }) => total <= m)],
     [/ still serves? (it|them)$/, () => named.includes(ownerAt(actor))],
     [

@@ -82,7 +82,8 @@ export class Truth {
   }
 
   apply(event: Recorded): void {
-    this.atMs = Math.max(this.atMs, event.atMs)
+    // The end of a request can be published before the events that led to it.
+    if (event.type !== 'lookup') this.atMs = Math.max(this.atMs, event.atMs)
     this.#seq = event.seq
     if (event.type === 'stabilized' || (event.type === 'rpc' && event.ok)) return
     this.events.push(event)
@@ -123,7 +124,8 @@ export class Truth {
       entry.expiresAt = expiresAtMs ?? null
     }
     if (!entry.holders.has(node)) entry.sinceSeq.set(node, seq)
-    entry[deleted ? 'tombstones' : 'holders'].add(node)
+    if (!deleted) entry.holders.add(node)
+    else if (cause === 'delete' || entry.tombstones.size > 0) entry.tombstones.add(node)
     entry[deleted ? 'holders' : 'tombstones'].delete(node)
   }
 
@@ -138,6 +140,13 @@ export class Truth {
   /** The keys that some node stores. */
   stored(range?: Range): Key[] {
     return this.#within(range).filter((key) => key.holders.size > 0 && this.#exists(key))
+  }
+
+  /** Whether a node's own count of keys is right. For the nodes, a key outlives its TTL by the time that their clock is behind. */
+  isCount(stated: number, exact = NaN): boolean {
+    return (
+      stated >= exact && stated <= exact + [...this.keys.values()].filter(({ expiresAt }) => expiresAt !== null).length
+    )
   }
 
   /** The keys whose last copy has vanished, earliest first. */

@@ -143,7 +143,7 @@ export class Watcher {
     if (health !== undefined)
       this.#report(statusErrors(health.sentence, health.lostKeys, this.present), `status: ${health.sentence}`)
     const { narration, speed = 0 } = this.#slow ?? {}
-    if (narration === undefined) return this.#checkSummary(events.length > 0 || clock !== undefined)
+    if (narration === undefined) return this.#checkSummary(!events.some(({ type }) => type === 'lookup'))
     // The lab publishes what it makes of one batch with the next. A stopped clock may show an earlier moment.
     if (speed > 0) this.#advanceTo(known)
     if (clock !== undefined || (speed > 0 && events.length > 0))
@@ -154,9 +154,10 @@ export class Watcher {
     for (const error of errors) this.errors.add(`${error} | ${where}`)
   }
 
-  #checkSummary(hasChanged: boolean): void {
+  /** The events that led to the end of a request can come with the next batch. */
+  #checkSummary(isComplete: boolean): void {
     const summary = this.#summaries.all.at(-1)
-    if (summary === undefined || !hasChanged) return
+    if (summary === undefined || !isComplete) return
     const { what, why, follows } = summaryCaption(summary)
     const caption = [what, why, follows].filter((part) => part !== '').join(' ')
     this.#report(summaryErrors(caption, summary, this.present), `summary: ${caption}`)
@@ -176,7 +177,8 @@ export class Watcher {
       const event = this.events[this.#cursor]
       if (event === undefined && this.#shown.atMs >= atMs) break
       // A key can expire between two events.
-      if (event === undefined || event.atMs > this.#shown.atMs) this.#shown.atMs = event?.atMs ?? atMs
+      if (event === undefined || (event.type !== 'lookup' && event.atMs > this.#shown.atMs))
+        this.#shown.atMs = event?.atMs ?? atMs
       else this.#advanceTo(this.#cursor + 1)
       const errors = errorsNow()
       if (errors.length <= fewest.length) fewest = errors
