@@ -28,7 +28,7 @@ export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-stat
   const { node, before, atMs: sinceMs, keys = null } = event
   const wasJoining = before === 'joining' || before === 'starting'
   const reactions = { noticed: null, newOwner: null, lost: 0, end: null, endedAtMs: null }
-  return { node, sinceMs, beganAtMs: nodeMsOf(event), wasJoining, keys, ...reactions }
+  return { node, sinceMs, beganAtMs: nodeMsOf(event), wasJoining, keys: wasJoining ? null : keys, ...reactions }
 }
 
 /** The departure after a later event; the same object if the event does not concern it. */
@@ -51,7 +51,7 @@ export function afterEvent(one: Departure, event: Recorded): Departure {
     }
     case 'view-changed':
       // This is the only sign of a takeover by a node whose other ranges do not adjoin this one.
-      return one.newOwner === null && event.node !== node && inArc(event.start, node, event.end)
+      return one.newOwner === null && !one.wasJoining && event.node !== node && inArc(event.start, node, event.end)
         ? { ...one, newOwner: event.node }
         : one
     case 'keys-lost':

@@ -52,6 +52,15 @@ export function transferScene(events: readonly Transfer[]): Required<Pick<Scene,
 export const viewOver = (script: Script, id: Id, fits: (node: Id) => boolean): ViewChange | undefined =>
   script.all('view-changed', (event) => inArc(event.start, id, event.end) && fits(event.node))[0]
 
+/** A narration with the keys on their way, if one of these transfers has moved keys of its range. */
+function whileCopying(narration: Narration, events: readonly Transfer[]): Narration {
+  const transfer = events.find((event) => event.moved > 0 && covers(narration, event))
+  if (transfer === undefined) return narration
+  const { from, to, moved } = transfer
+  const push = { from, to, sentMs: 0, isWhole: moved >= keyCount(narration) }
+  return { ...narration, push, beat: { kind: 'copying', node: from, peer: to } }
+}
+
 /** The close-up in which the keys of a range arrive at a new holder. */
 function copyScene(script: Script, whole: Narration, calls: readonly Call[], transfer?: Transfer): Scene {
   const { from, to } = whole.push ?? transfer ?? {}
@@ -82,8 +91,8 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
   const range = arcLabel(first.start, first.end)
   const isCopy = isLeave && first.brings === 'copies'
   const calls = transferCalls(script, events)
-  const copying = script.narrationOf(script.keys, 'copying')
-  const keys = copying.push?.isWhole === true ? theKeys(copying) : plural(moved, 'key')
+  const copying = whileCopying(script.narrationOf(script.keys), events)
+  const keys = copying.push?.isWhole === true && copying.push.to === first.to ? theKeys(copying) : plural(moved, 'key')
   script.add({
     id: 'migrate',
     title: 'Keys migrate',
@@ -96,7 +105,9 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
           : `${from} copies ${keys} to ${to}.`,
     why: isCopy
       ? `Its successor is already a replica, so the new copies go to ${to}.`
-      : `${from} keeps serving the range until the copy is complete.`,
+      : servingOwner(copying) === first.from
+        ? `${from} keeps serving the range until the copy is complete.`
+        : '',
     scene: {
       ...copyScene(script, copying, calls, first),
       ...(movedBy(events) === 0 ? {} : transferScene(events))
@@ -203,7 +214,7 @@ function waitStep(script: Script, subject: Id, lost: number): void {
 export function restoreStep(script: Script, subject: Id, events: readonly Transfer[]): void {
   if (events.length === 0) return
   script.apply(events)
-  const copying = script.narrationOf(script.replicated ?? script.keys, 'copying')
+  const copying = whileCopying(script.narration, events)
   const isShown = events.some((event) => covers(copying, event))
   const calls = transferCalls(script, events)
   const replicas = plural(movedBy(events), 'new copy', 'new copies')
@@ -238,7 +249,7 @@ export function replicatePhases(script: Script): Phase[] {
 
 function replicateStep(script: Script, events: readonly Transfer[]): void {
   script.apply(events)
-  const copying = script.narrationOf(script.replicated, 'copying')
+  const copying = whileCopying(script.narration, events)
   if (copying.push === null) return
   const [what, why] = narrationCaption(copying)
   const calls = transferCalls(script, events)

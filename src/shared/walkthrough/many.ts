@@ -1,5 +1,6 @@
 /** The steps of several membership changes at once: a summary, then each stage with counts. */
 import { episodeTitle } from '../model/episodes'
+import { isLive } from '../narration/ring-state'
 import type { Id } from '../ring/ids'
 import { plural } from '../util/words'
 import { movedBy, transferCalls, transferLines, transfers, transferScene } from './key-steps'
@@ -62,7 +63,7 @@ function pointerStep(script: Script): void {
   )
   if (changes.length === 0) return
   script.apply([...changes, ...script.all('node-state', ({ after }) => after !== 'running')])
-  const live = [...script.ring.values()].filter(({ id }) => script.isUp(id))
+  const live = [...script.ring.values()].filter(isLive)
   const heads = live.filter(({ id, successors }) => successors[0] !== before.get(id)?.successors[0])
   const preds = live.filter(({ id, predecessor }) => predecessor !== before.get(id)?.predecessor)
   const first = changes.filter(({ node }) => script.isUp(node)).flatMap((event) => pointerChange(event) ?? [])

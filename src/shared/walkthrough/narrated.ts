@@ -2,7 +2,7 @@
 import type { Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
 import { afterPush, afterVote, afterVoteRequest, isVote } from '../narration/exchanges'
-import { beginNarration, covers, type Folded, narrationAfter } from '../narration/fold'
+import { beginNarration, covers, narrationAfter } from '../narration/fold'
 import { framed, type World } from '../narration/frame'
 import { ringStateOf } from '../narration/ring-state'
 import type { Topic } from '../narration/topic'
@@ -31,32 +31,27 @@ export function voteCalls(view: EventOf<'view-changed'>, calls: readonly Call[])
   return traced.length > 0 || proposer === view.node ? traced : own
 }
 
-/** The narration and the ring after `events`, and the narration at its first push. */
+/** The narration and the ring after `events`. */
 export function narrated(
   topic: Topic,
   first: World,
   events: readonly Recorded[],
   { calls, events: all }: Span
-): { last: Narration; world: World; copying: Narration | undefined } {
+): { last: Narration; world: World } {
   let world = first
   let last = beginNarration(topic, world)
-  let copying: Narration | undefined
-  const take = ([narration, beat]: Folded): void => {
-    last = narration
-    if (beat?.kind === 'copying') copying ??= { ...narration, beat }
-  }
   for (const event of events) {
     if (event.type === 'transfer' && event.phase === 'started' && covers(last, event)) {
       const end = all.find(
         (one) => one.type === 'transfer' && one.transfer === event.transfer && one.phase === 'committed'
       )
-      if (end?.type === 'transfer') take(afterPush(framed(last, world), event, end.moved, 0))
+      if (end?.type === 'transfer') last = afterPush(framed(last, world), event, end.moved, 0)[0]
     }
     if (event.type === 'view-changed' && covers(last, event)) last = afterVotes(last, voteCalls(event, calls))
     world = worldAfter(world, event)
-    take(narrationAfter(last, event, world))
+    last = narrationAfter(last, event, world)[0]
   }
-  return { last: framed(last, world), world, copying }
+  return { last: framed(last, world), world }
 }
 
 function afterVotes(before: Narration, calls: readonly Call[]): Narration {

@@ -5,7 +5,6 @@ import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
 import { inRingOrder } from '../model/lab-state'
 import { type LabState, LIVE_STATES } from '../model/types'
-import { keyCount } from '../narration/keys'
 import { placementOf } from '../narration/placement'
 import { framed, type World } from '../narration/frame'
 import { isAtRest, isSimple, ringStateOf, type Sides } from '../narration/ring-state'
@@ -88,8 +87,8 @@ export class Script {
     return this.narrationOf(this.replicated ?? this.keys)
   }
 
-  /** The narration of the range of `keys`; without keys, of the actor's. With `at`, it shows the range's first push. */
-  narrationOf(keys: KeySample | null, at?: 'copying'): Narration {
+  /** The narration of the range of `keys`; without keys, of the actor's. */
+  narrationOf(keys: KeySample | null): Narration {
     const { span, action } = this
     const known = keys === null ? {} : { placement: placementOf(keys), followed: keys.followed ?? [] }
     // The keys and their views are always shown as they were at one moment.
@@ -100,13 +99,8 @@ export class Script {
       return this.#applied.has(event) ? [{ ...event, atMs: until.atMs }] : []
     })
     const topic = { ...action, subject: keys?.end ?? action.actor }
-    const { last, world, copying } = narrated(topic, firstWorld(span, this.#seq, known), events, span)
-    const push = copying?.push && {
-      ...copying.push,
-      isWhole: copying.push.isWhole && keyCount(copying) === keyCount(last)
-    }
-    const moment = at === 'copying' && copying && push ? { ...last, beat: copying.beat, push } : last
-    const narration = framed(moment, { ...this.world, sides: world.sides })
+    const { last, world } = narrated(topic, firstWorld(span, this.#seq, known), events, span)
+    const narration = framed(last, { ...this.world, sides: world.sides })
     return this.isOverlapping ? { ...narration, isOverlapping: true } : narration
   }
 

@@ -15,7 +15,7 @@ export interface Context extends Range {
 }
 
 /** Whether the keys that a sentence names and counts are exactly these. */
-function means(statement: string, keys: readonly Key[], truth: Truth): boolean {
+export function means(statement: string, keys: readonly Key[], truth: Truth): boolean {
   const words = ` ${statement.replace(/[,.]/g, ' ')} `
   const named = [...truth.keys.values()].filter((key) => words.includes(` ${key.key} `))
   const [, others] = /(\d+) other key/.exec(statement) ?? /the (\d+) keys/i.exec(statement) ?? []

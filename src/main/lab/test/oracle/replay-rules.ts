@@ -6,7 +6,7 @@ import { subjectAt, subjectsIn } from '../../../../shared/walkthrough/subjects'
 import type { Step, Subject, Walkthrough } from '../../../../shared/walkthrough/types'
 import { ok } from '../testing'
 import { stepErrors } from '../walkthrough-oracle'
-import { type Context, isTrueOfRange, rangeErrors } from './narration-rules'
+import { type Context, isTrueOfRange, means, rangeErrors } from './narration-rules'
 import { holds, statementsOf, type Truth } from './truth'
 import type { Watcher } from './watcher'
 
@@ -217,13 +217,7 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
     ],
     [
       /^\w+ copies .* to \w+\.$/,
-      () =>
-        sum(moved((e) => e.from === a && e.to === b)) > 0 &&
-        isTrueOfRange(
-          statement.replace(/^\w+ copies (some of )?(.*) to \w+\.$/, 'It first hands over $2.'),
-          { ...context, actor: members[0] ?? '' },
-          truth
-        )
+      () => sum(moved((e) => e.from === a && e.to === b)) > 0 && means(statement, truth.stored(context), truth)
     ],
     [
       /^Its successor is already a replica, so the new copies go to \w+\.$/,
