@@ -136,6 +136,8 @@ test.describe('at the slowest speed', () => {
     await picture(win, 'owner', 'slow-join-owner')
     await win.page.keyboard.press('Escape')
     await expect(win.health).toHaveText('17 nodes · ring ideal · 201 keys, 3 copies each')
+    // The page describes a crash after the spare copy has been deleted.
+    await expect.poll(async () => (await lab.call('key.history', { key: KEY })).row!.holders).toHaveLength(3)
     await crash(win, (await lab.call('key.history', { key: KEY })).row!.owner)
     await picture(win, 'refused', 'slow-crash-refused')
     await picture(win, 'owner', 'slow-crash-owner')

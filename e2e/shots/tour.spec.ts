@@ -25,7 +25,10 @@ test('takes the tour’s picture of the window with a selected node', async ({ w
 test('takes the tour’s picture of a partition', async ({ win }) => {
   await win.barButton('Experiments').click()
   await win.button(/^Partition the network/).click()
-  await expect(win.ring.getByText(/^can write \d+ keys$/)).toHaveCount(2)
+  // Every key is writable on one side once the ranges at the cuts have been taken over.
+  const shares = async () =>
+    (await win.ring.getByText(/^can write \d+ keys$/).allTextContents()).map((text) => Number(/\d+/.exec(text)))
+  await expect.poll(async () => (await shares()).reduce((sum, keys) => sum + keys, 0)).toBe(200)
   await picture(win, 'partition')
 })
 
