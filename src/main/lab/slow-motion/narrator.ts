@@ -64,10 +64,12 @@ export function following(narrator: Narrator): Tracked | null {
   return narration === null || isOver(narrator) || isProgram ? null : { narration, calls }
 }
 
+const worldOf = (facts: Facts): World =>
+  ringStateOf({ ...facts, atMs: facts.nowMs, followed: facts.settings.program === true ? [] : [...facts.followed] })
+
 /** Slow motion may begin half-way through a repair, as when the user pauses the ring. The narrator then picks it up. */
 export function newNarrator(facts: Facts): Narrator {
-  const isProgram = facts.settings.program === true
-  const world = ringStateOf({ ...facts, atMs: facts.nowMs, followed: isProgram ? [] : [...facts.followed] })
+  const world = worldOf(facts)
   const narrator: Narrator = {
     world,
     seq: 0,
@@ -75,7 +77,7 @@ export function newNarrator(facts: Facts): Narrator {
     sinceMs: facts.nowMs,
     lastBatchAtMs: facts.nowMs,
     wasAtRest: isAtRest(facts),
-    isProgram,
+    isProgram: facts.settings.program === true,
     bits: facts.settings.bits,
     narration: null,
     calls: NO_CALLS,
@@ -103,9 +105,10 @@ export function afterBatch(before: Narrator, batch: Batch, facts: Facts): Narrat
   const recent = [...before.recent.filter((one) => one.atMs >= before.lastBatchAtMs - CRASH_LEAD_MS), ...events]
   const changes = { ...(followed && !before.isProgram && { followed }), ...(droppedPulses > 0 && { hasGaps: true }) }
   const folded = events.reduce(afterEvent, { ...before, recent, world: { ...before.world, ...changes } })
-  const world = { ...folded.world, ring: new Map(facts.nodes.map((node) => [node.id, node])), atMs }
   const wasAtRest = isAtRest(facts)
   const isPast = (wasAtRest || (folded.history?.events.length ?? 0) > MAX_HISTORY) && !isUnderway(folded)
+  const { views, hasGaps = false, placement } = folded.world
+  const world = { ...worldOf(facts), atMs, placement, ...(!isPast && { views, hasGaps }) }
   const narrator = showingLoss({ ...folded, world, lastBatchAtMs: atMs, wasAtRest, ...(isPast && { history: null }) })
   if (narrator.narration === null) return narrator
   // A message that left and arrived within one batch was never seen.

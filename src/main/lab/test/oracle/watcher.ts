@@ -133,7 +133,7 @@ export class Watcher {
     const known = this.events.length
     this.events.push(...events)
     const requests = (flights?.added ?? []).filter((one) => !one.isAnswer && one.method !== 'resolve')
-    if (requests.length > 0) this.#shown.flights = [...this.#shown.flights, ...requests].slice(-400)
+    if (requests.length > 0) this.#shown.flights = [...this.#shown.flights, ...requests].slice(-4000)
     for (const event of events) this.present.apply(event)
     this.present.atMs = atMs
     this.#summaries = summariesAfter(this.#summaries, events)
