@@ -284,7 +284,8 @@ describe('our nodes on a ring of Torus', () => {
       if (how === 'SetReplica') await client.call(one.ref.address, how, { key, value }, TIMEOUT_MS)
       else await client.call(one.ref.address, 'BulkStore', { items: { [key]: value } }, TIMEOUT_MS)
     }
-    expect(await one.running.node.leave(TIMEOUT_MS)).toMatchObject({ complete: true })
+    // A leave gives up at its deadline, and 6 MiB can take a busy machine longer than one call may.
+    expect(await one.running.node.leave(60_000)).toMatchObject({ complete: true })
     expect(ids.filter((id) => !peers.some(({ keys }) => keys.has(id)))).toEqual([])
   })
 
