@@ -16,6 +16,8 @@ export interface ListedKey {
   readonly holders: readonly Id[]
   readonly tombstones?: readonly Id[]
   readonly expiresAt?: number | null
+  /** The holders of an older write, whose expiry is unknown. */
+  readonly stale?: readonly Id[]
 }
 
 /** The number of keys in (start, end], up to `MAX_LISTED_KEYS` of them, and the followed keys in any range. */
@@ -34,6 +36,8 @@ export const MAX_LISTED_KEYS = 500
 interface TrackedKey extends ListedKey {
   readonly tombstones: readonly Id[]
   readonly crashed: readonly Id[]
+  /** When each holder's copy expires. `expiresAt` is that of the newest write. */
+  readonly expiries: Readonly<Record<Id, number | null>>
 }
 
 /** Where the listed keys of (start, end] and the followed keys are, and how many more keys the range has. */
@@ -44,11 +48,18 @@ export interface Placement {
   readonly unlisted: number
 }
 
-const NO_NODES = { holders: [], tombstones: [], crashed: [] }
+const NO_NODES = { holders: [], tombstones: [], crashed: [], expiries: {} }
 
 /** The placement at the time of a listing. */
 export function placementOf({ start, end, total, keys, followed = [] }: KeyListing): Placement {
-  const tracked = new Map([...keys, ...followed].map((row) => [row.key, { ...NO_NODES, ...row }]))
+  const trackedOf = (row: ListedKey): TrackedKey => ({
+    ...NO_NODES,
+    ...row,
+    expiries: Object.fromEntries(
+      row.holders.map((node) => [node, row.stale?.includes(node) ? null : (row.expiresAt ?? null)])
+    )
+  })
+  const tracked = new Map([...keys, ...followed].map((row) => [row.key, trackedOf(row)]))
   const further = followed.filter(
     ({ key, id, holders, tombstones = [] }) =>
       holders.length > 0 && tombstones.length === 0 && inArc(start, id, end) && !keys.some((row) => row.key === key)
@@ -57,6 +68,12 @@ export function placementOf({ start, end, total, keys, followed = [] }: KeyListi
 }
 
 const without = (ids: readonly Id[], id: Id): Id[] => ids.filter((one) => one !== id)
+
+/** If the newest write vanishes with a node, an older one counts again, with its own expiry. */
+function expiryWithout(node: Id, { holders, expiries, expiresAt = null }: TrackedKey): number | null {
+  const left = without(holders, node).map((holder) => expiries[holder] ?? null)
+  return expiries[node] !== expiresAt || left.length === 0 || left.includes(expiresAt) ? expiresAt : (left[0] ?? null)
+}
 
 /** The placement after an event. Applying an event that the listing already reflects does no harm. */
 export function placementAfter(placement: Placement, event: Recorded, { followed, hasGaps }: RingState): Placement {
@@ -84,7 +101,7 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
         ...dropping(node, old),
         ...(cause === 'put' && { tombstones: [], crashed: [], expiresAt: expiresAtMs }),
         ...(isDeletion && { tombstones: unique([...old.tombstones, node]) }),
-        ...(!deleted && { holders: unique([...old.holders, node]) })
+        ...(!deleted && { holders: unique([...old.holders, node]), expiries: { ...old.expiries, [node]: expiresAtMs } })
       }))
     }
     case 'record-dropped': {
@@ -99,6 +116,7 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
       if (after === 'hung' || isLive({ state: after })) return placement
       return changing(placement.keys.values(), (old) => ({
         ...dropping(node, old),
+        expiresAt: expiryWithout(node, old),
         ...(after === 'crashed' && old.holders.includes(node) && { crashed: [...old.crashed, node] })
       }))
     }

@@ -155,5 +155,6 @@ export class WalkthroughReader {
 export function listedKey({ key, id }: FollowedKey, { row, value, copies }: Responses['key.history']): ListedKey {
   const holders = copies?.flatMap(({ node, deleted }) => (deleted ? [] : [node])) ?? (value && row?.holders) ?? []
   const tombstones = copies?.flatMap(({ node, deleted, stale }) => (deleted && !stale ? [node] : [])) ?? []
-  return { key, id, holders, tombstones, expiresAt: row?.expiresAt ?? null }
+  const stale = copies?.flatMap((one) => (one.stale ? [one.node] : [])) ?? []
+  return { key, id, holders, tombstones, stale, expiresAt: row?.expiresAt ?? null }
 }

@@ -44,6 +44,13 @@ test('the oracle rejects false reasons, and rules that do not apply', async () =
 const RING = { machines: 16, virtualNodes: 1, replicas: 3, keys: 200, followsKey: true, slowMotion: 'actions' } as const
 const after = (afterMs: number, kind: Action['kind'], node = 0): Action => ({ kind, afterMs, node })
 
+test('a key is stored again when a put with a TTL is lost with its owner', async () => {
+  const actions = [after(5692, 'leave', 3), after(2122, 'ttl'), after(2678, 'crash')]
+  const { errors, transcript } = await playRun({ ...RING, machines: 8, keys: 10, seed: 100_173, actions })
+  expect(errors).toEqual([])
+  expect(transcript.split('\n').at(-1)).toMatch(/^watermelon/)
+})
+
 test.each<[string, Run['actions'], RegExp]>([
   ['Add node twice', [after(1000, 'add'), after(7000, 'add')], /watermelon/],
   [

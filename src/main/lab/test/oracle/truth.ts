@@ -20,6 +20,8 @@ export interface Key {
   /** When each holder got its copy, and when the last copy vanished. */
   readonly sinceSeq: Map<Id, number>
   lostSeq: number
+  /** When the newest write expires, and the copy of each holder that has been written. */
+  readonly expiries: Map<Id, number | null>
   expiresAt: number | null
 }
 
@@ -76,7 +78,15 @@ export class Truth {
 
   #keyOf(key: string, id: Id): Key {
     const sets = { holders: new Set<Id>(), tombstones: new Set<Id>(), crashed: new Set<Id>() }
-    const entry = this.keys.get(key) ?? { key, id, ...sets, sinceSeq: new Map(), lostSeq: 0, expiresAt: null }
+    const entry = this.keys.get(key) ?? {
+      key,
+      id,
+      ...sets,
+      sinceSeq: new Map(),
+      expiries: new Map(),
+      lostSeq: 0,
+      expiresAt: null
+    }
     this.keys.set(key, entry)
     return entry
   }
@@ -113,6 +123,8 @@ export class Truth {
     for (const key of this.keys.values()) {
       if (key.holders.has(node) && after === 'crashed') key.crashed.add(node)
       this.#drop(key, node)
+      const left = [...key.holders].map((holder) => key.expiries.get(holder) ?? null)
+      if (key.expiresAt !== 0 && left.length > 0 && !left.includes(key.expiresAt)) key.expiresAt = left[0]!
     }
   }
 
@@ -124,6 +136,7 @@ export class Truth {
       entry.expiresAt = expiresAtMs ?? null
     }
     if (!entry.holders.has(node)) entry.sinceSeq.set(node, seq)
+    entry.expiries.set(node, expiresAtMs ?? null)
     if (!deleted) entry.holders.add(node)
     else if (cause === 'delete' || entry.tombstones.size > 0) entry.tombstones.add(node)
     entry[deleted ? 'holders' : 'tombstones'].delete(node)
