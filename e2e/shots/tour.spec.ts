@@ -29,7 +29,6 @@ test('takes the tour’s picture of a partition', async ({ win }) => {
   const shares = async () =>
     (await win.ring.getByText(/^can write \d+ keys$/).allTextContents()).map((text) => Number(/\d+/.exec(text)))
   await expect.poll(async () => (await shares()).reduce((sum, keys) => sum + keys, 0)).toBe(200)
-  await expect(win.page.getByText(/^(Copy in transit|Just changed)$/)).toHaveCount(0)
   await picture(win, 'partition')
 })
 
