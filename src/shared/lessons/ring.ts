@@ -18,6 +18,7 @@ export class RingChanged extends LessonError {
 const READS = ['key.get', 'key.lookup', 'losses.acknowledge']
 /** Each step resets the clock, so these matter only while the lesson keeps it paused. */
 const CLOCK_ACTIONS = ['clock.set', 'clock.step', 'held.stepThrough']
+const CLOCK_RAN = 'the ring no longer fits this step: its clock ran'
 /** The most that `record.tape` returns. */
 const EVENTS = 5000
 
@@ -79,6 +80,7 @@ export class LessonRing {
     this.#pick(guess)
     return this.#run(act, async () => {
       const measured = await runActs(this.#io, act, this.#course, { lesson: this.#lesson, frame })
+      if (await this.#hasPassedNotify(act)) this.#change ??= new RingChanged(CLOCK_RAN)
       const verdict = ask === undefined || guess === null ? null : await judge(this.#io, ask, guess, measured)
       return { measured, verdict }
     })
@@ -88,7 +90,7 @@ export class LessonRing {
   async check(acts: readonly LessonAct[]): Promise<void> {
     const { events } = await call(this.#lab, 'record.tape', { events: EVENTS })
     for (const event of events) if (event.seq > this.#seq) this.#read(event, acts)
-    if (await this.#hasClockRun()) this.#change ??= new RingChanged('the ring no longer fits this step: its clock ran')
+    if (await this.#hasClockRun()) this.#change ??= new RingChanged(CLOCK_RAN)
     if (this.#change !== null) throw this.#change
   }
 
@@ -132,6 +134,14 @@ export class LessonRing {
         ? action === 'clock.decide' && text.startsWith('drop') && node === this.#course.newest
         : act.do === 'crash' && action === 'node.crash' && node?.startsWith(act.node) === true
     )
+  }
+
+  /** Whether a join that should stop at its first notify is past it, because the student stepped the clock meanwhile. */
+  async #hasPassedNotify(acts: readonly LessonAct[]): Promise<boolean> {
+    const last = acts.at(-1)
+    if (last?.do !== 'add' || last.pauseAt !== 'notify') return false
+    const { nodes } = await call(this.#lab, 'lab.state', {})
+    return nodes.some(({ id, predecessor }) => predecessor === this.#course.newest && id !== predecessor)
   }
 
   /** Whether a clock that the lesson paused has run. Slow motion logs no event, so only the state can tell. */

@@ -223,7 +223,13 @@ export async function expectPlayable({ lesson, action, when }: Case): Promise<nu
         if (!(cause instanceof (when === 'during' ? LessonError : RingChanged))) throw cause
         again.push(at)
         ring = newRing()
-        await ring.setUp(at, lesson.frames.map(anyGuess))
+        await ring.setUp(at, lesson.frames.map(anyGuess)).catch(async (refusal: Error) => {
+          // The lab may still be restoring the student's snapshot. The lesson says so, and offers its button again.
+          expect(refusal.message).toMatch(/^lab is busy/)
+          await lab.time.pass(PAUSED_MS)
+          ring = newRing()
+          await ring.setUp(at, lesson.frames.map(anyGuess))
+        })
         await playStep(at, frame, false)
       })
   } finally {
