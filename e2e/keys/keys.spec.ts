@@ -76,12 +76,15 @@ test('JSON is laid out', async ({ win }) => {
 })
 
 test('a key with a TTL expires', async ({ win }) => {
-  await win.request('Put', 'short-lived', { value: 'now', ttl: '10' })
+  await win.request('Put', 'short-lived', { value: 'now', ttl: '600' })
   await expect(win.outcome).toContainText('stored at')
   await win.showTab('Keys')
   const search = win.page.getByRole('searchbox', { name: 'Search keys' })
   await search.fill('short-lived')
-  await expect(win.rows('Keys').first()).toContainText(/expires in \d\.\d s|expired/)
+  await expect(win.rows('Keys').first()).toContainText(/expires in \d+ min/)
+  // On a busy machine, a short TTL can pass before the row is shown.
+  await win.request('Put', 'short-lived', { value: 'now', ttl: '2' })
+  await expect(win.page.getByText('No key matches.')).toBeVisible()
   await expect(async () => {
     await win.request('Get', 'short-lived')
     await expect(win.outcome).toContainText('short-lived was not found', { timeout: 2000 })
