@@ -134,6 +134,8 @@ export type LabEvent =
       cause?: number | null
       /** The nodes on each side of a partition, largest side first; absent if there is none. */
       sides?: Id[][]
+      /** The partition has ended without healing: a side has stopped, or a new node reaches both sides. */
+      isStillCut?: true
     }
   /**
    * A predicate stopped holding, or went from `healing` to `broken`. `cause` is the event that led to this, if known;

@@ -24,6 +24,7 @@ export function narrationCaption(narration: Narration): NarrationCaption {
 /** Whether the beat is about a pointer that has moved on since, or about keys that are gone. */
 function isOutdated(narration: Narration): boolean {
   const { beat, pointers } = narration
+  if (beat.kind === 'copied' && !narration.survivors.includes(beat.node)) return true
   if (beat.kind === 'copying' || beat.kind === 'copied') return keyCount(narration) === 0 || areKeysLost(narration)
   if (!['successor', 'predecessor', 'refused', 'gave-up', 'skipping', 'closer'].includes(beat.kind)) return false
   const kind = beat.kind === 'predecessor' ? beat.kind : 'successor'
@@ -185,7 +186,10 @@ function beginning(narration: Narration): NarrationCaption {
   }
   const isFirst = beat.node === actorOf(narration)
   if (isFirst && kind === 'join') return [`${node} has joined.`, whereabouts(narration)]
-  if (isFirst && kind === 'partition') return ['The network is partitioned.', sidesWords(narration)]
+  if (isFirst && kind === 'partition')
+    return narration.nodes.some(({ side }) => side > 0)
+      ? ['The network is partitioned.', sidesWords(narration)]
+      : [ownership(narration, 'owns'), whereabouts(narration)]
   const meanwhile =
     isFirst && hasKeys && owner !== null && owner !== beat.node ? `${nodeLabel(owner)} owns ${theKeys(narration)}.` : ''
   return [isFirst && kind === 'heal' ? 'The partition has healed.' : `${node} answers again.`, meanwhile]
@@ -292,7 +296,7 @@ function stayingWords({ keys }: Narration): string {
 function lossWords({ holders, firstMembers, keys, lostKeys = 0 }: Narration): string {
   const inAll = lostKeys > (keys?.total ?? 0) ? `With other ranges, ${plural(lostKeys, 'key')} were lost.` : ''
   const all = `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.`
-  const only = firstMembers.length === 1 && holders.length === 1 ? 'The only copy was on the node that crashed.' : ''
+  const only = firstMembers.length === 1 && holders.length === 1 ? `The only copy was on ${nodesListed(holders)}.` : ''
   return `${holders.length > 1 ? all : only} ${inAll}`.trim()
 }
 

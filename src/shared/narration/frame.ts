@@ -65,9 +65,10 @@ export function nextHolders(
 
 /** The live node before the range, every node that holds the range or will, and the neighbours of each change. */
 function columnsOf(narration: Narration, world: World): Pick<NarrationNode, 'id' | 'onMachineOf'>[] {
-  const { subject, firstMembers, members, holders, push } = narration
+  const { subject, firstMembers, members, holders, push, beat } = narration
   const shown = narration.nodes.map(({ id }) => id)
-  const involved = [subject, actorOf(narration), ...firstMembers, ...members, ...(push === null ? [] : [push.to])]
+  const named = [...(push === null ? [] : [push.to]), ...(beat.kind === 'began' ? [beat.node] : [])]
+  const involved = [subject, actorOf(narration), ...firstMembers, ...members, ...named]
   const ring = nodesFrom(subject, world, [...involved, ...shown])
   const stoppedBefore = ring.slice(1).reverse().findIndex(isLive)
   const before = ring.slice(Math.max(1, ring.length - 1 - Math.min(Math.max(0, stoppedBefore), MAX_STOPPED_BEFORE)))

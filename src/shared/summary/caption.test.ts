@@ -64,12 +64,10 @@ test('a partition heals, and ends when all nodes form one ring', () => {
   )
 })
 
-test('the caption of a join says that the old owner still serves the keys', () => {
+test('the caption of a join counts the keys that have arrived from the old owner', () => {
   const events = eventsOf('join 1')
   const arrived = events.findIndex((event) => event.type === 'transfer' && event.phase === 'progress')
-  expect(captionAfter(events.slice(0, arrived + 1))).toBe(
-    '40c9 is joining. 4 of 4 keys have arrived; 44de still serves them.'
-  )
+  expect(captionAfter(events.slice(0, arrived + 1))).toBe('40c9 is joining. 4 of 4 keys have arrived from 44de.')
 })
 
 test('summaries are the same whether events come one by one or together, and have no duplicates', () => {

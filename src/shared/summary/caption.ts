@@ -6,12 +6,12 @@
  */
 import type { Departure } from './departure'
 import { episodeTitle } from '../model/episodes'
-import { type Id, keyLabel, nodeLabel } from '../ring/ids'
+import { between, type Id, keyLabel, nodeLabel } from '../ring/ids'
 import { keyText } from '../ring/key-text'
 import { hopCount, isShortcut } from '../model/hops'
 import type { LookupView } from '../model/types'
 import { SERVICE_WORDS } from '../model/services/registry'
-import type { Newcomer, Summary } from './fold'
+import type { Newcomer, Received, Summary } from './fold'
 import { count, plural, seconds, shortTime } from '../util/words'
 
 export interface SummaryCaption {
@@ -94,10 +94,7 @@ function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
     return { what: `${name} could not join.`, why: punctuated(reason ?? ''), follows: '', nodes }
   if (state === 'joining') {
     const arrived = `${count(sum(owned.map(({ moved }) => moved)))} of ${plural(total, 'key')} ${total === 1 ? 'has' : 'have'}`
-    const why =
-      total === 0
-        ? 'It serves no keys yet.'
-        : `${arrived} arrived; ${from} still ${givers.length === 1 ? 'serves' : 'serve'} ${them(total)}.`
+    const why = total === 0 ? 'It serves no keys yet.' : `${arrived} arrived from ${from}.`
     return { what: `${name} is joining.`, why, follows: '', nodes }
   }
   const what = `${name} joined.`
@@ -126,9 +123,14 @@ function joins(newcomers: readonly Newcomer[]): Words {
     return { what, why, follows: failed, nodes }
   }
   if (joined.length === 0) return { what: failed, why: '', follows: '', nodes }
-  // Keys that pass from one new node to another are counted once.
-  const taken = joined.flatMap(({ ranges }) => ranges.filter(({ isOwned, from }) => isOwned && !nodes.includes(from)))
-  const moved = sum([...new Map(taken.map(({ end, total }) => [end, total])).values()])
+  // A key counts once, even if two new nodes received it.
+  const taken = [
+    ...new Map(
+      joined.flatMap(({ ranges }) => ranges.filter(({ isOwned }) => isOwned)).map((one) => [one.end, one])
+    ).values()
+  ]
+  const isOutermost = (one: Received): boolean => taken.every((other) => !between(other.start, one.end, other.end))
+  const moved = sum(taken.filter(isOutermost).map(({ total }) => total))
   const why = moved === 0 ? '' : `${plural(moved, 'key')} changed owner.`
   return { what: `${episodeTitle('join', joined.length)}.`, why, follows: failed, nodes }
 }
@@ -138,13 +140,15 @@ type Phrases = Omit<Words, 'nodes'>
 const OF_ONE = { crashed: crash, hung: hang, resumed: resume, leaving: leave }
 const OF_MANY = { crashed: crashes, hung: hangs, resumed: resumes, leaving: leaves }
 
-const NONE_LOST = 'No keys were lost.'
+const noneLost = (all: readonly Departure[]): string =>
+  all.some(({ hasSeenLoss }) => hasSeenLoss) ? '' : 'No keys were lost.'
 
 /** A loss matters most, so it goes in `why`, which survives when space is short. */
 const withLoss = (what: string, loss: string, repair: string, otherwise = ''): Phrases =>
   loss === '' ? { what, why: repair, follows: otherwise } : { what, why: loss, follows: repair }
 
-function crash({ node, beganAtMs, wasJoining, keys, noticed, newOwner, lost }: Departure): Phrases {
+function crash(one: Departure): Phrases {
+  const { node, beganAtMs, wasJoining, keys, noticed, newOwner, lost } = one
   if (wasJoining && newOwner === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
   const what = `${nodeLabel(node)} crashed.`
   const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - beganAtMs)}`
@@ -153,7 +157,12 @@ function crash({ node, beganAtMs, wasJoining, keys, noticed, newOwner, lost }: D
     return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
   }
   const taken = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
-  return withLoss(what, lossOf(lost), `${tookOver(first, noticed, newOwner)} ${taken}.`, keys === 0 ? '' : NONE_LOST)
+  return withLoss(
+    what,
+    lossOf(lost),
+    `${tookOver(first, noticed, newOwner)} ${taken}.`,
+    keys === 0 ? '' : noneLost([one])
+  )
 }
 
 /** Continues the clause about the node that noticed, and names the new owner only if it is another node. */
@@ -168,7 +177,7 @@ function crashes(all: readonly Departure[]): Phrases {
     `${episodeTitle('crash', namesOf(all))}.`,
     lossOf(lostWith(all)),
     takeovers(all),
-    isRepaired ? NONE_LOST : ''
+    isRepaired ? noneLost(all) : ''
   )
 }
 
@@ -213,13 +222,14 @@ function resumes(all: readonly Departure[]): Phrases {
   return { what: `${namesOf(all)} answer again.`, why: '', follows: '' }
 }
 
-function leave({ node, keys, newOwner, lost, end }: Departure): Phrases {
+function leave(one: Departure): Phrases {
+  const { node, keys, newOwner, lost, end } = one
   const name = nodeLabel(node)
   if (end === 'back') return { what: `${name} stays.`, why: 'It could not hand over all its keys.', follows: '' }
   const mine = keys === null || keys === 0 || lost > 0 ? 'its range' : keysOf(keys)
   if (end !== 'left') return { what: `${name} is leaving.`, why: `It hands over ${mine} first.`, follows: '' }
   const handed = newOwner === null ? '' : `It handed ${mine} to ${nodeLabel(newOwner)}.`
-  return withLoss(`${name} left.`, lossOf(lost), handed, keys === 0 ? '' : NONE_LOST)
+  return withLoss(`${name} left.`, lossOf(lost), handed, keys === 0 ? '' : noneLost([one]))
 }
 
 function leaves(all: readonly Departure[]): Phrases {
@@ -231,7 +241,11 @@ function leaves(all: readonly Departure[]): Phrases {
     return { what: `${namesOf(leaving)} ${leaving.length === 1 ? 'is' : 'are'} leaving.`, why, follows: stay }
   }
   if (left.length === 0 && stay !== '') return { what: stay, why: '', follows: '' }
-  return { what: `${episodeTitle('leave', namesOf(left))}.`, why: lossOf(lostWith(all)) || NONE_LOST, follows: stay }
+  return {
+    what: `${episodeTitle('leave', namesOf(left))}.`,
+    why: lossOf(lostWith(all)) || noneLost(all),
+    follows: stay
+  }
 }
 
 /** "7 nodes cannot reach 9", "3 groups of nodes cannot reach each other". */

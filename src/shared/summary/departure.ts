@@ -18,6 +18,8 @@ export interface Departure {
   readonly newOwner: Id | null
   /** Keys whose newest write was lost with it and has not come back. */
   readonly lost: number
+  /** Whether a crash has lost keys since, of this node or of another. */
+  readonly hasSeenLoss: boolean
   /** `back`: it resumed, restarted, or gave up leaving. `down`: another departure of the node followed. */
   readonly end: 'left' | 'back' | 'down' | null
   readonly endedAtMs: number | null
@@ -27,12 +29,13 @@ export interface Departure {
 export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-state' }>>): Departure {
   const { node, before, atMs: sinceMs, keys = null } = event
   const wasJoining = before === 'joining' || before === 'starting'
-  const reactions = { noticed: null, newOwner: null, lost: 0, end: null, endedAtMs: null }
+  const reactions = { noticed: null, newOwner: null, lost: 0, hasSeenLoss: false, end: null, endedAtMs: null }
   return { node, sinceMs, beganAtMs: nodeMsOf(event), wasJoining, keys: wasJoining ? null : keys, ...reactions }
 }
 
 /** The departure after a later event; the same object if the event does not concern it. */
-export function afterEvent(one: Departure, event: Recorded): Departure {
+export function afterEvent(before: Departure, event: Recorded): Departure {
+  const one = event.type === 'keys-lost' && event.cause !== 'hung' ? { ...before, hasSeenLoss: true } : before
   if (one.end === 'back' || one.end === 'down') return one
   const { node } = one
   switch (event.type) {

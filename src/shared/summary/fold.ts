@@ -21,7 +21,8 @@ interface Begun {
 /** The progress of one range's transfer to a joining node. */
 export interface Received {
   readonly from: Id
-  /** The end of the range. */
+  /** The range is (start, end]. */
+  readonly start: Id
   readonly end: Id
   readonly moved: number
   readonly total: number
@@ -264,14 +265,14 @@ function newcomer(all: All, node: Id, factsOf: (one: Newcomer) => Partial<Newcom
 
 function withTransfer(all: All, event: EventOf<'transfer'>): All {
   // Older files have no `brings`; there, only the cause `join` transfers ownership.
-  const { phase, cause, from, to, end, moved, total, ringKeys } = event
+  const { phase, cause, from, to, start, end, moved, total, ringKeys } = event
   const isOwned = event.brings === undefined ? cause === 'join' : event.brings === 'ownership'
   // Replicas that arrive after some other event are not part of the join.
   if (!isOwned && (phase !== 'committed' || all.filter(({ kind }) => kind !== 'request').at(-1)?.kind !== 'join'))
     return all
-  const range: Received = { from, end, moved, total, isOwned, ...(ringKeys === undefined ? {} : { ringKeys }) }
+  const range: Received = { from, start, end, moved, total, isOwned, ...(ringKeys === undefined ? {} : { ringKeys }) }
   return newcomer(all, to, ({ state, ranges }) => {
-    if (isOwned && state !== 'joining') return {}
+    if (isOwned && (state !== 'joining' || cause === 'leave')) return {}
     // A range can be copied more than once.
     const others = ranges.filter((one) => one.end !== end)
     return { ranges: phase === 'failed' ? others : [...others, range] }
@@ -297,6 +298,7 @@ function withHealth(all: All, event: EventOf<'health-changed'>): All {
       return [...all, { kind: 'split', seq, atMs, sides, sinceMs: nodeMs, healedAtMs: null, wholeAtMs: null }]
     return open.sides.join(' ') === sides.join(' ') ? all : replaced(all, open, { ...open, sides })
   }
+  if (event.isStillCut) return all.filter((one) => one !== open)
   const healed = open === undefined ? all : promoted(all, open, { ...open, seq, atMs, healedAtMs: nodeMs })
   if (!isIdealLevel(level)) return healed
   const merging = newest(healed, 'split', ({ wholeAtMs }) => wholeAtMs === null)

@@ -204,7 +204,7 @@ export function summaryStep(script: Script, subject: Id, events: readonly (Recor
     .flatMap((event) => (event === undefined ? [] : (pointerChange(event) ?? [])))
   if (!script.span.isComplete) return
   const { narration } = script
-  if (script.isOverlapping && narration.keys !== null) {
+  if (narration.isOverlapping === true && narration.keys !== null) {
     const [what, why] = result(narration)
     const atMs = script.span.events.at(-1)?.atMs ?? 0
     return script.add({

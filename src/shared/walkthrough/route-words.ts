@@ -137,13 +137,14 @@ export function ownerWords(route: Route, naming: Naming, successor: Id | undefin
         ? `${idLabel(route.target)} is in ${arcLabel(start, owner)}`
         : `${keyNameOf(route)} lies between ${nodeLabel(start)} and ${name}`
   const isKnown = isListed(route, naming)
-  const relation =
-    successor === owner ? 'its successor' : isKnown ? 'in its successor list' : 'its first live successor'
+  const relation = successor === owner ? 'its successor' : 'in its successor list'
   const title = 'The owner is found'
   // A narrow caption shows only `what`, which must still explain the shortcut.
   if (isKnown && by !== owner && earlier.length === 0)
     return { title, what: `${me} needs no lookup: the owner is ${relation}.`, why: `It sees that ${reason}.` }
-  const why = by === owner ? 'That is its own range.' : `${name} is ${relation}, so the lookup ends here.`
+  const end =
+    isKnown || successor === owner ? `${name} is ${relation}, so the lookup ends here.` : 'The lookup ends here.'
+  const why = by === owner ? 'That is its own range.' : end
   const reply = by === route.origin ? '' : `, and names ${name} as the owner`
   return { title, what: `${me} sees that ${reason}${reply}.`, why }
 }

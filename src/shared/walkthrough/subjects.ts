@@ -29,7 +29,8 @@ export function subjectsIn(events: readonly Recorded[]): Subject[] {
     else if (event.type === 'health-changed') {
       if (sides === undefined && event.sides !== undefined)
         subjects.push({ kind: 'partition', sides: event.sides, seq, atMs })
-      if (sides !== undefined && event.sides === undefined) subjects.push({ kind: 'heal', sides, seq, atMs })
+      if (sides !== undefined && event.sides === undefined && !event.isStillCut)
+        subjects.push({ kind: 'heal', sides, seq, atMs })
       sides = event.sides
     } else if (event.type === 'service' && event.service === 'raft') subjects.push(...raftSubject(events, index, event))
   })

@@ -1,13 +1,16 @@
 /** Decides which changes in the ring's health produce an event. */
 import type { Id } from '../../../shared/ring/ids'
 import { type HealthView, isRingBehind } from '../../../shared/model/types'
+import type { FaultView } from '../../../shared/model/fault'
 import type { Timed } from '../../host/protocol/batch'
+import { sidesOf } from './partitions'
 
 /** Maximum number of nodes that a health event names. */
 const NAMED_NODES = 32
 
 export class HealthChanges {
   #lastSignature: string
+  #lastSides: Id[][] = []
 
   /** `health` is the initial health, which subscribers already have. */
   constructor(health: HealthView) {
@@ -17,7 +20,12 @@ export class HealthChanges {
   /**
    * The event for `health`, or null if nothing significant changed. `loss` is the latest loss with an active notice.
    */
-  of(health: HealthView, loss: { seq: number; node: Id } | null, atMs: number): Timed | null {
+  of(
+    health: HealthView,
+    faults: readonly FaultView[],
+    loss: { seq: number; node: Id } | null,
+    atMs: number
+  ): Timed | null {
     const now = signature(health)
     if (now === this.#lastSignature) return null
     this.#lastSignature = now
@@ -25,7 +33,9 @@ export class HealthChanges {
     const cause = level === 'lost' ? loss : null
     const about = cause === null ? behind.filter(isRingBehind).map((one) => one.node) : [cause.node]
     const nodes = about.slice(0, NAMED_NODES)
-    const sides = health.sides === undefined ? {} : { sides: health.sides.map((side) => side.nodes) }
+    const sides = health.sides?.map((side) => side.nodes)
+    const isStillCut = sides === undefined && sidesOf(this.#lastSides.flat(), faults) !== null
+    this.#lastSides = sides ?? []
     return {
       type: 'health-changed',
       level,
@@ -33,7 +43,8 @@ export class HealthChanges {
       broken,
       nodes,
       cause: cause?.seq ?? null,
-      ...sides,
+      ...(sides && { sides }),
+      ...(isStillCut && { isStillCut }),
       atMs
     }
   }

@@ -188,11 +188,10 @@ function topicOf(event: Recorded, sides: Sides, narrator: Narrator): Topic | und
   const { world } = narrator
   const kind = event.type === 'node-state' ? actionOf(event) : null
   if (kind !== null && 'node' in event) return nodeTopic(kind, event.node, followedIds(narrator), world)
-  if (world.sides.length === sides.length) return undefined
-  // A side also vanishes when its last node stops, which has a narration of its own.
-  return world.sides.length > sides.length
-    ? cutTopic('partition', world.sides, followedIds(narrator), world)
-    : cutTopic('heal', sides, followedIds(narrator), world)
+  if (event.type !== 'health-changed') return undefined
+  if (world.sides.length > sides.length) return cutTopic('partition', world.sides, followedIds(narrator), world)
+  const hasHealed = sides.length > 0 && world.sides.length === 0 && !event.isStillCut
+  return hasHealed ? cutTopic('heal', sides, followedIds(narrator), world) : undefined
 }
 
 function advanced(narrator: Narrator, { narration, calls, beat }: Tracked): Narrator {

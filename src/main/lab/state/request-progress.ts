@@ -5,7 +5,7 @@
 import type { HeldView } from '../../../shared/model/held-messages'
 import type { FlightView } from '../../../shared/model/schemas/slow-motion'
 import { isRouting } from '../../../shared/model/hops'
-import type { Id } from '../../../shared/ring/ids'
+import { type Id, inArc } from '../../../shared/ring/ids'
 import type { Hop, NodeView } from '../../../shared/model/types'
 import type { RequestProgress, RequestRef } from '../../../shared/model/schemas/request-path'
 import { endsOf, FLIGHT_MS } from '../../../shared/model/slow-motion'
@@ -67,10 +67,10 @@ export class RequestFollower {
     return this.#followed.set(trace, { progress, offered: [], sentMs: null, batches: new Set() }).get(trace)
   }
 
-  /** An owner sends its writes in batches, which have traces of their own. */
+  /** An owner sends its writes in batches, which have traces of their own. A hand-off carries earlier writes. */
   #copiedRequest(flight: FlightView): Followed | undefined {
     const { method, isAnswer, from, fields, trace } = flight
-    if (REPLICA_STAGES.get(method) !== 'copy' || trace === null) return undefined
+    if (REPLICA_STAGES.get(method) !== 'copy' || trace === null || trace.kind === 'hand-off') return undefined
     if (isAnswer) return [...this.#followed.values()].find(({ batches }) => batches.has(trace.trace))
     const keyIds = listIn(fields['records']).map((record) => (record as { keyId?: unknown }).keyId)
     for (const [own, { op, target, origin }] of this.#requests) {
@@ -128,10 +128,15 @@ function afterCall(followed: Followed, flight: FlightView, nodes: Nodes): Reques
   const leadsThere = (hop: Hop): boolean => hop.to === to && isRouting(hop) === isRoute
   const origin = nodes.get(progress.origin)
   const known = followed.offered.find(leadsThere) ?? (isRoute ? path.find(leadsThere) : undefined)
-  const hop = known ?? ownPointer(progress.origin, to, isRoute, origin)
   const listed = [progress.origin, ...(origin?.successors ?? [])]
   const start = known === undefined ? (listed[listed.indexOf(to) - 1] ?? null) : progress.predecessor
-  const predecessor = hop.via === 'owner' ? start : null
+  const isInRange = start !== null && inArc(start, progress.target, to)
+  // An origin whose pointers name itself as the owner has redirected the request without a message.
+  const isRedirect = !isRoute && path.length === 0 && start !== null && !isInRange
+  const hop =
+    known ??
+    (isRedirect ? pointer(progress.origin, to, 'predecessor') : ownPointer(progress.origin, to, isRoute, origin))
+  const predecessor = hop.via === 'owner' && isInRange ? start : null
   return { ...progress, stage: 'call', owner: isRoute ? null : to, predecessor, path: [...path, hop], replicas: [] }
 }
 

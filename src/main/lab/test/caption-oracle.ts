@@ -179,10 +179,9 @@ const JOINS: readonly Rule[] = [
   ['(\\d+) more ha(?:s|ve) joined', (f, n) => numberOf(n) === f.became('running').length],
   ['It serves no keys yet', (f) => f.joiners.every(({ servedFrom, keys }) => servedFrom === null || keys === 0)],
   [
-    '(\\d+) of (\\d+) keys? ha(?:s|ve) arrived',
-    (f, n, of) => numberOf(n) <= numberOf(of) && numberOf(of) === gained(f)
+    `(\\d+) of (\\d+) keys? ha(?:s|ve) arrived from ${NODE}`,
+    (f, n, of, who) => numberOf(n) <= numberOf(of) && numberOf(of) === gained(f) && who === f.giver
   ],
-  [`${NODE} still serves (?:it|them)`, (f, who) => who === f.giver],
   [
     `It took over (\\d+) of (\\d+) keys? from ${NODE}`,
     (f, n, of, who) => numberOf(n) === gained(f) && numberOf(of) === f.scene.keys.size && who === f.giver

@@ -83,7 +83,7 @@ test('a partition and its healing show the cut and the side that can serve, each
 })
 
 test.each([
-  [1, 'crash', 1, /keys are lost\. The only copy was on the node that crashed\./],
+  [1, 'crash', 1, /keys are lost\. The only copy was on \w+\./],
   [3, 'crash', 2, /None was lost, because every write had reached a node that survived/],
   [3, 'crash', 3, /keys are lost\. All 3 copies were on nodes that crashed\./],
   [2, 'hang', 1, /No node can serve .* a majority of the 2 holders/]

@@ -133,8 +133,9 @@ export function liveStep(progress: RequestProgress, ring: RouteRing): RouteStep 
       return stepSaying(`${nodeLabel(server)} replies to ${nodeLabel(origin)}.`)
     case 'named':
     case 'call': {
-      // No reply has named an owner that the origin knows by itself.
-      const isNaming = naming !== null && (stage === 'named' || naming.by === origin)
+      // No reply has named an owner that the origin knows by itself. Its list can change while it waits.
+      const isListed = naming?.by === origin && ring.byId.get(origin)?.successors.includes(naming.owner) === true
+      const isNaming = naming !== null && (stage === 'named' || isListed)
       const step = isNaming ? ownerStep(route, index, naming, ring) : callStep(route, index, ring)
       return stage === 'call' ? { ...step, awaited: (path[index] as Hop).to } : step
     }

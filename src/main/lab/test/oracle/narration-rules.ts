@@ -54,6 +54,9 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const [owner = ''] = members
   const ownsAll = (id: Id) => owner === id && stored.every((key) => truth.membersAt(key.id)[0] === id)
   const isServed = 2 * truth.reachable(owner, members).length > members.length && isLive(owner)
+  // With one copy, a view has two members only during a hand-over, and the new owner says when it serves.
+  const servedFrom = truth.all('served-changed', ({ node }) => node === owner).at(-1)?.after ?? null
+  const isTakingOver = truth.replicas === 1 && isLive(owner) && servedFrom !== null && inArc(servedFrom, subject, owner)
   // The views that the present owner got, or kept, without a majority of the view before.
   const waived = views.filter(
     (_, i) => i > 0 && !hasMajority(views[i - 1]!.members) && views.slice(i).every((one) => one.members[0] === owner)
@@ -134,7 +137,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
       () => isLive(a) && truth.all('node-state', (e) => e.node === a).at(-1)?.before === 'hung'
     ],
     [/^The network is partitioned\.$/, () => truth.sides.length > 0],
-    [/^The partition has healed\.$/, () => truth.sides.length === 0],
+    [/^The partition has healed\.$/, () => truth.sides.length === 0 && truth.cuts.size === 0],
     [
       / still ha(s|ve) /,
       () => named.every((id) => survivors.includes(id)) && survivors.length === named.length + moreIn(statement)
@@ -164,7 +167,10 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     ],
     [/^It will take over .* from \w+\.$/, () => ownsAll(a) && isServed && actor === subject],
     [/^\w+ owns the range, which has no keys\.$/, () => ownsAll(a) && isServed && stored.length === 0],
-    [/^\w+ (still |now )?owns [^.]*\.$/, () => !statement.includes('because') && ownsAll(a) && isServed],
+    [
+      /^\w+ (still |now )?owns [^.]*\.$/,
+      () => !statement.includes('because') && ownsAll(a) && (isServed || isTakingOver)
+    ],
     [/^\w+ serves the range without /, () => ownsAll(a) && isServed && survivors.length === 0],
     [/^\w+ takes over the range, but .* lost\.$/, () => owner === a && losses.length > 0],
     [/^\w+ looks up its own id, to find its successor\.$/, () => called('route', null)],
@@ -215,8 +221,10 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
         losses.some((keys) => keys.every(({ crashed }) => crashed.size >= (numbers[0] ?? 2)))
     ],
     [
-      /^The only copy was on the node that crashed\.$/,
-      () => losses.some((keys) => keys.every(({ crashed }) => crashed.size === 1))
+      /^The only copy was on \w+\.$/,
+      () =>
+        views.some((view) => sameSet(view.members, [a])) &&
+        losses.some((keys) => keys.every(({ crashed }) => crashed.has(a)))
     ],
     [
       /^No node that answers has a copy( of [^.]*)?\.$/,

@@ -35,7 +35,7 @@ test('the oracle rejects false reasons, and rules that do not apply', async () =
     'The clock runs fast meanwhile.',
     `${next} waits for a reply, because it is slow.`,
     `${next} now owns the range.`,
-    'The only copy was on the node that crashed.'
+    `The only copy was on ${hung}.`
   ]
   expect(lies.filter(isTrue)).toEqual([])
   expect(statusErrors('8 nodes · ring ideal · 59 keys', 0, present)).toEqual(['8 nodes', 'ring ideal', '59 keys'])

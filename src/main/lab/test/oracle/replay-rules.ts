@@ -56,12 +56,14 @@ function errorsIn(replay: Walkthrough, subject: Subject, { events, newTruth }: W
     truth.apply(event)
     if (event.seq >= subject.seq && event.type !== 'rpc' && event.type !== 'stabilized') check()
   }
+  const admitsGaps = replay.notes.some((note) => note.endsWith('cannot be listed.'))
+  const isFault = (error: string) =>
+    !error.includes('named, but not') && !(admitsGaps && error.includes('drawn, but not listed'))
   // The pseudocode is checked by the step's calls. One that ends after the next action has begun is not in the replay.
   return replay.steps.flatMap((step) =>
-    [
-      ...(wrong.get(step) ?? []),
-      ...(step.calls.length === 0 ? [] : stepErrors(step, since).filter((error) => !error.includes('named, but not')))
-    ].map((error) => `${error} | replay of ${replay.title}, ${step.id}: ${step.what} ${step.why}`)
+    [...(wrong.get(step) ?? []), ...(step.calls.length === 0 ? [] : stepErrors(step, since).filter(isFault))].map(
+      (error) => `${error} | replay of ${replay.title}, ${step.id}: ${step.what} ${step.why}`
+    )
   )
 }
 
@@ -275,7 +277,10 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
     ],
     [/^A key can be written only where a majority of its copies is, /, () => isCut && truth.replicas > 1],
     [/^With one copy, a key can be written only on the side of its owner\.$/, () => isCut && truth.replicas === 1],
-    [/^Messages pass between the sides of .* again\.$|^Each finds out when a call succeeds\.$/, () => !isCut],
+    [
+      /^Messages pass between the sides of .* again\.$|^Each finds out when a call succeeds\.$/,
+      () => !isCut && truth.cuts.size === 0
+    ],
     [
       /^The rings are still separate, and stabilization alone would never join them\.$/,
       () => !truth.live.every(truth.hasRightPointers)

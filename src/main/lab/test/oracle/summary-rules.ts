@@ -49,21 +49,19 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
         () => truth.had('peer-dead', (e) => e.evidence === 'timeout')
       ],
       [/^Healing( [\d.]+ s)?$|^\d+ fingers? still settling$/, () => truth.actions.length > 0],
-      [
-        /^Partition$|^\d+ nodes? cannot reach \d+$/,
-        () => truth.sides.length === 2 && (n === 0 || sizesOf(truth) === `${n},${m}`)
-      ],
+      [/^Partition$/, () => truth.sides.length > 1],
+      [/ cannot reach /, () => isSplit(numbers, truth)],
       [/^\d+ faults? on$/, () => truth.had('fault', ({ phase }) => phase === 'began')]
     ])
   }
   return status.split(/ · |: |, /).filter((clause) => !isTrue(clause))
 }
 
-const sizesOf = ({ sides }: Truth): string =>
-  sides
-    .map(({ length }) => length)
-    .sort((a, b) => a - b)
-    .join()
+/** The numbers are the sizes of two sides, or the count of more. */
+function isSplit(numbers: readonly number[], { sides }: Truth): boolean {
+  const sizes = sides.map(({ length }) => length).sort((a, b) => a - b)
+  return numbers.join() === (sides.length > 2 ? [sides.length] : sizes).join()
+}
 
 /** The false clauses in the caption of the newest summary. */
 export function summaryErrors(caption: string, summary: Summary, truth: Truth): string[] {
@@ -171,22 +169,27 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
       /^It serves no keys yet$/,
       () => truth.stored().every(({ id }) => ownerAt(id) !== actor || truth.viewsAt(id).at(-1)!.seq < summary.seq)
     ],
-    [/^\d+ of \d+ keys? ha(s|ve) arrived$/, () => n <= m && received(({ total }) => total <= m)],
-    [/ still serves? (it|them)$/, () => named.includes(ownerAt(actor))],
+    [
+      /^\d+ of \d+ keys? ha(s|ve) arrived from /,
+      () => n <= m && named.every((id) => received(({ from, total }) => from === id && total <= m))
+    ],
     [
       /^It took over \d+ (of \d+ )?keys? from /,
       () => named.every((id) => received(({ from }) => from === id)) && n <= receivedKeys() && hasOwned(actor, actor)
     ],
     [/ had no keys in its range$/, () => received(({ from, total }) => from === a && total === 0)],
-    [/^\d+ keys? changed owner$/, () => received(({ total }) => total > 0) && n <= truth.keys.size],
+    [
+      /^\d+ keys? changed owner$/,
+      () => n <= [...truth.keys.values()].filter(({ id }) => actors.some((node) => hasOwned(node, id))).length
+    ],
     [
       /^It also keeps copies of \d+ keys? that other nodes own$/,
       () => truth.replicas > 1 && received(({ total }) => total > 0)
     ],
     [/^It brought back /, () => truth.had('keys-found', ({ node }) => node === actor)],
-    [/^Partition: /, () => sizesOf(truth) === `${n},${m}`],
+    [/^Partition: /, () => isSplit(numbers, truth)],
     [/^No messages pass between them$|^A key can be written where /, () => truth.sides.length > 0],
-    [/^The partition healed$|^It lasted /, () => truth.sides.length === 0],
+    [/^The partition healed$|^It lasted /, () => truth.sides.length === 0 && truth.cuts.size === 0],
     [/^The sides are merging and comparing their keys$/, () => truth.all('health-changed').at(-1)?.level !== 'ideal'],
     [
       /^The sides were one ring again /,

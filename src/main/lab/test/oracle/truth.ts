@@ -49,6 +49,8 @@ export class Truth {
   readonly ownedAtChange = new Map<Id, number>()
   readonly replicas: number
   sides: Id[][]
+  /** The faults that cut links. They outlast a partition if a side stops, or a new node reaches both sides. */
+  readonly cuts = new Set<string>()
   flights: FlightView[] = []
   atMs: number
   #seq = 0
@@ -109,12 +111,13 @@ export class Truth {
     } else if (event.type === 'health-changed') {
       if ((event.sides ?? []).length !== this.sides.length) this.actions.push(event.seq)
       this.sides = event.sides ?? []
-    }
+    } else if (event.type === 'fault' && event.kind === 'cut')
+      this.cuts[event.phase === 'began' ? 'add' : 'delete'](event.fault)
   }
 
   #changeState({ node, before, after, seq }: EventOf<'node-state'>): void {
     const old = this.nodes.get(node)
-    if (after !== 'left')
+    if (after !== 'left' && after !== 'starting')
       this.ownedAtChange.set(node, this.stored().filter(({ id }) => this.membersAt(id)[0] === node).length)
     const fresh = { successors: [node], predecessor: node, machine: old?.machine }
     this.nodes.set(node, { ...(old === undefined || after === 'starting' ? fresh : old), state: after })
@@ -228,7 +231,12 @@ export class Truth {
   /** The nodes that a sentence names, and its numbers. Of two nodes with one label, the `preferred` one is meant. */
   read(statement: string, preferred: readonly Id[] = []): { named: Id[]; numbers: number[] } {
     const ids = new Map([...this.nodes.keys(), ...preferred].map((id) => [nodeLabel(id), id]))
-    const words = statement.replace(/user:\d+|\([^\])]*[\])]|\d+(\.\d+)? [mµ]?s\b/g, '').match(/\w+/g) ?? []
+    // With a leading zero, a number such as 1,064 cannot be taken for a label.
+    const words =
+      statement
+        .replace(/\b(\d{1,3}),(\d{3})\b/g, '0$1$2')
+        .replace(/user:\d+|\([^\])]*[\])]|\d+(\.\d+)? [mµ]?s\b/g, '')
+        .match(/\w+/g) ?? []
     const isLabel = (word: string) => ids.has(word) || (/^([\da-f]{4}|N\d+)$/.test(word) && word !== 'dead')
     return {
       named: words.filter(isLabel).map((word) => ids.get(word) ?? word),

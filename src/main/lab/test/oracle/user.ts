@@ -145,7 +145,10 @@ export interface Outcome {
   readonly counts: { frames: number; briefFrames: number; replays: number; briefReplays: number; unjudged: number }
 }
 
-export async function playRun(run: Run): Promise<Outcome> {
+/** Adds further checks to a watcher. */
+type Extension = (watcher: Watcher) => void
+
+export async function playRun(run: Run, extend?: Extension): Promise<Outcome> {
   const { seed, machines, virtualNodes, replicas, keys } = run
   const lab = new VirtualLab({ seed, settings: { replicas } })
   try {
@@ -153,6 +156,7 @@ export async function playRun(run: Run): Promise<Outcome> {
     await lab.time.until(() => isSettled(lab.model.state(), 'all'), 20_000)
     await lab.time.pass(1000)
     const watcher = await Watcher.of(lab)
+    extend?.(watcher)
     const user = new User(lab, run)
     if (run.followsKey) await user.act({ kind: 'put', afterMs: 0, node: 0 })
     for (const action of run.actions) {
@@ -199,12 +203,12 @@ async function keyErrors({ lab, present }: Watcher): Promise<string[]> {
 }
 
 /** The same run without every action that it does not need in order to fail. */
-export async function shortestRun(run: Run): Promise<Run> {
+export async function shortestRun(run: Run, extend?: Extension): Promise<Run> {
   for (const [i, { afterMs }] of run.actions.entries()) {
     const actions = run.actions
       .map((action, at) => (at === i + 1 ? { ...action, afterMs: action.afterMs + afterMs } : action))
       .filter((_, at) => at !== i)
-    if ((await playRun({ ...run, actions })).errors.length > 0) return shortestRun({ ...run, actions })
+    if ((await playRun({ ...run, actions }, extend)).errors.length > 0) return shortestRun({ ...run, actions }, extend)
   }
   return run
 }

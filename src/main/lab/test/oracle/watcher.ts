@@ -43,7 +43,7 @@ export class Watcher {
   /** The ring at the start. */
   readonly newTruth: () => Truth
   /** The ring at the moment that the close-up shows, after `#cursor` events. Frames come in order, so it never goes back. */
-  readonly #shown: Truth
+  readonly shown: Truth
   #cursor = 0
   #summaries = NO_SUMMARIES
   #slow: SlowView | undefined
@@ -53,7 +53,7 @@ export class Watcher {
     this.ids = state.nodes.map(({ id }) => id).sort()
     this.newTruth = () => new Truth(state, rows)
     this.present = this.newTruth()
-    this.#shown = this.newTruth()
+    this.shown = this.newTruth()
     lab.subscribe((update) => (update.kind === 'batch' ? this.#take(update) : undefined))
   }
 
@@ -126,14 +126,14 @@ export class Watcher {
   }
 
   #advanceTo(count: number): void {
-    while (this.#cursor < count) this.#shown.apply(this.events[this.#cursor++]!)
+    while (this.#cursor < count) this.shown.apply(this.events[this.#cursor++]!)
   }
 
   #take({ events, flights, clock, health, atMs }: Batch): void {
     const known = this.events.length
     this.events.push(...events)
-    const requests = (flights?.added ?? []).filter((one) => !one.isAnswer && one.method !== 'resolve')
-    if (requests.length > 0) this.#shown.flights = [...this.#shown.flights, ...requests].slice(-4000)
+    const requests = (flights?.added ?? []).filter((one) => !one.isAnswer && (one.method !== 'resolve' || one.isLost))
+    if (requests.length > 0) this.shown.flights = [...this.shown.flights, ...requests].slice(-4000)
     for (const event of events) this.present.apply(event)
     this.present.atMs = atMs
     this.#summaries = summariesAfter(this.#summaries, events)
@@ -171,14 +171,14 @@ export class Watcher {
     const caption = parts.join(' ').trim()
     if (isNew) this.frames.push({ atMs, narration, caption, closeUp, roles, isMoving: narration.drawn.length > 0 })
     const context = contextOf(narration, speed === 0 || speed > EVEN_SPEED)
-    const errorsNow = () => frameErrors(parts, closeUp, context, this.#shown)
+    const errorsNow = () => frameErrors(parts, closeUp, context, this.shown)
     let fewest = errorsNow()
     while (fewest.length > 0) {
       const event = this.events[this.#cursor]
-      if (event === undefined && this.#shown.atMs >= atMs) break
+      if (event === undefined && this.shown.atMs >= atMs) break
       // A key can expire between two events.
-      if (event === undefined || (event.type !== 'lookup' && event.atMs > this.#shown.atMs))
-        this.#shown.atMs = event?.atMs ?? atMs
+      if (event === undefined || (event.type !== 'lookup' && event.atMs > this.shown.atMs))
+        this.shown.atMs = event?.atMs ?? atMs
       else this.#advanceTo(this.#cursor + 1)
       const errors = errorsNow()
       if (errors.length <= fewest.length) fewest = errors

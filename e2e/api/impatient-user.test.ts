@@ -3,10 +3,14 @@
  * seed, and `TORUS_LAB_USERS` the number of runs.
  */
 import { afterAll, expect, test } from 'vitest'
-import { generateRun, playRun, shortestRun } from './oracle/user'
+import { generateRun, playRun, shortestRun } from '../../src/main/lab/test/oracle/user'
+import { watchRequests } from './request-captions'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
 const RUNS = Number(process.env['TORUS_LAB_USERS'] ?? 36)
+/** Each of these has an overlap that the default seeds lack. */
+const RARE_SEEDS = [500_006, 500_021, 500_031]
+const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FIRST_SEED === 1 ? RARE_SEEDS : [])]
 
 const totals = { frames: 0, briefFrames: 0, replays: 0, briefReplays: 0, unjudged: 0 }
 
@@ -14,12 +18,12 @@ afterAll(() => {
   if (process.env['TORUS_LAB_USERS'] !== undefined) process.stdout.write(`${JSON.stringify(totals)}\n`)
 })
 
-test.each(Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i))('the window stays true, seed %i', async (seed) => {
+test.each(SEEDS)('the window stays true, seed %i', async (seed) => {
   const run = generateRun(seed)
-  const { errors, counts } = await playRun(run)
+  const { errors, counts } = await playRun(run, watchRequests)
   for (const name of Object.keys(totals) as (keyof typeof totals)[]) totals[name] += counts[name]
   if (errors.length === 0) return
-  const shortest = await shortestRun(run)
-  const { errors: remaining, transcript } = await playRun(shortest)
+  const shortest = await shortestRun(run, watchRequests)
+  const { errors: remaining, transcript } = await playRun(shortest, watchRequests)
   expect(remaining, `shortest run: ${JSON.stringify(shortest)}\n${transcript}\n`).toEqual([])
 })
