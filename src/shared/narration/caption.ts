@@ -125,7 +125,8 @@ const stoppedMembers = (narration: Narration): Id[] =>
 function copying(narration: Narration): NarrationCaption {
   const { beat, push, nodes, firstMembers } = narration
   const [node, peer] = [nodeLabel(beat.node), nodeLabel(beat.peer ?? beat.node)]
-  const headline = `${node} copies ${push?.isWhole === false ? 'some of ' : ''}${theKeys(narration)} to ${peer}.`
+  const isWhole = push?.isWhole ?? narration.holders.includes(beat.peer ?? beat.node)
+  const headline = `${node} copies ${isWhole ? '' : 'some of '}${theKeys(narration)} to ${peer}.`
   const at = nodes.findIndex(({ id }) => id === beat.peer)
   const skipped = nodes
     .slice(0, Math.max(0, at))

@@ -130,7 +130,9 @@ function afterPointer(
   if (ideal === node && isStale) return [next]
   if (event.type === 'predecessor-changed') return isStale ? [next] : [next, { kind: 'predecessor', node, peer }]
   if (event.cause !== 'dead' || change.replaced === node)
-    return [next, { kind: isStale ? 'closer' : 'successor', node, peer }]
+    return isStale && event.cause !== 'stabilize'
+      ? [next]
+      : [next, { kind: isStale ? 'closer' : 'successor', node, peer }]
   const isRefused = narration.refusals.some((one) => one.node === node && one.peer === change.replaced)
   // A node that passes over several successors keeps its first list on show.
   const earlier =

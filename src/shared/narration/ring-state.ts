@@ -68,9 +68,10 @@ export function actionOf({ before, after }: { before: NodeState | null; after: N
   return after in kinds ? kinds[after as keyof typeof kinds] : null
 }
 
-/** Whether a ring has nothing left to repair. Only the health check knows the pointers of foreign nodes. */
+/** Whether a ring has nothing left to repair. Only the health check judges the pointers of foreign nodes and of a lone node. */
 export const isAtRest = (ring: Parameters<typeof isSettled>[0]): boolean =>
-  isSettled(ring, ring.health.strangers === undefined ? 'replicas' : 'pointers')
+  isSettled(ring, ring.health.strangers === undefined ? 'replicas' : 'pointers') &&
+  (ring.nodes.filter(isLive).length > 1 || ring.health.level !== 'healing')
 
 /**
  * Whether the actions among `events` have a simple explanation, on a ring that was at rest with these `sides`. That is so for

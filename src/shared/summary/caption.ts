@@ -186,6 +186,8 @@ const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) =
 function takeovers(all: readonly Departure[]): string {
   const taken = all.filter(({ newOwner }) => newOwner !== null).length
   const ranges = all.filter(({ newOwner, wasJoining }) => newOwner !== null || !wasJoining).length
+  // A node that is back may have its own range again.
+  if (all.some(({ newOwner, end }) => newOwner === null && end === 'back')) return ''
   if (taken === 0) return ranges === 0 ? '' : 'No node has taken over their ranges yet.'
   return taken === ranges ? 'Their ranges were taken over.' : `Ranges taken over so far: ${taken} of ${ranges}.`
 }

@@ -219,8 +219,8 @@ function leaveSteps(script: Script, node: Id): void {
       viewOver(script, node, (owner) => owner !== node),
       node
     )
+    script.apply(script.all('node-state', (event) => event.node === node && event.before === 'leaving'))
   }
-  script.apply(script.all('node-state', (event) => event.node === node && event.before === 'leaving'))
   const { changes, phases } = linkUp(script, node)
   script.inOrder(...phases)
   catchUpStep(script, null)

@@ -51,7 +51,7 @@ export class Script {
   readonly #seq: number
   #atMs: number
 
-  /** Steps apply the state changes of `subjects` themselves. Those of other nodes are applied as time passes. */
+  /** Steps apply the state changes of `subjects` themselves, unless actions overlap. All others are applied as time passes. */
   constructor(
     span: Span,
     { keys, replicated = null }: Pick<Excerpt, 'keys' | 'replicated'>,
@@ -142,7 +142,7 @@ export class Script {
     while ((this.#interruptions[0]?.[0] ?? Infinity) < atMs) this.#interruptions.shift()?.[1]()
     this.#atMs = atMs
     const isOutside = ({ node, after }: EventOf<'node-state'>): boolean =>
-      !this.#subjects.has(node) || after === 'crashed'
+      this.isOverlapping || !this.#subjects.has(node) || after === 'crashed'
     for (const event of [...events, ...this.all('node-state', (one) => one.seq < lastSeq && isOutside(one))])
       this.#applied.add(event)
     this.ring = replayed(

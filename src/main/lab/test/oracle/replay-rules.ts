@@ -53,6 +53,11 @@ function errorsIn(replay: Walkthrough, subject: Subject, { events, newTruth }: W
   const lastMs = Math.max(...replay.steps.map(latestMs))
   for (const event of events) {
     if (truth.atMs > lastMs) break
+    // A key can expire between two changes.
+    if (event.type === 'node-state' && event.seq > subject.seq) {
+      truth.atMs = Math.max(truth.atMs, event.atMs)
+      check()
+    }
     truth.apply(event)
     if (event.seq >= subject.seq && event.type !== 'rpc' && event.type !== 'stabilized') check()
   }

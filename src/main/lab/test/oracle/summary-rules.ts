@@ -13,8 +13,8 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
   const short = stored.filter(({ holders }) => liveAmong(holders) < replicas)
   // A write counts once its client has the reply.
   const isBeingWritten = ({ key }: { key: string }) =>
-    (truth.all('record-written', (e) => e.key === key).at(-1)?.seq ?? 0) >
-    (truth.all('lookup', (e) => e.lookup.key === key).at(-1)?.seq ?? 0)
+    (truth.all('record-written', (e) => e.key === key && e.by?.kind !== 'hand-off').at(-1)?.seq ?? 0) >
+    (truth.all('lookup', ({ lookup }) => lookup.key === key && lookup.op === 'put').at(-1)?.seq ?? 0)
   const isServed = (id: Id) => truth.isLive(truth.membersAt(id)[0] ?? '') && truth.hasMajority(truth.membersAt(id))
   const naming = (id: Id) => live.filter((node) => truth.nodes.get(node)!.successors.includes(id)).length
   const isTrue = (clause: string): boolean => {
@@ -25,6 +25,7 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
       a === '' ? [...truth.nodes.keys()].filter(is(...states)).length === n : is(...states)(a)
     return holds(clause, [
       [/^\d+ nodes?$/, () => n === live.length],
+      [/^No nodes running$/, () => live.length === 0],
       [/^ring ideal$/, () => live.every((id) => truth.hasRightPointers(id) && isServed(id))],
       [/^\d+ keys?$/, () => truth.isCount(n, stored.length)],
       [/^\d+ copies each$/, () => n <= replicas && short.every((key) => key.holders.size >= n || isBeingWritten(key))],

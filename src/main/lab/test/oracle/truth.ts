@@ -35,6 +35,9 @@ export const statementsOf = (parts: readonly string[]): string[] =>
 export const holds = (statement: string, rules: readonly [RegExp, () => boolean][]): boolean =>
   rules.find(([pattern]) => pattern.test(statement))?.[1]() ?? false
 
+/** A command and the end of a request can be published before the nodes' earlier events. */
+export const isPublishedEarly = ({ type }: Recorded): boolean => type === 'lookup' || type === 'user'
+
 const ACTIONS: readonly NodeState[] = ['starting', 'leaving', 'crashed', 'hung']
 
 export class Truth {
@@ -55,9 +58,15 @@ export class Truth {
   atMs: number
   #seq = 0
   readonly #startedAt: number
+  readonly #sampled: ReadonlySet<Recorded>
 
-  /** `state` must be at rest, with no node hung. */
-  constructor({ nodes, settings, health, startedAt, atMs }: LabState, rows: readonly KeyRow[]) {
+  /** `state` must be at rest, with no node hung. `sampled` are the events of batches that omit traffic. */
+  constructor(
+    { nodes, settings, health, startedAt, atMs }: LabState,
+    rows: readonly KeyRow[],
+    sampled: ReadonlySet<Recorded>
+  ) {
+    this.#sampled = sampled
     for (const { id, state, successors, predecessor, machine } of nodes)
       this.nodes.set(id, { state, successors, predecessor, machine })
     for (const { key, id, holders, expiresAt } of rows) {
@@ -94,11 +103,15 @@ export class Truth {
   }
 
   apply(event: Recorded): void {
-    // The end of a request can be published before the events that led to it.
-    if (event.type !== 'lookup') this.atMs = Math.max(this.atMs, event.atMs)
+    if (!isPublishedEarly(event)) this.atMs = Math.max(this.atMs, event.atMs)
     this.#seq = event.seq
     if (event.type === 'stabilized' || (event.type === 'rpc' && event.ok)) return
     this.events.push(event)
+    if (this.#sampled.has(event)) {
+      if (event.type === 'transfer' && event.phase === 'committed') this.#copy(event, event.from, event.to)
+      if (event.type === 'view-changed')
+        for (const from of event.members) for (const to of event.members) this.#copy(event, from, to)
+    }
     const node = 'node' in event ? this.nodes.get(event.node) : undefined
     if (event.type === 'node-state') this.#changeState(event)
     else if (event.type === 'successors-changed') node!.successors = event.after
@@ -143,6 +156,16 @@ export class Truth {
     if (!deleted) entry.holders.add(node)
     else if (cause === 'delete' || entry.tombstones.size > 0) entry.tombstones.add(node)
     entry[deleted ? 'holders' : 'tombstones'].delete(node)
+  }
+
+  /** Supplies the writes of a transfer or a view change that its batch has omitted. */
+  #copy({ start, end, seq }: EventOf<'transfer' | 'view-changed'>, from: Id, to: Id): void {
+    for (const { holders, sinceSeq, expiries } of this.stored({ start, subject: end })) {
+      if (!holders.has(from) || holders.has(to) || !this.isLive(to)) continue
+      holders.add(to)
+      sinceSeq.set(to, seq)
+      expiries.set(to, expiries.get(from) ?? null)
+    }
   }
 
   #drop(key: Key, node: Id): void {

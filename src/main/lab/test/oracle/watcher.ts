@@ -16,7 +16,7 @@ import { VirtualLab } from '../../virtual-lab'
 import { ok } from '../testing'
 import { arrowErrors, type Context, isTrueOfRange, rangeErrors } from './narration-rules'
 import { statusErrors, summaryErrors } from './summary-rules'
-import { statementsOf, Truth } from './truth'
+import { isPublishedEarly, statementsOf, Truth } from './truth'
 
 /** What the window showed from `atMs` on. `roles` has a word for each column. */
 export interface Frame {
@@ -44,6 +44,7 @@ export class Watcher {
   readonly newTruth: () => Truth
   /** The ring at the moment that the close-up shows, after `#cursor` events. Frames come in order, so it never goes back. */
   readonly shown: Truth
+  readonly #sampled = new Set<Recorded>()
   #cursor = 0
   #summaries = NO_SUMMARIES
   #slow: SlowView | undefined
@@ -51,7 +52,7 @@ export class Watcher {
   private constructor(lab: VirtualLab, state: LabState, rows: readonly KeyRow[]) {
     this.lab = lab
     this.ids = state.nodes.map(({ id }) => id).sort()
-    this.newTruth = () => new Truth(state, rows)
+    this.newTruth = () => new Truth(state, rows, this.#sampled)
     this.present = this.newTruth()
     this.shown = this.newTruth()
     lab.subscribe((update) => (update.kind === 'batch' ? this.#take(update) : undefined))
@@ -129,7 +130,8 @@ export class Watcher {
     while (this.#cursor < count) this.shown.apply(this.events[this.#cursor++]!)
   }
 
-  #take({ events, flights, clock, health, atMs }: Batch): void {
+  #take({ events, flights, clock, health, atMs, droppedPulses }: Batch): void {
+    if (droppedPulses > 0) for (const event of events) this.#sampled.add(event)
     const known = this.events.length
     this.events.push(...events)
     const requests = (flights?.added ?? []).filter((one) => !one.isAnswer && (one.method !== 'resolve' || one.isLost))
@@ -177,7 +179,7 @@ export class Watcher {
       const event = this.events[this.#cursor]
       if (event === undefined && this.shown.atMs >= atMs) break
       // A key can expire between two events.
-      if (event === undefined || (event.type !== 'lookup' && event.atMs > this.shown.atMs))
+      if (event === undefined || (!isPublishedEarly(event) && event.atMs > this.shown.atMs))
         this.shown.atMs = event?.atMs ?? atMs
       else this.#advanceTo(this.#cursor + 1)
       const errors = errorsNow()
