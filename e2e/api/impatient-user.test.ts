@@ -9,7 +9,9 @@ import { watchRequests } from './request-captions'
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
 const RUNS = Number(process.env['TORUS_LAB_USERS'] ?? 36)
 /** Each of these has an overlap that the default seeds lack. */
-const RARE_SEEDS = [500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378]
+const RARE_SEEDS = [
+  500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378, 530_393, 530_525, 531_340, 531_643
+]
 const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FIRST_SEED === 1 ? RARE_SEEDS : [])]
 
 const totals = { frames: 0, briefFrames: 0, replays: 0, briefReplays: 0, unjudged: 0 }

@@ -14,20 +14,21 @@ import { between, type Id, inArc } from '../../src/shared/ring/ids'
 export function watchRequests({ lab, present, shown, errors }: Watcher): void {
   let view = EMPTY_LAB
   let request: RequestProgress | null = null
-  let sent: FlightView[] = []
+  const sent: FlightView[] = []
   lab.subscribe((update) => {
     view = applyUpdate(view, update, 0).view
     if (update.kind !== 'batch' || errors.size > 0) return
     request = followedRequest(view, request)
-    sent = request === null ? [] : [...sent, ...(update.flights?.added ?? [])]
+    sent.push(...(update.flights?.added ?? []).filter(({ progress }) => progress !== undefined))
     const narration = view.clock.slow?.narration ?? null
     const flights = classifiedFlights(view, narration, false)
     const words = narrate(view, narration, flights, false, request && liveStep(request, view))
     if (words === null || request === null) return
     const isNarration = narration !== null && words.caption[0] === narrationCaption(narration)[0]
+    const own = sent.filter(({ progress }) => progress!.trace === request!.trace)
     const check = (parts: readonly string[], truths: Truth[]): void => {
       for (const statement of statementsOf(parts))
-        if (!truths.some((truth) => isTrueOfRequest(statement, request!, sent, truth)))
+        if (!truths.some((truth) => isTrueOfRequest(statement, request!, own, truth)))
           errors.add(`${statement} | request at ${Math.round(update.atMs)} ms: ${words.caption.join(' ')}`)
     }
     if (!isNarration) check(words.caption, [present])
@@ -36,7 +37,7 @@ export function watchRequests({ lab, present, shown, errors }: Watcher): void {
   })
 }
 
-/** `flights` are the messages since the request began. */
+/** `flights` are the request's messages so far. */
 function isTrueOfRequest(
   statement: string,
   { origin, target, key, path, owner }: RequestProgress,

@@ -270,7 +270,7 @@ function newOwner(narration: Narration): NarrationCaption {
   const owns = beat.node === firstMembers[0] ? 'still owns' : 'now owns'
   const headline = `${node} ${owns} ${holders.includes(beat.node) ? theKeys(narration) : 'the range'}`
   if (waived.length > 0) return [`${headline}, without a majority.`, waiverWords(narration, waived)]
-  const hadCopy = keyCount(narration) > 0 && firstMembers.slice(1).includes(beat.node)
+  const hadCopy = keyCount(narration) > 0 && holders.includes(beat.node) && firstMembers.slice(1).includes(beat.node)
   return [`${headline}.`, hadCopy ? 'It was a replica, so it already had a copy.' : stayingWords(narration)]
 }
 

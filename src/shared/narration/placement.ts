@@ -100,14 +100,18 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
       return changing([known], (old) => ({
         ...dropping(node, old),
         ...(cause === 'put' && { tombstones: [], crashed: [], expiresAt: expiresAtMs }),
-        ...(isDeletion && { tombstones: unique([...old.tombstones, node]) }),
+        ...(isDeletion && { tombstones: unique([...old.tombstones, node]), crashed: [] }),
         ...(!deleted && { holders: unique([...old.holders, node]), expiries: { ...old.expiries, [node]: expiresAtMs } })
       }))
     }
     case 'record-dropped': {
       const known = placement.keys.get(event.key)
       if (known === undefined) return placement
-      return changing([known], (old) => (event.cause === 'handed-off' ? dropping(event.node, old) : { expiresAt: 0 }))
+      // A spare copy of an older write expires by itself.
+      const isOlder = (known.expiries[event.node] ?? known.expiresAt) !== known.expiresAt
+      return changing([known], (old) =>
+        event.cause === 'handed-off' || isOlder ? dropping(event.node, old) : { expiresAt: 0 }
+      )
     }
     case 'node-state': {
       const { node, after } = event

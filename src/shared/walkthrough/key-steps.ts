@@ -180,7 +180,7 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
   applyView(script, view, subject)
   const { narration, what, why, scene } = ownerParts(script, view)
   if (servingOwner(narration) !== view.node) return
-  const isEmpty = !narration.holders.includes(view.node)
+  const isEmpty = ![...narration.holders, ...narration.firstMembers].includes(view.node)
   const total = narration.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
   script.add({
     id: 'take-over',

@@ -165,7 +165,7 @@ export class KeyIndex {
     this.#setRecord(entry, entry.replicas.length === 1 ? record : newestOf(entry.replicas))
     if (record.expiresAtMs !== 0) this.#watchExpiry(entry)
     this.#judge(entry)
-    if (before === undefined) this.replicaCounts.update(entry)
+    if (before?.deleted !== record.deleted) this.replicaCounts.update(entry)
     if (holds(record, entry.newest) && !this.#hidden.has(node)) this.#settle(entry, record)
     else this.#assess(entry, before === undefined ? null : { node, cause: 'dropped' })
   }

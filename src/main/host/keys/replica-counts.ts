@@ -31,7 +31,7 @@ export class ReplicaCounts {
   /** The replicas of a key have changed. `isLoss`: one of them is gone. */
   update(entry: KeyEntry, isLoss = false): void {
     if (this.#wanted === 1) return
-    if (entry.live && !entry.gone && entry.replicas.length < this.#wanted) {
+    if (entry.live && !entry.gone && entry.replicas.filter(({ deleted }) => !deleted).length < this.#wanted) {
       this.#short.add(entry)
       if (isLoss) this.#degraded.add(entry)
     } else if (this.#short.delete(entry) && this.#degraded.delete(entry) && entry.live && !entry.gone) this.#repaired++

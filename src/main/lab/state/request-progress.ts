@@ -72,10 +72,11 @@ export class RequestFollower {
     const { method, isAnswer, from, fields, trace } = flight
     if (REPLICA_STAGES.get(method) !== 'copy' || trace === null || trace.kind === 'hand-off') return undefined
     if (isAnswer) return [...this.#followed.values()].find(({ batches }) => batches.has(trace.trace))
-    const keyIds = listIn(fields['records']).map((record) => (record as { keyId?: unknown }).keyId)
+    const records = listIn(fields['records']) as { keyId?: unknown; deleted?: unknown }[]
     for (const [own, { op, target, origin }] of this.#requests) {
       const server = this.#followed.get(own)?.progress.owner ?? origin
-      if (op === 'get' || op === 'lookup' || server !== from || !keyIds.includes(target)) continue
+      const isCopied = records.some(({ keyId, deleted }) => keyId === target && op === (deleted ? 'delete' : 'put'))
+      if (server !== from || !isCopied) continue
       const followed = this.#ownRequest({ ...flight, trace: { ...trace, trace: own } })
       followed?.batches.add(trace.trace)
       return followed

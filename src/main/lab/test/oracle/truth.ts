@@ -119,8 +119,10 @@ export class Truth {
     else if (event.type === 'view-changed') this.views.push(event)
     else if (event.type === 'record-written') this.#write(event)
     else if (event.type === 'record-dropped') {
-      if (event.cause === 'handed-off') this.#drop(this.#keyOf(event.key, event.keyId), event.node)
-      else if (event.cause === 'expired') this.#keyOf(event.key, event.keyId).expiresAt = 0
+      const key = this.#keyOf(event.key, event.keyId)
+      const isOlder = (key.expiries.get(event.node) ?? key.expiresAt) !== key.expiresAt
+      if (event.cause === 'handed-off' || isOlder) this.#drop(key, event.node)
+      else if (event.cause === 'expired') key.expiresAt = 0
     } else if (event.type === 'health-changed') {
       if ((event.sides ?? []).length !== this.sides.length) this.actions.push(event.seq)
       this.sides = event.sides ?? []
@@ -151,6 +153,7 @@ export class Truth {
       if (entry.holders.size === 0) entry.crashed.clear()
       entry.expiresAt = expiresAtMs ?? null
     }
+    if (cause === 'delete') entry.lostSeq = 0
     if (!entry.holders.has(node)) entry.sinceSeq.set(node, seq)
     entry.expiries.set(node, expiresAtMs ?? null)
     if (!deleted) entry.holders.add(node)
