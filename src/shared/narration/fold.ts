@@ -1,7 +1,7 @@
 /** Folds events into the narration of an action. Slow motion and the replay both use it. Pure. */
 import type { Beat, PointerChange, Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
-import { type Id, inArc } from '../ring/ids'
+import { between, type Id, inArc } from '../ring/ids'
 import { columnOf, framed, nodesFrom, type World } from './frame'
 import { actionOf, isLive, membersAt } from './ring-state'
 import type { Topic } from './topic'
@@ -129,7 +129,11 @@ function afterPointer(
   const { node, target: peer, isStale, ideal } = pointer
   if (ideal === node && isStale) return [next]
   if (event.type === 'predecessor-changed') return isStale ? [next] : [next, { kind: 'predecessor', node, peer }]
-  if (event.cause !== 'dead' || change.replaced === node)
+  if (
+    event.cause !== 'dead' ||
+    change.replaced === node ||
+    (world.ring.has(peer) && between(node, peer, change.replaced))
+  )
     return isStale && event.cause !== 'stabilize'
       ? [next]
       : [next, { kind: isStale ? 'closer' : 'successor', node, peer }]

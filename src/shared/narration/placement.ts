@@ -16,8 +16,8 @@ export interface ListedKey {
   readonly holders: readonly Id[]
   readonly tombstones?: readonly Id[]
   readonly expiresAt?: number | null
-  /** The holders of an older write, whose expiry is unknown. */
-  readonly stale?: readonly Id[]
+  /** The holders of an older write, with its expiry. */
+  readonly stale?: Readonly<Record<Id, number | null>>
 }
 
 /** The number of keys in (start, end], up to `MAX_LISTED_KEYS` of them, and the followed keys in any range. */
@@ -55,9 +55,10 @@ export function placementOf({ start, end, total, keys, followed = [] }: KeyListi
   const trackedOf = (row: ListedKey): TrackedKey => ({
     ...NO_NODES,
     ...row,
-    expiries: Object.fromEntries(
-      row.holders.map((node) => [node, row.stale?.includes(node) ? null : (row.expiresAt ?? null)])
-    )
+    expiries: {
+      ...Object.fromEntries([...row.holders, ...(row.tombstones ?? [])].map((node) => [node, row.expiresAt ?? null])),
+      ...row.stale
+    }
   })
   const tracked = new Map([...keys, ...followed].map((row) => [row.key, trackedOf(row)]))
   const further = followed.filter(

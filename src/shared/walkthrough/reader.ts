@@ -155,6 +155,8 @@ export class WalkthroughReader {
 export function listedKey({ key, id }: FollowedKey, { row, value, copies }: Responses['key.history']): ListedKey {
   const holders = copies?.flatMap(({ node, deleted }) => (deleted ? [] : [node])) ?? (value && row?.holders) ?? []
   const tombstones = copies?.flatMap(({ node, deleted, stale }) => (deleted && !stale ? [node] : [])) ?? []
-  const stale = copies?.flatMap((one) => (one.stale ? [one.node] : [])) ?? []
+  const stale = Object.fromEntries(
+    copies?.flatMap((one) => (one.stale ? [[one.node, one.expiresAt ?? null]] : [])) ?? []
+  )
   return { key, id, holders, tombstones, stale, expiresAt: row?.expiresAt ?? null }
 }

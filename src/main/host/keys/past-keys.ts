@@ -70,8 +70,15 @@ export function notKnown(atMs: number, known: string, reason: string | null): La
 
 function replicasOf({ holders, replicas, record }: KeyEntry): KeyHistoryView['copies'] {
   const all = holders.map((node, i) => {
-    const { version, deleted } = replicas[i] as StoredRecord
-    return { node, version: formatVersion(version), deleted, stale: compareVersions(version, record.version) < 0 }
+    const { version, deleted, expiresAtMs } = replicas[i] as StoredRecord
+    const stale = compareVersions(version, record.version) < 0
+    return {
+      node,
+      version: formatVersion(version),
+      deleted,
+      stale,
+      ...(stale && expiresAtMs !== 0 && { expiresAt: expiresAtMs })
+    }
   })
   return all.sort((a, b) => Number(a.stale) - Number(b.stale))
 }

@@ -128,7 +128,9 @@ function afterCall(followed: Followed, flight: FlightView, nodes: Nodes): Reques
   }
   const leadsThere = (hop: Hop): boolean => hop.to === to && isRouting(hop) === isRoute
   const origin = nodes.get(progress.origin)
-  const known = followed.offered.find(leadsThere) ?? (isRoute ? path.find(leadsThere) : undefined)
+  const earlier = isRoute ? path.find(leadsThere) : undefined
+  const known =
+    followed.offered.find(leadsThere) ?? (earlier && routingPointer(earlier.from, to, earlier.exponent ?? -1))
   const listed = [progress.origin, ...(origin?.successors ?? [])]
   const start = known === undefined ? (listed[listed.indexOf(to) - 1] ?? null) : progress.predecessor
   const isInRange = start !== null && inArc(start, progress.target, to)

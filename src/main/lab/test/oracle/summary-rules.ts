@@ -143,7 +143,7 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     [/^\w+ (noticed|gave up on it) /, () => noticed(a)],
     [
       /^[Nn]o node has taken over (its range|their ranges) yet$/,
-      () => actors.every((id) => !isLive(ownerAt(id)) || ownerAt(id) === id)
+      () => actors.every((id) => !isLive(ownerAt(id)) || ownerAt(id) === id || !truth.hasMajority(truth.membersAt(id)))
     ],
     [/^Their ranges were taken over$/, () => actors.every(isTaken)],
     [
