@@ -90,23 +90,32 @@ function shownVotes({ votes, beat, servingSide, waived = [] }: Narration): Narra
 }
 
 function arrowsOf(narration: Narration): Arrow[] {
-  return narration.pointers.flatMap(({ node, kind, target, isStale, isPadding }) => {
-    const from = indexOf(narration, node)
-    const change = narration.changes.find((one) => one.node === node && one.kind === kind)
-    const label = isStale && narration.beat.kind === 'stale' ? 'stale' : kind
-    const arrow = (to: Id | undefined, state: Arrow['state']): Arrow[] => {
-      if (to === undefined || to === node) return []
-      const at = indexOf(narration, to)
-      const side = kind === 'successor' ? 'above' : 'below'
-      const failure = failureOf(narration, node, to)
-      const isShown = at >= 0 && (kind === 'successor' ? at > from : at < from)
-      if (!isShown) return state === 'old' ? [] : [{ from, to: from, label, side, state, outside: to }]
-      if (failure !== null) return [{ from, to: at, label: failure, side, state: 'failed' }]
-      return [{ from, to: at, label: state === 'old' ? '' : label, side, state }]
-    }
-    const old = arrow(change?.replaced, 'old')
-    return isPadding === true ? old : [...old, ...arrow(target, isStale ? 'stale' : change ? 'new' : 'steady')]
-  })
+  return narration.pointers
+    .flatMap(({ node, kind, target, isStale, isPadding }) => {
+      const from = indexOf(narration, node)
+      const change = narration.changes.find((one) => one.node === node && one.kind === kind)
+      const label = isStale && narration.beat.kind === 'stale' ? 'stale' : kind
+      const arrow = (to: Id | undefined, state: Arrow['state']): Arrow[] => {
+        if (to === undefined || to === node) return []
+        const at = indexOf(narration, to)
+        const side = kind === 'successor' ? 'above' : 'below'
+        const failure = failureOf(narration, node, to)
+        const isShown = at >= 0 && (kind === 'successor' ? at > from : at < from)
+        if (!isShown) return state === 'old' ? [] : [{ from, to: from, label, side, state, outside: to }]
+        if (failure !== null) return [{ from, to: at, label: failure, side, state: 'failed' }]
+        return [{ from, to: at, label: state === 'old' ? '' : label, side, state }]
+      }
+      const old = arrow(change?.replaced, 'old')
+      return isPadding === true ? old : [...old, ...arrow(target, isStale ? 'stale' : change ? 'new' : 'steady')]
+    })
+    .map(withSharedLabel)
+}
+
+/** Long arrows to one node run side by side, so their equal labels would overlap. The shortest keeps its label. */
+function withSharedLabel(arrow: Arrow, _: number, all: readonly Arrow[]): Arrow {
+  const lengthOf = ({ from, to }: Arrow): number => Math.abs(to - from)
+  const alike = all.filter(({ to, side, label }) => to === arrow.to && side === arrow.side && label === arrow.label)
+  return alike.some((one) => lengthOf(one) > 1 && lengthOf(one) < lengthOf(arrow)) ? { ...arrow, label: '' } : arrow
 }
 
 /** What became of the calls from `from` to `to`, if the beat is about their failure. */

@@ -50,7 +50,7 @@ export function narrate(
 
 /** The lab knows before the origin does that a call will get no answer. */
 function requestCaption(
-  { what, why, awaited }: RouteStep,
+  { what, why, awaited, route }: RouteStep,
   flights: readonly ShownFlight[],
   lab: LabView
 ): NarrationCaption {
@@ -59,7 +59,9 @@ function requestCaption(
   if (dropped !== null) return [dropped, '']
   if (awaited === undefined) return [what, why]
   const isDown = ['crashed', 'left', 'hung'].includes(lab.byId.get(awaited)?.state ?? '')
-  const isLost = own.some((flight) => flight.isLost && flight.message.to === awaited)
+  const isLost = own.some(
+    (flight) => flight.isLost && flight.message.to === awaited && flight.message.progress?.trace === route.trace
+  )
   return [what, isDown || isLost ? `But ${nodeLabel(awaited)} ${unreachable(lab, awaited)}.` : why]
 }
 

@@ -51,6 +51,19 @@ test('a key is stored again when a put with a TTL is lost with its owner', async
   expect(transcript.split('\n').at(-1)).toMatch(/^watermelon/)
 })
 
+test('two successor arrows over a crashed node share one label', async () => {
+  let watcher!: Watcher
+  await playRun({ ...RING, seed: 1, actions: [after(1000, 'add'), after(500, 'crash')] }, (one) => (watcher = one))
+  const labels = watcher.frames
+    .map(({ closeUp }) =>
+      closeUp.arrows.filter(({ from, to, state }) => to - from > 1 && state !== 'old' && state !== 'failed')
+    )
+    .filter(([first, second]) => second !== undefined && first!.to === second.to)
+    .map((arrows) => arrows.map(({ label }) => label).join())
+  expect(labels).toContain(',successor')
+  expect(labels).not.toContain('successor,successor')
+})
+
 test.each<[string, Run['actions'], RegExp]>([
   ['Add node twice', [after(1000, 'add'), after(7000, 'add')], /watermelon/],
   [
