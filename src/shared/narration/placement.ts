@@ -110,9 +110,10 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
       if (known === undefined) return placement
       // A spare copy of an older write expires by itself.
       const isOlder = (known.expiries[event.node] ?? known.expiresAt) !== known.expiresAt
-      return changing([known], (old) =>
-        event.cause === 'handed-off' || isOlder ? dropping(event.node, old) : { expiresAt: 0 }
-      )
+      return changing([known], (old) => ({
+        ...dropping(event.node, old),
+        ...(event.cause !== 'handed-off' && !isOlder && { expiresAt: 0 })
+      }))
     }
     case 'node-state': {
       const { node, after } = event
@@ -168,7 +169,7 @@ export function keysIn(
   const isScattered = holders?.some(answers) === false && group.some((key) => key.holders.some(answers))
   const staying = existing.flatMap((key) => {
     const [owner] = narration.kind === 'join' && isFollowed(key) && isStored(key) ? membersAt(key.id, world) : []
-    return owner === undefined || inArc(placement.start, key.id, placement.end)
+    return owner === undefined || !answers(owner) || inArc(placement.start, key.id, placement.end)
       ? []
       : [{ name: followedName(key), owner }]
   })

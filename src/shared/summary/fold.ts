@@ -252,7 +252,12 @@ function withJoined(all: All, event: EventOf<'node-state'>, episodes: Episodes):
   const latest = newest(all, 'join', ({ newcomers }) => newcomers.some(({ node }) => node === event.node))
   const wasDown = latest?.newcomers.some(({ node, state }) => node === event.node && state === 'down') === true
   const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, episodes) : all
-  return newcomer(joining, event.node, ({ state }) => (state === 'joining' ? { state: 'in' } : {}))
+  // The range of a neighbour that has just gone may still be on its way.
+  const hasArrived = ({ end, moved, total, isOwned }: Received): boolean =>
+    !isOwned || end === event.node || moved >= total
+  return newcomer(joining, event.node, ({ state, ranges }) =>
+    state === 'joining' ? { state: 'in', ranges: ranges.filter(hasArrived) } : {}
+  )
 }
 
 /** Updates the node's entry in the newest join that includes it. */

@@ -43,7 +43,10 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
       ],
       [/^\d+ successor lists? still names? \w+$/, () => n <= naming(a) || !truth.nodes.has(a)],
       [/^\d+ successor lists? miss(es)? \w+$/, () => truth.isLive(a) && n <= live.length - naming(a)],
-      [/^\d+ predecessors? out of date$/, () => live.some((id) => !truth.isRight(id, 'predecessor'))],
+      [
+        /^\d+ predecessors? out of date$/,
+        () => n > 0 && n <= live.filter((id, i) => truth.pointer(id, 'predecessor') !== live.at(i - 1)).length
+      ],
       [/^\d+ ranges? without a working owner$/, () => truth.actions.length > 0],
       [
         /^\d+ ranges? not served$|^waiting for |^\d+ silent$/,
@@ -101,10 +104,16 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
   const ownerAt = (id: Id) => truth.membersAt(id)[0] ?? ''
   const hasOwned = (node: Id, id: Id) => truth.viewsAt(id).some(({ members }) => members[0] === node)
   const isTaken = (id: Id) => ownerAt(id) !== id && (isLive(ownerAt(id)) || hasOwned(id, id))
+  /** A node stops serving a part of its range before the next owner installs the view. */
+  const lastServed = (id: Id) =>
+    truth
+      .all('served-changed', (e) => e.node === id && e.after !== null)
+      .slice(-1)
+      .map(({ after }) => ({ start: after!, end: id, members: [id] }))
   /** Whether the count is that of the keys which the node owned, or of a range that it had. */
   const hadKeys = (id: Id) =>
     truth.isCount(n, truth.ownedAtChange.get(id)) ||
-    truth.viewsAt(id).some(({ start, end, members }) => {
+    [...truth.viewsAt(id), ...lastServed(id)].some(({ start, end, members }) => {
       const keys = [...truth.keys.values()].filter((key) => inArc(start, key.id, end))
       const steady = keys.filter(
         ({ key, expiresAt, lostSeq }) =>

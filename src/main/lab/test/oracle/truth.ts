@@ -121,8 +121,8 @@ export class Truth {
     else if (event.type === 'record-dropped') {
       const key = this.#keyOf(event.key, event.keyId)
       const isOlder = (key.expiries.get(event.node) ?? key.expiresAt) !== key.expiresAt
-      if (event.cause === 'handed-off' || isOlder) this.#drop(key, event.node)
-      else if (event.cause === 'expired') key.expiresAt = 0
+      if (event.cause !== 'collected') this.#drop(key, event.node)
+      if (event.cause === 'expired' && !isOlder) key.expiresAt = 0
     } else if (event.type === 'health-changed') {
       if ((event.sides ?? []).length !== this.sides.length) this.actions.push(event.seq)
       this.sides = event.sides ?? []
