@@ -1,5 +1,5 @@
 /** Machines in network namespaces, with names that a test can move. A lost machine drops packets and closes nothing. */
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,8 +7,9 @@ import { onTestFinished } from 'vitest'
 import { missingNamespaces, PrivateNetwork } from '../harness/netns'
 import { ROOT, type Running, startProgram } from '../harness/process'
 
-/** The tests are skipped without namespaces, except in CI. */
-export const CAN_RUN = missingNamespaces() === null || process.env['CI'] !== undefined
+/** The tests are skipped without namespaces or nftables, except in CI. */
+export const CAN_RUN =
+  (missingNamespaces() === null && spawnSync('nft', ['--version']).status === 0) || process.env['CI'] !== undefined
 
 /** The machine that runs the operator's commands. */
 export const OPERATOR = 'operator'
