@@ -11,7 +11,7 @@ const RUNS = Number(process.env['TORUS_LAB_USERS'] ?? 36)
 /** Each of these has an overlap that the default seeds lack. */
 const RARE_SEEDS = [
   500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378, 530_393, 530_525, 531_340, 531_643,
-  540_913, 541_147, 540_540, 540_585, 551_009, 551_534, 551_792
+  540_913, 541_147, 540_540, 540_585, 551_009, 551_534, 551_792, 560_389, 560_464, 560_502
 ]
 const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FIRST_SEED === 1 ? RARE_SEEDS : [])]
 

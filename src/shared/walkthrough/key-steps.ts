@@ -89,9 +89,9 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
   const total = events.filter(({ to }) => to === first.to).reduce((sum, event) => sum + event.total, 0)
   const [from, to] = [nodeLabel(first.from), nodeLabel(first.to)]
   const range = arcLabel(first.start, first.end)
-  const isCopy = isLeave && first.brings === 'copies'
   const calls = transferCalls(script, events)
   const copying = whileCopying(script.narrationOf(script.keys), events)
+  const isCopy = isLeave && first.brings === 'copies' && copying.members.includes(script.neighboursOf(subject)[1])
   const keys = copying.push?.isWhole === true && copying.push.to === first.to ? theKeys(copying) : plural(moved, 'key')
   script.add({
     id: 'migrate',

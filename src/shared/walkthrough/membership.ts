@@ -41,7 +41,7 @@ function joinSteps(script: Script, node: Id): void {
     id: 'find',
     title: 'Find the position',
     what: `${me} looks up its own id, and finds its successor ${after}.`,
-    why: `Unlike in the paper, the answer also names its predecessor, ${before}.`,
+    why: script.alone(`Unlike in the paper, the answer also names its predecessor, ${before}.`),
     ...(last === undefined ? {} : { atMs: last.atMs }),
     scene: isLocal
       ? narrationScene(script, { nodes, messages })

@@ -108,7 +108,9 @@ export function afterBatch(before: Narrator, batch: Batch, facts: Facts): Narrat
   const wasAtRest = isAtRest(facts)
   const isPast = (wasAtRest || (folded.history?.events.length ?? 0) > MAX_HISTORY) && !isUnderway(folded)
   const { views, hasGaps = false, placement } = folded.world
-  const world = { ...worldOf(facts), atMs, placement, ...(!isPast && { views, hasGaps }) }
+  // In a partition, a node that is cut off may report a view that a crashed node had replaced.
+  const keepsViews = !isPast || facts.health.sides !== undefined
+  const world = { ...worldOf(facts), atMs, placement, ...(keepsViews && { views, hasGaps }) }
   const narrator = showingLoss({ ...folded, world, lastBatchAtMs: atMs, wasAtRest, ...(isPast && { history: null }) })
   if (narrator.narration === null) return narrator
   // A message that left and arrived within one batch was never seen.
