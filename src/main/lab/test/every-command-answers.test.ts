@@ -74,6 +74,21 @@ test('clock.step is answered even if message stepping begins during its round', 
   await lab.close()
 })
 
+test('calls still time out if stepping began during a reset', async () => {
+  const { lab, begin, unanswered } = await started()
+  await ok(lab, 'held.stepThrough', {})
+  begin('lab.reset', { confirm: true })
+  begin('held.stepThrough', {})
+  expect(await unanswered()).toEqual([])
+  expect(lab.model.clock).toEqual({ rate: 1, paused: false })
+  await ok(lab, 'lab.start', { count: 2 })
+  const [from, to] = lab.model.nodes.keys()
+  await ok(lab, 'node.hang', { node: to! })
+  begin('fault.ping', { from, to })
+  expect(await unanswered()).toEqual([])
+  await lab.close()
+})
+
 test('a node that cannot join a paused ring is reported as starting, and joins when the clock runs', async () => {
   const { lab, begin, unanswered } = await started()
   await ok(lab, 'clock.set', { paused: true })
