@@ -85,7 +85,7 @@ function namesOf(some: readonly { node: Id }[]): string {
 
 function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
   const name = nodeLabel(node)
-  const owned = ranges.filter(({ isOwned }) => isOwned)
+  const owned = ranges.filter(({ isOwned, isPending }) => isOwned && (state === 'joining' || !isPending))
   const givers = [...new Set(owned.map(({ from }) => from))]
   const nodes = [node, ...givers]
   const from = namesOf(givers.map((giver) => ({ node: giver })))
@@ -126,7 +126,9 @@ function joins(newcomers: readonly Newcomer[]): Words {
   // A key counts once, even if two new nodes received it.
   const taken = [
     ...new Map(
-      joined.flatMap(({ ranges }) => ranges.filter(({ isOwned }) => isOwned)).map((one) => [one.end, one])
+      joined
+        .flatMap(({ ranges }) => ranges.filter(({ isOwned, isPending }) => isOwned && !isPending))
+        .map((one) => [one.end, one])
     ).values()
   ]
   const isOutermost = (one: Received): boolean => taken.every((other) => !between(other.start, one.end, other.end))

@@ -28,6 +28,8 @@ export interface Received {
   readonly total: number
   /** Whether the node will own the range, or only replicate it. */
   readonly isOwned: boolean
+  /** The range of a former neighbour has a vote of its own, which may end after the join. */
+  readonly isPending: boolean
   /** Keys in the whole ring at the time. */
   readonly ringKeys?: number
 }
@@ -124,6 +126,8 @@ function changed(all: All, event: Recorded, ring: Omit<Summaries, 'all'>): All {
       return withState(all, event, ring)
     case 'transfer':
       return withTransfer(all, event)
+    case 'view-changed':
+      return withView(all, event)
     case 'keys-found':
       return newcomer(all, event.node, ({ recovered }) => ({ recovered: recovered + event.keys }))
     case 'health-changed':
@@ -252,12 +256,16 @@ function withJoined(all: All, event: EventOf<'node-state'>, episodes: Episodes):
   const latest = newest(all, 'join', ({ newcomers }) => newcomers.some(({ node }) => node === event.node))
   const wasDown = latest?.newcomers.some(({ node, state }) => node === event.node && state === 'down') === true
   const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, episodes) : all
-  // The range of a neighbour that has just gone may still be on its way.
-  const hasArrived = ({ end, moved, total, isOwned }: Received): boolean =>
-    !isOwned || end === event.node || moved >= total
-  return newcomer(joining, event.node, ({ state, ranges }) =>
-    state === 'joining' ? { state: 'in', ranges: ranges.filter(hasArrived) } : {}
-  )
+  return newcomer(joining, event.node, ({ state }) => (state === 'joining' ? { state: 'in' } : {}))
+}
+
+function withView(all: All, { node, end }: EventOf<'view-changed'>): All {
+  const isDue = (range: Received): boolean => range.isPending && range.end === end
+  if (!newest(all, 'join', ({ newcomers }) => newcomers.some((one) => one.node === node && one.ranges.some(isDue))))
+    return all
+  return newcomer(all, node, ({ ranges }) => ({
+    ranges: ranges.map((one) => (isDue(one) ? { ...one, isPending: false } : one))
+  }))
 }
 
 /** Updates the node's entry in the newest join that includes it. */
@@ -275,9 +283,18 @@ function withTransfer(all: All, event: EventOf<'transfer'>): All {
   // Replicas that arrive after some other event are not part of the join.
   if (!isOwned && (phase !== 'committed' || all.filter(({ kind }) => kind !== 'request').at(-1)?.kind !== 'join'))
     return all
-  const range: Received = { from, start, end, moved, total, isOwned, ...(ringKeys === undefined ? {} : { ringKeys }) }
+  const range: Received = {
+    from,
+    start,
+    end,
+    moved,
+    total,
+    isOwned,
+    isPending: isOwned && !inArc(start, to, end),
+    ...(ringKeys === undefined ? {} : { ringKeys })
+  }
   return newcomer(all, to, ({ state, ranges }) => {
-    if (isOwned && (state !== 'joining' || cause === 'leave')) return {}
+    if (isOwned && state !== 'joining') return {}
     // A range can be copied more than once.
     const others = ranges.filter((one) => one.end !== end)
     return { ranges: phase === 'failed' ? others : [...others, range] }

@@ -20,6 +20,8 @@ interface Followed {
   sentMs: number | null
   /** The traces of the batches in which the owner copies the write. */
   readonly batches: Set<number>
+  /** The id of the write, once the origin has sent it. */
+  operation?: unknown
 }
 
 /** The stage that each call from the owner to a replica begins. */
@@ -72,10 +74,14 @@ export class RequestFollower {
     const { method, isAnswer, from, fields, trace } = flight
     if (REPLICA_STAGES.get(method) !== 'copy' || trace === null || trace.kind === 'hand-off') return undefined
     if (isAnswer) return [...this.#followed.values()].find(({ batches }) => batches.has(trace.trace))
-    const records = listIn(fields['records']) as { keyId?: unknown; deleted?: unknown }[]
+    const records = listIn(fields['records']) as Record<string, unknown>[]
     for (const [own, { op, target, origin }] of this.#requests) {
-      const server = this.#followed.get(own)?.progress.owner ?? origin
-      const isCopied = records.some(({ keyId, deleted }) => keyId === target && op === (deleted ? 'delete' : 'put'))
+      const { progress, operation: sent } = this.#followed.get(own) ?? {}
+      const server = progress?.owner ?? origin
+      const isCopied = records.some(
+        ({ keyId, deleted, operation }) =>
+          keyId === target && op === (deleted ? 'delete' : 'put') && operation === (sent ?? operation)
+      )
       if (server !== from || !isCopied) continue
       const followed = this.#ownRequest({ ...flight, trace: { ...trace, trace: own } })
       followed?.batches.add(trace.trace)
@@ -117,6 +123,7 @@ function afterCall(followed: Followed, flight: FlightView, nodes: Nodes): Reques
     path[path.length - 1] = { ...last, tookMs, ok: false, end: tookMs < 3 * FLIGHT_MS ? 'gone' : 'late' }
   }
   followed.sentMs = flight.sentMs
+  followed.operation ??= flight.fields['operation']
   const isRoute = method === 'route'
   // The owner has asked for the same write again, with a ticket.
   if (!isRoute && progress.stage === 'reply' && last?.to === to) return { ...progress, stage: 'call', path }
