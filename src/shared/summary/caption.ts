@@ -155,6 +155,8 @@ function crash(one: Departure): Phrases {
   const what = `${nodeLabel(node)} crashed.`
   const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - beganAtMs)}`
   if (newOwner === null) {
+    // A departure is no longer followed once its node has restarted.
+    if (one.end === 'back') return withLoss(what, lossOf(lost), first && `${first}.`)
     const open = 'no node has taken over its range yet'
     return withLoss(what, lossOf(lost), first === '' ? punctuated(open) : `${first}, but ${open}.`)
   }

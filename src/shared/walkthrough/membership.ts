@@ -163,7 +163,9 @@ function failureSteps(script: Script, node: Id, kind: 'crash' | 'hang'): void {
   detectStep(script, node)
   const { changes, phases } = linkUp(script, node)
   const view = viewOver(script, node, (owner) => owner !== node)
-  const copied = transfers(script, ({ moved, from }) => moved > 0 && from !== node)
+  // A transfer that had begun before belongs to an earlier crash.
+  const begun = new Set(script.all('transfer', ({ phase }) => phase === 'started').map(({ transfer }) => transfer))
+  const copied = transfers(script, ({ moved, from, transfer }) => moved > 0 && from !== node && begun.has(transfer))
   const takeOver: Phase = [view?.atMs, () => takeOverStep(script, node, view)]
   // The next owner begins to copy the range at once, and usually finishes before the replicas have voted.
   const early = copied.filter(({ seq }) => seq < (view?.seq ?? 0))
