@@ -84,8 +84,8 @@ export interface Summaries {
   readonly all: All
   /** They decide which membership changes share a summary. Its `episode` is the `seq` of one of these. */
   readonly episodes: Episodes
-  /** Each node that answers serves (start, node], as far as the events have told. */
-  readonly served: readonly { readonly start: Id; readonly node: Id }[]
+  /** Each node that answers serves (start, end], as far as the events have told. */
+  readonly served: readonly { readonly start: Id; readonly end: Id; readonly node: Id }[]
 }
 
 export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [] }
@@ -111,11 +111,18 @@ function after(before: Summaries, event: Recorded): Summaries {
 }
 
 function servedAfter(served: Summaries['served'], event: Recorded): Summaries['served'] {
+  // Only its view tells of a range that does not adjoin its owner's other ranges.
+  if (event.type === 'view-changed' && event.end !== event.node) {
+    const { start, end, node } = event
+    return [{ start, end, node }, ...served.filter((one) => one.end !== end)]
+  }
   const isDown = event.type === 'node-state' && ['crashed', 'hung', 'left'].includes(event.after)
   if (event.type !== 'served-changed' && !isDown) return served
-  const others = served.filter(({ node }) => node !== event.node)
+  const others = served.filter(
+    ({ node, end }) => node !== event.node && (end !== event.node || isDown || event.after === null)
+  )
   return event.type === 'served-changed' && event.after !== null
-    ? [{ start: event.after, node: event.node }, ...others]
+    ? [{ start: event.after, end: event.node, node: event.node }, ...others]
     : others
 }
 
@@ -216,7 +223,7 @@ function withState(all: All, event: EventOf<'node-state'>, { episodes, served }:
     case 'leaving': {
       const rest = newcomer(all, node, (one) => (one.state === 'joining' ? { state: 'down' } : {}))
       // A node that hung, was cut off or has handed over its range may have lost it before.
-      const owner = served.find((one) => one.node !== node && inArc(one.start, node, one.node))
+      const owner = served.find((one) => one.node !== node && inArc(one.start, node, one.end))
       const departure = { ...departureOf(event), ...(owner && { newOwner: owner.node, keys: null }) }
       return withDeparture(withoutSide(rest, node, state), state, departure, event, episodes)
     }

@@ -91,7 +91,8 @@ export function migrateStep(script: Script, subject: Id, events: readonly Transf
   const range = arcLabel(first.start, first.end)
   const calls = transferCalls(script, events)
   const copying = whileCopying(script.narrationOf(script.keys), events)
-  const isCopy = isLeave && first.brings === 'copies' && copying.members.includes(script.neighboursOf(subject)[1])
+  const [, successor] = script.neighboursOf(subject)
+  const isCopy = isLeave && first.brings === 'copies' && first.to !== successor && copying.members.includes(successor)
   const keys = copying.push?.isWhole === true && copying.push.to === first.to ? theKeys(copying) : plural(moved, 'key')
   script.add({
     id: 'migrate',

@@ -67,6 +67,8 @@ export interface HealthInput {
   faults?: readonly Pick<FaultView, 'state' | 'what' | 'flap'>[]
   /** How many keys each side of a partition can write, by `nameOfSide`. */
   writes?: ReadonlyMap<string, number>
+  /** The latest epoch of each range, by its end. */
+  epochs?: ReadonlyMap<Id, number>
   atMs: number
   /** The time since a lab time on the nodes' clock, which does not count pauses. Default: the difference to `atMs`. */
   elapsedMs?: (sinceMs: number) => number
@@ -257,7 +259,7 @@ function condition(
   const leaving = live.filter((node) => node.state === 'leaving')
   if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
   if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
-  const ownerless = countOwnerless(live)
+  const ownerless = countOwnerless(live, input.epochs)
   // The released level `ideal` is about the pointers alone.
   if (ownerless > 0) return { level: 'ideal', ownerless, ...ownerlessSummary(ownerless) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)

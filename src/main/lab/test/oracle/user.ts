@@ -194,7 +194,8 @@ export async function playRun(run: Run, extend?: Extension): Promise<Outcome> {
 /** The oracle and the window both follow the keys by events, so the key index checks the oracle. */
 async function keyErrors({ lab, present }: Watcher): Promise<string[]> {
   lab.model.flush()
-  const { rows } = await ok(lab, 'key.list', { limit: 1000, atMs: present.atMs })
+  // The recording lists no keys for a moment without live nodes.
+  const { rows } = await ok(lab, 'key.list', { limit: 1000, ...(present.live.length > 0 && { atMs: present.atMs }) })
   const listed = new Set(rows.map(({ key }) => key))
   const stored = new Set(present.stored().map(({ key }) => key))
   return [...listed, ...stored]
