@@ -104,7 +104,7 @@ function resumeSteps(script: Script, node: Id): void {
     scene: narrationScene(script, {}),
     code: null
   })
-  script.apply(script.all('successors-changed', (event) => event.node === node))
+  if (!script.isOverlapping) script.apply(script.all('successors-changed', (event) => event.node === node))
   arrivalSteps(script, node, [])
 }
 

@@ -1,5 +1,7 @@
 /** The changes to the lab's state since the last batch. */
-import { DENSITY_BINS } from '../../../shared/model/types'
+import type { LabEvent } from '../../../shared/model/events'
+import type { Id } from '../../../shared/ring/ids'
+import { DENSITY_BINS, type NodeView } from '../../../shared/model/types'
 import type { StabilizeTimes } from '../../../shared/model/schemas/slow-motion'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import type { SlowChanges } from '../../host/protocol/batch'
@@ -40,4 +42,13 @@ export function isEmpty(changes: Changes): boolean {
     changes
   const parts = [clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load]
   return lists === 0 && [...parts, changes.followed].every((change) => change === undefined)
+}
+
+/** Adds the key counts that only the lab knows to the events, before the batch changes those counts. */
+export function addKeyCounts(events: readonly LabEvent[], nodes: ReadonlyMap<Id, NodeView>, ringKeys: number): void {
+  for (const event of events) {
+    const keys = event.type === 'node-state' ? nodes.get(event.node)?.keys : undefined
+    if (event.type === 'node-state' && keys !== undefined) event.keys = keys
+    if (event.type === 'transfer') event.ringKeys = ringKeys
+  }
 }
