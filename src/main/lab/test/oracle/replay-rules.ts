@@ -80,9 +80,18 @@ function contextsOf(step: Step, { steps }: Walkthrough, subject: Subject, truth:
   const columnsOf = ({ scene }: Step) => scene.closeUp?.columns.map(({ node }) => node) ?? []
   const arcOf = ({ scene }: Step) => scene.closeUp?.range?.keys?.arc ?? []
   const arcs = new Set((arcOf(step).length > 0 ? [step] : steps).flatMap(arcOf))
-  return (arcs.size === 0 ? [''] : [...arcs]).map((arc) => {
+  return (arcs.size === 0 ? [''] : [...arcs]).flatMap((arc) => {
     const [start = actor, end = actor] = truth.read(arc.slice(1, -1), steps.flatMap(columnsOf)).named
-    return { start, subject: end, actor, columns: columnsOf(step), isFast: false }
+    // By the summary, a range that began at a crashed node may reach back to the live node before it.
+    const hasGrown = step.id === 'summary' && arcOf(step).length === 0 && truth.is('crashed')(start)
+    const before = truth.live.filter((id) => id < start).at(-1) ?? truth.live.at(-1) ?? start
+    return (hasGrown ? [start, before] : [start]).map((from) => ({
+      start: from,
+      subject: end,
+      actor,
+      columns: columnsOf(step),
+      isFast: false
+    }))
   })
 }
 
@@ -245,7 +254,7 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
       /^\w+ may still be alive, and a takeover needs a majority of the range's holders\.$/,
       () => is('hung')(a) && !truth.hasMajority(members)
     ],
-    [/^Owners (make|send) \d+ (new )?cop/, () => n <= sum(moved())],
+    [/^Owners (make|send) [\d,]+ (new )?cop/, () => n <= sum(moved())],
     [/^Every range that had a copy on \w+ gets one on another node\.$/, () => !isLive(a) && sum(moved()) > 0],
     [
       / catch(es)? up\.$/,
