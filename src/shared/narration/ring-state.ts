@@ -37,8 +37,12 @@ export function ringStateOf(
   state: Pick<LabState, 'nodes' | 'health' | 'settings' | 'followed' | 'atMs' | 'startedAt'>
 ): RingState {
   const { nodes, health, settings, followed = [], atMs, startedAt } = state
+  const crashed = new Set(nodes.filter((node) => node.state === 'crashed').map(({ id }) => id))
+  // A member may have replaced a hung node's view before it crashed.
   const replicated = nodes
-    .flatMap(({ views = [] }) => views)
+    .flatMap((node) =>
+      (node.views ?? []).filter(({ members }) => node.state !== 'hung' || !members.some(({ id }) => crashed.has(id)))
+    )
     .sort((a, b) => b.epoch - a.epoch)
     .map(({ start, end, members }) => ({ start, end, members: members.map(({ id }) => id) }))
   const served = nodes.flatMap(({ id, servedFrom, views }) =>
