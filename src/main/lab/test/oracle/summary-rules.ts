@@ -33,6 +33,10 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
       [/^\d+ (keys? )?lost$/, () => n === lostKeys && n >= truth.lost().length],
       [/^\d+ keys? out of reach$/, () => n <= lostKeys && [...truth.nodes.keys()].some(is('hung'))],
       [/^all copies crashed$|^\d+ crashed$/, () => truth.had('keys-lost', ({ cause }) => cause === 'crashed')],
+      [
+        /^\d+ dropped$/,
+        () => n <= truth.all('keys-lost', (e) => e.cause === 'dropped').reduce((sum, e) => sum + e.keys, 0)
+      ],
       [/^held only by hung nodes$|^\d+ held by hung nodes$/, () => [...truth.nodes.keys()].some(is('hung'))],
       [/ joining [\d.]+ s$/, () => who('starting', 'joining')],
       [/ leaving [\d.]+ s$/, () => who('leaving')],
