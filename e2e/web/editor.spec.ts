@@ -182,10 +182,12 @@ test('the saved code of 0.5.0 opens, and replaced code outlasts a reload', { tag
   const file = join(import.meta.dirname, 'released/editor-storage-0.5.0.json')
   const stored = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>
   const { source } = JSON.parse(stored['torus-lab.code']!) as { source: string }
-  await page.addInitScript((items) => localStorage.length === 0 && Object.assign(localStorage, items), stored)
   // These checks need no Python.
   await tapLab(page, { isHeld: true })
   const editor = await open(page)
+  // An init script would run again at the reload, and could restore these items over the newer ones.
+  await page.evaluate((items) => void Object.assign(localStorage, items), stored)
+  await page.reload()
   expect(await editor.download()).toBe(source)
   for (const text of ['# a\n# b', '# c\n# d\n# e']) {
     await editor.open(Buffer.from(text))
