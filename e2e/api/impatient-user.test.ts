@@ -12,7 +12,7 @@ const RUNS = Number(process.env['TORUS_LAB_USERS'] ?? 36)
 const RARE_SEEDS = [
   500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378, 530_393, 530_525, 531_340, 531_643,
   540_913, 541_147, 540_540, 540_585, 551_009, 551_534, 551_792, 560_389, 560_464, 560_502, 601_103, 610_154, 611_159,
-  612_130, 615_772, 616_027, 619_436, 619_483, 620_169, 623_564, 624_757
+  612_130, 615_772, 616_027, 619_436, 619_483, 620_169, 623_564, 624_757, 625_993
 ]
 const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FIRST_SEED === 1 ? RARE_SEEDS : [])]
 
@@ -29,5 +29,5 @@ test.each(SEEDS)('the window stays true, seed %i', async (seed) => {
   if (errors.length === 0) return
   const shortest = await shortestRun(run, watchRequests)
   const { errors: remaining, transcript } = await playRun(shortest, watchRequests)
-  expect(remaining, `shortest run: ${JSON.stringify(shortest)}\n${transcript}\n`).toEqual([])
+  expect(errors, [`shortest run: ${JSON.stringify(shortest)}`, transcript, ...remaining, ''].join('\n')).toEqual([])
 })

@@ -64,7 +64,10 @@ function cutSteps(script: Script, node: Id): void {
   const before = [...(script.ring.get(node)?.successors ?? [])]
   const [lost = node] = before
   const [, next] = script.neighboursOf(node)
-  const verdicts = script.all('peer-dead', (event) => script.areApart(event.node, event.peer))
+  const verdicts = script.all(
+    'peer-dead',
+    (event) => event.evidence === 'timeout' && script.areApart(event.node, event.peer)
+  )
   const verdict = verdicts.find((event) => event.node === node && event.peer === lost)
   if (verdict === undefined) return
   script.apply([verdict])
