@@ -70,6 +70,8 @@ export function placementOf({ start, end, total, keys, followed = [] }: KeyListi
 
 const without = (ids: readonly Id[], id: Id): Id[] => ids.filter((one) => one !== id)
 
+const isLost = ({ holders, crashed }: TrackedKey): boolean => holders.length === 0 && crashed.length > 0
+
 /** If the newest write vanishes with a node, an older one counts again, with its own expiry. */
 function expiryWithout(node: Id, { holders, expiries, expiresAt = null }: TrackedKey): number | null {
   const left = without(holders, node).map((holder) => expiries[holder] ?? null)
@@ -117,8 +119,12 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
     }
     case 'node-state': {
       const { node, after } = event
-      if (after === 'starting')
-        return changing(placement.keys.values(), (old) => ({ crashed: without(old.crashed, node) }))
+      if (after === 'starting') {
+        const keys = [...placement.keys.values()]
+        // Without the keys that only this node had, a count of the range's lost keys would be too low.
+        const isPartial = keys.some((key) => isLost(key) && without(key.crashed, node).length === 0)
+        return changing(keys, (old) => ({ crashed: isPartial && isLost(old) ? [] : without(old.crashed, node) }))
+      }
       if (after === 'hung' || isLive({ state: after })) return placement
       return changing(placement.keys.values(), (old) => ({
         ...dropping(node, old),
@@ -157,9 +163,9 @@ export function keysIn(
     ({ tombstones, expiresAt }) => tombstones.length === 0 && (expiresAt ?? Infinity) > world.startedAt + world.atMs
   )
   const inside = existing.filter(({ id }) => inArc(start, id, subject))
-  const [stored, lost] = [inside.filter(isStored), inside.filter((key) => !isStored(key) && key.crashed.length > 0)]
-  const isLost = lost.length > 0 && (lost.some(isFollowed) || !stored.some(isFollowed))
-  const group = isLost ? lost : stored
+  const [stored, lost] = [inside.filter(isStored), inside.filter(isLost)]
+  const isOfLoss = lost.length > 0 && (lost.some(isFollowed) || !stored.some(isFollowed))
+  const group = isOfLoss ? lost : stored
   const nodesOf = (key: TrackedKey): Id[] => [...key.holders, ...key.crashed.slice(-world.replicas)]
   const followed = group.filter(isFollowed)
   const named = unique([...followed, ...group.slice(0, NAMED_KEYS)]).slice(0, Math.max(NAMED_KEYS, followed.length))
@@ -177,7 +183,7 @@ export function keysIn(
     total: group.length + placement.unlisted,
     sample: named.map((key) => (isFollowed(key) ? followedName(key) : keyName(key))),
     holders: named.map(nodesOf),
-    fate: isLost ? 'lost' : isScattered ? 'scattered' : 'stored',
+    fate: isOfLoss ? 'lost' : isScattered ? 'scattered' : 'stored',
     ...(followed.length > 0 && { followed: followed.length }),
     ...(staying.length > 0 && { staying })
   }
