@@ -193,7 +193,10 @@ function beginning(narration: Narration): NarrationCaption {
       : [ownership(narration, 'owns'), whereabouts(narration)]
   const meanwhile =
     isFirst && hasKeys && owner !== null && owner !== beat.node ? `${nodeLabel(owner)} owns ${theKeys(narration)}.` : ''
-  return [isFirst && kind === 'heal' ? 'The partition has healed.' : `${node} answers again.`, meanwhile]
+  if (isFirst && kind === 'heal') return ['The partition has healed.', meanwhile]
+  // A node also returns to this state if it cannot leave.
+  const hasResumed = isFirst && (kind === 'hang' || kind === 'resume')
+  return [`${node} ${hasResumed ? 'answers again' : 'is running'}.`, meanwhile]
 }
 
 /** Which side of a partition has a majority of the range's holders. */

@@ -116,7 +116,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/^\w+ joins\.$/, () => is('starting', 'joining')(a)],
     [/^Its place is among the holders of/, () => machinesBefore(actor) < truth.replicas],
     [/ ha(s|ve) crashed\.$/, () => named.every(is('crashed'))],
-    [/^\w+ has joined\.$/, () => is('running')(a)],
+    [/^\w+ (has joined|is running)\.$/, () => is('running')(a)],
     [/^\w+ could not join\.$/, () => is('failed')(a)],
     [/^\w+ has left\.$/, () => is('left')(a)],
     [/ calls \w+, but \w+ hangs\.$/, () => lostCall(a, b) && b === c && is('hung')(c)],
