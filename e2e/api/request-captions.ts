@@ -53,8 +53,12 @@ function isTrueOfRequest(
   const hasNamed = (from: Id, node: Id) => replies(from).some(({ fields }) => JSON.stringify(fields).includes(node))
   const listOf = (id: Id) => truth.nodes.get(id)?.successors ?? []
   const namer = path.at(-1)?.via === 'owner' ? path.at(-1)!.from : (path.at(-1)?.to ?? origin)
-  const members = truth.membersAt(target)
-  const isServed = truth.isLive(members[0] ?? '') && 2 * truth.reachable(members[0]!, members).length > members.length
+  const { members = [], seq = 0 } = truth.viewsAt(target).at(-1) ?? {}
+  // A node that has restarted is no longer a member.
+  const voters = truth
+    .reachable(members[0] ?? '', members)
+    .filter((id) => !truth.had('node-state', (e) => e.node === id && e.after === 'starting' && e.seq > seq))
+  const isServed = voters.includes(members[0] ?? '') && 2 * voters.length > members.length
   const isRequested = (from: Id, to: Id) => sent(from, to, 'read', 'write')
   return holds(statement, [
     [/^\w+ asks \w+, (its|the) last .* before /, () => sent(a, b, 'route') && between(a, b, target)],

@@ -45,6 +45,8 @@ export class Watcher {
   /** The ring at the moment that the close-up shows, after `#cursor` events. Frames come in order, so it never goes back. */
   readonly shown: Truth
   readonly #sampled = new Set<Recorded>()
+  /** The transfers that had begun when a batch omitted writes. They may commit in a later batch. */
+  readonly #beforeGap = new Set<string>()
   #cursor = 0
   #summaries = NO_SUMMARIES
   #slow: SlowView | undefined
@@ -131,9 +133,12 @@ export class Watcher {
   }
 
   #take({ events, flights, clock, health, atMs, droppedPulses }: Batch): void {
-    if (droppedPulses > 0) for (const event of events) this.#sampled.add(event)
     const known = this.events.length
     this.events.push(...events)
+    if (droppedPulses > 0) for (const one of this.events) if (one.type === 'transfer') this.#beforeGap.add(one.transfer)
+    for (const event of events)
+      if (droppedPulses > 0 || (event.type === 'transfer' && this.#beforeGap.has(event.transfer)))
+        this.#sampled.add(event)
     const requests = (flights?.added ?? []).filter((one) => !one.isAnswer && (one.method !== 'resolve' || one.isLost))
     if (requests.length > 0) this.shown.flights = [...this.shown.flights, ...requests].slice(-4000)
     for (const event of events) this.present.apply(event)
