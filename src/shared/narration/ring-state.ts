@@ -37,11 +37,11 @@ export function ringStateOf(
   state: Pick<LabState, 'nodes' | 'health' | 'settings' | 'followed' | 'atMs' | 'startedAt'>
 ): RingState {
   const { nodes, health, settings, followed = [], atMs, startedAt } = state
-  const crashed = new Set(nodes.filter((node) => node.state === 'crashed').map(({ id }) => id))
-  // A member may have replaced a hung node's view before it crashed.
+  const predecessors = new Set(nodes.filter(isLive).map(({ predecessor }) => predecessor))
+  // Once the ring has closed without a hung node, a majority of the other members may have replaced its view.
   const replicated = nodes
     .flatMap((node) =>
-      (node.views ?? []).filter(({ members }) => node.state !== 'hung' || !members.some(({ id }) => crashed.has(id)))
+      (node.views ?? []).filter(({ members }) => node.state !== 'hung' || predecessors.has(node.id) || members.length <= 2)
     )
     .sort((a, b) => b.epoch - a.epoch)
     .map(({ start, end, members }) => ({ start, end, members: members.map(({ id }) => id) }))
