@@ -102,7 +102,11 @@ export class NodeTable {
   /** A few ring members. For a joining node these are its predecessors, so that its lookup takes a single call. */
   contacts(joiner: Id | null): NodeRef[] {
     const members = [...this.#byId.values()].filter((entry) => entry.state === 'running' || entry.state === 'joining')
-    if (members.length === 0) return this.others.slice(0, CONTACTS)
+    // If all nodes are leaving, one of them stays with the keys, so a new node must not create a second ring.
+    const leaving = [...this.#byId.values()]
+      .filter(({ state, running }) => state === 'leaving' && (running?.records.store.size ?? 0) > 0)
+      .map(({ ref }) => ref)
+    if (members.length === 0) return (this.others.length > 0 ? this.others : leaving).slice(0, CONTACTS)
     const refs = members.map((entry) => entry.ref).sort((a, b) => (a.id < b.id ? 1 : -1))
     const below = joiner === null ? -1 : refs.findIndex((ref) => ref.id < joiner)
     return below <= 0 ? refs.slice(0, CONTACTS) : [...refs.slice(below), ...refs.slice(0, below)].slice(0, CONTACTS)
