@@ -41,7 +41,9 @@ export function ringStateOf(
   // Once the ring has closed without a hung node, a majority of the other members may have replaced its view.
   const replicated = nodes
     .flatMap((node) =>
-      (node.views ?? []).filter(({ members }) => node.state !== 'hung' || predecessors.has(node.id) || members.length <= 2)
+      (node.views ?? []).filter(
+        ({ members }) => node.state !== 'hung' || predecessors.has(node.id) || members.length <= 2
+      )
     )
     .sort((a, b) => b.epoch - a.epoch)
     .map(({ start, end, members }) => ({ start, end, members: members.map(({ id }) => id) }))

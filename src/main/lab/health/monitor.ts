@@ -3,7 +3,7 @@
  */
 import type { FaultView } from '../../../shared/model/fault'
 import type { Recorded } from '../../../shared/model/events'
-import { type Id, idSpace } from '../../../shared/ring/ids'
+import { type Id, idSpace, inArc } from '../../../shared/ring/ids'
 import {
   type BehindView,
   type ClockView,
@@ -276,14 +276,17 @@ function moving(nodes: NodeView[], verb: Moving['verb'], input: HealthInput): Mo
   const ids = nodes.map((node) => node.id)
   const sinceMs = Math.min(...nodes.map((node) => node.sinceMs))
   // As in the caption, only keys that change owner count, and a range that is copied again counts once.
-  const ranges = new Map<string, TransferView>()
+  let ranges: TransferView[] = []
   for (const transfer of input.transfers) {
     if (transfer.startedAtMs < sinceMs || transfer.state === 'failed' || transfer.brings === 'copies') continue
-    if (ids.includes(verb === 'joining' ? transfer.to : transfer.from)) ranges.set(transfer.end, transfer)
+    if (!ids.includes(verb === 'joining' ? transfer.to : transfer.from)) continue
+    const isApart = ({ start, end }: TransferView): boolean =>
+      !inArc(start, transfer.end, end) && !inArc(transfer.start, end, transfer.end)
+    ranges = [...ranges.filter(isApart), transfer]
   }
   let moved = 0
   let total = 0
-  for (const transfer of ranges.values()) {
+  for (const transfer of ranges) {
     moved += transfer.moved
     total += transfer.total
   }
