@@ -158,9 +158,7 @@ test('nodes that crash together share a caption', () => {
 test('a node that crashes while it joins is no longer joining', () => {
   const events = [state('aaaa', 'starting', 'joining', 1), state('aaaa', 'joining', 'crashed', 2)]
   expect(captionAfter(events)).toBe('aaaa crashed while joining.')
-  expect(captionAfter([...events, state('bbbb', 'starting', 'joining', 9)])).toBe(
-    'bbbb is joining. It serves no keys yet.'
-  )
+  expect(captionAfter([...events, state('bbbb', 'starting', 'joining', 9)])).toBe('bbbb is joining.')
 })
 
 test('a partition whose one side has crashed has not healed', () => {

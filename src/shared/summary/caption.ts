@@ -94,7 +94,7 @@ function join({ node, state, reason, ranges, recovered }: Newcomer): Words {
     return { what: `${name} could not join.`, why: punctuated(reason ?? ''), follows: '', nodes }
   if (state === 'joining') {
     const arrived = `${count(sum(owned.map(({ moved }) => moved)))} of ${plural(total, 'key')} ${total === 1 ? 'has' : 'have'}`
-    const why = total === 0 ? 'It serves no keys yet.' : `${arrived} arrived from ${from}.`
+    const why = total === 0 ? '' : `${arrived} arrived from ${from}.`
     return { what: `${name} is joining.`, why, follows: '', nodes }
   }
   const what = `${name} joined.`

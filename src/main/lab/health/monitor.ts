@@ -3,7 +3,8 @@
  */
 import type { FaultView } from '../../../shared/model/fault'
 import type { Recorded } from '../../../shared/model/events'
-import { type Id, idSpace, inArc } from '../../../shared/ring/ids'
+import { type Id, idSpace } from '../../../shared/ring/ids'
+import { overlaps } from '../../chord/arcs'
 import {
   type BehindView,
   type ClockView,
@@ -280,9 +281,7 @@ function moving(nodes: NodeView[], verb: Moving['verb'], input: HealthInput): Mo
   for (const transfer of input.transfers) {
     if (transfer.startedAtMs < sinceMs || transfer.state === 'failed' || transfer.brings === 'copies') continue
     if (!ids.includes(verb === 'joining' ? transfer.to : transfer.from)) continue
-    const isApart = ({ start, end }: TransferView): boolean =>
-      !inArc(start, transfer.end, end) && !inArc(transfer.start, end, transfer.end)
-    ranges = [...ranges.filter(isApart), transfer]
+    ranges = [...ranges.filter((one) => !overlaps(one, transfer)), transfer]
   }
   let moved = 0
   let total = 0

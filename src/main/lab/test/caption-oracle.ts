@@ -177,7 +177,6 @@ const JOINS: readonly Rule[] = [
   [`${NODES} (?:is|are) joining`, (f, who) => f.means(who, f.became('joining'))],
   [`${NODES} joined`, (f, who) => f.means(who, f.became('running'))],
   ['(\\d+) more ha(?:s|ve) joined', (f, n) => numberOf(n) === f.became('running').length],
-  ['It serves no keys yet', (f) => f.joiners.every(({ servedFrom, keys }) => servedFrom === null || keys === 0)],
   [
     `(\\d+) of (\\d+) keys? ha(?:s|ve) arrived from ${NODE}`,
     (f, n, of, who) => numberOf(n) <= numberOf(of) && numberOf(of) === gained(f) && who === f.giver

@@ -180,12 +180,9 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     ],
     [/^No keys were lost$/, () => truth.lostWritesSince(summary.seq) === 0],
     [
-      /^It serves no keys yet$/,
-      () => truth.stored().every(({ id }) => ownerAt(id) !== actor || truth.viewsAt(id).at(-1)!.seq < summary.seq)
-    ],
-    [
       /^\d+ of \d+ keys? ha(s|ve) arrived from /,
-      () => n <= m && named.every((id) => received(({ from, total }) => from === id && total <= m))
+      () =>
+        n <= m && m <= truth.keys.size && named.every((id) => received(({ from, total }) => from === id && total <= m))
     ],
     [
       /^It took over \d+ (of \d+ )?keys? from /,
