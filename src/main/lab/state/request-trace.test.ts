@@ -48,7 +48,7 @@ function modelOf(states: Record<string, NodeView['state']>, sides?: string[][]) 
     })
     onCalls(log.take())
   }
-  return { stories: traces, called }
+  return { traces, called }
 }
 
 const hop = (from: string, to: string, via: Hop['via'], facts: Partial<Hop> = {}): Hop => ({
@@ -76,7 +76,7 @@ const lookup = (facts: Partial<LookupView>): LookupView =>
   }) as LookupView
 
 test('every contacted node is listed with its outcome: the route, the owner and its replicas', () => {
-  const { stories: traces, called } = modelOf({})
+  const { traces, called } = modelOf({})
   const path = [hop('10', '30', 'finger'), hop('30', '70', 'owner'), hop('70', '50', 'predecessor')]
   const rolesOf = (): string[] =>
     (traces.whole(lookup({ path })).asked ?? []).map(({ node, role, answer }) => `${node} ${role} ${answer}`)
@@ -106,7 +106,7 @@ test.each([
   ['a node that is gone', { '50': 'crashed' }, undefined, 'N80 is gone, and no node has taken over yet.'],
   ['a live but slow node', {}, undefined, 'N80 did not answer in time.']
 ] as const)('a request that failed says where and why: %s', (_, states, sides, why) => {
-  const { stories: traces } = modelOf(
+  const { traces } = modelOf(
     states,
     sides?.map((side) => [...side])
   )
@@ -121,7 +121,7 @@ test.each([
   ['with copies', '50', 'Try again soon: other nodes will take over.'],
   ['without copies', '30', 'Resume it, or declare it gone.']
 ])('the advice about a hung owner %s fits the case', (_, owner, help) => {
-  const { stories: traces } = modelOf({ [owner]: 'hung' })
+  const { traces } = modelOf({ [owner]: 'hung' })
   const path = [hop('10', owner, 'owner', { ok: false, end: 'late' })]
   expect(traces.whole(lookup({ ok: false, owner: null, target: owner, path })).stopped?.help).toBe(help)
 })
@@ -132,4 +132,10 @@ test('a request is known by its trace while it is under way', async () => {
   const request = { op: 'get', key: 'k', target: '42', origin: null } as const
   await traces.during(request, async (trace) => expect(requests.get(trace)).toBe(request))
   expect(requests.size).toBe(0)
+})
+
+test('a node that redirects a request to its origin has refused it', () => {
+  const path = [hop('10', '50', 'owner', { ok: false, end: 'late' }), hop('10', '30', 'owner')]
+  const contacted = modelOf({}).traces.contacted(lookup({ origin: '50', path, ok: true }))
+  expect(contacted.map(({ node, answer }) => `${node} ${answer}`)).toEqual(['50 late', '30 refused', '50 answered'])
 })

@@ -89,11 +89,12 @@ function nodesOnRoute({ path, ok, origin, owner, tookMs }: LookupView): Contacte
   const last = path.map(({ via }) => isOwner(via)).lastIndexOf(true)
   const contacted = path.map((hop, i): ContactedView => {
     const role = isOwner(hop.via) ? 'owner' : 'way'
-    const isDone = role === 'way' || (ok && i === last)
+    const isDone = role === 'way' || (ok && i === last && hop.to === owner)
     const answer = hop.ok ? (isDone ? 'answered' : 'refused') : (hop.end ?? 'refused')
     return { node: hop.to, by: hop.from, role, answer, tookMs: hop.tookMs }
   })
-  if (owner !== origin || contacted.some(({ node }) => node === origin)) return contacted
+  if (owner !== origin || contacted.some(({ node, answer }) => node === origin && answer === 'answered'))
+    return contacted
   return [...contacted, { node: origin, by: origin, role: 'owner', answer: 'answered', tookMs }]
 }
 

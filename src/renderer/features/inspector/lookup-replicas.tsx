@@ -32,7 +32,10 @@ export function useContacted(lookup: LookupView): readonly ContactedView[] {
 
 /** The replicas contacted for a request, with their responses. Renders nothing if only the owner was involved. */
 export function LookupReplicas({ lookup, contacted }: { lookup: LookupView; contacted: readonly ContactedView[] }) {
-  const replicas = contacted.filter(({ role }) => role !== 'way')
+  // The route lists the nodes that were only taken for the owner.
+  const replicas = contacted.filter(
+    ({ role, answer }) => role === 'copy' || (role === 'owner' && answer === 'answered')
+  )
   if (lookup.stopped !== undefined || replicas.length < 2) return null
   return (
     <section className="section" aria-label="Copies asked">

@@ -121,6 +121,16 @@ it('compares the pointer that each hop used with the correct one', () => {
   expect([hop?.verdict, hop?.best]).toEqual(['right', '30'])
 })
 
+it.each([
+  ['joined', 'starting', { ok: true }],
+  ['crashed', 'running', { ok: false, end: 'gone' }]
+] as const)('judges no hop if a node on the route %s during the request', (_, state, outcome) => {
+  const nodes = PAPER.map((id) => node(id, id === '0e' ? state : 'running'))
+  const path = [{ from: '08', to: '0e', via: 'owner', tookMs: 1, ...outcome }]
+  const lookup = { target: '0a', origin: '08', path } as unknown as LookupView
+  expect(hopTruths(lookup, { nodes, settings } as unknown as LabState)).toEqual([])
+})
+
 it('says since when a pointer is wrong, and why', () => {
   const events = log(
     [10, { type: 'successors-changed', node: '10', before: ['20'], after: ['20', '30'], cause: 'stabilize' }],

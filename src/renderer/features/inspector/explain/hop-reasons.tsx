@@ -5,7 +5,7 @@ import { plural } from '../../../../shared/util/words'
 import { NodeLink } from '../../../widgets/node-link'
 import { momentOf } from '../../../state/queries/sources'
 import { expectedHops } from '../../../state/model/statistics'
-import { bestPath, type HopTruth, hopTruths, hopVerdict, reachableIds, routeVerdict } from './hop-truth'
+import { bestPath, hasRingChanged, type HopTruth, hopTruths, hopVerdict, reachableIds, routeVerdict } from './hop-truth'
 import './explain.css'
 
 /** Each hop checked against the ideal ring, in order. Empty until that moment is loaded, or if it is unrecorded. */
@@ -35,7 +35,7 @@ export function WhyHops({ lookup, moment }: { lookup: LookupView; moment: LabSta
     () => (moment === null ? null : bestPath(reachableIds(moment, lookup.origin), lookup, moment.settings)),
     [lookup, moment]
   )
-  if (path === null || moment === null) return null
+  if (path === null || moment === null || hasRingChanged(lookup, moment)) return null
   const live = reachableIds(moment, lookup.origin).length
   const state = moment.health.sides === undefined ? 'live' : 'on this side'
   const { verdict, why } = routeVerdict(lookup, path)

@@ -33,8 +33,15 @@ export function reachableIds({ nodes, health }: Moment, origin: Id): Id[] {
   return liveIds(nodes).filter((id) => side?.nodes.includes(id) ?? true)
 }
 
+/** Whether the calls show that a node started or stopped during the request. No single ring is then the correct one. */
+export function hasRingChanged({ path, origin }: LookupView, moment: Moment): boolean {
+  const live = reachableIds(moment, origin)
+  return path.some(({ to, ok, end }) => (live.includes(to) ? end === 'gone' : ok))
+}
+
 /** Checks each hop against the state of the lab when the lookup began. */
 export function hopTruths(lookup: LookupView, moment: Moment): HopTruth[] {
+  if (hasRingChanged(lookup, moment)) return []
   const { nodes, settings } = moment
   const live = reachableIds(moment, lookup.origin)
   const byId = new Map(nodes.map((node) => [node.id, node]))
@@ -128,7 +135,7 @@ export function routeVerdict(lookup: LookupView, best: readonly Id[]): { verdict
   const isBest = lookup.timeouts === 0 && called.join() === hops.join()
   const verdict = isBest ? 'as with correct pointers' : `${plural(hops.length, 'hop')} with correct pointers`
   if (isShortcut(lookup)) return { verdict, why: `${origin} needs no lookup: the owner is in its successor list.` }
-  return { verdict, why: best.length === 0 ? `${origin} is the owner.` : '' }
+  return { verdict, why: best.length === 0 ? `${origin} was the first node at or after the key.` : '' }
 }
 
 /** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */
