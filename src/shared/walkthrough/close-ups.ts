@@ -7,7 +7,6 @@ import { pointerChangeOf, withoutReplaced } from '../narration/fold'
 import { framed } from '../narration/frame'
 import { type Sides } from '../narration/ring-state'
 import type { Script } from './script'
-import type { SampleKey } from './span'
 import type { Call, Message, Scene } from './types'
 import type { Arrow, Column } from '../narration/close-up-types'
 import { unique } from '../wording/lists'
@@ -89,9 +88,3 @@ export const lookupMessages = (calls: readonly Call[], answer: string): Message[
 /** The requests of the calls that were recorded. */
 export const requestsOf = (...calls: (Call | undefined)[]): Message[] =>
   calls.flatMap((call) => (call === undefined ? [] : [requestOf(call)]))
-
-/** Whether a node holds a replica of the key at a lab time. */
-export function holdsAt({ holders, changes }: SampleKey, node: Id, atMs: number): boolean {
-  const last = changes.filter((change) => change.node === node && change.atMs <= atMs).at(-1)
-  return last === undefined ? holders.includes(node) : last.did !== 'dropped'
-}

@@ -4,17 +4,15 @@ import type { Batch } from '../model/schemas/stream'
 import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
 import { type FollowedKey, type LabState, LIVE_STATES } from '../model/types'
-import { type ListedKey, MAX_LISTED_KEYS } from '../narration/placement'
+import { type KeyListing, type ListedKey, MAX_LISTED_KEYS } from '../narration/placement'
 import { nodesFrom } from '../narration/frame'
 import { isAtRest } from '../narration/ring-state'
 import { cutTopic, nodeTopic } from '../narration/topic'
-import { holdsAt } from './close-ups'
 import { firstWorld } from './narrated'
-import { type Excerpt, type KeySample, type SampleKey, type Span, spanOf } from './span'
+import { type Excerpt, type Span, spanOf } from './span'
 import { isNodeSubject, MAX_SPAN_MS } from './subjects'
 import type { Subject, Walkthrough } from './types'
 import { walkthroughOf } from './walkthrough'
-import { unique } from '../wording/lists'
 
 /** Sends a command to a lab. Rejects if the lab refuses it. */
 export type CallLab = <C extends CommandName>(command: C, request: Request<C>) => Promise<Responses[C]>
@@ -61,7 +59,8 @@ export class WalkthroughReader {
       span = spanOf(subject, { state, batches, isFinal: false })
     } while (hasMore && !span.isComplete)
     // Steps without chips are better than none, so a recording that lacks the keys is no error.
-    const samples = await this.#keys(span).catch(() => NO_SAMPLES)
+    this.#samples ??= await this.#keys(span).catch(() => undefined)
+    const samples = this.#samples ?? NO_SAMPLES
     return walkthroughOf(subject, { state, batches, ...samples, isFinal: this.#source.of !== undefined })
   }
 
@@ -82,34 +81,15 @@ export class WalkthroughReader {
     return state
   }
 
-  /** The subject's keys. That of a request comes with its changes, whose versions the events lack. */
+  /** The subject's keys, as of the span's origin. */
   async #keys(span: Span): Promise<Samples> {
-    const { keys, replicated } = (this.#samples ??= await this.#firstKeys(span))
-    if (keys === null || this.#subject.kind !== 'request') return { keys, replicated }
-    const atMs = (span.states.at(-1) as LabState).atMs
-    const withChanges = async (key: SampleKey): Promise<SampleKey> => {
-      const { changes } = await this.#call('key.history', { key: key.key, atMs, ...this.#source })
-      const earlier = { ...key, changes: changes.filter((change) => change.atMs <= this.#subject.atMs) }
-      // A listing names only live holders, so the history adds those that hang.
-      const holders = unique([...key.holders, ...earlier.changes.map(({ node }) => node)])
-      return {
-        ...key,
-        holders: holders.filter((node) => holdsAt(earlier, node, Infinity)),
-        changes: changes.slice(earlier.changes.length)
-      }
-    }
-    return { keys: { ...keys, keys: await Promise.all(keys.keys.map(withChanges)) }, replicated }
-  }
-
-  async #firstKeys(span: Span): Promise<Samples> {
     const subject = this.#subject
-    const at = { atMs: subject.kind === 'request' ? subject.atMs : span.origin.atMs, ...this.#source }
+    const at = { atMs: span.origin.atMs, ...this.#source }
     if (subject.kind === 'request') {
       const { key, target: id } = subject.lookup
       if (key === null) return NO_SAMPLES
       const live = [...span.ring.values()].filter(({ state }) => LIVE_STATES.includes(state)).map((node) => node.id)
-      const { row } = await this.#call('key.history', { key, limit: 1, ...at })
-      const keys = [{ key, id, holders: row?.holders ?? [], changes: [] }]
+      const keys = [listedKey({ key, id }, await this.#call('key.history', { key, limit: 1, ...at }))]
       return {
         keys: { start: idealNeighbours(live.sort(), id, 1).predecessor, end: id, total: 1, keys },
         replicated: null
@@ -119,7 +99,7 @@ export class WalkthroughReader {
     const world = firstWorld(span, subject.seq)
     const followed = await this.#followedKeys(span)
     const ids = followed.map(({ id }) => id)
-    const sampleOf = async (end: Id): Promise<KeySample> => {
+    const sampleOf = async (end: Id): Promise<KeyListing> => {
       const start = nodesFrom(end, world, []).at(-1)?.id ?? end
       const query = { within: { after: start, upTo: end }, limit: MAX_LISTED_KEYS, sort: 'key', ...at } as const
       const { total, rows } = await this.#call('key.list', query)
@@ -127,7 +107,7 @@ export class WalkthroughReader {
       const hung = span.origin.nodes.flatMap(({ id, state }) => (state === 'hung' ? [id] : []))
       const hidden = await Promise.all(hung.map((node) => this.#call('key.list', { ...query, node })))
       const hungWith = (key: string): Id[] => hung.filter((_, i) => hidden[i]?.rows.some((row) => row.key === key))
-      const keys = rows.map((row) => ({ ...row, holders: [...row.holders, ...hungWith(row.key)], changes: [] }))
+      const keys = rows.map((row) => ({ ...row, holders: [...row.holders, ...hungWith(row.key)] }))
       return { start, end, total, followed, keys }
     }
     if ('sides' in subject) {

@@ -1,57 +1,37 @@
 /** The step in which a node serves a get, a put or a delete, together with the key's other holders. */
-import { clockwiseFrom, type Id, inArc, nodeLabel } from '../ring/ids'
+import { clockwiseFrom, type Id, nodeLabel } from '../ring/ids'
 import type { LookupView } from '../model/types'
 import { keyName } from '../narration/keys'
-import { columnOf, holdsAt } from './close-ups'
+import { columnOf } from './close-ups'
 import { code } from './pseudocode'
 import { acknowledgement, confirmation, writeSummary } from './route-words'
 import type { Draft, Script } from './script'
+import { repliedAtMs, servedRequest } from './served-request'
 import type { Call } from './types'
 import type { Arrow, Chip, CloseUp } from '../narration/close-up-types'
 import { nodesListed, unique } from '../wording/lists'
 
 type Words = Pick<Draft, 'what' | 'why' | 'code'>
 
-/** The methods by which a write and a read reach the other holders. The second of each serves a fixed number of copies. */
-const COPYING = ['replicate', 'push']
-const CHECKING = ['confirm', 'fetch']
-
 /** `server` is the owner or, for a request with a fixed number of copies, any holder. `traced` are the request's calls. */
 export function replicaStep(script: Script, lookup: LookupView, server: Id, traced: readonly Call[]): void {
-  const { op, target } = lookup
+  const served = servedRequest(script, lookup, server, traced)
+  if (served === null) return
+  const { members, holders, calls, answered, fromMs } = served
+  const { op } = lookup
   const isRead = op === 'get'
-  const [key] = script.keys?.keys ?? []
-  const endMs = lookup.atMs + lookup.tookMs
-  const changes = (key?.changes ?? []).filter(({ did, atMs }) => did !== 'dropped' && atMs >= lookup.atMs)
-  const version = changes.find(({ atMs }) => atMs <= endMs)?.version
-  const written = isRead ? [] : changes.filter((one) => one.version === version)
-  const holders = unique([...written.map(({ node }) => node), ...(key?.holders ?? [])])
-  // An owner sends its writes in batches, which have traces of their own.
-  const batches = script.calls(
-    isRead ? [] : ['replicate'],
-    ({ to, startedMs }) => holders.includes(to) && startedMs <= endMs
-  )
-  const calls = unique([...traced, ...batches]).filter(
-    ({ from, method }) => from === server && [...COPYING, ...CHECKING].includes(method)
-  )
-  const drawn = calls.filter(({ method, ok }) => ok && (isRead ? CHECKING : COPYING).includes(method))
-  const peers = unique(drawn.map(({ to }) => to))
-  const replicas = unique([...peers, ...holders]).filter((node) => node !== server)
-  const serves = (node: Id): boolean => {
-    const start = script.ring.get(node)?.servedFrom ?? null
-    return start !== null && inArc(start, target, node)
-  }
-  const owner = [server, ...replicas].find(serves) ?? server
-  const atMs = isRead ? lookup.atMs : Math.max(endMs, ...written.map((one) => one.atMs))
-  const closeUp = replicaCloseUp(script, { nodes: [server, ...replicas], owner, atMs, calls: drawn, isRead })
+  script.apply(script.all('node-state', ({ atMs }) => atMs <= fromMs))
+  const peers = unique(answered.map(({ to }) => to))
+  const nodes = unique([server, ...peers, ...members])
+  const closeUp = replicaCloseUp(script, { nodes, owner: members[0] ?? server, holders, calls: answered, op })
   script.add({
     id: 'replicas',
-    title: replicas.length === 0 ? 'At the owner' : 'The owner and its replicas',
-    ...(isRead ? readWords(server, drawn, replicas.length > 0) : writeWords(lookup, server, peers)),
-    atMs: endMs,
+    title: nodes.length === 1 ? 'At the owner' : 'The owner and its replicas',
+    ...(isRead ? readWords(server, answered, nodes.length > 1) : writeWords(lookup, server, peers)),
+    atMs: repliedAtMs(script, lookup),
     scene: {
       marked: closeUp.columns.map(({ node }) => node),
-      closeUp: { ...closeUp, heading: op === 'delete' ? 'A tombstone replaces the value' : '' },
+      closeUp,
       flights: isRead ? [] : peers.map((to) => ({ from: server, to, keys: 1 }))
     },
     calls
@@ -62,15 +42,15 @@ interface Replicas {
   /** The node that serves the request, and then the others in order of importance. */
   readonly nodes: readonly Id[]
   readonly owner: Id
-  readonly atMs: number
+  readonly holders: readonly Id[]
   readonly calls: readonly Call[]
-  readonly isRead: boolean
+  readonly op: LookupView['op']
 }
 
 const MAX_COLUMNS = 5
 
 /** One column for each holder, with a chip for the key. A narrow close-up shows only the first three. */
-function replicaCloseUp(script: Script, { nodes: ranked, owner, atMs, calls, isRead }: Replicas): CloseUp {
+function replicaCloseUp(script: Script, { nodes: ranked, owner, holders, calls, op }: Replicas): CloseUp {
   const [server = owner] = ranked
   const { start = server, keys = [] } = script.keys ?? {}
   const clockwise = clockwiseFrom(start)
@@ -80,10 +60,8 @@ function replicaCloseUp(script: Script, { nodes: ranked, owner, atMs, calls, isR
   const columns = nodes.map((node) => {
     const chips = keys.map((key): Chip => {
       const text = keyName(key)
-      const changes = key.changes.filter((one) => one.node === node && one.atMs <= atMs)
-      if (script.ring.get(node)?.state === 'crashed' || !holdsAt(key, node, atMs))
-        return { text, state: key.holders.includes(node) || changes.length > 0 ? 'dropped' : 'absent' }
-      const isArriving = !isRead && calls.some(({ to }) => to === node) && changes.some(({ did }) => did !== 'dropped')
+      if (!holders.includes(node)) return { text, state: key.holders.includes(node) ? 'dropped' : 'absent' }
+      const isArriving = op !== 'get' && calls.some(({ to }) => to === node)
       return isArriving ? { text, state: 'arriving', from } : { text, state: node === owner ? 'owned' : 'held' }
     })
     const role = node === owner ? 'owner' : 'replica'
@@ -93,7 +71,7 @@ function replicaCloseUp(script: Script, { nodes: ranked, owner, atMs, calls, isR
     const call = calls.find((one) => one.to === node)
     return call === undefined ? [] : [{ from, to, label: call.method, side: 'above', state: 'message' }]
   })
-  return { heading: '', columns, arrows }
+  return { heading: op === 'delete' ? 'A tombstone replaces the value' : '', columns, arrows }
 }
 
 function readWords(server: Id, calls: readonly Call[], hasReplicas: boolean): Words {

@@ -9,6 +9,7 @@ import { code } from './pseudocode'
 import { replicaStep } from './replica-step'
 import { callWords, hashWords, isListed, isRepeated, type Naming, namingAt, ownerWords } from './route-words'
 import type { Draft, Script } from './script'
+import { repliedAtMs } from './served-request'
 import type { Call, Code, Message, Scene } from './types'
 
 /** A request that is retried while the ring heals can have dozens of hops. */
@@ -109,11 +110,11 @@ function abandonedCall({ op, origin, trace }: LookupView, hop: Hop, index: numbe
 }
 
 /** The outcome of a request, with its whole path. */
-export function answerStep(script: Script, lookup: LookupView): void {
+function answerStep(script: Script, lookup: LookupView): void {
   script.add({
     id: 'answer',
     ...answerWords(lookup),
-    atMs: lookup.atMs + lookup.tookMs,
+    atMs: repliedAtMs(script, lookup),
     scene: { marked: [lookup.origin, ...lookup.path.map(({ to }) => to)], route: lookup }
   })
 }

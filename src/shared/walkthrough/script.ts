@@ -5,7 +5,7 @@ import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
 import { inRingOrder } from '../model/lab-state'
 import { type LabState, LIVE_STATES } from '../model/types'
-import { placementOf } from '../narration/placement'
+import { type KeyListing, placementOf } from '../narration/placement'
 import { framed, type World } from '../narration/frame'
 import { isAtRest, isSimple, ringStateOf, type Sides } from '../narration/ring-state'
 import type { Topic } from '../narration/topic'
@@ -13,7 +13,7 @@ import { blankView } from '../model/node-view'
 import { plural } from '../util/words'
 import { firstWorld, narrated } from './narrated'
 import { replayed, type Ring } from './replay'
-import type { Excerpt, KeySample, Span } from './span'
+import type { Excerpt, Span } from './span'
 import type { Call, EventOf, Step, Subject } from './types'
 
 /** A step as its author gives it. The tally defaults to the number of calls. */
@@ -31,8 +31,8 @@ const isPointerEvent = ({ type }: Recorded): boolean =>
 
 export class Script {
   readonly span: Span
-  readonly keys: KeySample | null
-  readonly replicated: KeySample | null
+  readonly keys: KeyListing | null
+  readonly replicated: KeyListing | null
   /** Whether overlapping actions have no simple explanation. The steps then give no reason that is about this ring. */
   readonly isOverlapping: boolean
   readonly steps: Step[] = []
@@ -88,7 +88,7 @@ export class Script {
   }
 
   /** The narration of the range of `keys`; without keys, of the actor's. */
-  narrationOf(keys: KeySample | null): Narration {
+  narrationOf(keys: KeyListing | null): Narration {
     const { span, action } = this
     const known = keys === null ? {} : { placement: placementOf(keys), followed: keys.followed ?? [] }
     // The keys and their views are always shown as they were at one moment.

@@ -4,21 +4,11 @@ import type { Recorded } from '../model/events'
 import type { Id } from '../ring/ids'
 import { foldBatch } from '../model/lab-state'
 import type { LabState } from '../model/types'
-import type { KeyListing, ListedKey } from '../narration/placement'
-import type { KeyChange } from '../recording/types'
+import type { KeyListing } from '../narration/placement'
 import { isSettled } from '../model/settled'
 import { replayed, type Ring } from './replay'
 import { isNodeSubject, isReset, kindOf, MAX_SPAN_MS } from './subjects'
 import type { Call, NodeSubject, Subject } from './types'
-
-/** A key, the nodes that held it when the excerpt or the request began, and the changes that a request made to them. */
-export interface SampleKey extends ListedKey {
-  readonly changes: readonly KeyChange[]
-}
-
-export interface KeySample extends KeyListing {
-  readonly keys: readonly SampleKey[]
-}
 
 /** A state from before a subject, and the batches that follow it. `isFinal`: the recording will not grow. */
 export interface Excerpt {
@@ -26,9 +16,9 @@ export interface Excerpt {
   readonly batches: readonly Batch[]
   readonly isFinal: boolean
   /** The subject's keys; null if it has none, or if the recording lacks them. */
-  readonly keys: KeySample | null
+  readonly keys: KeyListing | null
   /** The range of a followed key, if the subject holds a replica of it but does not own it. */
-  readonly replicated?: KeySample | null
+  readonly replicated?: KeyListing | null
 }
 
 export interface Span {

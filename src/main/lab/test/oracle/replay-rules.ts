@@ -7,6 +7,7 @@ import type { Step, Subject, Walkthrough } from '../../../../shared/walkthrough/
 import { ok } from '../testing'
 import { stepErrors } from '../walkthrough-oracle'
 import { type Context, isTrueOfRange, means, rangeErrors } from './narration-rules'
+import { requestErrors } from './request-rules'
 import { holds, statementsOf, type Truth } from './truth'
 import type { Watcher } from './watcher'
 
@@ -19,10 +20,14 @@ export async function replayErrors(watcher: Watcher): Promise<{ errors: string[]
   const changes = subjectsIn(events).filter((subject) => subject.kind !== 'request' && !('event' in subject))
   // The timeline offers one replay for changes that happened together.
   const groups = changes.flatMap(({ seq }) => subjectAt(events, seq) ?? []).filter(({ kind }) => kind === 'many')
+  const read = (subject: Subject) =>
+    new WalkthroughReader((command, request) => ok(lab, command, request), subject).read()
   const errors: string[] = []
+  for (const subject of subjectsIn(events))
+    if (subject.kind === 'request') errors.push(...requestErrors(await read(subject), subject.lookup, watcher))
   let brief = 0
   for (const subject of [...changes, ...groups.slice(0, 1)]) {
-    const replay = await new WalkthroughReader((command, request) => ok(lab, command, request), subject).read()
+    const replay = await read(subject)
     if (replay.notes.some((note) => note.startsWith('Other actions overlap'))) brief++
     errors.push(...errorsIn(replay, subject, watcher))
   }
