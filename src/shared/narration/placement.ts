@@ -32,7 +32,7 @@ export interface KeyListing {
 /** In a larger range, the listed keys stand for the others. */
 export const MAX_LISTED_KEYS = 500
 
-/** `crashed` are the nodes that stored it when they crashed. */
+/** `crashed` are the nodes that stored it when they crashed, unless it had been deleted. */
 interface TrackedKey extends ListedKey {
   readonly tombstones: readonly Id[]
   readonly crashed: readonly Id[]
@@ -129,7 +129,9 @@ export function placementAfter(placement: Placement, event: Recorded, { followed
       return changing(placement.keys.values(), (old) => ({
         ...dropping(node, old),
         expiresAt: expiryWithout(node, old),
-        ...(after === 'crashed' && old.holders.includes(node) && { crashed: [...old.crashed, node] })
+        ...(after === 'crashed' &&
+          old.holders.includes(node) &&
+          old.tombstones.length === 0 && { crashed: [...old.crashed, node] })
       }))
     }
     case 'transfer':
