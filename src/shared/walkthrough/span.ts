@@ -97,6 +97,8 @@ class Progress {
   readonly #parts: readonly NodeSubject[]
   readonly #lastSeq: number
   #changedMs: number
+  /** A request's reply can be published before the nodes' earlier events, which include its own calls. */
+  #repliedMs = 0
   /** The last state, and how far slow motion had put the nodes' clock behind by then. The limits are on that clock. */
   #last: LabState | null = null
   #lagMs = 0
@@ -113,7 +115,8 @@ class Progress {
 
   /** Whether the event still belongs to the span. */
   accepts(event: Recorded): boolean {
-    this.isOver ||= event.seq > this.#lastSeq && this.#ends(event)
+    if (event.seq === this.#lastSeq && event.type === 'lookup') this.#repliedMs = event.atMs
+    this.isOver ||= event.seq > this.#lastSeq && event.atMs >= this.#repliedMs && this.#ends(event)
     const actor = 'node' in event ? event.node : event.type === 'transfer' ? event.from : ''
     const isFailure = event.type === 'transfer' && event.phase !== 'committed'
     const isChange = CHANGES.has(event.type) && !isFailure && !this.#ignored.has(actor)
