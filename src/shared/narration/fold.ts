@@ -183,7 +183,8 @@ function afterCopy(before: Narration, node: Id, world: World): Folded {
 
 function afterView(narration: Narration, { node, members, lossy }: EventOf<'view-changed'>, world: World): Folded {
   const isLossy = narration.isLossy || lossy
-  const dead = narration.members.filter((id) => !isLive(world.ring.get(id)))
+  // A member that stays had voted before it stopped.
+  const dead = narration.members.filter((id) => !isLive(world.ring.get(id)) && !members.includes(id))
   // With one copy there is no vote to waive.
   const isWaived = narration.servingSide === null && narration.members.length > 1 && dead.length > 0
   const isNewOwner = node !== narration.members[0] || isWaived || (lossy && !narration.isLossy)
