@@ -129,10 +129,12 @@ export function framed(earlier: Narration, world: World, only?: readonly Id[]): 
   return { ...narration, nodes, pointers: pointersOf(views, actorOf(narration), shown, world) }
 }
 
-/** A claim about the range's holders is true only within one view, so the range shrinks if that view does. */
+/** A claim about the range's holders is true only within one view, so the range shrinks to the part that no newer view has taken. */
 function withKeys(before: Narration, placement: Placement, world: World): Narration {
-  const { start = placement.start } = viewAt(before.subject, world) ?? {}
-  const narration = { ...before, start: between(placement.start, start, before.subject) ? start : placement.start }
+  const view = viewAt(before.subject, world)
+  const bounds = view ? [view.start, ...world.views.slice(0, world.views.indexOf(view)).map(({ end }) => end)] : []
+  const start = bounds.reduce((last, bound) => (between(last, bound, before.subject) ? bound : last), placement.start)
+  const narration = { ...before, start }
   const { keys, holders } = keysIn(narration, placement, world)
   const spares = before.keys === null ? holders.filter((id) => !narration.members.includes(id)) : []
   // An earlier action has stopped the only node that reported the view.
