@@ -134,7 +134,9 @@ function withKeys(before: Narration, placement: Placement, world: World): Narrat
   const view = viewAt(before.subject, world)
   const bounds = view ? [view.start, ...world.views.slice(0, world.views.indexOf(view)).map(({ end }) => end)] : []
   const start = bounds.reduce((last, bound) => (between(last, bound, before.subject) ? bound : last), placement.start)
-  const narration = { ...before, start }
+  // Lost keys have no holders, and their count must not fall.
+  const staysLost = before.keys?.fate === 'lost' && keysIn(before, placement, world).keys.fate === 'lost'
+  const narration = staysLost ? before : { ...before, start }
   const { keys, holders } = keysIn(narration, placement, world)
   const spares = before.keys === null ? holders.filter((id) => !narration.members.includes(id)) : []
   // An earlier action has stopped the only node that reported the view.
