@@ -60,7 +60,7 @@ function fullCaption(narration: Narration): NarrationCaption {
     case 'refused':
     case 'skipping':
     case 'gave-up':
-      return fallback(beat)
+      return fallback(narration)
     case 'closer':
       return [`${node} has a new successor, but not yet the right one.`, 'It learns of closer nodes one by one.']
     case 'successor':
@@ -238,13 +238,13 @@ function silenceOf(narration: Narration): string {
   return callee !== undefined && callee.side !== caller?.side ? 'the message is lost at the cut' : 'the message is lost'
 }
 
-function fallback(beat: Beat): NarrationCaption {
+function fallback({ beat, kind }: Narration): NarrationCaption {
   const [node, step] = [nodeLabel(beat.node), fallbackStep(beat)]
   if (beat.kind !== 'skipping' && beat.dropped === undefined) return [`${node} ${step}.`, '']
   const old = nodeLabel(beat.dropped ?? beat.node)
   if (beat.kind === 'refused') return [`${old} refuses the connection.`, `${node} ${step}.`]
   if (beat.kind === 'gave-up') return [`${node} gives up on ${old}.`, `It ${step}.`]
-  return [`${node} tries its successors one by one.`, 'Each silent one costs a timeout.']
+  return [`${node} tries its successors one by one.`, kind === 'crash' ? '' : 'Each silent one costs a timeout.']
 }
 
 function fallbackStep({ node, peer, list }: Beat): string {
