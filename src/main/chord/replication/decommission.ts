@@ -16,7 +16,7 @@ import type { ViewReconciler } from './reconciler'
 import type { RequestRouter } from './request-router'
 import type { Orphans } from './orphans'
 import type { Replica } from './replica'
-import { coordinatorOf, textOf, type ViewMember, type View } from './view'
+import { coordinatorOf, type ViewMember, type View } from './view'
 import { detach } from '../timers'
 
 /** Options for a leave. */
@@ -131,21 +131,25 @@ export class Decommission {
   async #handOver(startedMs: number, timeoutMs: number, maxMs: number): Promise<void> {
     const { membership, ring, clock } = this.#deps
     let deadlineMs = startedMs + timeoutMs
-    let progress = this.#progress()
+    // Across a partial cut, a range can circle the ring and come back. A repeated state is no progress.
+    const seen = new Set([this.#progress()])
     while (this.#reason() !== null && !ring.isAlone && clock.now() + PAUSE_MS < deadlineMs) {
       this.#giveAway()
       await membership.pause(PAUSE_MS)
-      const before = progress
-      progress = this.#progress()
-      if (progress !== before) deadlineMs = Math.min(clock.now() + timeoutMs, startedMs + maxMs)
+      const progress = this.#progress()
+      if (!seen.has(progress)) deadlineMs = Math.min(clock.now() + timeoutMs, startedMs + maxMs)
+      seen.add(progress)
     }
   }
 
-  /** Changes whenever this node enters or leaves a view, or has handed off orphans. */
+  /** Changes with the ranges and members of this node's views, and when it has handed off orphans. */
   #progress(): string {
     const { replica, storage } = this.#deps
     const { acceptors } = replica.state
-    return acceptors.length === 0 ? String(storage.store.size) : acceptors.map(({ view }) => textOf(view)).join()
+    const views = acceptors.map(({ view: { start, end, members } }) =>
+      [start, end, ...members.map(({ id }) => id)].join()
+    )
+    return views.length === 0 ? String(storage.store.size) : views.sort().join(' ')
   }
 
   /**

@@ -6,6 +6,8 @@ import { ok, send, settled, virtualLab } from './testing'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
 const RUNS = process.env['FUZZ_SEED'] === undefined ? 4 : 300
+/** A node leaves across a partial cut, and its range keeps coming back to it. */
+const CIRCLING_RANGE_SEED = 1_231_529
 const TIMEOUT_MS = 90_000
 
 /** These need messages between nodes, so stepping through the ring and a pause in slow motion hold them up. */
@@ -102,7 +104,7 @@ test('a node that cannot join a paused ring is reported as starting, and joins w
   await lab.close()
 })
 
-test.each(Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i))(
+test.each([...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), CIRCLING_RANGE_SEED])(
   'every one of 16 random overlapping commands is answered, seed %i',
   async (seed) => {
     const { lab, begin, unanswered } = await started()
