@@ -41,7 +41,9 @@ class Run {
     await this.#start()
     const tasks = [() => this.#key(), () => this.#key(), () => this.#expiring(), () => this.#setting(), disturb]
     const running = Promise.all(tasks.map((task) => this.#repeat(task)))
-    for (let change = 0; change < CHANGES; change++) await this.#changeClock()
+    // A run that is mostly paused needs more changes before its histories are worth checking.
+    const isShort = () => [...KEYS, SETTING].some((key) => this.history.of(key).length <= 2)
+    for (let change = 0; change < (isShort() ? 2 * CHANGES : CHANGES); change++) await this.#changeClock()
     this.isOver = true
     await ok(lab, 'clock.set', { rate: 1, paused: false })
     await running

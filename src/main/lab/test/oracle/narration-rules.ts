@@ -45,6 +45,17 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const called = (method: string, to: Id | null = b) => sent(a, to, (one) => one.method === method)
   const pushed = (fits: (keys: number) => boolean) =>
     stored.some(({ holders }) => holders.has(a)) && sent(a, b, ({ method, keys }) => method === 'push' && fits(keys))
+  /** A range that consists of several views takes one push for each. */
+  const hasPushedInParts = () =>
+    stored.length > 0 &&
+    stored.every(
+      ({ id, holders, sinceSeq }) =>
+        holders.has(b) &&
+        truth.had(
+          'transfer',
+          (e) => e.from === a && e.to === b && inArc(e.start, id, e.end) && e.seq < sinceSeq.get(b)!
+        )
+    )
   const hasAll = (id: Id) => stored.every(({ holders }) => holders.has(id))
   const survivors = stored.length === 0 ? [] : truth.live.filter(hasAll)
   const kind = statement.includes('successor') ? 'successor' : 'predecessor'
@@ -181,7 +192,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/ that its pointers have changed\.$/, () => called('changed')],
     [/ that it is leaving\.$/, () => called('leaving')],
     [/ copies some of .* to \w+\.$/, () => pushed((keys) => keys > 0)],
-    [/ copies .* to \w+\.$/, () => pushed((keys) => keys >= stored.length)],
+    [/ copies .* to \w+\.$/, () => pushed((keys) => keys >= stored.length) || hasPushedInParts()],
     [/ tries again: /, () => sent(a, b, ({ method }) => statement.includes(`“${plainName(method)}”`))],
     [/ from \w+ to \w+ is lost\.$/, () => dropped([a, b])],
     [/times? out\.$/, () => timedOut(a, b)],
