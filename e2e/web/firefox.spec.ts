@@ -1,10 +1,11 @@
-/** The main workflow in the HTML file, in the system's Firefox. Playwright drives only its own build, so this uses Puppeteer. */
+/** The main workflow in the HTML file, in the system's Firefox. */
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from '@playwright/test'
-import { type KeyInput, launch, type Page } from 'puppeteer-core'
+import type { KeyInput, Page } from 'puppeteer-core'
 import { snapshotSchema } from '../../src/shared/formats/snapshot'
 import { changeOf } from '../../src/main/recorder/checksum'
+import { openFirefox } from '../harness/firefox'
 import { EDITOR_URL, WEB_URL } from '../harness/web'
 import { onTick, REFERENCE, replaceCode } from '../window/editor'
 import { hashId, ownerOf } from '../window/ring'
@@ -28,15 +29,6 @@ async function chord(page: Page, modifier: 'Control' | 'Shift', key: KeyInput): 
   await page.keyboard.up(modifier)
 }
 
-const openFirefox = (extraPrefsFirefox = {}) =>
-  launch({
-    browser: 'firefox',
-    executablePath: process.env['FIREFOX_PATH'] ?? '/usr/bin/firefox-esr',
-    defaultViewport: { width: 1440, height: 900 },
-    timeout: 120_000,
-    extraPrefsFirefox
-  })
-
 test('the editor stops a loop, passes the levels and keeps the code in Firefox', async () => {
   test.setTimeout(600_000)
   const browser = await openFirefox()
@@ -56,6 +48,23 @@ test('the editor stops a loop, passes the levels and keeps the code in Firefox',
     await shows(HEALTH, '6 nodes · ring ideal')
     await page.reload()
     await shows('.cm-content', 'A reference solution')
+  } finally {
+    await browser.close()
+  }
+})
+
+test('the editor still runs the code after many restarts of Python in Firefox', async () => {
+  test.setTimeout(600_000)
+  const browser = await openFirefox()
+  try {
+    const page = await browser.newPage()
+    await page.goto(EDITOR_URL)
+    await expectText(page, '.workspace', 'must create the ring')
+    for (let run = 0; run < 30; run++) {
+      await page.$eval('.cm-content', replaceCode, `raise ValueError("run %d failed" % ${run})`)
+      for (let press = 0; press < 3; press++) await chord(page, 'Control', 'Enter')
+      await expectText(page, '.workspace', `run ${run} failed`)
+    }
   } finally {
     await browser.close()
   }
