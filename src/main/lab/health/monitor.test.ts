@@ -17,7 +17,7 @@ function nodes(ids: Id[], believed: Id[] = ids, states: Record<Id, NodeState> = 
     port: 5000 + i,
     state: states[id] ?? 'running',
     sinceMs: 100,
-    startedAtMs: 0,
+    startedAtMs: 100,
     predecessor: truth.predecessorOf(id),
     successors: truth.successorsOf(id),
     fingers: truth.isLive(id) ? truth.fingersOf(id) : [],
@@ -185,6 +185,18 @@ test('a join reports how many keys have moved', () => {
   expect(new HealthMonitor().check(input({ nodes: leaving, transfers: [out], atMs: 600 })).sentence).toBe(
     '0dd7 leaving 0.5 s · 17 of 30 keys moved'
   )
+})
+
+test('the time of a join includes the start of the node, and that of a leave does not', () => {
+  const statusOf = (state: NodeState, sinceMs: number) => {
+    const believed = state === 'starting' ? RING.slice(0, -1) : RING
+    const ring = nodes(RING, believed, { e7aa: state }).map((node) => ({ ...node, sinceMs }))
+    return new HealthMonitor().check(input({ nodes: ring, atMs: 400 })).short
+  }
+  expect(statusOf('joining', 300)).toBe('e7aa joining 0.3 s')
+  // A restarted process has its earlier start time until it reports.
+  expect(statusOf('starting', 300)).toBe('e7aa joining 0.1 s')
+  expect(statusOf('leaving', 300)).toBe('e7aa leaving 0.1 s')
 })
 
 test('lost keys are reported once the ring is ideal again; wrong fingers alone are not unhealthy', () => {

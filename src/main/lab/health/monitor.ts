@@ -275,7 +275,8 @@ const elapsedMs = (input: HealthInput, sinceMs: number): number => input.elapsed
 
 function moving(nodes: NodeView[], verb: Moving['verb'], input: HealthInput): Moving {
   const ids = nodes.map((node) => node.id)
-  const sinceMs = Math.min(...nodes.map((node) => node.sinceMs))
+  // The status also calls a starting node joining, so its time must run on across that change of state.
+  const sinceMs = Math.min(...nodes.map((node) => (node.state === 'joining' ? node.startedAtMs : node.sinceMs)))
   // As in the caption, only keys that change owner count, and a range that is copied again counts once.
   let ranges: TransferView[] = []
   for (const transfer of input.transfers) {
