@@ -3,7 +3,7 @@ import type { LookupView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
-import { lookupTitle, ownerReason } from '../../state/text/lookups'
+import { hopText, lookupTitle, ownerReason } from '../../state/text/lookups'
 import { selectLookup } from '../../actions/window'
 import { NodeLink } from '../../widgets/node-link'
 
@@ -27,7 +27,7 @@ export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (
             <span className="hop-bar" aria-hidden="true">
               {isComputed(lookup) ? null : <span style={{ left: `${left}%`, width: `max(2px, ${width}%)` }} />}
             </span>
-            <span className="num">{!hop.ok ? 'no answer' : isComputed(lookup) ? '' : millis(hop.tookMs)}</span>
+            <span className="num">{hop.ok && isComputed(lookup) ? '' : hopText(hop)}</span>
             {reasons === undefined ? null : <span className="hop-reason hint">{reasons(i)}</span>}
           </li>
         )

@@ -4,7 +4,7 @@ import { idSpace, keyLabel, nodeLabel, turnOf, isDecimal } from '../../../shared
 import type { Hop, LookupView } from '../../../shared/model/types'
 import { keyText } from '../../../shared/ring/key-text'
 import { isComputed } from '../../state/model/route'
-import { millis } from '../../state/text/format'
+import { hopText } from '../../state/text/lookups'
 import { diamondPath, trimmedArc } from '../geometry/arcs'
 import { alongChord, arrowChord, type Chord, chordBetween, chordLength, trimmedChord } from '../geometry/chords'
 import { placeOnChords } from '../geometry/pills'
@@ -104,9 +104,6 @@ function bowed(chord: Chord, centre: Point, radius: number): Chord {
   const bow = (near * radius * 0.16) / reach
   return { from, control: { x: control.x + (to.y - from.y) * bow, y: control.y - (to.x - from.x) * bow }, to }
 }
-
-/** The text on a hop's pill. */
-export const hopText = (hop: Hop): string => (hop.ok ? millis(hop.tookMs) : 'no answer')
 
 /** While a route is drawn, the newest hop says which kind of pointer it follows. */
 const pointerName = (hop: Hop): string => (!hop.ok ? hopText(hop) : hop.via === 'finger' ? 'finger' : 'successor list')

@@ -59,6 +59,10 @@ export function resultSummary(lookup: LookupView): string {
   return `${what.charAt(0).toUpperCase()}${what.slice(1)}${how}`
 }
 
+/** How a call ended. One that timed out may still have been answered, because a request accepts a late reply. */
+export const hopText = (hop: Hop): string =>
+  hop.ok ? millis(hop.tookMs) : hop.end === 'late' ? 'timed out' : 'no answer'
+
 /** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
 export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponent: number | null; rest: string } {
   const { ok, owner } = lookup

@@ -4,7 +4,7 @@ import type { LookupView, NodeView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { eventMatches, eventWords } from './events'
 import { bytes, clockTime, expiry, groupId, longerId, millis, percent, seconds } from './format'
-import { farthestPath, hopReason, localReason, ownerReason, resultLine } from './lookups'
+import { farthestPath, hopReason, hopText, localReason, ownerReason, resultLine } from './lookups'
 import { unnamedLosses } from './losses'
 import { behindWords, statusOf, stateSummary, stateWord } from './node-status'
 import { splitSummary } from './summary'
@@ -222,4 +222,10 @@ it('unlisted lost keys are counted, and a past moment notes that none is listed'
   expect(unnamedLosses(0, false)).toBeNull()
   expect(unnamedLosses(2, false)).toBe('and 2 more keys')
   expect(unnamedLosses(0, true)).toMatch(/^Only the present has a list of names/)
+})
+
+it('does not call a hop unanswered if its reply may have come late', () => {
+  const hop = { from: '0dd7', to: '3237', via: 'owner', tookMs: 500, ok: false } as const
+  expect(hopText({ ...hop, end: 'late' })).toBe('timed out')
+  expect(hopText({ ...hop, end: 'gone' })).toBe('no answer')
 })
