@@ -63,7 +63,7 @@ export function callWords(route: Route, index: number, bits: number): RouteWords
       title: 'Call the owner',
       what:
         hop.to === origin
-          ? `${me} is the owner itself.`
+          ? `The lookup ends at ${me} itself.`
           : op === 'lookup'
             ? `${me} asks ${to} whether it is alive.`
             : `${me} sends the ${op} to ${to}.`,

@@ -65,7 +65,7 @@ export const hopText = (hop: Hop): string =>
 
 /** Why a hop was taken: "finger 2^158, the closest before the key". `exponent` is set only for a finger. */
 export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponent: number | null; rest: string } {
-  const { ok, owner } = lookup
+  const hasServed = lookup.ok && hop.ok && hop.to === lookup.owner && hop === lookup.path.at(-1)
   const from = nodeLabel(hop.from)
   const rest = ', the closest before the key'
   switch (hop.via) {
@@ -78,7 +78,7 @@ export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponen
     case 'owner':
       if (isShortcut(lookup)) return { text: 'the owner is in its successor list', exponent: null, rest: '' }
       return {
-        text: ok && hop.ok && hop.to === owner ? 'it answers as the owner' : `${from} takes it for the owner`,
+        text: hasServed ? 'it answers as the owner' : `${from} takes it for the owner`,
         exponent: null,
         rest: ''
       }

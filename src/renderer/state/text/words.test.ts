@@ -113,6 +113,9 @@ describe('a request', () => {
     if (first === undefined || last === undefined) throw new Error('no path')
     expect(hopReason(first, LOOKUP)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
     expect(hopReason(last, LOOKUP).text).toBe('it answers as the owner')
+    // Until it has taken the range over, the next owner refuses the request, and the origin tries again.
+    const retried = { ...LOOKUP, path: [...LOOKUP.path, ...structuredClone(LOOKUP.path)] }
+    expect(hopReason(last, retried).text).toBe('c6b2 takes it for the owner')
     // During a partition, the last node on this side is not the owner.
     expect(hopReason(last, { ...LOOKUP, ok: false, owner: null }).text).toBe('c6b2 takes it for the owner')
     expect(localReason(LOOKUP)).toBe('12da received the request and knew the owner.')

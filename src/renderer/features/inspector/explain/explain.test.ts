@@ -112,7 +112,7 @@ it('compares the pointer that each hop used with the correct one', () => {
     ['30', '2a', 'wrong', '2a'],
     ['33', '38', 'dead', '38']
   ])
-  expect(truths.map(hopVerdict)).toEqual(['the correct node was N42', 'N51 was gone; correct pointers lead to N56'])
+  expect(truths.map(hopVerdict)).toEqual(['the correct node was N42', 'N51 was down; correct pointers lead to N56'])
   expect(liveIds(nodes)).not.toContain('33')
 
   // A node that is cut off cannot be the correct one.

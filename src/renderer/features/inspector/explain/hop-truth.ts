@@ -140,7 +140,7 @@ export function routeVerdict(lookup: LookupView, best: readonly Id[]): { verdict
 
 /** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */
 export function hopVerdict({ hop, truth, verdict, best }: HopTruth): string {
-  if (verdict === 'dead') return `${nodeLabel(hop.to)} was gone; correct pointers lead to ${nodeLabel(best)}`
+  if (verdict === 'dead') return `${nodeLabel(hop.to)} was down; correct pointers lead to ${nodeLabel(best)}`
   if (verdict === 'silent') return `${nodeLabel(hop.to)} did not answer in time`
   if (verdict === 'wrong') return `the correct node was ${nodeLabel(truth)}`
   return best === hop.to || hop.via === 'owner' ? '' : `correct pointers lead to ${nodeLabel(best)}`
