@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { inspect } from '../../src/main/programs/grading/prepare'
 import { fingerprintOf, isStarter } from '../../src/main/programs/grading/starters'
+import { starterOf } from '../../src/shared/programs/starters'
 import { type Files, folderOf, prepareClass, zip } from './classes'
 
 const textsIn = (folder: string): [string, string][] =>
@@ -101,6 +102,17 @@ test.each<[string, Files, string[]]>([
     ['run.sh', 'v2.py']
   ]
 ])('does not report %s', async (_, files, choice) => expect(await choiceIn(files)).toEqual(choice))
+
+test.each([starterOf('go', false), starterOf('go', true), { build: 'go build -o ./out node.go', command: './out' }])(
+  'grades a source of another name, not the output of $build',
+  async (recipe) => {
+    const files = { 'ada_1_1_main.go': node('A'), 'bob_2_9_b.zip': zip({ 'chord.exe': 'MZ', 'node.go': node('B') }) }
+    expect(await prepareClass(folderOf(files), [recipe])).toMatchObject([
+      { program: { file: 'main.go' }, text: node('A') },
+      { program: { file: 'b.zip/node.go' }, text: node('B') }
+    ])
+  }
+)
 
 test.each<[string, string, string, string[]]>([
   ['reports a different earlier one', node('A'), node('B'), ['node.py', 'the earlier upload node.py']],

@@ -40,9 +40,10 @@ export function defaultRecipes(): Recipe[] {
   return [SCRIPT, ...starters, { command: 'node node.js' }]
 }
 
-/** The words of a recipe that look like files in the submission. */
+/** The words of a recipe that look like files in the submission. The word after `-o` is a compiler's output. */
 export function filesOf({ command, build = '' }: Recipe): string[] {
-  const isFile = (word: string, i: number): boolean =>
+  const isFile = (word: string, i: number, words: readonly string[]): boolean =>
+    words[i - 1] !== '-o' &&
     (word.startsWith('./') || (i > 0 && /\.[a-z]{1,5}$/i.test(word))) &&
     !isAbsolute(word) &&
     !/^-|^\.\.|[*=$~]/.test(word)
