@@ -46,8 +46,12 @@ test('a node joins and a key is looked up in WebKit', async () => {
       for (const type of ['error', 'unhandledrejection']) addEventListener(type, (e) => errors.push(String(e.message ?? e.reason)))`)
     await shows(HEALTH, USUAL_HEALTH)
 
+    // A caption lasts about a second, so polling from outside the page can miss it.
+    await run(`window.captions = new Set()
+      new MutationObserver(() => captions.add(document.querySelector('[data-testid=caption]')?.textContent))
+        .observe(document.body, { subtree: true, childList: true, characterData: true })`)
     await click('Add node')
-    await shows('[data-testid=caption]', 'I may be your predecessor')
+    await expect.poll(() => run('return [...captions].join()')).toContain('I may be your predecessor')
     await shows(HEALTH, '17 nodes · ring ideal')
     await shows('[data-testid=caption]', 'Replay step by step')
     await click('Replay step by step')
