@@ -4,8 +4,8 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Listener, ok, refusal } from '../../src/main/lab/test/testing'
 import { numbered } from '../../src/main/programs/levels'
 import { programLab } from '../../src/main/programs/program-lab'
+import { PROGRAM_SETTINGS } from '../../src/main/programs/protocol'
 import { readScenario } from '../../src/main/scenario/read'
-import { MAX_RPC_TIMEOUT_MS } from '../../src/shared/ring/limits'
 import { outdatedNodes } from '../../src/shared/model/settled'
 import { folderWith, reference, ROOT } from './testing'
 
@@ -36,8 +36,6 @@ test('a ring is judged only by what the passed levels of its code require', asyn
   onTestFinished(() => lab.close())
   const health = async () => (await ok(lab, 'lab.state', {})).health
   const pass = async (level: number) => expect((await ok(lab, 'level.run', { level })).outcome).toBe('passed')
-  // On a busy machine, one false timeout can split a ring whose lists have one entry.
-  await ok(lab, 'settings.set', { rpcTimeoutMs: MAX_RPC_TIMEOUT_MS })
   const [node = ''] = (await ok(lab, 'lab.start', { count: 3 })).nodes
   await pass(1)
   await expect.poll(health).toMatchObject({ level: 'ideal', live: 3, behind: [] })
@@ -64,4 +62,27 @@ test('in slow motion its messages fly under their own names, and nested calls do
   expect(outdatedNodes(lab.model.state().nodes).size).toBe(0)
   const events = listener.batches.flatMap((batch) => batch.events)
   expect(events.filter((event) => event.type === 'rpc' && !event.ok)).toEqual([])
+})
+
+test('a busy machine causes no timeout, but a slow link and a crash do', async () => {
+  const lab = programLab({ command: 'node recursive.mjs', folder: join(ROOT, 'e2e/programs/reference') })
+  onTestFinished(() => lab.close())
+  const [node = ''] = (await ok(lab, 'lab.start', { count: 3 })).nodes
+  await expect.poll(() => lab.model.health.level).toBe('ideal')
+  const listener = new Listener(lab)
+  const calls = () => listener.batches.flatMap(({ events }) => events).filter((event) => event.type === 'rpc')
+  const failures = () => calls().filter((call) => !call.ok)
+
+  // Each turn of the lab's event loop takes longer than the timeout.
+  const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PROGRAM_SETTINGS.rpcTimeoutMs + 20)
+  const blocking = setInterval(block, 1)
+  onTestFinished(() => clearInterval(blocking))
+  await expect.poll(() => calls().length).toBeGreaterThan(12)
+  clearInterval(blocking)
+  expect(failures()).toEqual([])
+
+  await ok(lab, 'node.crash', { node })
+  await expect.poll(() => lab.model.health).toMatchObject({ level: 'ideal', live: 2 })
+  await ok(lab, 'fault.set', { faults: [{ kind: 'delay', from: null, to: null, ms: 1000 }] })
+  await expect.poll(() => failures().some(({ to, method }) => to !== node && method === 'neighbors')).toBe(true)
 })
