@@ -34,7 +34,7 @@ export interface RunObserver {
   mayBeContact?(id: Id): boolean
 }
 
-export type ProgramHostDeps = Pick<RingDeps, 'program' | 'timers' | 'random' | 'atMs' | 'outside' | 'needsFingers'> & {
+export type ProgramHostDeps = Omit<RingDeps, 'onStep' | 'onFault' | 'onDelay' | 'onCall'> & {
   observer?: RunObserver
   /** The requirements for a node that starts now. Default: the whole successor list, and no fingers. */
   required?: () => Requirements

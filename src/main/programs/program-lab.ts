@@ -65,7 +65,10 @@ export function programLab(given: ProgramLabOptions): Lab {
     settingsFile: new SettingsStore(defaults, null, null),
     settings: { ...PROGRAM_SETTINGS, bits, program: true },
     connect: (settings, { timers, random }, atMs) =>
-      (host = new ProgramHost({ program, timers, random, atMs, required, outside: (work) => work }, settings))
+      (host = new ProgramHost(
+        { program, timers, random, atMs, required, isLive: true, outside: (work) => work },
+        settings
+      ))
   })
   const stderrOf = (name: string): string =>
     host?.ring.nodes.get(findNode(lab.model.nodes, name).id)?.process.stderr ?? ''
