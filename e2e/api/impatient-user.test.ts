@@ -13,7 +13,7 @@ const RARE_SEEDS = [
   500_006, 500_021, 500_031, 500_225, 500_270, 510_360, 520_088, 521_157, 521_378, 530_393, 530_525, 531_340, 531_643,
   540_913, 541_147, 540_540, 540_585, 551_009, 551_534, 551_792, 560_389, 560_464, 560_502, 601_103, 610_154, 611_159,
   612_130, 615_772, 616_027, 619_436, 619_483, 620_169, 623_564, 624_757, 625_993, 631_403, 4_000_166, 5_000_273,
-  4_001_976, 6_000_313, 643_205, 645_235, 648_071, 651_066, 653_069, 655_210, 657_085
+  4_001_976, 6_000_313, 643_205, 645_235, 648_071, 651_066, 653_069, 655_210, 657_085, 1_251_112
 ]
 const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FIRST_SEED === 1 ? RARE_SEEDS : [])]
 
@@ -31,4 +31,16 @@ test.each(SEEDS)('the window stays true, seed %i', async (seed) => {
   const shortest = await shortestRun(run, watchRequests)
   const { errors: remaining, transcript } = await playRun(shortest, watchRequests)
   expect(errors, [`shortest run: ${JSON.stringify(shortest)}`, transcript, ...remaining, ''].join('\n')).toEqual([])
+})
+
+// Generated users seldom crash a node before it has a range.
+test.each([4000, 12_000])('the window stays true if a node crashes %i ms into its join', async (afterMs) => {
+  const ring = { seed: 1, machines: 6, virtualNodes: 1, replicas: 3, keys: 60 }
+  const actions = [
+    { kind: 'add', afterMs: 20_000, node: 0 },
+    { kind: 'crash', afterMs, node: 0 }
+  ] as const
+  const { errors, transcript } = await playRun({ ...ring, followsKey: true, slowMotion: 'actions', actions })
+  expect(transcript).toMatch(/(\w+) joins\..*\1 has crashed\./s)
+  expect(errors, transcript).toEqual([])
 })

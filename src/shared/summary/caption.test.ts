@@ -161,6 +161,21 @@ test('a node that crashes while it joins is no longer joining', () => {
   expect(captionAfter([...events, state('bbbb', 'starting', 'joining', 9)])).toBe('bbbb is joining.')
 })
 
+test('no node takes over a range from one that had not finished joining', () => {
+  const joining = [
+    event(0, { type: 'served-changed', node: 'cccc', before: null, after: 'aaaa' }),
+    state('bbbb', 'starting', 'joining', 1)
+  ]
+  const [crash, hang] = [state('bbbb', 'joining', 'crashed', 2), state('bbbb', 'joining', 'hung', 2)]
+  expect(captionAfter([...joining, crash])).toBe('bbbb crashed while joining.')
+  expect(captionAfter([...joining, hang])).toBe('bbbb hung. It accepts calls but never answers; no node has noticed.')
+  expect(captionAfter([...joining, hang, state('bbbb', 'hung', 'crashed', 9)])).toBe('bbbb crashed while joining.')
+  const both = [...joining, crash, state('cccc', 'running', 'crashed', 2.1)]
+  expect(captionAfter(both)).toBe('bbbb and cccc crashed.')
+  const takeover = event(3, { type: 'served-changed', node: 'dddd', before: 'cccc', after: 'aaaa' })
+  expect(captionAfter([...both, takeover])).toBe('bbbb and cccc crashed. No keys were lost.')
+})
+
 test('a partition whose one side has crashed has not healed', () => {
   const cut = event(1, { type: 'health-changed', level: 'healing', sides: [['aaaa', 'bbbb'], ['cccc']] })
   const over = event(3, { type: 'health-changed', level: 'healing' })

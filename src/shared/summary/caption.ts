@@ -151,7 +151,7 @@ const withLoss = (what: string, loss: string, repair: string, otherwise = ''): P
 
 function crash(one: Departure): Phrases {
   const { node, beganAtMs, wasJoining, keys, noticed, newOwner, lost } = one
-  if (wasJoining && newOwner === null) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
+  if (wasJoining) return withLoss(`${nodeLabel(node)} crashed while joining.`, lossOf(lost), '')
   const what = `${nodeLabel(node)} crashed.`
   const first = noticed === null ? '' : `${nodeLabel(noticed.by)} noticed ${after(noticed.atMs - beganAtMs)}`
   if (newOwner === null) {
@@ -189,11 +189,10 @@ const lostWith = (all: readonly Departure[]): number => sum(all.map(({ lost }) =
 
 function takeovers(all: readonly Departure[]): string {
   const taken = all.filter(({ newOwner }) => newOwner !== null).length
-  const ranges = all.filter(({ newOwner, wasJoining }) => newOwner !== null || !wasJoining).length
-  // A node that is back may have its own range again.
-  if (all.some(({ newOwner, end }) => newOwner === null && end === 'back')) return ''
-  if (taken === 0) return ranges === 0 ? '' : 'No node has taken over their ranges yet.'
-  return taken === ranges ? 'Their ranges were taken over.' : `Ranges taken over so far: ${taken} of ${ranges}.`
+  // A joining node may have had no range, and a node that is back may have its own again.
+  if (all.some(({ wasJoining, newOwner, end }) => wasJoining || (newOwner === null && end === 'back'))) return ''
+  if (taken === 0) return 'No node has taken over their ranges yet.'
+  return taken === all.length ? 'Their ranges were taken over.' : `Ranges taken over so far: ${taken} of ${all.length}.`
 }
 
 const after = (ms: number): string => (ms < 50 ? 'at once' : `in ${seconds(ms)}`)

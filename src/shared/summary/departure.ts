@@ -8,7 +8,7 @@ export interface Departure {
   readonly sinceMs: number
   /** The same on the nodes' clock, like the times below, so that no duration includes a pause. */
   readonly beganAtMs: number
-  /** It had not finished joining, so it served no range. */
+  /** It had not finished joining, so it counts as having no range that another node could take over. */
   readonly wasJoining: boolean
   /** Keys that it owned. */
   readonly keys: number | null
@@ -25,10 +25,10 @@ export interface Departure {
   readonly endedAtMs: number | null
 }
 
-/** The departure that a change of state begins. */
-export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-state' }>>): Departure {
+/** The departure that a change of state begins. `hang` is the one that it ends, if the node was hung. */
+export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-state' }>>, hang?: Departure): Departure {
   const { node, before, atMs: sinceMs, keys = null } = event
-  const wasJoining = before === 'joining' || before === 'starting'
+  const wasJoining = hang?.wasJoining ?? (before === 'joining' || before === 'starting')
   const reactions = { noticed: null, newOwner: null, lost: 0, hasSeenLoss: false, end: null, endedAtMs: null }
   return { node, sinceMs, beganAtMs: nodeMsOf(event), wasJoining, keys: wasJoining ? null : keys, ...reactions }
 }
@@ -38,6 +38,7 @@ export function afterEvent(before: Departure, event: Recorded): Departure {
   const one = event.type === 'keys-lost' && event.cause !== 'hung' ? { ...before, hasSeenLoss: true } : before
   if (one.end === 'back' || one.end === 'down') return one
   const { node } = one
+  const needsOwner = one.newOwner === null && !one.wasJoining
   switch (event.type) {
     case 'node-state':
       return event.node === node && one.end === null
@@ -49,12 +50,12 @@ export function afterEvent(before: Departure, event: Recorded): Departure {
         : one
     case 'served-changed': {
       const covers = (start: Id | null): boolean => start !== null && inArc(start, node, event.node)
-      const isNewOwner = one.newOwner === null && event.node !== node && covers(event.after) && !covers(event.before)
+      const isNewOwner = needsOwner && event.node !== node && covers(event.after) && !covers(event.before)
       return isNewOwner ? { ...one, newOwner: event.node } : one
     }
     case 'view-changed':
       // This is the only sign of a takeover by a node whose other ranges do not adjoin this one.
-      return one.newOwner === null && !one.wasJoining && event.node !== node && inArc(event.start, node, event.end)
+      return needsOwner && event.node !== node && inArc(event.start, node, event.end)
         ? { ...one, newOwner: event.node }
         : one
     case 'keys-lost':

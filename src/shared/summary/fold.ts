@@ -203,11 +203,11 @@ function mapped<T>(items: readonly T[], change: (item: T) => T): readonly T[] {
 
 function withState(all: All, event: EventOf<'node-state'>, { episodes, served }: Omit<Summaries, 'all'>): All {
   const { node, before, after: state, reason } = event
-  if (before === 'hung' && (state === 'running' || state === 'joining' || state === 'leaving')) {
-    const isMine = (one: Departure): boolean => one.node === node
-    const hung = newest(all, 'hung', ({ departures }) => departures.some(isMine))?.departures.find(isMine)
-    return hung === undefined ? all : withDeparture(all, 'resumed', hung, event, episodes)
-  }
+  const isMine = (one: Departure): boolean => one.node === node
+  const hangs = before === 'hung' ? newest(all, 'hung', ({ departures }) => departures.some(isMine)) : undefined
+  const hang = hangs?.departures.find(isMine)
+  if (before === 'hung' && (state === 'running' || state === 'joining' || state === 'leaving'))
+    return hang === undefined ? all : withDeparture(all, 'resumed', hang, event, episodes)
   switch (state) {
     case 'joining':
       return withNewcomer(all, event, episodes)
@@ -224,7 +224,8 @@ function withState(all: All, event: EventOf<'node-state'>, { episodes, served }:
       const rest = newcomer(all, node, (one) => (one.state === 'joining' ? { state: 'down' } : {}))
       // A node that hung, was cut off or has handed over its range may have lost it before.
       const owner = served.find((one) => one.node !== node && inArc(one.start, node, one.end))
-      const departure = { ...departureOf(event), ...(owner && { newOwner: owner.node, keys: null }) }
+      const begun = departureOf(event, hang)
+      const departure = owner === undefined || begun.wasJoining ? begun : { ...begun, newOwner: owner.node, keys: null }
       return withDeparture(withoutSide(rest, node, state), state, departure, event, episodes)
     }
     case 'left':

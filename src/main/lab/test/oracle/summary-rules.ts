@@ -105,9 +105,14 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
   const some = (fits: (id: Id) => boolean) => (named.length > 0 ? named.every(fits) : actors.filter(fits).length === n)
   const became = (state: string, before?: string) => (id: Id) =>
     truth.had('node-state', (e) => e.node === id && e.after === state && e.before === (before ?? e.before))
+  /** A hang does not end a join. */
+  const wasJoining = (id: Id) =>
+    /starting|joining/.test(
+      truth.all('node-state', (e) => e.node === id && e.seq <= summary.seq && e.before !== 'hung').at(-1)?.before ?? ''
+    )
   const ownerAt = (id: Id) => truth.membersAt(id)[0] ?? ''
   const hasOwned = (node: Id, id: Id) => truth.viewsAt(id).some(({ members }) => members[0] === node)
-  const isTaken = (id: Id) => ownerAt(id) !== id && (isLive(ownerAt(id)) || hasOwned(id, id))
+  const isTaken = (id: Id) => ownerAt(id) !== id && hasOwned(id, id)
   /** A node stops serving a part of its range before the next owner installs the view. */
   const lastServed = (id: Id) =>
     truth
@@ -140,7 +145,7 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
   const noticed = (id: Id) => truth.had('peer-dead', (e) => e.node === id && e.peer === actor && e.seq > summary.seq)
   return holds(clause, [
     [/ crashed$/, () => some(became('crashed'))],
-    [/ crashed while joining$/, () => became('crashed', 'joining')(a) || became('crashed', 'starting')(a)],
+    [/ crashed while joining$/, () => became('crashed')(a) && wasJoining(a)],
     [/ hung$/, () => some(became('hung'))],
     [/ (is|are) leaving$/, () => some(is('leaving'))],
     [/ left$/, () => some(became('left'))],
@@ -163,7 +168,10 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
       /^Ranges taken over so far: /,
       () => m <= actors.length && actors.filter((id) => !isLive(ownerAt(id))).length >= m - n
     ],
-    [/^\w+ took over its range( meanwhile)?$|^It handed its range to /, () => hasOwned(a, actor)],
+    [
+      /^\w+ took over its range( meanwhile)?$|^It handed its range to /,
+      () => hasOwned(a, actor) && hasOwned(actor, actor)
+    ],
     [
       /^\w+ took over its (\d+ keys|key)$|^It handed its (\d+ keys|key) to /,
       () => hasOwned(a, actor) && hadKeys(actor)

@@ -11,7 +11,7 @@ import { closeUpOf } from '../../../../shared/narration/close-up'
 import type { CloseUp } from '../../../../shared/narration/close-up-types'
 import type { Id } from '../../../../shared/ring/ids'
 import { summaryCaption } from '../../../../shared/summary/caption'
-import { NO_SUMMARIES, summariesAfter } from '../../../../shared/summary/fold'
+import { NO_SUMMARIES, type Summaries, summariesAfter } from '../../../../shared/summary/fold'
 import { VirtualLab } from '../../virtual-lab'
 import { ok } from '../testing'
 import { arrowErrors, type Context, isTrueOfRange, rangeErrors } from './narration-rules'
@@ -48,7 +48,8 @@ export class Watcher {
   /** The transfers that had begun when a batch omitted writes. They may commit in a later batch. */
   readonly #beforeGap = new Set<string>()
   #cursor = 0
-  #summaries = NO_SUMMARIES
+  /** Those of a window that has just opened, and of one that knows each owner because it saw the ring start. */
+  #summaries: Summaries[]
   #slow: SlowView | undefined
 
   private constructor(lab: VirtualLab, state: LabState, rows: readonly KeyRow[]) {
@@ -57,6 +58,8 @@ export class Watcher {
     this.newTruth = () => new Truth(state, rows, this.#sampled)
     this.present = this.newTruth()
     this.shown = this.newTruth()
+    const served = this.present.views.map(({ start, end, members }) => ({ start, end, node: members[0]! }))
+    this.#summaries = [NO_SUMMARIES, { ...NO_SUMMARIES, served }]
     lab.subscribe((update) => (update.kind === 'batch' ? this.#take(update) : undefined))
   }
 
@@ -143,7 +146,7 @@ export class Watcher {
     if (requests.length > 0) this.shown.flights = [...this.shown.flights, ...requests].slice(-4000)
     for (const event of events) this.present.apply(event)
     this.present.atMs = atMs
-    this.#summaries = summariesAfter(this.#summaries, events)
+    this.#summaries = this.#summaries.map((one) => summariesAfter(one, events))
     if (clock !== undefined) this.#slow = clock.slow
     // After a false frame, the oracle no longer knows which moment the window shows.
     if (this.errors.size > 0) return
@@ -163,11 +166,12 @@ export class Watcher {
 
   /** The events that led to the end of a request can come with the next batch. */
   #checkSummary(isComplete: boolean): void {
-    const summary = this.#summaries.all.at(-1)
-    if (summary === undefined || !isComplete) return
-    const { what, why, follows } = summaryCaption(summary)
-    const caption = [what, why, follows].filter((part) => part !== '').join(' ')
-    this.#report(summaryErrors(caption, summary, this.present), `summary: ${caption}`)
+    if (!isComplete) return
+    for (const summary of this.#summaries.flatMap(({ all }) => all.slice(-1))) {
+      const { what, why, follows } = summaryCaption(summary)
+      const caption = [what, why, follows].filter((part) => part !== '').join(' ')
+      this.#report(summaryErrors(caption, summary, this.present), `summary: ${caption}`)
+    }
   }
 
   /** The whole frame must be true at one moment, which is not before that of the previous frame. */
