@@ -87,3 +87,18 @@ test('keys are marked while they wait to move, and unmarked once moved', async (
   const moved = Object.keys(RING_8.keys).filter((key) => ownerOf([...RING_8.ids, joiner], hashId(key)) === joiner)
   expect(moved.length).toBeGreaterThan(0)
 })
+
+test.describe('a JSON value', () => {
+  test.use({ permissions: ['clipboard-read', 'clipboard-write'] })
+
+  test('is shown with the stored digits, and copied as it was stored', { tag: '@ci' }, async ({ win }) => {
+    const value = '{"id":9007199254740993,"price":1.50}'
+    await win.request('Put', 'order', { value })
+    await expect(win.health).toContainText('61 keys')
+    await win.request('Get', 'order')
+    await expect(win.inspector.getByRole('heading', { name: 'get order' })).toBeVisible()
+    await expect(win.inspector.locator('pre')).toHaveText('{ "id": 9007199254740993, "price": 1.50 }')
+    await win.button('Copy value').click()
+    await expect.poll(() => win.page.evaluate(() => navigator.clipboard.readText())).toBe(value)
+  })
+})

@@ -1,4 +1,5 @@
 /** Renders a stored value as text, JSON or a hex dump. */
+import { format, visit } from 'jsonc-parser'
 import { bytes as sizeText } from './format'
 
 export interface RawValue {
@@ -16,7 +17,7 @@ export function bytesOf(value: RawValue): Uint8Array {
 export function textOf(value: RawValue): string | null {
   if (value.encoding === 'utf8') return value.data
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytesOf(value))
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytesOf(value))
   } catch {
     return null
   }
@@ -33,13 +34,35 @@ export function excerptOf(value: RawValue): string {
   return `“${characters.slice(0, EXCERPT_CHARS).join('')}${characters.length > EXCERPT_CHARS ? '…' : ''}”`
 }
 
-/** The text as pretty-printed JSON, or null if it is not a JSON object or array. */
+/** The size of the indentation grows with the square of the depth. */
+const MAX_JSON_DEPTH = 64
+
+/** The text with JSON's indentation, or null if it is not a JSON object or array. Only white space changes. */
 export function jsonOf(text: string | null): string | null {
-  if (text === null || !/^\s*[[{]/.test(text)) return null
+  if (text === null || !/^\s*[[{]/.test(text) || !isShallowJson(text)) return null
+  // The library's `applyEdits` copies the whole text for each edit.
+  let end = 0
+  const parts = format(text, undefined, { insertSpaces: true, tabSize: 2 }).map(({ offset, length, content }) => {
+    const unchanged = text.slice(end, offset)
+    end = offset + length
+    return unchanged + content
+  })
+  return parts.join('') + text.slice(end)
+}
+
+function isShallowJson(text: string): boolean {
+  let depth = 0
+  const reject = (): never => {
+    throw new SyntaxError('not JSON, or nested too deeply')
+  }
+  const begin = (): boolean => ++depth <= MAX_JSON_DEPTH || reject()
+  const end = (): void => void depth--
+  const visitor = { onObjectBegin: begin, onArrayBegin: begin, onObjectEnd: end, onArrayEnd: end, onError: reject }
   try {
-    return JSON.stringify(JSON.parse(text), null, 2)
+    visit(text, visitor, { disallowComments: true })
+    return true
   } catch {
-    return null
+    return false
   }
 }
 

@@ -209,6 +209,22 @@ describe('a summary', () => {
 })
 
 describe('a value', () => {
+  it.each([
+    '{"id":9007199254740993,"price":1.50}',
+    '[1e999,-0,1E2,0.10000000000000000001]',
+    '{"b":1,"2":2,"1":3,"b":4}',
+    '["\\u00e9\\/",{},[[]]]'
+  ])('gains only white space as JSON: %s', (text) => {
+    expect(jsonOf(text)?.replace(/\s/g, '')).toBe(text)
+  })
+
+  it('is indented at the largest size, but not if it is malformed or nested too deeply', () => {
+    const numbers = Array.from({ length: 500_000 }, () => 1)
+    expect(jsonOf(JSON.stringify(numbers))).toBe(JSON.stringify(numbers, null, 2))
+    for (const text of ['[1,]', '{"a":1} x', '[1] // one', '['.repeat(500_000) + ']'.repeat(500_000)])
+      expect(jsonOf(text)).toBeNull()
+  })
+
   it('is shown as text, JSON or hex, where valid', () => {
     const json = { encoding: 'utf8', data: '{"plan":"pro"}' } as const
     expect(jsonOf(textOf(json))).toBe('{\n  "plan": "pro"\n}')
