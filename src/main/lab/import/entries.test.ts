@@ -68,6 +68,12 @@ const invalid: [format: 'json' | 'csv', text: string, message: string][] = [
   ['json', '[]', 'no entries in the JSON text'],
   ['json', '[\n{"key":"a","value":"1"},\n7]', 'line 3: not an entry: 7'],
   ['json', '[\n{"key":"a","value":"1"},\n\n{"value":"1"}]', 'line 4: no key'],
+  [
+    'json',
+    '[\n{"name":"a","price":1}]',
+    'line 2: no key: expected the fields key,value[,encoding][,ttl_seconds], found "name,price"'
+  ],
+  ['json', '[{"key":"a","val":1}]', 'expected the fields key,value[,encoding][,ttl_seconds], found "key,val"'],
   ['json', '[{"key":"a"}]', 'line 1: no value for key "a"'],
   ['json', '{"a": "1",\n"b": {}}', 'line 2: value of "b" is not a string, number or boolean: {}'],
   ['json', '[{"key":"a","value":[1]}]', 'line 1: value of "a" is not a string, number or boolean: [1]'],

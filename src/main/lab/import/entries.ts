@@ -81,6 +81,12 @@ function rowOf(item: unknown, ignored: Set<string>, asWritten: (name: string, fo
     else if (column in fields) fail(`duplicate field: ${excerpt(name)}`)
     else fields[column] = column === 'key' || column === 'value' ? asWritten(name, value) : value
   }
+  if (fields.key === undefined || fields.value === undefined) {
+    const missing = fields.key === undefined ? 'no key' : `no value for key ${excerpt(fields.key)}`
+    fail(
+      `${missing}: expected the fields key,value[,encoding][,ttl_seconds], found ${excerpt(Object.keys(item).join())}`
+    )
+  }
   return { key: fields.key, value: fields.value, encoding: fields.encoding, ttlSeconds: fields.ttl_seconds }
 }
 
@@ -105,10 +111,8 @@ function collect(count: number, row: (i: number) => Row, lineOf: (i: number) => 
 
 function entryOf({ key, value, encoding: given, ttlSeconds }: Row): BulkEntry {
   const encoding = typeof given === 'string' ? given.trim().toLowerCase() || 'utf8' : (given ?? 'utf8')
-  if (typeof key !== 'string')
-    fail(key === undefined ? 'no key' : `key is not a string, number or boolean: ${excerpt(key)}`)
+  if (typeof key !== 'string') fail(`key is not a string, number or boolean: ${excerpt(key)}`)
   checkKey(key)
-  if (value === undefined) fail(`no value for key ${excerpt(key)}`)
   if (typeof value !== 'string') fail(`value of ${excerpt(key)} is not a string, number or boolean: ${excerpt(value)}`)
   if (encoding !== 'utf8' && encoding !== 'base64') fail(`unknown encoding: ${excerpt(given)}`)
   bytesOf({ encoding, data: value })
