@@ -1,4 +1,5 @@
 /** Many keys at once: generated, or read from a JSON or CSV file, with progress and a way to stop. */
+import { utimesSync, writeFileSync } from 'node:fs'
 import { steadyDelay } from '../../src/shared/model/fault'
 import type { LabWindow } from '../window/lab-window'
 import { expect, fingerprint, test } from '../window/test'
@@ -76,6 +77,26 @@ test('a CSV file is imported', { tag: '@ci' }, async ({ win, lab }) => {
   await expect(win.page.getByTestId('key-count')).toHaveText('62 keys')
   expect((await lab.call('key.get', { key: 'a, b' })).value?.data).toBe('line 1\nline 2')
   expect((await lab.call('key.get', { key: 'raw' })).value).toMatchObject({ encoding: 'base64', data: '/wE=' })
+})
+
+test('a corrected file is read afresh when it is chosen again', { tag: '@ci' }, async ({ win, lab }, info) => {
+  const path = info.outputPath('fruit.csv')
+  writeFileSync(path, 'pear,1\npear,2\n')
+  // A browser notices an edit by the file's time.
+  utimesSync(path, 1e9, 1e9)
+  await win.command('Import keys')
+  const dialog = win.dialog('Import keys')
+  await dialog.getByLabel('Key file').setInputFiles(path)
+  await win.button('Import').click()
+  await expect(dialog.getByRole('alert')).toContainText('duplicate key')
+  writeFileSync(path, 'pear,1\nplum,2\n')
+  await win.button('Import').click()
+  await expect(dialog.getByRole('alert')).toContainText('changed since it was chosen')
+  await dialog.getByLabel('Key file').setInputFiles(path)
+  await expect(dialog.getByRole('alert')).toBeHidden()
+  await win.button('Import').click()
+  await expect(win.health).toContainText('62 keys')
+  expect((await lab.call('key.get', { key: 'plum' })).value?.data).toBe('2')
 })
 
 const MALFORMED = [

@@ -163,7 +163,11 @@ async function restore(text: string): Promise<void> {
 
 /** Reads a key file. Rejects only if it is not readable text; the lab reports malformed lines. */
 export async function readTextFile(file: File): Promise<{ format: 'json' | 'csv'; text: string }> {
-  const text = await textOf(file, MAX_IMPORT_CHARS)
+  const text = await textOf(file, MAX_IMPORT_CHARS).catch((cause: unknown) => {
+    // A browser refuses a file that was edited or moved after it was chosen, and blames its permissions.
+    if (!(cause instanceof DOMException)) throw cause
+    throw new Error('the file has changed since it was chosen, or cannot be read. Choose it again.')
+  })
   return { format: keyFormat(file.name, text), text }
 }
 

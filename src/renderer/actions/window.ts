@@ -75,6 +75,17 @@ export function openContextMenu(target: MenuTarget, at: { x: number; y: number }
 export const closeContextMenu = (): void => patch({ contextMenu: null })
 
 export const openSheet = (sheet: Sheet): void => patch({ sheet, contextMenu: null })
+/** A controller for work that the open dialog starts. It aborts when that dialog closes. */
+export function abortOnClose(): AbortController {
+  const { sheet } = windowStore.get()
+  const controller = new AbortController()
+  const unsubscribe = windowStore.subscribe(() => {
+    if (windowStore.get().sheet === sheet) return
+    unsubscribe()
+    controller.abort()
+  })
+  return controller
+}
 /** Opens the "Add a node at a chosen id" dialog, prefilled with `id`. */
 export const openAddAt = (id: Id | '' = ''): void => patch({ sheet: 'add-at', addAtId: id, contextMenu: null })
 export const confirmFirst = (confirmation: Confirmation | null): void => patch({ confirmation })

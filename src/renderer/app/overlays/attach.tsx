@@ -2,7 +2,7 @@ import { useState, type FormEvent } from 'react'
 import { Dialog } from '../../ui/dialog'
 import { attachRing } from '../../actions/lab'
 import { useWindow } from '../../state/window/lab'
-import { openSheet } from '../../actions/window'
+import { abortOnClose, openSheet } from '../../actions/window'
 import { DialogFoot } from './dialog-foot'
 
 const close = () => openSheet(null)
@@ -26,7 +26,9 @@ function AttachForm() {
   const submit = async (event: FormEvent) => {
     event.preventDefault()
     setBusy(true)
-    const refused = await attachRing({ address: address.trim(), token: token.trim(), tls: tls.trim() })
+    const { signal } = abortOnClose()
+    const refused = await attachRing({ address: address.trim(), token: token.trim(), tls: tls.trim() }, signal)
+    if (signal.aborted) return
     setBusy(false)
     if (refused === null) close()
     else setProblem(refused)

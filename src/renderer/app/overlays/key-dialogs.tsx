@@ -6,7 +6,7 @@ import { sendRequest } from '../../state/queries/session'
 import { readTextFile } from '../../actions/file'
 import { generateKeys, failureMessage } from '../../actions/lab'
 import { useWindow } from '../../state/window/lab'
-import { openSheet, showInDrawer, toast } from '../../actions/window'
+import { abortOnClose, openSheet, showInDrawer, toast } from '../../actions/window'
 import { bytes } from '../../state/text/format'
 import { countProblem } from '../../ui/checks'
 import { DialogFoot } from './dialog-foot'
@@ -77,7 +77,11 @@ export function ImportKeys() {
 }
 
 /** Starts an import and closes the dialog. Unless confirmed, it first returns a warning if keys would be replaced. */
-async function importKeys(file: File, isConfirmed: boolean): Promise<{ problem: string } | { atRisk: string | null }> {
+async function importKeys(
+  file: File,
+  isConfirmed: boolean,
+  signal: AbortSignal
+): Promise<{ problem: string } | { atRisk: string } | null> {
   const read = await readTextFile(file)
   if (!isConfirmed) {
     const result = await sendRequest('key.stake', read)
@@ -88,23 +92,26 @@ async function importKeys(file: File, isConfirmed: boolean): Promise<{ problem: 
         atRisk: `${count(replaced)} of ${plural(keys, 'key')} already ${replaced === 1 ? 'exists' : 'exist'} and will be overwritten.`
       }
   }
-  const answer = await sendRequest('key.import', read)
-  if (!answer.ok) return { problem: failureMessage(answer.error) }
+  if (signal.aborted) return null
+  // The request cannot be withdrawn, so the dialog must no longer offer Cancel. The task has a button of its own.
   close()
   showInDrawer('keys')
-  const { notes } = answer.value
-  if (notes.length > 0) toast('warn', `${file.name}: ${notes.join('; ')}`)
-  return { atRisk: null }
+  const answer = await sendRequest('key.import', read)
+  if (!answer.ok) toast('bad', `${file.name}: ${failureMessage(answer.error)}`)
+  else if (answer.value.notes.length > 0) toast('warn', `${file.name}: ${answer.value.notes.join('; ')}`)
+  return null
 }
 
 function ImportForm() {
-  const input = useRef<HTMLInputElement>(null)
+  const reading = useRef<AbortController>(null)
   const [file, setFile] = useState<File | null>(null)
   const [problem, setProblem] = useState<string | null>(null)
   const [busy, setBusy] = useState(false)
   /** The warning about replaced keys, once it has been shown. */
   const [warning, setWarning] = useState<string | null>(null)
   const choose = (chosen: File | null): void => {
+    reading.current?.abort()
+    setBusy(false)
     setFile(chosen)
     setProblem(null)
     setWarning(null)
@@ -119,34 +126,19 @@ function ImportForm() {
     event.preventDefault()
     if (file === null || busy) return
     setBusy(true)
-    const result = await importKeys(file, warning !== null).catch((cause: Error) => ({
+    reading.current = abortOnClose()
+    const { signal } = reading.current
+    const result = await importKeys(file, warning !== null, signal).catch((cause: Error) => ({
       problem: failureMessage(cause)
     }))
+    if (result === null || signal.aborted) return
     if ('problem' in result) setProblem(`${file.name}: ${result.problem}`)
     else setWarning(result.atRisk)
     setBusy(false)
   }
   return (
     <form onSubmit={(event) => void submit(event)} noValidate>
-      <div className="dialog-row">
-        <label htmlFor="import-file">File</label>
-        <span className="file-row">
-          <button type="button" className="button" onClick={() => input.current?.click()}>
-            Choose file
-          </button>
-          <span className="cut">{file === null ? 'JSON, CSV or text' : `${file.name} · ${bytes(file.size)}`}</span>
-        </span>
-        <input
-          ref={input}
-          id="import-file"
-          className="unseen"
-          type="file"
-          tabIndex={-1}
-          accept=".json,.csv,.tsv,.tab,.txt,application/json,text/csv,text/tab-separated-values,text/plain"
-          aria-label="Key file"
-          onChange={(event) => choose(event.target.files?.[0] ?? null)}
-        />
-      </div>
+      <FileRow file={file} onChoose={choose} />
       <p
         className={problem === null ? 'dialog-note hint' : 'dialog-note tone-bad'}
         role={problem === null && warning === null ? 'status' : 'alert'}
@@ -162,5 +154,34 @@ function ImportForm() {
         disabled={file === null || busy}
       />
     </form>
+  )
+}
+
+function FileRow({ file, onChoose }: { file: File | null; onChoose: (file: File | null) => void }) {
+  const input = useRef<HTMLInputElement>(null)
+  return (
+    <div className="dialog-row">
+      <label htmlFor="import-file">File</label>
+      <span className="file-row">
+        <button type="button" className="button" onClick={() => input.current?.click()}>
+          Choose file
+        </button>
+        <span className="cut">{file === null ? 'JSON, CSV or text' : `${file.name} · ${bytes(file.size)}`}</span>
+      </span>
+      <input
+        ref={input}
+        id="import-file"
+        className="unseen"
+        type="file"
+        tabIndex={-1}
+        accept=".json,.csv,.tsv,.tab,.txt,application/json,text/csv,text/tab-separated-values,text/plain"
+        aria-label="Key file"
+        onChange={({ target }) => {
+          onChoose(target.files?.[0] ?? null)
+          // Otherwise the browser reports no change when the user chooses the same path again.
+          target.value = ''
+        }}
+      />
+    </div>
   )
 }

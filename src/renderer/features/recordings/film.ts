@@ -16,8 +16,8 @@ const LOOKUP_MS = 700
 const TYPE = 'video/webm'
 const BITS_PER_SECOND = 4_000_000
 
-/** Returns the video, or an error message. */
-export async function filmOf(span: { fromMs?: number; toMs?: number }): Promise<Blob | string> {
+/** Returns the video, or an error message. The video ends early if `signal` aborts. */
+export async function filmOf(span: { fromMs?: number; toMs?: number }, signal: AbortSignal): Promise<Blob | string> {
   if (typeof MediaRecorder === 'undefined' || !MediaRecorder.isTypeSupported(TYPE))
     return 'This browser cannot record video.'
   const reel = await openReel(span)
@@ -30,7 +30,7 @@ export async function filmOf(span: { fromMs?: number; toMs?: number }): Promise<
   await drawMoment(canvas, reel.state, null)
   recorder.start()
   try {
-    await play(reel, canvas, recorder)
+    await play(reel, canvas, recorder, signal)
   } finally {
     recorder.stop()
   }
@@ -58,10 +58,15 @@ async function openReel({ fromMs = 0, toMs = Infinity }: { fromMs?: number; toMs
   return { state: moment.value.state, fromMs: beginMs, toMs: endMs, ahead: [], readToMs: beginMs }
 }
 
-async function play(reel: Reel, canvas: HTMLCanvasElement, recorder: MediaRecorder): Promise<void> {
+async function play(
+  reel: Reel,
+  canvas: HTMLCanvasElement,
+  recorder: MediaRecorder,
+  signal: AbortSignal
+): Promise<void> {
   const speed = Math.max(1, (reel.toMs - reel.fromMs) / MOST_MS)
   let lookup: LookupView | null = null
-  for (let atMs = reel.fromMs; atMs < reel.toMs;) {
+  for (let atMs = reel.fromMs; atMs < reel.toMs && !signal.aborted;) {
     const beganMs = performance.now()
     atMs = Math.min(reel.toMs, atMs + FRAME_MS * speed)
     if (reel.readToMs < atMs) {

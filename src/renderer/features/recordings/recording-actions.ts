@@ -24,18 +24,29 @@ export function spanNow(lengthMs: SpanMs): { fromMs?: number; toMs?: number } {
   return { fromMs: Math.max(0, toMs - lengthMs), toMs }
 }
 
-/** Downloads a span of the displayed recording. Returns an error message, or null. */
-export async function exportSpan(format: SpanFormat, lengthMs: SpanMs): Promise<string | null> {
+/** Downloads a span of the displayed recording, unless `signal` aborts first. Returns an error message, or null. */
+export async function exportSpan(format: SpanFormat, lengthMs: SpanMs, signal: AbortSignal): Promise<string | null> {
   const span = spanNow(lengthMs)
   if (format === 'film') {
-    const film = await filmOf(span)
+    const film = await filmOf(span, signal)
+    if (signal.aborted) return null
     return typeof film === 'string' ? film : saveAs('webm', film)
   }
+  signal.addEventListener('abort', cancelLatestExport)
   const answer = await sendRequest('record.export', { format, ...span, ...recordShown() })
+  signal.removeEventListener('abort', cancelLatestExport)
+  if (signal.aborted) return null
   if (!answer.ok) return failureMessage(answer.error)
   const { name, mime, text } = answer.value
   const ending = format === 'snapshot' ? 'torus.json' : name.slice(name.indexOf('.') + 1)
   return saveAs(ending, new Blob([text], { type: mime }))
+}
+
+/** The lab replies to an export only at its end, so the window knows its task only by the title. */
+function cancelLatestExport(): void {
+  const { tasks } = windowStore.get().live
+  const latest = tasks.findLast(({ title, state }) => state === 'running' && title.startsWith('Export '))
+  if (latest !== undefined) void sendRequest('task.cancel', { task: latest.task })
 }
 
 function saveAs(ending: string, content: Blob): null {

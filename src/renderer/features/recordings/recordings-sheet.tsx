@@ -7,7 +7,7 @@ import { Tasks } from '../../widgets/tasks'
 import { sendRequest } from '../../state/queries/session'
 import { openSavedRun } from '../../actions/file'
 import { recordShown, useWindow } from '../../state/window/lab'
-import { openSheet } from '../../actions/window'
+import { abortOnClose, openSheet } from '../../actions/window'
 import { bytes, clockTime } from '../../state/text/format'
 import { ComparePanel } from './compare-panel'
 import { type SpanFormat, exportSpan, type Reach, type SpanMs } from './recording-actions'
@@ -72,7 +72,8 @@ function Export() {
   const run = async (): Promise<void> => {
     setBusy(true)
     setProblem(null)
-    const wrong = await exportSpan(format, SPANS.find(({ value }) => value === span)?.ms ?? null).catch(String)
+    const lengthMs = SPANS.find(({ value }) => value === span)?.ms ?? null
+    const wrong = await exportSpan(format, lengthMs, abortOnClose().signal).catch(String)
     setBusy(false)
     setProblem(wrong)
   }

@@ -2,7 +2,7 @@
 import { type FormEvent, useEffect, useState } from 'react'
 import type { ShareStatus, SharingStatus } from '../../../shared/api/share'
 import { plural } from '../../../shared/util/words'
-import { openSheet } from '../../actions/window'
+import { abortOnClose, openSheet } from '../../actions/window'
 import { useWindow } from '../../state/window/lab'
 import { CopyButton } from '../../ui/copy-button'
 import { Dialog } from '../../ui/dialog'
@@ -55,7 +55,7 @@ function ShareForm({ status: { addresses, isLinkSaved, savedAddress: saved } }: 
     event.preventDefault()
     if (!/^\d{1,5}$/.test(port.trim()) || Number(port) > 65_535) return setProblem(`Port is not 0 to 65535: ${port}`)
     const proxy = url.trim() === '' ? {} : { url: url.trim() }
-    setProblem(await startSharing({ host, port: Number(port), ...proxy, showsValues, saveLink }))
+    setProblem(await startSharing({ host, port: Number(port), ...proxy, showsValues, saveLink }, abortOnClose().signal))
   }
   const labelOf = (address: string, name: string): string =>
     `${address} (${address === LOOPBACK ? 'this computer only' : name})`

@@ -61,9 +61,11 @@ function orToast(answer: Answer<'share.status'>): void {
 /** Reads the addresses again, because the computer may have joined another network. */
 export const refreshSharing = (): Promise<void> => sendRequest('share.status', {}).then((answer) => void taken(answer))
 
-/** Resolves with the reason for a failure, or null. */
-export const startSharing = (request: Request<'share.start'>): Promise<string | null> =>
-  sendRequest('share.start', request).then(taken)
+/** Resolves with the reason for a failure, or null. Stops sharing again if `signal` aborts before the reply. */
+export async function startSharing(request: Request<'share.start'>, signal: AbortSignal): Promise<string | null> {
+  const answer = await sendRequest('share.start', request)
+  return taken(answer.ok && signal.aborted ? await sendRequest('share.stop', {}) : answer)
+}
 
 export const setShowsValues = (showsValues: boolean): Promise<void> =>
   sendRequest('share.set', { showsValues }).then(orToast)
