@@ -1,6 +1,6 @@
 // npm run dev: the desktop lab with hot reload of the window and restart of the main process.
 import { runApp } from '../src/main/cli/launch/child.mjs'
-import { findElectron, missingDisplay, needsNoSandbox } from '../src/main/cli/launch/electron.mjs'
+import { findElectron, missingDisplay, needsNoSandbox, windowEnvironment } from '../src/main/cli/launch/electron.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { ROOT, complain, inRoot, runScript, print } from './lib/project.mjs'
 
@@ -19,7 +19,7 @@ await runScript(async () => {
   }
   const tool = inRoot('node_modules/electron-vite/bin/electron-vite.js')
   const rest = process.argv.length > 2 ? ['--', ...process.argv.slice(2)] : []
-  const env = { ...process.env, ELECTRON_EXEC_PATH: path }
+  const env = { ...windowEnvironment(), ELECTRON_EXEC_PATH: path }
   const { code, wasStopped } = await runApp(process.execPath, [tool, ...flags, ...rest], { cwd: ROOT, env })
   return wasStopped ? 0 : code
 })

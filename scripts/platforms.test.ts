@@ -96,19 +96,10 @@ fs.writeFileSync(__dirname + '/path.txt', 'electron')`
 
   const find = (env: Record<string, string>, before = ''): unknown => {
     const text = `import { findElectron } from './src/main/cli/launch/electron.mjs'
-globalThis.fetch = () => Promise.reject(new Error('no route'))
 ${before}
 console.log(JSON.stringify(await findElectron(process.cwd())))`
-    return JSON.parse(on('linux', text, { ELECTRON_OVERRIDE_DIST_PATH: '', ELECTRON_GET_USE_PROXY: '', ...env }))
+    return JSON.parse(on('linux', text, { ELECTRON_OVERRIDE_DIST_PATH: '', ...env }))
   }
-
-  it('runs through a proxy when the server does not answer directly', () => {
-    expect(find({})).toEqual({
-      missing: expect.stringContaining('no answer from'),
-      advice: expect.stringContaining('ELECTRON_MIRROR')
-    })
-    expect(find({ ELECTRON_GET_USE_PROXY: '1' })).toEqual({ path: join(packageFolder(), 'dist/electron') })
-  })
 
   it("unpacks into the user's cache, once, when the package belongs to root", () => {
     // Root may write anywhere, so the test cannot rely on permissions.
@@ -119,7 +110,8 @@ fs.accessSync = (path, mode) => accessSync(mode === fs.constants.W_OK ? 'no such
 syncBuiltinESMExports()`
     const XDG_CACHE_HOME = join(folder, 'cache')
     const path = join(XDG_CACHE_HOME, 'torus-lab/electron-45.0.0/dist/electron')
-    expect(find({ XDG_CACHE_HOME, ELECTRON_GET_USE_PROXY: '1' }, readOnly)).toEqual({ path })
+    expect(find({ XDG_CACHE_HOME }, readOnly)).toEqual({ path })
+    writeFileSync(join(packageFolder(), 'install.js'), 'process.exit(1)')
     expect(find({ XDG_CACHE_HOME }, readOnly)).toEqual({ path })
   })
 })

@@ -5,6 +5,7 @@
 // `--only unit|simulator|e2e|browser|web|firefox|electron|packaged|platforms` runs one whole suite.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
+import { windowEnvironment } from '../src/main/cli/launch/electron.mjs'
 import { buildVirtualLab, ensureBuilt } from './lib/build.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
@@ -115,7 +116,7 @@ async function playwright(projects, { wrap = [], env = {} }, { node, tag }, more
     ...more
   ]
   const { code } = await run(args[0], args.slice(1), {
-    env: { ...process.env, NODE_ENV, ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report }
+    env: { ...windowEnvironment(), NODE_ENV, ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report }
   })
   return settled(playwrightResults(report), code)
 }

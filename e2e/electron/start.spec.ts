@@ -27,3 +27,13 @@ test('a second start brings the first window to the front', async () => {
   first.child.kill('SIGTERM')
   expect(await first.ended).toBe(0)
 })
+
+test('npm start opens the window when an editor has set ELECTRON_RUN_AS_NODE', { tag: '@ci' }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-start-'))
+  const args = ['start', '--', '--nodes=0', `--user-data-dir=${folder}`]
+  const program = startProgram('npm', args, { ELECTRON_RUN_AS_NODE: '1' })
+  const [outcome] = await program.prints(/The window is open\.|No window: .*/)
+  program.child.kill('SIGTERM')
+  await program.ended
+  expect(outcome).toBe('The window is open.')
+})

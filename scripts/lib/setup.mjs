@@ -130,6 +130,7 @@ export async function setUpElectron() {
     if (code === 0 && folder && existsSync(folder)) return { folder }
     print(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
   }
-  const { missing } = await findElectron(ROOT)
+  const { missing, advice } = await findElectron(ROOT)
+  if (advice !== undefined) print(advice)
   return missing === undefined ? { folder: override ?? null } : { missing }
 }

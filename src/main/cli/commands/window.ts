@@ -1,7 +1,7 @@
 /** `torus-lab` without a command: opens the lab in an Electron window if possible, otherwise in the browser. */
-import { version } from '../../../../package.json'
+import { name, version } from '../../../../package.json'
 import { runApp } from '../launch/child.mjs'
-import { findElectron, missingDisplay, needsNoSandbox } from '../launch/electron.mjs'
+import { findElectron, missingDisplay, needsNoSandbox, windowEnvironment } from '../launch/electron.mjs'
 import { type NoWindow, whyExited } from '../launch/no-window'
 import { apiSettings } from '../../startup/api-options'
 import { appArguments, readWindowArguments, type WindowStart } from '../../startup/command-line'
@@ -32,13 +32,16 @@ export async function openLab(args: readonly string[], commands: Commands): Prom
 async function inWindow(args: readonly string[]): Promise<number | NoWindow> {
   const noDisplay = missingDisplay()
   if (noDisplay !== null) return { cause: noDisplay }
-  const { path, missing, advice } = await findElectron(BUNDLE.app)
+  const serve = process.env['npm_package_name'] === name ? 'npm run serve' : 'torus-lab serve'
+  const hint = `To use the lab in your browser instead of waiting, run this in a second terminal: ${serve}`
+  const { path, missing, advice } = await findElectron(BUNDLE.app, hint)
   if (path === undefined) return { cause: missing ?? 'there is no Electron', advice }
   const flags = needsNoSandbox() ? ['--no-sandbox'] : []
   if (flags.length > 0) remark('Running as root: Electron starts without its sandbox (--no-sandbox).')
   printLine('Opening the window…')
   let isOpen = false
   const { code, wasStopped, lines } = await runApp(path, [BUNDLE.app, ...flags, ...appArguments(args)], {
+    env: windowEnvironment(),
     onLine: (line) => (isOpen ||= line === 'The window is open.'),
     hide: (line) => CHROMIUM_CHATTER.test(line)
   })

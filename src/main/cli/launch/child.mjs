@@ -5,6 +5,9 @@ const KILL_AFTER_MS = 15_000
 const PARENT_WATCH_MS = 500
 const LAST_LINES = 40
 
+/** Quotes a word for a POSIX shell, if it needs that. */
+export const shellWord = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)
+
 /**
  * Runs a program in the foreground until it exits. Ctrl+C, SIGTERM, SIGHUP or the timeout send it one SIGTERM and give it time
  * to shut down; an IPC channel, or on Linux `TORUS_LAB_FOLLOW_PARENT`, lets it notice if this process dies. `onLine` receives each line of output. Resolves with the exit

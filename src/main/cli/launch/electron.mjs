@@ -1,11 +1,8 @@
 /** Finds an Electron that can run here. Plain JavaScript, because the development scripts import it unbuilt. */
-import { accessSync, constants, cpSync, existsSync, readFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path'
-import { runApp } from './child.mjs'
-
-const REACHABLE_WITHIN_MS = 4000
-const DOWNLOAD_WITHIN_MS = 10 * 60_000
+import { dirname, isAbsolute, join, resolve } from 'node:path'
+import { downloadElectron } from './download.mjs'
 
 const BINARY = {
   darwin: 'Electron.app/Contents/MacOS/Electron',
@@ -41,9 +38,6 @@ function cacheFolder(version) {
   return base && join(base, 'torus-lab', `electron-${version}`)
 }
 
-/** Quotes a word for a POSIX shell, if it needs that. */
-export const shellWord = (word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)
-
 /** The folder of the `electron` package, resolved from `root` or else the working directory; null if there is none. */
 function electronPackage(root) {
   for (const from of [join(root, 'package.json'), join(process.cwd(), 'package.json')])
@@ -55,32 +49,15 @@ function electronPackage(root) {
   return null
 }
 
-/** A URL on Electron's download server, or on the configured mirror. */
-function downloadUrl(version) {
-  const mirror =
-    process.env.ELECTRON_MIRROR ??
-    process.env.npm_config_electron_mirror ??
-    'https://github.com/electron/electron/releases/download/'
-  return `${mirror.replace(/\/?$/, '/')}v${version}/SHASUMS256.txt`
-}
-
-async function isReachable(url) {
-  try {
-    const response = await fetch(url, { method: 'HEAD', signal: AbortSignal.timeout(REACHABLE_WITHIN_MS) })
-    return response.ok
-  } catch {
-    return false
-  }
-}
-
 /**
  * Returns `{ path }` of the executable, or `{ missing }` with the reason and perhaps `advice`. `ELECTRON_OVERRIDE_DIST_PATH` takes
  * precedence over the installed package. If that has no binary yet, Electron's installer downloads it.
  *
  * @param {string} root the folder of this project's package.json
+ * @param {string} [hint] a line to print before a download
  * @returns {Promise<{ path?: string, missing?: string, advice?: string }>}
  */
-export async function findElectron(root) {
+export async function findElectron(root, hint) {
   const override = process.env.ELECTRON_OVERRIDE_DIST_PATH
   if (override) {
     const path = binaryIn(resolve(override))
@@ -97,37 +74,21 @@ export async function findElectron(root) {
   const target = permits(folder, constants.W_OK) ? folder : (cacheFolder(version) ?? folder)
   const path = installedIn(folder) ?? installedIn(target)
   if (path !== undefined) return { path }
-  const reason = await download(folder, target, version)
-  if (reason === null) return { path: installedIn(target) }
-  const advice = /EACCES|EROFS|EPERM/.test(reason)
-    ? `To get the window, run: sudo node ${shellWord(join(folder, 'install.js'))}`
-    : 'To get the window, start again when online, or set ELECTRON_MIRROR to another download site.'
-  return { missing: `Electron ${version} cannot be downloaded: ${reason}`, advice }
+  process.stderr.write(`Downloading Electron ${version}, once (about 120 MB)…\n`)
+  if (hint !== undefined) process.stderr.write(`${hint}\n`)
+  const failure = await downloadElectron(folder, target)
+  if (failure === null) return { path: binaryIn(join(target, 'dist')) }
+  return { missing: `Electron ${version} cannot be downloaded: ${failure.reason}`, advice: failure.advice }
 }
 
-/** Runs the installer of the package in `folder`, so that it unpacks Electron in `target`. Returns why it failed, or null. */
-async function download(folder, target, version) {
-  const url = downloadUrl(version)
-  // The probe connects directly, so it says nothing about a download through a proxy.
-  if (!process.env.ELECTRON_GET_USE_PROXY && !(await isReachable(url))) return `no answer from ${new URL(url).host}`
-  try {
-    // The installer unpacks only next to itself. Its copy finds the package's dependencies through NODE_PATH.
-    const filter = (path) => basename(path) !== 'node_modules'
-    if (target !== folder) cpSync(folder, target, { recursive: true, filter })
-  } catch (error) {
-    return error.message
-  }
-  const env = {
-    ...process.env,
-    NODE_PATH: createRequire(join(folder, 'index.js')).resolve.paths('any').join(delimiter)
-  }
-  process.stderr.write(`Downloading Electron ${version}, once (about 120 MB)…\n`)
-  const timeout = AbortSignal.timeout(DOWNLOAD_WITHIN_MS)
-  const options = { cwd: target, env, timeout, hide: () => true }
-  const { code, wasStopped, lines } = await runApp(process.execPath, [join(target, 'install.js')], options)
-  if (wasStopped && !timeout.aborted) throw new Error('stopped: the download of Electron')
-  if (code === 0 && !wasStopped && installedIn(target) !== undefined) return null
-  return wasStopped ? 'timed out' : (lines.find((line) => /error/i.test(line))?.trim() ?? `exit code ${code}`)
+/**
+ * The environment in which Electron opens a window. Editors built on Electron pass ELECTRON_RUN_AS_NODE to the programs that they start.
+ *
+ * @returns {NodeJS.ProcessEnv}
+ */
+export function windowEnvironment() {
+  const { ELECTRON_RUN_AS_NODE: _inherited, ...rest } = process.env
+  return rest
 }
 
 /** Why no window can be shown here, or null. */

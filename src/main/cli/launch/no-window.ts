@@ -1,6 +1,6 @@
 /** Explains why Electron exited before it opened the window. */
 import { dirname, join } from 'node:path'
-import { shellWord } from './electron.mjs'
+import { shellWord } from './child.mjs'
 
 /** Why there is no window, and what the user can do to get one. */
 export interface NoWindow {

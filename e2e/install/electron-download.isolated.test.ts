@@ -1,0 +1,184 @@
+/** Electron's real installer, with a mirror and a proxy on loopback. The tests advance the launcher's clock. */
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync
+} from 'node:fs'
+import { createServer, type Server, type ServerResponse } from 'node:http'
+import { type AddressInfo, connect } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { zipSync } from 'fflate'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { devDependencies } from '../../package.json'
+import { findElectron } from '../../src/main/cli/launch/electron.mjs'
+import { ROOT } from '../harness/process'
+
+const BINARIES: Record<string, string> = { darwin: 'Electron.app/Contents/MacOS/Electron', win32: 'electron.exe' }
+const BINARY = BINARIES[process.platform] ?? 'electron'
+const CONTENT = Buffer.alloc(2_000_000, 'electron')
+const ARCHIVE = zipSync({ [BINARY]: [CONTENT, { level: 0, os: 3, attrs: 0o100755 * 2 ** 16 }] })
+
+let project: string
+let mirror: Server
+let printed: string
+
+const portOf = (server: Server) => (server.address() as AddressInfo).port
+
+async function listen(): Promise<Server> {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  return server
+}
+
+beforeEach(async () => {
+  project = realpathSync(mkdtempSync(join(tmpdir(), 'torus-lab-download-')))
+  const folder = join(project, 'node_modules/electron')
+  for (const file of ['package.json', 'install.js'])
+    cpSync(join(ROOT, 'node_modules/electron', file), join(folder, file))
+  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'junction')
+  const name = `electron-v${devDependencies.electron}-${process.platform}-${process.arch}.zip`
+  const checksum = createHash('sha256').update(ARCHIVE).digest('hex')
+  writeFileSync(join(folder, 'checksums.json'), JSON.stringify({ [name]: checksum }))
+  mkdirSync(join(project, 'tmp'))
+  mirror = await listen()
+  for (const variable of Object.keys(process.env)) if (/proxy|electron/i.test(variable)) vi.stubEnv(variable, undefined)
+  for (const variable of ['TMPDIR', 'TEMP']) vi.stubEnv(variable, join(project, 'tmp'))
+  vi.stubEnv('electron_config_cache', join(project, 'cache'))
+  vi.stubEnv('ELECTRON_MIRROR', `http://127.0.0.1:${portOf(mirror)}/`)
+  printed = ''
+  vi.spyOn(process.stderr, 'write').mockImplementation((text) => Boolean((printed += String(text))))
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+})
+
+afterEach(() => {
+  vi.useRealTimers()
+  vi.restoreAllMocks()
+  vi.unstubAllEnvs()
+  rmSync(project, { recursive: true, force: true })
+})
+
+/** Starts the launcher, and waits for the installer's request. */
+async function start() {
+  const found = findElectron(project, 'Use the browser.')
+  const [, response] = (await once(mirror, 'request')) as [unknown, ServerResponse]
+  return { found, response: response.setHeader('content-length', ARCHIVE.length) }
+}
+
+const temporaryFiles = () => readdirSync(tmpdir(), { recursive: true, encoding: 'utf8' })
+
+/** Sends a part of the archive, and waits until the installer has written it. */
+async function send(response: ServerResponse, from: number, to: number) {
+  response.write(ARCHIVE.subarray(from, to))
+  // Vitest's own polling would advance the clock.
+  while (!temporaryFiles().some((file) => statSync(join(tmpdir(), file)).size === to)) await sleep(10)
+}
+
+async function expectInstalled(found: ReturnType<typeof findElectron>) {
+  const path = join(project, 'node_modules/electron/dist', BINARY)
+  expect(await found).toEqual({ path })
+  expect(readFileSync(path).equals(CONTENT)).toBe(true)
+}
+
+const serveArchive = () => mirror.on('request', (_request, response) => response.end(ARCHIVE))
+
+test('a download that starts late and takes 17 minutes shows its progress and completes', async () => {
+  const { found, response } = await start()
+  expect(printed).toContain('Use the browser.')
+  for (let sent = 0; sent < CONTENT.length; sent += 100_000) {
+    vi.advanceTimersByTime(50_000)
+    await send(response, sent, sent + 100_000)
+  }
+  response.end(ARCHIVE.subarray(CONTENT.length))
+  await expectInstalled(found)
+  expect(printed).toContain('0.1 MB received in 55 s')
+  expect(printed).toContain('1.9 MB received in 1000 s')
+})
+
+test.each([
+  ['nothing arrived for 60 s', () => vi.advanceTimersByTime(61_000)],
+  ['the connection was cut off', (response: ServerResponse) => response.destroy()],
+  ['did not match expected checksum', (response: ServerResponse) => response.end(Buffer.alloc(ARCHIVE.length - 1000))]
+])('after "%s", no partial file remains, and the next start succeeds', async (reason, interrupt) => {
+  const { found, response } = await start()
+  await send(response, 0, 1000)
+  interrupt(response)
+  expect(await found).toEqual({
+    missing: expect.stringContaining(reason),
+    advice: expect.stringContaining('start again, ')
+  })
+  expect(temporaryFiles()).toEqual([])
+  serveArchive()
+  await expectInstalled(findElectron(project))
+})
+
+test('without a network, the launcher gives up without waiting', async () => {
+  mirror.close()
+  expect(await findElectron(project)).toEqual({
+    missing: expect.stringContaining('no connection to the download site'),
+    advice: expect.stringMatching(/when online.*HTTPS_PROXY.*ELECTRON_MIRROR/)
+  })
+})
+
+test('on a Node that cannot require an ES module, the advice names the versions that can', async () => {
+  vi.stubEnv('NODE_OPTIONS', '--no-experimental-require-module')
+  serveArchive()
+  expect(await findElectron(project)).toEqual({
+    missing: expect.stringContaining(`its installer does not run on Node ${process.versions.node}`),
+    advice: expect.stringMatching(/22\.12.*20\.19/)
+  })
+})
+
+/** Starts a proxy that leads only to the mirror. Returns the addresses that it is asked for. */
+async function proxyIn(variable: string): Promise<string[]> {
+  const targets: string[] = []
+  const proxy = (await listen()).on('connect', ({ url = '' }, client) => {
+    targets.push(url)
+    const server = connect(portOf(mirror), '127.0.0.1')
+    for (const socket of [client, server]) socket.on('error', () => {})
+    client.write('HTTP/1.1 200 OK\r\n\r\n')
+    client.pipe(server).pipe(client)
+  })
+  vi.stubEnv(variable, `http://127.0.0.1:${portOf(proxy)}`)
+  return targets
+}
+
+test('the download goes through a proxy', async () => {
+  const targets = await proxyIn('HTTP_PROXY')
+  serveArchive()
+  await expectInstalled(findElectron(project))
+  expect(targets).toEqual([`127.0.0.1:${portOf(mirror)}`])
+})
+
+test.each(['HTTPS_PROXY', 'https_proxy', 'npm_config_https_proxy'])(
+  '%s alone selects the proxy of an HTTPS site',
+  async (variable) => {
+    const targets = await proxyIn(variable)
+    // The mirror has no certificate, so the handshake in the tunnel fails.
+    vi.stubEnv('ELECTRON_MIRROR', `https://127.0.0.1:${portOf(mirror)}/`)
+    expect((await findElectron(project)).advice).toContain('check the proxy')
+    expect(targets).toEqual([`127.0.0.1:${portOf(mirror)}`])
+  }
+)
+
+test('a proxy that is down does not prevent a direct download, unless the user requires the proxy', async () => {
+  const proxy = await listen()
+  vi.stubEnv('HTTP_PROXY', `http://127.0.0.1:${portOf(proxy)}`)
+  proxy.close()
+  serveArchive()
+  vi.stubEnv('ELECTRON_GET_USE_PROXY', '1')
+  expect((await findElectron(project)).missing).toContain('no connection')
+  vi.stubEnv('ELECTRON_GET_USE_PROXY', undefined)
+  await expectInstalled(findElectron(project))
+})
