@@ -201,6 +201,13 @@ export const MISTAKES = [
   ),
   wrong(
     5,
+    'empties its store when its whole successor list has crashed',
+    /f000, deleted \d+ keys when its `neighbors` to \w+ timed out/,
+    NO_REPLICAS,
+    [' or [node.id]\n', '\n        if not node.successors:\n            node.successors, node.store = [node.id], {}\n']
+  ),
+  wrong(
+    5,
     'empties its store when it is alone',
     /f000, deleted \d+ keys when its `neighbors` to \w+ timed out/,
     NO_REPLICAS,

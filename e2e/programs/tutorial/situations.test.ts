@@ -18,6 +18,7 @@ const SAMPLE = [
   'ignores a write while it has no predecessor',
   'acknowledges a write during a hand-over, and stores it later',
   'empties its store when it is alone',
+  'empties its store when its whole successor list has crashed',
   'gives no keys to a joining node while its predecessor is unknown',
   'forwards reads to its successor instead of taking its keys',
   'merges the keys of a node that leaves before a call, and stores them after it',
@@ -95,6 +96,36 @@ describe.skipIf(lacks('python3'))('an explanation', () => {
     const { failure } = await play(tutorialNode('forgetful', edit), 1)
     expect(failure?.text).toMatch(/Its owner, \w+, deleted \d+ keys/)
     expect(failure?.hint).not.toMatch(/join|hands? over/)
+  })
+
+  test('does not blame a message that only acknowledges keys', async () => {
+    const edits: Edit[] = [
+      ['    replicate()\n', ''],
+      [
+        '    send(node.successors[0], "notify")\n',
+        `    successor = node.successors[0]
+    entries = (await call(successor, "notify"))["entries"]
+    node.store = {**entries, **node.store}
+    if entries:
+        send(successor, "got", entries=entries)
+`
+      ],
+      [
+        '    await hand_over()\n',
+        `    offered = {key: entry for key, entry in node.store.items() if not between(entry["id"], src, node.id)}
+    return {"entries": offered if src == node.predecessor else {}}
+
+
+@handler
+async def got(src, body):
+    for key in body["entries"]:
+        node.store.pop(key, None)
+`
+      ]
+    ]
+    const { failure } = await play(tutorialNode('acknowledges', ...edits), 3)
+    expect(failure?.text).not.toContain('`got`')
+    expect(failure?.text).toContain('`notify`')
   })
 
   test('has no hint if the run shows no cause', async () => {

@@ -16,6 +16,14 @@ export const CLEAN_UP_HINT =
 export const moved = (step: Step): string =>
   `${step.received.src} sent it to ${step.node} in ${code(step.received.body.type)}`
 
+/** The steps in which a node received the key. A message that returns it to its sender, who stores nothing, is an acknowledgement. */
+export function movesOf(steps: readonly Step[], key: string): Step[] {
+  const mentioning = steps.filter(({ received }) => mentions(received.body, key))
+  const answers = (step: Step, { trace, number, node, received }: Step): boolean =>
+    trace === step.trace && number < step.number && node === step.received.src && received.src === step.node
+  return mentioning.filter((step) => keysAdded(step) > 0 || !mentioning.some((earlier) => answers(step, earlier)))
+}
+
 /** The last call in which a node sent keys outside a client's request, if that call met a crashed node. */
 function failedHandOver(evidence: Evidence, node: Id): Call | undefined {
   const keys = [...new Set(evidence.requests.flatMap(({ type, key }) => (type === 'write' ? key : [])))]
@@ -50,7 +58,7 @@ export function notHandedOver(
   const { startedAtMs } = evidence.node(owner)
   // An earlier move took the key to a previous owner.
   const since = between.filter(({ atMs }) => atMs >= startedAtMs)
-  const move = since.find(({ received }) => mentions(received.body, key))
+  const [move] = movesOf(since, key)
   const handOff = between.find((step) => step.node === owner && keysAdded(step) > 0)
   const loss = since.find((step) => step.node === holder && keysAdded(step) < 0)
   const edge = read.id === owner ? " Its id equals the new owner's." : ''

@@ -8,7 +8,7 @@ import { isForKey } from '../hold'
 import type { Call, Step } from '../ring'
 import { causeIn, firstAttempt, requestFailure } from './calls'
 import { historyOf, historyText, type KeyHistory } from './key-history'
-import { CLEAN_UP_HINT, MOVE_HINT, moved, notHandedOver } from './hand-overs'
+import { CLEAN_UP_HINT, MOVE_HINT, moved, movesOf, notHandedOver } from './hand-overs'
 import { handlersOf } from './handlers'
 import { deniedKey, droppedKey, ignoredChange, KEEP_HINT } from './lost-keys'
 import { failedChange, lostWithOwner } from './replicas'
@@ -119,9 +119,8 @@ function notDeleted(evidence: Evidence, read: ClientRequest, deletion: ClientReq
       hint: ROUTE_HINT,
       text: `${opening} ${deletion.call.message.dest} acknowledged the delete, which had not reached its owner, ${deletion.owner}.`
     }
-  const back = evidence.steps.find(
-    ({ node, atMs, trace, received }) =>
-      node === server && atMs >= endOf(deletion) && !isForKey(trace) && mentions(received.body, key)
+  const back = movesOf(evidence.steps, key).find(
+    ({ node, atMs, trace }) => node === server && atMs >= endOf(deletion) && !isForKey(trace)
   )
   const history = historyOf(evidence, read, deletion)
   if (back === undefined && history.changes.some(({ isJoin }) => !isJoin))
@@ -304,7 +303,7 @@ function causeOf(evidence: Evidence, read: ClientRequest, write: ClientRequest, 
   const between = evidence.steps.filter(
     ({ atMs, trace }) => atMs >= endOf(lastRight) && atMs <= endOf(read) && trace.kind !== 'request'
   )
-  const moves = between.filter(({ received }) => mentions(received.body, key))
+  const moves = movesOf(between, key)
   const arrival = moves.find(({ node }) => node === owner)
   const last = moves.at(-1)
   const move = moves.find(({ node, received }) => node === last?.node && received.src === last.received.src)
