@@ -23,20 +23,17 @@ const batch = (atMs: number, change: Partial<Batch>): Batch => ({
   rpcs: 10,
   ...change
 })
-const round = (atMs: number, node: string) =>
-  ({ type: 'stabilized', node, successor: node, changed: true, tookMs: 1, seq: 1, atMs }) as never
 const transfer = (moved: number, one: string) =>
   ({ transfer: one, state: moved > 3 ? 'done' : 'moving', moved }) as never
 
 const run = {
   state,
   batches: [
-    batch(150, { health: broken, events: [round(140, 'a'), round(145, 'a'), round(146, 'b')] }),
+    batch(150, { health: broken }),
     batch(200, { transfers: [transfer(3, 't')] }),
     batch(250, {
       transfers: [transfer(5, 't')],
-      health: { ...ideal, lostKeys: 2 },
-      events: [round(240, 'a'), round(260, 'a')]
+      health: { ...ideal, lostKeys: 2 }
     })
   ]
 }
@@ -44,19 +41,14 @@ const run = {
 it('computes when the ring became and stayed ideal, and what that cost', () => {
   expect(figuresOf(run, 1000)).toEqual({
     idealAfterMs: 150,
-    rounds: 3,
-    roundsAtLeast: false,
     rpcs: 30,
     keysMoved: 5,
     keysLost: 2,
     live: 3,
     summary: '3 nodes'
   })
-  expect(figuresOf(run, 200)).toMatchObject({ idealAfterMs: null, rounds: null, rpcs: 20, keysMoved: 0, keysLost: 2 })
-  expect(figuresOf({ state, batches: [] }, 1000)).toMatchObject({ idealAfterMs: 0, rounds: 0, rpcs: 0 })
-  expect(
-    figuresOf({ ...run, batches: run.batches.map((one) => ({ ...one, droppedPulses: 1 })) }, 1000).roundsAtLeast
-  ).toBe(true)
+  expect(figuresOf(run, 200)).toMatchObject({ idealAfterMs: null, rpcs: 20, keysMoved: 0, keysLost: 2 })
+  expect(figuresOf({ state, batches: [] }, 1000)).toMatchObject({ idealAfterMs: 0, rpcs: 0 })
 })
 
 it('gives the state at the cursor', () => {
@@ -70,6 +62,12 @@ it('gives the state at the cursor', () => {
 
 it('sets the runs side by side, with a dash for a missing one', () => {
   const rows = figureRows([null, figuresOf(run, 1000)])
-  expect(rows.map(({ name, values }) => [name, ...values])).toContainEqual(['Rounds to Ideal', '–', '3 rounds'])
+  expect(rows.map(({ name }) => name).join()).toBe('Ring,Stays Ideal after,Calls,Keys moved,Keys lost,Live nodes')
   expect(rows.map(({ name, values }) => [name, ...values])).toContainEqual(['Stays Ideal after', '–', '0.1 s'])
+})
+
+it('does not highlight times that are one batch apart', () => {
+  const differs = (...times: (number | null)[]) =>
+    figureRows(times.map((idealAfterMs) => ({ ...figuresOf(run, 1000), idealAfterMs }))).some((row) => row.differs)
+  expect([differs(735, 768), differs(735, 900), differs(0, null)]).toEqual([false, true, true])
 })

@@ -196,8 +196,8 @@ function Differences({ runs, toMs }: { runs: Runs; toMs: number }) {
         </tr>
       </thead>
       <tbody>
-        {rows.map(({ name, values }) => (
-          <tr key={name} data-differs={values[1] !== values[2] || undefined}>
+        {rows.map(({ name, values, differs }) => (
+          <tr key={name} data-differs={differs || undefined}>
             <th scope="row">{name}</th>
             {values.map((value, i) => (
               <td key={i}>{value}</td>
