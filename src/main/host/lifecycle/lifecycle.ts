@@ -83,8 +83,10 @@ export class Lifecycle {
     const entry = nodeTable.entry(id)
     const { running } = entry
     if (running === null) throw notIn(entry)
-    const keysLost = this.#end(entry, running, 'crashed', `node crashed while ${entry.state}: ${exactLabel(id)}`)
+    const reason = `node crashed while ${entry.state}: ${exactLabel(id)}`
+    // The event comes first, so that the keys are still there at any earlier time, however long the crash takes.
     reporter.enter(entry, 'crashed')
+    const keysLost = this.#end(entry, running, 'crashed', reason)
     return { node: reporter.view(entry), keysLost }
   }
 
@@ -345,8 +347,8 @@ export class Lifecycle {
       ring: factory.ring.forNode(),
       onFatal: (reason) => {
         if (entry.running !== running) return
-        this.#end(entry, running, 'crashed', reason)
         this.#deps.reporter.enter(entry, 'crashed', reason)
+        this.#end(entry, running, 'crashed', reason)
       }
     })
     entry.savedKeys = factory.data === null ? undefined : 0
@@ -399,8 +401,8 @@ export class Lifecycle {
     } catch (cause) {
       if (entry.running !== running || queues !== this.#queues) throw cause
       const { code, message } = failureOf(cause)
-      this.#end(entry, running, 'failed', message)
       reporter.enter(entry, 'failed', message)
+      this.#end(entry, running, 'failed', message)
       throw new LabFailure(code, message)
     }
   }

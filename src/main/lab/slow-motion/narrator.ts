@@ -48,10 +48,11 @@ export interface Narrator {
   readonly unseen: readonly (Moment & Pick<Narrator, 'world' | 'seq'> & { readonly isFirst: boolean })[]
 }
 
-/** A crashing node loses its keys just before its event is stamped. */
-const CRASH_LEAD_MS = 5
 /** A ring that never comes to rest has its history dropped at this length, once the narration is over. */
 const MAX_HISTORY = 5000
+
+/** A node loses its keys after the event of its crash, but a coarse clock can give both the same time. */
+const justBefore = (atMs: number): number => atMs - 0.001
 
 const isUnderway = (narrator: Narrator): boolean => narrator.narration !== null && !isOver(narrator)
 
@@ -102,7 +103,7 @@ const followedIds = ({ world }: Narrator): Id[] => world.followed.map(({ id }) =
 
 export function afterBatch(before: Narrator, batch: Batch, facts: Facts): Narrator {
   const { events, flights, followed, droppedPulses, atMs } = batch
-  const recent = [...before.recent.filter((one) => one.atMs >= before.lastBatchAtMs - CRASH_LEAD_MS), ...events]
+  const recent = [...before.recent.filter((one) => one.atMs >= justBefore(before.lastBatchAtMs)), ...events]
   const changes = { ...(followed && !before.isProgram && { followed }), ...(droppedPulses > 0 && { hasGaps: true }) }
   const folded = events.reduce(afterEvent, { ...before, recent, world: { ...before.world, ...changes } })
   const wasAtRest = isAtRest(facts)
@@ -212,7 +213,7 @@ function withBeat(narrator: Narrator, narration: Narration, isFirst: boolean): N
 /** Begins the narration of the action `event`. `sides` are those before it. */
 function begun(before: Narrator, topic: Topic, event: Recorded, sides: Sides): Narrator {
   const world = { ...before.world, placement: undefined }
-  const atMs = Math.max(before.sinceMs, Math.min(before.lastBatchAtMs, event.atMs - CRASH_LEAD_MS))
+  const atMs = Math.max(before.sinceMs, Math.min(before.lastBatchAtMs, justBefore(event.atMs)))
   const earlier = before.recent.filter((one) => one.atMs >= atMs && one.seq < event.seq)
   const first = { actor: topic.actor, world, atMs, earlier, sides: before.wasAtRest ? sides : null, events: [event] }
   return opened({ ...before, history: { ...(before.history ?? first), losses: [] } }, beginNarration(topic, world))
