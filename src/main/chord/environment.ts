@@ -49,8 +49,8 @@ export interface NodeEnvironment {
   readonly durableState?: DurableState | undefined
   /** Called when the status of a service changes. */
   servicesChanged?(): void
-  /** Called when the list of silent peers changes. */
-  silentPeersChanged?(): void
+  /** Called when the list of silent peers changes, or a view's majority answers again. */
+  reachabilityChanged?(): void
   /** When the ring last changed, if it has been at rest since, and the host runs all of `peers`; otherwise null. */
   restingSinceMs?(peers: readonly Id[]): number | null
   /** Middleware: lets the host wrap the node's RPC handlers. */

@@ -90,9 +90,9 @@ export function makeParts(
   const membership = new Membership({ self, lookup, ring, peers, prober, clock, policy, emit, wake })
   const storage = new Storage(self.id, store, clock, emit)
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
-  const silentPeersChanged = (): void => environment.silentPeersChanged?.()
+  const reachabilityChanged = (): void => environment.reachabilityChanged?.()
   const shared = { self, life, peers, ring, lookup, membership, storage, prober, clock, random }
-  const hooks = { check, emit, wake, giveAhead, silentPeersChanged }
+  const hooks = { check, emit, wake, giveAhead, reachabilityChanged }
   const ranges = new RangeManager({ ...shared, ...hooks, tombstoneMs, maxViews, batchRecords })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })

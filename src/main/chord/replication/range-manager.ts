@@ -64,7 +64,7 @@ export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
   emit(event: NodeEvent): void
   /** Schedules a maintenance round soon. */
   wake(): void
-  silentPeersChanged(): void
+  reachabilityChanged(): void
 }
 
 export class RangeManager {
@@ -160,7 +160,10 @@ export class RangeManager {
 
   #wireListeners(): void {
     const { peers, storage } = this.#deps
-    peers.onIncarnationSeen((_, life) => this.#liveness.spoke(life))
+    peers.onIncarnationSeen((id, life) => {
+      this.#liveness.spoke(life)
+      for (const one of this.#coordinators) one.onContact(id, life)
+    })
     this.replica.onChange((before) => this.#onReplicaChanged(before))
     storage.onStored((record, past) => {
       this.router.coordinatorAt(record.keyId)?.replicate(record, past)
@@ -257,7 +260,7 @@ export class RangeManager {
     if (silent.length + this.#silentPeers.length === 0 || JSON.stringify(silent) === JSON.stringify(this.#silentPeers))
       return
     this.#silentPeers = silent
-    this.#deps.silentPeersChanged()
+    this.#deps.reachabilityChanged()
   }
 
   #onMemberDied(): void {

@@ -40,7 +40,7 @@ export interface NodeFactoryDeps {
   moved: (bytes: number) => void
   /** The view of a node's services has changed. */
   servicesChanged: (node: Id) => void
-  silentPeersChanged?: (node: Id) => void
+  reachabilityChanged?: (node: Id) => void
   restingSinceMs?: (peers: readonly Id[]) => number | null
   /** Whether this host has, or had, a node at the address. */
   isOurs: (address: string) => boolean
@@ -183,14 +183,14 @@ export class NodeFactory {
       emit,
       moved,
       servicesChanged,
-      silentPeersChanged,
+      reachabilityChanged,
       restingSinceMs,
       torusToken,
       isOurs: isObserved
     } = deps
     const httpPortOf = (node: Id): number => this.httpPorts.own.find(([id]) => id === node)?.[1] ?? this.httpPorts.all
     const onOtherRing = this.ring.onOtherRing.bind(this.ring)
-    const listeners = { emit, moved, servicesChanged, silentPeersChanged, onOtherRing }
+    const listeners = { emit, moved, servicesChanged, reachabilityChanged, onOtherRing }
     const outside = { ...listeners, restingSinceMs, isObserved, torusToken, httpPortOf }
     const shared = { space, hash, settings, clock, platform, numbers, faults, index, ...outside }
     const machine = machineDigits(deps.startedAt, perNode.machine)

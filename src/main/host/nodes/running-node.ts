@@ -75,7 +75,7 @@ export interface NodeDeps {
   durableState?: DurableState | undefined
   /** The view of a node's services has changed. */
   servicesChanged?: (node: Id) => void
-  silentPeersChanged?: ((node: Id) => void) | undefined
+  reachabilityChanged?: ((node: Id) => void) | undefined
   restingSinceMs?: ((peers: readonly Id[]) => number | null) | undefined
   /** Whether the index tracks the keys of the node at this address. By default it tracks all but foreign nodes. */
   isObserved?: (address: string) => boolean
@@ -151,7 +151,7 @@ export class RunningNode {
       hash,
       durableState: store.durableState ?? deps.durableState,
       servicesChanged: () => deps.servicesChanged?.(self.id),
-      silentPeersChanged: () => deps.silentPeersChanged?.(self.id),
+      reachabilityChanged: () => deps.reachabilityChanged?.(self.id),
       restingSinceMs: (peers) => deps.restingSinceMs?.(peers) ?? null,
       emit,
       onCall: emit,
