@@ -82,7 +82,10 @@ function isTrueOfRequest(
     [/^The request goes straight to the owner/, () => isRequested(origin, owner ?? '')],
     [/ does not serve .* itself, so /, () => isRequested(a, c)],
     [/ does not serve .*, and redirects /, () => hasNamed(a, c) && isRequested(b, c)],
-    [/^Pointers can lag behind ownership\.$|^A redirect costs a call, /, () => path.at(-1)?.via === 'predecessor'],
+    [
+      /^Pointers can lag behind ownership\.$|^A redirect costs one more call\.$/,
+      () => path.at(-1)?.via === 'predecessor'
+    ],
     [/ checks with .* that it still owns the key\.$/, () => others.every((id) => sent(a, id, 'confirm'))],
     [/^\w+ fetches /, () => others.every((id) => sent(a, id, 'fetch'))],
     [

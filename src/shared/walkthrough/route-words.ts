@@ -47,7 +47,7 @@ export function callWords(route: Route, index: number, bits: number): RouteWords
     return {
       title: `${to} does not answer`,
       what: `${me} calls ${to}, ${hop.end === 'gone' ? 'but cannot connect' : `but gets no answer in ${shortTime(hop.tookMs)}`}.`,
-      why: `The pointer of ${from} leads nowhere for now, so the request needs another route.`
+      why: `The ${hop.via === 'predecessor' ? 'redirect' : 'pointer'} of ${from} leads nowhere for now, so the request needs another route.`
     }
   if (hop.via === 'predecessor')
     return {
@@ -56,7 +56,7 @@ export function callWords(route: Route, index: number, bits: number): RouteWords
         hop.from === origin
           ? `${me} does not serve ${key} itself, so ${me} sends the ${op} to ${to}.`
           : `${from} does not serve ${key}, and redirects ${me} to ${to}.`,
-      why: 'Pointers can lag behind ownership. A redirect costs a call, but never gives a wrong answer.'
+      why: 'Pointers can lag behind ownership. A redirect costs one more call.'
     }
   if (hop.via === 'owner')
     return {

@@ -74,7 +74,7 @@ export function hopReason(hop: Hop, lookup: LookupView): { text: string; exponen
     case 'successor':
       return { text: `on the successor list of ${from}`, exponent: null, rest }
     case 'predecessor':
-      return { text: `predecessor of ${from}`, exponent: null, rest: '' }
+      return { text: `redirected by ${from}`, exponent: null, rest: '' }
     case 'owner':
       if (isShortcut(lookup)) return { text: 'the owner is in its successor list', exponent: null, rest: '' }
       return {

@@ -112,6 +112,7 @@ describe('a request', () => {
     const [first, , last] = LOOKUP.path
     if (first === undefined || last === undefined) throw new Error('no path')
     expect(hopReason(first, LOOKUP)).toEqual({ text: 'finger ', exponent: 159, rest: ', the closest before the key' })
+    expect(hopReason({ ...last, via: 'predecessor' }, LOOKUP).text).toBe('redirected by c6b2')
     expect(hopReason(last, LOOKUP).text).toBe('it answers as the owner')
     // Until it has taken the range over, the next owner refuses the request, and the origin tries again.
     const retried = { ...LOOKUP, path: [...LOOKUP.path, ...structuredClone(LOOKUP.path)] }

@@ -8,7 +8,7 @@ const op = z.enum(['lookup', 'put', 'get', 'delete'])
 const hop = z.strictObject({
   from: id,
   to: id,
-  /** Why `from` chose `to`: a finger, its successor list, or the owner rule. */
+  /** Why `from` chose `to`: a finger, its successor list, or the owner rule. `predecessor` marks any redirect. */
   via: z.enum(['finger', 'successor', 'owner', 'predecessor']),
   /** The finger's exponent, if `via` is `finger`. */
   exponent: count.optional(),

@@ -108,9 +108,9 @@ it('compares the pointer that each hop used with the correct one', () => {
     ]
   } as unknown as LookupView
   const truths = hopTruths(lookup, { nodes, settings } as unknown as LabState)
-  expect(truths.map(({ believed, truth, verdict, best }) => [believed, truth, verdict, best])).toEqual([
-    ['30', '2a', 'wrong', '2a'],
-    ['33', '38', 'dead', '38']
+  expect(truths.map(({ truth, verdict, best }) => [truth, verdict, best])).toEqual([
+    ['2a', 'wrong', '2a'],
+    ['38', 'dead', '38']
   ])
   expect(truths.map(hopVerdict)).toEqual(['the correct node was N42', 'N51 was down; correct pointers lead to N56'])
   expect(liveIds(nodes)).not.toContain('33')
@@ -129,6 +129,13 @@ it.each([
   const path = [{ from: '08', to: '0e', via: 'owner', tookMs: 1, ...outcome }]
   const lookup = { target: '0a', origin: '08', path } as unknown as LookupView
   expect(hopTruths(lookup, { nodes, settings } as unknown as LabState)).toEqual([])
+})
+
+it('does not compare a redirect with the predecessor of the node that sent it', () => {
+  const nodes = PAPER.map((id) => node(id, 'running'))
+  const path = [{ from: '0e', to: '15', via: 'predecessor', tookMs: 1, ok: true }]
+  const lookup = { target: '0a', origin: '08', path } as unknown as LookupView
+  expect(hopTruths(lookup, { nodes, settings } as unknown as LabState).map(hopVerdict)).toEqual([''])
 })
 
 it('says since when a pointer is wrong, and why', () => {

@@ -8,9 +8,7 @@ import { successorOf, trueFingers } from '../../../state/model/truth'
 
 export interface HopTruth {
   hop: Hop
-  /** The pointer that the sender held. Null if the recorded state does not show it. */
-  believed: Id | null
-  /** The correct value of that pointer. */
+  /** The correct value of the pointer that the hop followed. */
   truth: Id
   /** `wrong`: the pointer should name another node; `dead`: the target was not live; `silent`: it timed out. */
   verdict: 'right' | 'wrong' | 'dead' | 'silent'
@@ -44,28 +42,12 @@ export function hopTruths(lookup: LookupView, moment: Moment): HopTruth[] {
   if (hasRingChanged(lookup, moment)) return []
   const { nodes, settings } = moment
   const live = reachableIds(moment, lookup.origin)
-  const byId = new Map(nodes.map((node) => [node.id, node]))
   return lookup.path.map((hop) => {
-    const believed = believedBy(byId.get(hop.from), hop)
     const truth = truthOf(hop, lookup, live, settings)
     const isLive = liveIds(nodes).includes(hop.to)
     const verdict = !isLive ? 'dead' : !hop.ok ? 'silent' : truth === hop.to ? 'right' : 'wrong'
-    return { hop, believed, truth, verdict, best: bestFrom(live, hop.from, lookup.target, settings) }
+    return { hop, truth, verdict, best: bestFrom(live, hop.from, lookup.target, settings) }
   })
-}
-
-function believedBy(view: NodeView | undefined, { via, exponent, to }: Hop): Id | null {
-  if (view === undefined) return null
-  switch (via) {
-    case 'finger':
-      return view.fingers.find((span) => span.from <= (exponent ?? 0) && (exponent ?? 0) <= span.to)?.node ?? null
-    case 'predecessor':
-      return view.predecessor
-    case 'owner':
-      return view.successors[0] ?? null
-    case 'successor':
-      return view.successors.includes(to) ? to : null
-  }
 }
 
 type Settings = Pick<LabState['settings'], 'bits' | 'successors' | 'fingersOnly'>
@@ -85,8 +67,8 @@ function truthOf(
     )
   const after = successorsOf(live, from, settings.successors)
   if (via === 'owner') return successorOf(live, target)
-  if (via === 'predecessor')
-    return after.length === 0 ? from : (live[(live.indexOf(from) + live.length - 1) % live.length] ?? from)
+  // A redirect follows no pointer: it names the node that serves the key, on either side.
+  if (via === 'predecessor') return to
   return after.includes(to) ? to : (after[0] ?? from)
 }
 
@@ -138,10 +120,10 @@ export function routeVerdict(lookup: LookupView, best: readonly Id[]): { verdict
   return { verdict, why: best.length === 0 ? `${origin} was the first node at or after the key.` : '' }
 }
 
-/** Describes what was wrong with a hop. Empty if it was the best one or led straight to the owner. */
+/** Describes what was wrong with a hop. Empty if it was the best one or carried the request itself. */
 export function hopVerdict({ hop, truth, verdict, best }: HopTruth): string {
   if (verdict === 'dead') return `${nodeLabel(hop.to)} was down; correct pointers lead to ${nodeLabel(best)}`
   if (verdict === 'silent') return `${nodeLabel(hop.to)} did not answer in time`
   if (verdict === 'wrong') return `the correct node was ${nodeLabel(truth)}`
-  return best === hop.to || hop.via === 'owner' ? '' : `correct pointers lead to ${nodeLabel(best)}`
+  return best === hop.to || !isRouting(hop) ? '' : `correct pointers lead to ${nodeLabel(best)}`
 }
