@@ -81,12 +81,18 @@ test.describe('in real time', () => {
     await expect(win.inspector).toContainText(`${owner.slice(0, 4)} owns the key now`)
   })
 
-  test('Add node says why it joins far from the followed key', async ({ win }) => {
+  test('Add node says once why it joins far from the followed key', async ({ win }) => {
     await win.request('Get', 'user:0003')
     await addAt(win, 'user:0003')
     await win.expectIdeal(9)
     await win.button('Add node').click()
     await expect(win.messages).toContainText('there is no room between user:0003 and the next node')
+    await win.expectIdeal(10)
+    await expect(win.page.getByText('there is no room')).toBeHidden()
+    await win.button('Add node').click()
+    // The message would appear with the click, and disappear by itself.
+    expect(await win.page.getByText('there is no room').count()).toBe(0)
+    await win.expectIdeal(11)
   })
 
   test('the window asks the lab once to follow the key of a request', async ({ win, calls }) => {
