@@ -3,18 +3,21 @@ import type { Beat, Narration } from '../model/schemas/narration'
 import { type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import { listed, nodesListed, verb } from '../wording/lists'
-import { actorOf, areKeysLost, columnOf, needsNewOwner, servingOwner, stalePointers } from './frame'
+import { actorOf, areKeysLost, columnOf, isSpare, needsNewOwner, servingOwner, stalePointers } from './frame'
 import { keyCount, shortName, theKeys } from './keys'
 import { plainName } from './names'
 import { isLive } from './ring-state'
 
 export type NarrationCaption = readonly [headline: string, detail: string]
 
+const VOTE_ON_HOLDERS = 'The holders vote on which nodes hold the range from now on.'
+
 /** If actions overlap, a reason could belong to any of them. The caption then says what happens, and who holds the keys. */
 export function narrationCaption(narration: Narration): NarrationCaption {
   const { beat, isOverlapping } = narration
   if (isOutdated(narration)) return narrationCaption({ ...narration, beat: { kind: 'stale', node: beat.node } })
   if (isOverlapping !== true) return fullCaption(narration)
+  if (beat.kind === 'voting' && narration.servingSide !== null) return [VOTE_ON_HOLDERS, whereabouts(narration)]
   if (['done', 'stuck', 'voting', 'lingering'].includes(beat.kind)) return situation(narration)
   if (beat.kind === 'stale' && stalePointers(narration).length === 0) return situation(narration)
   if (beat.kind === 'owner') return [ownership(narration, 'now owns'), whereabouts(narration)]
@@ -71,7 +74,7 @@ function fullCaption(narration: Narration): NarrationCaption {
     case 'copying':
       return copying(narration)
     case 'copied':
-      return [`${node} now has a copy.`, ownership(narration, 'still owns')]
+      return [`${node} now has a copy.`, ownership(narration, stillOwns(narration))]
     case 'voting':
       return voting(narration)
     case 'owner':
@@ -95,6 +98,9 @@ function ownership(narration: Narration, owns: string): string {
   return owner === null ? 'The range has no working owner yet.' : `${nodeLabel(owner)} ${owns} the range.`
 }
 
+const stillOwns = ({ members, firstMembers }: Narration): string =>
+  members[0] === firstMembers[0] ? 'still owns' : 'owns'
+
 const theKeysAre = (narration: Narration): string =>
   `${theKeys(narration, true)} ${verb(keyCount(narration), 'are', 'is')}`
 
@@ -113,6 +119,17 @@ function whereabouts(narration: Narration): string {
 /** Who holds the keys and who owns the range, without any reason. */
 function situation(narration: Narration): NarrationCaption {
   const [holding, owning] = [whereabouts(narration), ownership(narration, 'owns')]
+  const { members, survivors } = narration
+  const others = survivors.filter((id) => !members.includes(id))
+  if (
+    holding !== '' &&
+    others.length > 0 &&
+    others.every((id) => isSpare(narration, id)) &&
+    members.every((id) => survivors.includes(id))
+  ) {
+    const spare = `The ${verb(others.length, 'copies', 'copy')} on ${nodesListed(others)} ${verb(others.length, 'are', 'is')} spare.`
+    return [`${theKeysAre(narration)} on ${allListed(members)}.`, `${owning} ${spare}`]
+  }
   return holding === ''
     ? [owning || beginning({ ...narration, beat: { kind: 'began', node: actorOf(narration) } })[0], '']
     : [holding, owning]
@@ -136,12 +153,15 @@ function copying(narration: Narration): NarrationCaption {
     return [headline, `${nodeLabel(skipped.id)} is skipped: it is on the machine of ${nodeLabel(skipped.onMachineOf)}.`]
   const isReplacing = firstMembers.some((id) => !isLive(columnOf(narration, id)))
   const isServed = servingOwner(narration) !== null
-  return [headline, isReplacing || !isServed ? 'That replaces a missing copy.' : ownership(narration, 'still owns')]
+  return [
+    headline,
+    isReplacing || !isServed ? 'That replaces a missing copy.' : ownership(narration, stillOwns(narration))
+  ]
 }
 
 function voting(narration: Narration): NarrationCaption {
   const { members, servingSide } = narration
-  if (!needsNewOwner(narration)) return ['The holders vote on which nodes hold the range from now on.', '']
+  if (!needsNewOwner(narration)) return [VOTE_ON_HOLDERS, '']
   if (servingSide !== null)
     return ['The holders vote on who owns the range.', 'A majority must agree, so it never has two owners.']
   const stopped = stoppedMembers(narration)
@@ -209,7 +229,7 @@ function sidesWords(narration: Narration): string {
   if (serving.length === 0) return `No side has a majority of the copies of ${theKeys(narration)}.`
   if (!serving.every((id) => narration.survivors.includes(id))) return ''
   const share = members.length === 1 ? 'the only copy' : `a majority of the ${members.length} copies`
-  return `${nodesListed(serving)} ${verb(serving.length, 'have', 'has')} ${share}, so only that side can serve ${theKeys(narration)}.`
+  return `${nodesListed(serving)} ${verb(serving.length, 'have', 'has')} ${share}, so ${members.length === 1 ? '' : 'by default '}only that side can serve ${theKeys(narration)}.`
 }
 
 function staleness(narration: Narration): NarrationCaption {
@@ -315,7 +335,7 @@ export function result(narration: Narration): NarrationCaption {
   if (owner === null && narration.servingSide !== null && survivors.length > 0)
     return [`No node serves ${all} yet.`, 'A majority of the holders answers, but none has taken over.']
   if (owner === null) {
-    const majority = `That takes a majority of the ${members.length} holders, and no majority can be reached.`
+    const majority = `By default that takes a majority of the ${members.length} holders, and no majority can be reached.`
     const why = survivors.length === 0 && keyCount(narration) > 0 ? 'No node that answers has a copy.' : ''
     return [`No node can serve ${all} for now.`, why || (members.length > 1 ? majority : '')]
   }
@@ -332,7 +352,7 @@ function aftermath(narration: Narration, holders: readonly Id[]): string {
   if (narration.isLossy) return `${none}, because every write had reached a node that survived.`
   const others = survivors.filter((id) => !holders.includes(id))
   const cutOff = others.filter((id) => (columnOf(narration, id)?.side ?? servingSide) !== servingSide)
-  if (cutOff.length > 0) return `${nodesListed(cutOff)} cannot serve the range without a majority.`
+  if (cutOff.length > 0) return `By default, ${nodesListed(cutOff)} cannot serve the range without a majority.`
   if (nodes.some(({ id, state }) => (state === 'crashed' || state === 'hung') && narration.holders.includes(id)))
     return `${none}, because other nodes had copies.`
   return others.length > 0

@@ -4,7 +4,7 @@ import { majorityOf } from '../ring/consistency'
 import { arcLabel, type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from './close-up-types'
-import { actorOf, areKeysLost, servingOwner } from './frame'
+import { actorOf, areKeysLost, isSpare, servingOwner } from './frame'
 import { keyCount } from './keys'
 import { isLive } from './ring-state'
 
@@ -77,10 +77,10 @@ function roleOf(narration: Narration, { id, state, side, onMachineOf }: Narratio
     return [onMachineOf !== undefined ? 'same machine' : state === 'leaving' ? state : 'no copy', 'fg-3', 'absent']
   }
   if (state === 'leaving') return [state, 'fg-3', 'spare']
-  if (narration.isOverlapping === true) return ['copy', 'fg-2', 'spare']
-  if (id === narration.subject && narration.hasOldCopy) return ['old copy', 'fg-3', 'spare']
-  const isSpare = !isNew || narration.spares?.includes(id) === true || narration.beat.kind === 'done'
-  return isSpare ? ['spare copy', 'fg-3', 'spare'] : ['new copy', 'move', 'fresh']
+  const isOverlapping = narration.isOverlapping === true
+  if (!isOverlapping && id === narration.subject && narration.hasOldCopy) return ['old copy', 'fg-3', 'spare']
+  if (isSpare(narration, id)) return ['spare copy', 'fg-3', 'spare']
+  return isOverlapping ? ['copy', 'fg-2', 'spare'] : ['new copy', 'move', 'fresh']
 }
 
 /** Votes that cannot make a majority decide nothing by their number, so they are not shown. */
@@ -119,11 +119,15 @@ function withSharedLabel(arrow: Arrow, _: number, all: readonly Arrow[]): Arrow 
 }
 
 /** What became of the calls from `from` to `to`, if the beat is about their failure. */
-function failureOf({ beat }: Narration, from: Id, to: Id): string | null {
+function failureOf({ beat, nodes }: Narration, from: Id, to: Id): string | null {
   if (beat.node !== from) return null
   if (beat.kind === 'timeout' && beat.peer === to) return beat.count ? plural(beat.count, 'timeout') : 'timeout'
   if (beat.dropped !== to) return null
-  return beat.kind === 'refused' ? 'refused' : beat.kind === 'gave-up' || beat.kind === 'skipping' ? 'timeout' : null
+  if (beat.kind === 'refused') return 'refused'
+  const [caller, callee] = [from, to].map((id) => nodes.find((node) => node.id === id))
+  // Any other node may have refused before the narration began, or have said that it leaves.
+  const isSilent = callee?.state === 'hung' || (callee?.state === 'running' && callee.side !== caller?.side)
+  return isSilent ? 'timeout' : 'skipped'
 }
 
 /** The successor list of a node that has just passed over its successor. */

@@ -53,10 +53,12 @@ export function narrationAfter(narration: Narration, event: Recorded, world: Wor
   switch (event.type) {
     case 'node-state':
       return afterState(narration, event, world)
-    case 'peer-dead':
-      return event.evidence === 'refused' && columnOf(narration, event.node) !== undefined
-        ? [{ ...narration, refusals: [...narration.refusals, { node: event.node, peer: event.peer }] }]
-        : [narration]
+    case 'peer-dead': {
+      const { node, peer, evidence } = event
+      if (columnOf(narration, node) === undefined) return [narration]
+      const others = narration.refusals.filter((one) => one.node !== node || one.peer !== peer)
+      return [{ ...narration, refusals: evidence === 'refused' ? [...others, { node, peer }] : others }]
+    }
     case 'successors-changed':
     case 'predecessor-changed':
       return afterPointer(narration, event, world)

@@ -220,3 +220,8 @@ export function needsNewOwner(narration: Narration): boolean {
     .find(({ state, side }) => (state === 'running' || state === 'joining') && side === (servingSide ?? side))
   return servingOwner(narration) !== ideal?.id
 }
+
+/** Whether the copy of a node outside the replica set is left over, and not one that is about to count. */
+export function isSpare({ members, firstMembers, spares = [], beat }: Narration, id: Id): boolean {
+  return members.length > 0 && (beat.kind === 'done' || firstMembers.includes(id) || spares.includes(id))
+}

@@ -44,7 +44,7 @@ export function promise(write: Consistency, read: Consistency, replicas: number)
   if (isOrdered && write === 'all')
     return `Linearizable. A write is on all ${replicas} copies when it is acknowledged; it fails while one is unreachable.`
   if (isOrdered)
-    return `Linearizable: a read sees the last acknowledged write. Fails if ${reach(write, replicas)} of ${replicas} copies are unreachable.`
+    return `Linearizable: a read sees the last acknowledged write. Fails if ${replicas - majorityOf(replicas) + 1} of ${replicas} copies cannot be reached.`
   const [w, r] = [reach(write, replicas), reach(read, replicas)]
   // Quorum reads are served from the coordinator's replica alone.
   if (countOf(read) === null)
@@ -52,6 +52,6 @@ export function promise(write: Consistency, read: Consistency, replicas: number)
   if (w === 1 && r === 1)
     return 'Any copy answers at once, even when cut off from the others. Stale reads and lost updates are possible.'
   if (overlap(write, read, replicas))
-    return `W ${w} + R ${r} > ${replicas}: they overlap. A read sees the last write; one of two concurrent writes may be lost.`
+    return `W ${w} + R ${r} > ${replicas}: they overlap. A read sees the last write unless the holders change. A concurrent write may be lost.`
   return `W ${w} + R ${r} ≤ ${replicas}: they do not overlap. Stale reads and lost updates are possible.`
 }

@@ -41,7 +41,7 @@ test.each([
   ],
   [
     'split 3',
-    'Partition: 3 nodes cannot reach 4. No messages pass between them. A key can be written where its owner, or most of its copies, can be reached.'
+    'Partition: 3 nodes cannot reach 4. No messages pass between them. By default, a write needs most of the key’s copies on its side.'
   ]
 ])('%s', (name, expected) => {
   expect(captionAfter(eventsOf(name))).toBe(expected)

@@ -264,7 +264,7 @@ export function splitWords(sides: readonly (readonly Id[])[]): string {
 function split({ sides, sinceMs, healedAtMs, wholeAtMs }: SummaryOf<'split'>): Words {
   const nodes = sides.flat()
   if (healedAtMs === null) {
-    const follows = 'A key can be written where its owner, or most of its copies, can be reached.'
+    const follows = 'By default, a write needs most of the key’s copies on its side.'
     return { what: `Partition: ${splitWords(sides)}.`, why: 'No messages pass between them.', follows, nodes }
   }
   const why = `It lasted ${seconds(healedAtMs - sinceMs)}.`
@@ -314,7 +314,8 @@ function request({ lookup }: SummaryOf<'request'>): Words {
   if (result === 'not found')
     return {
       what: `${name} was not found.`,
-      why: `Its owner, ${nodeLabel(owner)}, has no such key.`,
+      // A replica that answers a read reports no range.
+      why: `${lookup.predecessor === null ? nodeLabel(owner) : `Its owner, ${nodeLabel(owner)},`} has no such key.`,
       follows: '',
       nodes
     }

@@ -52,7 +52,7 @@ function phasesOf(script: Script, { seq, atMs, nodes, text }: EventOf<'user'>): 
       'The call times out',
       failed.atMs,
       failed,
-      'Only its deadline tells a caller that a call has failed.'
+      'No one reports a lost message, so the caller waits until its deadline.'
     ),
     ...(retry === undefined
       ? []

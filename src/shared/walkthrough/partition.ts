@@ -157,7 +157,7 @@ function writesStep(script: Script): void {
     what: `Now ${shares.join(', and ')}.`,
     why:
       (settings.replicas ?? 1) > 1
-        ? 'A key can be written only where a majority of its copies is, so the sides cannot disagree.'
+        ? 'By default, a write needs most of the key’s copies, so the sides cannot disagree.'
         : 'With one copy, a key can be written only on the side of its owner.',
     atMs,
     scene: {

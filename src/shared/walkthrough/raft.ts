@@ -238,7 +238,7 @@ function commitSteps(group: Group, index: number, subject: RaftSubject): void {
     what: `${me} appends entry ${index} to its log${subject.kind === 'election' ? '' : `: ${String(facts['text'])}`}.`,
     why:
       subject.kind === 'election'
-        ? 'A new leader begins with an empty entry, because it may commit only entries of its own term.'
+        ? 'A new leader begins with an empty entry, because older entries commit only with one of its term.'
         : 'The entry is not committed yet. Another leader could still overwrite it.',
     scene: group.scene(null, [], appended),
     code: code('append', leader, ['append'])

@@ -72,7 +72,7 @@ const DATA = {
   holder: { meaning: 'A node that stores a copy of a key: its owner, or one of its replicas.', pattern: 'holders?' },
   tombstone: { meaning: 'A record that marks its key as deleted.', pattern: 'tombstones?' },
   view: {
-    meaning: 'The list of an arc’s holders, which is changed only by their agreement.',
+    meaning: 'The list of an arc’s holders, which a majority of them must agree to change, unless too many have died.',
     pattern: 'view changes?',
     page: '../internals/replication.md#terms'
   },

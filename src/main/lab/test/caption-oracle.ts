@@ -225,13 +225,20 @@ const REQUESTS: readonly Rule[] = [
       return numberOf(of) === holders.length && numberOf(n) === holders.filter((id) => f.isCutOff(nodeLabel(id))).length
     }
   ],
-  ['Bring one of their nodes back', () => true]
+  ['Bring one of their nodes back', ({ scene }) => !scene.now.nodes.every(isLive) || scene.now.faults.length > 0]
 ]
 
 const PARTITIONS: readonly Rule[] = [
   ['Partition: (\\d+) nodes? cannot reach (\\d+)', (f, few, many) => f.sides.join() === `${few},${many}`],
   ['No messages pass between them', (f) => f.scene.now.faults.length > 0],
-  ['A key can be written where its owner, or most of its copies, can be reached', () => true],
+  [
+    'By default, a write needs most of the key’s copies on its side',
+    ({ scene: { now, holders } }) =>
+      now.health.sides?.every(({ nodes, writes = 0 }) => {
+        const hasMost = (ids: readonly Id[]) => 2 * ids.filter((id) => nodes.includes(id)).length > ids.length
+        return writes <= [...holders.values()].filter(hasMost).length
+      }) === true
+  ],
   ['The partition healed', (f) => f.scene.now.faults.length === 0],
   [`It lasted ${TIME}`, (f, time) => near(time, f.scene.lastedMs)],
   ['The sides are merging and comparing their keys', (f) => f.scene.now.health.level !== 'ideal'],

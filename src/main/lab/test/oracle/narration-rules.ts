@@ -105,13 +105,16 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const machinesBefore = (id: Id) =>
     new Set(truth.reachable(id, closerTo(id)).map((one) => truth.nodes.get(one)!.machine ?? one)).size
 
+  const viewsSinceAction = views.filter((_, i) => (views[i + 1]?.seq ?? Infinity) > lastAction)
+  if (statement.includes(' still owns ') && viewsSinceAction.some((view) => view.members[0] !== a)) return false
+
   return holds(statement, [
     [/^The holders vote on (who owns|which nodes hold) the range/, () => isVoting() && hasMajority(members)],
     [/^A majority must agree, so it never has two owners\.$/, () => isVoting() && hasMajority(members)],
     [/^The holders try to vote, but no side has a majority of them\.$/, () => isVoting() && !hasMajority(members)],
     [/^That is no majority\.$|^No side has a majority of the copies of/, () => !hasMajority(members)],
     [
-      /^That takes a majority of the \d+ holders, and no majority can be reached\.$/,
+      /^By default that takes a majority of the \d+ holders, and no majority can be reached\.$/,
       () => numbers[0] === members.length && !hasMajority(members)
     ],
     [/holders, only .* can vote\.$/, () => numbers[0] === members.length && sameSet(named, members.filter(isLive))],
@@ -120,7 +123,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/proven dead(, so (it|they) cannot choose another owner)?\.$/, () => named.every(isDead) && waived.length > 0],
     [/ owns .*, without a majority\.$/, () => ownsAll(a) && waived.length > 0],
     [
-      /cannot serve the range without a majority\.$/,
+      /^By default, .* cannot serve the range without a majority\.$/,
       () => named.every((id) => hasAll(id) && 2 * truth.reachable(id, members).length <= members.length)
     ],
     [/^The risk is a write that only (it|they) had\.$/, () => waived.some(({ lossy }) => lossy)],
@@ -165,12 +168,18 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
         [survivors, survivors.filter((id) => members.includes(id))].some((nodes) => sameSet(named, nodes))
     ],
     [
-      /(a majority of the \d copies|the only copy), so only that side can serve/,
+      /(a majority of the \d copies|the only copy), so (by default )?only that side can serve/,
       () => named.every(hasAll) && 2 * truth.reachable(a, members).length > members.length
     ],
     [
       /^The spare cop(y|ies) on .* will be deleted\.$/,
       () => named.every((id) => hasAll(id) && !members.includes(id)) && members.every(isLive)
+    ],
+    [
+      /^The cop(y|ies) on .* (is|are) spare\.$/,
+      () =>
+        named.every((id) => survivors.includes(id) && !members.includes(id)) &&
+        members.every((id) => survivors.includes(id))
     ],
     [
       /^It was a replica, so it already had a copy\.$/,
@@ -325,12 +334,28 @@ export function rangeErrors({ columns, range }: CloseUp, context: Range, truth: 
 
 /** What is false in the pointers of a close-up. */
 export function arrowErrors({ columns, arrows }: CloseUp, truth: Truth): string[] {
-  return arrows.flatMap(({ from, to, outside, side, state }) => {
+  return arrows.flatMap(({ from, to, outside, side, state, label }) => {
     const [node, target] = [columns[from]!.node, outside ?? columns[to]!.node]
     const kind = side === 'above' ? 'successor' : 'predecessor'
     if (!truth.nodes.has(target)) return [`arrow from ${nodeLabel(node)} to no node`]
-    if (state === 'old' || state === 'failed') return []
+    if (state === 'old') return []
+    if (state === 'failed') return hasFailedBy(label, node, target, truth) ? [] : [`no ${label} at ${nodeLabel(node)}`]
     const isTrue = truth.pointer(node, kind) === target && truth.isRight(node, kind) === (state !== 'stale')
     return isTrue ? [] : [`wrong ${state} ${kind} of ${nodeLabel(node)}`]
   })
+}
+
+/** Whether the calls from `node` to `peer` failed as an arrow's label says. */
+function hasFailedBy(label: string, node: Id, peer: Id, truth: Truth): boolean {
+  const verdict = truth.all('peer-dead', (e) => e.node === node && e.peer === peer).at(-1)
+  const timedOutAfter = (seq: number) =>
+    truth.had('rpc', (e) => e.from === node && e.to === peer && e.error === 'timeout' && e.seq > seq)
+  return holds(label, [
+    [
+      /^skipped$/,
+      () => truth.had('successors-changed', (e) => e.node === node && e.before[0] === peer && e.cause === 'dead')
+    ],
+    [/^refused$/, () => verdict?.evidence === 'refused'],
+    [/^(\d+ )?timeouts?$/, () => verdict?.evidence === 'timeout' || timedOutAfter(verdict?.seq ?? 0)]
+  ])
 }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { nodeLabel } from '../../../../shared/ring/ids'
 import { ok } from '../testing'
-import { isTrueOfRange } from './narration-rules'
+import { arrowErrors, isTrueOfRange } from './narration-rules'
 import { statusErrors } from './summary-rules'
 import { type Action, playRun, type Run } from './user'
 import { contextOf, Watcher } from './watcher'
@@ -41,6 +41,26 @@ test('the oracle rejects false reasons, and rules that do not apply', async () =
   expect(statusErrors('8 nodes · ring ideal · 59 keys', 0, present)).toEqual(['8 nodes', 'ring ideal', '59 keys'])
 })
 
+test('the oracle rejects a timeout in place of a refusal, and "still owns" for a new owner', async () => {
+  const watcher = await Watcher.start(8, 60)
+  const { lab, ids, shown } = watcher
+  const frameAt = async (beat: string) => {
+    await watcher.until(() => watcher.frames.at(-1)?.narration.beat.kind === beat)
+    return watcher.frames.at(-1)!
+  }
+  await ok(lab, 'clock.slow', { paced: true })
+  await ok(lab, 'node.crash', { node: ids[3]! })
+
+  const { closeUp } = await frameAt('refused')
+  const arrows = closeUp.arrows.map((arrow) => (arrow.label === 'refused' ? { ...arrow, label: 'timeout' } : arrow))
+  expect(arrowErrors(closeUp, shown)).toEqual([])
+  expect(arrowErrors({ ...closeUp, arrows }, shown)).toEqual([`no timeout at ${nodeLabel(ids[2]!)}`])
+
+  const context = contextOf((await frameAt('owner')).narration, false)
+  const isTrue = (word: string) => isTrueOfRange(`${nodeLabel(ids[4]!)} ${word} owns the range.`, context, shown)
+  expect(['now', 'still'].filter(isTrue)).toEqual(['now'])
+})
+
 const RING = { machines: 16, virtualNodes: 1, replicas: 3, keys: 200, followsKey: true, slowMotion: 'actions' } as const
 const after = (afterMs: number, kind: Action['kind'], node = 0): Action => ({ kind, afterMs, node })
 
@@ -62,6 +82,18 @@ test('two successor arrows over a crashed node share one label', async () => {
     .map((arrows) => arrows.map(({ label }) => label).join())
   expect(labels).toContain(',successor')
   expect(labels).not.toContain('successor,successor')
+})
+
+test('two joins at once mention the vote, and end with three copies and the spare ones', async () => {
+  let watcher!: Watcher
+  const actions = [after(1000, 'add'), after(300, 'add')]
+  const { errors, transcript } = await playRun({ ...RING, seed: 1, actions }, (one) => (watcher = one))
+  expect(errors).toEqual([])
+  expect(transcript).toContain('The holders vote')
+  const { narration, caption, roles } = watcher.frames.at(-1)!
+  expect(narration.isOverlapping).toBe(true)
+  expect(caption).toMatch(/ on \w+, \w+ and \w+\. .* spare\.$/)
+  expect(roles).toContain('spare copy')
 })
 
 test.each<[string, Run['actions'], RegExp]>([

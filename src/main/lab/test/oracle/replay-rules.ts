@@ -294,7 +294,7 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
       /^Now the side of \d+ can write /,
       () => truth.sides.length > 0 && numbers[1]! + (numbers[3] ?? 0) <= truth.keys.size
     ],
-    [/^A key can be written only where a majority of its copies is, /, () => isCut && truth.replicas > 1],
+    [/^By default, a write needs most of the key’s copies, /, () => isCut && truth.replicas > 1],
     [/^With one copy, a key can be written only on the side of its owner\.$/, () => isCut && truth.replicas === 1],
     [
       /^Messages pass between the sides of .* again\.$|^Each finds out when a call succeeds\.$/,

@@ -88,7 +88,10 @@ function isTrueOfRequest(clause: string, { ok, origin, owner, key, target }: Loo
   return holds(clause, [
     [/ belongs to \w+$/, () => a === owner && truth.nodes.has(a)],
     [/ was (stored|found|deleted) at \w+$/, () => a === owner && hasOwned(a)],
-    [/ was not found$|^Its owner, \w+, has no such key$/, () => key !== null && owner !== null && hasOwned(owner)],
+    [
+      / was not found$|^(Its owner, \w+,|\w+) has no such key$/,
+      () => key !== null && owner !== null && hasOwned(owner)
+    ],
     [/ answered locally, in | had the owner in its successor list$|^The route from /, () => a === origin],
     [/^The reply waited for /, () => truth.replicas > 1],
     [/./, () => !ok]
@@ -207,7 +210,10 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
     ],
     [/^It brought back /, () => truth.had('keys-found', ({ node }) => node === actor)],
     [/^Partition: /, () => isSplit(numbers, truth)],
-    [/^No messages pass between them$|^A key can be written where /, () => truth.sides.length > 0],
+    [
+      /^No messages pass between them$|^By default, a write needs most of the key’s copies on its side$/,
+      () => truth.sides.length > 0
+    ],
     [/^The partition healed$|^It lasted /, () => truth.sides.length === 0 && truth.cuts.size === 0],
     [/^The sides are merging and comparing their keys$/, () => truth.all('health-changed').at(-1)?.level !== 'ideal'],
     [
