@@ -48,6 +48,17 @@ test(
   }
 )
 
+test('crashing a node that joins shows no error', async ({ win, lab, page, calls }) => {
+  await page.getByRole('slider', { name: 'Speed of slow motion' }).press('Home')
+  await addAt(win, '7000')
+  await pauseInNarration(win)
+  await lab.call('node.crash', { node: '7000' })
+  await expect.poll(() => calls.find(({ command }) => command === 'node.add')?.reply.ok).toBe(false)
+  await win.expectState('7000', 'crashed')
+  // A toast disappears by itself, so waiting for its absence would prove nothing.
+  expect(await win.messages.getByText('crashed while').count()).toBe(0)
+})
+
 test('a get during a crash waits for the takeover, and then shows its value', async ({ win, lab, page }) => {
   const { owner } = (await lab.call('key.history', { key: 'user:0003' })).row!
   await page.getByRole('slider', { name: 'Speed of slow motion' }).press('Home')
@@ -57,7 +68,7 @@ test('a get during a crash waits for the takeover, and then shows its value', as
   await win.request('Get', 'user:0003')
   await expect(win.outcome).toContainText('The get waits for a new owner.')
   await page.getByRole('slider', { name: 'Speed of slow motion' }).press('End')
-  await expect(win.outcome).toContainText('user:0003 is “value of user:0003”, found at', { timeout: 30_000 })
+  await expect(win.outcome).toContainText('user:0003 is “value of user:0003”, found at')
 })
 
 test.describe('in real time', () => {
@@ -88,10 +99,10 @@ test.describe('in real time', () => {
     await win.button('Add node').click()
     await expect(win.messages).toContainText('there is no room between user:0003 and the next node')
     await win.expectIdeal(10)
-    await expect(win.page.getByText('there is no room')).toBeHidden()
+    await expect(win.messages.getByText('there is no room')).toBeHidden()
     await win.button('Add node').click()
     // The message would appear with the click, and disappear by itself.
-    expect(await win.page.getByText('there is no room').count()).toBe(0)
+    expect(await win.messages.getByText('there is no room').count()).toBe(0)
     await win.expectIdeal(11)
   })
 

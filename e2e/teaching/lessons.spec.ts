@@ -273,6 +273,19 @@ async function guess(panel: Locator, { kind }: Question): Promise<void> {
 test.describe('an empty lab', () => {
   test.use({ seed: NO_RING })
 
+  test('"No nodes yet" stays in the middle of the ring beside the lessons', async ({ win, page }) => {
+    await page.setViewportSize({ width: 1100, height: 700 })
+    await win.barButton('Lessons').click()
+    await expect(page.getByText('Hashing on a circle')).toBeVisible()
+    const parts = [page.getByRole('heading', { name: 'No nodes yet' }), win.ring.locator('path').first()]
+    await expect
+      .poll(async () => {
+        const [text, ring] = await Promise.all(parts.map((part) => part.boundingBox()))
+        return Math.abs(text!.x + text!.width / 2 - ring!.x - ring!.width / 2)
+      })
+      .toBeLessThan(2)
+  })
+
   test('is empty again when the lesson is closed, also while its ring starts', async ({ win }) => {
     const { page } = win
     for (const ready of ['Preparing the ring.', 'Answer first, then watch.']) {

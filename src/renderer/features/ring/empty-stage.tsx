@@ -2,6 +2,7 @@ import { useEffect, useRef, useState } from 'react'
 import { plural } from '../../../shared/util/words'
 import { IS_IN_TAB } from '../../ui/runtime'
 import { Kbd } from '../../ui/kbd'
+import type { RingFrame } from '../../picture/geometry/frame'
 import { useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { shallowEqual } from '../../ui/store'
 import { startUsualRing, usualRing } from '../../actions/settings'
@@ -9,7 +10,7 @@ import { useIsProgram } from '../../state/window/offered'
 import { isEnterFree } from '../../actions/commands/keys'
 
 /** The welcome text inside the ring before the first node starts. */
-export function EmptyStage() {
+export function EmptyStage({ frame }: { frame: RingFrame }) {
   const reason = useReadOnlyReason()
   const usual = useWindow(usualRing, shallowEqual)
   const isProgram = useIsProgram()
@@ -30,8 +31,10 @@ export function EmptyStage() {
     addEventListener('keydown', onKeyDown)
     return () => removeEventListener('keydown', onKeyDown)
   }, [])
+  // A panel can move the ring away from the middle of the stage.
+  const reach = Math.min(frame.middle - frame.from, frame.to - frame.middle)
   return (
-    <div className="empty-stage">
+    <div className="empty-stage" style={{ left: frame.middle - reach, width: 2 * reach }}>
       <h2>No nodes yet</h2>
       <p>
         A Chord ring spreads keys over many servers, with none in charge.

@@ -128,3 +128,19 @@ test.each([0.2, 0.25, 0.7])(
         expect(Math.hypot(x - frame.centre.x, y - frame.centre.y)).toBeLessThan(frame.radius - 6)
   }
 )
+
+test("a key's leader line does not cross its own label, anywhere on the ring", () => {
+  const frame = ringFrame(1120, 816, 16)
+  for (let turn = 0; turn < 1; turn += 1 / 200) {
+    const node = { id: 'node', turn: turn + 0.001, width: 30, height: 14, interest: 0, leaderStart: frame.radius + 9 }
+    const { box, leader } = placeLabels(
+      [{ ...node, id: 'key', turn, width: 73, height: 28, interest: 90 }, node],
+      frame
+    )[0]!
+    const points = [0, 1].flatMap((part) => {
+      const [from, to] = [leader[part]!, leader[part + 1]!]
+      return [0.25, 0.5, 0.75, 1].map((t) => ({ x: from.x + t * (to.x - from.x), y: from.y + t * (to.y - from.y) }))
+    })
+    expect(points.filter((point) => tooNear(box, { ...point, width: 0, height: 0 }, -0.01, -0.01))).toEqual([])
+  }
+})

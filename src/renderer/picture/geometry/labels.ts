@@ -236,12 +236,25 @@ function finished({ request, turn, box }: Pushed, frame: RingFrame): PlacedLabel
   const isRight = clockwise(0, turn) < 0.5
   if (request.mayBeInside === true && Math.hypot(middle.x - frame.centre.x, middle.y - frame.centre.y) < frame.radius)
     return { id: request.id, turn, box, middle, side: isRight ? 'left' : 'right', leader: [start, start, start] }
+  // A label with a second line, or one that the stage's edge has moved, can reach into the leader's way.
+  const corner = pointAt(frame.centre, frame.bend, request.turn)
+  const bend = stopAt(box, start, corner)
   return {
     id: request.id,
     turn,
     box,
     middle,
     side: isRight ? 'right' : 'left',
-    leader: [start, pointAt(frame.centre, frame.bend, request.turn), pointAt(frame.centre, frame.leaderEnd, turn)]
+    leader: [start, bend, bend === corner ? stopAt(box, bend, pointAt(frame.centre, frame.leaderEnd, turn)) : bend]
   }
+}
+
+/** The point at which the line from `from` to `to` enters a box; `to` if it does not. */
+function stopAt({ x, y, width, height }: Box, from: Point, to: Point): Point {
+  const [dx, dy] = [to.x - from.x, to.y - from.y]
+  const across = [(x - from.x) / dx, (x + width - from.x) / dx]
+  const down = [(y - from.y) / dy, (y + height - from.y) / dy]
+  const enters = Math.max(0, Math.min(...across), Math.min(...down))
+  const leaves = Math.min(1, Math.max(...across), Math.max(...down))
+  return enters < leaves ? { x: from.x + enters * dx, y: from.y + enters * dy } : to
 }
