@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os'
 import { defineConfig } from '@playwright/test'
 import type { HarnessOptions } from './e2e/harness/options'
 import type { Target } from './e2e/window/test'
+import { TEST_DEADLINE_MS } from './src/main/util/test/deadline'
 
 /** Chromium without its calls home, as an ordinary user or as root. */
 const chromiumArgs = [
@@ -47,7 +48,7 @@ export default defineConfig<HarnessOptions, Target>({
   forbidOnly: Boolean(process.env['CI']),
   // Bounds for a busy machine; a test that passes takes a few seconds.
   timeout: 180_000,
-  expect: { timeout: 60_000 },
+  expect: { timeout: TEST_DEADLINE_MS },
   reporter: [['list'], ['json', { outputFile: process.env['PLAYWRIGHT_JSON_OUTPUT_NAME'] ?? 'test-results/e2e.json' }]],
   use: {
     viewport: { width: 1440, height: 900 },

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { plainExports } from './scripts/lib/plain-exports.ts'
+import { TEST_DEADLINE_MS } from './src/main/util/test/deadline.ts'
 
 const cores = availableParallelism()
 
@@ -135,7 +136,7 @@ export default defineConfig({
     // Real rings and real sockets on a busy machine: bounds against hanging, not measures of speed.
     testTimeout: 180_000,
     hookTimeout: 180_000,
-    expect: { poll: { timeout: 60_000 } },
+    expect: { poll: { timeout: TEST_DEADLINE_MS } },
     sequence,
     // `npm test` runs `pure` and `ring`, and `.ci/run` all but `full`.
     projects: [

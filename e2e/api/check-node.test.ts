@@ -14,7 +14,7 @@ import { hashId } from '../../src/main/rpc/wire/hash'
 import { addToId, SPACE_160 } from '../../src/shared/ring/ids'
 import { ran } from '../../src/main/cli/test/testing'
 
-const WAIT = { timeout: 60_000, interval: 50 }
+const WAIT = { interval: 50 }
 
 const nodes: CustomNode[] = []
 afterAll(() => {

@@ -15,7 +15,7 @@ const ROOT = resolve(import.meta.dirname, '../..')
 const CACHE = join(ROOT, 'node_modules/.cache/torus-lab/own-node')
 const PROTO = join(ROOT, 'proto/own-node.proto')
 const SET_UP_MS = 600_000
-const WAIT = { timeout: 15_000, interval: 20 }
+const WAIT = { interval: 20 }
 const KEYS = 24
 
 let lab: Lab | null = null

@@ -22,7 +22,6 @@ const HELD_VALUE = 'value-in-a-held-message'
 const RING_TOKEN = 'token-of-another-ring'
 const OUTPUT = 'output-of-the-program'
 const KEY = 'user:1/grades'
-const WAIT = { timeout: 15_000 }
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'private-folder-'))
@@ -66,7 +65,7 @@ async function readEverything(viewer: TestViewer, lab: Lab, presenter: Listener)
     ;[afterMs, more] = [page.batches.at(-1)?.atMs ?? toMs, page.more]
   }
   const { seq } = lab.model.state()
-  await vi.waitFor(() => expect(viewer.updates.some((one) => 'lastSeq' in one && one.lastSeq >= seq)).toBe(true), WAIT)
+  await vi.waitFor(() => expect(viewer.updates.some((one) => 'lastSeq' in one && one.lastSeq >= seq)).toBe(true))
   const recorded = await viewer.value<{ events: Recorded[] }>('record.tape', { events: 5000 })
   for (const subject of subjectsIn(recorded.events)) await viewer.call(WALKTHROUGH_COMMAND, { subject })
 }
@@ -96,7 +95,7 @@ it('hides tokens, paths and values in updates, replies and the recording, until 
   // The presenter does see the secrets, so their absence below is the listener's doing.
   await vi.waitFor(() => {
     for (const secret of [folder, RAFT_VALUE, HELD_VALUE]) expect(JSON.stringify(presenter.updates)).toContain(secret)
-  }, WAIT)
+  })
 
   await readEverything(viewer, lab, presenter)
   const alwaysHidden = ['private-folder', tmpdir(), process.cwd(), RING_TOKEN, SECRET, HELD_VALUE]
@@ -104,7 +103,7 @@ it('hides tokens, paths and values in updates, replies and the recording, until 
   for (const shown of [KEY, 'config/answer = …', '127.0.0.1:']) expect(viewer.transcript).toContain(shown)
 
   listener.showsValues = true
-  await vi.waitFor(() => expect(JSON.stringify(viewer.updates.at(-1))).toContain(RAFT_VALUE), WAIT)
+  await vi.waitFor(() => expect(JSON.stringify(viewer.updates.at(-1))).toContain(RAFT_VALUE))
   expect(await viewer.value('key.history', { key: KEY })).toMatchObject({ value: { data: VALUE } })
   await viewer.value('record.moment', { atMs: lab.model.atMs(), events: 5000 })
   for (const secret of alwaysHidden) expect(viewer.transcript).not.toContain(secret)
@@ -161,7 +160,7 @@ it('lets no command and no route change the ring', async () => {
     const actions = eventsOf(presenter).filter(({ type }) => type === 'user' || type === 'lookup')
     return { keys, settings, clock, faults, breaks, tasks, requests: load.requests, pointers, actions }
   }
-  await vi.waitFor(() => expect(lab.model.state().load.requests).toBeGreaterThan(5), WAIT)
+  await vi.waitFor(() => expect(lab.model.state().load.requests).toBeGreaterThan(5))
   const before = await ringOf()
   const { link, listener } = await shared(lab, { limits })
   const viewer = await TestViewer.open(link)

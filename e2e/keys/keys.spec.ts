@@ -85,10 +85,8 @@ test('a key with a TTL expires', async ({ win }) => {
   // On a busy machine, a short TTL can pass before the row is shown.
   await win.request('Put', 'short-lived', { value: 'now', ttl: '2' })
   await expect(win.page.getByText('No key matches.')).toBeVisible()
-  await expect(async () => {
-    await win.request('Get', 'short-lived')
-    await expect(win.outcome).toContainText('short-lived was not found', { timeout: 2000 })
-  }).toPass({ timeout: 30_000 })
+  await win.request('Get', 'short-lived')
+  await expect(win.outcome).toContainText('short-lived was not found')
   await expect(win.page.getByText('No key matches.')).toBeVisible()
   await expect(win.health).toContainText('60 keys')
 })

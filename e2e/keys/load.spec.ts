@@ -51,9 +51,9 @@ test('a lost write is explained in a sentence and as client lanes with the crash
   const mix = { get: 95, put: 5, delete: 0 }
   await lab.call('load.start', { mix, keys: 200, inFlight: 4, forMs: 600_000 })
   const workload = async () => (await lab.call('lab.state', {})).workload
-  await expect.poll(async () => (await workload())?.answered, { timeout: 60_000 }).toBeGreaterThan(2000)
+  await expect.poll(async () => (await workload())?.answered).toBeGreaterThan(2000)
   for (const node of RING_8.ids.slice(0, 4)) await lab.call('node.crash', { node, confirm: true })
-  await expect.poll(async () => (await workload())?.staleReads, { timeout: 60_000 }).toBeGreaterThan(0)
+  await expect.poll(async () => (await workload())?.staleReads).toBeGreaterThan(0)
   await lab.call('load.stop', {})
   const figure = win.page.getByRole('figure', { name: 'First violation' })
   await expect(figure).toContainText(/client \d found the key absent at .* no client deleted it afterwards/)

@@ -123,7 +123,7 @@ test('while the ring is slow, the route follows the messages of a put', { tag: '
   await expect(win.slowMotion).toBeAttached()
   const seen = await watch(win)
   await win.request('Put', 'watermelon', { value: 'green' })
-  await expect(win.outcome).toContainText('watermelon was stored', { timeout: 30_000 })
+  await expect(win.outcome).toContainText('watermelon was stored')
   await expect(holdersOf(win)).toHaveCount(3)
   const all = await seen()
   expect(all.filter(({ caption }) => caption.includes('No answer'))).toEqual([])

@@ -1,15 +1,13 @@
 /** Setup for all unit tests, so that they are repeatable and pass on a busy computer. */
 import fc from 'fast-check'
 import { vi } from 'vitest'
+import { TEST_DEADLINE_MS } from '../../src/main/util/test/deadline'
 
 // An unexpected exception fails the run, instead of crashing one node (src/main/host/platform/containment.ts).
 process.env['TORUS_LAB_STRICT'] = '1'
 
 /** A fixed seed by default; `npm run nightly` uses others. */
 fc.configureGlobal({ seed: Number(process.env['FUZZ_SEED'] ?? 1) })
-
-/** Vitest's default is one second. A condition that never holds still fails, only later. */
-const TIMEOUT_MS = 60_000
 
 const { waitFor, waitUntil } = vi
 
@@ -19,7 +17,7 @@ interface Wait {
 }
 
 const patient = (options: number | Wait = {}): Wait => ({
-  ...{ timeout: TIMEOUT_MS, interval: 20 },
+  ...{ timeout: TEST_DEADLINE_MS, interval: 20 },
   ...(typeof options === 'number' ? { timeout: options } : options)
 })
 

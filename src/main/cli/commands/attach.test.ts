@@ -20,6 +20,7 @@ import { mintToken } from '../../rpc/security/ring-token'
 import { buildCli } from '../test/built-cli'
 import { authorityIn, writeCertificate } from './certificates'
 import { type CliRing, cliRing } from '../test/test-ring'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 const SECRET = 'a-secret-of-observers'
 const TOKEN = mintToken(SECRET, 'admin')
@@ -185,7 +186,7 @@ test("a TLS ring is shown to a certificate holder, within the certificate's role
   await keysSettled(lab, 20)
   expect((await ok(lab, 'key.get', { key: 'k7', from: node.id })).value?.data).toBe('v')
   // They also reject a caller with neither token nor certificate.
-  const outsider = new RingClient(node.address, { timeoutMs: 5000 })
+  const outsider = new RingClient(node.address, { timeoutMs: TEST_DEADLINE_MS })
   closing.push(async () => outsider.close())
   await expect(outsider.ping()).rejects.toBeInstanceOf(ChordError)
   await ok(lab, 'node.crash', { node: node.id })

@@ -11,6 +11,7 @@ import { openOrRecover } from '../../store/recovery'
 import { clear, fill, SmallDisks } from '../../store/test/small-disks-testing'
 import { NodeProcess, type NodeNotice } from '../node/process'
 import { ran } from './testing'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-node-'))
 const folder = join(parent, 'data')
@@ -90,7 +91,7 @@ describe.skipIf(!disks.canBeMade)('on a small disk (skipped where none can be mo
   afterEach(endAll)
 
   const withClient = async <T>(work: (client: RingClient) => Promise<T>): Promise<T> => {
-    const client = new RingClient(nodes[0]?.self.address ?? '', { timeoutMs: 20_000 })
+    const client = new RingClient(nodes[0]?.self.address ?? '', { timeoutMs: TEST_DEADLINE_MS })
     return work(client).finally(() => client.close())
   }
   /** A ring that has just changed may ask the client to retry. */

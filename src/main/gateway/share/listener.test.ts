@@ -6,7 +6,7 @@ import { FakeLab } from '../../api/test/fake-lab'
 import { TestViewer } from './test/test-viewer'
 import { SECRET, shared } from './test/share-testing'
 
-const WAIT = { timeout: 15_000, interval: 10 }
+const WAIT = { interval: 10 }
 /** A rate at which a test never sees a token return. */
 const only = (burst: number) => ({ perSecond: 0.01, burst })
 

@@ -11,8 +11,8 @@ import { hashId } from '../../rpc/wire/hash'
 import { KeyIndex } from '../keys/key-index'
 import { RunningNode } from '../nodes/running-node'
 import { SYSTEM } from '../platform/system'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
-export const TIMEOUT_MS = 5000
 export const WAIT = { interval: 20 }
 export const client = new TorusClient('')
 export const cleanups: (() => unknown)[] = []
@@ -41,7 +41,7 @@ export async function node(
   const running = new RunningNode(
     {
       space: SPACE_160,
-      settings: { bits: 160, successors: 8, stabilizeIntervalMs: 200 },
+      settings: { bits: 160, successors: 8, stabilizeIntervalMs: 200, rpcTimeoutMs: TEST_DEADLINE_MS },
       clock,
       platform: SYSTEM,
       faults: new FaultTable(clock),
@@ -77,7 +77,7 @@ const text = (value: Uint8Array | undefined): string | undefined => value && new
 export const get = async ({ running }: Node, key: string): Promise<string | undefined> =>
   text((await running.node.get(key)).record?.value)
 export const torusGet = async (address: string, key: string): Promise<string | null> => {
-  const { found, value } = await client.call(address, 'Get', { key }, TIMEOUT_MS)
+  const { found, value } = await client.call(address, 'Get', { key }, TEST_DEADLINE_MS)
   return found ? value.toString() : null
 }
 

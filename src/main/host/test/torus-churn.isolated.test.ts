@@ -3,7 +3,8 @@ import { expect, onTestFailed, test, vi } from 'vitest'
 import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import { type TestPeer, torusHash } from '../../interop/torus/test/test-peer'
 import { SimRandom } from '../../sim/random'
-import { bytes, get, type Node, node, settled, TIMEOUT_MS, torus, WAIT } from './mixed-ring'
+import { bytes, get, type Node, node, settled, torus, WAIT } from './mixed-ring'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 /**
  * Only `npm run nightly` sets this, and runs the file alone. A Torus node has no ring identity, so with this many
@@ -53,7 +54,7 @@ class Churn {
     const peer = await torus()
     this.log.push(`Torus ${nodeLabel(peer.self.id)} joins`)
     // A lookup may still name a successor that has just gone.
-    await vi.waitFor(() => peer.join(this.#random.pick(this.nodes).ref.address), TIMEOUT_MS)
+    await vi.waitFor(() => peer.join(this.#random.pick(this.nodes).ref.address), TEST_DEADLINE_MS)
     this.peers.push(peer)
   }
 
@@ -71,7 +72,7 @@ class Churn {
 
   async #removeLab(): Promise<void> {
     const { running, ref } = this.#take(this.nodes)
-    if (!this.#crashes(ref.id)) expect(await running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
+    if (!this.#crashes(ref.id)) expect(await running.node.leave(TEST_DEADLINE_MS)).toMatchObject({ stays: false })
     await running.close(50)
   }
 

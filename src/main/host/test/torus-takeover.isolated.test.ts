@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest'
 import { addToId, clockwiseFrom, type Id, SPACE_160 } from '../../../shared/ring/ids'
 import type { TestPeer } from '../../interop/torus/test/test-peer'
-import { client, get, keysIn, type Node, node, settled, TIMEOUT_MS, torus } from './mixed-ring'
+import { client, get, keysIn, type Node, node, settled, torus } from './mixed-ring'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 /** Tests place lab nodes next to Torus nodes, whose ids follow from their ports. */
 const beside = ({ self }: TestPeer, offset: number): { id: Id } => ({ id: addToId(SPACE_160, self.id, BigInt(offset)) })
@@ -10,7 +11,7 @@ const beside = ({ self }: TestPeer, offset: number): { id: Id } => ({ id: addToI
 /** Stores a key at a Torus node, which copies it to its successor, and crashes that node. Returns the key. */
 async function crashWithKey(peer: TestPeer): Promise<string> {
   const [key] = keysIn(peer.predecessor?.id as Id, peer.self.id, 1) as [string]
-  await client.call(peer.self.address, 'Set', { key, value: Buffer.from('kept') }, TIMEOUT_MS)
+  await client.call(peer.self.address, 'Set', { key, value: Buffer.from('kept') }, TEST_DEADLINE_MS)
   peer.crash()
   return key
 }

@@ -16,8 +16,8 @@ import { hashId } from '../../rpc/wire/hash'
 import { KeyIndex } from '../keys/key-index'
 import { RunningNode } from '../nodes/running-node'
 import { SYSTEM } from '../platform/system'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
-const TIMEOUT_MS = 5000
 const WAIT = { interval: 20 }
 const cleanups: (() => unknown)[] = []
 afterEach(async () => {
@@ -66,7 +66,7 @@ async function node(contacts: readonly Node[], kind: Kind = {}): Promise<Node> {
   if (contacts.length === 0) running.node.bootstrap()
   else await running.node.join(contacts.map((one) => one.ref))
   await running.node.ready()
-  return { running, ref, call: (method, request) => client.call(ref.address, method, request, TIMEOUT_MS) }
+  return { running, ref, call: (method, request) => client.call(ref.address, method, request, TEST_DEADLINE_MS) }
 }
 
 async function ring(count: number, kind: Kind = {}): Promise<[Node, Node, ...Node[]]> {
@@ -110,7 +110,7 @@ test.each<[string, () => Kind | Promise<Kind>]>([
   const [leaver, successor] = await ring(2, await kind())
   const [key] = keysOf(leaver, 1)
   await leaver.call('BulkStore', { items: { [idOf(key)]: Buffer.from('v') } })
-  expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
+  expect(await leaver.running.node.leave(TEST_DEADLINE_MS)).toMatchObject({ stays: false })
   expect(await get(successor, key)).toBe('v')
 })
 

@@ -1,6 +1,6 @@
 /** The Torus service on real nodes, and mixed rings of lab and Torus nodes: values, TTLs and deletes move both ways. */
 import { describe, expect, test, vi } from 'vitest'
-import { clockwiseFrom, type Id, inArc } from '../../../shared/ring/ids'
+import { addToId, clockwiseFrom, type Id, inArc, SPACE_160 } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
 import { TorusClient } from '../../interop/torus/client'
 import { hexOf, idFromBytes, idToBytes, nodeToWire } from '../../interop/torus/ids'
@@ -17,46 +17,46 @@ import {
   node,
   ours,
   settled,
-  TIMEOUT_MS,
   torus,
   torusGet,
   WAIT
 } from './mixed-ring'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 describe('the service of one node', () => {
   test('answers as Torus does', async () => {
     const [{ ref }] = await ours(1)
     const call = client.call.bind(client)
-    expect(await call(ref.address, 'Ping', { message: 'x' }, TIMEOUT_MS)).toMatchObject({ message: 'pong' })
-    expect((await call(ref.address, 'GetPredecessor', {}, TIMEOUT_MS)).predecessor).toBeNull()
-    const { successors } = await call(ref.address, 'GetSuccessorList', {}, TIMEOUT_MS)
+    expect(await call(ref.address, 'Ping', { message: 'x' }, TEST_DEADLINE_MS)).toMatchObject({ message: 'pong' })
+    expect((await call(ref.address, 'GetPredecessor', {}, TEST_DEADLINE_MS)).predecessor).toBeNull()
+    const { successors } = await call(ref.address, 'GetSuccessorList', {}, TEST_DEADLINE_MS)
     expect(successors.map(({ id }) => idFromBytes(id))).toEqual([ref.id])
-    await call(ref.address, 'Set', { key: 'user:1', value: Buffer.from('Ada') }, TIMEOUT_MS)
+    await call(ref.address, 'Set', { key: 'user:1', value: Buffer.from('Ada') }, TEST_DEADLINE_MS)
     expect(await torusGet(ref.address, 'user:1')).toBe('Ada')
-    const path = await call(ref.address, 'LookupPath', { key: 'user:1' }, TIMEOUT_MS)
+    const path = await call(ref.address, 'LookupPath', { key: 'user:1' }, TEST_DEADLINE_MS)
     expect(path).toMatchObject({ key: 'user:1', hops: 0, path: [{ host: '127.0.0.1' }] })
     expect(path.keyHash.toString('hex')).toBe('abc3a47b8ad18b855c687d9ca2c6091ee7312db5')
-    const { node: info } = await call(ref.address, 'GetNodeInfo', {}, TIMEOUT_MS)
+    const { node: info } = await call(ref.address, 'GetNodeInfo', {}, TEST_DEADLINE_MS)
     expect(info).toMatchObject({ keyCount: 1, replicaCount: 0 })
     const whole = { startId: idToBytes(ref.id), endId: idToBytes(ref.id) }
-    const { keys, count } = await call(ref.address, 'TransferKeys', whole, TIMEOUT_MS)
+    const { keys, count } = await call(ref.address, 'TransferKeys', whole, TEST_DEADLINE_MS)
     expect([count, keys[0]?.key]).toEqual([1, 'abc3a47b8ad18b855c687d9ca2c6091ee7312db5'])
-    const { entries } = await call(ref.address, 'GetFingerTable', {}, TIMEOUT_MS)
+    const { entries } = await call(ref.address, 'GetFingerTable', {}, TEST_DEADLINE_MS)
     expect(entries.length === 0 || entries.length === 160).toBe(true)
-    await call(ref.address, 'Delete', { key: 'user:1' }, TIMEOUT_MS)
-    await call(ref.address, 'Delete', { key: 'user:1' }, TIMEOUT_MS)
+    await call(ref.address, 'Delete', { key: 'user:1' }, TEST_DEADLINE_MS)
+    await call(ref.address, 'Delete', { key: 'user:1' }, TEST_DEADLINE_MS)
     expect(await torusGet(ref.address, 'user:1')).toBeNull()
   })
 
   test('keeps TTLs that Torus forgets', async () => {
     const [{ ref, running }] = await ours(1)
-    const set = { key: 'brief', value: Buffer.from('v'), ttlSeconds: 100 }
-    await client.call(ref.address, 'Set', set, TIMEOUT_MS)
+    const set = { key: 'brief', value: Buffer.from('v'), ttlSeconds: 3600 }
+    await client.call(ref.address, 'Set', set, TEST_DEADLINE_MS)
     const left = ((await running.node.get('brief')).record?.expiresAtMs ?? 0) - Date.now()
-    expect(left).toBeGreaterThan(90_000)
+    expect(left).toBeGreaterThan(3_600_000 - TEST_DEADLINE_MS)
     const range = { startId: Buffer.alloc(0), endId: Buffer.alloc(0) }
-    const { keys } = await client.call(ref.address, 'TransferKeys', range, TIMEOUT_MS)
-    expect(keys[0]?.ttlSeconds).toBeGreaterThan(90)
+    const { keys } = await client.call(ref.address, 'TransferKeys', range, TEST_DEADLINE_MS)
+    expect(keys[0]?.ttlSeconds).toBeGreaterThan(3600 - TEST_DEADLINE_MS / 1000)
   })
 
   test('addresses a replica by padded id, unpadded id or key name', async () => {
@@ -64,22 +64,23 @@ describe('the service of one node', () => {
     const id = torusHash('key489')
     expect(hexOf(id)).toBe('1ecb4c7ad2834d57df415a665c290a8e8d89c1')
     const found = async (key: string): Promise<boolean> =>
-      (await client.call(ref.address, 'GetReplica', { key }, TIMEOUT_MS)).found
-    await client.call(ref.address, 'SetReplica', { key: hexOf(id), value: Buffer.from('v') }, TIMEOUT_MS)
+      (await client.call(ref.address, 'GetReplica', { key }, TEST_DEADLINE_MS)).found
+    await client.call(ref.address, 'SetReplica', { key: hexOf(id), value: Buffer.from('v') }, TEST_DEADLINE_MS)
     expect([await found(id), await found(hexOf(id))]).toEqual([true, true])
-    await client.call(ref.address, 'DeleteReplica', { key: 'key489' }, TIMEOUT_MS)
+    await client.call(ref.address, 'DeleteReplica', { key: 'key489' }, TEST_DEADLINE_MS)
     expect(await found(id)).toBe(false)
   })
 
   test('DeleteTransferredKeys counts the unchanged transferred keys, and deletes none', async () => {
     const [{ ref }] = await ours(1)
-    for (const key of ['a', 'b']) await client.call(ref.address, 'Set', { key, value: Buffer.from(key) }, TIMEOUT_MS)
+    for (const key of ['a', 'b'])
+      await client.call(ref.address, 'Set', { key, value: Buffer.from(key) }, TEST_DEADLINE_MS)
     const range = { startId: idToBytes(ref.id), endId: idToBytes(ref.id) }
     const gone = async (): Promise<number> =>
-      (await client.call(ref.address, 'DeleteTransferredKeys', range, TIMEOUT_MS)).count
+      (await client.call(ref.address, 'DeleteTransferredKeys', range, TEST_DEADLINE_MS)).count
     expect(await gone()).toBe(0)
-    await client.call(ref.address, 'TransferKeys', range, TIMEOUT_MS)
-    await client.call(ref.address, 'Set', { key: 'b', value: Buffer.from('newer') }, TIMEOUT_MS)
+    await client.call(ref.address, 'TransferKeys', range, TEST_DEADLINE_MS)
+    await client.call(ref.address, 'Set', { key: 'b', value: Buffer.from('newer') }, TEST_DEADLINE_MS)
     expect(await gone()).toBe(1)
     expect([await torusGet(ref.address, 'a'), await torusGet(ref.address, 'b')]).toEqual(['a', 'newer'])
   })
@@ -95,14 +96,14 @@ describe('the service of one node', () => {
     ['NotifyNodeLeaving', {}, 'leaving_node is missing']
   ] as const)('%s refuses %j', async (method, request, message) => {
     const [{ ref }] = await ours(1)
-    await expect(client.call(ref.address, method, request as never, TIMEOUT_MS)).rejects.toThrow(message)
+    await expect(client.call(ref.address, method, request as never, TEST_DEADLINE_MS)).rejects.toThrow(message)
   })
 
   test('dials only allowed host names', async () => {
     const [{ ref }] = await ours(1)
     const peer = await torus()
     const node = { ...nodeToWire(peer.self), host: 'localhost' }
-    await expect(client.call(ref.address, 'Notify', { node }, TIMEOUT_MS)).rejects.toThrow(
+    await expect(client.call(ref.address, 'Notify', { node }, TEST_DEADLINE_MS)).rejects.toThrow(
       'address is outside the networks of this ring: localhost:'
     )
   })
@@ -111,9 +112,9 @@ describe('the service of one node', () => {
     const [{ ref, running }] = await ours(1)
     const peer = await torus()
     const liar = { node: { ...nodeToWire(peer.self), id: Buffer.alloc(20, 7) } }
-    await expect(client.call(ref.address, 'Notify', liar, TIMEOUT_MS)).rejects.toThrow('another node runs at')
+    await expect(client.call(ref.address, 'Notify', liar, TEST_DEADLINE_MS)).rejects.toThrow('another node runs at')
     const impostor = { node: nodeToWire({ id: 'f'.repeat(40), address: '127.0.0.1:1' }) }
-    await expect(client.call(ref.address, 'Notify', impostor, TIMEOUT_MS)).rejects.toThrow(
+    await expect(client.call(ref.address, 'Notify', impostor, TEST_DEADLINE_MS)).rejects.toThrow(
       'no node answers at: 127.0.0.1:1'
     )
     expect(running.node.beliefs().predecessor).toBe(ref.id)
@@ -123,18 +124,18 @@ describe('the service of one node', () => {
     const nodes = await ours(2)
     const [first, second] = nodes as [Node, Node]
     await closed(nodes, [])
-    await client.call(first.ref.address, 'NotifyNodeLeaving', { leavingNode: nodeToWire(second.ref) }, TIMEOUT_MS)
+    await client.call(first.ref.address, 'NotifyNodeLeaving', { leavingNode: nodeToWire(second.ref) }, TEST_DEADLINE_MS)
     await client.call(
       first.ref.address,
       'NotifyPredecessorLeaving',
       { newSuccessor: nodeToWire(first.ref) },
-      TIMEOUT_MS
+      TEST_DEADLINE_MS
     )
     await client.call(
       first.ref.address,
       'NotifySuccessorLeaving',
       { newPredecessor: nodeToWire(first.ref) },
-      TIMEOUT_MS
+      TEST_DEADLINE_MS
     )
     expect(first.running.node.beliefs().successors).toContain(second.ref.id)
     await closed(nodes, [])
@@ -142,11 +143,11 @@ describe('the service of one node', () => {
 
   test('requires the token if there is one', async () => {
     const { ref } = await node([], { torusToken: 'secret' })
-    await expect(client.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('missing auth token')
+    await expect(client.call(ref.address, 'Ping', {}, TEST_DEADLINE_MS)).rejects.toThrow('missing auth token')
     const wrong = new TorusClient('wrong')
-    await expect(wrong.call(ref.address, 'Ping', {}, TIMEOUT_MS)).rejects.toThrow('invalid auth token')
+    await expect(wrong.call(ref.address, 'Ping', {}, TEST_DEADLINE_MS)).rejects.toThrow('invalid auth token')
     const right = new TorusClient('secret')
-    expect((await right.call(ref.address, 'Ping', {}, TIMEOUT_MS)).message).toBe('pong')
+    expect((await right.call(ref.address, 'Ping', {}, TEST_DEADLINE_MS)).message).toBe('pong')
     wrong.close()
     right.close()
   })
@@ -191,9 +192,9 @@ describe('a node of Torus on our ring', () => {
     const last = (peer.successors.at(-1) as NodeRef).address
     const copy = { key: hexOf(torusHash(key)) }
     await expect.poll(() => nodes[0].running.node.put(key, bytes('old'), 0), WAIT).toMatchObject({ owner: peer.self })
-    await client.call(last, 'SetReplica', { ...copy, value: Buffer.from('old') }, TIMEOUT_MS)
+    await client.call(last, 'SetReplica', { ...copy, value: Buffer.from('old') }, TEST_DEADLINE_MS)
     await nodes[0].running.node.put(key, bytes('new'), 0)
-    expect((await client.call(last, 'GetReplica', copy, TIMEOUT_MS)).value.toString()).toBe('new')
+    expect((await client.call(last, 'GetReplica', copy, TEST_DEADLINE_MS)).value.toString()).toBe('new')
   })
 
   test('has a key deleted when the TTL that a lab node set expires', async () => {
@@ -233,14 +234,15 @@ describe('our nodes on a ring of Torus', () => {
     await closed([], peers)
     const keys = Array.from({ length: count }, (_, i) => `key${i}`)
     for (const key of keys) {
-      await client.call(peers[0].self.address, 'Set', { key, value: Buffer.from(key) }, TIMEOUT_MS)
+      await client.call(peers[0].self.address, 'Set', { key, value: Buffer.from(key) }, TEST_DEADLINE_MS)
     }
     return { peers, keys }
   }
 
   test('take over their range, serve it, and hand it back when they leave', async () => {
     const { peers, keys } = await torusRing(60)
-    const first = await node([peers[0].self])
+    // With random ids, both nodes could own no key.
+    const first = await node([peers[0].self], { id: addToId(SPACE_160, torusHash('key0'), 1000n) })
     await closed([first], peers)
     const second = await node([first.ref, peers[1].self])
     const nodes = [first, second]
@@ -255,13 +257,13 @@ describe('our nodes on a ring of Torus', () => {
       for (const { self } of peers) expect(await torusGet(self.address, key), key).toBe(key)
     }
     const [mine = ''] = own(first).length > 0 ? own(first) : own(second)
-    await client.call(peers[1].self.address, 'Set', { key: mine, value: Buffer.from('newer') }, TIMEOUT_MS)
+    await client.call(peers[1].self.address, 'Set', { key: mine, value: Buffer.from('newer') }, TEST_DEADLINE_MS)
     expect(await get(second, mine)).toBe('newer')
-    await client.call(peers[0].self.address, 'Delete', { key: mine }, TIMEOUT_MS)
+    await client.call(peers[0].self.address, 'Delete', { key: mine }, TEST_DEADLINE_MS)
     for (const { self } of peers) expect(await torusGet(self.address, mine)).toBeNull()
 
     for (const one of [second, first]) {
-      const outcome = await one.running.node.leave(TIMEOUT_MS)
+      const outcome = await one.running.node.leave(TEST_DEADLINE_MS)
       expect(outcome).toEqual(expect.objectContaining({ complete: true, stays: false }))
       await one.running.close(50)
     }
@@ -281,11 +283,10 @@ describe('our nodes on a ring of Torus', () => {
     const ids = keysIn(one.running.node.beliefs().predecessor, one.ref.id, 6).map(torusHash)
     const value = Buffer.alloc(size, 7)
     for (const key of ids.map(hexOf)) {
-      if (how === 'SetReplica') await client.call(one.ref.address, how, { key, value }, TIMEOUT_MS)
-      else await client.call(one.ref.address, 'BulkStore', { items: { [key]: value } }, TIMEOUT_MS)
+      if (how === 'SetReplica') await client.call(one.ref.address, how, { key, value }, TEST_DEADLINE_MS)
+      else await client.call(one.ref.address, 'BulkStore', { items: { [key]: value } }, TEST_DEADLINE_MS)
     }
-    // A leave gives up at its deadline, and 6 MiB can take a busy machine longer than one call may.
-    expect(await one.running.node.leave(60_000)).toMatchObject({ complete: true })
+    expect(await one.running.node.leave(TEST_DEADLINE_MS)).toMatchObject({ complete: true })
     expect(ids.filter((id) => !peers.some(({ keys }) => keys.has(id)))).toEqual([])
   })
 
@@ -294,14 +295,14 @@ describe('our nodes on a ring of Torus', () => {
     await closed([leaver, successor], [])
     const [key] = keysIn(successor.ref.id, leaver.ref.id, 1) as [string]
     const items = { [hexOf(torusHash(key))]: Buffer.from('v') }
-    await client.call(leaver.ref.address, 'BulkStore', { items }, TIMEOUT_MS)
+    await client.call(leaver.ref.address, 'BulkStore', { items }, TEST_DEADLINE_MS)
     const full = vi.spyOn(UnnamedValueStore.prototype, 'put').mockImplementation(() => {
       throw new Error('no room')
     })
     cleanups.push(() => full.mockRestore())
     expect(await leaver.running.node.leave(300)).toMatchObject({ stays: true })
     full.mockRestore()
-    expect(await leaver.running.node.leave(TIMEOUT_MS)).toMatchObject({ stays: false })
+    expect(await leaver.running.node.leave(TEST_DEADLINE_MS)).toMatchObject({ stays: false })
     expect(await get(successor, key)).toBe('v')
   })
 
@@ -317,7 +318,7 @@ describe('our nodes on a ring of Torus', () => {
       // Torus keeps its copy of an imported range if the importing node crashes before it has deleted the copy.
       const value = Buffer.from('stale')
       if (how === 'an import') successor.keys.set(torusHash(key), value)
-      else await client.call(lab.ref.address, 'SetReplica', { key: hexOf(torusHash(key)), value }, TIMEOUT_MS)
+      else await client.call(lab.ref.address, 'SetReplica', { key: hexOf(torusHash(key)), value }, TEST_DEADLINE_MS)
       await successor.join(lab.ref.address)
       await settled([lab], [successor])
       await expect.poll(() => successor.calls, WAIT).toContain('TransferKeys')

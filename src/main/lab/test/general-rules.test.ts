@@ -53,13 +53,13 @@ describe.each([1, 2, 3])('with %i copies', (replicas) => {
       await cut([near, others[2]!])
       await rest()
       expect(caption().follows).toBe('By default, a write needs most of the key’s copies on its side.')
-      for (const [from, copies] of [
+      for (const [from, held] of [
         [near, 1],
         [far, replicas - 1]
       ] as const)
         for (const level of ['quorum', 'all'] as const) {
-          expect((await put(from, level)).ok).toBe(2 * copies > replicas)
-          expect(await get(from, level)).toBe(2 * copies > replicas ? 'new' : 'failed')
+          expect((await put(from, level)).ok).toBe(2 * held > replicas)
+          expect(await get(from, level)).toBe(2 * held > replicas ? 'new' : 'failed')
         }
       // Any copy answers at the level `one`, so no sentence may state the rule without its condition.
       expect((await put(near, 'one', 'mine')).ok).toBe(true)

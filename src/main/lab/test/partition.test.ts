@@ -14,7 +14,7 @@ import { SYSTEM } from '../../host/platform/system'
 
 const SUCCESSORS = 4
 const PERIOD_MS = 200
-const WAIT = { timeout: 60_000, interval: 10 }
+const WAIT = { interval: 10 }
 const space = idSpace(160)
 
 class StoppedRing {

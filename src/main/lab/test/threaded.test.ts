@@ -13,7 +13,7 @@ import { keysSettled, Listener, ok, PROTO_DIR, refusal, settled } from './testin
 import { REAL_TIME } from '../../util/timers'
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
-const WITHIN = { timeout: 30_000, interval: 20 }
+const WITHIN = { interval: 20 }
 let outDir: string
 let hostEntry: string
 let lab: Lab | undefined

@@ -9,6 +9,7 @@ import { SystemClock } from '../../host/time/system-clock'
 import { probeAddress } from '../link/probe'
 import { type Named, RingTls, type TlsMaterial } from './ring-tls'
 import { pingHandler, type TestNode, testNode } from '../test/test-nodes'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 const HOUR_MS = 3_600_000
 const ID = { a: 'a'.repeat(40), b: 'b'.repeat(40), c: 'c'.repeat(40) }
@@ -48,7 +49,7 @@ async function member(id: string, address?: string): Promise<TlsNode> {
 }
 
 function client({ ref }: TestNode, tls: RingTls | null): RingClient {
-  const one = new RingClient(ref.address, { credentials: Credentials.showing('', tls), timeoutMs: 3000 })
+  const one = new RingClient(ref.address, { credentials: Credentials.showing('', tls), timeoutMs: TEST_DEADLINE_MS })
   closing.push(() => one.close())
   return one
 }

@@ -17,6 +17,7 @@ import { asIs } from '../wire/protos'
 import { statusObject } from '../wire/status'
 import { pingHandler, testNode } from './test-nodes'
 import type { TestNode } from './test-nodes'
+import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
 const ID = '4f'.repeat(20)
 const cleanups: (() => unknown)[] = []
@@ -31,7 +32,7 @@ async function started(handler?: Handler, timeouts = {}): Promise<TestNode> {
 }
 
 function clientOf(node: TestNode): RingClient {
-  const client = new RingClient(node.ref.address, { timeoutMs: 20_000 })
+  const client = new RingClient(node.ref.address, { timeoutMs: TEST_DEADLINE_MS })
   cleanups.push(() => client.close())
   return client
 }

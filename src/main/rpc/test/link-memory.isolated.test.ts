@@ -53,7 +53,7 @@ test.each([
   onTestFinished(() => target.crash())
   const before = await usedBytes()
   for (let peer = 0; peer < links; peer++) requestValues(target, peer, requests)
-  await vi.waitFor(() => expect(handled).toBe(links * requests), { timeout: 60_000 })
+  await vi.waitFor(() => expect(handled).toBe(links * requests))
   const held = (await usedBytes()) - before
   const limit = Math.min(links * MAX_LINK_BUFFER_BYTES, MAX_LINK_BUFFERS_BYTES)
   expect(held / MIB).toBeLessThan((limit + (links + 1) * SLACK_PER_LINK_BYTES) / MIB)

@@ -10,8 +10,8 @@ import type { NodeRef } from '../../../../shared/model/types'
 import { type TorusMethod, type TorusMethods, torusDefinition } from '../../../rpc/server/torus-service'
 import { TorusClient } from '../client'
 import { hexOf, idFromBytes, idFromHex, idToBytes, nodeFromWire, nodeToWire } from '../ids'
+import { TEST_DEADLINE_MS } from '../../../util/test/deadline'
 
-const TIMEOUT_MS = 5000
 const LIST = 8
 
 const success = { success: true }
@@ -47,7 +47,7 @@ export class TestPeer {
         peer?.calls.push(name as TorusMethod)
         let answer: object
         try {
-          answer = (await methods[name as TorusMethod](call.request, TIMEOUT_MS)) as object
+          answer = (await methods[name as TorusMethod](call.request, TEST_DEADLINE_MS)) as object
         } catch (cause) {
           done({ code: status.UNKNOWN, details: (cause as Error).message })
           return
@@ -62,8 +62,16 @@ export class TestPeer {
       )
     )
     peer = new TestPeer(server, `127.0.0.1:${port}`)
-    peer.#timer = setInterval(() => void peer?.stabilize().catch(() => undefined), stabilizeMs)
+    peer.#scheduleRound(stabilizeMs)
     return peer
+  }
+
+  /** Rounds do not overlap. On a busy machine they would pile up, and delay every other call of the test. */
+  #scheduleRound(afterMs: number): void {
+    const repeat = (): void => {
+      if (this.#timer !== null) this.#scheduleRound(afterMs)
+    }
+    this.#timer = setTimeout(() => void this.stabilize().then(repeat, repeat), afterMs)
   }
 
   private constructor(server: Server, address: string) {
@@ -80,17 +88,17 @@ export class TestPeer {
    * Joins as Torus does: finds the successor and its predecessor, fetches and deletes the keys between, then notifies.
    */
   async join(address: string): Promise<void> {
-    const found = await this.client.call(address, 'FindSuccessor', { id: idToBytes(this.self.id) }, TIMEOUT_MS)
+    const found = await this.client.call(address, 'FindSuccessor', { id: idToBytes(this.self.id) }, TEST_DEADLINE_MS)
     const successor = nodeFromWire(found.successor, 'successor')
     this.predecessor = null
     this.successors = [successor]
-    const before = await this.client.call(successor.address, 'GetPredecessor', {}, TIMEOUT_MS)
+    const before = await this.client.call(successor.address, 'GetPredecessor', {}, TEST_DEADLINE_MS)
     const start = before.predecessor === null ? successor.id : idFromBytes(before.predecessor.id)
     const range = { startId: idToBytes(start), endId: idToBytes(this.self.id) }
-    const { keys } = await this.client.call(successor.address, 'TransferKeys', range, TIMEOUT_MS)
+    const { keys } = await this.client.call(successor.address, 'TransferKeys', range, TEST_DEADLINE_MS)
     for (const { key, value } of keys) this.keys.set(idFromHex(key) as Id, value)
-    if (keys.length > 0) await this.client.call(successor.address, 'DeleteTransferredKeys', range, TIMEOUT_MS)
-    await this.client.call(successor.address, 'Notify', { node: nodeToWire(this.self) }, TIMEOUT_MS)
+    if (keys.length > 0) await this.client.call(successor.address, 'DeleteTransferredKeys', range, TEST_DEADLINE_MS)
+    await this.client.call(successor.address, 'Notify', { node: nodeToWire(this.self) }, TEST_DEADLINE_MS)
   }
 
   async stabilize(): Promise<void> {
@@ -98,7 +106,9 @@ export class TestPeer {
       if (this.predecessor === null) return
       this.successors = [this.predecessor]
     }
-    const before = await this.client.call(this.successor.address, 'GetPredecessor', {}, TIMEOUT_MS).catch(() => 'dead')
+    const before = await this.client
+      .call(this.successor.address, 'GetPredecessor', {}, TEST_DEADLINE_MS)
+      .catch(() => 'dead')
     if (typeof before === 'string') {
       this.successors = this.successors.length > 1 ? this.successors.slice(1) : [this.self]
       return
@@ -108,8 +118,8 @@ export class TestPeer {
       const isNearer = between(this.self.id, between_.id, this.successor.id)
       if (isNearer && (await this.#isAlive(between_))) this.successors = [between_, ...this.successors]
     }
-    await this.client.call(this.successor.address, 'Notify', { node: nodeToWire(this.self) }, TIMEOUT_MS)
-    const more = await this.client.call(this.successor.address, 'GetSuccessorList', {}, TIMEOUT_MS)
+    await this.client.call(this.successor.address, 'Notify', { node: nodeToWire(this.self) }, TEST_DEADLINE_MS)
+    const more = await this.client.call(this.successor.address, 'GetSuccessorList', {}, TEST_DEADLINE_MS)
     const list = more.successors.map((node) => nodeFromWire(node, 'successor')).filter(({ id }) => id !== this.self.id)
     this.successors = [this.successor, ...list.filter(({ id }) => id !== this.successor.id)].slice(0, LIST)
     const { predecessor } = this
@@ -117,7 +127,7 @@ export class TestPeer {
   }
 
   #isAlive({ address }: NodeRef): Promise<boolean> {
-    return this.client.call(address, 'Ping', { message: 'health_check' }, TIMEOUT_MS).then(
+    return this.client.call(address, 'Ping', { message: 'health_check' }, TEST_DEADLINE_MS).then(
       () => true,
       () => false
     )
@@ -126,23 +136,24 @@ export class TestPeer {
   /** Leaves as Torus's protocol specifies: sends the keys to the successor, then the notices. */
   async leave(): Promise<void> {
     const items = Object.fromEntries([...this.keys].map(([id, value]) => [hexOf(id), value]))
-    if (this.keys.size > 0) await this.client.call(this.successor.address, 'BulkStore', { items }, TIMEOUT_MS)
+    if (this.keys.size > 0) await this.client.call(this.successor.address, 'BulkStore', { items }, TEST_DEADLINE_MS)
     const { predecessor, successor, client } = this
     if (predecessor !== null) {
       const toPredecessor = { newSuccessor: nodeToWire(successor) }
-      await client.call(predecessor.address, 'NotifyPredecessorLeaving', toPredecessor, TIMEOUT_MS)
+      await client.call(predecessor.address, 'NotifyPredecessorLeaving', toPredecessor, TEST_DEADLINE_MS)
       const toSuccessor = { newPredecessor: nodeToWire(predecessor) }
-      await client.call(successor.address, 'NotifySuccessorLeaving', toSuccessor, TIMEOUT_MS)
+      await client.call(successor.address, 'NotifySuccessorLeaving', toSuccessor, TEST_DEADLINE_MS)
     }
     const leavingNode = nodeToWire(this.self)
     for (const { address } of this.successors) {
-      await client.call(address, 'NotifyNodeLeaving', { leavingNode }, TIMEOUT_MS).catch(() => undefined)
+      await client.call(address, 'NotifyNodeLeaving', { leavingNode }, TEST_DEADLINE_MS).catch(() => undefined)
     }
     this.crash()
   }
 
   crash(): void {
-    if (this.#timer !== null) clearInterval(this.#timer)
+    if (this.#timer !== null) clearTimeout(this.#timer)
+    this.#timer = null
     this.#server.forceShutdown()
     this.client.close()
   }
@@ -155,7 +166,7 @@ export class TestPeer {
     let closest: NodeRef | undefined
     for (const ref of nearer) if (closest === undefined && (await this.#isAlive(ref))) closest = ref
     if (closest === undefined) return this.successor
-    const found = await this.client.call(closest.address, 'FindSuccessor', { id: idToBytes(id) }, TIMEOUT_MS)
+    const found = await this.client.call(closest.address, 'FindSuccessor', { id: idToBytes(id) }, TEST_DEADLINE_MS)
     return nodeFromWire(found.successor, 'successor')
   }
 
@@ -220,27 +231,27 @@ export class TestPeer {
     return {
       Get: async ({ key }) => {
         const owner = await this.findSuccessor(torusHash(key))
-        if (owner.id !== self.id) return this.client.call(owner.address, 'Get', { key }, TIMEOUT_MS)
+        if (owner.id !== self.id) return this.client.call(owner.address, 'Get', { key }, TEST_DEADLINE_MS)
         const value = this.keys.get(torusHash(key))
         return { value: value ?? Buffer.alloc(0), found: value !== undefined }
       },
       Set: async ({ key, value }) => {
         const owner = await this.findSuccessor(torusHash(key))
-        if (owner.id !== self.id) return this.client.call(owner.address, 'Set', { key, value }, TIMEOUT_MS)
+        if (owner.id !== self.id) return this.client.call(owner.address, 'Set', { key, value }, TEST_DEADLINE_MS)
         this.keys.set(torusHash(key), value)
         const { address } = this.successor
         if (address !== self.address) {
           const copy = { key: hexOf(torusHash(key)), value }
-          await this.client.call(address, 'SetReplica', copy, TIMEOUT_MS)
+          await this.client.call(address, 'SetReplica', copy, TEST_DEADLINE_MS)
         }
         return success
       },
       Delete: async ({ key }) => {
         const owner = await this.findSuccessor(torusHash(key))
-        if (owner.id !== self.id) return this.client.call(owner.address, 'Delete', { key }, TIMEOUT_MS)
+        if (owner.id !== self.id) return this.client.call(owner.address, 'Delete', { key }, TEST_DEADLINE_MS)
         this.keys.delete(torusHash(key))
         // Torus sends the key where it should send the id.
-        await this.client.call(this.successor.address, 'DeleteReplica', { key }, TIMEOUT_MS)
+        await this.client.call(this.successor.address, 'DeleteReplica', { key }, TEST_DEADLINE_MS)
         return success
       }
     }
