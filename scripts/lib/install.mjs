@@ -10,6 +10,17 @@ function packagesOf(path) {
   }
 }
 
+/**
+ * The binary is an optional package, which npm silently leaves out on a Node that it does not support.
+ *
+ * @param {Record<string, unknown>} installed
+ * @returns {boolean}
+ */
+function lacksBundler(installed = {}) {
+  const paths = Object.keys(installed)
+  return paths.includes('node_modules/rolldown') && !paths.some((path) => path.includes('@rolldown/binding-'))
+}
+
 /** Describes the first difference between the lock file and the installed packages; null if there is none. */
 export function installedDiffers(lock, installed) {
   if (installed === undefined) return 'nothing is installed yet'
@@ -18,7 +29,7 @@ export function installedDiffers(lock, installed) {
     if (installed[path] === undefined) return `${path.replace('node_modules/', '')} is missing`
     if (installed[path].version !== wanted.version) return `${path.replace('node_modules/', '')} is another version`
   }
-  return null
+  return lacksBundler(installed) ? "the bundler's binary is missing" : null
 }
 
 /** Runs `npm ci` unless `node_modules` already matches the lock file. */
@@ -31,9 +42,13 @@ export async function ensureInstalled() {
   requireUsablePath()
   complain(`Installing the dependencies (${difference})…`)
   // An npm that runs this script passes its own settings on through the environment.
-  const overrides = ['--global=false', '--dry-run=false', '--include=dev']
+  const overrides = ['--global=false', '--dry-run=false', '--include=dev', '--include=optional']
   const { code, output } = await runNpm(['ci', '--no-fund', '--no-audit', '--ignore-scripts', ...overrides], {
     quiet: true
   })
   if (code !== 0) throw new Error(`npm ci failed with exit code ${code}:\n${output}`)
+  if (lacksBundler(packagesOf(inRoot('node_modules/.package-lock.json'))))
+    throw new Error(
+      `Torus Lab cannot be built, because npm installed no bundler for Node ${process.versions.node} on this system. It needs Node 22.12 or newer, or Node 20 from 20.19.`
+    )
 }
