@@ -74,6 +74,9 @@ test('takes the pictures for “How Chord works”', async ({ win, page, lab }) 
 
   await win.chooseFromMenu('More ways to add nodes', 'At a chosen id…')
   await enterId(win, '26')
+  // The request's panel has closed, and a picture has the width of the stage before its replay.
+  await expect(win.outcome).toContainText('N26 joined')
+  await win.click('08')
   await win.replay('N26 joined')
   await saveSteps(win, { notify: 'N26 notifies N32', stabilize: 'N21 asks N26 for its successor list' })
 
