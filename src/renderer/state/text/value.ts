@@ -75,5 +75,6 @@ export function hexOf(bytes: Uint8Array, most = 4096): string {
     const text = part.map((byte) => (byte >= 32 && byte < 127 ? String.fromCharCode(byte) : '·')).join('')
     lines.push(`${at.toString(16).padStart(4, '0')}  ${hex.padEnd(23)}  ${text}`)
   }
+  if (bytes.length > most) lines.push(`… ${sizeText(bytes.length - most)} more`)
   return lines.join('\n')
 }

@@ -233,6 +233,7 @@ describe('a value', () => {
     const binary = { encoding: 'base64', data: '/wBB' } as const
     expect(textOf(binary)).toBeNull()
     expect(hexOf(bytesOf(binary))).toBe('0000  ff 00 41                 ··A')
+    expect(hexOf(new Uint8Array(4100))).toMatch(/\n… 4 B more$/)
     expect(excerptOf(binary)).toBe('3 B of binary data')
     expect(excerptOf({ encoding: 'utf8', data: `a\n${'🍉'.repeat(99)}` })).toBe(`“a ${'🍉'.repeat(22)}…”`)
   })
