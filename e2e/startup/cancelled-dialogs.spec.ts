@@ -58,18 +58,22 @@ for (const [name, interrupt] of Object.entries(INTERRUPTIONS))
     await expect.poll(stored).toEqual(['fruit:plum'])
   })
 
-test('closing the Recordings dialog stops its export', async ({ win, page }) => {
-  const release = await holdReply(page, 'record.export')
-  const download = page.waitForEvent('download')
+async function startExport(win: LabWindow, format: string): Promise<void> {
   await win.chooseFromMenu('More', 'Recordings…')
+  await win.page.getByRole('combobox', { name: 'Format' }).click()
+  await win.page.getByRole('option', { name: format }).first().click()
   await win.button('Export').click()
-  await release(() => win.dialog('Recordings').getByRole('button', { name: 'Close' }).click())
-  await win.chooseFromMenu('More', 'Recordings…')
-  await page.getByRole('combobox', { name: 'Format' }).click()
-  await page.getByRole('option', { name: /CSV/ }).first().click()
-  await win.button('Export').click()
-  expect((await download).suggestedFilename()).toMatch(/\.csv$/)
-})
+}
+
+for (const [format, command] of Object.entries({ snapshot: 'record.export', video: 'record.moment' }))
+  test(`closing the Recordings dialog stops the export of a ${format}`, async ({ win, page }) => {
+    const release = await holdReply(page, command)
+    const download = page.waitForEvent('download')
+    await startExport(win, format)
+    await release(() => win.dialog('Recordings').getByRole('button', { name: 'Close' }).click())
+    await startExport(win, 'CSV')
+    expect((await download).suggestedFilename()).toMatch(/\.csv$/)
+  })
 
 test('Cancel stops the sharing that is starting', { tag: '@served' }, async ({ win, lab, page }) => {
   const release = await holdReply(page, 'share.start')
