@@ -7,8 +7,8 @@ import { TEST_DEADLINE_MS } from './src/main/util/test/deadline.ts'
 const cores = availableParallelism()
 
 /**
- * Most test files share a process, which saves loading the same modules again. A file that mocks a module, patches a global or
- * runs a command in its own process is named `*.isolated.test.ts` and gets a process to itself.
+ * Most test files share a process, which saves loading the same modules again. A file that mocks a module, patches a global,
+ * measures memory or runs a command in its own process is named `*.isolated.test.ts` and gets a process to itself.
  */
 const ISOLATED = ['{src,e2e}/**/*.isolated.test.ts']
 const PURE_MODULES = '{api,chord,desktop,faults,recorder,scenario,startup,store,util,web}'
@@ -41,7 +41,7 @@ const SEARCHES = [
   'src/main/{invariants,model-check,sim}/**/*.test.ts',
   'src/main/verify/{paper,simulation,test}/**/*.test.ts'
 ]
-const API_TESTS = 'e2e/{api,fuzz,released}/!(*.isolated).test.ts'
+const API_TESTS = 'e2e/{api,released}/!(*.isolated).test.ts'
 /** Tests of rings on real sockets. */
 const RINGS = [
   'src/main/{cli,cluster,gateway,host,interop,lab,rpc}/**/*.test.ts',

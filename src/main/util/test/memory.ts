@@ -1,7 +1,8 @@
 /** Measures the memory that the test's process retains. */
 import { setImmediate } from 'node:timers/promises'
-import { setFlagsFromString } from 'node:v8'
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { expect } from 'vitest'
 
 export const MIB = 1024 * 1024
 
@@ -10,6 +11,7 @@ const collect = runInNewContext('gc') as () => void
 
 /** The heap and the buffers after a collection. */
 export async function usedBytes(): Promise<number> {
+  expect(expect.getState().testPath, 'earlier files of a shared process change the figures').toContain('.isolated.')
   // Buffers are freed after the collection that finds them unreachable.
   for (let i = 0; i < 2; i++) {
     await setImmediate()
@@ -22,6 +24,7 @@ export async function usedBytes(): Promise<number> {
 /** The resident memory after a collection, without the heap's free space. Unlike `usedBytes`, it includes native memory. */
 export async function residentBytes(): Promise<number> {
   await usedBytes()
-  const { rss, heapTotal, heapUsed } = process.memoryUsage()
-  return rss - (heapTotal - heapUsed)
+  // The heap's total size includes pages that were never touched, and so are not resident.
+  const heap = getHeapStatistics()
+  return process.memoryUsage.rss() - (heap.total_physical_size - heap.used_heap_size)
 }
