@@ -11,7 +11,7 @@ import { useLab, useWindow } from '../../state/window/lab'
 import { openSheet, selectEvent } from '../../actions/window'
 import { eventWords } from '../../state/text/events'
 import { clockTime } from '../../state/text/format'
-import { LEVEL_TONES, REGIME_WORDS, requirement, verdict } from '../../state/text/predicates'
+import { guarantee, LEVEL_TONES, requirement, verdict } from '../../state/text/predicates'
 import { Losses } from './losses'
 import { SilentNodes } from './silent-nodes'
 
@@ -51,7 +51,9 @@ function Invariants() {
       </div>
       <SilentNodes />
       <p className="invariants-note soft">
-        {isEmpty ? 'No node is live: there is no ring to check.' : `${verdict(predicates)}. ${REGIME_WORDS[regime]}.`}
+        {isEmpty
+          ? 'No node is live: there is no ring to check.'
+          : `${verdict(predicates)}. ${guarantee({ regime, predicates })}.`}
       </p>
       {isEmpty ? null : (
         <ul className="invariants-list" aria-label="Predicates">

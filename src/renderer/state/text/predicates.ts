@@ -30,9 +30,13 @@ export function verdict(predicates: readonly PredicateView[]): string {
   return `${count('holds')} of ${predicates.length} predicates hold${parts.join('')}`
 }
 
-/** What is guaranteed in each regime. */
-export const REGIME_WORDS: Readonly<Record<HealthView['regime'], string>> = {
-  empty: 'No live node',
-  bootstrap: 'Bootstrap: not yet ideal with r + 1 nodes, so none is guaranteed',
-  full: 'Full regime: all are guaranteed'
+/** The goals of repair. The other predicates are the invariant and its consequences. */
+const GOALS: readonly PredicateName[] = ['L0', 'M1']
+
+/** What the protocol guarantees for a ring with live nodes. Zave's proof starts from a state that has the invariant. */
+export function guarantee({ regime, predicates }: Pick<HealthView, 'regime' | 'predicates'>): string {
+  if (regime !== 'full') return 'Bootstrap: not yet ideal with r + 1 nodes, so none is guaranteed'
+  if (predicates.some(({ name, level }) => level !== 'holds' && !GOALS.includes(name)))
+    return 'The invariant is violated, so repair is not guaranteed'
+  return 'I1 to D7 are guaranteed, unless too many nodes fail or are cut off at once'
 }
