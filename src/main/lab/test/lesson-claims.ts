@@ -246,7 +246,7 @@ const partition: Steps = [
       phrases: [
         `right half (${right?.[0]} to ${right?.at(-1)})`,
         `left half (${left?.[0]} to ${left?.at(-1)})`,
-        `e8f6 tell a partition from a crash of ${is.next('e8f6')}`
+        `Calls to ${is.next('e8f6')} time out. How can e8f6`
       ]
     }
   },
@@ -278,7 +278,7 @@ const invariants: Steps = [
     return {
       answer: `${behind} nodes`,
       phrases: [`${behind} nodes are behind`],
-      holds: { 'all seven': behind === 7 && is.live.length === 7, healing: is.state.health.level === 'healing' }
+      holds: { 'all seven': behind === 7 && is.live.length === 7, 'only L0': is.state.health.broken.join() === 'L0' }
     }
   },
   ({ is }) => ({
@@ -406,7 +406,7 @@ export const CLAIMS: Readonly<Record<string, { steps: Steps; quiz: readonly stri
   copies: { steps: replicas, quiz: ['One', 'Those nodes hold all its copies'] },
   interfering: { steps: interfering, quiz: ['Stabilization sends it again', 'The keys of the crashed node'] },
   partition: { steps: partition, quiz: ['What to give up', 'Both are accepted'] },
-  invariants: { steps: invariants, quiz: ['No', 'The lab'] },
+  invariants: { steps: invariants, quiz: ['Only that the ring is not ideal', 'The lab'] },
   clocks: { steps: clocks, quiz: ['20 ms off', '150 s'] },
   machines: { steps: machines, quiz: ['When all three are virtual nodes of one machine', 'Keys, and the load'] },
   kademlia: { steps: kademlia, quiz: ['The old contact', 'Searches take fewer rounds'] },

@@ -48,17 +48,25 @@ test.each(filesOf('lessons'))('%s runs to its end, and each question has an answ
   }
 })
 
-/** What a stored answer refers to: the step by its title, and the question without its explanation. */
-const questionsOf = ({ frames, check }: Lesson) => [
-  ...frames.map(({ title, ask }) => ({ title, ...ask, why: null })),
-  ...check.map((question) => ({ ...question, why: null }))
-]
+/** The questions without their explanations, by the name under which an answer is stored. */
+const questionsOf = ({ frames, check }: Lesson): Map<string, object> =>
+  new Map([
+    ...frames.map(({ title, ask }): [string, object] => [title, { ...ask, why: null }]),
+    ...check.map((question): [string, object] => [question.ask, { ...question, why: null }])
+  ])
 
-test.each(filesOf('lessons').filter((file) => file.includes('31e42405')))(
-  'the stored results of %s still answer the same questions',
+// Version 0.3.0 reworded the questions of the two releases before it.
+test.each(filesOf('lessons').filter((file) => !/b89f95e|d537b15/.test(file)))(
+  'no stored answer of %s counts for a different question',
   (file) => {
     const released = readBySchema(lessonSchema, textOf(file))
-    const current = shippedLessons().filter(({ id }) => id === released.id)
-    expect(current.map(questionsOf)).toEqual([questionsOf(released)])
+    const before = questionsOf(released)
+    const current = shippedLessons()
+      .filter(({ id }) => id === released.id)
+      .flatMap((lesson) => [...questionsOf(lesson)])
+      .filter(([name]) => before.has(name))
+    expect(current).not.toEqual([])
+    for (const [name, question] of current)
+      expect.soft(question, `a changed question needs a new name: ${name}`).toEqual(before.get(name))
   }
 )
