@@ -1,10 +1,13 @@
 /** Builds `out/` if the sources have changed since the last build. */
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
+import { renameOver } from '../../src/main/util/rename-over.mjs'
 import { ROOT, complain, inRoot, requireUsablePath, runTool } from './project.mjs'
 
 const STAMP = '.built-from'
+/** About ten seconds on Windows, where a virus scanner may first read the whole build. */
+const RENAME_TRIES = 200
 /** The editor's page is part of the app, and shows these pages of the manual. */
 const EDITOR_SOURCES = [
   'scripts/lib/web.mjs',
@@ -110,7 +113,7 @@ export async function buildVirtualLab() {
 
 function replaceOut(next) {
   const old = inRoot(`out.old-${process.pid}`)
-  if (existsSync(inRoot('out'))) renameSync(inRoot('out'), old)
-  renameSync(next, inRoot('out'))
-  rmSync(old, { recursive: true, force: true })
+  if (existsSync(inRoot('out'))) renameOver(inRoot('out'), old, RENAME_TRIES)
+  renameOver(next, inRoot('out'), RENAME_TRIES)
+  rmSync(old, { recursive: true, force: true, maxRetries: 5 })
 }

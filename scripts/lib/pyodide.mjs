@@ -1,9 +1,10 @@
 /** Packs Pyodide for the editor's page. Only the build's own script runs in it here, never a student's. */
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { loadPyodide, version } from 'pyodide'
+import { renameOver } from '../../src/main/util/rename-over.mjs'
 import { inRoot } from './project.mjs'
 
 const SOURCES = 'src/main/programs/python'
@@ -30,7 +31,7 @@ async function cached(inputs, make) {
   mkdirSync(dirname(file), { recursive: true })
   // Another build may be reading it.
   writeFileSync(`${file}.${process.pid}`, bytes)
-  renameSync(`${file}.${process.pid}`, file)
+  renameOver(`${file}.${process.pid}`, file)
   return bytes
 }
 

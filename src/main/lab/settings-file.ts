@@ -2,10 +2,11 @@
  * Saves the settings between runs in one JSON file, which is validated on reading. Users edit it, so comments and
  * trailing commas are accepted and preserved.
  */
-import { existsSync, renameSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyEdits, modify } from 'jsonc-parser'
 import { z } from 'zod'
+import { renameOver } from '../util/rename-over.mjs'
 import { MAX_SETTINGS_BYTES } from '../../shared/ring/limits'
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../../shared/api/settings'
 import { messageOf } from '../../shared/util/errors'
@@ -56,7 +57,7 @@ function quarantine(file: string, reason: string): string {
   let target = file.replace(/\.json$/, '.bad.json')
   for (let i = 2; existsSync(target); i++) target = file.replace(/\.json$/, `.bad-${i}.json`)
   try {
-    renameSync(file, target)
+    renameOver(file, target)
     return `settings file set aside as ${target}: ${reason}`
   } catch (cause) {
     return `settings file is invalid: ${reason}; it could not be set aside: ${messageOf(cause)}`

@@ -18,7 +18,7 @@ import { randomBytes } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { makeFolders } from './make-folders'
 import { FileError } from './regular-file'
-import { renameOver } from './rename-over'
+import { renameOver } from './rename-over.mjs'
 
 /** Messages for system error codes. */
 const REFUSALS: Readonly<Record<string, string>> = {

@@ -1,7 +1,8 @@
 /** `grade`: plays the levels on many submissions, and writes their grades. */
-import { chmodSync, existsSync, mkdtempSync, realpathSync, renameSync } from 'node:fs'
+import { chmodSync, existsSync, mkdtempSync, realpathSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { renameOver } from '../../util/rename-over.mjs'
 import { plural } from '../../../shared/util/words'
 import { ClassReader } from '../../programs/grading/class-reader'
 import { PLATFORMS } from '../../programs/grading/download-names'
@@ -275,7 +276,7 @@ function writeClass(
   for (const name of PLATFORMS.map((platform) => `${platform}.csv`)) {
     if (files.has(name) || !existsSync(join(out, name))) continue
     // The teacher may have edited it, so it is not deleted.
-    renameSync(join(out, name), join(out, `${name}.old`))
+    renameOver(join(out, name), join(out, `${name}.old`))
     notes.push(`${name} does not have these scores, and was renamed to ${name}.old.`)
   }
   for (const note of notes) printLine(oneLine(note))

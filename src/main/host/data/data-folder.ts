@@ -3,8 +3,9 @@
  * only one lab can open it at a time. Folders with records are deleted in two cases only: the user asked for it
  * (`forget`), or a replacement ring has been saved (`endReplacing`). Anything else that is in the way is quarantined.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { renameOver } from '../../util/rename-over.mjs'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import type { LabSettings } from '../../../shared/model/types'
 import type { RingVariant } from '../../../shared/ring/ring-variant'
@@ -211,7 +212,7 @@ export class DataFolder {
     await this.#manifest?.beginReplacing()
     // Create it even for an empty ring: an undo uses the parked folder to tell which nodes are new.
     mkdirSync(this.#nodes, { recursive: true })
-    renameSync(this.#nodes, this.#before)
+    renameOver(this.#nodes, this.#before)
   }
 
   /** Restores the old ring and deletes its replacement. Does nothing unless a replacement is in progress. */
@@ -220,7 +221,7 @@ export class DataFolder {
     await this.released()
     if (existsSync(this.#before)) {
       rmSync(this.#nodes, { recursive: true, force: true })
-      renameSync(this.#before, this.#nodes)
+      renameOver(this.#before, this.#nodes)
     }
     await this.#manifest.undoReplacing()
   }
@@ -260,7 +261,7 @@ export class DataFolder {
       mkdirSync(this.#nodes, { recursive: true })
       for (const node of manifest.replaced) rmSync(join(this.#before, node), { recursive: true, force: true })
       const others = existsSync(this.#before) ? readdirSync(this.#before) : []
-      for (const name of others) renameSync(join(this.#before, name), free(join(this.#nodes, name)))
+      for (const name of others) renameOver(join(this.#before, name), free(join(this.#nodes, name)))
       rmSync(this.#before, { recursive: true, force: true })
       await manifest.cleared()
     } catch {

@@ -1,10 +1,11 @@
 /** Copies a submission into a working folder and unpacks its archives. It creates only files and folders, never links. */
-import { createReadStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { createReadStream, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGunzip } from 'node:zlib'
 import { extract } from 'tar-stream'
+import { renameOver } from '../../util/rename-over.mjs'
 import { count } from '../../../shared/util/words'
 import {
   type Entry,
@@ -151,7 +152,7 @@ export class Unpacker {
       const isRepeated = existsSync(path)
       const isSame = isRepeated && readFileSync(path).equals(readFileSync(partial))
       if (isRepeated && !isSame) this.repeated.add(parts.join('/'))
-      renameSync(partial, path)
+      renameOver(partial, path)
       this.saved.add(parts.join('/'))
       return !isSame
     } finally {

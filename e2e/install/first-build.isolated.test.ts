@@ -1,0 +1,48 @@
+/** The build's last step, on an imitated Windows whose virus scanner has the new files open. */
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { ensureBuilt } from '../../scripts/lib/build.mjs'
+import { ROOT } from '../../scripts/lib/project.mjs'
+
+vi.mock('node:fs', async (original) => {
+  const fs = await original<typeof import('node:fs')>()
+  return { ...fs, renameSync: vi.fn(fs.renameSync) }
+})
+vi.mock('../../scripts/lib/web.mjs', () => ({ editorPage: async () => ({ html: '', licenses: [] }) }))
+vi.mock('../../scripts/lib/project.mjs', async (original) => {
+  const [{ mkdtempSync }, { tmpdir }] = await Promise.all([import('node:fs'), import('node:os')])
+  const root = mkdtempSync(`${tmpdir()}/torus-lab-build-`)
+  return {
+    ...(await original<object>()),
+    ROOT: root,
+    inRoot: (...parts: string[]) => join(root, ...parts),
+    complain: () => undefined,
+    runTool: async (_tool: string, _args: string[], { env }: { env: { TORUS_LAB_OUT: string } }) => {
+      mkdirSync(join(env.TORUS_LAB_OUT, 'renderer'), { recursive: true })
+      writeFileSync(join(env.TORUS_LAB_OUT, 'renderer/licenses.json'), '[]')
+      return { code: 0, output: '' }
+    }
+  }
+})
+
+beforeEach(() => {
+  mkdirSync(ROOT, { recursive: true })
+  vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
+})
+
+afterEach(() => {
+  vi.restoreAllMocks()
+  rmSync(ROOT, { recursive: true, force: true })
+})
+
+test.each(['first', 'second'])('the %s build survives a scanner that delays its renaming', async (build) => {
+  if (build === 'second') await ensureBuilt()
+  for (let i = 0; i < 4; i++)
+    vi.mocked(renameSync).mockImplementationOnce(() => {
+      throw Object.assign(new Error('operation not permitted'), { code: 'EPERM' })
+    })
+  await ensureBuilt({ force: true })
+  expect(existsSync(join(ROOT, 'out/renderer/python.html'))).toBe(true)
+  expect(readdirSync(ROOT)).toEqual(['out'])
+})
