@@ -1,5 +1,5 @@
 /** Electron's real installer, with a mirror and a proxy on loopback. The tests advance the launcher's clock. */
-import { createHash } from 'node:crypto'
+import { createHash, generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'
 import {
   cpSync,
@@ -14,11 +14,13 @@ import {
   writeFileSync
 } from 'node:fs'
 import { createServer, type Server, type ServerResponse } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
 import { type AddressInfo, connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { zipSync } from 'fflate'
+import forge from 'node-forge'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { devDependencies } from '../../package.json'
 import { findElectron } from '../../src/main/cli/launch/electron.mjs'
@@ -35,8 +37,8 @@ let printed: string
 
 const portOf = (server: Server) => (server.address() as AddressInfo).port
 
-async function listen(): Promise<Server> {
-  const server = createServer().listen(0, '127.0.0.1')
+async function listen(server = createServer()): Promise<Server> {
+  server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   onTestFinished(() => server.close().closeAllConnections())
   return server
@@ -53,7 +55,8 @@ beforeEach(async () => {
   writeFileSync(join(folder, 'checksums.json'), JSON.stringify({ [name]: checksum }))
   mkdirSync(join(project, 'tmp'))
   mirror = await listen()
-  for (const variable of Object.keys(process.env)) if (/proxy|electron/i.test(variable)) vi.stubEnv(variable, undefined)
+  for (const variable of Object.keys(process.env))
+    if (/proxy|electron|cafile|ca_certs/i.test(variable)) vi.stubEnv(variable, undefined)
   for (const variable of ['TMPDIR', 'TEMP']) vi.stubEnv(variable, join(project, 'tmp'))
   vi.stubEnv('electron_config_cache', join(project, 'cache'))
   vi.stubEnv('ELECTRON_MIRROR', `http://127.0.0.1:${portOf(mirror)}/`)
@@ -181,4 +184,59 @@ test('a proxy that is down does not prevent a direct download, unless the user r
   expect((await findElectron(project)).missing).toContain('no connection')
   vi.stubEnv('ELECTRON_GET_USE_PROXY', undefined)
   await expectInstalled(findElectron(project))
+})
+
+/** Serves the archive under a certificate that Node does not trust, as a network that inspects TLS does. Returns its file. */
+async function serveWithOwnCertificate(): Promise<string> {
+  const key = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({ type: 'pkcs1', format: 'pem' })
+  const signer = forge.pki.privateKeyFromPem(String(key))
+  const certificate = forge.pki.createCertificate()
+  certificate.publicKey = forge.pki.setRsaPublicKey(signer.n, signer.e)
+  certificate.validity.notAfter = new Date(Date.now() + 3_600_000)
+  certificate.setSubject([{ name: 'commonName', value: 'mirror' }])
+  certificate.setIssuer(certificate.subject.attributes)
+  certificate.setExtensions([{ name: 'subjectAltName', altNames: [{ type: 7, ip: '127.0.0.1' }] }])
+  certificate.sign(signer, forge.md.sha256.create())
+  const cert = forge.pki.certificateToPem(certificate)
+  mirror = await listen(createSecureServer({ key, cert }))
+  serveArchive()
+  vi.stubEnv('ELECTRON_MIRROR', `https://127.0.0.1:${portOf(mirror)}/`)
+  writeFileSync(join(project, 'authority.pem'), cert)
+  return join(project, 'authority.pem')
+}
+
+test.each(['npm_config_cafile', 'NODE_EXTRA_CA_CERTS'])(
+  'an untrusted certificate is named as a cause, and %s makes it trusted',
+  async (variable) => {
+    const file = await serveWithOwnCertificate()
+    expect(await findElectron(project)).toEqual({
+      missing: expect.stringContaining('certificate'),
+      advice: expect.stringContaining('NODE_EXTRA_CA_CERTS')
+    })
+    vi.stubEnv(variable, file)
+    await expectInstalled(findElectron(project))
+  }
+)
+
+/** Makes the launcher, but not the installer, believe that it runs on Windows. */
+const imitateWindows = () => vi.spyOn(process, 'platform', 'get').mockReturnValue('win32')
+
+test('on Windows, an unpacker that cannot be loaded is explained, and no mirror is advised', async () => {
+  // The real unpacker then fails as it does without its runtime library.
+  vi.stubEnv('NAPI_RS_NATIVE_LIBRARY_PATH', join(project, 'missing.node'))
+  serveArchive()
+  imitateWindows()
+  const { missing, advice } = await findElectron(project)
+  expect(missing).toContain('its unpacker cannot be loaded')
+  expect(advice).toMatch(/Visual C\+\+ Redistributable.*VCRUNTIME140\.dll.*Smart App Control/)
+  expect(advice).not.toContain('ELECTRON_MIRROR')
+})
+
+test('a refused write advises sudo, except on Windows', async () => {
+  writeFileSync(join(project, 'node_modules/electron/install.js'), 'console.error("Error: EPERM"); process.exit(1)')
+  if (process.platform !== 'win32') expect((await findElectron(project)).advice).toContain('sudo node')
+  imitateWindows()
+  const { advice } = await findElectron(project)
+  expect(advice).toContain('start again')
+  expect(advice).not.toContain('sudo')
 })

@@ -11,6 +11,7 @@ import { runApp, shellWord } from './child.mjs'
 const STALLED_AFTER_SECONDS = 60
 /** Output other than a terminal cannot overwrite a line, so it gets fewer of them. */
 const LOG_EVERY_SECONDS = 5
+const UNPACK_BY_HAND = 'download and unpack Electron yourself, and set ELECTRON_OVERRIDE_DIST_PATH to its folder.'
 
 /**
  * Runs the installer of the `electron` package in `folder`, so that it unpacks Electron in `target`. Throws if the user stops it.
@@ -56,7 +57,9 @@ async function install(folder, target, settings) {
     return { code: 1, lines: [String(error)], bytes: 0, hasStalled: false }
   }
   const NODE_PATH = createRequire(join(folder, 'index.js')).resolve.paths('any').join(delimiter)
-  const env = { ...process.env, ...settings, NODE_PATH, TMPDIR: temporary, TEMP: temporary }
+  // A network that inspects TLS has its own authority, which npm already needs to install the packages.
+  const NODE_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS || process.env.npm_config_cafile
+  const env = { ...process.env, ...settings, NODE_EXTRA_CA_CERTS, NODE_PATH, TMPDIR: temporary, TEMP: temporary }
   const { stalled, stop } = watchProgress(temporary, join(target, 'dist'))
   const options = { cwd: target, env, timeout: stalled, hide: () => true }
   const { code, wasStopped, lines } = await runApp(process.execPath, [join(target, 'install.js')], options)
@@ -130,11 +133,28 @@ function explain({ code, lines, hasStalled }, folder, hasProxy) {
       `its installer does not run on Node ${process.versions.node}`,
       'install Node 22.12 or newer. Node 20 works too, from 20.19.'
     )
+  const isWindows = process.platform === 'win32'
+  if (lines.some((line) => line.includes('Cannot find native binding')))
+    return failure(
+      'its unpacker cannot be loaded',
+      isWindows
+        ? `install the Microsoft Visual C++ Redistributable, which has VCRUNTIME140.dll, and start again. If you have it, Smart App Control may block the unpacker: ${UNPACK_BY_HAND}`
+        : UNPACK_BY_HAND
+    )
   const error = lines.find((line) => /error/i.test(line))?.trim() ?? `exit code ${code}`
-  if (/EACCES|EROFS|EPERM/.test(error)) return failure(error, `run: sudo node ${shellWord(join(folder, 'install.js'))}`)
+  if (/EACCES|EROFS|EPERM/.test(error))
+    return failure(
+      error,
+      isWindows
+        ? 'check that you can write to that folder and that no other program uses it, and start again.'
+        : `run: sudo node ${shellWord(join(folder, 'install.js'))}`
+    )
   // The installer prints these errors of `fetch` without their cause.
   if (error === 'TypeError: terminated') return failure('the connection was cut off', retry)
   if (error !== 'TypeError: fetch failed') return failure(error, retry)
   const proxy = hasProxy ? 'check the proxy (HTTPS_PROXY)' : 'set HTTPS_PROXY if your network has a proxy'
-  return failure('no connection to the download site', `start again when online, ${proxy}, ${orMirror}`)
+  return failure(
+    'no connection to the download site, or its certificate is not trusted',
+    `start again when online, ${proxy}, ${orMirror} If your network inspects TLS, set NODE_EXTRA_CA_CERTS to the file of its certificate authority.`
+  )
 }
