@@ -207,8 +207,9 @@ export class ViewReconciler {
     if (plan.do === 'nothing') return
     const next = plan.do === 'change' ? plan.next : plan.change
     if (plan.do === 'learn') {
-      const isTheirs = this.#deps.ring.state.pred === plan.arc.end
-      const cause = this.#deps.leaves() ? 'leave' : isTheirs && plan.arc.end !== self.id ? 'join' : 'repair'
+      // The pointer alone does not show a join: during a takeover, it may still name the failed owner.
+      const isJoin = plan.owner !== self.id && plan.arc.end === this.#deps.ring.state.pred
+      const cause = this.#deps.leaves() ? 'leave' : isJoin ? 'join' : 'repair'
       // Only the coordinator holds all records, so only it can tell which of a learner's records were deleted.
       const epoch = this.#deps.localCoordinatorFor(view) === undefined ? 0 : view.epoch
       const arc = { ...plan.arc, epoch, forgottenMs: view.forgottenMs }
