@@ -62,3 +62,12 @@ test('recordings that differ only in slow motion compare as equal', () => {
   const watched = record(0, [[0, { clock: { rate: 1, paused: true, slow } }]])
   expect(compareRecords(watched, record(0, [[0, {}]])).differences).toEqual([])
 })
+
+test('the order of fields makes no difference', () => {
+  const withSettings = (settings: LabState['settings']) => record(0, [[0, { settings }]])
+  const a = withSettings({ bits: 160, successors: 8, stabilizeIntervalMs: 2000 })
+  const b = withSettings({ stabilizeIntervalMs: 2000, successors: 8, bits: 160 })
+  expect(compareRecords(a, b).differences).toEqual([])
+  const c = withSettings({ stabilizeIntervalMs: 2000, successors: 4, bits: 160 })
+  expect(compareRecords(a, c).differences).toMatchObject([{ field: 'settings' }])
+})

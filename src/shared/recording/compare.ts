@@ -102,9 +102,15 @@ function shown(value: unknown): string | null {
   // An unchanged value is the same object in both moments, so its text is cached.
   const known = TEXTS.get(value)
   if (known !== undefined) return known
-  const text = JSON.stringify(value)
+  const text = JSON.stringify(value, withSortedFields)
   TEXTS.set(value, text)
   return text
+}
+
+/** Equal objects get equal texts, whatever the order in which their fields were set. */
+function withSortedFields(_name: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 const TEXTS = new WeakMap<object, string>()
