@@ -70,6 +70,12 @@ test('an export while the past is shown says that it holds the present', async (
   await expect(win.messages).toContainText('the present ring, not the moment shown: 9 live nodes')
 })
 
+test('an export does not count a hung node as live', async ({ win, lab }) => {
+  await lab.call('node.hang', { node: RING_8.ids[2] ?? '' })
+  await exported(win, 'JSON snapshot')
+  await expect(win.messages).toContainText('7 live nodes, 1 hung, 60 keys')
+})
+
 test('the picture is exported as SVG and PNG', { tag: '@ci' }, async ({ win, lab }) => {
   await win.select(RING_8.ids[0] ?? '')
   const { bytes: svg } = await exported(win, 'Picture as SVG')
@@ -165,6 +171,35 @@ test.describe('files', () => {
     await expect(win.outcome).toContainText(`found at ${short(ownerOf(RING_8.ids, hashId('user:0013')))}`)
     await win.button('Add node').click()
     await win.expectIdeal(9)
+  })
+
+  test('an export names the ring that it saves, and the warning of Restore saves the live one', async ({
+    win,
+    lab
+  }) => {
+    const before = await fingerprint(lab)
+    const idsAfter = async (act: () => Promise<void>) => {
+      const [download] = await Promise.all([win.page.waitForEvent('download'), act()])
+      return (JSON.parse(await readFile(await download.path(), 'utf8')) as Snapshot).nodes.map(({ id }) => id)
+    }
+    await open(win, 'ring.torus.json', JSON.stringify(snapshotOf(RING_8)))
+    await expect(win.banner).toContainText('Viewing ring.torus.json')
+    expect(await idsAfter(() => win.page.keyboard.press('Control+e'))).toEqual(RING_8.ids)
+    await expect(win.messages).toContainText('ring.torus.json · the open file, not the live ring')
+    await win.button('Restore as live ring').click()
+    expect(await idsAfter(() => win.button('Export live ring').click())).toEqual(RING_2.ids)
+    await expect(win.messages).toContainText('the live ring, not the open file: 2 live nodes, 6 keys')
+    expect(await fingerprint(lab)).toEqual(before)
+  })
+
+  test('an older file shows the violations that it records, and no other verdict', async ({ win }) => {
+    const health = { level: 'healing', sentence: 'Partition: 4 | 4', broken: ['D4', 'L0'], lostKeys: 0 }
+    await open(win, 'old.torus.json', JSON.stringify({ ...snapshotOf(RING_8), health }))
+    await expect(win.health).toHaveAttribute('data-level', 'healing')
+    await win.health.click()
+    const invariants = win.page.getByRole('dialog', { name: 'Invariants' })
+    await expect(invariants).toContainText('violated: D4, L0.')
+    await expect(invariants).not.toContainText(/Bootstrap|predicates hold|since/)
   })
 
   test('a file that is not a snapshot of this version is refused, and the error names it', async ({ win, lab }) => {

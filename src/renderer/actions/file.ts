@@ -1,17 +1,18 @@
 /** File actions: export the ring or its picture, and open or restore a snapshot. */
 import type { Responses } from '../../shared/api/contract'
 import { MAX_IMPORT_CHARS, MAX_SNAPSHOT_CHARS, OPENED_RECORDS } from '../../shared/ring/limits'
-import type { LabState } from '../../shared/model/types'
+import { type LabState, LIVE_STATES } from '../../shared/model/types'
 import { decodeSnapshot } from '../../shared/recording/text'
 import { isLiveRecord, type Snapshot } from '../../shared/formats/snapshot'
 import { keyFormat } from '../../shared/formats/key-format'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
-import { plural } from '../../shared/util/words'
+import { count, plural } from '../../shared/util/words'
 import { deletedWords } from '../state/text/parked-ring'
 import { hasEnded } from '../state/model/members'
 import { sendRequest } from '../state/queries/session'
 import { windowStore } from '../state/window/lab'
+import type { Confirmation } from '../state/window/window-state'
 import { failureMessage } from './lab'
 import { applyUpdate, backfilled, EMPTY_LAB, type LabView, MAX_EVENTS, withTimeline } from '../state/model/lab-view'
 import { recallBookmarks, returnToPresent } from './rewind'
@@ -21,28 +22,48 @@ import { fileName } from '../../shared/util/file-name'
 
 let exporting: Promise<unknown> | null = null
 
-/** Exports the open file, or else the live ring, as a snapshot. Does nothing until an earlier export has ended. */
+/** Exports the open file, or else the live ring, as a snapshot. */
 export function exportSnapshot(): void {
-  exporting ??= saveSnapshot().finally(() => (exporting = null))
+  const { snapshot } = windowStore.get()
+  if (snapshot === null) exportLiveRing()
+  else void download(snapshot.fileName, jsonBlob(snapshot.text), 'the open file, not the live ring')
 }
 
-async function saveSnapshot(): Promise<unknown> {
+/** Does nothing until an earlier export has ended. */
+function exportLiveRing(): void {
+  exporting ??= saveLiveRing().finally(() => (exporting = null))
+}
+
+/** The alternative that a warning offers before the live ring is discarded. */
+export const EXPORT_FIRST: Confirmation['other'] = { verb: 'Export live ring', run: exportLiveRing }
+
+async function saveLiveRing(): Promise<unknown> {
   const { snapshot, rewound } = windowStore.get()
-  if (snapshot !== null) return download(snapshot.fileName, jsonBlob(snapshot.text))
   const answer = await sendRequest('snapshot.export', {})
   if (!answer.ok) return toast('bad', `Export failed: ${failureMessage(answer.error)}`)
-  const { live, keys } = countsOf(answer.value)
+  const { nodes } = answer.value
+  const live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).length
+  const hung = nodes.filter(({ state }) => state === 'hung').length
+  const parts = [
+    plural(live, 'live node'),
+    ...(hung === 0 ? [] : [`${count(hung)} hung`]),
+    plural(countsOf(answer.value).keys, 'key')
+  ]
   const content = jsonBlob(`${JSON.stringify(answer.value, null, 2)}\n`)
-  const which = rewound === null ? '' : 'the present ring, not the moment shown: '
-  const summary = `${which}${plural(live, 'live node')}, ${plural(keys, 'key')}`
-  return download(fileName(new Date(), 'torus.json'), content, summary)
+  const which =
+    snapshot !== null
+      ? 'the live ring, not the open file: '
+      : rewound !== null
+        ? 'the present ring, not the moment shown: '
+        : ''
+  return download(fileName(new Date(), 'torus.json'), content, `${which}${parts.join(', ')}`)
 }
 
 /** What a restore would bring back. A snapshot also lists nodes that are down, and deleted and expired keys. */
-function countsOf({ nodes, keys }: Pick<Snapshot, 'nodes' | 'keys'>): { live: number; down: number; keys: number } {
+function countsOf({ nodes, keys }: Pick<Snapshot, 'nodes' | 'keys'>): { up: number; down: number; keys: number } {
   const down = nodes.filter(hasEnded).length
   const nowMs = Date.now()
-  return { live: nodes.length - down, down, keys: keys.filter((record) => isLiveRecord(record, nowMs)).length }
+  return { up: nodes.length - down, down, keys: keys.filter((record) => isLiveRecord(record, nowMs)).length }
 }
 
 const jsonBlob = (text: string) => new Blob([text], { type: 'application/json' })
@@ -148,8 +169,9 @@ export function restoreSnapshot(): void {
   const changed = snapshot.isChanged ? ' The file has changed since it was written.' : ''
   confirmFirst({
     title: 'Restore as live ring?',
-    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(saved.live, 'node')} with the same ids and ${plural(saved.keys, 'key')} will start from ${snapshot.fileName}.${down}${expired}${changed}`,
+    text: `The live ring of ${plural(live.health.live, 'node')} and ${plural(live.keys, 'key')} will be stopped and discarded.${deletedWords(live)} ${plural(saved.up, 'node')} with the same ids and ${plural(saved.keys, 'key')} will start from ${snapshot.fileName}.${down}${expired}${changed}`,
     verb: 'Restore',
+    other: EXPORT_FIRST,
     run: () => void restore(snapshot.text)
   })
 }
