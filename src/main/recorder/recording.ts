@@ -14,6 +14,7 @@ import type { Batch } from '../../shared/model/schemas/stream'
 import type { Searched } from './traces'
 import type { RecordingSink } from './run-writer'
 import { type BlockParts, lineOf } from './recording-lines'
+import { mostNotable } from './notable-events'
 import { TimelineWriter } from './timeline'
 import { Block, BlockWriter, type OpenedBlock, type BlockPiece, wholeBatches } from './block'
 
@@ -269,6 +270,14 @@ export class Recording {
       found.push(last)
     }
     return { events: found.reverse().flat(), oldestSeq: this.#oldestSeq }
+  }
+
+  /** Like `page`, but reaches further back by leaving out routine events. */
+  excerpt(beforeSeq: number, limit: number): Recorded[] {
+    const { events: recent } = this.page(beforeSeq, limit)
+    const firstSeq = recent[0]?.seq ?? beforeSeq
+    const older = this.#timeline.read().events.filter(({ seq }) => seq < firstSeq)
+    return mostNotable([...older, ...recent], limit)
   }
 
   /** The blocks in the form that trace queries search, oldest first. */

@@ -4,6 +4,7 @@ import { type Id, type IdSpace, idSpace, isId } from '../../shared/ring/ids'
 import type { LabState } from '../../shared/model/types'
 import type { Recorded } from '../../shared/model/events'
 import {
+  healthDetailsOf,
   latencyOf,
   type Snapshot,
   SNAPSHOT_FORMAT,
@@ -33,7 +34,7 @@ export function buildSnapshot(
   exportedAt: string,
   writer: string
 ): Snapshot {
-  const { health } = state
+  const { level, sentence, broken, lostKeys } = state.health
   const { bits, successors, stabilizeIntervalMs, replicas = 1, program } = state.settings
   const known = new Set(state.nodes.map(({ id }) => id))
   // A node may hold keys a moment before it first appears in the state.
@@ -57,7 +58,7 @@ export function buildSnapshot(
     },
     clock: { rate: state.clock.rate, paused: withoutSlowMotion(state.clock).paused },
     latency: latencyOf(state.faults),
-    health: { level: health.level, sentence: health.sentence, broken: health.broken, lostKeys: health.lostKeys },
+    health: { level, sentence, broken, lostKeys, details: healthDetailsOf(state.health) },
     nodes: state.nodes.map(snapshotNode),
     keys: keys.map(withKnownHolders),
     events

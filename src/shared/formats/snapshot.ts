@@ -5,6 +5,7 @@
 import { z } from 'zod'
 import type { LabEvent, Recorded } from '../model/events'
 import { type Fault, type FaultEnd, type FaultView, type LatencyRule, steadyDelay } from '../model/fault'
+import { type HealthView, healthView } from '../model/schemas/health'
 import {
   MAX_BITS,
   MAX_CLOCK_RATE,
@@ -75,6 +76,22 @@ const recordSchema = z
 /** Events are stored as recorded. A reader needs only their common fields. */
 const eventSchema = z.looseObject({ seq: z.int(), atMs: z.number(), type: z.string() })
 
+/** The observer's findings that depend on the ring's past or on its faults, and so cannot be computed from the nodes. */
+const healthDetails = healthView.pick({
+  sinceMs: true,
+  predicates: true,
+  regime: true,
+  lostBy: true,
+  short: true,
+  unserved: true,
+  silent: true,
+  ownerless: true,
+  sides: true
+})
+
+/** The part of a ring's health that a snapshot saves as `health.details`. */
+export const healthDetailsOf = (health: HealthView): HealthDetails => z.object(healthDetails.shape).parse(health)
+
 export const snapshotSchema = z.object({
   format: z.literal(SNAPSHOT_FORMAT),
   version: z.literal([SNAPSHOT_ALONE_VERSION, SNAPSHOT_VERSION]),
@@ -97,7 +114,14 @@ export const snapshotSchema = z.object({
   latency: z
     .array(z.object({ from: hexId.nullable(), to: hexId.nullable(), ms: z.number().min(0).max(MAX_LATENCY_MS) }))
     .max(MAX_LATENCY_RULES),
-  health: z.object({ level: z.string(), sentence: z.string(), broken: z.array(z.string()), lostKeys: z.int().min(0) }),
+  health: z.object({
+    level: z.string(),
+    sentence: z.string(),
+    broken: z.array(z.string()),
+    lostKeys: z.int().min(0),
+    /** Absent in older files. Details that this version cannot read do not spoil the rest. */
+    details: healthDetails.optional().catch(undefined)
+  }),
   nodes: z.array(nodeSchema).max(MAX_NODES),
   keys: z.array(recordSchema).max(MAX_SNAPSHOT_KEYS),
   events: z.array(eventSchema).max(MAX_SNAPSHOT_EVENTS),
@@ -128,6 +152,7 @@ function single(names: FaultEnd): string | null | undefined {
 }
 
 export type Snapshot = Omit<z.output<typeof snapshotSchema>, 'events'> & { events: Recorded<LabEvent>[] }
+export type HealthDetails = z.output<typeof healthDetails>
 export type SnapshotNode = z.output<typeof nodeSchema>
 export type SnapshotRecord = z.output<typeof recordSchema>
 

@@ -11,7 +11,7 @@ import { ringNow } from '../history/moments'
 import { replaceRing } from '../parked-ring'
 import { isUp } from '../ring-plan'
 
-/** How many of the latest events a snapshot includes. */
+/** How many events a snapshot includes. */
 export const SNAPSHOT_EVENTS = 5000
 
 export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
@@ -43,6 +43,6 @@ export async function snapshotNow(lab: LabContext): Promise<Snapshot> {
   // Refuse to write a snapshot that could not be read back.
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
-  const { events } = lab.model.record.page(state.seq + 1, SNAPSHOT_EVENTS)
+  const events = lab.model.record.excerpt(state.seq + 1, SNAPSHOT_EVENTS)
   return buildSnapshot(state, records, events, new Date(lab.timers.wall()).toISOString(), `torus-lab ${state.version}`)
 }

@@ -28,7 +28,7 @@ export async function documentAt(
   // The ring can still be shown if its keys are no longer known, or are too many for a snapshot.
   const keys = await recordsAt(source, state.atMs).catch((): SnapshotRecord[] => [])
   await pace.rest()
-  const { events } = recording.page(state.seq + 1, SNAPSHOT_EVENTS)
+  const events = recording.excerpt(state.seq + 1, SNAPSHOT_EVENTS)
   const thenAt = new Date(state.startedAt + state.atMs).toISOString()
   return { snapshot: buildSnapshot(state, keys, events, thenAt, `torus-lab ${state.version}`), state }
 }

@@ -2,13 +2,14 @@
  * The lab's CPU-heavy jobs: parsing, exporting and running forks. They are plain functions, so a worker can run them.
  */
 import type { LabState } from '../../../shared/model/types'
-import type { Snapshot } from '../../../shared/formats/snapshot'
+import { healthDetailsOf, type Snapshot } from '../../../shared/formats/snapshot'
 import { jsonParts } from '../../../shared/formats/json-parts'
 import { readJson } from '../../util/json'
 import { hashId } from '../../rpc/wire/hash'
 import type { ForkResult } from '../../../shared/api/fork'
 import { type ForkPlan, runFork } from '../fork/fork'
 import { changeOf } from '../../recorder/checksum'
+import { Recording } from '../../recorder/recording'
 import { type ReadRecording, readLines, splitRecord } from '../../recorder/recording-lines'
 import { type SpanRequest, writeSpan, type WrittenPart } from '../../recorder/exports/formats'
 import { readSnapshot } from '../../recorder/snapshot'
@@ -73,7 +74,22 @@ function readWhole(text: string): SnapshotRead {
   const snapshot = readSnapshot(value, hashId)
   const read = record === null ? null : readLines(record, snapshot.lab)
   const warning = changeOf(value)
-  return { snapshot, state: snapshotState(snapshot), record: read, ...(warning === undefined ? {} : { warning }) }
+  return {
+    snapshot,
+    state: snapshotState(withHealthDetails(snapshot, read)),
+    record: read,
+    ...(warning === undefined ? {} : { warning })
+  }
+}
+
+/** An older document has no details of its health, but a recording that follows it has. */
+function withHealthDetails(snapshot: Snapshot, read: ReadRecording | null): Snapshot {
+  const { health, lab } = snapshot
+  if (health.details !== undefined || read === null || read.blocks.length === 0) return snapshot
+  const { state } = Recording.ofBlocks(read.blocks).at(lab.atMs)
+  // The block of that moment may be damaged.
+  if (state.seq !== lab.seq) return snapshot
+  return { ...snapshot, health: { ...health, details: healthDetailsOf(state.health) } }
 }
 
 /** Parses or exports a text, or runs a fork. Throws if the input is invalid. */

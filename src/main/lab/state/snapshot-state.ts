@@ -1,31 +1,37 @@
 /** Converts a snapshot to a lab state, so that it can be viewed without a live ring. */
-import { idSpace, turnOf } from '../../../shared/ring/ids'
-import { DENSITY_BINS, type LabState, type NodeView } from '../../../shared/model/types'
+import { z } from 'zod'
+import { type Id, idSpace, inArc, turnOf } from '../../../shared/ring/ids'
+import { DENSITY_BINS, type HealthView, type LabState, type NodeView } from '../../../shared/model/types'
 import { portOf } from '../../../shared/model/node-view'
 import type { Fault, FaultView } from '../../../shared/model/fault'
-import { delaysOf, type Snapshot } from '../../../shared/formats/snapshot'
+import { healthView } from '../../../shared/model/schemas/health'
+import {
+  delaysOf,
+  type HealthDetails,
+  isLiveRecord,
+  type Snapshot,
+  type SnapshotNode
+} from '../../../shared/formats/snapshot'
 import { HealthMonitor } from '../health/monitor'
 
+/** The state that a snapshot records. */
 export function snapshotState(snapshot: Snapshot): LabState {
   const { lab, settings, clock, latency } = snapshot
   const space = idSpace(settings.bits)
-  const live = snapshot.keys.filter((record) => !record.deleted && !isExpired(record.expiresAt, snapshot))
-  const counts = new Map<string, number>()
+  const live = snapshot.keys.filter((record) => isLiveRecord(record, Date.parse(snapshot.exportedAt)))
+  const held = new Map(snapshot.nodes.map(({ id }): [Id, Id[]] => [id, []]))
   const density = Array.from({ length: DENSITY_BINS }, () => 0)
   for (const { id, holders } of live) {
-    for (const holder of holders) counts.set(holder, (counts.get(holder) ?? 0) + 1)
+    for (const holder of holders) held.get(holder)?.push(id)
     const bin = Math.min(DENSITY_BINS - 1, Math.floor(turnOf(space, id) * DENSITY_BINS))
     density[bin] = (density[bin] as number) + 1
   }
   const nodes = snapshot.nodes.map((node): NodeView => ({
     ...node,
     port: portOf(node.address),
-    keys: counts.get(node.id) ?? 0,
+    ...countsOf(node, held.get(node.id) ?? [], settings.replicas ?? 1),
     rpcPerSecond: 0
   }))
-  const { lostKeys, level } = snapshot.health
-  const losses = { keys: lostKeys, by: {}, areRecent: level === 'lost' }
-  const input = { nodes, settings, clock, transfers: [], keys: live.length, losses, starting: null, atMs: lab.atMs }
   return {
     ...lab,
     version: snapshot.writer,
@@ -40,11 +46,52 @@ export function snapshotState(snapshot: Snapshot): LabState {
     nodes,
     transfers: [],
     tasks: [],
-    health: { ...new HealthMonitor().check(input), sentence: snapshot.health.sentence },
+    health: healthOf(snapshot, nodes),
     keys: live.length,
     density,
     load: { bytes: 0, requests: 0, lag: null }
   }
+}
+
+/** As in a live ring: with replication, a node owns the keys in its range, and holds the others as copies. */
+function countsOf(
+  { id, servedFrom }: SnapshotNode,
+  held: readonly Id[],
+  replicas: number
+): Pick<NodeView, 'keys' | 'copies'> {
+  if (replicas === 1) return { keys: held.length }
+  const keys = servedFrom === null ? 0 : held.filter((key) => inArc(servedFrom, key, id)).length
+  return { keys, copies: held.length - keys }
+}
+
+/** A new monitor can count nodes and compare pointers. It has not seen the ring's past, so all verdicts are the file's. */
+function healthOf(snapshot: Snapshot, nodes: readonly NodeView[]): HealthView {
+  const { settings, clock, lab, health } = snapshot
+  const losses = { keys: 0, by: {}, areRecent: false }
+  const input = { nodes, settings, clock, transfers: [], keys: 0, losses, starting: null, atMs: lab.atMs }
+  const { live, joining, behind, level: judged, regime } = new HealthMonitor().check(input)
+  const { level, sentence, broken, lostKeys, details } = health
+  const known = healthView.shape.level.catch(judged).parse(level)
+  return {
+    level: known,
+    live,
+    joining,
+    behind,
+    sentence,
+    broken,
+    lostKeys,
+    ...(details ?? olderDetails(snapshot, regime))
+  }
+}
+
+/** The reader of a snapshot does not validate the fields of its events. */
+const partitionEvent = z.object({ sides: z.array(z.array(z.string())) })
+
+/** An older file has no predicates. Its last change of health, if it is among the events, names the sides of a partition. */
+function olderDetails({ health, events }: Snapshot, regime: HealthView['regime']): HealthDetails {
+  const last = events.filter(({ type }) => type === 'health-changed').at(-1)
+  const sides = partitionEvent.safeParse(last).data?.sides.map((nodes) => ({ nodes }))
+  return { sinceMs: null, predicates: [], regime, short: health.sentence, ...(sides && { sides }) }
 }
 
 /** A fault that was active when the snapshot was taken. */
@@ -52,8 +99,4 @@ function viewOf(what: Fault, i: number): FaultView {
   const name = `f${i + 1}`
   const times = { setAtMs: 0, sinceMs: 0, startsAtMs: null, endsAtMs: null }
   return { fault: name, group: 'g1', title: 'latency', what, state: 'on', ...times, when: null, flap: null }
-}
-
-function isExpired(expiresAt: number | null, { exportedAt }: Snapshot): boolean {
-  return expiresAt !== null && expiresAt <= Date.parse(exportedAt)
 }

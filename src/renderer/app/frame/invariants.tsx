@@ -11,7 +11,7 @@ import { useLab, useWindow } from '../../state/window/lab'
 import { openSheet, selectEvent } from '../../actions/window'
 import { eventWords } from '../../state/text/events'
 import { clockTime } from '../../state/text/format'
-import { guarantee, LEVEL_TONES, requirement, verdict } from '../../state/text/predicates'
+import { guarantee, LEVEL_TONES, requirement, verdict, VIOLATIONS } from '../../state/text/predicates'
 import { Losses } from './losses'
 import { SilentNodes } from './silent-nodes'
 
@@ -38,7 +38,6 @@ export function InvariantsAnchor({ children }: { children: ReactNode }) {
 function Invariants() {
   const predicates = useLab((lab) => lab.health.predicates)
   const regime = useLab((lab) => lab.health.regime)
-  const isEmpty = regime === 'empty' || predicates.length === 0
   return (
     <>
       <div className="invariants-head">
@@ -50,23 +49,39 @@ function Invariants() {
         </Ariakit.PopoverDismiss>
       </div>
       <SilentNodes />
-      <p className="invariants-note soft">
-        {isEmpty
-          ? 'No node is live: there is no ring to check.'
-          : `${verdict(predicates)}. ${guarantee({ regime, predicates })}.`}
-      </p>
-      {isEmpty ? null : (
-        <ul className="invariants-list" aria-label="Predicates">
-          {predicates.map((predicate) => (
-            <Row key={predicate.name} predicate={predicate} />
-          ))}
-        </ul>
+      {regime === 'empty' ? (
+        <p className="invariants-note soft">No node is live: there is no ring to check.</p>
+      ) : predicates.length === 0 ? (
+        <RecordedViolations />
+      ) : (
+        <>
+          <p className="invariants-note soft">{`${verdict(predicates)}. ${guarantee({ regime, predicates })}.`}</p>
+          <ul className="invariants-list" aria-label="Predicates">
+            {predicates.map((predicate) => (
+              <Row key={predicate.name} predicate={predicate} />
+            ))}
+          </ul>
+        </>
       )}
       <Losses />
       <p className="invariants-note invariants-foot hint">
         Checked by the lab’s observer, which sees all nodes; no single node knows this.
       </p>
     </>
+  )
+}
+
+/** An older snapshot names the violated predicates, but not their levels, times or nodes. */
+function RecordedViolations() {
+  const broken = useLab((lab) => lab.health.broken)
+  const violated = Object.entries(VIOLATIONS).filter(([name]) => broken.includes(name))
+  return (
+    <div className="invariants-note">
+      <p className="soft">{`This file records only which predicates were violated: ${broken.join(', ') || 'none'}.`}</p>
+      {violated.map(([name, text]) => (
+        <p key={name}>{`${name}: ${text}.`}</p>
+      ))}
+    </div>
   )
 }
 
