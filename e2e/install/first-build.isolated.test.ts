@@ -6,8 +6,8 @@ import { ensureBuilt } from '../../scripts/lib/build.mjs'
 import { ROOT } from '../../scripts/lib/project.mjs'
 
 vi.mock('node:fs', async (original) => {
-  const fs = await original<typeof import('node:fs')>()
-  return { ...fs, renameSync: vi.fn(fs.renameSync) }
+  const fs = await original<{ renameSync: typeof renameSync }>()
+  return { ...fs, renameSync: vi.fn<typeof renameSync>(fs.renameSync) }
 })
 vi.mock('../../scripts/lib/web.mjs', () => ({ editorPage: async () => ({ html: '', licenses: [] }) }))
 vi.mock('../../scripts/lib/project.mjs', async (original) => {
