@@ -80,6 +80,7 @@ const NO_CHANGES = {
   transfers: [],
   health: undefined,
   keys: undefined,
+  keyRevision: undefined,
   density: undefined
 }
 

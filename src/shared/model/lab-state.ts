@@ -34,6 +34,7 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     workload: batch.workload ?? state.workload,
     settings: batch.settings ?? state.settings,
     keys: batch.keys ?? state.keys,
+    ...(batch.keyRevision === undefined ? {} : { keyRevision: batch.keyRevision }),
     density: batch.density ?? state.density,
     ...(batch.copies === undefined ? {} : { copies: batch.copies }),
     ...(batch.followed === undefined ? {} : { followed: batch.followed }),

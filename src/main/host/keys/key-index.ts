@@ -59,9 +59,9 @@ export class KeyIndex {
   #nextExpiryMs = Infinity
   #liveKeys = 0
   #digest = 0
-  #reportedDigest = 0
   readonly #dirtyNodes = new Set<Id>()
   #dirtyKeys = false
+  #dirtyReplicas = false
 
   constructor(deps: KeyIndexDeps) {
     this.#deps = deps
@@ -259,16 +259,16 @@ export class KeyIndex {
   }
 
   get hasChanges(): boolean {
-    if (this.#digest !== this.#reportedDigest) return true
+    if (this.#dirtyReplicas) return true
     return this.#dirtyKeys || this.#dirtyNodes.size > 0 || this.losses.hasChanges || this.feed?.isWaiting === true
   }
 
-  /** The changes since the last call: the nodes whose count changed, and whether the set of keys changed. */
-  takeChanges(): { nodes: Set<Id>; keys: boolean } {
-    const changes = { nodes: new Set(this.#dirtyNodes), keys: this.#dirtyKeys }
+  /** The changes since the last call: the nodes whose count changed, and whether the set of keys or any replica did. */
+  takeChanges(): { nodes: Set<Id>; keys: boolean; replicas: boolean } {
+    const changes = { nodes: new Set(this.#dirtyNodes), keys: this.#dirtyKeys, replicas: this.#dirtyReplicas }
     this.#dirtyNodes.clear()
     this.#dirtyKeys = false
-    this.#reportedDigest = this.#digest
+    this.#dirtyReplicas = false
     return changes
   }
 
@@ -361,6 +361,7 @@ export class KeyIndex {
   /** Adds a change to the history. `entry` already reflects it. */
   #note({ replicas, writes }: IndexEntry, node: Id, before: Write | null, after: Write | null): void {
     this.history.note(this.#deps.atMs(), node, before, after)
+    this.#dirtyReplicas = true
     if (before === null) return
     const remaining = replicas[writes.indexOf(before)]
     if (remaining === undefined) this.history.retire(before)

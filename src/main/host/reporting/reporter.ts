@@ -280,6 +280,7 @@ export class Reporter {
       starting: this.#starting,
       load: meter.take(),
       keyDigest: index.digest,
+      hasReplicaChanges: changes.replicas || undefined,
       copies: this.#replicaCounts(),
       calls: this.#calls.take(),
       copyNews: index.takeFeed(),

@@ -4,7 +4,7 @@ import type { Id } from '../../../shared/ring/ids'
 import { DENSITY_BINS, type NodeView } from '../../../shared/model/types'
 import type { StabilizeTimes } from '../../../shared/model/schemas/slow-motion'
 import type { Batch } from '../../../shared/model/schemas/stream'
-import type { SlowChanges } from '../../host/protocol/batch'
+import type { HostBatch, SlowChanges } from '../../host/protocol/batch'
 
 export type Changes = Omit<Batch, 'kind' | 'firstSeq' | 'lastSeq' | 'atMs' | 'events'>
 
@@ -41,7 +41,13 @@ export function isEmpty(changes: Changes): boolean {
   const { clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load } =
     changes
   const parts = [clock, faults, held, flights, stabilizeAt, breaks, scenario, workload, settings, keys, copies, load]
-  return lists === 0 && [...parts, changes.followed].every((change) => change === undefined)
+  return lists === 0 && [...parts, changes.followed, changes.keyRevision].every((change) => change === undefined)
+}
+
+/** Whether a host's batch can change a list of keys. A key's owner and holders depend on which nodes are live. */
+export function changesKeys(batch: HostBatch, nodes: ReadonlyMap<Id, NodeView>): boolean {
+  if (batch.hasReplicaChanges === true || batch.keys !== undefined || batch.removed.length > 0) return true
+  return batch.nodes.some(({ id, state }) => nodes.get(id)?.state !== state)
 }
 
 /** Adds the key counts that only the lab knows to the events, before the batch changes those counts. */

@@ -39,6 +39,7 @@ export function isQuiet(view: LabView, batch: Batch): boolean {
     keys,
     density,
     copies,
+    batch.keyRevision,
     batch.followed
   ].every((change) => change === undefined)
   return (

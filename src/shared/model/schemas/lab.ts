@@ -204,6 +204,8 @@ export const labState = z.strictObject({
   health: healthView,
   /** Distinct live keys in the ring. */
   keys: count,
+  /** Increases whenever a key, one of its replicas or the state of a node changes. Absent in older files. */
+  keyRevision: count.optional(),
   density: z.array(z.number()),
   /** Absent in older files. */
   copies: replicaCountsView.optional(),

@@ -51,6 +51,7 @@ export const batch = z.strictObject({
   workload: workloadView.optional(),
   settings: labSettings.optional(),
   keys: count.optional(),
+  keyRevision: count.optional(),
   density: z.array(z.number()).optional(),
   copies: replicaCountsView.optional(),
   followed: followedKeys.optional(),
