@@ -3,7 +3,7 @@ import { type Id, arcLabel } from '../../../shared/ring/ids'
 import type { RangeView } from '../../../shared/model/types'
 import { Term, WithTerms } from '../../ui/term'
 import { useLab } from '../../state/window/lab'
-import { viewOf } from '../../state/model/key-view'
+import { holdersOf, viewOf } from '../../state/model/key-view'
 import { clockTime } from '../../state/text/format'
 import { NodeLink } from '../../widgets/node-link'
 
@@ -12,9 +12,13 @@ type Replica = NonNullable<KeyHistoryView['copies']>[number]
 /** The replicas of a key, the version that each holds, and their view. Renders nothing without replication. */
 export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Replica[] }) {
   const nodes = useLab((lab) => lab.nodes)
+  const byId = useLab((lab) => lab.byId)
   const startedAt = useLab((lab) => lab.startedAt)
   const view = viewOf(nodes, id)
   if (view === null) return null
+  const role = (node: Id): string => (byId.get(node)?.state === 'hung' ? 'hung' : roleOf(node, view))
+  const order = holdersOf({ id, holders: replicas.map(({ node }) => node) })
+  const sorted = [...replicas].sort((a, b) => order.indexOf(a.node) - order.indexOf(b.node))
   const missing = view.members.filter((member) => !replicas.some((copy) => copy.node === member.id))
   return (
     <section className="section" aria-label="Copies">
@@ -31,17 +35,17 @@ export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Repli
         </span>
       </h3>
       <ul className="replicas">
-        {replicas.map((copy) => (
+        {sorted.map((copy) => (
           <li key={copy.node} data-stale={copy.stale || undefined}>
             <NodeLink id={copy.node} />
-            <span className="soft">{roleOf(copy.node, view)}</span>
+            <span className="soft">{role(copy.node)}</span>
             <span className={copy.stale ? 'tone-warn' : 'soft'}>{wordsOf(copy, startedAt)}</span>
           </li>
         ))}
         {missing.map(({ id: member }) => (
           <li key={member}>
             <NodeLink id={member} />
-            <span className="soft">{roleOf(member, view)}</span>
+            <span className="soft">{role(member)}</span>
             <span className="tone-warn">no copy yet</span>
           </li>
         ))}

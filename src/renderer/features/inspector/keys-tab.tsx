@@ -1,11 +1,11 @@
-import { useMemo } from 'react'
 import type { KeyRow } from '../../../shared/api/responses'
 import { nodeLabel } from '../../../shared/ring/ids'
 import type { NodeView, TransferView } from '../../../shared/model/types'
 import { keyText } from '../../../shared/ring/key-text'
-import { count } from '../../../shared/util/words'
+import { count, plural } from '../../../shared/util/words'
 import { DataTable, type Column } from '../../ui/data-table'
 import { useLab, useWindow } from '../../state/window/lab'
+import { currentNode, ownsKey } from '../../state/model/ownership'
 import { useKeys } from '../../state/queries/use-keys'
 import { openContextMenu, selectKey } from '../../actions/window'
 import { bytes, longerId, percent } from '../../state/text/format'
@@ -21,20 +21,33 @@ const COLUMNS: readonly Column<KeyRow>[] = [
   { id: 'size', head: 'size', track: '60px', numeric: true, cell: (row) => bytes(row.size) }
 ]
 
-/** The keys that a node holds, and those in transit. */
+const roleColumn = (node: NodeView): Column<KeyRow> => ({
+  id: 'role',
+  head: 'role',
+  track: '44px',
+  cell: (row) => (ownsKey(node, row) ? 'owner' : <span className="hint">copy</span>)
+})
+
+/** The keys that a node holds, as their owner or as copies, and those in transit. */
 export function KeysTab({ node }: { node: NodeView }) {
   const moving = useLab((lab) =>
     lab.transfers.find((t) => t.state === 'moving' && (t.to === node.id || t.from === node.id))
   )
   const keys = useKeys({ search: '', node: node.id, sort: 'id', descending: false })
   const selected = useWindow((state) => (state.selection?.kind === 'key' ? state.selection.key : null))
-  const columns = useMemo(() => COLUMNS, [])
+  const current = useLab((lab) => currentNode(lab, node.id)) ?? node
+  const { keys: owned, copies = 0 } = current
   return (
     <div className="keys-tab">
       {moving === undefined ? null : <Moving transfer={moving} node={node} />}
+      {copies === 0 ? null : (
+        <p className="section padded soft" data-testid="held-keys">
+          {`Owns ${plural(owned, 'key')} and holds ${plural(copies, 'copy', 'copies')}.`}
+        </p>
+      )}
       <DataTable
         label={`Keys of ${nodeLabel(node.id)}`}
-        columns={columns}
+        columns={copies === 0 ? COLUMNS : [...COLUMNS, roleColumn(current)]}
         count={keys.total ?? 0}
         rowAt={keys.rowAt}
         onRange={keys.onRange}

@@ -1,20 +1,21 @@
+import { useMemo } from 'react'
+import { DENSITY_BINS } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { chooseMachine } from '../../actions/multi-select'
 import { useLab } from '../../state/window/lab'
-import { type Machine, machinesOf, machineTitle, withVirtualNodes } from '../../state/model/machines'
+import { type Machine, machinesOf, machineTitle, meanExtremes, randomPlacements } from '../../state/model/machines'
+import { withoutReplacedClaims } from '../../state/model/ownership'
 
 /** The virtual node counts to compare. */
 const COMPARED = [1, 4, 16, 64]
 
 /** Each machine's keys against its fair share, and the effect of more or fewer virtual nodes. */
 export function MachineSection({ name }: { name: string }) {
-  const nodes = useLab((lab) => lab.nodes)
-  const density = useLab((lab) => lab.density)
+  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes))
   const machines = machinesOf(nodes)
   const current = machines.find((one) => one.name === name)
   const most = Math.max(1, ...machines.flatMap(({ keys, fair }) => [keys, fair]))
-  const virtualNodes = current?.virtualNodes.length ?? 1
-  const compared = [...new Set([...COMPARED, virtualNodes])].sort((a, b) => a - b)
+  const owned = machines.map(({ keys }) => keys)
   return (
     <section className="section machines" aria-label="Machines">
       <h3>
@@ -35,23 +36,34 @@ export function MachineSection({ name }: { name: string }) {
           </tr>
         </thead>
         <tbody>
-          {compared.map((one) => {
-            const { least, most: fullest } = withVirtualNodes(density, machines.length, one)
-            return (
-              <tr key={one} className={one === virtualNodes ? 'strong' : 'soft'}>
-                <th scope="row">{`${count(one)} each`}</th>
-                <td className="num">{count(least)}</td>
-                <td className="num">{count(fullest)}</td>
-              </tr>
-            )
-          })}
+          <tr className="strong">
+            <th scope="row">this ring</th>
+            <td className="num">{count(Math.min(...owned))}</td>
+            <td className="num">{count(Math.max(...owned))}</td>
+          </tr>
+          {COMPARED.map((one) => (
+            <Estimate key={one} machines={machines.length} virtualNodes={one} />
+          ))}
         </tbody>
       </table>
       <p className="hint">
-        One example per row, using the current keys. More virtual nodes spread keys more evenly, but give each machine
-        more neighbours to track.
+        The other rows are averages over random placements, with the current keys. More virtual nodes spread keys more
+        evenly, but give each machine more neighbours to track.
       </p>
     </section>
+  )
+}
+
+function Estimate({ machines, virtualNodes }: { machines: number; virtualNodes: number }) {
+  const density = useLab((lab) => lab.density)
+  const placements = useMemo(() => randomPlacements(DENSITY_BINS, machines, virtualNodes), [machines, virtualNodes])
+  const { least, most } = useMemo(() => meanExtremes(density, machines, placements), [density, machines, placements])
+  return (
+    <tr className="soft">
+      <th scope="row">{`${count(virtualNodes)} each`}</th>
+      <td className="num">{count(least)}</td>
+      <td className="num">{count(most)}</td>
+    </tr>
   )
 }
 

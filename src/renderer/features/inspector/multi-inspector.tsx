@@ -6,8 +6,9 @@ import { plural, count } from '../../../shared/util/words'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { longestRow } from '../../state/model/multi-select'
 import { clearChoice } from '../../actions/multi-select'
-import { useLab, useReadOnlyReason } from '../../state/window/lab'
+import { shallowEqual, useLab, useReadOnlyReason } from '../../state/window/lab'
 import { machineOfAll, machineTitle } from '../../state/model/machines'
+import { currentNode } from '../../state/model/ownership'
 import { confirmMany } from '../../actions/bulk'
 import { selectNode } from '../../actions/window'
 import { percent } from '../../state/text/format'
@@ -28,7 +29,8 @@ const ACTS: readonly { act: ManyAct; key: string; icon: ReactNode }[] = [
 ]
 
 /** Inspects the chosen nodes: bulk actions, totals, and a list of the nodes. */
-export function MultiInspector({ nodes, icons }: { nodes: readonly NodeView[]; icons: boolean }) {
+export function MultiInspector({ nodes: chosen, icons }: { nodes: readonly NodeView[]; icons: boolean }) {
+  const nodes = useLab((lab) => chosen.map((node) => currentNode(lab, node.id) ?? node), shallowEqual)
   const machine = useLab((lab) => machineOfAll(nodes, lab.nodes))
   return (
     <>
@@ -97,7 +99,7 @@ function Together({ nodes }: { nodes: readonly NodeView[] }) {
   )
   return (
     <dl className="facts">
-      <Fact name="Copies of keys">{`${count(nodes.reduce((sum, { keys }) => sum + keys, 0))}, of ${plural(total, 'key')} in the ring`}</Fact>
+      <Fact name="Own">{`${count(nodes.reduce((sum, { keys }) => sum + keys, 0))} of ${plural(total, 'key')} in the ring`}</Fact>
       {settings.program === true ? null : <Fact name="Serve">{`${percent(served)} of the ring`}</Fact>}
       <Fact name="In a row">{`at most ${count(row)}; successor lists hold ${count(settings.successors)}`}</Fact>
     </dl>

@@ -80,7 +80,7 @@ const TABS: readonly { tab: InspectorTab; label: string }[] = [
 function Tabs({ node, tab }: { node: NodeView; tab: InspectorTab }) {
   const figures: Record<InspectorTab, string> = {
     node: '',
-    keys: node.outside === true ? '?' : count(node.keys),
+    keys: node.outside === true ? '?' : count(node.keys + (node.copies ?? 0)),
     rpcs: node.outside === true ? '?' : `${count(node.rpcPerSecond)}/s`,
     history: ''
   }

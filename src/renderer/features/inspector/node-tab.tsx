@@ -21,6 +21,7 @@ import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { chooseMachine } from '../../actions/multi-select'
 import { useLab, usePreference } from '../../state/window/lab'
 import { machineTitle } from '../../state/model/machines'
+import { currentNode } from '../../state/model/ownership'
 import { prefer } from '../../actions/window'
 import { bytes, clockTime, groupId, millis, percent, seconds } from '../../state/text/format'
 import { statusOf, stateWord } from '../../state/text/node-status'
@@ -94,9 +95,11 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
   const share =
     detail?.owns.share ?? (node.servedFrom === null ? null : arcShare(idSpace(bits), node.servedFrom, node.id))
   const from = detail?.owns.from ?? node.servedFrom
-  // A hung node's range is either unserved or served by another node.
+  const isReplaced = useLab((lab) => currentNode(lab, node.id) !== lab.byId.get(node.id))
   const hasJoined = node.state !== 'starting' || !isProgramNode(node)
-  const owns = up && hasJoined && node.state !== 'hung' && from !== null && share !== null
+  // With replication, a hung node remains the owner until a majority of the replicas replaces it.
+  const isOwner = !isReplaced && (node.state !== 'hung' || node.views !== undefined)
+  const owns = up && hasJoined && isOwner && from !== null && share !== null
   // With replication, other nodes serve its keys.
   const isOnlyReplica = node.keys > 0 && node.views === undefined
   return (

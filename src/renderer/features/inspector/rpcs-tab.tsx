@@ -6,7 +6,9 @@ import type { Id } from '../../../shared/ring/ids'
 import type { NodeView } from '../../../shared/model/types'
 import { count } from '../../../shared/util/words'
 import { pastLab, useLab, useWindow } from '../../state/window/lab'
+import { laterOwner } from '../../state/model/key-view'
 import { nodeDetail } from '../../state/queries/sources'
+import { useRingLookups } from '../../state/queries/use-ring-lookups'
 import { clockTime, millis } from '../../state/text/format'
 import { NodeLink } from '../../widgets/node-link'
 import { LookupSummary } from './waterfall'
@@ -17,7 +19,8 @@ const EVERY_MS = 400
 
 /** A node's recent outgoing and incoming calls. */
 export function RpcsTab({ node }: { node: NodeView }) {
-  const lookup = useLab((lab) => lab.lookups.findLast((entry) => entry.origin === node.id))
+  const lookup = useRingLookups().findLast((entry) => entry.origin === node.id)
+  const owner = useLab((lab) => (lookup === undefined ? null : laterOwner(lab, lookup)))
   const [paused, setPaused] = useState(false)
   const rows = useRecentRpcs(node.id, paused)
   const out = rows.filter((row) => row.direction === 'out').length
@@ -25,7 +28,7 @@ export function RpcsTab({ node }: { node: NodeView }) {
   const outRate = Math.round(node.rpcPerSecond * share)
   return (
     <ScrollRegion label="Calls">
-      {lookup === undefined ? null : <LookupSummary lookup={lookup} />}
+      {lookup === undefined ? null : <LookupSummary lookup={lookup} owner={owner} />}
       <section className="section" aria-label="Recent calls">
         <h3 className="row-head">
           <span className="strong">Recent</span>

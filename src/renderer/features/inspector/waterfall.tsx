@@ -1,5 +1,6 @@
 import { hopCount, hopNumbers } from '../../../shared/model/hops'
 import type { LookupView } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { isComputed } from '../../state/model/route'
 import { millis } from '../../state/text/format'
@@ -36,8 +37,8 @@ export function Waterfall({ lookup, reasons }: { lookup: LookupView; reasons?: (
   )
 }
 
-/** A summary of a node's latest lookup. */
-export function LookupSummary({ lookup }: { lookup: LookupView }) {
+/** A summary of a node's latest lookup. `owner` is another node that owns the key now. */
+export function LookupSummary({ lookup, owner }: { lookup: LookupView; owner: Id | null }) {
   const { op } = lookup
   return (
     <section className="section lookup-summary" aria-label="Last request">
@@ -49,7 +50,7 @@ export function LookupSummary({ lookup }: { lookup: LookupView }) {
         </button>
       </h3>
       <Waterfall lookup={lookup} />
-      <p className="why soft">{ownerReason(lookup)}</p>
+      <p className="why soft">{ownerReason(lookup, owner)}</p>
     </section>
   )
 }

@@ -2,7 +2,6 @@ import { useMemo } from 'react'
 import type { WorkloadView } from '../../../shared/model/load'
 import { count } from '../../../shared/util/words'
 import { Card } from '../statistics/statistics-tab'
-import { lastSeconds } from '../../state/model/statistics'
 import { secondsCard } from '../statistics/use-cards'
 import { useLab } from '../../state/window/lab'
 import { millis, seconds } from '../../state/text/format'
@@ -72,13 +71,19 @@ function Figures({ workload }: { workload: WorkloadView }) {
   )
 }
 
-/** Requests per second over the duration of the load. */
+/** The requests that the ring received in each whole second of the load. */
 function RateChart({ workload: { startedAtMs, tookMs } }: { workload: WorkloadView }) {
   const sampled = useLab((lab) => lab.seconds)
   const card = useMemo(() => {
-    const during = lastSeconds(sampled, startedAtMs + tookMs, SHOWN_SECONDS)
-    const samples = during.filter(({ atMs }) => atMs + 1000 > startedAtMs)
-    return secondsCard(['Requests per second', 'requests'], samples, (sample) => sample.requests, count)
+    const samples = sampled
+      .filter(({ atMs }) => atMs >= startedAtMs && atMs + 1000 <= startedAtMs + tookMs)
+      .slice(-SHOWN_SECONDS)
+    return {
+      ...secondsCard(['Requests per second', 'requests'], samples, (sample) => sample.requests, count),
+      // The load's own figure is the only mean: these samples cover another span, and count other clients too.
+      note: samples.length === 0 ? '' : `last ${samples.length} s`,
+      empty: 'The load has not covered a whole second.'
+    }
   }, [sampled, startedAtMs, tookMs])
   return <Card card={card} form="chart" />
 }

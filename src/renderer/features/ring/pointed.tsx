@@ -1,6 +1,7 @@
 import { nodeMsBetween } from '../../../shared/model/node-clock'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
+import { currentNode } from '../../state/model/ownership'
 import { useLab } from '../../state/window/lab'
 import { stateSummary } from '../../state/text/node-status'
 import type { PlacedRing } from '../../picture/figure/ring-model'
@@ -12,7 +13,7 @@ const HEIGHT = 84
 export function Pointed({ ring }: { ring: PlacedRing }) {
   const { hovered, selected, lookup } = ring.model
   const placed = selected === null && lookup === null ? ring.byId.get(hovered ?? '') : undefined
-  const node = useLab((lab) => (placed === undefined ? undefined : lab.byId.get(placed.node.id)))
+  const node = useLab((lab) => (placed === undefined ? undefined : currentNode(lab, placed.node.id)))
   if (placed === undefined || node === undefined) return null
   const { centre } = ring.frame
   const name = nodeLabel(node.id)

@@ -2,6 +2,8 @@
 import { useMemo } from 'react'
 import type { ReplicaCountsView, LabSettings, LagView, LookupView, NodeView } from '../../../shared/model/types'
 import { useLab } from '../../state/window/lab'
+import { withoutReplacedClaims } from '../../state/model/ownership'
+import { useRingLookups } from '../../state/queries/use-ring-lookups'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count, plural } from '../../../shared/util/words'
 import { bytes, millis } from '../../state/text/format'
@@ -44,8 +46,8 @@ const SHARES = [0.5, 0.75, 0.9, 0.95, 0.99] as const
 
 /** All cards, and the number of requests behind the latency and hop cards. */
 export function useCards(): { cards: Figures[]; sample: string } {
-  const lookups = useLab((lab) => lab.lookups)
-  const nodes = useLab((lab) => lab.nodes)
+  const lookups = useRingLookups()
+  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes))
   const keys = useLab((lab) => lab.keys)
   const settings = useLab((lab) => lab.settings)
   const seconds = useLab((lab) => lab.seconds)

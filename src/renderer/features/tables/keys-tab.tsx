@@ -10,7 +10,9 @@ import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { keyPage } from '../../state/queries/sources'
 import { useKeys } from '../../state/queries/use-keys'
 import { openContextMenu, openSheet, selectKey, toast } from '../../actions/window'
-import { bytes, expiry, longerId } from '../../state/text/format'
+import { holdersOf } from '../../state/model/key-view'
+import { bytes, longerId } from '../../state/text/format'
+import { Expiry } from '../../widgets/expiry'
 import { Tasks } from '../../widgets/tasks'
 
 type SortColumn = 'key' | 'id' | 'owner' | 'size'
@@ -35,14 +37,18 @@ const COLUMNS: readonly Column<KeyRow>[] = [
     id: 'holders',
     head: 'held by',
     track: 'minmax(64px, 140px)',
-    cell: (row) => <span className="mono soft">{row.holders.map(nodeLabel).join(' ')}</span>
+    cell: (row) => <span className="mono soft">{holdersOf(row).map(nodeLabel).join(' ')}</span>
   },
   { id: 'size', head: 'size', track: '72px', numeric: true, sortable: true, cell: (row) => bytes(row.size) },
   {
     id: 'expiry',
     head: 'expiry',
     track: '132px',
-    cell: (row) => <span className="hint">{expiry(row.expiresAt, Date.now())}</span>
+    cell: (row) => (
+      <span className="hint">
+        <Expiry expiresAt={row.expiresAt} />
+      </span>
+    )
   }
 ]
 
@@ -167,7 +173,7 @@ async function copyKeys(query: { search: string; sort: SortColumn; descending: b
   }
   const csv = toCsv(
     ['key', 'id', 'owner', 'holders', 'size', 'expiresAt'],
-    rows.map((row) => [row.key, row.id, row.owner, row.holders.join(' '), row.size, row.expiresAt ?? ''])
+    rows.map((row) => [row.key, row.id, row.owner, holdersOf(row).join(' '), row.size, row.expiresAt ?? ''])
   )
   if (await copyText(csv)) toast('ok', `${plural(rows.length, 'key')} copied as CSV`)
 }

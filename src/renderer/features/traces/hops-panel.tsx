@@ -6,6 +6,7 @@ import { useSize } from '../../state/window/use-media'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { selectLookup } from '../../actions/window'
 import { whyHopsDiffer } from '../../state/model/statistics'
+import { useRingLookups } from '../../state/queries/use-ring-lookups'
 import { lookupTitle } from '../../state/text/lookups'
 import { millis } from '../../state/text/format'
 import { hopsFigure, hopsOf } from './hops-figure'
@@ -15,7 +16,7 @@ const LEAST_HEIGHT = 150
 
 /** The hops of recent lookups against ½·log₂ N, with links to the longest lookups. */
 export function HopsPanel() {
-  const lookups = useLab((lab) => lab.lookups)
+  const lookups = useRingLookups()
   const live = useLab((lab) => lab.health.live)
   const settings = useLab((lab) => lab.settings)
   const readOnly = useReadOnlyReason()

@@ -40,10 +40,11 @@ export function TracesTab() {
   const [filter, setFilter] = useState<TraceFilter>({ kind: 'request', method: '', node: '' })
   const [zoom, setZoom] = useState(1)
   const traffic = useLab((lab) => lab.traffic)
-  const rows = useMemo(() => tracesOf(traffic, filter), [traffic, filter])
+  const requests = useLab((lab) => lab.lookups)
+  const rows = useMemo(() => tracesOf(traffic, filter, requests), [traffic, filter, requests])
   const chosen = useWindow((state) => state.trace)
   // The recording still has the calls of an older request after the window has dropped their events.
-  const last = useLab((lab) => lab.lookups.findLast(({ trace }) => trace !== undefined)?.trace ?? null)
+  const last = requests.findLast(({ trace }) => trace !== undefined)?.trace ?? null
   const shown = chosen ?? rows[0]?.trace ?? last
   return (
     <div className="tab">

@@ -85,13 +85,23 @@ describe('the list', () => {
       expect.objectContaining({
         trace: 1,
         kind: 'request',
-        method: 'route',
+        method: 'get',
         calls: 4,
         nodes: 5,
         failed: 1,
         startedMs: 100
       })
     ])
+  })
+
+  it('names a request by its operation, and finds it by that name', () => {
+    const put = event(call(30, 0, '0a1f', '5e91', 300, { trace: 3 }))
+    const requests = [{ trace: 3, op: 'put' } as LookupView]
+    const found = (method: string) =>
+      tracesOf([...log, put], { kind: 'request', method, node: '' }, requests).map((row) => [row.trace, row.method])
+    expect(found('get')).toEqual([[1, 'get']])
+    expect(found('put')).toEqual([[3, 'put']])
+    expect(found('route')).toHaveLength(2)
   })
 
   it('narrows by kind, by method and by node', () => {

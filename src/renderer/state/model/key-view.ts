@@ -1,4 +1,5 @@
 /** Finds a key's owner and replicas, as reported by the node that coordinates them. */
+import type { KeyRow } from '../../../shared/api/responses'
 import { type Id, inArc } from '../../../shared/ring/ids'
 import { isServedFromCopy } from '../../../shared/model/hops'
 import { LIVE_STATES, type LookupView, type NodeView, type RangeView } from '../../../shared/model/types'
@@ -10,6 +11,12 @@ export function viewOf(nodes: readonly Pick<NodeView, 'views'>[], keyId: Id): Ra
     for (const view of views)
       if (inArc(view.start, keyId, view.end) && (newest === null || view.epoch > newest.epoch)) newest = view
   return newest
+}
+
+/** A key's holders clockwise from the key, so that the owner comes first. */
+export function holdersOf({ id, holders }: Pick<KeyRow, 'id' | 'holders'>): Id[] {
+  const sorted = [...holders].sort()
+  return [...sorted.filter((holder) => holder >= id), ...sorted.filter((holder) => holder < id)]
 }
 
 /** The live node that serves an id; null if none is known to. A replaced owner that is cut off still claims it. */

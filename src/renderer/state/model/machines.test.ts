@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { NodeView } from '../../../shared/model/types'
-import { machineOfAll, machinesOf, machineTitle, virtualNodesShown, withVirtualNodes } from './machines'
+import { machineOfAll, machinesOf, machineTitle, virtualNodesShown, meanExtremes, randomPlacements } from './machines'
 
 const node = (id: string, machine: string | undefined, keys: number, state: NodeView['state'] = 'running'): NodeView =>
   ({ id, keys, state, ...(machine === undefined ? {} : { machine }) }) as NodeView
@@ -36,9 +36,11 @@ test('selecting one or all of its virtual nodes selects a machine', () => {
   ])
 })
 
-test('more virtual nodes spread the keys more evenly', () => {
+test.each([2, 3, 4, 5, 8, 16])('more virtual nodes spread the keys of %i machines more evenly', (machines) => {
   const density = Array.from({ length: 1440 }, () => 1)
-  const [one, many] = [withVirtualNodes(density, 4, 1), withVirtualNodes(density, 4, 64)]
-  expect(many.most - many.least).toBeLessThan(one.most - one.least)
-  expect(many.least).toBeGreaterThan(250)
+  const rows = [1, 4, 16, 64].map((each) => meanExtremes(density, machines, randomPlacements(1440, machines, each)))
+  const [least, most] = [rows.map((row) => row.least), rows.map((row) => row.most)]
+  expect(least).toEqual(least.toSorted((a, b) => a - b))
+  expect(most).toEqual(most.toSorted((a, b) => b - a))
+  expect(least.at(-1)).toBeGreaterThan((0.7 * 1440) / machines)
 })

@@ -2,6 +2,7 @@
 import type { Id } from '../../../shared/ring/ids'
 import { machineNumber } from '../../../shared/ring/machines'
 import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
+import { mean } from './statistics'
 
 export interface Machine {
   name: string
@@ -49,27 +50,40 @@ export function virtualNodesShown(
   return name == null ? [] : nodes.filter(({ machine }) => machine === name)
 }
 
-/** Pseudo-random positions on the circle. They are deterministic so that the estimates do not flicker. */
-function spreadTurns(count: number, seed: number): number[] {
-  let state = seed
-  return Array.from({ length: count }, () => (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647)
+/** Enough that a lucky placement does not hide the trend. */
+const PLACEMENTS = 32
+
+/** Random placements of virtual nodes, as the machine that owns each bin. They are seeded, so estimates do not flicker. */
+export function randomPlacements(bins: number, machines: number, virtualNodes: number): Uint16Array[] {
+  let state = 123_456_789
+  const random = (): number => (state = (state * 48_271) % 2_147_483_647) / 2_147_483_647
+  return Array.from({ length: PLACEMENTS }, () => {
+    const owners = Array.from({ length: machines * virtualNodes }, (_, i) => ({
+      bin: random() * bins,
+      machine: i % machines
+    }))
+    owners.sort((a, b) => a.bin - b.bin)
+    let at = 0
+    return Uint16Array.from({ length: bins }, (_, bin) => {
+      while (at < owners.length && (owners[at]?.bin ?? 0) < bin) at++
+      return owners[at % owners.length]?.machine ?? 0
+    })
+  })
 }
 
-/** Estimates the fewest and most keys per machine with that many virtual nodes, from the current `density`. */
-export function withVirtualNodes(
+/** The fewest and most keys per machine for the current `density`, averaged over the placements. */
+export function meanExtremes(
   density: readonly number[],
   machines: number,
-  virtualNodes: number
+  placements: readonly Uint16Array[]
 ): { least: number; most: number } {
-  const owners = spreadTurns(machines * virtualNodes, 7 + virtualNodes)
-    .map((turn, i) => ({ bin: turn * density.length, machine: i % machines }))
-    .sort((a, b) => a.bin - b.bin)
-  const keys = Array.from({ length: machines }, () => 0)
-  let at = 0
-  density.forEach((count, bin) => {
-    while (at < owners.length && (owners[at]?.bin ?? 0) < bin) at++
-    const { machine = 0 } = owners[at % owners.length] ?? {}
-    keys[machine] = (keys[machine] ?? 0) + count
+  const samples = placements.map((owners) => {
+    const keys = Array.from({ length: machines }, () => 0)
+    owners.forEach((machine, bin) => (keys[machine] = (keys[machine] ?? 0) + (density[bin] ?? 0)))
+    return keys
   })
-  return { least: Math.min(...keys), most: Math.max(...keys) }
+  return {
+    least: Math.round(mean(samples.map((keys) => Math.min(...keys)))),
+    most: Math.round(mean(samples.map((keys) => Math.max(...keys))))
+  }
 }

@@ -5,12 +5,22 @@ import { LIVE_STATES } from '../../../shared/model/types'
 import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count } from '../../../shared/util/words'
+import { hasEnded } from './members'
 
 export interface Bar {
   label: string
   value: number
   /** The value that theory predicts. */
   expected?: number
+}
+
+/**
+ * The lab time at which the oldest member of the ring started. The log outlives a ring, and a request from before that
+ * time was served by other nodes.
+ */
+export function ringStartMs(nodes: readonly NodeView[]): number {
+  const up = nodes.filter((node) => !hasEnded(node))
+  return Math.min(...(up.length > 0 ? up : nodes).map(({ startedAtMs }) => startedAtMs))
 }
 
 /** Lookups by hop count, from 0 to the highest seen. */

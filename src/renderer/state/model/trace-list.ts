@@ -9,8 +9,9 @@ export type RpcEvent = Extract<Recorded, { type: 'rpc' }>
 export interface TraceRow {
   trace: number
   kind: string
-  /** The method and the caller of its first call. */
+  /** A request's operation, or else the method of the first call. */
   method: string
+  /** The caller of the first call. */
   from: Id
   startedMs: number
   tookMs: number
@@ -26,11 +27,17 @@ export interface TraceFilter {
   node: string
 }
 
+const MAX_TRACES = 200
+
 export const isCall = (event: Recorded): event is RpcEvent =>
   event.type === 'rpc' && event.trace !== undefined && event.trace !== 0
 
-/** The traces that the calls belong to, newest first. */
-export function tracesOf(events: readonly Recorded[], filter: TraceFilter, most = 200): TraceRow[] {
+/** The traces that the calls belong to, newest first. `requests` name the operations of their traces. */
+export function tracesOf(
+  events: readonly Recorded[],
+  filter: TraceFilter,
+  requests: readonly LookupView[] = []
+): TraceRow[] {
   const byTrace = new Map<number, RpcEvent[]>()
   for (const event of events) {
     if (!isCall(event)) continue
@@ -38,8 +45,19 @@ export function tracesOf(events: readonly Recorded[], filter: TraceFilter, most 
     if (calls === undefined) byTrace.set(event.trace ?? 0, [event])
     else calls.push(event)
   }
-  const rows = [...byTrace].flatMap(([trace, calls]) => (fits(calls, filter) ? [rowOf(trace, calls)] : []))
-  return rows.sort((a, b) => b.startedMs - a.startedMs || b.trace - a.trace).slice(0, most)
+  const operations = new Map(requests.map(({ trace, op }) => [trace, op]))
+  const rows = [...byTrace].flatMap(([trace, calls]) => {
+    const operation = operations.get(trace) ?? operationOf(calls)
+    return fits(calls, operation, filter) ? [rowOf(trace, calls, operation)] : []
+  })
+  return rows.sort((a, b) => b.startedMs - a.startedMs || b.trace - a.trace).slice(0, MAX_TRACES)
+}
+
+/** The operation of a request that the log lacks, such as a load's. A put and a delete both call `write`. */
+function operationOf(calls: readonly RpcEvent[]): string | null {
+  if (calls[0]?.kind !== 'request') return null
+  const methods = calls.map(({ method }) => method)
+  return methods.includes('write') ? 'write' : methods.includes('read') ? 'get' : null
 }
 
 /** The last call of a trace that appears in the events. */
@@ -62,19 +80,19 @@ export function nextTrace(events: readonly Recorded[], seq: number, steps: -1 | 
   return there.sort((a, b) => (a.seq - b.seq) * steps)[0]
 }
 
-function fits(calls: readonly RpcEvent[], { kind, method, node }: TraceFilter): boolean {
+function fits(calls: readonly RpcEvent[], operation: string | null, { kind, method, node }: TraceFilter): boolean {
   if (kind !== '' && calls[0]?.kind !== kind) return false
-  if (method !== '' && !calls.some((call) => call.method === method)) return false
+  if (method !== '' && method !== operation && !calls.some((call) => call.method === method)) return false
   return node === '' || calls.some(({ from, to }) => from.startsWith(node) || to.startsWith(node))
 }
 
-function rowOf(trace: number, calls: readonly RpcEvent[]): TraceRow {
+function rowOf(trace: number, calls: readonly RpcEvent[], operation: string | null): TraceRow {
   const [first] = [...calls].sort((a, b) => a.startedMs - b.startedMs) as [RpcEvent]
   const endMs = Math.max(...calls.map(({ startedMs, tookMs }) => startedMs + tookMs))
   return {
     trace,
     kind: first.kind ?? 'other',
-    method: first.method,
+    method: operation ?? first.method,
     from: first.from,
     startedMs: first.startedMs,
     tookMs: endMs - first.startedMs,

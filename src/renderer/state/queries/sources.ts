@@ -58,14 +58,18 @@ export async function keyRow(key: string): Promise<KeyRow | null> {
 
 /** The value that a file holds for a key. */
 export function snapshotRecord(snapshot: OpenSnapshot, key: string): SnapshotRecord | null {
-  return snapshot.snapshot.keys.find((record) => record.key === key && !record.deleted) ?? null
+  return snapshot.snapshot.keys.find((record) => record.key === key && isVisible(record, snapshot)) ?? null
 }
+
+const isVisible = ({ deleted, expiresAt }: SnapshotRecord, { snapshot }: OpenSnapshot): boolean =>
+  !deleted && (expiresAt === null || expiresAt > Date.parse(snapshot.exportedAt))
 
 function pageOf(open: OpenSnapshot, query: Request<'key.list'>): Responses['key.list'] {
   const live = open.lab.nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => node.id)
   const search = (query.search ?? '').toLowerCase()
   const rows = open.snapshot.keys
-    .filter((record) => !record.deleted)
+    .filter((record) => isVisible(record, open))
+    .filter((record) => query.node === undefined || record.holders.includes(query.node))
     .map((record) => rowOf(record, live))
     .filter(
       (row) =>
@@ -74,7 +78,6 @@ function pageOf(open: OpenSnapshot, query: Request<'key.list'>): Responses['key.
         keyLabel(row.id).toLowerCase() === search ||
         (!isDecimal(row.id) && row.id.startsWith(search))
     )
-    .filter((row) => query.node === undefined || row.holders.includes(query.node))
     .filter((row) => query.within === undefined || inArc(query.within.after, row.id, query.within.upTo))
     .sort(byColumn(query.sort ?? 'key', query.descending ?? false))
   const offset = query.offset ?? 0
@@ -82,7 +85,8 @@ function pageOf(open: OpenSnapshot, query: Request<'key.list'>): Responses['key.
 }
 
 function rowOf(record: SnapshotRecord, live: readonly Id[]): KeyRow {
-  const { key, id, holders, expiresAt } = record
+  const { key, id, expiresAt } = record
+  const holders = record.holders.filter((holder) => successorOf(live, holder) === holder && live.length > 0)
   return { key, id, holders, expiresAt, owner: successorOf(live, id), size: sizeOf(record) }
 }
 

@@ -1,23 +1,20 @@
 /** The key that the window suggests for a first get. */
-import { useEffect } from 'react'
-import type { KeyRow } from '../../../shared/api/responses'
-import { useLab, windowStore } from '../window/lab'
-import { keyPage } from './sources'
-import { createStore, useStore } from '../../ui/store'
+import { useWindow } from '../window/lab'
+import { IS_VIEWER } from '../window/viewer'
+import { sendRequest } from './session'
+import { useKeyQuery } from './use-key-query'
 
-const example = createStore<{ of: string; row: KeyRow | null }>({ of: '', row: null })
+const QUERY = { limit: 1, sort: 'key' } as const
+/** Every window reads this all the time, and a suggestion need not be prompt. */
+const INTERVAL_MS = IS_VIEWER ? 30_000 : 2000
 
-/** An existing key to suggest to the user; null if there is none. */
+/** A key of the live ring to suggest to the user; null if there is none. */
 export function useExampleKey(): string | null {
-  const of = useLab((lab) => `${lab.startedAt} ${lab.keys > 0} ${lab.aside === undefined}`)
-  useEffect(() => {
-    if (example.get().of === of) return
-    example.update(() => ({ of, row: null }))
-    void keyPage({ limit: 1, sort: 'key' }).then((answer) => {
-      const [row = null] = answer.ok ? answer.value.rows : []
-      if (example.get().of === of) example.update(() => ({ of, row }))
-    })
-  }, [of])
-  const key = useStore(example, (state) => state.row?.key ?? null)
-  return windowStore.get().live.keys === 0 ? null : key
+  const hasKeys = useWindow((state) => state.live.keys > 0)
+  return useKeyQuery(hasKeys ? QUERY : null, readFirstKey, { intervalMs: INTERVAL_MS })?.result ?? null
+}
+
+async function readFirstKey(query: typeof QUERY): Promise<string | null> {
+  const answer = await sendRequest('key.list', query)
+  return answer.ok ? (answer.value.rows[0]?.key ?? null) : null
 }

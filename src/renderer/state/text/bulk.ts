@@ -3,6 +3,7 @@ import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { longestRow } from '../model/multi-select'
 import { hasEnded } from '../model/members'
+import { keysWithoutQuorum } from '../model/ownership'
 
 /** An action on several nodes at once. */
 export type ManyAct = 'crash' | 'hang' | 'resume' | 'leave' | 'restart' | 'cut'
@@ -68,9 +69,8 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
     case 'hang':
       return [
         `They accept requests but never answer. Other nodes route around them after a timeout.`,
-        keysAtRisk === 0
-          ? 'All keys stay reachable.'
-          : `${keys} ${isOne ? 'is' : 'are'} unreachable until they resume.`,
+        ...(keysAtRisk === 0 ? [] : [`${keys} ${isOne ? 'is' : 'are'} unreachable until they resume.`]),
+        ...quorumWords(keysWithoutQuorum(nodes, going), keysAtRisk),
         ...rowWords(longestRow(live, going), listLength, left)
       ]
     case 'leave':
@@ -90,6 +90,11 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
         `They restart on their ports, ${chosen.some(({ kept }) => kept) ? 'with their saved keys' : 'empty'}, and take their ranges back from the current owners.`
       ]
   }
+}
+
+function quorumWords(withoutQuorum: number, keysAtRisk: number | null): string[] {
+  if (withoutQuorum === 0) return keysAtRisk === 0 ? ['All keys stay reachable.'] : []
+  return [`Quorum reads and writes of ${plural(withoutQuorum, 'key')} fail, because too few copies answer.`]
 }
 
 function rowWords(row: number, listLength: number, left: number): string[] {

@@ -147,14 +147,32 @@ it('says since when a pointer is wrong, and why', () => {
   const view = node('10', 'running', { predecessor: '38', successors: ['20', '30'] })
   const nodes = [view, node('20', 'crashed'), node('30'), node('38')]
   const { truth } = detailFrom(nodes, view, 2, 6)
-  const wrong = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6 } })
+  const wrong = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6, successors: 2 } })
   expect(wrong.map(({ label, text, sinceMs, event }) => [label, text, sinceMs, event?.seq])).toEqual([
     ['successor 1', 'points to N32, which crashed', 50, 2],
     ['successor list', 'lacks N56', 70, 3]
   ])
-  expect(wrongBeliefs({ ...view, successors: ['30', '38'] }, truth, { nodes, events, settings: { bits: 6 } })).toEqual(
-    []
-  )
+  expect(
+    wrongBeliefs({ ...view, successors: ['30', '38'] }, truth, { nodes, events, settings: { bits: 6, successors: 2 } })
+  ).toEqual([])
+})
+
+it('dates a missing successor from the crash that made room for it, not from its own join', () => {
+  const joined = (id: string, atMs: number): [number, LabEvent] => [
+    atMs,
+    { type: 'node-state', node: id, address: '', before: 'starting', after: 'joining' }
+  ]
+  const events = log(joined('38', 2400), joined('3c', 2500), crash('20', 15_500), crash('30', 18_000))
+  const view = node('10', 'running', { predecessor: '3c', successors: ['20', '30'] })
+  const nodes = [view, node('20', 'crashed'), node('30', 'crashed'), node('38'), node('3c')]
+  const { truth } = detailFrom(nodes, view, 2, 6)
+  const wrong = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6, successors: 2 } })
+  expect(wrong.map(({ text, sinceMs }) => [text, sinceMs])).toEqual([
+    ['points to N32, which crashed', 15_500],
+    ['lacks N56', 15_500],
+    ['points to N48, which crashed', 18_000],
+    ['lacks N60', 18_000]
+  ])
 })
 
 it('builds the tree of the effects of a crash, and merges similar events', () => {

@@ -1,7 +1,8 @@
 /** Finds a node's wrong pointers, and dates each from the later of two changes: the node's own and the ring's. Pure. */
 import type { NodeDetail } from '../../../../shared/api/responses'
 import type { Recorded } from '../../../../shared/model/events'
-import { nodeLabel, type Id } from '../../../../shared/ring/ids'
+import { idealNeighbours } from '../../../../shared/model/ideal-ring'
+import { fingerStart, idSpace, nodeLabel, ownerOf, type Id } from '../../../../shared/ring/ids'
 import { LIVE_STATES, type NodeState, type NodeView } from '../../../../shared/model/types'
 import { fingerRows, neighbourRows } from '../neighbours'
 
@@ -15,21 +16,34 @@ export interface WrongBelief {
   event: Recorded | null
 }
 
-type Lab = { nodes: readonly NodeView[]; events: readonly Recorded[]; settings: { bits: number } }
+type Lab = { nodes: readonly NodeView[]; events: readonly Recorded[]; settings: { bits: number; successors: number } }
+
+/** Whether a pointer is wrong in a ring of these live nodes, which are sorted. */
+type IsWrong = (live: readonly Id[]) => boolean
 
 /** All wrong pointers of the node, the oldest first. */
 export function wrongBeliefs(view: NodeView, truth: NodeDetail['truth'], lab: Lab): WrongBelief[] {
-  const reader = new Reader(view.id, lab)
+  const { bits, successors } = lab.settings
+  const reader = new Reader(view.id, truth, lab)
+  const length = view.required?.successors ?? successors
   const neighbours = neighbourRows(view, truth)
     .filter(({ verdict }) => verdict !== 'right')
-    .map(({ label, believes, truth: real }) =>
-      reader.wrong(label === 'missing' ? 'successor list' : label, believes, real)
+    .map(({ label, believes, truth: real, verdict }) =>
+      reader.wrong(label === 'missing' ? 'successor list' : label, believes, real, (live) => {
+        const ideal = idealNeighbours(live, view.id, length)
+        if (verdict === 'wrong') return ideal.predecessor !== believes
+        return verdict === 'missing'
+          ? ideal.successors.includes(real ?? '')
+          : !ideal.successors.includes(believes ?? '')
+      })
     )
-  const fingers = fingerRows(view.fingers, truth.fingers, lab.settings.bits)
+  const fingers = fingerRows(view.fingers, truth.fingers, bits)
     .filter((row) => row.believes !== null && row.truth !== null && row.believes !== row.truth)
-    .map(({ from, to, believes, truth: real }) =>
-      reader.wrong(from === to ? `finger 2^${from}` : `fingers 2^${from} to 2^${to}`, believes, real)
-    )
+    .map(({ from, to, believes, truth: real }) => {
+      const start = fingerStart(idSpace(bits), view.id, from)
+      const label = from === to ? `finger 2^${from}` : `fingers 2^${from} to 2^${to}`
+      return reader.wrong(label, believes, real, (live) => ownerOf(live, start) !== believes)
+    })
   return [...neighbours, ...fingers].sort((a, b) => (a.sinceMs ?? 0) - (b.sinceMs ?? 0))
 }
 
@@ -37,19 +51,19 @@ class Reader {
   readonly #id: Id
   readonly #lab: Lab
   readonly #byId: ReadonlyMap<Id, NodeView>
+  readonly #live: readonly Id[]
 
-  constructor(id: Id, lab: Lab) {
+  constructor(id: Id, truth: NodeDetail['truth'], lab: Lab) {
     this.#id = id
     this.#lab = lab
     this.#byId = new Map(lab.nodes.map((node) => [node.id, node]))
+    const named = [truth.predecessor, ...truth.successors, ...truth.fingers.map(({ node }) => node)]
+    const foreign = new Set(named.filter((one) => !this.#byId.has(one)))
+    this.#live = [...lab.nodes.filter(({ state }) => isLive(state)).map((node) => node.id), ...foreign].sort()
   }
 
-  wrong(label: string, believes: Id | null, truth: Id | null): WrongBelief {
-    const changes = [
-      believes === null ? undefined : this.#went(believes),
-      truth === null ? undefined : this.#came(truth),
-      this.#adopted(believes, truth)
-    ].filter((event) => event !== undefined)
+  wrong(label: string, believes: Id | null, truth: Id | null, isWrong: IsWrong): WrongBelief {
+    const changes = [this.#outdated(isWrong), this.#adopted(believes, truth)].filter((event) => event !== undefined)
     const event = changes.sort((a, b) => a.seq - b.seq).at(-1) ?? null
     return { label, text: this.#words(label, believes, truth), sinceMs: event?.atMs ?? null, event }
   }
@@ -62,18 +76,16 @@ class Reader {
     return `points to ${nodeLabel(believes)}${fate}${is}`
   }
 
-  /** When a node stopped being live. */
-  #went(node: Id): Recorded | undefined {
-    return this.#lab.events.findLast(
-      (event) => event.type === 'node-state' && event.node === node && !isLive(event.after) && isLive(event.before)
-    )
-  }
-
-  /** When a node became live. */
-  #came(node: Id): Recorded | undefined {
-    return this.#lab.events.findLast(
-      (event) => event.type === 'node-state' && event.node === node && isLive(event.after) && !isLive(event.before)
-    )
+  /** The last membership change before which the pointer was right. It may concern a node that the pointer does not name. */
+  #outdated(isWrong: IsWrong): Recorded | undefined {
+    let live = this.#live
+    return this.#lab.events.findLast((event) => {
+      if (event.type !== 'node-state' || isLive(event.before) === isLive(event.after)) return false
+      const others = live.filter((id) => id !== event.node)
+      live = isLive(event.before) ? [...others, event.node].sort() : others
+      // Before the node itself joined, it had no pointers that could be wrong.
+      return (event.node === this.#id && isLive(event.after)) || !isWrong(live)
+    })
   }
 
   /** When the node itself adopted the wrong entry or dropped the correct one. */
