@@ -1,0 +1,97 @@
+/** The ring of the panels' table, and the actions that change it. */
+import type { KeyRow } from '../../src/shared/api/responses'
+import { type LabState, LIVE_STATES } from '../../src/shared/model/types'
+import type { SocketClient } from '../window/client'
+import { hashId, idOf, ownerOf, RING_8, type RingSeed, sampleKeys, successorsOf } from '../window/ring'
+import { expect, seedLab } from '../window/test'
+
+/** So few keys that a table renders all of its rows. */
+export const SEED: RingSeed = { ids: RING_8.ids, keys: sampleKeys(14), replicas: 3 }
+/** The key and the node that the panels show. */
+export const KEY = 'user:0001'
+export const NODE = ownerOf(SEED.ids, hashId(KEY))
+export const NEXT = successorsOf(SEED.ids, NODE)[0] ?? ''
+
+export interface Action {
+  /** Runs before the panel opens. */
+  prepare?: (lab: SocketClient) => Promise<unknown>
+  run: (lab: SocketClient) => Promise<unknown>
+}
+
+const put = (lab: SocketClient, data: string, ttlSeconds?: number) =>
+  lab.call('key.put', { key: KEY, value: { encoding: 'utf8', data }, ttlSeconds })
+const crash = (lab: SocketClient) => lab.call('node.crash', { node: NODE })
+const hang = (lab: SocketClient) => lab.call('node.hang', { node: NODE })
+const partition = (lab: SocketClient) => lab.call('fault.preset', { preset: 'split-brain', nodes: [NODE] })
+
+export const ACTIONS = {
+  // The new node's id is the key's, so it becomes the owner.
+  join: { run: (lab) => lab.call('node.add', { id: hashId(KEY) }) },
+  leave: { run: (lab) => lab.call('node.leave', { node: NODE }) },
+  crash: { run: crash },
+  restart: { prepare: crash, run: (lab) => lab.call('node.restart', { node: NODE }) },
+  hang: { run: hang },
+  resume: { prepare: hang, run: (lab) => lab.call('node.resume', { node: NODE }) },
+  partition: { run: partition },
+  heal: { prepare: partition, run: (lab) => lab.call('fault.clear', {}) },
+  'put again': { run: (lab) => put(lab, 'a longer value than the first', 86_400) },
+  delete: { run: (lab) => lab.call('key.delete', { key: KEY }) },
+  expiry: {
+    run: async (lab) => {
+      await put(lab, 'brief', 1.5)
+      await expect.poll(async () => (await lab.call('key.list', { search: KEY })).total).toBe(0)
+    }
+  },
+  import: {
+    run: async (lab) => {
+      await lab.call('key.import', { format: 'json', text: JSON.stringify({ [KEY]: 'imported' }) })
+      await expect.poll(async () => (await lab.call('key.history', { key: KEY })).value?.data).toBe('imported')
+    }
+  },
+  'a change of copies': {
+    run: async (lab) => {
+      await lab.call('settings.set', { replicas: 2 })
+      await expect.poll(async () => (await lab.call('lab.state', {})).settings.replicas).toBe(2)
+    }
+  },
+  'a new ring': {
+    // It has as many nodes and keys as the old one, so that no count reveals the change.
+    run: (lab) =>
+      seedLab(lab, {
+        ids: SEED.ids.map((id) => (id === NODE || id === NEXT ? id : idOf(`${id.slice(0, 3)}9`))),
+        keys: Object.fromEntries(Object.keys(SEED.keys).map((key) => [key, 'of the new ring'])),
+        replicas: 3
+      })
+  }
+} satisfies Record<string, Action>
+
+/** What the lab knows, for comparison with a panel. */
+export interface Truth {
+  state: LabState
+  rows: KeyRow[]
+  value: string | null
+}
+
+/** Waits until every key has exactly its ideal holders and the pointers have settled. */
+export async function atRest(lab: SocketClient): Promise<Truth> {
+  let truth: Truth | undefined
+  await expect(async () => {
+    const [state, { rows }] = [await lab.call('lab.state', {}), await lab.call('key.list', {})]
+    const isCut = (id: string): boolean => id === NODE && state.faults.some(({ what }) => what.kind !== 'hang')
+    const members = state.nodes.filter(({ id, state: now }) => LIVE_STATES.includes(now) && !isCut(id))
+    const ids = members.map(({ id }) => id)
+    for (const { id, holders } of rows) {
+      const owner = ownerOf(ids, id)
+      const ideal = [owner, ...successorsOf(ids, owner)].slice(0, state.settings.replicas)
+      expect(holders.filter((holder) => !isCut(holder)).sort()).toEqual(ideal.sort())
+    }
+    for (const { id, state: now, servedFrom, successors } of members) {
+      const others = successorsOf(ids, id)
+      expect([now, servedFrom, successors]).toEqual(['running', others.at(-1), others])
+    }
+    expect(members.reduce((sum, { keys }) => sum + keys, 0)).toBe(rows.length)
+    expect(state.keys).toBe(rows.length)
+    truth = { state, rows, value: (await lab.call('key.history', { key: KEY })).value?.data ?? null }
+  }).toPass({ intervals: [200], timeout: 90_000 })
+  return truth as Truth
+}

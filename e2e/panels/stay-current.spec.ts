@@ -1,0 +1,110 @@
+/**
+ * Every panel stays open through every action. At rest it must agree with the lab, with the same panel in a new window,
+ * and with a snapshot.
+ */
+import type { BrowserContext } from '@playwright/test'
+import type { SocketClient } from '../window/client'
+import { LabWindow } from '../window/lab-window'
+import { expect, test } from '../window/test'
+import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, SEED, type Truth } from './actions'
+import { LAYOUTS, type Panel } from './panels'
+
+test.use({ seed: SEED })
+
+const IN_CI: Record<keyof typeof LAYOUTS, readonly (keyof typeof ACTIONS | 'rewind')[]> = {
+  'the Keys table and a key': ['join', 'crash', 'put again', 'rewind'],
+  'the Nodes table and a node’s keys': ['hang'],
+  'the statistics and a node': ['a new ring']
+}
+
+/** The ring is at rest, so only the window's throttle and a busy machine delay a panel. */
+const CATCH_UP = { timeout: 20_000, intervals: [200] }
+
+const figuresOf = (win: LabWindow, panels: readonly Panel[]) => Promise.all(panels.map((panel) => panel.figures(win)))
+const factsOf = async (win: LabWindow, panels: readonly Panel[]) => [
+  await figuresOf(win, panels),
+  await Promise.all(panels.map((panel) => panel.details?.(win)))
+]
+
+async function expectTruth(win: LabWindow, panels: readonly Panel[], truth: Truth): Promise<void> {
+  await expect(async () => {
+    for (const panel of panels) await panel.check(win, truth)
+  }, 'the panels agree with the lab').toPass(CATCH_UP)
+}
+
+/** Opens the panels whose subjects exist, and returns them. */
+async function open(win: LabWindow, panels: readonly Panel[], truth: Truth): Promise<readonly Panel[]> {
+  const opened = panels.filter((panel) => panel.exists?.(truth) ?? true)
+  for (const panel of opened) await panel.open(win)
+  return opened
+}
+
+async function newWindow(context: BrowserContext, win: LabWindow): Promise<LabWindow> {
+  const page = await context.newPage()
+  await page.goto(new URL(win.page.url()).origin)
+  const fresh = new LabWindow(page)
+  await expect(fresh.nodeList.getByRole('option').first()).toBeAttached()
+  return fresh
+}
+
+async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<void> {
+  const text = JSON.stringify(await lab.call('snapshot.export', {}))
+  const chosen = win.page.waitForEvent('filechooser')
+  await win.chooseFromMenu('More', 'Open snapshot…')
+  await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
+  await expect(win.banner).toContainText('rest.torus.json')
+}
+
+for (const [layout, panels] of Object.entries(LAYOUTS)) {
+  const tagOf = (action: string) => (IN_CI[layout as keyof typeof LAYOUTS].some((one) => one === action) ? ['@ci'] : [])
+
+  test.describe(layout, () => {
+    for (const [name, action] of Object.entries<Action>(ACTIONS))
+      test(`stay current through ${name}`, { tag: tagOf(name) }, async ({ win, lab, context }) => {
+        await lab.call('key.get', { key: KEY, from: NEXT })
+        await action.prepare?.(lab)
+        const before = await atRest(lab)
+        await expectTruth(win, await open(win, panels, before), before)
+
+        await action.run(lab)
+        const truth = await atRest(lab)
+        await expectTruth(win, panels, truth)
+
+        const fresh = await newWindow(context, win)
+        try {
+          const opened = await open(fresh, panels, truth)
+          await expect(async () => {
+            expect(await factsOf(win, opened)).toEqual(await factsOf(fresh, opened))
+          }, 'a new window shows the same facts').toPass(CATCH_UP)
+
+          await openSnapshot(fresh, lab)
+          await open(fresh, opened, truth)
+          await expect(async () => {
+            expect(await figuresOf(fresh, opened)).toEqual(await figuresOf(win, opened))
+          }, 'a snapshot shows the same figures').toPass(CATCH_UP)
+        } finally {
+          await fresh.page.close()
+        }
+      })
+
+    test('stay current through a rewind and the return', { tag: tagOf('rewind') }, async ({ win, lab }) => {
+      const before = await atRest(lab)
+      await expectTruth(win, await open(win, panels, before), before)
+      const figures = await figuresOf(win, panels)
+      const { atMs, startedAt } = await lab.call('lab.state', {})
+      await ACTIONS['put again'].run(lab)
+      await lab.call('node.crash', { node: NODE })
+      const truth = await atRest(lab)
+      await expectTruth(win, panels, truth)
+
+      const moment = `#/moment/${Math.floor(atMs)}@${Math.round(startedAt).toString(36)}`
+      await win.page.evaluate((hash) => void (location.hash = hash), moment)
+      await expect(win.page.getByTestId('live-pill')).toHaveText('PAST')
+      await expectTruth(win, panels, before)
+      await expect.poll(() => figuresOf(win, panels), CATCH_UP).toEqual(figures)
+
+      await win.page.keyboard.press('l')
+      await expectTruth(win, panels, truth)
+    })
+  })
+}
