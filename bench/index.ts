@@ -26,9 +26,9 @@ const HELP = `npm run bench -- [options]: measures the lab on this machine and p
   --json FILE    writes the figures into a file, too
   --against REF  measures this build and that of another commit alternately, and prints the ratios
   --pairs N      against: runs of each build (3)
-  --app FOLDER   launch, calm, grow, window, crowd, frames, clicks, page, viewer-commands: measures the build of this checkout instead
+  --app FOLDER   launch, calm, grow, window, crowd, frames, clicks, page, panels, viewer-commands: measures the build of this checkout instead
   --minutes N    frames: watches the window's memory for N minutes (1)
-  --keys N       frames: keys in the crowded ring (100,000)
+  --keys N       frames, panels: keys in the crowded ring (100,000)
 
 Parts: `
 
@@ -114,6 +114,7 @@ const PARTS: Record<string, (report: Report) => Promise<void>> = {
         ? { watchMs: 10_000, nodes: 64, keys: 10_000 }
         : { watchMs: Number(options.minutes ?? 1) * 60_000, nodes: 256, keys: Number(options.keys ?? 100_000) }
     ),
+  panels: async (report) => (await import('./panels')).panelFigures(report, app, Number(options.keys ?? 100_000)),
   clicks: async (report) => (await import('./frames')).clickFigures(report, app),
   page: async (report) => (await import('./page')).pageFigures(report, app, runs)
 }
