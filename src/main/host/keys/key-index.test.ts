@@ -53,8 +53,8 @@ test('keys are counted once, however many nodes hold them; a hand-off moves the 
   expect({ keys: index.keys, a: index.heldBy('4000'), b: index.heldBy('c000') }).toEqual({ keys: 2, a: 2, b: 1 })
   store('4000').store.delete(record(2).keyId, record(2).key)
   expect({ keys: index.keys, a: index.heldBy('4000'), lost: index.losses.size }).toEqual({ keys: 2, a: 1, lost: 0 })
-  expect(index.takeChanges()).toEqual({ nodes: new Set(['4000', 'c000']), keys: true })
-  expect(index.takeChanges()).toEqual({ nodes: new Set(), keys: false })
+  expect(index.takeChanges()).toEqual({ nodes: new Set(['4000', 'c000']), keys: true, replicas: true })
+  expect(index.takeChanges()).toEqual({ nodes: new Set(), keys: false, replicas: false })
 })
 
 test('a crash loses exactly the keys that no other node holds, and a new write clears a key’s loss', () => {

@@ -98,10 +98,10 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
   const isReplaced = useLab((lab) => currentNode(lab, node.id) !== lab.byId.get(node.id))
   const hasJoined = node.state !== 'starting' || !isProgramNode(node)
   // With replication, a hung node remains the owner until a majority of the replicas replaces it.
-  const isOwner = !isReplaced && (node.state !== 'hung' || node.views !== undefined)
+  const isOwner = !isReplaced && (node.state !== 'hung' || node.copies !== undefined)
   const owns = up && hasJoined && isOwner && from !== null && share !== null
   // With replication, other nodes serve its keys.
-  const isOnlyReplica = node.keys > 0 && node.views === undefined
+  const isOnlyReplica = node.keys > 0 && node.copies === undefined
   return (
     <dl className="facts section">
       <Fact name="Owns">

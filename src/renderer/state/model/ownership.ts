@@ -15,10 +15,12 @@ export function withoutReplacedClaims<N extends RingMember>(nodes: readonly N[])
   const cached = known.get(nodes)
   if (cached !== undefined) return cached as readonly N[]
   const outdated = outdatedViews(nodes.flatMap(({ views = [] }) => views))
-  const isReplaced = ({ id, state, views }: N): boolean =>
-    views === undefined
-      ? state === 'hung' && nodes.some((other) => serves(other, id))
-      : views.length > 0 && views.every((view) => outdated.has(view))
+  const isReplaced = ({ id, state, views, copies, servedFrom }: N): boolean => {
+    if (views !== undefined) return views.length > 0 && views.every((view) => outdated.has(view))
+    // A file records no views. Without replication, each side of a partition does own the whole ring.
+    const mayBe = servedFrom !== null && (state === 'hung' || copies !== undefined)
+    return mayBe && nodes.some((other) => other.id !== id && serves(other, id))
+  }
   const current = nodes.map((node) =>
     isReplaced(node) ? { ...node, keys: 0, copies: node.keys + (node.copies ?? 0), servedFrom: null, views: [] } : node
   )

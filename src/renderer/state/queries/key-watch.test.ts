@@ -16,7 +16,7 @@ const revise = (keyRevision: number): void =>
 /** Watches a query whose result is the revision at the start of the read. */
 function watchRevision(tookMs = 0) {
   const watch = new KeyWatch<string, number | undefined>()
-  const read = vi.fn(async () => {
+  const read = vi.fn<() => Promise<number | undefined>>(async () => {
     const { keyRevision } = windowStore.get().live
     await new Promise((resolve) => setTimeout(resolve, tookMs))
     return keyRevision

@@ -1,9 +1,9 @@
 /** The data sources of inspectors and tables: the live lab, its recording during a rewind, or an open file. */
 import type { KeyRow, NodeDetail } from '../../../shared/api/responses'
 import type { Request, Responses } from '../../../shared/api/contract'
-import { inArc, type Id, exactLabel, keyLabel, isDecimal } from '../../../shared/ring/ids'
+import { inArc, type Id, exactLabel, keyLabel, isDecimal, ownerOf } from '../../../shared/ring/ids'
 import { LIVE_STATES, type LabState } from '../../../shared/model/types'
-import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import { isLiveRecord, type SnapshotRecord } from '../../../shared/formats/snapshot'
 import { sendRequest, type Answer } from './session'
 import { isOneMoment, isPast, labNowMs, pastLab, recordShown, windowStore } from '../window/lab'
 import { detailFrom, successorOf } from '../model/truth'
@@ -61,8 +61,8 @@ export function snapshotRecord(snapshot: OpenSnapshot, key: string): SnapshotRec
   return snapshot.snapshot.keys.find((record) => record.key === key && isVisible(record, snapshot)) ?? null
 }
 
-const isVisible = ({ deleted, expiresAt }: SnapshotRecord, { snapshot }: OpenSnapshot): boolean =>
-  !deleted && (expiresAt === null || expiresAt > Date.parse(snapshot.exportedAt))
+const isVisible = (record: SnapshotRecord, { snapshot }: OpenSnapshot): boolean =>
+  isLiveRecord(record, Date.parse(snapshot.exportedAt))
 
 function pageOf(open: OpenSnapshot, query: Request<'key.list'>): Responses['key.list'] {
   const live = open.lab.nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => node.id)
@@ -86,7 +86,7 @@ function pageOf(open: OpenSnapshot, query: Request<'key.list'>): Responses['key.
 
 function rowOf(record: SnapshotRecord, live: readonly Id[]): KeyRow {
   const { key, id, expiresAt } = record
-  const holders = record.holders.filter((holder) => successorOf(live, holder) === holder && live.length > 0)
+  const holders = record.holders.filter((holder) => ownerOf(live, holder) === holder)
   return { key, id, holders, expiresAt, owner: successorOf(live, id), size: sizeOf(record) }
 }
 
