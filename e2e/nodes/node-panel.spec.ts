@@ -11,7 +11,7 @@ const short = (id: string) => id.slice(0, 4)
 
 async function clickDisc(win: LabWindow, id: string): Promise<void> {
   const centre = await win.centreOf(id)
-  await win.page.mouse.click(centre.x, centre.y)
+  await win.clickAt(centre)
   await expect(win.inspector.getByRole('heading', { name: short(id), exact: true })).toBeVisible()
 }
 

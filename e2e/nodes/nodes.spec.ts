@@ -42,7 +42,7 @@ test('a click on the ring puts a node there', async ({ win, lab }) => {
   await win.chooseFromMenu('More ways to add nodes', 'Place on the ring…')
   await expect(win.page.getByText('Click the ring to place a node.')).toBeVisible()
   const point = pointOn(circle, turnOf('d500'))
-  await win.page.mouse.click(point.x, point.y)
+  await win.clickAt(point)
   await win.expectIdeal(9)
   const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))
   expect(Math.abs(turnOf(added?.id ?? '') - turnOf('d500'))).toBeLessThan(0.004)
@@ -51,7 +51,7 @@ test('a click on the ring puts a node there', async ({ win, lab }) => {
 test('the menu of an empty position on the ring adds a node there', async ({ win, lab }) => {
   const circle = await win.circle(A, IDS[4] ?? '')
   const point = pointOn(circle, turnOf('7700'))
-  await win.page.mouse.click(point.x, point.y, { button: 'right' })
+  await win.clickAt(point, { button: 'right' })
   await win.page.getByRole('menuitem', { name: 'Add a node here' }).click()
   await win.expectIdeal(9)
   const added = (await lab.call('lab.state', {})).nodes.find(({ id }) => !IDS.includes(id))

@@ -3,6 +3,16 @@ import { type Locator, type Page, expect } from '@playwright/test'
 
 type Operation = 'Put' | 'Get' | 'Delete'
 
+interface ClickOptions {
+  button?: 'right'
+  modifiers?: ('Control' | 'Shift')[]
+  /** 2 for the second click of a double click. */
+  clickCount?: number
+}
+
+/** How far the pointer moves between down and up in a click, px. */
+const DRIFT_PX = 2
+
 /** The button in the bottom bar that leads to each panel of the drawer. */
 const OPENERS: Readonly<Record<string, string>> = {
   Timeline: 'Timeline',
@@ -153,9 +163,27 @@ export class LabWindow {
     await this.escape()
   }
 
-  /** Clicks the disc of a node. */
-  async click(id: string, options: { button?: 'right'; modifiers?: ('Control' | 'Shift')[] } = {}): Promise<void> {
-    await this.disc(id).click(options)
+  /** Clicks the disc of a node, with a drifting pointer. */
+  async click(id: string, options: ClickOptions = {}): Promise<void> {
+    await this.clickOn(this.disc(id), options)
+  }
+
+  /** Clicks the middle of an element, with a drifting pointer. */
+  async clickOn(element: Locator, options: ClickOptions = {}): Promise<void> {
+    // This waits until the element has stopped moving and nothing covers it.
+    await element.hover()
+    await this.clickAt(await middleOf(element), options)
+  }
+
+  /** Clicks a point of the window. The pointer drifts while the button is down, as it does in a user's hand. */
+  async clickAt({ x, y }: Point, { button, modifiers = [], clickCount }: ClickOptions = {}): Promise<void> {
+    const { mouse, keyboard } = this.page
+    for (const key of modifiers) await keyboard.down(key)
+    await mouse.move(x - DRIFT_PX, y)
+    await mouse.down({ button, clickCount })
+    await mouse.move(x, y)
+    await mouse.up({ button, clickCount })
+    for (const key of modifiers) await keyboard.up(key)
   }
 
   async select(id: string): Promise<void> {
@@ -167,17 +195,18 @@ export class LabWindow {
   async request(operation: Operation, key: string, { value = '', ttl = '', from = '' } = {}): Promise<void> {
     const form = this.page.getByRole('form', { name: 'Request' })
     await form.getByLabel('Key', { exact: true }).fill(key)
-    if (operation === 'Get' && from === '')
-      return form.getByRole('button', { name: 'Get', exact: true }).first().click()
+    const verb = form.getByRole('button', { name: operation, exact: true }).first()
+    if (operation === 'Get' && from === '') return verb.click()
     const more = form.getByRole('group', { name: 'Request options' })
-    if (!(await more.isVisible())) await form.getByRole('button', { name: 'Request options' }).click()
+    // Once the options show a value, the bar's Put sends the request.
+    if (operation === 'Put' && !(await more.getByLabel('TTL in seconds').isVisible())) await verb.click()
+    else if (!(await more.isVisible())) await form.getByRole('button', { name: 'Request options' }).click()
     if (from !== '') {
       await more.getByRole('combobox', { name: 'Ask' }).click()
       await this.page.getByRole('option', { name: new RegExp(`^${from.slice(0, 4)} ·`) }).click()
     }
     if (operation === 'Delete') return more.getByRole('button', { name: 'Delete the key' }).click()
-    await form.getByRole('button', { name: operation, exact: true }).first().click()
-    if (operation === 'Get') return
+    if (operation === 'Get') return verb.click()
     await more.getByLabel('Value', { exact: true }).fill(value)
     await more.getByLabel('TTL in seconds').fill(ttl)
     await more.getByRole('button', { name: 'Put', exact: true }).click()
@@ -207,6 +236,13 @@ export interface Point {
 
 export interface Circle extends Point {
   radius: number
+}
+
+/** The middle of an element, in the window. */
+export async function middleOf(element: Locator): Promise<Point> {
+  const box = await element.boundingBox()
+  if (box === null) throw new Error(`not visible: ${String(element)}`)
+  return { x: box.x + box.width / 2, y: box.y + box.height / 2 }
 }
 
 /** An id's position on the circle, as a fraction of a turn. */

@@ -1,4 +1,5 @@
 /** The lasso: a closed line drawn on the stage that selects the nodes inside it. */
+import { CLICK_DISTANCE_PX } from '../ui/clicks'
 import { createStore, useStore } from '../ui/store'
 import type { PlacedRing } from '../picture/figure/ring-model'
 import { distanceBetween, type Point, px } from '../picture/geometry/polar'
@@ -42,11 +43,12 @@ export function extendLasso(to: Point): boolean {
   return true
 }
 
-/** Ends the line and disarms the lasso. Returns null if there was no line or it encloses nothing. */
+/** Ends the line and disarms the lasso. Returns null if there was no line or it encloses nothing, as in a click. */
 export function endLasso(): readonly Point[] | null {
   const { line } = lasso.get()
   lasso.update(() => ({ armed: false, line: null }))
-  return line !== null && line.length >= 3 ? line : null
+  if (line === null || line.length < 3) return null
+  return line.some((point) => distanceBetween(point, line[0] ?? point) > CLICK_DISTANCE_PX) ? line : null
 }
 
 /** The nodes whose discs lie inside a line, in ring order. */

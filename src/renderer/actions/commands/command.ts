@@ -1,10 +1,11 @@
 /** The type of a window command, and the preconditions that can block one. */
-import { nodeLabel } from '../../../shared/ring/ids'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { chosenNodes } from '../multi-select'
 import { readOnlyReason, windowStore } from '../../state/window/lab'
 import { confirmMany } from '../bulk'
 import { hasEnded } from '../../state/model/members'
+import { playerStore } from '../player'
 import { toast } from '../window'
 import type { WindowState } from '../../state/window/window-state'
 import { canDo, type ManyAct } from '../../state/text/bulk'
@@ -39,6 +40,16 @@ export interface Command {
 export const selectedNode = (state: WindowState): NodeView | null =>
   state.selection?.kind === 'node' ? (state.live.byId.get(state.selection.id) ?? null) : null
 
+/** Whether the shortcuts for one node, such as X, act on this node. A control names its shortcut only then. */
+export const isShortcutTarget = (state: WindowState, id: Id): boolean =>
+  selectedNode(state)?.id === id && chosenNodes(state).length === 0
+
+/** Why no command may act on the selection, or null. */
+function selectionBlocker(state: WindowState): string | null {
+  const view = state.fork !== null ? 'What if' : playerStore.get() !== null ? 'the replay' : null
+  return readOnlyReason(state) ?? (view === null ? null : `The live ring is hidden. Close ${view} first.`)
+}
+
 /** The node state that an action requires. */
 export type NodeNeed = 'live' | 'gone' | 'hung' | 'running'
 
@@ -67,8 +78,8 @@ export function meets(node: NodeView, need: NodeNeed): boolean {
 export const onNode =
   (need: NodeNeed) =>
   (state: WindowState): string | null => {
-    const readOnly = readOnlyReason(state)
-    if (readOnly !== null) return readOnly
+    const blocker = selectionBlocker(state)
+    if (blocker !== null) return blocker
     const node = selectedNode(state)
     if (node === null) return 'No node is selected.'
     return meets(node, need) ? null : `${nodeLabel(node.id)} ${NEED_WORDS[need]}.`
@@ -88,7 +99,7 @@ export const onNodes =
     const chosen = chosenNodes(state)
     if (chosen.length === 0) return onNode(need)(state)
     return (
-      readOnlyReason(state) ??
+      selectionBlocker(state) ??
       (chosen.some((node) => canDo(act, node))
         ? null
         : `None of the ${chosen.length} chosen nodes ${need === 'gone' ? 'has ended' : `is ${need}`}.`)

@@ -1,6 +1,7 @@
 /** Commands that add, select, stop and restart nodes. */
 import { IS_IN_TAB } from '../../ui/runtime'
 import { readOnlyReason } from '../../state/window/lab'
+import { hasEnded } from '../../state/model/members'
 import { copyStartLink } from '../links'
 import { addNode, crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../lab'
 import { noReturn, resetLab, returnToParkedRing } from '../parked-ring'
@@ -88,7 +89,8 @@ export const NODE_COMMANDS: readonly Command[] = [
     keywords: 'default run launch',
     group: 'Nodes',
     run: () => void startUsualRing(),
-    blocked: readOnlyReason
+    blocked: (state) =>
+      readOnlyReason(state) ?? (state.live.nodes.every(hasEnded) ? null : 'A ring is already running.')
   },
   {
     id: 'lab.new',

@@ -13,6 +13,7 @@ import { recallBookmarks } from '../../actions/rewind'
 import { watchRoutes } from '../../actions/route-drawing'
 import { watchScenes } from '../../state/stage/scene'
 import { readSettings } from '../../actions/settings'
+import { dropRetargetedClicks } from '../../ui/clicks'
 import { Banner } from './banner'
 import { OverloadNotice } from './overload-notice'
 import { BottomBar } from './bottom-bar'
@@ -39,6 +40,7 @@ export function App() {
   // Register this first, so that typing through an input method also counts as activity.
   useEffect(watchAttention, [])
   useEffect(listenToKeys, [])
+  useEffect(dropRetargetedClicks, [])
   useEffect(closeWalkthroughsOnAction, [])
   useSlowMotionAtStart()
   useEffect(watchScenes, [])

@@ -7,7 +7,7 @@ import { keyText } from '../../../shared/ring/key-text'
 import { copyText } from '../../ui/clipboard'
 import { MenuItem, MenuLine, MenuTitle } from '../../ui/menu'
 import { actionsOf } from '../../features/inspector/node-actions'
-import { meets } from '../../actions/commands/command'
+import { isShortcutTarget, meets } from '../../actions/commands/command'
 import { ownerOfKey } from '../../state/model/key-view'
 import { sendRequest } from '../../state/queries/session'
 import { addNode, failureMessage } from '../../actions/lab'
@@ -69,6 +69,7 @@ function Items({ target }: { target: MenuTarget }) {
 function NodeItems({ id }: { id: Id }) {
   const node = useLab((lab) => lab.byId.get(id))
   const readOnly = useReadOnlyReason()
+  const hasShortcuts = useWindow((state) => isShortcutTarget(state, id))
   const foreignNode = useLab((lab) => lab.health.strangers?.find((one) => one.id === id))
   if (node === undefined && foreignNode !== undefined) return <ForeignNodeItems foreignNode={foreignNode} />
   if (node === undefined) return <MenuTitle>This node is no longer on the list.</MenuTitle>
@@ -82,7 +83,7 @@ function NodeItems({ id }: { id: Id }) {
           <MenuItem
             key={action.verb}
             icon={action.icon}
-            shortcut={action.key === '' ? undefined : action.key}
+            shortcut={hasShortcuts && action.key !== '' ? action.key : undefined}
             disabled={readOnly !== null || !fits}
             reason={readOnly ?? action.why}
             danger={action.verb === 'Crash'}

@@ -1,10 +1,10 @@
 import { RotateCw, Trash2, Unplug } from 'lucide-react'
 import type { ReactNode } from 'react'
 import type { NodeView } from '../../../shared/model/types'
-import { meets, type NodeNeed } from '../../actions/commands/command'
+import { isShortcutTarget, meets, type NodeNeed } from '../../actions/commands/command'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { crashNode, declareGone, forgetNode, hangNode, leaveNode, restartNode, resumeNode } from '../../actions/lab'
-import { useReadOnlyReason } from '../../state/window/lab'
+import { useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { stateWord } from '../../state/text/node-status'
 import { isProgramNode } from '../../state/model/program-node'
 
@@ -80,20 +80,23 @@ export function actionsOf(node: NodeView): Action[] {
 /** The row of action buttons under the tabs. */
 export function NodeActions({ node, icons }: { node: NodeView; icons: boolean }) {
   const readOnly = useReadOnlyReason()
+  const hasShortcuts = useWindow((state) => isShortcutTarget(state, node.id))
   return (
     <div className="node-actions" role="group" aria-label="Actions on this node">
       {actionsOf(node).map((action) => {
         const fits = meets(node, action.need)
         const reason = readOnly ?? (fits ? null : `not while it is ${stateWord(node, undefined)}`)
+        const key = hasShortcuts ? action.key : ''
         return (
           <button
             key={action.verb}
             type="button"
             className="button"
-            aria-keyshortcuts={action.key || undefined}
-            title={`${action.verb}: ${reason ?? action.why}${action.key === '' ? '' : ` (${action.key})`}`}
+            aria-keyshortcuts={key || undefined}
+            title={`${action.verb}: ${reason ?? action.why}${key === '' ? '' : ` (${key})`}`}
             disabled={reason !== null}
-            onClick={() => void action.act(node.id)}
+            // The first click of a double click has acted, even if the lab has not answered yet.
+            onClick={({ detail }) => detail < 2 && void action.act(node.id)}
           >
             {icons ? action.icon : null}
             {action.verb}

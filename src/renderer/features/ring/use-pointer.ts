@@ -43,6 +43,8 @@ export function usePointer(
   const lassoArmed = useLassoArmed()
   // The click that ends a lasso must not select what is under it.
   const drawn = useRef(false)
+  // A double click whose first click answered a question or placed a node must not add a node.
+  const wasPicking = useRef(false)
   const latest = useRef(ring)
   latest.current = ring
   const handlers = useMemo(() => {
@@ -68,19 +70,14 @@ export function usePointer(
       onClick: (event: MouseEvent) => {
         if (drawn.current) return void (drawn.current = false)
         const point = pointOf(event)
+        if (event.detail < 2) wasPicking.current = placing || wantedOnRing() !== null
         if (wantedOnRing() === 'place') return pickOnRing(idAt(latest.current, point))
         if (placing) return place(latest.current, point)
-        const node = nodeAt(latest.current, point)
-        const mark = node === null ? keyAt(latest.current, point) : null
-        const labelled = keyLabelAt(latest.current, point)
-        if (node !== null) clickNode(node.node.id, event, 'ring')
-        else if (labelled !== null) void selectKeyAt(labelled)
-        else if (mark !== null) selectKey(mark.key, mark.id)
-        else if (windowStore.get().selection !== null || windowStore.get().chosen.size > 0) select(null)
+        selectAt(latest.current, point, event)
       },
       onDoubleClick: (event: MouseEvent) => {
         const point = pointOf(event)
-        if (!placing && nodeAt(latest.current, point) === null && onRing(latest.current, point))
+        if (!wasPicking.current && nodeAt(latest.current, point) === null && onRing(latest.current, point))
           place(latest.current, point)
       },
       onContextMenu: (event: MouseEvent) => {
@@ -124,6 +121,17 @@ function lassoHandlers(on: {
 
 const keyAt = (ring: PlacedRing, point: Point): KeyMark | null =>
   ring.model.sight?.keys == null ? null : keyMarkAt(keyMarks(ring), point)
+
+/** Selects the node or key at the point, or else clears the selection. */
+function selectAt(ring: PlacedRing, point: Point, event: MouseEvent): void {
+  const node = nodeAt(ring, point)
+  const mark = node === null ? keyAt(ring, point) : null
+  const labelled = keyLabelAt(ring, point)
+  if (node !== null) clickNode(node.node.id, event, 'ring')
+  else if (labelled !== null) void selectKeyAt(labelled)
+  else if (mark !== null) selectKey(mark.key, mark.id)
+  else if (windowStore.get().selection !== null || windowStore.get().chosen.size > 0) select(null)
+}
 
 /** Selects the key that a label names: the key of the displayed request, a followed key, or else the first stored key with that id. */
 async function selectKeyAt(id: Id): Promise<void> {

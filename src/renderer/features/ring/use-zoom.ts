@@ -7,6 +7,7 @@ import { NO_ZOOM, type ZoomState } from '../../picture/geometry/frame'
 import type { Point } from '../../picture/geometry/polar'
 import { isLassoArmed } from '../../actions/lasso'
 import { MOVE_MS } from '../../picture/ease'
+import { CLICK_DISTANCE_PX } from '../../ui/clicks'
 import type { Size } from '../../state/window/use-media'
 
 export const ZOOM_RANGE: [number, number] = [0.5, 24]
@@ -27,6 +28,25 @@ function startsGesture(event: MouseEvent | TouchEvent, svg: SVGSVGElement): bool
   return event.button === 0 && !event.ctrlKey && !event.shiftKey
 }
 
+/**
+ * Hides the mouse's first pixels of movement from d3-zoom, which would start a pan and drop the click. Its own
+ * `clickDistance` keeps the click, but still pans, so that every click would move the ring a little.
+ */
+function ignoreDrift(svg: SVGSVGElement, signal: AbortSignal): void {
+  let pressed: MouseEvent | null = null
+  const onMove = (event: MouseEvent): void => {
+    if (pressed === null) return
+    const distance = Math.hypot(event.clientX - pressed.clientX, event.clientY - pressed.clientY)
+    if (distance <= CLICK_DISTANCE_PX) event.stopImmediatePropagation()
+    else pressed = null
+  }
+  const options = { capture: true, signal }
+  svg.addEventListener('mousedown', (event) => (pressed = event), options)
+  // d3-zoom adds its listeners to the window at each press, so these run first.
+  addEventListener('mousemove', onMove, options)
+  addEventListener('mouseup', () => (pressed = null), options)
+}
+
 /** The zoom of the SVG in `target`. With `still` (reduced motion) there are no transitions. */
 export function useZoom(target: RefObject<SVGSVGElement | null>, size: Size, still: boolean): ZoomControl {
   const [state, setState] = useState<ZoomState>(NO_ZOOM)
@@ -45,7 +65,10 @@ export function useZoom(target: RefObject<SVGSVGElement | null>, size: Size, sti
       })
     behavior.current = zooming
     const selection = select(svg).call(zooming).on('dblclick.zoom', null)
+    const listening = new AbortController()
+    ignoreDrift(svg, listening.signal)
     return () => {
+      listening.abort()
       selection.on('.zoom', null)
       behavior.current = null
     }
