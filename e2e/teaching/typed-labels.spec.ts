@@ -24,14 +24,14 @@ test('Get K54 offers the key with that label, the id, and the name', { tag: '@ci
   await expect(win.ring.locator('[data-hop]')).toHaveCount(2)
 })
 
-test('a put or delete changes nothing until the meaning is chosen', async ({ win, lab, page }) => {
+test('a put or delete changes nothing until the meaning is chosen', async ({ win, lab }) => {
   const keys = async () => (await lab.call('key.list', { sort: 'id' })).rows.map(({ key, id }) => `${key} ${id}`)
   const before = await keys()
   await win.request('Delete', 'K54')
   await expect(win.button(/^Delete “willow”/)).toBeVisible()
   await win.escape()
   expect(await keys()).toEqual(before)
-  await page.keyboard.press('Control+Enter')
+  await win.request('Delete', 'K54')
   await win.button(/^Delete “willow”/).click()
   await expect.poll(keys).toEqual(before.slice(0, -1))
 

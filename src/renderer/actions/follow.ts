@@ -8,9 +8,9 @@ import { shallowEqual } from '../ui/store'
 import { editRequest } from './request'
 
 /** The keys to follow after a change of the window's state; null if they stay the same. */
-function keysToFollow(before: WindowState, { outcome, request, selection }: WindowState): string[] | null {
+function keysToFollow(before: WindowState, { outcome, request, submitted, selection }: WindowState): string[] | null {
   // A request counts from its start, so that a narration can name a key while it is being put.
-  if (outcome.state === 'running' && outcome !== before.outcome) return [keyOf(request.key)]
+  if (outcome.state === 'running' && outcome !== before.outcome) return [keyOf(submitted.key)]
   if (request.key === '' && before.request.key !== '') return []
   if (selection === before.selection) return null
   if (selection?.kind === 'key') return [selection.key]

@@ -1,10 +1,12 @@
 /** Validates and sends the put, get or delete of the request form, and shows the response. */
+import { flushSync } from 'react-dom'
 import type { Failure } from '../../shared/api/contract'
 import type { Id } from '../../shared/ring/ids'
 import type { LookupView } from '../../shared/model/types'
 import { MAX_KEY_BYTES, MAX_VALUE_BYTES } from '../../shared/ring/limits'
 import { keyOf, keyText } from '../../shared/ring/key-text'
 import { focusFirst, openAndFocus, returnFocus } from '../ui/focus'
+import { isTouchScreen, layoutStore } from '../ui/layout'
 import { bytes } from '../state/text/format'
 import { sendRequest } from '../state/queries/session'
 import { readOnlyReason, windowStore } from '../state/window/lab'
@@ -18,7 +20,18 @@ import { labelIn } from '../state/queries/typed-label'
 import { hidePath } from '../state/stage/scene'
 import { subscribeTraffic } from '../state/queries/traffic'
 import { openSheet, selectNode } from './window'
-import type { RequestForm, RequestOp, ShownRequest } from '../state/window/window-state'
+import {
+  EMPTY_REQUEST,
+  type OwnRequest,
+  type RequestForm,
+  type RequestOp,
+  type ReturnedValue,
+  type ShownRequest,
+  withoutOptions
+} from '../state/window/window-state'
+
+/** The caption offers to stop waiting for a request after this long, ms. */
+export const WAITING_NOTICE_MS = 500
 
 /** Changes fields of the form. */
 export const editRequest = (change: Partial<RequestForm>): void =>
@@ -73,40 +86,64 @@ function valueOf(form: RequestForm): { encoding: 'utf8' | 'base64'; data: string
 
 let lastRequest = 0
 
+/** The last put, unless it was stored. Its value has left the screen with the options, and must not be lost. */
+let unstoredPut: RequestForm | null = null
+
 /** Sends the form's request and shows its route. If the key is a label of the ring, first asks what it means. */
-export async function runRequest(): Promise<void> {
+export async function runRequest({ isClick = false } = {}): Promise<void> {
   const state = windowStore.get()
-  const blocked = readOnlyReason(state)
-  const problem = blocked ?? requestProblem(state.request)
-  if (state.request.key === '' && requestForm.current !== null) focusFirst(requestForm.current, KEY_FIELD)
+  const form = state.request
+  const problem = readOnlyReason(state) ?? requestProblem(form)
+  // The answer appears on the live ring, which a fork hides.
+  windowStore.update((now) => ({ ...now, submitted: form, fork: null }))
+  if (form.key === '' && requestForm.current !== null) focusFirst(requestForm.current, KEY_FIELD)
   if (problem !== null) return refuse(problem)
-  const number = ++lastRequest
-  leaveRequest()
-  if (labelIn(state.request.key, state.live.settings.bits) !== null) {
-    const choice = await choiceFor(state.request)
+  if (form.op === 'put') unstoredPut = form
+  if (isClick || !keepsCaret()) leaveRequest()
+  else openAndFocus(closeOptions, KEY_FIELD)
+  if (labelIn(form.key, state.live.settings.bits) !== null) {
+    const number = ++lastRequest
+    const choice = await choiceFor(form)
     if (number !== lastRequest) return
     if (choice !== null) return labelChoice.update(() => choice)
   }
-  settle({ state: 'running', startedAtMs: performance.now() })
-  const unsubscribe = showFailure(state.request, () => number === lastRequest)
-  if (state.preferences.slowMotion === 'always') await slowDown()
-  const answer = await send(state.request)
+  await submit(form)
+}
+
+/** A user who sends from the keyboard may type the next key. On a phone, that keyboard would cover the answer. */
+function keepsCaret(): boolean {
+  const isPhone = isTouchScreen() && layoutStore.get() !== 'desktop'
+  return !isPhone && requestForm.current?.contains(document.activeElement) === true
+}
+
+async function submit(form: RequestForm): Promise<void> {
+  const { preferences, shownLookup } = windowStore.get()
+  const number = ++lastRequest
+  const outcome = { state: 'running', startedAtMs: performance.now() } as const
+  windowStore.update((state) => ({ ...state, submitted: form, outcome }))
+  if (form.op === 'put') unstoredPut = form
+  const unsubscribe = showFailure(form, () => number === lastRequest)
+  if (preferences.slowMotion === 'always') await slowDown()
+  const answer = await send(form)
   if (answer.ok) unsubscribe()
+  if (answer.ok && unstoredPut === form) unstoredPut = null
   if (number !== lastRequest) return
   if (!answer.ok) {
     // The previous request's path must not appear to belong to this one.
-    if (windowStore.get().shownLookup === state.shownLookup) hidePath()
+    if (windowStore.get().shownLookup === shownLookup) hidePath()
     return refuse(answer.message, answer.isInDoubt)
   }
   settle({ state: 'done', lookup: answer.lookup, value: answer.value })
-  showRequest(answer.lookup)
+  showRequest(answer.lookup, { value: answer.value, consistency: form.consistency })
 }
 
 /** Continues a request with the meaning that the user chose for its label. */
 export async function runMeaning(meaning: Meaning): Promise<void> {
   if (meaning.kind === 'key') {
-    editRequest({ key: meaning.text })
-    return runRequest()
+    flushSync(() => editRequest({ key: meaning.text }))
+    // The dialog may return the caret to the field, where the next key must replace this one.
+    document.querySelector<HTMLInputElement>(KEY_FIELD)?.setSelectionRange(0, meaning.text.length)
+    return submit({ ...windowStore.get().submitted, key: meaning.text })
   }
   if (meaning.kind === 'node') return selectNode(meaning.id)
   await lookUpId(meaning.id)
@@ -130,7 +167,7 @@ function anyNode(target: Id, op: LookupView['op']): Id | null {
 let unsubscribeLast = (): void => undefined
 
 /** Shows how far a failed request got. Its route comes as an event, before or after the response. */
-function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => void {
+function showFailure({ op, key, consistency }: RequestForm, isLatest: () => boolean): () => void {
   unsubscribeLast()
   unsubscribeLast = subscribeTraffic(({ events }) => {
     const failed = events.find(
@@ -139,7 +176,7 @@ function showFailure({ op, key }: RequestForm, isLatest: () => boolean): () => v
     )
     if (failed?.type !== 'lookup') return
     unsubscribeLast()
-    if (isLatest()) showRequest(failed.lookup)
+    if (isLatest()) showRequest(failed.lookup, { value: null, consistency })
   })
   return unsubscribeLast
 }
@@ -151,7 +188,7 @@ export function abandonRequest(): void {
 }
 
 type Sent =
-  | { ok: true; lookup: LookupView; value: { encoding: 'utf8' | 'base64'; data: string } | null }
+  | { ok: true; lookup: LookupView; value: ReturnedValue | null }
   | { ok: false; message: string; isInDoubt: boolean }
 
 async function send(form: RequestForm): Promise<Sent> {
@@ -179,6 +216,10 @@ const failed = (error: Failure): Sent => ({
   isInDoubt: error.code === 'in-doubt'
 })
 
+/** Sends a get again, from the same node and with the same consistency. */
+export const repeatGet = (key: string, from: Id, own?: OwnRequest): Promise<void> =>
+  submit({ ...EMPTY_REQUEST, key: keyText(key), from, consistency: own?.consistency ?? null })
+
 /** Looks a key up again, from the same node. */
 export async function repeatLookup(lookup: LookupView): Promise<string | null> {
   const answer =
@@ -198,28 +239,42 @@ const KEY_FIELD = '#request-key'
 /** The control that had the focus when a command opened the form. */
 let opener: Element | null = null
 
-/** Sets the form's operation and focuses the key field. */
-export function beginRequest(op: RequestOp, key?: string): void {
-  opener = document.activeElement
-  const open = (): void =>
-    windowStore.update((state) => ({
-      ...state,
-      request: { ...state.request, op, key: key === undefined ? state.request.key : keyText(key) },
-      // A get needs only a key.
-      sheet: op === 'get' ? null : 'request'
-    }))
-  openAndFocus(open, KEY_FIELD)
+/** The form with another operation. A put gets back the value of the last one, if that failed for the same key. */
+function withOperation(form: RequestForm, op: RequestOp): RequestForm {
+  if (op !== 'put' || unstoredPut?.key !== form.key) return { ...form, op }
+  return { ...unstoredPut, from: form.from, consistency: form.consistency }
 }
 
-/** Opens the form's options, and focuses the field that the user needs next. */
-export function openRequestOptions(): void {
-  const next = windowStore.get().request.key === '' ? [] : ['input#request-value', '.request-details [role=combobox]']
-  openAndFocus(() => openSheet('request'), ...next, KEY_FIELD)
+/** Starts a request with default options, and focuses the key field. */
+export function beginRequest(op: RequestOp, key?: string): void {
+  opener = document.activeElement
+  const { request } = windowStore.get()
+  const form = withoutOptions({ ...request, key: key === undefined ? request.key : keyText(key) })
+  openAndFocus(() => {
+    editRequest(withOperation(form, op))
+    // A get needs only a key.
+    openSheet(op === 'get' ? null : 'request')
+  }, KEY_FIELD)
+}
+
+/** Shows the options of an operation, and focuses the field that the user needs next. */
+export function openRequestOptions(op: RequestOp): void {
+  const { request } = windowStore.get()
+  const next = request.key === '' ? [] : ['textarea#request-value', '.request-details [role=combobox]']
+  const open = (): void => {
+    editRequest(withOperation(request, op))
+    openSheet('request')
+  }
+  openAndFocus(open, ...next, KEY_FIELD)
+}
+
+function closeOptions(): void {
+  if (windowStore.get().sheet === 'request') openSheet(null)
 }
 
 /** Closes the form's options and gives the focus back, so that shortcuts work again. */
 export function leaveRequest(): void {
   if (requestForm.current !== null) returnFocus(requestForm.current, opener)
   opener = null
-  if (windowStore.get().sheet === 'request') openSheet(null)
+  closeOptions()
 }

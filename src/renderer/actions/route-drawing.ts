@@ -12,8 +12,8 @@ import { answerTo, followedRequest, type RouteStep, routeSteps, storedStep } fro
 import { shownNarration } from '../state/stage/slow-motion'
 import { isPast, shownLab, windowStore } from '../state/window/lab'
 import { IS_VIEWER } from '../state/window/viewer'
-import type { WindowState } from '../state/window/window-state'
-import { selectLookup } from './window'
+import type { OwnRequest, WindowState } from '../state/window/window-state'
+import { select, selectLookup } from './window'
 
 /** How long a step lasts, and how long the key takes to land on its holders, in messages of slow motion. */
 const STEP_MESSAGES = 1.5
@@ -42,8 +42,8 @@ export function endRouteDrawing(): void {
 }
 
 /** Shows the answer to the user's request at once, and then draws its route. */
-export function showRequest(lookup: LookupView): void {
-  selectLookup(lookup)
+export function showRequest(lookup: LookupView, own?: OwnRequest): void {
+  select({ kind: 'lookup', lookup, own })
   void drawRoute(lookup)
 }
 

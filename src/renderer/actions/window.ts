@@ -15,14 +15,15 @@ import {
 } from '../state/window/preferences'
 import { stage } from '../state/stage/stage-handle'
 import { type Toast, withToast } from '../state/window/toasts'
-import type {
-  Confirmation,
-  ContextMenu,
-  InspectorTab,
-  MenuTarget,
-  Selection,
-  Sheet,
-  WindowState
+import {
+  type Confirmation,
+  type ContextMenu,
+  type InspectorTab,
+  type MenuTarget,
+  type Selection,
+  type Sheet,
+  type WindowState,
+  withoutOptions
 } from '../state/window/window-state'
 
 const patch = (change: Partial<WindowState>) => windowStore.update((state) => ({ ...state, ...change }))
@@ -74,7 +75,11 @@ export function openContextMenu(target: MenuTarget, at: { x: number; y: number }
 }
 export const closeContextMenu = (): void => patch({ contextMenu: null })
 
-export const openSheet = (sheet: Sheet): void => patch({ sheet, contextMenu: null })
+/** Opens a dialog or popover in place of the open one, or closes that. The options of a request end with their popover. */
+export function openSheet(sheet: Sheet): void {
+  const { request } = windowStore.get()
+  patch({ sheet, contextMenu: null, request: sheet === 'request' ? request : withoutOptions(request) })
+}
 /** A controller for work that the open dialog starts. It aborts when that dialog closes. */
 export function abortOnClose(): AbortController {
   const { sheet } = windowStore.get()
@@ -87,18 +92,26 @@ export function abortOnClose(): AbortController {
   return controller
 }
 /** Opens the "Add a node at a chosen id" dialog, prefilled with `id`. */
-export const openAddAt = (id: Id | '' = ''): void => patch({ sheet: 'add-at', addAtId: id, contextMenu: null })
+export function openAddAt(id: Id | '' = ''): void {
+  patch({ addAtId: id })
+  openSheet('add-at')
+}
 export const confirmFirst = (confirmation: Confirmation | null): void => patch({ confirmation })
 
-export const showInspectorTab = (inspectorTab: InspectorTab): void => patch({ inspectorTab })
+export const showInspectorTab = (inspectorTab: InspectorTab): void => patch({ inspectorTab, inspectedBeforeLeft: null })
 export const setNodeFilter = (nodeFilter: string): void => patch({ nodeFilter })
 export const togglePin = (): void =>
   windowStore.update((state) => ({ ...state, pinned: state.pinned === null ? state.selection : null }))
 
-/** Changes preferences and saves them. */
+/** Changes preferences and saves them. A panel that this opens comes to the front. */
 export function prefer(change: Partial<Preferences>): void {
-  const before = windowStore.get().preferences
-  windowStore.update((state) => ({ ...state, preferences: { ...state.preferences, ...change } }))
+  const { preferences: before, selection, pinned, chosen } = windowStore.get()
+  const opensLeft = Boolean(change.leftPanel || change.pinnedPanel)
+  patch({
+    preferences: { ...before, ...change },
+    ...(opensLeft ? { inspectedBeforeLeft: { selection, pinned, chosen } } : {}),
+    ...(opensLeft || change.drawerOpen === true ? { fork: null } : {})
+  })
   savePreferences(before, windowStore.get().preferences)
 }
 

@@ -9,7 +9,7 @@ import { openFlightStore } from '../../state/stage/slow-motion'
 import { endRouteDrawing } from '../../actions/route-drawing'
 import { routeDrawing } from '../../state/stage/route-drawing'
 import { hidePath } from '../../state/stage/scene'
-import { abandonRequest, leaveRequest } from '../../actions/request'
+import { abandonRequest, leaveRequest, requestForm, WAITING_NOTICE_MS } from '../../actions/request'
 import { select, showAtLeft, togglePin } from '../../actions/window'
 import { ALL_COMMANDS } from './all-commands'
 import { type Command, runCommand } from '../../actions/commands/command'
@@ -24,6 +24,7 @@ import {
 } from '../../actions/commands/keys'
 import { playerStore, closeWalkthrough } from '../../actions/player'
 import { wasClicked, watchFocusOrigin } from '../../ui/focus-origin'
+import type { WindowState } from '../../state/window/window-state'
 import { IS_MAC } from '../../ui/key-label'
 
 const BY_COMBO = new Map<string, Command>(
@@ -112,6 +113,7 @@ function stepBack(event: KeyboardEvent): void {
   const state = windowStore.get()
   const { target } = event
   const isClickedControl = wasClicked(target) && yieldsAfterClick(target, 'escape')
+  if (target instanceof HTMLInputElement && requestForm.current?.contains(target) === true) return leaveKeyField(state)
   if (focusAt(target) === 'typing' && !isClickedControl && target instanceof HTMLElement) return target.blur()
   if (state.sheet === 'request') return leaveRequest()
   if (playerStore.get() !== null) return closeWalkthrough()
@@ -119,12 +121,27 @@ function stepBack(event: KeyboardEvent): void {
   if (openFlightStore.get() !== null) return void closeFlight()
   if (isPlacing()) return setPlacing(false)
   if (isLassoArmed()) return armLasso(false)
-  if (routeDrawing.get().step !== null) return endRouteDrawing()
-  if (state.live.clock.slow?.automatic === true && readOnlyReason(state) === null) return void returnToRealTime()
+  if (skipAhead(state)) return
   if (state.outcome.state === 'running') return abandonRequest()
   if (state.chosen.size > 0) return clearChoice()
   if (state.shownLookup !== null && state.selection?.kind !== 'lookup') return hidePath()
   if (state.selection === null && state.pinned?.kind === 'service') return togglePin()
   if (state.selection !== null || state.preferences.leftPanel === '') return select(null)
   showAtLeft('')
+}
+
+/** Ends the drawing of a route, or slow motion. Returns false if there is neither. */
+function skipAhead(state: WindowState): boolean {
+  if (routeDrawing.get().step !== null) endRouteDrawing()
+  else if (state.live.clock.slow?.automatic === true && readOnlyReason(state) === null) void returnToRealTime()
+  else return false
+  return true
+}
+
+/** The caret stays in the key field after a request, so the Esc that leaves it also does what the caption offers. */
+function leaveKeyField(state: WindowState): void {
+  leaveRequest()
+  const { outcome, live } = state
+  if (skipAhead(state) || outcome.state !== 'running' || live.clock.slow !== undefined) return
+  if (performance.now() - outcome.startedAtMs >= WAITING_NOTICE_MS) abandonRequest()
 }

@@ -35,7 +35,7 @@ export function InspectorHead(props: { glyph: ReactNode; title: ReactNode; summa
         type="button"
         className="button bare icon small"
         aria-label="Close the inspector"
-        title="Close (Esc)"
+        title={pinned ? 'Close' : 'Close (Esc)'}
         onClick={close}
       >
         <X size={16} strokeWidth={1.75} />

@@ -34,7 +34,7 @@ function Chosen({ selection, short, icons }: { selection: Selection; short: bool
     case 'key':
       return <KeyInspector key={selection.key} name={selection.key} id={selection.id} />
     case 'lookup':
-      return <LookupInspector lookup={selection.lookup} />
+      return <LookupInspector lookup={selection.lookup} own={selection.own} />
     case 'event':
       return <EventInspector event={selection.event} />
   }

@@ -9,7 +9,8 @@ import { Term, WithTerms } from '../../ui/term'
 import { repeatWithKademlia } from '../../actions/kademlia'
 import { laterOwner } from '../../state/model/key-view'
 import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
-import { repeatLookup } from '../../actions/request'
+import type { OwnRequest } from '../../state/window/window-state'
+import { repeatGet, repeatLookup } from '../../actions/request'
 import { selectKey, showTrace } from '../../actions/window'
 import { groupId } from '../../state/text/format'
 import { farthestPath, hopReason, localReason, lookupTitle, ownerReason, resultSummary } from '../../state/text/lookups'
@@ -32,15 +33,17 @@ const Diamond = ({ ok }: { ok: boolean }) => (
 )
 
 /** Inspects a request and its actual route: each hop, its reason and its timing. */
-export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
+export function LookupInspector({ lookup: whole, own }: { lookup: LookupView; own?: OwnRequest }) {
   const lookup = useMemo(() => farthestPath(whole), [whole])
-  const value = useWindow((state) =>
+  // The last request keeps its value when it is selected again, as in the log.
+  const lastValue = useWindow((state) =>
     state.outcome.state === 'done' && state.outcome.lookup.lookup === lookup.lookup ? state.outcome.value : null
   )
+  const value = own?.value ?? lastValue
   const { truths, moment } = useHopTruths(lookup)
   const contacted = useContacted(lookup)
   const current = useLab((lab) => laterOwner(lab, lookup))
-  if (useIsProgram()) return <ProgramLookup lookup={whole} value={value} moment={moment} />
+  if (useIsProgram()) return <ProgramLookup lookup={whole} own={own} value={value} moment={moment} />
   return (
     <>
       <InspectorHead
@@ -52,7 +55,7 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
       <div className="inspector-body head-line">
         <ScrollRegion label="Lookup">
           {value === null ? null : <ValueView value={value} />}
-          <RepeatBar lookup={lookup} />
+          <RepeatBar lookup={lookup} own={own} />
           <section className="section" aria-label="Route">
             <h3 className="row-head">
               <span className="strong">{lookup.stopped === undefined ? 'Route' : 'How far it got'}</span>
@@ -92,10 +95,11 @@ export function LookupInspector({ lookup: whole }: { lookup: LookupView }) {
 /** The lab does not know why a student's program chose a hop, so this shows the calls and the true owner. */
 function ProgramLookup(props: {
   lookup: LookupView
+  own: OwnRequest | undefined
   value: ComponentProps<typeof ValueView>['value'] | null
   moment: LabState | null
 }) {
-  const { lookup, value, moment } = props
+  const { lookup, own, value, moment } = props
   const owner = moment === null ? undefined : ownerOf(liveIds(moment.nodes), lookup.target)
   return (
     <>
@@ -108,7 +112,7 @@ function ProgramLookup(props: {
       <div className="inspector-body head-line">
         <ScrollRegion label="Lookup">
           {value === null ? null : <ValueView value={value} />}
-          <RepeatBar lookup={lookup} />
+          <RepeatBar lookup={lookup} own={own} />
           <section className="section" aria-label="Route">
             <h3 className="row-head">
               <span className="strong">Route</span>
@@ -155,22 +159,33 @@ function Reason({ lookup, index }: { lookup: LookupView; index: number }) {
   )
 }
 
-function RepeatBar({ lookup }: { lookup: LookupView }) {
+/** A write is never sent again from here: the panel does not show what it would write. */
+const REPEAT_WORDS: Record<LookupView['op'], { verb: string; title: string }> = {
+  get: { verb: 'Repeat', title: 'Repeat the get from the same node' },
+  lookup: { verb: 'Repeat', title: 'Repeat the lookup from the same node' },
+  put: { verb: 'Look up', title: 'Look the key up from the same node' },
+  delete: { verb: 'Look up', title: 'Look the key up from the same node' }
+}
+
+function RepeatBar({ lookup, own }: { lookup: LookupView; own: OwnRequest | undefined }) {
   const readOnly = useReadOnlyReason()
   const [problem, setProblem] = useState<string | null>(null)
   const isProgram = useIsProgram()
-  const repeat = async () => setProblem(await repeatLookup(lookup))
+  const { op, key, origin } = lookup
+  const { verb, title } = REPEAT_WORDS[op]
+  const repeat = async (): Promise<void> =>
+    op === 'get' && key !== null ? repeatGet(key, origin, own) : setProblem(await repeatLookup(lookup))
   return (
     <div className="node-actions many" role="group" aria-label="Actions on this lookup">
       <button
         type="button"
         className="button"
         disabled={readOnly !== null}
-        title={readOnly ?? 'Repeat the lookup from the same node'}
+        title={readOnly ?? title}
         onClick={() => void repeat()}
       >
         <RotateCw size={14} strokeWidth={1.75} />
-        Repeat
+        {verb}
       </button>
       {lookup.trace === undefined ? null : (
         <button

@@ -1,6 +1,8 @@
-import { ChevronDown } from 'lucide-react'
-import { type KeyboardEvent, useEffect } from 'react'
-import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
+import { ChevronDown, X } from 'lucide-react'
+import { type KeyboardEvent, type MouseEvent, useEffect } from 'react'
+import { LIVE_STATES } from '../../../shared/model/types'
+import { nodeLabel } from '../../../shared/ring/ids'
+import { useLab, useReadOnlyReason, useWindow, windowStore } from '../../state/window/lab'
 import { editRequest, leaveRequest, openRequestOptions, requestForm, runRequest } from '../../actions/request'
 import { useExampleKey } from '../../state/queries/use-example-key'
 import { openSheet } from '../../actions/window'
@@ -21,6 +23,9 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   const isOpen = useWindow((state) => state.sheet === 'request')
   const off = useOff()
   useOutsideClick(requestForm, isOpen)
+  useEffect(() => {
+    if (isOpen && off !== null) openSheet(null)
+  }, [isOpen, off])
   const example = useExampleKey()
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== 'Escape' || !isOpen) return
@@ -50,16 +55,17 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
         disabled={off !== null}
         onChange={(event) => editRequest({ key: event.target.value })}
       />
-      <Verb op="get" word="Get" off={off !== null} isOpen={isOpen} onRun={() => void runRequest()} />
-      <Verb op="put" word="Put" off={off !== null} isOpen={isOpen} onRun={openRequestOptions} />
+      <Origin off={off !== null} isOpen={isOpen} />
+      <Verb op="get" word="Get" off={off !== null} isOpen={isOpen} onClick={onGet} />
+      <Verb op="put" word="Put" off={off !== null} isOpen={isOpen} onClick={onPut} />
       <button
         type="button"
         aria-label="Request options"
-        title="Value, time to live, copies to wait for, node to ask"
+        title="Copies to wait for, node to ask, delete"
         aria-expanded={isOpen}
         disabled={off !== null}
         tabIndex={isOpen ? -1 : 0}
-        onClick={isOpen ? () => openSheet(null) : openRequestOptions}
+        onClick={() => (isOpen ? openSheet(null) : openRequestOptions('get'))}
       >
         <ChevronDown size={14} strokeWidth={2} aria-hidden="true" />
       </button>
@@ -74,21 +80,57 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   )
 }
 
-/** While the options are open, they hold the submit button, so Tab skips this one. */
-function Verb(props: { op: RequestOp; word: string; off: boolean; isOpen: boolean; onRun: () => void }) {
-  const { op, word, off, isOpen, onRun } = props
-  const chosen = useWindow((state) => state.request.op === op && (isOpen || state.request.key !== ''))
+function onGet({ detail }: MouseEvent): void {
+  editRequest({ op: 'get' })
+  void runRequest({ isClick: detail > 0 })
+}
+
+/** Asks for the value, and sends it once its field is on the screen. */
+function onPut({ detail }: MouseEvent): void {
+  const { op, value } = windowStore.get().request
+  // A double click must not overwrite the key with an empty value.
+  if (op !== 'put' || (detail > 1 && value === '')) openRequestOptions('put')
+  else void runRequest({ isClick: detail > 0 })
+}
+
+/** The node that requests are sent from. It outlasts the options, so the bar shows it until it is removed or stops. */
+function Origin({ off, isOpen }: { off: boolean; isOpen: boolean }) {
+  const from = useWindow((state) => state.request.from)
+  const isGone = useWindow(
+    ({ live }) => from !== null && !live.nodes.some(({ id, state }) => id === from && LIVE_STATES.includes(state))
+  )
+  useEffect(() => {
+    if (isGone) editRequest({ from: null })
+  }, [isGone])
+  if (from === null) return null
   return (
     <button
       type="button"
-      data-chosen={chosen || undefined}
+      className="request-origin"
+      aria-label={`Remove: from ${nodeLabel(from)}`}
+      title={`Requests are sent from ${nodeLabel(from)}. Remove this to ask any node.`}
       disabled={off}
       tabIndex={isOpen ? -1 : 0}
-      onClick={() => {
-        editRequest({ op })
-        onRun()
-      }}
+      onClick={() => editRequest({ from: null })}
     >
+      from {nodeLabel(from)}
+      <X size={12} strokeWidth={2} aria-hidden="true" />
+    </button>
+  )
+}
+
+/** While the options are open, they hold the submit button, so Tab skips this one. */
+function Verb(props: {
+  op: RequestOp
+  word: string
+  off: boolean
+  isOpen: boolean
+  onClick: (event: MouseEvent) => void
+}) {
+  const { op, word, off, isOpen, onClick } = props
+  const chosen = useWindow((state) => state.request.op === op && (isOpen || state.request.key !== ''))
+  return (
+    <button type="button" data-chosen={chosen || undefined} disabled={off} tabIndex={isOpen ? -1 : 0} onClick={onClick}>
       {word}
     </button>
   )

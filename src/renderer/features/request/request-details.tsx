@@ -1,4 +1,3 @@
-import { useEffect } from 'react'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { LIVE_STATES } from '../../../shared/model/types'
 import type { Consistencies } from '../../state/window/window-state'
@@ -32,7 +31,15 @@ export function RequestDetails() {
         </p>
       )}
       <div className="request-foot">
-        <button type="submit" className="button primary" aria-keyshortcuts={ariaKeys('ctrl+enter')}>
+        <button
+          type="submit"
+          className="button primary"
+          aria-keyshortcuts={ariaKeys('ctrl+enter')}
+          onClick={(event) => {
+            event.preventDefault()
+            void runRequest({ isClick: event.detail > 0 })
+          }}
+        >
           {VERBS[form.op]}
           <Kbd>{keyLabel('ctrl+enter')}</Kbd>
         </button>
@@ -40,9 +47,9 @@ export function RequestDetails() {
           <button
             type="button"
             className="button bare end"
-            onClick={() => {
+            onClick={({ detail }) => {
               editRequest({ op: 'delete' })
-              void runRequest()
+              void runRequest({ isClick: detail > 0 })
             }}
           >
             Delete the key
@@ -100,10 +107,6 @@ function FromField() {
     (lab) => lab.nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => `${node.id} ${node.port}`),
     shallowEqual
   )
-  const gone = from !== null && !nodes.some((node) => node.startsWith(from))
-  useEffect(() => {
-    if (gone) editRequest({ from: null })
-  }, [gone])
   const options = [
     { value: '', label: 'any node' },
     ...nodes.map((node) => {

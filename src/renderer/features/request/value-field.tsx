@@ -1,4 +1,5 @@
 import { ChevronDown, X } from 'lucide-react'
+import type { KeyboardEvent } from 'react'
 import { MenuButton, MenuChoice } from '../../ui/menu'
 import { chooseFile, readBase64 } from '../../actions/file'
 import { useWindow } from '../../state/window/lab'
@@ -9,6 +10,8 @@ import { bytes } from '../../state/text/format'
 import { useIsProgram } from '../../state/window/offered'
 
 const PLACEHOLDERS = { text: 'any bytes', base64: 'base64', file: '' } as const
+
+const MAX_ROWS = 6
 
 /** The value of a put: text, base64, or a file. */
 export function ValueField() {
@@ -23,9 +26,14 @@ export function ValueField() {
       {form.encoding === 'file' ? (
         <FileValue form={form} />
       ) : (
-        <input
+        <textarea
           id="request-value"
           className="input mono"
+          rows={form.value.split('\n', MAX_ROWS).length}
+          wrap="off"
+          title="Shift Enter starts a new line"
+          enterKeyHint="send"
+          onKeyDown={submitOnEnter}
           placeholder={isProgram ? 'text' : PLACEHOLDERS[form.encoding]}
           autoComplete="off"
           spellCheck={false}
@@ -35,6 +43,13 @@ export function ValueField() {
       )}
     </div>
   )
+}
+
+/** Enter sends the request, as it does in the form's other fields. The window's shortcut handles Ctrl Enter. */
+function submitOnEnter(event: KeyboardEvent<HTMLTextAreaElement>): void {
+  if (event.key !== 'Enter' || event.shiftKey || event.ctrlKey || event.metaKey) return
+  event.preventDefault()
+  event.currentTarget.form?.requestSubmit()
 }
 
 /** The menu that picks the value's encoding. */

@@ -4,6 +4,7 @@ import { keyOf } from '../../../shared/ring/key-text'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { keyNameOf } from '../../../shared/walkthrough/route-words'
 import type { Summary } from '../../../shared/summary/fold'
+import { WAITING_NOTICE_MS } from '../../actions/request'
 import { WithTerms } from '../../ui/term'
 import { useWaitedMs } from '../../state/window/use-now'
 import { MomentLink } from '../../widgets/moment-link'
@@ -114,24 +115,21 @@ function withValue(caption: SummaryCaption, summary: Summary, outcome: ShownRequ
   return { ...caption, what: `${keyNameOf(lookup)} is ${excerptOf(value)}, found at ${nodeLabel(lookup.owner)}.` }
 }
 
-/** Faster requests get no waiting message, ms. */
-const SOON_MS = 500
-
 /** The message for a slow pending request, with its elapsed time. */
 function useWaiting(): string | null {
   const waitedMs = useWaitedMs(useWindow(({ outcome }) => (outcome.state === 'running' ? outcome.startedAtMs : null)))
-  const key = useWindow(({ request }) => `${request.op} ${request.key}`)
+  const key = useWindow(({ submitted }) => `${submitted.op} ${submitted.key}`)
   const isSlow = useIsSlow()
-  if (waitedMs < SOON_MS) return null
+  if (waitedMs < WAITING_NOTICE_MS) return null
   // In slow motion, even a healthy request takes seconds.
   return isSlow ? `The request to ${key} is under way.` : `No answer to ${key} after ${seconds(waitedMs)}.`
 }
 
 /** The failure of a request that left no event: it was never sent, or its outcome is unknown. */
-function refusalOf({ outcome, request }: WindowState, summary: Summary | null) {
+function refusalOf({ outcome, submitted }: WindowState, summary: Summary | null) {
   if (outcome.state !== 'failed') return null
   if (summary === null || outcome.isInDoubt === true) return outcome
-  const isNarrated = summary.kind === 'request' && !summary.lookup.ok && summary.lookup.key === keyOf(request.key)
+  const isNarrated = summary.kind === 'request' && !summary.lookup.ok && summary.lookup.key === keyOf(submitted.key)
   return isNarrated || summary.seq > outcome.afterSeq ? null : outcome
 }
 

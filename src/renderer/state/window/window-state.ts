@@ -19,11 +19,23 @@ export interface Consistencies {
   reads: Consistency
 }
 
+/** The value that a get returned. */
+export interface ReturnedValue {
+  encoding: 'utf8' | 'base64'
+  data: string
+}
+
+/** What only the window that sent a request knows of it. Events carry neither. */
+export interface OwnRequest {
+  value: ReturnedValue | null
+  consistency: Consistencies | null
+}
+
 /** What the inspector shows. */
 export type Selection =
   | { kind: 'node'; id: Id }
   | { kind: 'key'; key: string; id: Id }
-  | { kind: 'lookup'; lookup: LookupView }
+  | { kind: 'lookup'; lookup: LookupView; own?: OwnRequest }
   | { kind: 'event'; event: Recorded }
 
 /** What the inspector is pinned to: a selection, or a service's panel. */
@@ -110,7 +122,10 @@ export type Sheet =
   | 'request'
   | null
 
-/** The request form. It is in the store so that shortcuts and menus can fill it. */
+/**
+ * The request form. It is in the store so that shortcuts and menus can fill it. The bar shows `key` and `from`. The
+ * other fields are in the popover of options, and end with it.
+ */
 export interface RequestForm {
   op: RequestOp
   /** Null stands for any node. */
@@ -128,7 +143,7 @@ export interface RequestForm {
 export type ShownRequest =
   | { state: 'idle' }
   | { state: 'running'; startedAtMs: number }
-  | { state: 'done'; lookup: LookupView; value: { encoding: 'utf8' | 'base64'; data: string } | null }
+  | { state: 'done'; lookup: LookupView; value: ReturnedValue | null }
   /** `isInDoubt`: it is unknown whether the request took effect. */
   /** `afterSeq`: the newest event when the reply arrived. */
   | { state: 'failed'; message: string; isInDoubt?: boolean; afterSeq: number }
@@ -150,6 +165,8 @@ export interface WindowState {
   chosen: Choice
   /** While set, the inspector shows this regardless of the selection. */
   pinned: Pinned | null
+  /** What the inspector had to show when the user last opened a left panel. Only something newer replaces the panel. */
+  inspectedBeforeLeft: Pick<WindowState, 'selection' | 'pinned' | 'chosen'> | null
   /** The lookup whose path is drawn on the ring. */
   shownLookup: LookupView | null
   hovered: Id | null
@@ -160,6 +177,8 @@ export interface WindowState {
   addAtId: string
   inspectorTab: InspectorTab
   request: RequestForm
+  /** The request that `outcome` belongs to. */
+  submitted: RequestForm
   outcome: ShownRequest
   nodeFilter: string
   toasts: readonly Toast[]
@@ -181,6 +200,9 @@ export const EMPTY_REQUEST: RequestForm = {
   consistency: null
 }
 
+/** The request that the bar shows while its options are closed: a get. */
+export const withoutOptions = ({ key, from }: RequestForm): RequestForm => ({ ...EMPTY_REQUEST, key, from })
+
 /** The window's state before any update arrives. */
 export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): WindowState {
   return {
@@ -195,6 +217,7 @@ export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): W
     selection: null,
     chosen: NO_CHOICE,
     pinned: null,
+    inspectedBeforeLeft: null,
     shownLookup: null,
     hovered: null,
     contextMenu: null,
@@ -203,6 +226,7 @@ export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): W
     addAtId: '',
     inspectorTab: 'node',
     request: EMPTY_REQUEST,
+    submitted: EMPTY_REQUEST,
     outcome: { state: 'idle' },
     nodeFilter: '',
     toasts: [],
