@@ -22,7 +22,6 @@ import { LessonsPanel } from '../features/lessons/lessons-panel'
 import { LoadTab } from '../features/load/load-tab'
 import { NodesTab } from '../features/tables/nodes-tab'
 import { ScenariosTab } from '../features/scenarios/scenarios-tab'
-import { showAtLeft, showInDrawer } from '../actions/window'
 import type { WindowState } from '../state/window/window-state'
 import { TimelineDrawer } from '../features/timeline/timeline'
 import { TracesTab } from '../features/traces/traces-tab'
@@ -109,6 +108,3 @@ export function panelAt(place: Panel['place'], state: WindowState): Panel | null
   const id = place === 'left' ? leftPanel || pinnedPanel : drawerOpen ? drawerPanel : ''
   return PANELS.find((panel) => panel.id === id && isOffered(`panel.${id}`, state)) ?? null
 }
-
-/** Opens a panel at its location. */
-export const openPanel = ({ id, place }: Panel): void => (place === 'left' ? showAtLeft(id) : showInDrawer(id))

@@ -1,9 +1,7 @@
 import { type CSSProperties, useRef } from 'react'
 import { Inspector } from '../../features/inspector/inspector'
 import { LessonPanel } from '../../features/lessons/lesson-panel'
-import { useLessonRun } from '../../features/lessons/lesson-store'
 import { Stage } from './stage'
-import { useGuidedRun } from '../../features/scenarios/guide'
 import { GuidePanel } from '../../features/scenarios/guide-panel'
 import { MessageCard } from '../../features/slow-motion/message-card'
 import { chosenNodes } from '../../actions/multi-select'
@@ -12,7 +10,7 @@ import { shallowEqual, useWindow } from '../../state/window/lab'
 import type { WindowState } from '../../state/window/window-state'
 import { ErrorBoundary } from './error-boundary'
 import { useNarrationFirst } from './narration-first'
-import { panelAt } from '../panels'
+import { isLeftInFront, type LeftContent, useLeftContent, useReportLeftLayout } from './open-panel'
 import { ServicePanel } from '../services'
 import { sidePanels, type Wanted } from './side-panels'
 import { useSize } from '../../state/window/use-media'
@@ -31,23 +29,28 @@ const hasSelection = (state: WindowState): boolean =>
 
 /**
  * The full-width ring, overlaid with a panel on the left and the inspector on the right. If the window is too narrow
- * for both, the inspector replaces the panel, unless that is a lesson or a guided scenario. A compact layout
+ * for both, it shows the one that the user asked for last, but a lesson or a guided scenario stays. A compact layout
  * renders every open panel, and `PaneBar` chooses the one to show.
  */
 export function Body({ viewport }: { viewport: Viewport }) {
-  const lesson = useLessonRun()
-  const guided = useGuidedRun()
-  const panel = useWindow((state) => panelAt('left', state))
+  const { lesson, guided, panel } = useLeftContent()
   const isSelected = useWindow(hasSelection)
   const player = usePlayer()
   const body = useRef<HTMLDivElement>(null)
   const opened = useWindow(({ selection, pinned, chosen }) => [selection, pinned, chosen], shallowEqual)
   const [isNarrationFirst, columns] = [useNarrationFirst(opened), useCloseUpColumns()]
-  const { hasLeft, hasRight, side, covered, isFoldable } = sidePanels(viewport, useSize(body), {
+  const size = useSize(body)
+  const wanted: Wanted = {
     left: lesson !== null || guided !== null ? 'guide' : panel === null ? null : 'panel',
     isSelected,
+    isLeftInFront: useWindow(isLeftInFront),
     closeUpColumns: isNarrationFirst ? columns : 0,
     walkthrough: modeOf(player)
+  }
+  const { hasLeft, hasRight, side, covered, isFoldable } = sidePanels(viewport, size, wanted)
+  useReportLeftLayout({
+    shownPanel: !hasLeft ? null : lesson !== null ? 'lessons' : (panel?.id ?? null),
+    isTakenByWalkthrough: !sidePanels(viewport, size, { ...wanted, left: 'panel', isLeftInFront: true }).hasLeft
   })
   return (
     <div
@@ -56,26 +59,7 @@ export function Body({ viewport }: { viewport: Viewport }) {
       data-foldable={isFoldable || undefined}
       style={{ '--side': `${Math.round(side * viewport.scale)}px` } as CSSProperties}
     >
-      {hasLeft ? (
-        <aside
-          className="side left"
-          aria-label={lesson !== null ? 'Lesson' : guided !== null ? 'Guided scenario' : panel?.label}
-        >
-          {lesson !== null ? (
-            <ErrorBoundary key="lesson" name="The lesson">
-              <LessonPanel run={lesson} />
-            </ErrorBoundary>
-          ) : guided !== null ? (
-            <ErrorBoundary key="scenario" name="The scenario">
-              <GuidePanel run={guided} />
-            </ErrorBoundary>
-          ) : panel === null ? null : (
-            <ErrorBoundary key={panel.id} name={panel.label}>
-              <panel.Component isPinned />
-            </ErrorBoundary>
-          )}
-        </aside>
-      ) : null}
+      {hasLeft ? <LeftSide lesson={lesson} guided={guided} panel={panel} /> : null}
       <main className="stage" id="stage" aria-label="Ring" tabIndex={-1}>
         <ErrorBoundary name="The ring">
           <Stage covered={covered} isCentred={viewport.isWide} />
@@ -102,6 +86,29 @@ export function Body({ viewport }: { viewport: Viewport }) {
         <MessageCard />
       </ErrorBoundary>
     </div>
+  )
+}
+
+function LeftSide({ lesson, guided, panel }: LeftContent) {
+  return (
+    <aside
+      className="side left"
+      aria-label={lesson !== null ? 'Lesson' : guided !== null ? 'Guided scenario' : panel?.label}
+    >
+      {lesson !== null ? (
+        <ErrorBoundary key="lesson" name="The lesson">
+          <LessonPanel run={lesson} />
+        </ErrorBoundary>
+      ) : guided !== null ? (
+        <ErrorBoundary key="scenario" name="The scenario">
+          <GuidePanel run={guided} />
+        </ErrorBoundary>
+      ) : panel === null ? null : (
+        <ErrorBoundary key={panel.id} name={panel.label}>
+          <panel.Component isPinned />
+        </ErrorBoundary>
+      )}
+    </aside>
   )
 }
 

@@ -4,7 +4,6 @@ import { chosenNodes } from '../../actions/multi-select'
 import { usePlayer } from '../../actions/player'
 import { FirstStepsPane } from '../../features/lessons/first-steps'
 import { isBusy, useLessonRun } from '../../features/lessons/lesson-store'
-import { useGuidedRun } from '../../features/scenarios/guide'
 import { useWindow } from '../../state/window/lab'
 import type { WindowState } from '../../state/window/window-state'
 import { BUILD_PANEL } from '../../state/window/preferences'
@@ -12,6 +11,7 @@ import { useLayout } from '../../ui/layout'
 import { EDITOR } from '../editor'
 import { panelAt } from '../panels'
 import { useNarrationFirst } from './narration-first'
+import { useLeftContent } from './open-panel'
 import { orderPanes, type Pane, paneOrder, showPane, useFrontPane } from './panes'
 
 const TABLET_PX = 600
@@ -80,10 +80,8 @@ function Enlarge() {
 
 /** Of panes that open together, the first comes to the front. */
 function useOpenPanes(): Pane[] {
-  const lesson = useLessonRun()
-  const guided = useGuidedRun()
+  const { lesson, guided, panel: left } = useLeftContent()
   const player = usePlayer()
-  const left = useWindow((state) => panelAt('left', state))
   const drawer = useWindow((state) => panelAt('drawer', state))
   const inspected = useWindow(inspectedOf)
   // The editor marks the lines of a failed level's step. A phone has no room for them below the stage.

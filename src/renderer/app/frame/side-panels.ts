@@ -10,6 +10,8 @@ export interface Wanted {
   /** A lesson or a guided scenario, which stays open beside the inspector, or another panel on the left. */
   left: 'guide' | 'panel' | null
   isSelected: boolean
+  /** The user opened the left panel last, so it stays where the inspector does not fit beside it. Default: false. */
+  isLeftInFront?: boolean
   /** The columns of a close-up that comes before the inspector. Default: none. */
   closeUpColumns?: number
   /** `unfolded`: the user asked for the walkthrough's panel. `failure`: the panel explains a level's failure. */
@@ -31,8 +33,10 @@ const MIN_SIDE_SHARE = 0.85
 /** How far a node's label reaches beyond the label line when a panel pushes it inwards, px. */
 const LABEL_PX = 17
 
+const fitsBoth = ({ isWide, layout }: Viewport): boolean => isWide || layout !== 'desktop'
+
 function arranged(viewport: Viewport, { left }: Wanted, hasRight: boolean, isFoldable = false): SidePanels {
-  const hasLeft = left === 'guide' || (left !== null && (viewport.isWide || !hasRight || viewport.layout !== 'desktop'))
+  const hasLeft = left === 'guide' || (left !== null && (fitsBoth(viewport) || !hasRight))
   const side = hasLeft && hasRight ? viewport.sideOfTwo : viewport.side
   return { hasLeft, hasRight, side, covered: { left: hasLeft ? side : 0, right: hasRight ? side : 0 }, isFoldable }
 }
@@ -40,7 +44,8 @@ function arranged(viewport: Viewport, { left }: Wanted, hasRight: boolean, isFol
 /** The panels on a stage of this size, which is in the window's pixels. */
 export function sidePanels(viewport: Viewport, stage: Size | null, wanted: Wanted): SidePanels {
   const { layout, width, scale, isWide, side } = viewport
-  const live = arranged(viewport, wanted, wanted.isSelected)
+  const isInspectorBehind = wanted.left === 'panel' && wanted.isLeftInFront === true && !fitsBoth(viewport)
+  const live = arranged(viewport, wanted, wanted.isSelected && !isInspectorBehind)
   if (stage === null) return live
   const frame = ringFrame(stage.width / scale, stage.height / scale, 0, { covered: live.covered, isCentred: isWide })
   const { closeUpColumns = 0 } = wanted

@@ -1,5 +1,6 @@
 /** All commands, including those that open panels. Read by the palette, the shortcuts and the shortcut list. */
-import { openPanel, PANELS } from '../panels'
+import { openPanel } from '../frame/open-panel'
+import { PANELS } from '../panels'
 import type { Command } from '../../actions/commands/command'
 import { COMMANDS } from '../../actions/commands/commands'
 import { OPEN_COMMAND } from '../files/open-file'
