@@ -7,7 +7,8 @@ import { plural } from '../../shared/util/words'
 import { canDo, consequences, MANY_VERBS, type ManyAct } from '../state/text/bulk'
 import { sendRequest } from '../state/queries/session'
 import { readOnlyReason, windowStore } from '../state/window/lab'
-import { clearFaults, requestOrToast } from './lab'
+import { undoFaults } from './fault'
+import { requestOrToast } from './lab'
 import { confirmFirst, toast } from './window'
 
 /** Describes what an action would do to the nodes that it applies to, and runs it once the user confirms. */
@@ -48,19 +49,19 @@ async function doToMany(act: ManyAct, ids: readonly Id[]): Promise<void> {
 
 function reportDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults }: Responses['node.bulk']): void {
   const nodes = plural(ids.length, 'node')
-  const undo = (back: ManyAct) => (gone: readonly Id[]) => void undoTo(back, gone)
-  const restart = { action: { label: 'Restart all', run: () => undo('restart')(ids) } }
+  const undo = (label: string, run: () => Promise<void>) => ({ action: { label, run, isUndo: true } as const })
+  const restart = undo('Restart all', () => undoTo('restart', ids))
+  const resume = undo('Resume all', () => undoTo('resume', ids))
+  const repair = undo('Repair', () => undoFaults(faults))
   switch (act) {
     case 'crash':
       return toast(keysLost > 0 ? 'warn' : 'info', `${nodes} crashed · ${plural(keysLost, 'key')} lost`, restart)
     case 'leave':
       return toast('info', `${nodes} left · ${plural(keysHandedOver, 'key')} handed over`, restart)
     case 'hang':
-      return toast('info', `${nodes} ${ids.length === 1 ? 'is' : 'are'} hung`, {
-        action: { label: 'Resume all', run: () => undo('resume')(ids) }
-      })
+      return toast('info', `${nodes} ${ids.length === 1 ? 'is' : 'are'} hung`, resume)
     case 'cut':
-      return toast('info', `${nodes} cut off`, { action: { label: 'Repair', run: () => void clearFaults(faults) } })
+      return toast('info', `${nodes} cut off`, repair)
     case 'resume':
       return toast('info', `${nodes} resumed`)
     case 'restart':

@@ -6,7 +6,7 @@ import type { Id } from '../../shared/ring/ids'
 import { plural } from '../../shared/util/words'
 import { PRESET_WORDS } from '../state/text/faults'
 import { chosenNodes } from './multi-select'
-import { shownLab } from '../state/window/lab'
+import { shownLab, windowStore } from '../state/window/lab'
 import { clearFaults, requestOrToast } from './lab'
 import { toast } from './window'
 import type { WindowState } from '../state/window/window-state'
@@ -33,8 +33,14 @@ export async function setPreset(preset: Preset, nodes: readonly Id[]): Promise<v
   if (answer === null) return
   const names = answer.faults.map(({ fault }) => fault)
   toast('info', `${PRESET_WORDS[preset]}: ${plural(nodes.length, 'node')}`, {
-    action: { label: 'Undo', run: () => void clearFaults(names) }
+    action: { label: 'Undo', run: () => undoFaults(names), isUndo: true }
   })
+}
+
+/** Clears those of the named faults that have not ended or been replaced since. */
+export async function undoFaults(names: readonly string[]): Promise<void> {
+  const active = windowStore.get().live.faults.flatMap(({ fault }) => (names.includes(fault) ? [fault] : []))
+  if (active.length > 0) await clearFaults(active)
 }
 
 export async function clearAllFaults(): Promise<void> {

@@ -30,7 +30,7 @@ function replaceCode(source: string, what: string, isRestored = false): void {
   if (old === codeStore.get()) return toast('info', `${what}. The code is the same as before.`)
   // Looking through the versions must not push any of them out.
   if (!isRestored || !readVersions().some((version) => version.source === old)) keepVersion(old, 'replaced')
-  toast('ok', what, { action: { label: 'Undo', run: () => restoreCode(old) } })
+  toast('ok', what, { action: { label: 'Undo', run: () => restoreCode(old), isUndo: true } })
 }
 
 export const resetCode = (): void => replaceCode(STARTER, 'Replaced the code with the starter')

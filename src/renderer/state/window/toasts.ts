@@ -1,12 +1,19 @@
 /** Toast notifications. Repeats are merged into a count, and only a few are shown at once. Pure. */
 import { count } from '../../../shared/util/words'
 
+/** The button of a toast. */
+export interface ToastAction {
+  label: string
+  run: () => unknown
+  /** It reverses what the toast reports, so on a repeated toast it must reverse every repeat. */
+  isUndo?: true
+}
+
 export interface Toast {
   toast: number
   tone: 'info' | 'ok' | 'warn' | 'bad'
   text: string
-  /** An optional action, such as Undo. */
-  action?: { label: string; run: () => void }
+  action?: ToastAction
   /** How often the message was repeated. Default: 1. */
   times?: number
 }
@@ -18,8 +25,18 @@ const MAX_TOASTS = 4
 export function withToast(toasts: readonly Toast[], next: Toast): readonly Toast[] {
   const same = toasts.find(({ tone, text }) => tone === next.tone && text === next.text)
   const others = toasts.filter((one) => one !== same)
-  const counted = same === undefined ? next : { ...next, times: (same.times ?? 1) + 1 }
-  return [...others.slice(1 - MAX_TOASTS), counted]
+  return [...others.slice(1 - MAX_TOASTS), same === undefined ? next : merged(same, next)]
+}
+
+function merged({ times = 1, action: earlier }: Toast, next: Toast): Toast {
+  const counted = { ...next, times: times + 1 }
+  const { action } = next
+  if (action?.isUndo !== true || earlier === undefined) return counted
+  const undoBoth = async (): Promise<void> => {
+    await action.run()
+    await earlier.run()
+  }
+  return { ...counted, action: { ...action, run: undoBoth } }
 }
 
 /** "no answer · 3 times". */
