@@ -107,6 +107,42 @@ test('lab settings are validated, saved, and applied to the live ring', { tag: '
   await expect.poll(livePeriodMs).toBe(2000)
 })
 
+test('Done saves a number with separators, and stays open on one that is not valid', async ({ win, lab }) => {
+  const { page } = win
+  const keys = sheet(page).getByRole('textbox', { name: 'Sample keys' })
+  const done = sheet(page).getByRole('button', { name: 'Done' })
+  await page.keyboard.press('Control+,')
+  await keys.fill('1,00')
+  await done.click()
+  await expect(sheet(page).getByRole('alert')).toContainText(/^Sample keys is not a whole number .*: 1,00$/)
+  await expect(keys).toBeFocused()
+  await keys.fill('1,000')
+  await done.click()
+  await expect(sheet(page)).toBeHidden()
+  expect((await lab.call('settings.get', {})).kept.sampleKeys).toBe(1000)
+})
+
+test('Escape closes the dialog and names the value that was not saved', async ({ win }) => {
+  await win.page.keyboard.press('Control+,')
+  await sheet(win.page).getByRole('textbox', { name: 'Nodes' }).fill('many')
+  await win.escape()
+  await expect(win.messages).toContainText('Not saved. Nodes is not a whole number from 0 to 1,024: many')
+})
+
+test('“Reset all” also resets invalid text, and one click undoes it in the open dialog', async ({ win }) => {
+  const { page } = win
+  const field = (name: string) => sheet(page).getByRole('textbox', { name })
+  await page.keyboard.press('Control+,')
+  await field('Nodes').fill('many')
+  await field('Sample keys').fill('7')
+  await sheet(page).getByRole('button', { name: 'Reset all' }).click()
+  await expect(field('Sample keys')).toHaveValue('200')
+  await expect.soft(field('Nodes')).toHaveValue('16')
+  await win.messages.getByRole('button', { name: 'Undo' }).click()
+  await expect(field('Sample keys')).toHaveValue('7')
+  await win.escape()
+})
+
 test.describe('an empty lab', () => {
   test.use({ seed: { ...NO_RING, replicas: 3 } })
 

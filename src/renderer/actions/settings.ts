@@ -37,16 +37,17 @@ export async function changeSettings(change: Request<'settings.set'>): Promise<s
 
 /** Restores all defaults, including the window layout, and offers an undo. */
 export async function resetAllSettings(): Promise<string | null> {
+  await settled
   const { preferences, settings } = windowStore.get()
   const answer = await sendRequest('settings.reset', {})
   if (!answer.ok) return failureMessage(answer.error)
   apply(answer.value)
   prefer({ ...DEFAULT_PREFERENCES, callout: preferences.callout })
-  const undo = () => {
+  const undo = async (): Promise<void> => {
     prefer(preferences)
-    if (settings !== null) void changeSettings(settings.kept)
+    if (settings !== null) await changeSettings(settings.kept)
   }
-  toast('info', 'Settings reset', { action: { label: 'Undo', run: undo } })
+  toast('info', 'Settings reset', { action: { label: 'Undo', run: undo, isUndo: true } })
   return null
 }
 

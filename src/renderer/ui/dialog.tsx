@@ -2,7 +2,9 @@ import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
 
-/** A modal dialog with a title and a close button. */
+const notices = (): Iterable<Element> => document.querySelectorAll('.notices')
+
+/** A modal dialog with a title and a close button. Unless it is an `alert`, the toasts stay usable beside it. */
 export function Dialog(props: {
   open: boolean
   onClose: () => void
@@ -18,7 +20,8 @@ export function Dialog(props: {
       onClose={onClose}
       unmountOnHide
       className={`dialog ${size}`}
-      backdrop={<div className="backdrop" />}
+      backdrop={<div className={alert ? 'backdrop' : 'backdrop below-notices'} />}
+      getPersistentElements={() => (alert ? [] : notices())}
       role={alert ? 'alertdialog' : 'dialog'}
     >
       <header className="dialog-head">

@@ -1,4 +1,4 @@
-import { useEffect, useId, useState, type KeyboardEvent } from 'react'
+import { createContext, use, useEffect, useId, useState, type KeyboardEvent } from 'react'
 
 export interface NumberBounds {
   least: number
@@ -11,6 +11,15 @@ export function numberProblem(text: string, what: string, { least, most }: Numbe
   if (/^\d+$/.test(text.trim()) && value >= least && value <= most) return null
   return `${what} is not a whole number from ${least.toLocaleString('en')} to ${most.toLocaleString('en')}: ${text}`
 }
+
+/** Removes the separators of a number that is written as the window writes it: "1,000". */
+const ungrouped = (text: string): string => (/^\s*\d{1,3}(,\d{3})+\s*$/.test(text) ? text.replaceAll(',', '') : text)
+
+/** Saves the text of one field. Resolves to an error message, or null. */
+export type SaveField = () => Promise<string | null>
+
+/** Collects the `NumberRow`s of a dialog, which must save them when it closes. */
+export const OpenFields = createContext<Set<SaveField> | null>(null)
 
 /** An integer field that is saved on blur or Enter. `onSave` returns an error message, or null. */
 export function NumberRow(props: {
@@ -29,12 +38,21 @@ export function NumberRow(props: {
     setText(String(value))
     setProblem(null)
   }, [value])
-  const save = async () => {
-    const wrong = numberProblem(text, label, bounds)
+  const save: SaveField = async () => {
+    const digits = ungrouped(text)
+    const invalid = numberProblem(digits, label, bounds)
     // Clear the previous error now, without waiting for the lab's reply.
-    setProblem(wrong)
-    if (wrong === null && Number(text) !== value) setProblem(await onSave(Number(text)))
+    setProblem(invalid)
+    if (invalid !== null || Number(digits) === value) return invalid
+    const refusal = await onSave(Number(digits))
+    setProblem(refusal)
+    return refusal
   }
+  const fields = use(OpenFields)
+  useEffect(() => {
+    fields?.add(save)
+    return () => void fields?.delete(save)
+  })
   const onKey = (event: KeyboardEvent) => {
     if (event.key === 'Enter') void save()
   }

@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { useState, type MouseEvent } from 'react'
 import type { Request } from '../../../shared/api/contract'
 import {
   MAX_BULK_KEYS,
@@ -21,10 +21,9 @@ import { Segmented, type Choice } from '../../ui/segmented'
 import { useLab, usePreference, useWindow } from '../../state/window/lab'
 import type { Labels, Motion, Spacing, Theme } from '../../state/window/preferences'
 import { changeSettings, resetAllSettings } from '../../actions/settings'
-import { openSheet, prefer } from '../../actions/window'
-import { NumberRow } from '../../ui/number-row'
-
-const close = () => openSheet(null)
+import { openSheet, prefer, toast } from '../../actions/window'
+import { focusFirst } from '../../ui/focus'
+import { NumberRow, OpenFields, type SaveField } from '../../ui/number-row'
 
 const THEMES: readonly Choice<Theme>[] = [
   { value: 'system', label: 'System' },
@@ -49,11 +48,27 @@ const LABELS: readonly Choice<Labels>[] = [
 /** The settings dialog. Each change is applied and saved at once. */
 export function Settings() {
   const open = useWindow((state) => state.sheet === 'settings')
+  const [fields] = useState(() => new Set<SaveField>())
+  // A new key discards the text of the fields, which may be invalid while their values are the defaults.
+  const [resets, setResets] = useState(0)
+  const saveFields = async (): Promise<string[]> =>
+    (await Promise.all([...fields].map((save) => save()))).filter((problem) => problem !== null)
+  const finish = async (): Promise<void> => {
+    if ((await saveFields()).length === 0) openSheet(null)
+    else requestAnimationFrame(() => focusFirst(document, '.dialog.settings [aria-invalid=true]'))
+  }
+  const dismiss = async (): Promise<void> => {
+    const saving = saveFields()
+    openSheet(null)
+    for (const problem of await saving) toast('warn', `Not saved. ${problem}`)
+  }
   return (
-    <Dialog open={open} onClose={close} title="Settings" size="settings">
+    <Dialog open={open} onClose={() => void dismiss()} title="Settings" size="settings">
       <Appearance />
-      <AtStart />
-      <Foot />
+      <OpenFields value={fields}>
+        <AtStart key={resets} />
+      </OpenFields>
+      <Foot onReset={() => setResets(resets + 1)} onDone={() => void finish()} />
     </Dialog>
   )
 }
@@ -247,7 +262,10 @@ function Row({ label, children }: { label: string; children: React.ReactNode }) 
   )
 }
 
-function Foot() {
+/** A field that loses the focus is saved, and its result could move the button from under the pointer. */
+const keepFocus = (event: MouseEvent): void => event.preventDefault()
+
+function Foot({ onReset, onDone }: { onReset: () => void; onDone: () => void }) {
   const settings = useWindow((state) => state.settings)
   const [problem, setProblem] = useState<string | null>(null)
   const error = problem ?? settings?.problem ?? null
@@ -255,15 +273,19 @@ function Foot() {
     settings === null || settings.file === null
       ? 'Kept until the lab exits.'
       : `Lab settings are saved in ${settings.file}`
+  const reset = async (): Promise<void> => {
+    setProblem(await resetAllSettings())
+    onReset()
+  }
   return (
     <footer className="dialog-foot settings-foot">
       <p className={error === null ? 'hint' : 'tone-bad'} role={error === null ? undefined : 'alert'}>
         {error ?? where}
       </p>
-      <button type="button" className="button" onClick={() => void resetAllSettings().then(setProblem)}>
+      <button type="button" className="button" onClick={() => void reset()}>
         Reset all
       </button>
-      <button type="button" className="button primary" onClick={close}>
+      <button type="button" className="button primary" onMouseDown={keepFocus} onClick={onDone}>
         Done
       </button>
     </footer>
