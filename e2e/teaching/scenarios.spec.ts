@@ -45,6 +45,7 @@ test(
     await expect(tools.getByRole('button', { name: 'Stop recording' })).toBeVisible()
     await lab.call('key.put', { key: 'by hand', value: { encoding: 'utf8', data: 'yes' } })
     await tools.getByRole('button', { name: 'Stop recording' }).click()
+    await page.getByRole('alertdialog').getByRole('button', { name: 'Replace' }).click()
     await expect(text).toHaveValue(/by hand/)
     await expect(side).toContainText('No errors found.')
   }
@@ -85,4 +86,49 @@ test('a scenario with captions waits for Next, by keyboard, and keeps its ring u
   await guide.getByRole('button', { name: 'Close', exact: true }).click()
   await expect(win.messages).toContainText('Your ring is back: 8 nodes')
   await expect(guide).toBeHidden()
+})
+
+test('nothing replaces a typed or recorded scenario without asking, until it is saved', async ({ win }) => {
+  const { page } = win
+  await win.showTab('Scenarios')
+  const text = page.getByRole('textbox', { name: 'Scenario text' })
+  const builtIn = page.getByRole('list', { name: 'Built-in scenarios' }).getByRole('button')
+  const question = page.getByRole('alertdialog', { name: 'Replace your scenario?' })
+  const answer = (name: string) => question.getByRole('button', { name, exact: true }).click()
+  await win.button('Record my actions').click()
+  await win.button('Stop recording').click()
+  await expect(text).toHaveValue(/Recorded by hand/)
+  await builtIn.first().click()
+  await answer('Cancel')
+  await expect(text).toHaveValue(/Recorded by hand/)
+
+  const typed = '{ "name": "Mine" }'
+  await text.fill(typed)
+  const openFile = async () => {
+    const chooser = page.waitForEvent('filechooser')
+    await win.button('Open…').click()
+    await (await chooser).setFiles({ name: 'other.jsonc', mimeType: 'application/json', buffer: Buffer.from('{}') })
+  }
+  const playFromExperiments = async () => {
+    await win.command('Show experiments')
+    await page.getByRole('group', { name: 'Experiments' }).locator('.scenario-card').first().click()
+  }
+  for (const replace of [() => builtIn.first().click(), openFile, playFromExperiments]) {
+    await replace()
+    await answer('Cancel')
+    await expect(text).toHaveValue(typed)
+  }
+
+  await builtIn.first().click()
+  await answer('Save…')
+  await expect(win.messages).toContainText('scenario.jsonc')
+  // Neither a saved scenario nor an unchanged built-in one needs the question.
+  for (const button of [builtIn.first(), builtIn.last()]) {
+    await button.click()
+    await expect(button).toHaveAttribute('aria-pressed', 'true')
+  }
+  await text.fill(typed)
+  await builtIn.first().click()
+  await answer('Replace')
+  await expect(text).not.toHaveValue(typed)
 })

@@ -16,6 +16,8 @@ import { fileName } from '../../shared/util/file-name'
 interface EditorState {
   /** The text being edited. Empty until a scenario is opened. */
   text: string
+  /** The text as it was opened or last saved. Any other text exists only in the editor. */
+  savedText: string
   /** The file name of the built-in or opened scenario that it came from. */
   file: string | null
   issues: readonly ScenarioIssue[]
@@ -30,6 +32,7 @@ interface EditorState {
 
 const editor = createStore<EditorState>({
   text: '',
+  savedText: '',
   file: null,
   issues: [],
   name: null,
@@ -44,23 +47,48 @@ const MAX_SCENARIO_BYTES = 1024 * 1024
 const CHECK_MS = 250
 let checking: ReturnType<typeof setTimeout> | undefined
 
-/** Puts a text in the editor and validates it. */
-export function editScenario(text: string, file: string | null = editor.get().file): void {
-  editor.update((state) => ({ ...state, text, file }))
+/** Stores the text that the user typed, and validates it when the typing pauses. */
+export function editScenario(text: string): void {
+  editor.update((state) => ({ ...state, text }))
   clearTimeout(checking)
   checking = setTimeout(() => void check(text), CHECK_MS)
+}
+
+type ScenarioFile = Pick<ShippedScenario, 'text' | 'file'>
+
+/** Puts a scenario in the editor, without running it. */
+export const openScenario = (scenario: ScenarioFile): void => confirmReplacing(() => load(scenario))
+
+function load({ text, file }: ScenarioFile): Promise<void> {
+  editor.update((state) => ({ ...state, text, savedText: text, file }))
+  return check(text)
+}
+
+/** Runs `replace`, but asks first if the editor holds a scenario that exists nowhere else. */
+function confirmReplacing(replace: () => Promise<void>): void {
+  const { text, savedText } = editor.get()
+  if (text === savedText || text.trim() === '') return void replace()
+  confirmFirst({
+    title: 'Replace your scenario?',
+    text: 'The scenario that you typed or recorded is not saved, and will be lost.',
+    other: { verb: 'Save…', run: () => void saveScenario() },
+    verb: 'Replace',
+    run: () => void replace()
+  })
 }
 
 /** Switches the tab between the scenario's text and its outline. */
 export const showScenarioText = (isEditing: boolean): void => editor.update((state) => ({ ...state, isEditing }))
 
 /** Loads a scenario and plays it. It waits for Next before each caption. */
-export async function playScenario({ text, file }: Pick<ShippedScenario, 'text' | 'file'>): Promise<void> {
-  editor.update((state) => ({ ...state, text, file, isEditing: false }))
-  await check(text)
+export function playScenario(scenario: ScenarioFile): void {
   const blocked = readOnlyReason(windowStore.get())
-  if (blocked !== null) toast('warn', blocked)
-  else if (editor.get().text === text) runScenario({ guided: true })
+  if (blocked !== null) return toast('warn', blocked)
+  confirmReplacing(async () => {
+    showScenarioText(false)
+    await load(scenario)
+    if (editor.get().text === scenario.text) runScenario({ guided: true })
+  })
 }
 
 async function check(text: string): Promise<void> {
@@ -89,17 +117,18 @@ export async function openScenarioFile(file: File): Promise<void> {
   try {
     if (file.size > MAX_SCENARIO_BYTES)
       throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_SCENARIO_BYTES})`)
-    editScenario(decodeText(new Uint8Array(await file.arrayBuffer())), file.name)
+    openScenario({ text: decodeText(new Uint8Array(await file.arrayBuffer())), file: file.name })
   } catch (cause) {
     toast('bad', `${file.name}: ${messageOf(cause)}`)
   }
 }
 
 /** Downloads the editor's text. */
-export function saveScenario(): void {
+export async function saveScenario(): Promise<void> {
   const { text, file } = editor.get()
   const name = file ?? fileName(new Date(), 'scenario.jsonc')
-  void download(name, new Blob([text], { type: 'application/json' }))
+  const isSaved = await download(name, new Blob([text], { type: 'application/json' }))
+  if (isSaved) editor.update((state) => ({ ...state, savedText: text }))
 }
 
 /** Runs the editor's scenario. Asks first, because its ring replaces the live one. */
@@ -143,11 +172,17 @@ function hasEnded(startedAtMs: number): Promise<void> {
 export const stopScenario = (): void => void requestOrToast('scenario.stop', {})
 
 /** Starts or stops recording the user's actions. On stopping, the scenario appears in the editor. */
-export async function toggleRecording(): Promise<void> {
-  const answer = await sendRequest('scenario.record', { on: !editor.get().isRecording })
+export function toggleRecording(): void {
+  if (editor.get().isRecording) confirmReplacing(() => setRecording(false))
+  else void setRecording(true)
+}
+
+async function setRecording(on: boolean): Promise<void> {
+  const answer = await sendRequest('scenario.record', { on })
   if (!answer.ok) return toast('bad', failureMessage(answer.error))
   editor.update((state) => ({ ...state, isRecording: answer.value.recording }))
-  if (answer.value.text === null) return
-  editScenario(answer.value.text, null)
-  showScenarioText(true)
+  const { text } = answer.value
+  if (text === null) return
+  editor.update((state) => ({ ...state, text, savedText: '', file: null, isEditing: true }))
+  await check(text)
 }

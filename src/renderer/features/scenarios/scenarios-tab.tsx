@@ -7,6 +7,7 @@ import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import {
   editScenario,
   chooseScenarioFile,
+  openScenario,
   runScenario,
   saveScenario,
   shippedScenarios,
@@ -86,7 +87,7 @@ function Tools() {
         className="button small"
         aria-pressed={isRecording}
         disabled={readOnly !== null}
-        onClick={() => void toggleRecording()}
+        onClick={toggleRecording}
       >
         <Circle size={12} strokeWidth={2} className={isRecording ? 'tone-bad' : ''} aria-hidden="true" />
         {isRecording ? 'Stop recording' : 'Record my actions'}
@@ -94,7 +95,7 @@ function Tools() {
       <button type="button" className="button small" onClick={chooseScenarioFile}>
         Open…
       </button>
-      <button type="button" className="button small" disabled={text === ''} onClick={saveScenario}>
+      <button type="button" className="button small" disabled={text === ''} onClick={() => void saveScenario()}>
         Save…
       </button>
     </div>
@@ -111,12 +112,7 @@ function Shipped() {
     <ul className="scenario-list scroll" aria-label="Built-in scenarios">
       {scenarios.map((one) => (
         <li key={one.file}>
-          <button
-            type="button"
-            aria-pressed={one.file === file}
-            title={one.about}
-            onClick={() => editScenario(one.text, one.file)}
-          >
+          <button type="button" aria-pressed={one.file === file} title={one.about} onClick={() => openScenario(one)}>
             {one.name}
           </button>
         </li>
