@@ -2,8 +2,8 @@ import { Check, Copy } from 'lucide-react'
 import { useEffect, useState } from 'react'
 import { copyText } from './clipboard'
 
-/** Copies `text` and briefly shows a check mark. */
-export function CopyButton({ text, what }: { text: string; what: string }) {
+/** Copies `text` and briefly shows a check mark. Text that is expensive to produce can be given as a function. */
+export function CopyButton({ text, what }: { text: string | (() => string); what: string }) {
   const [copied, setCopied] = useState(false)
   useEffect(() => {
     if (!copied) return
@@ -17,7 +17,7 @@ export function CopyButton({ text, what }: { text: string; what: string }) {
       className="button bare icon small"
       aria-label={`Copy ${what}`}
       title={`Copy ${what}`}
-      onClick={() => void copyText(text).then(setCopied)}
+      onClick={() => void copyText(typeof text === 'string' ? text : text()).then(setCopied)}
     >
       <Icon size={14} strokeWidth={1.75} className={copied ? 'tone-ok' : undefined} />
     </button>

@@ -29,7 +29,7 @@ export function ValueView({ value }: { value: RawValue }) {
         <span className="end">
           <Segmented label="Show the value as" choices={choices} value={form} onChange={setWanted} />
         </span>
-        <CopyButton text={forms.text ?? shown} what="value" />
+        <CopyButton text={forms.text ?? (() => hexOf(bytesOf(value), Infinity))} what="value" />
       </h3>
       <pre className="mono scroll" tabIndex={0} aria-label="Value">
         {shown.length > MOST ? `${shown.slice(0, MOST)}\n… ${bytes(shown.length - MOST)} more` : shown}
