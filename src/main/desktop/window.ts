@@ -3,6 +3,7 @@ import { BrowserWindow, type WebPreferences, nativeTheme, screen } from 'electro
 import type { Logger } from './log'
 import { APP_ORIGIN } from './protocol'
 import { showWhenReady } from './show-window'
+import { installTextMenu } from './text-menu'
 import { type WindowBounds, fitOnScreen, saveBounds, readBounds } from './window-bounds'
 
 const SMALLEST = { width: 880, height: 600 }
@@ -58,6 +59,7 @@ export function createWindow(
       backgroundThrottling: true
     }
   })
+  installTextMenu(window)
   showWhenReady(window)
   return window
 }
