@@ -61,3 +61,18 @@ test('a program passes level 5, is downloaded, and is still in the editor after 
     await closeDesktop(again)
   }
 })
+
+test('the editor’s menu opens under its button and over the code', async ({ desktop }) => {
+  const editor = await openEditor(desktop)
+  const button = editor.button('More editor commands')
+  await button.click()
+  const item = editor.page.getByRole('menuitem', { name: 'Find and replace' })
+  const isOnTop = () =>
+    item.evaluate((element) => {
+      const { x, y, width, height } = element.getBoundingClientRect()
+      return element.contains(document.elementFromPoint(x + width / 2, y + height / 2))
+    })
+  await expect.poll(isOnTop).toBe(true)
+  const [above, menu] = [await button.boundingBox(), await editor.page.getByRole('menu').boundingBox()]
+  expect((menu?.y ?? 0) - (above?.y ?? 0) - (above?.height ?? 0)).toBeLessThan(10)
+})

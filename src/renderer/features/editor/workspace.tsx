@@ -65,31 +65,33 @@ function Toolbar() {
   const isReady = useStore(ranCode, (ran) => ran !== null)
   return (
     <header className="workspace-bar">
-      <button
-        type="button"
-        className="button primary"
-        aria-keyshortcuts={ariaKeys('ctrl+enter')}
-        title="Plays the levels, and restarts the live ring with this code"
-        disabled={!isReady}
-        onClick={() => void runCode()}
-      >
-        <Play size={14} strokeWidth={2} aria-hidden="true" />
-        Run <Kbd>{keyLabel('ctrl+enter')}</Kbd>
-      </button>
-      <button type="button" className="button" aria-expanded={isManualOpen} onClick={toggleTutorial}>
-        <BookOpen size={14} strokeWidth={1.75} aria-hidden="true" />
-        Tutorial
-      </button>
-      <button
-        type="button"
-        className="button end"
-        onClick={() => chooseFile('.py,.txt', (file) => void openCodeFile(file))}
-      >
-        Open
-      </button>
-      <button type="button" className="button" onClick={downloadCode}>
-        Download
-      </button>
+      <div className="workspace-buttons">
+        <button
+          type="button"
+          className="button primary"
+          aria-keyshortcuts={ariaKeys('ctrl+enter')}
+          title="Plays the levels, and restarts the live ring with this code"
+          disabled={!isReady}
+          onClick={() => void runCode()}
+        >
+          <Play size={14} strokeWidth={2} aria-hidden="true" />
+          Run <Kbd>{keyLabel('ctrl+enter')}</Kbd>
+        </button>
+        <button type="button" className="button" aria-expanded={isManualOpen} onClick={toggleTutorial}>
+          <BookOpen size={14} strokeWidth={1.75} aria-hidden="true" />
+          Tutorial
+        </button>
+        <button
+          type="button"
+          className="button end"
+          onClick={() => chooseFile('.py,.txt', (file) => void openCodeFile(file))}
+        >
+          Open
+        </button>
+        <button type="button" className="button" onClick={downloadCode}>
+          Download
+        </button>
+      </div>
       <MenuButton label="More editor commands" className="icon" items={<MoreItems />}>
         <Ellipsis size={16} strokeWidth={1.75} />
       </MenuButton>
