@@ -1,5 +1,5 @@
 import { scaleLinear, type ScaleLinear } from 'd3-scale'
-import { type KeyboardEvent, memo, type PointerEvent, useMemo, useRef } from 'react'
+import { type KeyboardEvent, memo, useMemo, useRef } from 'react'
 import { plural } from '../../../shared/util/words'
 import { useNow, usePresent } from '../../state/window/use-now'
 import { useSize } from '../../state/window/use-media'
@@ -7,6 +7,7 @@ import { useSession, useWindow } from '../../state/window/lab'
 import { goTo } from '../../actions/rewind'
 import type { TimelineModel } from './timeline-model'
 import { setSpan, USUAL_SPAN_MS, useSpan } from './span'
+import { useScrub } from './use-scrub'
 import { useTimelineModel } from './use-timeline-model'
 
 const HEIGHT = 20
@@ -42,11 +43,11 @@ function Strip({ width }: { width: number }) {
   const from = x(Math.max(0, nowMs - spanMs))
   const set = (ms: number): void =>
     setSpan(Math.round(Math.min(Math.max(nowMs, LEAST_SPAN_MS), Math.max(LEAST_SPAN_MS, ms))))
-  const onPointer = usePointer(
-    hasLanes ? from : null,
-    (at) => set(nowMs - x.invert(at)),
-    (at, isDragging) => goTo(x.invert(at), isDragging)
-  )
+  // A drag that begins on the start of the lanes moves that start. Anything else moves the displayed moment.
+  const scrub = useScrub(({ phase, x: at, pressX }) => {
+    if (hasLanes && Math.abs(pressX - from) <= GRIP_PX) set(nowMs - x.invert(at))
+    else goTo(x.invert(at), phase === 'drag')
+  })
   const onKeyDown = (event: KeyboardEvent): void => {
     const factor = { ArrowLeft: 1.25, ArrowRight: 0.8, PageUp: 2, PageDown: 0.5 }[event.key]
     if (event.key === 'Home') setSpan(USUAL_SPAN_MS)
@@ -65,9 +66,7 @@ function Strip({ width }: { width: number }) {
       aria-valuemax={Math.max(10, Math.round(nowMs / 1000))}
       aria-valuenow={Math.round(spanMs / 1000)}
       aria-valuetext={`the last ${plural(Math.round(spanMs / 1000), 'second')}`}
-      onPointerDown={onPointer}
-      onPointerMove={onPointer}
-      onPointerUp={onPointer}
+      {...scrub}
       onKeyDown={onKeyDown}
       data-testid="session-strip"
     >
@@ -87,24 +86,6 @@ function Strip({ width }: { width: number }) {
       </svg>
     </div>
   )
-}
-
-/** A drag that begins on the start of the lanes moves that start. Any other drag moves the displayed moment. */
-function usePointer(
-  gripX: number | null,
-  onGrip: (x: number) => void,
-  onMoment: (x: number, isDragging: boolean) => void
-) {
-  const grips = useRef(false)
-  return (event: PointerEvent<HTMLDivElement>): void => {
-    const at = event.clientX - event.currentTarget.getBoundingClientRect().left
-    if (event.type === 'pointerdown') {
-      event.currentTarget.setPointerCapture(event.pointerId)
-      grips.current = gripX !== null && Math.abs(at - gripX) <= GRIP_PX
-    } else if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
-    if (grips.current) onGrip(at)
-    else onMoment(at, event.type === 'pointermove')
-  }
 }
 
 interface PastProps {

@@ -1,6 +1,6 @@
 /** The timeline: recent events in lanes. */
 import { Flag } from 'lucide-react'
-import { type PointerEvent, useMemo, useRef } from 'react'
+import { useEffect, useMemo, useRef } from 'react'
 import type { Recorded } from '../../../shared/model/events'
 import { useNow } from '../../state/window/use-now'
 import { useSize } from '../../state/window/use-media'
@@ -12,6 +12,7 @@ import { Gutter } from './gutter'
 import { Axis, HealthLane, KeyLane, MemberLane, RateLane, UserLane } from './lane-views'
 import { type Scale, tickTimes } from './lanes'
 import { useSpan } from './span'
+import { useScrub } from './use-scrub'
 import { useTimelineModel } from './use-timeline-model'
 import { ReplayButton } from '../../widgets/replay-button'
 import './timeline.css'
@@ -19,8 +20,8 @@ import './timeline.css'
 /** Margins before the first and after the last moment. */
 const START_PX = 12
 const LIVE_PX = 57
-/** A press that moves less than this is a click. */
-const DRAG_PX = 3
+/** A click within this distance of a user action goes to that action, px. */
+const SNAP_PX = 6
 const NO_TICKS: readonly number[] = []
 /** The lanes move five times a second. */
 const LANES_MS = 200
@@ -49,7 +50,9 @@ function Lanes(props: { width: number; windowMs: number; model: ReturnType<typeo
   const now = useNow(idle ? 1000 : LANES_MS)
   const rewound = useWindow((state) => state.rewound)
   const empty = idle && model.lastSeq === 0
-  const nowMs = empty ? 0 : rewound === null ? now : lanesEnd(rewound, windowMs)
+  const shownEndMs = useRef<number | null>(null)
+  const nowMs = empty ? 0 : rewound === null ? now : lanesEnd(rewound, windowMs, shownEndMs.current)
+  useEffect(() => void (shownEndMs.current = nowMs), [nowMs])
   const pxPerMs = Math.max(1, width - START_PX - LIVE_PX) / windowMs
   const fromMs = Math.max(0, nowMs - windowMs)
   // The lanes are laid out once a second and only shifted in between.
@@ -68,14 +71,13 @@ function Lanes(props: { width: number; windowMs: number; model: ReturnType<typeo
   const shift = START_PX - fromMs * pxPerMs
   const liveX = shift + nowMs * pxPerMs
   const lane = { scale, ticks, shift }
-  const touch = useScrub(
-    (x) => (x - shift) / pxPerMs,
-    model.user.map((mark) => mark.atMs),
-    6 / pxPerMs
-  )
+  const scrub = useScrub(({ phase, x }) => {
+    const atMs = (x - shift) / pxPerMs
+    goTo(phase === 'press' ? snapped(atMs, model.user, SNAP_PX / pxPerMs) : atMs, phase === 'drag')
+  })
   return (
     <>
-      <div className="lanes-time" {...touch} data-testid="lanes">
+      <div className="lanes-time" {...scrub} data-testid="lanes">
         <Axis scale={scale} ticks={times} shift={shift} liveX={idle ? null : liveX} />
         <UserLane {...lane} marks={model.user} faults={model.faults} nowMs={nowMs} empty={empty} />
         <MemberLane {...lane} marks={model.members} episodes={model.episodes} liveX={liveX} />
@@ -93,29 +95,21 @@ function Lanes(props: { width: number; windowMs: number; model: ReturnType<typeo
   )
 }
 
-/** The right end of the lanes during a rewind: where it was when the rewind began, moved to keep the moment visible. */
-function lanesEnd({ atMs, lanesToMs }: Rewound, windowMs: number): number {
+/**
+ * The right end of the lanes during a rewind. It stays at `shownMs` while the moment is in view, so that a click does
+ * not move the lanes. Otherwise it is where it was when the rewind began, moved to keep the moment visible.
+ */
+function lanesEnd({ atMs, lanesToMs }: Rewound, windowMs: number, shownMs: number | null): number {
+  if (shownMs !== null && atMs <= shownMs && atMs >= shownMs - windowMs) return shownMs
   if (atMs > lanesToMs) return atMs
   return atMs >= lanesToMs - windowMs ? lanesToMs : atMs + windowMs / 2
 }
 
-/** Clicking or dragging on the lanes shows that moment. A click near a user action snaps to it. */
-function useScrub(timeAt: (x: number) => number, marks: readonly number[], nearMs: number) {
-  const downX = useRef(0)
-  const onPointer = (event: PointerEvent<HTMLDivElement>): void => {
-    const isDown = event.type === 'pointerdown'
-    if (isDown && event.button !== 0) return
-    if (isDown) event.currentTarget.setPointerCapture(event.pointerId)
-    else if (!event.currentTarget.hasPointerCapture(event.pointerId)) return
-    if (isDown) downX.current = event.clientX
-    const atMs = timeAt(event.clientX - event.currentTarget.getBoundingClientRect().left)
-    const distance = (mark: number): number => Math.abs(mark - atMs)
-    const [nearest] = marks.filter((mark) => distance(mark) < nearMs).sort((a, b) => distance(a) - distance(b))
-    // The release of a click must snap too, or it would leave the mark again.
-    const isClick = Math.abs(event.clientX - downX.current) < DRAG_PX
-    goTo(isClick ? (nearest ?? atMs) : atMs, event.type === 'pointermove')
-  }
-  return { onPointerDown: onPointer, onPointerMove: onPointer, onPointerUp: onPointer }
+/** The time of the nearest mark within `nearMs`, or `atMs` if there is none. */
+function snapped(atMs: number, marks: readonly { atMs: number }[], nearMs: number): number {
+  const distance = (mark: { atMs: number }): number => Math.abs(mark.atMs - atMs)
+  const [nearest] = marks.filter((mark) => distance(mark) < nearMs).sort((a, b) => distance(a) - distance(b))
+  return nearest?.atMs ?? atMs
 }
 
 /** The number of the last action or change of state up to a moment: the mark that the user has gone to. */
