@@ -91,7 +91,8 @@ test('a held message shows in the list and on the ring, with its fields, until i
 
   // A breakpoint pauses the clock and holds the message when a node is about to send `neighbours`.
   const breaks = page.getByRole('region', { name: 'Breakpoints' })
-  await breaks.getByRole('textbox', { name: 'Method' }).fill('neighbours')
+  await breaks.getByRole('combobox', { name: 'Method' }).click()
+  await page.getByRole('option', { name: 'neighbours' }).click()
   await breaks.getByRole('button', { name: 'Set' }).press('Enter')
   await lab.call('clock.set', { paused: false })
   await expect(breaks.getByRole('listitem')).toContainText(/stopped: \w{4} is about to send neighbours to \w{4}/)

@@ -1,4 +1,3 @@
-import { useState } from 'react'
 import type { FaultEnd } from '../../shared/model/fault'
 import { nodeLabel, type Id } from '../../shared/ring/ids'
 import { plural } from '../../shared/util/words'
@@ -9,6 +8,9 @@ import { shallowEqual, useLab, useWindow } from '../state/window/lab'
 const ANY = ''
 const CHOSEN = 'chosen'
 
+/** What a form stores for one end: a node, the chosen nodes, or null for any node. */
+export type StoredEnd = Id | typeof CHOSEN | null
+
 /** One end of a fault as picked in a form: any node, a single node, or the nodes that are chosen at the time. */
 export interface PickedEnd {
   end: FaultEnd
@@ -18,21 +20,25 @@ export interface PickedEnd {
   onChange: (value: string) => void
 }
 
-/** Remembers whether the chosen nodes are picked. The caller stores the single node. */
-export function usePickedEnd(node: Id | null, onNode: (node: Id | null) => void): PickedEnd {
+/**
+ * Resolves what a form has stored for one end against the displayed ring. A node that is not on it, or chosen nodes
+ * when none are, count as any node.
+ */
+export function usePickedEnd(stored: StoredEnd, onStore: (stored: StoredEnd) => void): PickedEnd {
   const ids = useWindow(chosenNodes, shallowEqual).map(({ id }) => id)
-  const [wantsChosen, wantChosen] = useState(false)
-  const isChosen = wantsChosen && ids.length > 0
+  const node = useListedNode(stored)
+  const isChosen = stored === CHOSEN && ids.length > 0
   return {
     end: isChosen ? ids : node,
     value: isChosen ? CHOSEN : (node ?? ANY),
     chosen: ids.length,
-    onChange: (value) => {
-      wantChosen(value === CHOSEN)
-      if (value !== CHOSEN) onNode(value === ANY ? null : value)
-    }
+    onChange: (value) => onStore(value === ANY ? null : value)
   }
 }
+
+/** `node` if the displayed ring lists it, else null. A form outlives the ring that it was filled in for. */
+export const useListedNode = (node: Id | null): Id | null =>
+  useLab(({ byId }) => (node !== null && byId.has(node) ? node : null))
 
 /** A drop-down of "any node", the chosen nodes, and each single node. */
 export function EndSelect({ label, picked }: { label: string; picked: PickedEnd }) {

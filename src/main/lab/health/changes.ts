@@ -2,8 +2,8 @@
 import type { Id } from '../../../shared/ring/ids'
 import { type HealthView, isRingBehind } from '../../../shared/model/types'
 import type { FaultView } from '../../../shared/model/fault'
+import { sidesOf } from '../../../shared/model/sides'
 import type { Timed } from '../../host/protocol/batch'
-import { sidesOf } from './partitions'
 
 /** Maximum number of nodes that a health event names. */
 const NAMED_NODES = 32

@@ -2,6 +2,7 @@
  * Computes the ring's health: each node's pointers against the ideal ring, the invariants, and the top bar's summary.
  */
 import type { FaultView } from '../../../shared/model/fault'
+import { sidesOf } from '../../../shared/model/sides'
 import type { Recorded } from '../../../shared/model/events'
 import { type Id, idSpace } from '../../../shared/ring/ids'
 import { overlaps } from '../../chord/arcs'
@@ -39,7 +40,6 @@ import {
 } from './summary'
 import { silentNodes, unservedRanges, withSilent, withWaits } from './unserved'
 import { countOwnerless } from './ownerless'
-import { sidesOf } from './partitions'
 import { IdealRing } from '../../invariants/ideal-ring'
 
 /** Lost keys: how many, by cause, and whether their notice is still active. */

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import { type Fault, presetFaults } from '../../../shared/model/fault'
 import type { NodeView } from '../../../shared/model/types'
-import { sidesOf, writableArcs } from './partitions'
+import { sidesOf } from '../../../shared/model/sides'
+import { writableArcs } from './partitions'
 
 const RING = ['1', '3', '5', '7', '9', 'b', 'd']
 const on = (whats: Fault[], flap: { onMs: number; offMs: number } | null = null) =>

@@ -1,6 +1,7 @@
 import { Check, CircleAlert, Info, TriangleAlert, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { TaskList, useUnseenTasks } from '../../widgets/tasks'
+import { useBridgeWarning } from '../../features/faults/bridges'
 import { useHasOpenQuestion } from '../../features/lessons/lesson-store'
 import { useLab, useWindow } from '../../state/window/lab'
 import { dismissToast } from '../../actions/window'
@@ -14,6 +15,7 @@ const TONES = { info: 'soft', ok: 'tone-ok', warn: 'tone-warn', bad: 'tone-bad' 
 export function Toasts() {
   const toasts = useWindow((state) => state.toasts)
   const tasks = useUnseenTasks()
+  useBridgeWarning()
   if (toasts.length + tasks.length === 0) return null
   return (
     <section className="toasts" aria-label="Messages">

@@ -3,6 +3,7 @@ import { useState, type FormEvent } from 'react'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { type FaultEnd, type FaultView, namesOf } from '../../../shared/model/fault'
 import { LIVE_STATES } from '../../../shared/model/types'
+import { count } from '../../../shared/util/words'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
 import { clearFaults, setLatency } from '../../actions/lab'
@@ -62,51 +63,61 @@ function NewRule() {
     (lab) => lab.nodes.filter((node) => LIVE_STATES.includes(node.state)).map((node) => node.id),
     shallowEqual
   )
-  const [from, setFrom] = useState('')
-  const [to, setTo] = useState('')
+  const [picked, setPicked] = useState({ from: '', to: '' })
+  const listed = (node: string): string => (nodes.includes(node) ? node : '')
+  const [from, to] = [listed(picked.from), listed(picked.to)]
   const [text, setText] = useState('100')
   const ms = Number(text)
-  const problem =
-    text.trim() === '' || !Number.isFinite(ms) || ms < 0 || ms > MOST_MS
-      ? `Delay is not from 0 to ${MOST_MS} ms: ${text}`
-      : null
+  const problem = ms > 0 && ms <= MOST_MS ? null : `Delay is not above 0 and at most ${count(MOST_MS)} ms: ${text}`
   const options = [
     { value: '', label: 'any node' },
     ...nodes.map((id) => ({ value: id, label: <span className="mono">{nodeLabel(id)}</span> }))
   ]
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    if (problem === null && ms > 0) void setLatency(from === '' ? null : from, to === '' ? null : to, ms)
+    if (problem === null) void setLatency(from === '' ? null : from, to === '' ? null : to, ms)
   }
   return (
-    <form className="new-rule" onSubmit={submit} noValidate>
-      <div>
-        <span className="label" aria-hidden="true">
-          From
-        </span>
-        <Select label="Delay from" value={from} options={options} onChange={setFrom} />
-      </div>
-      <div>
-        <span className="label" aria-hidden="true">
-          To
-        </span>
-        <Select label="Delay to" value={to} options={options} onChange={setTo} />
-      </div>
-      <div>
-        <label htmlFor="latency-ms">Delay, ms</label>
-        <input
-          id="latency-ms"
-          className="input"
-          inputMode="decimal"
-          autoComplete="off"
-          value={text}
-          aria-invalid={problem !== null}
-          onChange={(event) => setText(event.target.value)}
-        />
-      </div>
-      <button type="submit" className="button primary" disabled={problem !== null} title={problem ?? undefined}>
-        Set
-      </button>
-    </form>
+    <>
+      <form className="new-rule" onSubmit={submit} noValidate>
+        <div>
+          <span className="label" aria-hidden="true">
+            From
+          </span>
+          <Select
+            label="Delay from"
+            value={from}
+            options={options}
+            onChange={(node) => setPicked({ from: node, to })}
+          />
+        </div>
+        <div>
+          <span className="label" aria-hidden="true">
+            To
+          </span>
+          <Select label="Delay to" value={to} options={options} onChange={(node) => setPicked({ from, to: node })} />
+        </div>
+        <div>
+          <label htmlFor="latency-ms">Delay, ms</label>
+          <input
+            id="latency-ms"
+            className="input"
+            inputMode="decimal"
+            autoComplete="off"
+            value={text}
+            aria-invalid={problem !== null}
+            onChange={(event) => setText(event.target.value)}
+          />
+        </div>
+        <button type="submit" className="button primary" disabled={problem !== null}>
+          Set
+        </button>
+      </form>
+      {problem === null ? null : (
+        <p className="dialog-note tone-bad" role="alert">
+          {problem}
+        </p>
+      )}
+    </>
   )
 }

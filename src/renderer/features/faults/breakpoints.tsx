@@ -8,6 +8,7 @@ import { Select } from '../../ui/select'
 import { clearBreakpoint, setBreakpoint } from '../../actions/fault'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { EndSelect, usePickedEnd } from '../../widgets/end-select'
+import { MethodField } from './method-field'
 import { MOMENTS } from './moments'
 
 const MESSAGE = 'message'
@@ -55,7 +56,7 @@ function BreakpointForm() {
   const isWord = moment !== MESSAGE || METHOD_NAME.test(method.trim())
   const submit = (event: FormEvent) => {
     event.preventDefault()
-    const message = { message: method.trim(), ...(node === null ? {} : { from: node }) }
+    const message = { message: method.trim(), ...(typeof from.end === 'string' ? { from: from.end } : {}) }
     if (isWord && readOnly === null) void setBreakpoint(MOMENTS[moment]?.when ?? message)
   }
   return (
@@ -72,14 +73,7 @@ function BreakpointForm() {
       {moment === MESSAGE ? (
         <>
           <EndSelect label="Sender" picked={from} />
-          <input
-            className="input"
-            aria-label="Method"
-            autoComplete="off"
-            value={method}
-            aria-invalid={!isWord}
-            onChange={(event) => setMethod(event.target.value)}
-          />
+          <MethodField value={method} isWrong={!isWord} onChange={setMethod} />
         </>
       ) : null}
       <button type="submit" className="button small" disabled={!isWord || readOnly !== null}>

@@ -19,16 +19,29 @@ export interface ExperimentGroup {
   experiments: readonly Experiment[]
 }
 
-/** The experiments for a ring of two or more live nodes. They target the selected node, if there is one. */
-export function experimentsFor(nodes: readonly NodeView[], selected: Id | null): readonly ExperimentGroup[] {
+/**
+ * The experiments for a ring. Those that need any one node take the selected node, if there is one. With fewer than two
+ * live nodes only the `active` experiments remain, so that they can be undone.
+ */
+export function experimentsFor(
+  nodes: readonly NodeView[],
+  selected: Id | null,
+  active: readonly string[] = []
+): readonly ExperimentGroup[] {
   const live = nodes.filter(({ state }) => LIVE_STATES.includes(state)).map(({ id }) => id)
-  if (live.length < 2) return []
   const target = selected !== null && live.includes(selected) ? selected : null
   const at = (share: number): Id => target ?? live[Math.floor(share * live.length)] ?? ''
-  return [
+  const groups = [
     { name: 'Network', experiments: network(live, at(0.5)) },
-    { name: 'Nodes', experiments: ofNodes(at(0.35), target ?? fullest(nodes), at(0.2)) }
+    { name: 'Nodes', experiments: ofNodes(at(0.35), fullest(nodes), at(0.2)) }
   ]
+  if (live.length >= 2) return groups
+  return groups
+    .map(({ name, experiments }) => ({
+      name,
+      experiments: experiments.filter(({ summary }) => active.includes(summary))
+    }))
+    .filter(({ experiments }) => experiments.length > 0)
 }
 
 const fullest = (nodes: readonly NodeView[]): Id =>
@@ -83,7 +96,7 @@ function ofNodes(hung: Id, owner: Id, skewed: Id): Experiment[] {
     },
     {
       summary: 'Crash an owner',
-      detail: `the node that holds the most keys, ${nodeLabel(owner)}`,
+      detail: `the node that owns the most keys, ${nodeLabel(owner)}`,
       faults: [{ kind: 'crash', nodes: owner }],
       preview: { nodes: [owner], words: 'would crash' }
     },

@@ -1,32 +1,28 @@
-import { useState, type FormEvent } from 'react'
+import type { FormEvent } from 'react'
 import type { FaultEnd, FaultKind } from '../../../shared/model/fault'
 import { Select } from '../../ui/select'
 import { setFaults } from '../../actions/fault'
 import { useReadOnlyReason } from '../../state/window/lab'
 import { FAULT_KINDS } from '../../state/text/faults'
 import { EndSelect, usePickedEnd } from '../../widgets/end-select'
+import { changeDraft, NOW, useFaultDraft } from './fault-draft'
 import { figureProblem, figuresOf, firstTyped, type Typed, typedFault, variantsOf } from './fault-fields'
-import type { Spot } from './fault-matrix'
 import { Field } from './field'
-import { ANY_MESSAGE, HoldFields, holdFault, holdProblem } from './hold-fields'
+import { HoldFields, holdFault, holdProblem } from './hold-fields'
 import { MOMENTS } from './moments'
 
-const NOW = 'now'
 const STARTS = [
   { value: NOW, label: 'at once' },
   ...Object.entries(MOMENTS).map(([value, { label }]) => ({ value, label: `when ${label}` }))
 ]
 
 /** The form that adds a link fault or a node fault. */
-export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) => void }) {
-  const [kind, setKind] = useState<FaultKind>('cut')
-  const [typed, setTyped] = useState<Typed>({})
-  const [start, setStart] = useState(NOW)
-  const [forText, setForText] = useState('')
-  const [held, setHeld] = useState(ANY_MESSAGE)
+export function FaultForm() {
+  const draft = useFaultDraft()
+  const { kind, typed, held, start, forText } = draft
   const readOnly = useReadOnlyReason()
-  const from = usePickedEnd(spot.from, (node) => onSpot({ ...spot, from: node }))
-  const to = usePickedEnd(spot.to, (node) => onSpot({ ...spot, to: node }))
+  const from = usePickedEnd(draft.from, (next) => changeDraft({ from: next }))
+  const to = usePickedEnd(draft.to, (next) => changeDraft({ to: next }))
   const of = FAULT_KINDS.find((one) => one.kind === kind)?.of ?? 'link'
   const figureProblems = figuresOf(kind).flatMap((figure) => figureProblem(figure, typed) ?? [])
   const problem =
@@ -53,10 +49,7 @@ export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) =
         label="Kind of fault"
         value={kind}
         options={FAULT_KINDS.map((one) => ({ value: one.kind, label: one.word }))}
-        onChange={(next) => {
-          setKind(next as FaultKind)
-          setTyped(firstTyped(next as FaultKind))
-        }}
+        onChange={(next) => changeDraft({ kind: next as FaultKind, typed: firstTyped(next as FaultKind) })}
       />
       <span className="soft">{of === 'link' ? 'From' : 'Node'}</span>
       <EndSelect label={of === 'link' ? 'From' : 'Node'} picked={from} />
@@ -66,17 +59,17 @@ export function FaultForm({ spot, onSpot }: { spot: Spot; onSpot: (spot: Spot) =
           <EndSelect label="To" picked={to} />
         </>
       ) : null}
-      {kind === 'hold' ? <HoldFields which={held} onChange={setHeld} /> : null}
-      <KindFields kind={kind} typed={typed} onChange={(changed) => setTyped({ ...typed, ...changed })} />
+      {kind === 'hold' ? <HoldFields which={held} onChange={(next) => changeDraft({ held: next })} /> : null}
+      <KindFields kind={kind} typed={typed} onChange={(changed) => changeDraft({ typed: { ...typed, ...changed } })} />
       <span className="soft">Begins</span>
-      <Select label="Begins" value={start} options={STARTS} onChange={setStart} />
+      <Select label="Begins" value={start} options={STARTS} onChange={(next) => changeDraft({ start: next })} />
       <Field
         id="fault-time"
         label="For, s"
         placeholder="until undone"
         value={forText}
         isWrong={timeProblem(forText) !== null}
-        onChange={setForText}
+        onChange={(next) => changeDraft({ forText: next })}
       />
       <div className="fault-set">
         {problem === null || problem === readOnly ? null : <p className="tone-bad fault-problem">{problem}</p>}

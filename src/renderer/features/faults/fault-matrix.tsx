@@ -7,6 +7,7 @@ import type { Token } from '../../picture/figure/shape'
 import { FONT_FAMILIES, type Palette } from '../../picture/figure/standalone'
 import { cleared } from '../../picture/canvas'
 import { usePixelRatio, useSize } from '../../state/window/use-media'
+import { useListedNode } from '../../widgets/end-select'
 import { usePalette } from '../../widgets/use-palette'
 import { effectWords, faultsBetween, faultsOfNode } from '../../state/text/faults'
 import { millis } from '../../state/text/format'
@@ -15,7 +16,7 @@ import { PingButton } from './ping-button'
 import { useMeasured } from './use-measured'
 
 /** Two ends, null for any node. */
-export interface Spot {
+interface Spot {
   from: Id | null
   to: Id | null
 }
@@ -26,7 +27,9 @@ export function FaultMatrix({ onPick }: { onPick: (spot: Spot) => void }) {
   const measured = useMeasured()
   const box = useRef<HTMLDivElement>(null)
   const space = useSize(box)?.height ?? 200
-  const [spot, setSpot] = useState<Spot>({ from: null, to: null })
+  const [cursor, setSpot] = useState<Spot>({ from: null, to: null })
+  const [from, to] = [useListedNode(cursor.from), useListedNode(cursor.to)]
+  const spot = useMemo(() => ({ from, to }), [from, to])
   const grid = useMemo(() => gridOf(ids, space), [ids, space])
   const onKey = (event: KeyboardEvent) => {
     if (event.key === 'Enter' || event.key === ' ') onPick(spot)

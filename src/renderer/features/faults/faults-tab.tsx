@@ -1,24 +1,23 @@
-import { useState } from 'react'
 import { PRESETS } from '../../../shared/model/fault'
 import { plural } from '../../../shared/util/words'
 import { targetNodes, setPreset } from '../../actions/fault'
 import { shallowEqual, useReadOnlyReason, useWindow } from '../../state/window/lab'
 import { PRESET_WORDS } from '../../state/text/faults'
 import { Breakpoints } from './breakpoints'
+import { changeDraft } from './fault-draft'
 import { FaultForm } from './fault-form'
 import { FaultsOn, HeldMessageList } from './fault-lists'
-import { FaultMatrix, type Spot } from './fault-matrix'
+import { FaultMatrix } from './fault-matrix'
 import './faults.css'
 
 /** Fault injection: the link matrix, the active faults and the held messages. */
 export function FaultsTab() {
-  const [spot, setSpot] = useState<Spot>({ from: null, to: null })
   return (
     <div className="tab">
       <Presets />
       <div className="faults">
-        <FaultMatrix onPick={setSpot} />
-        <FaultForm spot={spot} onSpot={setSpot} />
+        <FaultMatrix onPick={changeDraft} />
+        <FaultForm />
         <div className="fault-lists scroll" tabIndex={0} role="group" aria-label="Active faults and held messages">
           <div>
             <FaultsOn />

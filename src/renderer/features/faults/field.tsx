@@ -5,9 +5,10 @@ export function Field(props: {
   value: string
   isWrong: boolean
   placeholder?: string
+  inputMode?: 'decimal' | 'text'
   onChange: (value: string) => void
 }) {
-  const { id, label, value, isWrong, placeholder, onChange } = props
+  const { id, label, value, isWrong, placeholder, inputMode = 'decimal', onChange } = props
   return (
     <>
       <label htmlFor={id} className="soft">
@@ -16,7 +17,7 @@ export function Field(props: {
       <input
         id={id}
         className="input"
-        inputMode="decimal"
+        inputMode={inputMode}
         autoComplete="off"
         placeholder={placeholder}
         value={value}

@@ -1,8 +1,10 @@
 import type { FaultEnd, FaultInput } from '../../../shared/model/fault'
 import { TRACE_KINDS, type TraceKind } from '../../../shared/model/trace'
+import { METHOD_NAME } from '../../../shared/ring/limits'
 import { Select } from '../../ui/select'
 import { TRACE_WORDS } from '../../state/text/faults'
 import { Field } from './field'
+import { MethodField } from './method-field'
 
 /** Which messages to hold, as entered. An empty field matches any. */
 export interface HoldFilter {
@@ -36,11 +38,12 @@ const DEADLINES = [
 
 /** The fields that filter a hold: method, key, kind of trace, and count. */
 export function HoldFields({ which, onChange }: { which: HoldFilter; onChange: (which: HoldFilter) => void }) {
-  const field = (name: 'method' | 'key' | 'next', label: string, placeholder: string) => (
+  const field = (name: 'key' | 'next', label: string, placeholder: string) => (
     <Field
       id={`hold-${name}`}
       label={label}
       placeholder={placeholder}
+      inputMode={name === 'key' ? 'text' : 'decimal'}
       value={which[name]}
       isWrong={problems(which)[name] !== undefined}
       onChange={(text) => onChange({ ...which, [name]: text })}
@@ -55,7 +58,13 @@ export function HoldFields({ which, onChange }: { which: HoldFilter; onChange: (
         options={WHATS}
         onChange={(what) => onChange({ ...which, what: what as HoldFilter['what'] })}
       />
-      {field('method', 'Method', 'any')}
+      <span className="soft">Method</span>
+      <MethodField
+        value={which.method}
+        isWrong={problems(which).method !== undefined}
+        isOptional
+        onChange={(method) => onChange({ ...which, method })}
+      />
       {field('key', 'Key', 'any')}
       <span className="soft">Part of</span>
       <Select
@@ -84,7 +93,9 @@ const MOST_NEXT = 1000
 function problems({ method, next }: HoldFilter): Partial<Record<keyof HoldFilter, string>> {
   const isCount = /^\d+$/.test(next.trim()) && Number(next) >= 1 && Number(next) <= MOST_NEXT
   return {
-    ...(/^[a-zA-Z]{0,40}$/.test(method.trim()) ? {} : { method: `Method is not a word such as notify: ${method}` }),
+    ...(method.trim() === '' || METHOD_NAME.test(method.trim())
+      ? {}
+      : { method: `Method is not a word such as notify: ${method}` }),
     ...(next.trim() === '' || isCount ? {} : { next: `Number of messages is not from 1 to ${MOST_NEXT}: ${next}` })
   }
 }

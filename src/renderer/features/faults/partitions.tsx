@@ -1,6 +1,7 @@
 import { nodeLabel } from '../../../shared/ring/ids'
 import { plural, count } from '../../../shared/util/words'
 import { useLab } from '../../state/window/lab'
+import { useBridgeWords } from './bridges'
 
 /** How many sides are listed individually. */
 const MOST = 4
@@ -9,7 +10,8 @@ const MOST = 4
 export function Sides() {
   const sides = useLab((lab) => lab.health.sides)
   const keys = useLab((lab) => lab.keys)
-  if (sides === undefined) return null
+  const bridge = useBridgeWords()
+  if (sides === undefined) return bridge === null ? null : <p className="tone-warn">{bridge}</p>
   return (
     <ul className="sides" aria-label="Sides of the partition">
       {sides.slice(0, MOST).map(({ nodes, writes }) => (
