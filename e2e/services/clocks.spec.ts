@@ -19,6 +19,14 @@ test('a skewed clock is corrected when all nodes follow another one', { tag: '@c
   await expect(win.page.getByTestId('ring-clocks')).toContainText(/All within [\d.]+ ms/)
   await win.page.screenshot({ path: info.outputPath('following.png') })
 
+  // Skewing the source moves all clocks, so they still agree.
+  await win.button(`Skew ${first.slice(0, 4)}`).click()
+  await expect
+    .poll(async () => (await lab.call('lab.state', {})).nodes[2]?.services?.time?.steeredMs)
+    .toBeGreaterThan(4000)
+  await expect(win.page.getByTestId('ring-clocks')).toContainText(/All within [\d.]+ ms/)
+  await expect(panel.getByRole('row', { name: row(first) })).toContainText(/ms$/)
+
   // The panel stays open when the selection changes.
   await panel.getByRole('button', { name: second.slice(0, 4) }).click()
   await expect(panel).toBeVisible()

@@ -1,7 +1,7 @@
 import { circlePath, linePath } from '../../picture/geometry/arcs'
 import { pointAt, px } from '../../picture/geometry/polar'
 import type { PlacedRing } from '../../picture/figure/ring-model'
-import { clocksSummary, rangeOf } from './clock-rows'
+import { clocksSummary, rangeOf, reachOf } from './clock-rows'
 import { useClocks } from './use-clocks'
 
 /** The limit of the scale, in turns, and the spacing of the lanes, px. */
@@ -18,26 +18,26 @@ export function ClocksLayer({ ring }: { ring: PlacedRing }) {
   const { centre, radius } = ring.frame
   /** The angle from which each lane is free, in turns. */
   const lanes: number[] = []
-  const marks = rows.flatMap(({ id, offMs, withinMs }) => {
+  const marks = rows.flatMap((row) => {
+    const { id, offMs, sourceMs, withinMs } = row
     const placed = ring.byId.get(id)
     if (placed === undefined) return []
     const wide = (ms: number): number => (ms / range) * WIDEST
-    const reach = Math.max(wide(withinMs ?? 0), Math.abs(wide(offMs))) + 0.004
+    const reach = wide(reachOf(row)) + 0.004
     const free = lanes.findIndex((from) => from <= placed.turn - reach)
     const lane = free === -1 ? lanes.length : free
     lanes[lane] = placed.turn + reach
-    return [
-      { id, turn: placed.turn, at: radius - FIRST_PX - lane * LANE_PX, off: wide(offMs), may: wide(withinMs ?? 0) }
-    ]
+    const at = radius - FIRST_PX - lane * LANE_PX
+    return [{ id, turn: placed.turn, at, off: wide(offMs), source: wide(sourceMs), may: wide(withinMs ?? 0) }]
   })
   return (
     <g className="clocks-layer" data-testid="ring-clocks" pointerEvents="none">
-      {marks.map(({ id, turn, at, off, may }) => {
+      {marks.map(({ id, turn, at, off, source, may }) => {
         const dot = pointAt(centre, at, turn + off)
         return (
           <g key={id} data-selected={ring.model.selected === id || undefined}>
             <path className="right" d={linePath(pointAt(centre, radius - 10, turn), pointAt(centre, at - 5, turn))} />
-            {may === 0 ? null : <path className="may" d={circlePath(centre, at, turn - may, 2 * may)} />}
+            {may === 0 ? null : <path className="may" d={circlePath(centre, at, turn + source - may, 2 * may)} />}
             <circle className="is" cx={px(dot.x)} cy={px(dot.y)} r={4} />
           </g>
         )

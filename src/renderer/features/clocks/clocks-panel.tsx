@@ -36,7 +36,7 @@ export function ClocksPanel() {
                 <th scope="col">node</th>
                 <th scope="col" className="scale">
                   <span>{endOf(-range)}</span>
-                  <span>exact</span>
+                  <span>0</span>
                   <span>{endOf(range)}</span>
                 </th>
                 <th scope="col">off by</th>
@@ -49,7 +49,7 @@ export function ClocksPanel() {
             </tbody>
           </table>
           <p className="section">
-            <span className="strong">{clocksSummary(rows)}. </span>
+            <span className="strong">{clocksSummary(rows)} of each other. </span>
             <span className="soft">
               <WithTerms text="A key with a 60 s TTL expires at once if its owner’s clock is 90 s ahead. Once the clocks agree, it lasts 60 s." />
             </span>
@@ -117,11 +117,12 @@ function Actions({ rows }: { rows: readonly ClockRow[] }) {
 }
 
 function Row({ row, range }: { row: ClockRow; range: number }) {
-  const { id, offMs, withinMs } = row
+  const { id, offMs, sourceMs, withinMs } = row
   const selection = useSelection()
   const isSelected = selection?.kind === 'node' && selection.id === id
   const at = (ms: number): number => 50 + (50 * Math.max(-range, Math.min(range, ms))) / range
-  const style = { '--off': `${at(offMs)}%`, '--from': `${at(-(withinMs ?? 0))}%`, '--to': `${at(withinMs ?? 0)}%` }
+  const [from, to] = [at(sourceMs - (withinMs ?? 0)), at(sourceMs + (withinMs ?? 0))]
+  const style = { '--off': `${at(offMs)}%`, '--from': `${from}%`, '--to': `${to}%` }
   return (
     <tr data-selected={isSelected || undefined}>
       <th scope="row">

@@ -51,7 +51,7 @@ test('the log of a crashed member stays visible, but its term and role do not co
   const figure = groupFigure([node('aaaa', [1, 1, 2, 4], { role: 'leader' }), node('bbbb', [1, 1]), crashed])
   expect(figure?.term).toBe(4)
   expect(figure?.members.find(({ id }) => id === 'eeee')).toMatchObject({ raft: null, log: { last: 4 } })
-  expect(entryWords(figure as GroupFigure, 4)).toContain('eeee has a conflicting entry, which will be overwritten')
+  expect(entryWords(figure as GroupFigure, 4)).toContain('eeee has a conflicting entry; neither is committed yet')
 })
 
 test('a leader that was cut off is behind, however long its log is', () => {
@@ -75,9 +75,14 @@ test('a leftover member of an old group does not hide the next one', () => {
 test('the text of a log entry explains why it is committed, or what it needs to commit', () => {
   expect(entryWords(group, 2)).toBe('entry of 1. 3 of 5 have it: it is committed and permanent.')
   expect(entryWords(group, 3)).toBe(
-    'entry of 2. 2 of 5 have it. It is from term 2: only a later entry from term 4 can commit it. cccc has a conflicting entry, which will be overwritten.'
+    'entry of 2. 2 of 5 have it. It is from term 2: a later leader commits it only with an entry of its own term. cccc has a conflicting entry; neither is committed yet.'
   )
-  expect(entryWords(group, 4)).toBe('entry of 4. 1 of 5 has it; it commits when 3 do.')
+  expect(entryWords(group, 4)).toBe('entry of 4. 1 of 5 has it; it commits when 3 do in this term.')
+})
+
+test('an entry that conflicts with a committed one will be overwritten', () => {
+  const figure = groupFigure([node('aaaa', [1, 1, 4], { role: 'leader', commit: 3 }), node('bbbb', [1, 1, 2])])
+  expect(entryWords(figure as GroupFigure, 3)).toContain('bbbb has a conflicting entry, which will be overwritten')
 })
 
 test('there is no figure if no node is in a Raft group', () => {

@@ -113,11 +113,13 @@ export function entryWords(figure: GroupFigure, index: number): string {
   const same = holders.filter((one) => entryAt(one, index)?.term === entry.term)
   const others = holders.filter((one) => !same.includes(one))
   const what = `${entry.text}. ${same.length} of ${members.length} ${same.length === 1 ? 'has' : 'have'} it`
-  const replaced =
+  // Until one of the entries is committed, a later leader may keep either (figure 8 of the Raft paper).
+  const fate = index <= commit ? ', which will be overwritten' : '; neither is committed yet'
+  const conflict =
     others.length === 0
       ? ''
-      : ` ${others.map(({ id }) => nodeLabel(id)).join(', ')} ${others.length === 1 ? 'has' : 'have'} a conflicting entry, which will be overwritten.`
-  if (index <= commit) return `${what}: it is committed and permanent.${replaced}`
-  if (entry.term === term) return `${what}; it commits when ${majority} do.${replaced}`
-  return `${what}. It is from term ${entry.term}: only a later entry from term ${term} can commit it.${replaced}`
+      : ` ${others.map(({ id }) => nodeLabel(id)).join(', ')} ${others.length === 1 ? 'has' : 'have'} a conflicting entry${fate}.`
+  if (index <= commit) return `${what}: it is committed and permanent.${conflict}`
+  if (entry.term === term) return `${what}; it commits when ${majority} do in this term.${conflict}`
+  return `${what}. It is from term ${entry.term}: a later leader commits it only with an entry of its own term.${conflict}`
 }
