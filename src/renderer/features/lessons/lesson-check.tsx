@@ -1,7 +1,8 @@
 import { useEffect, useRef } from 'react'
 import { lessonAfter, useBuiltInLessons } from './built-in'
 import { Options, VerdictLine } from './question-form'
-import { chooseInCheck, closeLesson, finishCheck, type LessonRun, switchToLesson, useProgress } from './lesson-store'
+import { chooseInCheck, closeLesson, finishCheck, type LessonRun, switchToLesson } from './lesson-store'
+import { useProgress } from './progress-store'
 
 /** The final quiz. The correct answers appear after all questions are answered. */
 export function LessonCheck({ run }: { run: LessonRun }) {

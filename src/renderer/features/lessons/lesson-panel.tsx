@@ -49,7 +49,7 @@ function confirmClose(run: LessonRun): void {
   if (isOver) return void closeLesson()
   confirmFirst({
     title: 'Close the lesson?',
-    text: 'Your answers are saved. Your ring comes back.',
+    text: 'Graded answers stay in your results, but the lesson starts again at step 1 next time. Your ring comes back.',
     verb: 'Close',
     run: () => void closeLesson()
   })

@@ -1,5 +1,5 @@
 import { Check } from 'lucide-react'
-import { useState } from 'react'
+import { useEffect, useState } from 'react'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { plural } from '../../../shared/util/words'
 import { IS_IN_TAB } from '../../ui/runtime'
@@ -8,8 +8,9 @@ import { copyStartLink } from '../../actions/links'
 import { showAtLeft } from '../../actions/window'
 import { firstUnfinished, useBuiltInLessons } from './built-in'
 import { chooseLessonFile, saveResults, useRefusedFile } from './lesson-files'
-import { setLearner, startLesson, useProgress } from './lesson-store'
-import { type Progress, standing } from './progress'
+import { startLesson } from './lesson-store'
+import { type Progress, questionNames, standing } from './progress'
+import { beginNaming, endNaming, setLearner, useProgress } from './progress-store'
 import { storageExpiry } from '../../ui/storage'
 import './lessons.css'
 
@@ -49,7 +50,7 @@ export function LessonsPanel() {
 
 function Entry(props: { lesson: Lesson; number: number; progress: Progress; isOpen: boolean; onOpen: () => void }) {
   const { lesson, number, progress, isOpen, onOpen } = props
-  const { isDone, right, of } = standing(progress, lesson.id)
+  const { isDone, right, of } = standing(progress, lesson.id, questionNames(lesson))
   return (
     <li data-open={isOpen || undefined} data-done={isDone || undefined}>
       <button type="button" className="lesson-name" aria-expanded={isOpen} onClick={onOpen}>
@@ -111,6 +112,14 @@ function ExpiryNote() {
 
 /** The learner's name, and the buttons for teachers: open a lesson, export the results. */
 function Teachers({ progress }: { progress: Progress }) {
+  // A field gets no blur event when its panel or its page closes.
+  useEffect(() => {
+    addEventListener('pagehide', endNaming)
+    return () => {
+      removeEventListener('pagehide', endNaming)
+      endNaming()
+    }
+  }, [])
   return (
     <footer className="panel-foot">
       <input
@@ -120,6 +129,8 @@ function Teachers({ progress }: { progress: Progress }) {
         maxLength={80}
         placeholder="Your name, for the results"
         value={progress.learner}
+        onFocus={beginNaming}
+        onBlur={endNaming}
         onChange={(event) => setLearner(event.target.value)}
       />
       <button type="button" className="button" onClick={chooseLessonFile}>

@@ -1,6 +1,15 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { saveProgress, NO_PROGRESS, readProgress, resultsCsv, standing, withAnswer, withDone } from './progress'
+import {
+  claimUnnamed,
+  saveProgress,
+  NO_PROGRESS,
+  readProgress,
+  resultsCsv,
+  standing,
+  withAnswer,
+  withDone
+} from './progress'
 
 const row = (question: string, right: boolean) => ({
   lesson: 'hashing',
@@ -54,6 +63,31 @@ describe('progress', () => {
       'Ada three'
     ])
     expect(standing({ ...merged, learner: 'Ben' }, 'hashing').isDone).toBe(true)
+  })
+
+  it('gives a name only the results that have none, once, even if another tab still has them unnamed', () => {
+    const storage = storageWith(null)
+    const unnamed = withDone(withAnswer({ ...ada, learner: '' }, row('three', true)), 'hashing')
+    const otherTab = saveProgress(unnamed, storage)
+    saveProgress(claimUnnamed({ ...unnamed, learner: 'Ben' }), storage)
+    const { rows, done } = saveProgress(withAnswer(otherTab, row('four', true)), storage)
+    expect(rows.map(({ learner, question }) => `${learner} ${question}`)).toEqual([
+      'Ada one',
+      'Ada two',
+      'Ben three',
+      ' four'
+    ])
+    expect(done).toEqual(['Ben\nhashing'])
+  })
+
+  it.each([
+    ['first', ['new one', 'two']],
+    ['last', ['one', 'new two']]
+  ])('keeps the score when the %s question is replaced, until the learner repeats the lesson', (_, questions) => {
+    expect(standing(ada, 'hashing', questions)).toMatchObject({ right: 1, of: 2 })
+    const repeated = questions.reduce((progress, name) => withAnswer(progress, row(name, true)), ada)
+    expect(standing(repeated, 'hashing', questions)).toMatchObject({ right: 2, of: 2 })
+    expect(repeated.rows.slice(0, 2)).toEqual(ada.rows)
   })
 
   it('reads, extends and exports the results that version 0.3.0 stored', () => {

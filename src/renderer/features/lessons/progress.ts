@@ -1,4 +1,5 @@
 /** Saves the learners' answers in the window's storage and exports them as CSV. Pure, apart from that storage. */
+import type { Lesson } from '../../../shared/formats/lesson'
 import { toCsv } from '../../ui/clipboard'
 
 /** One answer of one learner. */
@@ -50,10 +51,35 @@ function isRow(row: unknown): row is AnswerRow {
   )
 }
 
-/** Adds the answers and completed lessons that only `other` has. The learner stays the same. */
-export function mergeProgress(own: Progress, other: Progress): Progress {
-  const keyOf = ({ learner, lesson, question, answer, at }: AnswerRow): string =>
-    JSON.stringify([learner, lesson, question, answer, at])
+const doneName = (learner: string, lesson: string): string => `${learner}\n${lesson}`
+
+const keyOf = ({ learner, lesson, question, answer, at }: AnswerRow): string =>
+  JSON.stringify([learner, lesson, question, answer, at])
+
+/** Gives each answer without a name to the learner that `nameOf` returns. A completed lesson follows its answers. */
+function withNames(progress: Progress, nameOf: (row: AnswerRow) => string): Progress {
+  const renamed = new Map<string, string>()
+  const rows = progress.rows.map((row) => {
+    if (row.learner !== '') return row
+    const learner = nameOf(row)
+    if (learner !== '') renamed.set(doneName('', row.lesson), doneName(learner, row.lesson))
+    return { ...row, learner }
+  })
+  return { ...progress, rows, done: [...new Set(progress.done.map((name) => renamed.get(name) ?? name))] }
+}
+
+/** Gives the results without a name to the current learner. */
+export const claimUnnamed = (progress: Progress): Progress => withNames(progress, () => progress.learner)
+
+/** Applies the names that answers have been given in `other`, so that a merge does not keep them twice. */
+function withNamesOf(progress: Progress, other: Progress): Progress {
+  const names = new Map(other.rows.map((row) => [keyOf({ ...row, learner: '' }), row.learner]))
+  return withNames(progress, (row) => names.get(keyOf(row)) ?? '')
+}
+
+/** Adds the answers and completed lessons that only `stored` has. The learner stays the same. */
+export function mergeProgress(progress: Progress, stored: Progress): Progress {
+  const [own, other] = [withNamesOf(progress, stored), withNamesOf(stored, progress)]
   const known = new Set(other.rows.map(keyOf))
   const added = own.rows.filter((row) => !known.has(keyOf(row)))
   return {
@@ -75,20 +101,30 @@ export const withAnswer = (progress: Progress, row: Omit<AnswerRow, 'learner'>):
   rows: [...progress.rows, { learner: progress.learner, ...row }].slice(-MAX_ROWS)
 })
 
-const doneName = (learner: string, lesson: string): string => `${learner}\n${lesson}`
-
 export const withDone = (progress: Progress, lesson: string): Progress => {
   const name = doneName(progress.learner, lesson)
   return progress.done.includes(name) ? progress : { ...progress, done: [...progress.done, name] }
 }
 
-/** The current learner's score in a lesson. The latest answer to each question counts. */
+/** The names under which the answers to a lesson's questions are stored, in order. */
+export const questionNames = ({ frames, check }: Lesson): string[] => [
+  ...frames.filter((frame) => frame.ask !== undefined).map(({ title }) => title),
+  ...check.map((question) => question.ask)
+]
+
+/**
+ * The current learner's score in a lesson. The latest answer to each question counts. An answer to a question that is
+ * no longer among `questions` counts until the learner starts the lesson again.
+ */
 export function standing(
   { learner, rows, done }: Progress,
-  lesson: string
+  lesson: string,
+  questions: readonly string[] = []
 ): { isDone: boolean; right: number; of: number } {
-  const last = new Map<string, boolean>()
-  for (const row of rows) if (row.learner === learner && row.lesson === lesson) last.set(row.question, row.right)
+  const own = rows.filter((row) => row.learner === learner && row.lesson === lesson)
+  const lastStart = own.findLastIndex(({ question }) => question === questions[0])
+  const counted = own.filter(({ question }, i) => i >= lastStart || questions.includes(question))
+  const last = new Map(counted.map((row) => [row.question, row.right]))
   const right = [...last.values()].filter(Boolean).length
   return { isDone: done.includes(doneName(learner, lesson)), right, of: last.size }
 }

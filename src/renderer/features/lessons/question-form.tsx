@@ -1,6 +1,6 @@
 import { Check, X } from 'lucide-react'
 import { useState } from 'react'
-import { idLabel, nodeLabel, idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
+import { type Id, idLabel, nodeLabel, idSpace, parseLabel, MAX_DECIMAL_BITS } from '../../../shared/ring/ids'
 import type { Question } from '../../../shared/formats/lesson'
 import { idProblem } from '../../ui/checks'
 import type { Guess, Verdict } from '../../../shared/lessons/answers'
@@ -53,7 +53,7 @@ function Answer({ question, guess, open, isRevealed }: Omit<Props, 'verdict'> & 
     case 'node':
       return <NodeAnswer guess={guess} open={open} />
     case 'number':
-      return <NumberAnswer unit={question.unit} open={open} />
+      return <NumberAnswer unit={question.unit} guess={guess} open={open} />
     case 'keys':
       return <KeysAnswer among={question.among} guess={guess} open={open} />
     case 'choice':
@@ -98,13 +98,17 @@ export function Options(props: {
 }
 
 function PositionAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
-  const [text, setText] = useState('')
+  const [typed, setTyped] = useState('')
   const bits = useLab((lab) => lab.settings.bits)
+  const idIn = (text: string): Id | null => (idProblem(text, bits) === null ? parseLabel(idSpace(bits), text) : null)
+  // A click on the ring replaces what was typed.
+  const text = idIn(typed) === (guess?.kind === 'place' ? guess.id : null) ? typed : ''
   const isSmall = bits <= MAX_DECIMAL_BITS
-  const wrong = text !== '' && idProblem(text, bits) !== null
+  const wrong = text !== '' && idIn(text) === null
   const change = (next: string) => {
-    setText(next)
-    if (idProblem(next, bits) === null) answer({ kind: 'place', id: parseLabel(idSpace(bits), next) })
+    const id = idIn(next)
+    setTyped(next)
+    answer(id === null ? null : { kind: 'place', id })
   }
   return (
     <div className="lesson-row">
@@ -141,14 +145,22 @@ function NodeAnswer({ guess, open }: { guess: Guess | null; open: boolean }) {
   )
 }
 
-function NumberAnswer({ unit, open }: { unit: string; open: boolean }) {
-  const [text, setText] = useState('')
+/** The number in a text; null unless it is 0 or more. */
+function numberIn(text: string): number | null {
   const value = Number(text)
-  const wrong = text.trim() !== '' && !(Number.isFinite(value) && value >= 0)
+  return text.trim() !== '' && Number.isFinite(value) && value >= 0 ? value : null
+}
+
+function NumberAnswer({ unit, guess, open }: { unit: string; guess: Guess | null; open: boolean }) {
+  const [typed, setTyped] = useState('')
+  const guessed = guess?.kind === 'number' ? guess.value : null
+  // The field shows what is graded, also after a reload or a restart of the lesson has changed that.
+  const text = numberIn(typed) === guessed ? typed : String(guessed ?? '')
+  const wrong = text.trim() !== '' && guessed === null
   const change = (next: string) => {
-    setText(next)
-    const read = Number(next)
-    if (next.trim() !== '' && Number.isFinite(read) && read >= 0) answer({ kind: 'number', value: read })
+    const value = numberIn(next)
+    setTyped(next)
+    answer(value === null ? null : { kind: 'number', value })
   }
   return (
     <div className="lesson-row">
