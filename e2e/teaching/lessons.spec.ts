@@ -196,7 +196,7 @@ test(
     await win.button('Let 7000 leave').click()
     await win.button('Continue').click()
     await lesson.getByLabel('Stabilization: each asks').check()
-    await lesson.getByLabel('No: a node answers').check()
+    await lesson.getByLabel('Only in the Chord paper').check()
     await win.button('Check').click()
     const offer = win.button('Next lesson: Crashes and successor lists')
     await expect(offer).toBeInViewport({ ratio: 1 })

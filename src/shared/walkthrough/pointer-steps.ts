@@ -116,7 +116,7 @@ export function detectStep(script: Script, node: Id): void {
     tally: plural(witnesses.length, 'node'),
     what: `${nodeLabel(first.node)} notices after ${shortTime(afterMs)}: ${nodeLabel(node)} ${isRefused ? 'refuses connections' : 'does not answer'}.`,
     why: isRefused
-      ? 'A refusal proves that the process is gone. Each node finds out for itself.'
+      ? 'Without a firewall, a refusal proves that the process is gone. Each node finds out for itself.'
       : 'Silence proves nothing: the node may be slow or cut off, and may return.',
     ...verdictParts(script, first, nodes)
   })

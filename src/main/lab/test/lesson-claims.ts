@@ -2,7 +2,7 @@
  * What each step of each built-in lesson must say. Phrases are computed from the ring, not from the lesson's own
  * measures, and the test refuses any node name or number that no phrase covers.
  */
-import { distance, nodeLabel, SPACE_160, toNumber } from '../../../shared/ring/ids'
+import { distance, nodeLabel, ownerOf, SPACE_160, toNumber } from '../../../shared/ring/ids'
 import type { LookupView } from '../../../shared/model/types'
 import type { SearchView } from '../../../shared/model/services/kademlia'
 import { plural } from '../../../shared/util/words'
@@ -123,7 +123,10 @@ const fingers: Steps = [
       `its successor ${step.is.owner('user:0042')} as the owner`,
       `log2 ${step.is.live.length} = ${Math.log2(step.is.live.length)} hops`
     ],
-    holds: { 'is the longest route': step.lookups.every(({ hops }) => hops <= routed(step)) }
+    holds: {
+      'is the longest route': step.lookups.every(({ hops }) => hops <= routed(step)),
+      'log2 N is within the tolerance': Math.abs(Math.log2(step.is.live.length) - routed(step)) <= 1
+    }
   }),
   (step) => ({
     answer: 'It succeeds by another route',
@@ -189,7 +192,11 @@ const crash: Steps = [
   }),
   ({ was, is }) => ({
     answer: 'r − 1',
-    phrases: ['log2 N', `${is.live.length} nodes remain`, `${was.keysOf('8f22', 'a6b4', 'c3d5')} more keys are lost`],
+    phrases: [
+      'r = 2 log2 N',
+      `${is.live.length} nodes remain`,
+      `${was.keysOf('8f22', 'a6b4', 'c3d5')} more keys are lost`
+    ],
     holds: { ideal: isIdeal(is), 'in a row': was.next('8f22') === 'a6b4' && was.next('a6b4') === 'c3d5' }
   }),
   ({ is }) => ({ phrases: [`${is.live.length} live nodes and ${keys(is.rows.length)}`] })
@@ -311,6 +318,14 @@ const clocks: Steps = [
   (step) => ({ phrases: [`${step.is.owner('ticket')} keeps the key`], holds: { kept: last(step).result === 'found' } })
 ]
 
+/** The machines that now own the keys of a crashed machine. */
+function newOwnersOf(machine: string, ring: Moment): Set<string | undefined> {
+  const { nodes } = ring.state
+  const ids = nodes.map(({ id }) => id).sort()
+  const orphaned = ring.rows.filter(({ id }) => ring.node(nodeLabel(ownerOf(ids, id) ?? '')).machine === machine)
+  return new Set(orphaned.map(({ owner }) => ring.node(nodeLabel(owner)).machine))
+}
+
 const machines: Steps = [
   (step) => {
     const [a, b, c] = step.was.where(({ machine }) => machine === 'm2')
@@ -329,6 +344,7 @@ const machines: Steps = [
     answer: 'The successor of each of its virtual nodes',
     phrases: ['machine 2', `with ${is.live.length} nodes and ${keys(is.rows.length)}`],
     holds: {
+      'all three other machines take keys': newOwnersOf('m2', is).size === 3,
       'on three machines': is.spread === 3,
       'successors own them': is.rows.every(({ key, owner }) => nodeLabel(owner) === is.owner(key))
     }
@@ -401,7 +417,7 @@ export const CLAIMS: Readonly<Record<string, { steps: Steps; quiz: readonly stri
   hashing: { steps: hashing, quiz: ['5e91', 'So that nodes spread around the circle by themselves'] },
   modulo: { steps: modulo, quiz: ['K / (N + 1)', 'Give every node a range of the same size'] },
   fingers: { steps: fingers, quiz: ['Twice as long', 'log2 N'] },
-  joining: { steps: joining, quiz: ['Stabilization', 'No'] },
+  joining: { steps: joining, quiz: ['Stabilization', 'Only in the Chord paper'] },
   crash: { steps: crash, quiz: ['A connection is refused', 'Pointers to the next nodes'] },
   copies: { steps: replicas, quiz: ['One', 'Those nodes hold all its copies'] },
   interfering: { steps: interfering, quiz: ['Stabilization sends it again', 'The keys of the crashed node'] },
@@ -409,6 +425,6 @@ export const CLAIMS: Readonly<Record<string, { steps: Steps; quiz: readonly stri
   invariants: { steps: invariants, quiz: ['Only that the ring is not ideal', 'The lab'] },
   clocks: { steps: clocks, quiz: ['20 ms off', '150 s'] },
   machines: { steps: machines, quiz: ['When all three are virtual nodes of one machine', 'Keys, and the load'] },
-  kademlia: { steps: kademlia, quiz: ['The old contact', 'Searches take fewer rounds'] },
-  raft: { steps: raft, quiz: ['2', 'It may be overwritten'] }
+  kademlia: { steps: kademlia, quiz: ['The old contact', 'Shorter'] },
+  raft: { steps: raft, quiz: ['2', 'It is overwritten'] }
 }

@@ -199,7 +199,7 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
     [/^\w+ notices after .*: \w+ refuses connections\.$/, () => verdicts(b, 'refused').some(({ node }) => node === a)],
     [/^\w+ notices after .*: \w+ does not answer\.$/, () => verdicts(b, 'timeout').some(({ node }) => node === a)],
     [
-      /^A refusal proves that the process is gone\.$|^Each node finds out for itself\.$/,
+      /^Without a firewall, a refusal proves that the process is gone\.$|^Each node finds out for itself\.$/,
       () => verdicts(actor, 'refused').length > 0
     ],
     [/^Silence proves nothing: /, () => verdicts(actor, 'timeout').length > 0],
