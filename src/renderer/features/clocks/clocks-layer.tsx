@@ -1,6 +1,7 @@
 import { circlePath, linePath } from '../../picture/geometry/arcs'
 import { pointAt, px } from '../../picture/geometry/polar'
 import type { PlacedRing } from '../../picture/figure/ring-model'
+import { useLab } from '../../state/window/lab'
 import { clocksSummary, rangeOf, reachOf } from './clock-rows'
 import { useClocks } from './use-clocks'
 
@@ -14,6 +15,8 @@ const TEXT_RADIUS_PX = 150
 /** Draws each node's clock offset and error bound. Clockwise means ahead. */
 export function ClocksLayer({ ring }: { ring: PlacedRing }) {
   const rows = useClocks()
+  // The labels of a partition's sides take the middle of the ring.
+  const isPartitioned = useLab((lab) => lab.health.sides !== undefined)
   const range = rangeOf(rows)
   const { centre, radius } = ring.frame
   /** The angle from which each lane is free, in turns. */
@@ -42,7 +45,7 @@ export function ClocksLayer({ ring }: { ring: PlacedRing }) {
           </g>
         )
       })}
-      {radius < TEXT_RADIUS_PX ? null : (
+      {radius < TEXT_RADIUS_PX || isPartitioned ? null : (
         <>
           <text className="middle" x={px(centre.x)} y={px(centre.y)}>
             {clocksSummary(rows)}

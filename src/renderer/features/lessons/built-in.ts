@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { failureMessage } from '../../actions/lab'
 import { sendRequest } from '../../state/queries/session'
+import { useWindow } from '../../state/window/lab'
 import { type Progress, standing } from './progress'
 
 interface BuiltIn {
@@ -14,15 +15,18 @@ interface BuiltIn {
 /** The lab's lessons in teaching order. */
 export function useBuiltInLessons(): BuiltIn {
   const [builtIn, setBuiltIn] = useState<BuiltIn>({ lessons: [], problem: null })
+  const connection = useWindow((state) => state.connection.state)
   useEffect(() => {
+    // A reload restores the open panel before the window has connected.
+    if (connection === 'connecting') return
     void sendRequest('lesson.list', {}).then((answer) =>
-      setBuiltIn(
+      setBuiltIn(({ lessons }) =>
         answer.ok
           ? { lessons: answer.value.lessons, problem: null }
-          : { lessons: [], problem: failureMessage(answer.error) }
+          : { lessons, problem: failureMessage(answer.error) }
       )
     )
-  }, [])
+  }, [connection])
   return builtIn
 }
 
