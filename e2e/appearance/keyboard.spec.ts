@@ -166,7 +166,9 @@ test('a form takes the focus when it opens, and gives it back when it is done', 
   await keyboard.press('Control+Enter')
   await expect(win.outcome).toContainText('stored at')
   expect(calls.filter(({ command }) => /^node\.(add|crash)$/.test(command))).toEqual([])
+  await expect(form.getByLabel('Key', { exact: true })).toBeFocused()
 
+  await keyboard.press('Escape')
   await keyboard.press('g')
   await keyboard.press('Enter')
   await expect(win.outcome).toContainText('found at')

@@ -250,6 +250,22 @@ test('the bar’s Put sends the typed value, but a double click on it sends noth
   expect(requestsIn(calls)).toMatchObject([{ ...PUT, key: 'user:0001' }])
 })
 
+test('Esc in a menu of the options keeps the typed value', async ({ win, page }) => {
+  await keyField(win).fill('poem')
+  await barButton(win, 'Put').click()
+  await page.keyboard.type('draft')
+  for (const [opener, menu] of [
+    [win.button('Value given as text'), page.getByRole('menu')],
+    [optionsOf(win).getByRole('combobox', { name: 'Ask' }), page.getByRole('listbox', { name: 'Ask' })]
+  ] as const) {
+    await opener.click()
+    await expect(menu).toBeFocused()
+    await page.keyboard.press('Escape')
+    await expect(menu).toBeHidden()
+    await expect(valueField(win)).toHaveValue('draft')
+  }
+})
+
 test('a value keeps the line breaks that were pasted or typed with Shift Enter', async ({ win, calls }) => {
   const { keyboard } = win.page
   await keyField(win).fill('poem')

@@ -28,7 +28,8 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   }, [isOpen, off])
   const example = useExampleKey()
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key !== 'Escape' || !isOpen) return
+    // In a menu of the options, Esc closes only that menu.
+    if (event.key !== 'Escape' || !isOpen || (event.target as Element).closest('.menu') !== null) return
     event.preventDefault()
     leaveRequest()
   }
