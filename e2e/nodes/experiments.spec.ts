@@ -42,24 +42,28 @@ test('every Edit button opens a form that sets the fault of its experiment', asy
   }
 })
 
-test('one click starts an experiment, another undoes it, and a double click only starts it', async ({ win, lab }) => {
-  await win.barButton('Experiments').click()
-  const row = experiment(win, 'Lose one message in twenty')
-  const undo = win.button('Undo: Lose one message in twenty')
-  await row.click()
-  await expect(undo).toBeVisible()
-  await row.click()
-  await expect.poll(() => faultsOf(lab)).toEqual([])
-  await expect(undo).toBeHidden()
+test(
+  'one click starts an experiment, another undoes it, and a double click only starts it',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    await win.barButton('Experiments').click()
+    const row = experiment(win, 'Lose one message in twenty')
+    const undo = win.button('Undo: Lose one message in twenty')
+    await row.click()
+    await expect(undo).toBeVisible()
+    await row.click()
+    await expect.poll(() => faultsOf(lab)).toEqual([])
+    await expect(undo).toBeHidden()
 
-  await win.page.mouse.down()
-  await win.page.mouse.up()
-  await expect(undo).toBeVisible()
-  await win.page.mouse.down({ clickCount: 2 })
-  await win.page.mouse.up({ clickCount: 2 })
-  await experiment(win, 'Skew a clock').click()
-  await expect.poll(async () => (await faultsOf(lab)).map(({ kind }) => kind)).toEqual(['drop', 'clock'])
-})
+    await win.page.mouse.down()
+    await win.page.mouse.up()
+    await expect(undo).toBeVisible()
+    await win.page.mouse.down({ clickCount: 2 })
+    await win.page.mouse.up({ clickCount: 2 })
+    await experiment(win, 'Skew a clock').click()
+    await expect.poll(async () => (await faultsOf(lab)).map(({ kind }) => kind)).toEqual(['drop', 'clock'])
+  }
+)
 
 test('“Crash an owner” crashes the node with the most keys, and goes on naming it', async ({ win, lab }) => {
   const byKeys = RING_8.ids.toSorted((a, b) => keysOf(RING_8, b).length - keysOf(RING_8, a).length)
@@ -97,7 +101,7 @@ test('a cell of the matrix replaces “the chosen nodes” at both ends', async 
   await expect.poll(() => faultsOf(lab)).toEqual([{ kind: 'cut', from: B, to: C }])
 })
 
-test('Undo on a repeated message undoes every fault that it counts', async ({ win, lab }) => {
+test('Undo on a repeated message undoes every fault that it counts', { tag: '@ci' }, async ({ win, lab }) => {
   await win.showTab('Faults')
   const slow = win.page.getByRole('group', { name: 'Fault presets' }).getByRole('button', { name: 'Slow' })
   // The third click replaces the faults of the second.

@@ -78,6 +78,7 @@ test('lab settings are validated, saved, and applied to the live ring', { tag: '
   await page.keyboard.press('Control+,')
   const field = (name: string) => sheet(page).getByRole('textbox', { name })
   await expect(field('Nodes')).toHaveValue('16')
+  await expect(sheet(page)).toContainText('This ring keeps 1; the next ring keeps 3.')
   for (const bad of ['-1', '1025', 'many', '']) {
     await field('Nodes').fill(bad)
     await field('Nodes').press('Enter')

@@ -204,10 +204,9 @@ function ThreadsAndDisk({ saved }: { saved: SavedSettings }) {
 function Replicas({ saved, usual }: { saved: SavedSettings; usual: number }) {
   const now = useLab((lab) => lab.settings.replicas ?? 1)
   const live = useLab((lab) => lab.health.live)
-  const later =
-    now === saved.replicas
-      ? ''
-      : ` This ring keeps ${now} while it has a node that cannot replicate; the next ring keeps ${saved.replicas}.`
+  const hasForeignNodes = useLab((lab) => lab.health.strangers !== undefined)
+  const reason = hasForeignNodes ? ' while it has a node that cannot replicate' : ''
+  const later = now === saved.replicas ? '' : ` This ring keeps ${now}${reason}; the next ring keeps ${saved.replicas}.`
   const foreign = IS_IN_TAB ? '' : ' Torus and custom nodes can join only with 1.'
   const few = live > 0 && live < now ? ` ${live} for now: there are no more nodes.` : ''
   return (
