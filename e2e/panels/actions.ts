@@ -91,7 +91,9 @@ export async function atRest(lab: SocketClient): Promise<Truth> {
     }
     expect(members.reduce((sum, { keys }) => sum + keys, 0)).toBe(rows.length)
     expect(state.keys).toBe(rows.length)
-    truth = { state, rows, value: (await lab.call('key.history', { key: KEY })).value?.data ?? null }
+    // The lab names the first live node as the owner, even if that is cut off and another has taken over.
+    const served = rows.map((row) => ({ ...row, owner: ownerOf(ids, row.id) }))
+    truth = { state, rows: served, value: (await lab.call('key.history', { key: KEY })).value?.data ?? null }
   }).toPass({ intervals: [200], timeout: 90_000 })
   return truth as Truth
 }

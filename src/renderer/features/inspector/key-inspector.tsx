@@ -1,9 +1,10 @@
 import type { KeyRow } from '../../../shared/api/responses'
 import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import { keyText } from '../../../shared/ring/key-text'
-import { useReadOnlyReason } from '../../state/window/lab'
+import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { beginRequest } from '../../actions/request'
 import { holdersOf } from '../../state/model/key-view'
+import { ownerOfRow } from '../../state/model/ownership'
 import { useHidesValues } from '../../state/window/viewer'
 import { KeyHistory } from './explain/key-history-view'
 import { bytes, groupId } from '../../state/text/format'
@@ -24,6 +25,7 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
   const hidesValues = useHidesValues()
   const { row = null, history = null, error = null } = key ?? {}
   const id = row?.id ?? selectedId
+  const owner = useLab((lab) => (row === null || row.owner === '' ? null : ownerOfRow(lab, row)))
   // Only a get can read a key that the lab does not index, such as one on a foreign node.
   const isIndexed = key === null || row !== null || (history !== null && history.changes.length > 0)
   const found = isIndexed ? null : (get?.value ?? null)
@@ -43,8 +45,8 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
       <div className="inspector-body head-line">
         <ScrollRegion label="Key">
           <KeyActions name={name} />
-          <KeyFacts id={id} row={row} />
-          {get === null ? null : <KeyPath get={get} owner={row?.owner ?? null} />}
+          <KeyFacts id={id} row={row} owner={owner} />
+          {get === null ? null : <KeyPath get={get} owner={owner} />}
           {history?.copies === undefined ? null : <KeyReplicas id={id} replicas={history.copies} />}
           {history === null || found !== null ? null : <KeyHistory id={id} history={history} />}
           {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
@@ -84,13 +86,13 @@ function KeyActions({ name }: { name: string }) {
   )
 }
 
-function KeyFacts({ id, row }: { id: Id; row: KeyRow | null }) {
+function KeyFacts({ id, row, owner }: { id: Id; row: KeyRow | null; owner: Id | null }) {
   return (
     <dl className="facts section">
       <Fact name="Id" copy={id} className="id">
         {groupId(id)}
       </Fact>
-      <Fact name="Owner">{row === null || row.owner === '' ? '–' : <NodeLink id={row.owner} />}</Fact>
+      <Fact name="Owner">{owner === null ? '–' : <NodeLink id={owner} />}</Fact>
       <Fact name="Held by">
         {row === null || row.holders.length === 0
           ? '–'

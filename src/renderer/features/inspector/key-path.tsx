@@ -83,7 +83,7 @@ export function KeyPath({ get, owner }: { get: OpeningGet; owner: Id | null }) {
 
 function Route({ lookup, owner }: { lookup: LookupView; owner: Id | null }) {
   const later = useLab((lab) => {
-    if (owner === null || owner === '' || isServedFromCopy(lookup)) return laterOwner(lab, lookup)
+    if (owner === null || isServedFromCopy(lookup)) return laterOwner(lab, lookup)
     return owner === lookup.owner ? null : owner
   })
   return (

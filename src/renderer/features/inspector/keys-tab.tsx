@@ -25,7 +25,7 @@ const roleColumn = (node: NodeView): Column<KeyRow> => ({
   id: 'role',
   head: 'role',
   track: '44px',
-  cell: (row) => (ownsKey(node, row) ? 'owner' : <span className="hint">copy</span>)
+  cell: (row) => (ownsKey(node, row.id) ? 'owner' : <span className="hint">copy</span>)
 })
 
 /** The keys that a node holds, as their owner or as copies, and those in transit. */

@@ -6,11 +6,12 @@ import { keyOf, keyText } from '../../../shared/ring/key-text'
 import { plural, count } from '../../../shared/util/words'
 import { copyText, toCsv } from '../../ui/clipboard'
 import { DataTable, type Column, type Sorting } from '../../ui/data-table'
-import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
+import { shownLab, useLab, useReadOnlyReason, useWindow, windowStore } from '../../state/window/lab'
 import { keyPage } from '../../state/queries/sources'
 import { useKeys } from '../../state/queries/use-keys'
 import { openContextMenu, openSheet, selectKey, toast } from '../../actions/window'
 import { holdersOf } from '../../state/model/key-view'
+import { ownerOfRow } from '../../state/model/ownership'
 import { bytes, longerId } from '../../state/text/format'
 import { Expiry } from '../../widgets/expiry'
 import { Tasks } from '../../widgets/tasks'
@@ -52,12 +53,13 @@ const COLUMNS: readonly Column<KeyRow>[] = [
   }
 ]
 
-/** The owner in the ideal ring, highlighted if it does not hold the key. */
+/** The owner, highlighted if it does not hold the key. */
 function Owner({ row }: { row: KeyRow }) {
-  const held = row.holders.includes(row.owner)
+  const owner = useLab((lab) => ownerOfRow(lab, row))
+  const held = row.holders.includes(owner)
   return (
     <span className={held ? 'mono' : 'mono tone-warn'} title={held ? undefined : 'The owner does not hold it yet.'}>
-      {nodeLabel(row.owner)}
+      {nodeLabel(owner)}
     </span>
   )
 }
@@ -171,9 +173,10 @@ async function copyKeys(query: { search: string; sort: SortColumn; descending: b
     rows.push(...answer.value.rows)
     if (answer.value.rows.length === 0 || rows.length >= Math.min(answer.value.total, MOST_COPIED)) break
   }
+  const lab = shownLab(windowStore.get())
   const csv = toCsv(
     ['key', 'id', 'owner', 'holders', 'size', 'expiresAt'],
-    rows.map((row) => [row.key, row.id, row.owner, holdersOf(row).join(' '), row.size, row.expiresAt ?? ''])
+    rows.map((row) => [row.key, row.id, ownerOfRow(lab, row), holdersOf(row).join(' '), row.size, row.expiresAt ?? ''])
   )
   if (await copyText(csv)) toast('ok', `${plural(rows.length, 'key')} copied as CSV`)
 }

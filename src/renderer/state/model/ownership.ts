@@ -32,9 +32,16 @@ export function withoutReplacedClaims<N extends RingMember>(nodes: readonly N[])
 export const currentNode = ({ nodes }: Pick<LabView, 'nodes'>, id: Id): NodeView | undefined =>
   withoutReplacedClaims(nodes).find((node) => node.id === id)
 
-/** Whether a node owns a key that it holds. A file may record no views. */
-export const ownsKey = ({ id, views }: NodeView, row: KeyRow): boolean =>
-  views?.some(({ start, end }) => inArc(start, row.id, end)) ?? row.owner === id
+/** A key's owner. The lab names the first live node at or after the key, even if that is cut off and replaced. */
+export function ownerOfRow(lab: Pick<LabView, 'nodes' | 'byId'>, { id, owner }: KeyRow): Id {
+  if (currentNode(lab, owner) === lab.byId.get(owner)) return owner
+  return withoutReplacedClaims(lab.nodes).find((node) => serves(node, id))?.id ?? owner
+}
+
+/** Whether a node owns a key that it holds. A file records no views. */
+export const ownsKey = (node: NodeView, keyId: Id): boolean =>
+  node.views?.some(({ start, end }) => inArc(start, keyId, end)) ??
+  (node.servedFrom !== null && inArc(node.servedFrom, keyId, node.id))
 
 /** How many keys have no majority of their replicas left if the `silent` nodes stop answering too. */
 export function keysWithoutQuorum(nodes: readonly NodeView[], silent: ReadonlySet<Id>): number {
