@@ -1,12 +1,11 @@
 import { CircleStop, Play } from 'lucide-react'
-import { useState, type FormEvent } from 'react'
+import type { FormEvent } from 'react'
 import type { WorkloadView } from '../../../shared/model/load'
-import type { Id } from '../../../shared/ring/ids'
 import { Select } from '../../ui/select'
 import { EndSelect, usePickedEnd } from '../../widgets/end-select'
 import { useGroup } from '../raft/use-group'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
-import { startLoad, stopLoad } from '../../actions/load'
+import { changeLoadDraft, startLoad, stopLoad, useLoadDraft } from '../../actions/load'
 import { type LoadTexts, loadProblems, loadRequest, DEFAULT_LOAD } from './load-figures'
 import { LoadResults } from './load-seen'
 import { useIsProgram } from '../../state/window/offered'
@@ -34,15 +33,12 @@ const DISTRIBUTIONS = [
   { value: 'hot', label: 'one hot key' }
 ]
 
-// Module state, so that the input survives closing the tab.
-let saved: { texts: LoadTexts; node: Id | null } = { texts: DEFAULT_LOAD, node: null }
-
 function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadView['state'] | undefined }) {
-  const [{ texts: entered, node }, setTyped] = useState(saved)
+  const draft = useLoadDraft()
+  const entered = { ...DEFAULT_LOAD, ...draft.texts }
   // A program's nodes cannot delete.
   const texts = useIsProgram() ? { ...entered, delete: '0' } : entered
-  const save = (typed: typeof saved) => setTyped((saved = typed))
-  const from = usePickedEnd(node, (next) => save({ texts, node: next }))
+  const from = usePickedEnd(draft.node, (node) => changeLoadDraft({ node }))
   const live = useLab((lab) => lab.health.live)
   const [problem] = Object.values(loadProblems(texts))
   const readOnly = useReadOnlyReason()
@@ -53,7 +49,7 @@ function LoadForm({ isRunning, state }: { isRunning: boolean; state: WorkloadVie
   }
   return (
     <form className="load-form" onSubmit={submit} noValidate aria-label="Load">
-      <Fields texts={texts} onChange={(changed) => save({ texts: { ...texts, ...changed }, node })} />
+      <Fields texts={texts} onChange={(changed) => changeLoadDraft({ texts: { ...texts, ...changed } })} />
       <span className="soft">From</span>
       <EndSelect label="From" picked={from} />
       {isRunning ? (
