@@ -38,7 +38,7 @@ export const Gutter = memo(function Gutter() {
       <Head name="You" value={values.faults === 0 ? undefined : <FaultsOn count={values.faults} />} />
       <Head name="Membership" value={members} />
       <Head name="Keys" value={count(values.keys)} />
-      <Head name="Invariants" value={values.level === 'none' ? '–' : <Holding {...values} />} />
+      <Head name="Invariants" value={values.level === 'none' || values.predicates === 0 ? '–' : <Holding {...values} />} />
       <Head name="Calls/s" value={count(rate)} className="rate-head" />
     </div>
   )
