@@ -7,7 +7,7 @@ import { readScenario } from '../../src/main/scenario/read'
 import { clockRows, clocksSummary } from '../../src/renderer/features/clocks/clock-rows'
 import { entryAt, entryWords, type GroupFigure, groupFigure } from '../../src/renderer/features/raft/group-figure'
 import { applyUpdate, EMPTY_LAB } from '../../src/renderer/state/model/lab-view'
-import { guarantee } from '../../src/renderer/state/text/predicates'
+import { guarantee } from '../../src/shared/wording/predicates'
 import { nodeLabel } from '../../src/shared/ring/ids'
 
 async function started(count: number) {

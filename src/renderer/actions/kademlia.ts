@@ -2,7 +2,7 @@
 import type { Id } from '../../shared/ring/ids'
 import { LIVE_STATES, type LookupView } from '../../shared/model/types'
 import type { SearchView } from '../../shared/model/services/kademlia'
-import { contacts } from '../state/text/lookups'
+import { contacts } from '../../shared/wording/lookups'
 import { requestOrToast } from './lab'
 import { windowStore } from '../state/window/lab'
 import { showService } from './service'

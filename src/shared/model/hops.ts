@@ -27,3 +27,9 @@ export const isServedFromCopy = (
   route: Pick<LookupView, 'op' | 'origin' | 'owner' | 'predecessor' | 'path'>
 ): boolean =>
   route.op !== 'lookup' && route.path.length === 0 && route.owner === route.origin && route.predecessor === null
+
+/** The start of a computed lookup's name. The lab numbers real ones. */
+export const COMPUTED = 'route '
+
+/** Whether a lookup was computed, and so has no timing. */
+export const isComputed = ({ lookup }: LookupView): boolean => lookup.startsWith(COMPUTED)

@@ -24,3 +24,7 @@ export function shortTime(ms: number): string {
 
 /** Seconds to a tenth of a millisecond, which tells consecutive requests apart: `10.4123 s`. */
 export const preciseSeconds = (ms: number): string => `${(ms / 1000).toFixed(4)} s`
+
+/** "0.21 ms"; in seconds from 10 s up. */
+export const millis = (ms: number): string =>
+  ms >= 10_000 ? seconds(ms) : `${ms >= 100 ? ms.toFixed(0) : ms.toFixed(2)} ms`

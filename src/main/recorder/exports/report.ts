@@ -5,6 +5,8 @@ import type { PredicateView } from '../../../shared/model/types'
 import { quantile } from '../../../shared/util/quantile'
 import { plural } from '../../../shared/util/words'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
+import { eventWords } from '../../../shared/wording/events'
+import { mostNotable } from '../notable-events'
 import { arrivedMs, type ReportEvidence, repliedMs, reportLabel } from './evidence'
 import { at, escaped, nodeTable, pageOf, ringPicture, table } from './page'
 
@@ -94,22 +96,14 @@ function waterfall(calls: readonly TracedRpc[], fromMs: number, tookMs: number):
 
 function eventTable(events: readonly Recorded[]): string {
   const listed = events.filter(({ type }) => type !== 'rpc' && type !== 'stabilized' && type !== 'rpc-started')
-  const last = listed.slice(-MAX_EVENTS)
-  const rows = last.map((event) => [seconds(event.atMs), event.seq, event.type, about(event)])
-  const note = listed.length > last.length ? `<p class="dim">The last ${last.length} of ${listed.length}.</p>` : ''
+  const shown = mostNotable(listed, MAX_EVENTS)
+  const rows = shown.map((event) => {
+    const { kind, text } = eventWords(event)
+    return [seconds(event.atMs), event.seq, kind, text]
+  })
+  const share = `${shown.length} of ${plural(listed.length, 'event')}. Routine and older ones are left out.`
+  const note = listed.length > shown.length ? `<p class="dim">${share}</p>` : ''
   return `${note}${table(['Lab time s', 'Event', 'Kind', ''], rows)}`
-}
-
-/** Describes an event without its common fields. */
-function about(event: Recorded): string {
-  const { type: _, seq: __, atMs: ___, by, lamport: ____, ...rest } = event
-  const text =
-    event.type === 'user' || event.type === 'error'
-      ? event.text
-      : event.type === 'health-changed'
-        ? event.sentence
-        : JSON.stringify(rest).slice(0, 300)
-  return by === undefined ? text : `${text} · by ${by.kind} ${by.trace}`
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3)

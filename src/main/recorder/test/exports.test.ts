@@ -151,3 +151,16 @@ test('the page needs no network and escapes text', () => {
   expect(page).toContain("default-src 'none'")
   expect(page).toContain('&lt;b&gt;&amp;')
 })
+
+test('the page describes events in words, and routine ones do not displace an action', () => {
+  const action = { type: 'user' as const, action: 'node.crash', text: 'crash bbbb', nodes: [B], seq: 1, atMs: 1 }
+  const routine = Array.from({ length: 600 }, (_, i) => ({
+    ...{ type: 'peer-dead' as const, node: A, peer: B, evidence: 'timeout' as const },
+    ...{ seq: i + 2, atMs: i + 2 }
+  }))
+  const [, table] = htmlReport({ ...EVIDENCE, events: [action, ...routine] }).split('What happened')
+  expect(table).toContain('500 of 601 events')
+  expect(table).toContain('crash bbbb')
+  expect(table).toContain('aaaa gave up on bbbb: no answer in time')
+  expect(table).not.toContain('{')
+})

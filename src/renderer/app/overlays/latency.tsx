@@ -3,13 +3,12 @@ import { useState, type FormEvent } from 'react'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { type FaultEnd, type FaultView, namesOf } from '../../../shared/model/fault'
 import { LIVE_STATES } from '../../../shared/model/types'
-import { count } from '../../../shared/util/words'
+import { count, millis } from '../../../shared/util/words'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
 import { clearFaults, setLatency } from '../../actions/lab'
 import { shallowEqual, useLab, useWindow } from '../../state/window/lab'
 import { openSheet } from '../../actions/window'
-import { millis } from '../../state/text/format'
 
 const MOST_MS = 60_000
 const end = (names: FaultEnd) => (names === null ? 'any node' : namesOf(names).map(nodeLabel).join(', '))

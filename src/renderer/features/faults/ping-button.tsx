@@ -3,7 +3,7 @@ import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import { sendRequest } from '../../state/queries/session'
 import { useReadOnlyReason } from '../../state/window/lab'
 import { failureMessage } from '../../actions/lab'
-import { millis } from '../../state/text/format'
+import { millis } from '../../../shared/util/words'
 import { useIsProgram } from '../../state/window/offered'
 
 /** Display text for a failed ping. */

@@ -13,7 +13,14 @@ import type { OwnRequest } from '../../state/window/window-state'
 import { repeatGet, repeatLookup } from '../../actions/request'
 import { selectKey, showTrace } from '../../actions/window'
 import { groupId } from '../../state/text/format'
-import { farthestPath, hopReason, localReason, lookupTitle, ownerReason, resultSummary } from '../../state/text/lookups'
+import {
+  farthestPath,
+  hopReason,
+  localReason,
+  lookupTitle,
+  ownerReason,
+  resultSummary
+} from '../../../shared/wording/lookups'
 import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
 import { LookupReplicas, Stopped, useContacted } from './lookup-replicas'

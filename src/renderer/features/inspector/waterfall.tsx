@@ -1,10 +1,8 @@
-import { hopCount, hopNumbers } from '../../../shared/model/hops'
+import { hopCount, hopNumbers, isComputed } from '../../../shared/model/hops'
 import type { LookupView } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
-import { plural } from '../../../shared/util/words'
-import { isComputed } from '../../state/model/route'
-import { millis } from '../../state/text/format'
-import { hopText, lookupTitle, ownerReason } from '../../state/text/lookups'
+import { millis, plural } from '../../../shared/util/words'
+import { hopText, lookupTitle, ownerReason } from '../../../shared/wording/lookups'
 import { selectLookup } from '../../actions/window'
 import { NodeLink } from '../../widgets/node-link'
 

@@ -11,7 +11,7 @@ import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { shallowEqual, useLab, useShownLookup } from '../../state/window/lab'
 import { keyPage } from '../../state/queries/sources'
 import { behindById, statusOf } from '../../state/text/node-status'
-import { requirement } from '../../state/text/predicates'
+import { requirement } from '../../../shared/wording/predicates'
 import type { LessonRun } from './lesson-store'
 
 /** The figure of a frame. */

@@ -1,10 +1,10 @@
 import { useMemo } from 'react'
 import type { WorkloadView } from '../../../shared/model/load'
-import { count } from '../../../shared/util/words'
+import { count, millis } from '../../../shared/util/words'
 import { Card } from '../statistics/statistics-tab'
 import { secondsCard } from '../statistics/use-cards'
 import { useLab } from '../../state/window/lab'
-import { millis, seconds } from '../../state/text/format'
+import { seconds } from '../../state/text/format'
 import { LoadLanes } from './load-lanes'
 import { LoadVerdict } from './load-verdict'
 

@@ -24,7 +24,7 @@ import { type Stored, useRouteStep, useStored } from '../../state/stage/route-dr
 import type { RouteStep } from '../../state/stage/route-steps'
 import { useSummaryFact } from '../../state/stage/summaries'
 import type { Labels, Layers, Spacing } from '../../state/window/preferences'
-import { farthestPath } from '../../state/text/lookups'
+import { farthestPath } from '../../../shared/wording/lookups'
 import { behindById } from '../../state/text/node-status'
 import type { MarkedKey, Takeover } from '../../picture/figure/ring-model'
 import { type RingNode, ringNodes } from '../../picture/figure/ring-node'

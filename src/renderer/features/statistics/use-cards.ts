@@ -5,8 +5,8 @@ import { useLab } from '../../state/window/lab'
 import { withoutReplacedClaims } from '../../state/model/ownership'
 import { useRingLookups } from '../../state/queries/use-ring-lookups'
 import type { SecondSample } from '../../../shared/recording/types'
-import { count, plural } from '../../../shared/util/words'
-import { bytes, millis } from '../../state/text/format'
+import { count, millis, plural } from '../../../shared/util/words'
+import { bytes } from '../../state/text/format'
 import {
   expectedHops,
   hopCounts,

@@ -8,7 +8,7 @@ import { Select } from '../../ui/select'
 import { useLab, useWindow } from '../../state/window/lab'
 import { selectEvent, toast } from '../../actions/window'
 import { clockTime } from '../../state/text/format'
-import { EVENT_KINDS, eventMatches, eventWords } from '../../state/text/events'
+import { EVENT_KINDS, eventMatches, eventWords } from '../../../shared/wording/events'
 import { useMedia } from '../../state/window/use-media'
 
 const COLUMNS: readonly Column<Recorded>[] = [

@@ -6,7 +6,7 @@ import { type Episode, episodesAfter } from '../../../shared/model/episodes'
 import type { Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
 import type { HealthView, LossCause, NodeState } from '../../../shared/model/types'
-import { actWords } from '../../state/text/events'
+import { actWords } from '../../../shared/wording/events'
 
 /** A user action. */
 export interface UserMark {

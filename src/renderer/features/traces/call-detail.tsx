@@ -1,10 +1,10 @@
 import { useMemo } from 'react'
 import type { Recorded } from '../../../shared/model/events'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
-import { count } from '../../../shared/util/words'
+import { count, millis } from '../../../shared/util/words'
 import { percentile } from '../../state/model/statistics'
 import { NodeLink } from '../../widgets/node-link'
-import { clockTime, millis } from '../../state/text/format'
+import { clockTime } from '../../state/text/format'
 import { isCall } from '../../state/model/trace-list'
 
 /** Details of one call: its timing, split into wire, queue and handler, and percentiles for the same method. */

@@ -2,7 +2,7 @@
 import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { circle, filled, type Shape, stroked, text } from '../../picture/figure/shape'
-import { millis } from '../../state/text/format'
+import { millis } from '../../../shared/util/words'
 import { spanOf } from './waterfall-figure'
 
 export interface Message {

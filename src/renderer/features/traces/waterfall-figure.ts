@@ -2,7 +2,7 @@
 import { nodeLabel } from '../../../shared/ring/ids'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 import { filled, type Shape, stroked, text, type Token } from '../../picture/figure/shape'
-import { millis } from '../../state/text/format'
+import { millis } from '../../../shared/util/words'
 
 export const ROW_PX = 22
 const LABEL_PX = 232

@@ -1,10 +1,9 @@
 /** Draws the path of a lookup: its hops with their times, the key, and the arc from the key to its owner. */
-import { hopNumbers } from '../../../shared/model/hops'
+import { hopNumbers, isComputed } from '../../../shared/model/hops'
 import { idSpace, keyLabel, nodeLabel, turnOf, isDecimal } from '../../../shared/ring/ids'
 import type { Hop, LookupView } from '../../../shared/model/types'
 import { keyText } from '../../../shared/ring/key-text'
-import { isComputed } from '../../state/model/route'
-import { hopText } from '../../state/text/lookups'
+import { hopText } from '../../../shared/wording/lookups'
 import { diamondPath, trimmedArc } from '../geometry/arcs'
 import { alongChord, arrowChord, type Chord, chordBetween, chordLength, trimmedChord } from '../geometry/chords'
 import { placeOnChords } from '../geometry/pills'

@@ -6,18 +6,13 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import { between, type Id, idSpace, inArc, toId } from '../../../shared/ring/ids'
 import { MAX_BITS } from '../../../shared/ring/limits'
+import { COMPUTED } from '../../../shared/model/hops'
 import { type Hop, type LabState, LIVE_STATES, type LookupView, type NodeView } from '../../../shared/model/types'
 import type { RingVariant } from '../../../shared/ring/ring-variant'
 
 type Ring = Pick<LabState, 'settings' | 'health' | 'atMs'> & { nodes: readonly NodeView[] }
 type Pointers = Pick<NodeView, 'id' | 'successors' | 'fingers'> & { predecessor: Id | null }
 type Next = { id: Id; exponent?: number }
-
-/** The start of a computed lookup's name. The lab numbers real ones. */
-const COMPUTED = 'route '
-
-/** Whether a lookup was computed, and so has no timing. */
-export const isComputed = ({ lookup }: LookupView): boolean => lookup.startsWith(COMPUTED)
 
 /** The id of a key: the leading bits of its SHA-256. */
 export function idOfKey(key: string, bits: number): Id {

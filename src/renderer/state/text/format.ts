@@ -14,10 +14,6 @@ export function clockTime(ms: number): string {
 /** "0.8 s". */
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
-/** "0.21 ms"; in seconds from 10 s up. */
-export const millis = (ms: number): string =>
-  ms >= 10_000 ? seconds(ms) : `${ms >= 100 ? ms.toFixed(0) : ms.toFixed(2)} ms`
-
 /** "0.4 s ago", "38 s ago", "12 min ago". */
 export function ago(ms: number): string {
   if (ms < 10_000) return `${seconds(Math.max(0, ms))} ago`

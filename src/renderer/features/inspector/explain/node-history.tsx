@@ -3,7 +3,7 @@ import type { NodeView } from '../../../../shared/model/types'
 import { plural } from '../../../../shared/util/words'
 import { ScrollRegion } from '../../../ui/scroll-region'
 import { useLab } from '../../../state/window/lab'
-import { eventWords } from '../../../state/text/events'
+import { eventWords } from '../../../../shared/wording/events'
 import { HistoryLane, type Step, StepList } from './steps'
 
 /** The events that involve a node, up to the displayed moment, as a timeline and a list. */

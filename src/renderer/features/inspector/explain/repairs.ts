@@ -1,6 +1,6 @@
 /** Builds the causal tree of an event's effects, and pairs a predicate's violation with its recovery. Pure. */
 import type { Recorded } from '../../../../shared/model/events'
-import { eventWords } from '../../../state/text/events'
+import { eventWords } from '../../../../shared/wording/events'
 
 export interface Branch {
   event: Recorded

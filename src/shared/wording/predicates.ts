@@ -1,6 +1,6 @@
 /** Descriptions of the ring predicates. */
-import { GLOSSARY } from '../../../shared/wording/glossary'
-import type { HealthView, PredicateName, PredicateView } from '../../../shared/model/types'
+import { GLOSSARY } from './glossary'
+import type { HealthView, PredicateName, PredicateView } from '../model/types'
 
 /** What is wrong while each predicate does not hold. The glossary says what each one requires. */
 export const VIOLATIONS: Readonly<Record<PredicateName, string>> = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { PredicateName, PredicateView } from '../../../shared/model/types'
+import type { PredicateName, PredicateView } from '../model/types'
 import { eventWords } from './events'
 import { verdict, VIOLATIONS } from './predicates'
 

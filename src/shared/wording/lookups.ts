@@ -1,11 +1,9 @@
 /** Descriptions of lookups and key requests. */
-import { hopCount, isServedFromCopy, isShortcut } from '../../../shared/model/hops'
-import { arcLabel, type Id, keyLabel, nodeLabel, isDecimal } from '../../../shared/ring/ids'
-import type { Hop, LookupView } from '../../../shared/model/types'
-import { keyText } from '../../../shared/ring/key-text'
-import { plural } from '../../../shared/util/words'
-import { millis } from './format'
-import { isComputed } from '../model/route'
+import { hopCount, isComputed, isServedFromCopy, isShortcut } from '../model/hops'
+import { arcLabel, type Id, keyLabel, nodeLabel, isDecimal } from '../ring/ids'
+import type { Hop, LookupView } from '../model/types'
+import { keyText } from '../ring/key-text'
+import { millis, plural } from '../util/words'
 
 /** The number of calls that were answered, including the owner's. */
 export const contacts = (lookup: LookupView): number => lookup.path.filter((hop) => hop.ok).length
@@ -23,7 +21,7 @@ export function farthestPath(lookup: LookupView): LookupView {
   const stopped = attempts.filter((attempt) => attempt.at(-1)?.ok === false)
   const candidates = stopped.length === 0 ? attempts : stopped
   const most = Math.max(...candidates.map((attempt) => attempt.length))
-  return { ...lookup, path: candidates.findLast((attempt) => attempt.length === most) ?? [] }
+  return { ...lookup, path: candidates.filter((attempt) => attempt.length === most).at(-1) ?? [] }
 }
 
 /** The result in three parts, so that the node id can be styled: "found at", "f360", "2 hops · 0.21 ms". */
