@@ -200,6 +200,11 @@ test.describe('files', () => {
     const invariants = win.page.getByRole('dialog', { name: 'Invariants' })
     await expect(invariants).toContainText('violated: D4, L0.')
     await expect(invariants).not.toContainText(/Bootstrap|predicates hold|since/)
+    await win.page.keyboard.press('Escape')
+    await win.select(RING_8.ids[1] ?? '')
+    await win.showTab('Nodes')
+    await expect(win.rows('Nodes').first()).toBeVisible()
+    await expect(win.page.getByText(/calls\/s|\b0\/s/i)).toHaveCount(0)
   })
 
   test('a file that is not a snapshot of this version is refused, and the error names it', async ({ win, lab }) => {

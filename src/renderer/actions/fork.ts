@@ -5,7 +5,7 @@ import { plural } from '../../shared/util/words'
 import type { Batch } from '../../shared/model/schemas/stream'
 import { sendRequest } from '../state/queries/session'
 import { failureMessage } from './lab'
-import { returnToLive } from './file'
+import { EXPORT_FIRST, returnToLive } from './file'
 import { isOneMoment, isPast, labNowMs, presentMs, recordShown, shownLab, windowStore } from '../state/window/lab'
 import { returnToPresent } from './rewind'
 import { confirmFirst, toast } from './window'
@@ -61,6 +61,7 @@ export function startFromHere(): void {
     title: 'Start from here?',
     text: `The live ring of ${plural(state.live.health.live, 'node')} and ${plural(state.live.keys, 'key')} will be stopped.${deletedWords(state.live)} ${plural(then.health.live, 'node')} with the same ids and ${plural(then.keys, 'key')} will start as they were at ${clockTime(atMs)}${state.snapshot === null ? '' : ` of ${state.snapshot.fileName}`}. The recording continues.`,
     verb: 'Start from here',
+    other: EXPORT_FIRST,
     run: () => void restore(atMs, recording)
   })
 }

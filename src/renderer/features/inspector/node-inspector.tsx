@@ -6,7 +6,7 @@ import type { NodeView } from '../../../shared/model/types'
 import { count } from '../../../shared/util/words'
 import { STATUS_TONE, NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { useNodeClock, useNow } from '../../state/window/use-now'
-import { useLab, useWindow } from '../../state/window/lab'
+import { hasCallRates, useLab, useWindow } from '../../state/window/lab'
 import { showInspectorTab } from '../../actions/window'
 import type { InspectorTab } from '../../state/window/window-state'
 import { statusOf, behindById, stateSummary } from '../../state/text/node-status'
@@ -78,10 +78,11 @@ const TABS: readonly { tab: InspectorTab; label: string }[] = [
 ]
 
 function Tabs({ node, tab }: { node: NodeView; tab: InspectorTab }) {
+  const rate = useWindow(hasCallRates) ? `${count(node.rpcPerSecond)}/s` : ''
   const figures: Record<InspectorTab, string> = {
     node: '',
     keys: node.outside === true ? '?' : count(node.keys + (node.copies ?? 0)),
-    rpcs: node.outside === true ? '?' : `${count(node.rpcPerSecond)}/s`,
+    rpcs: node.outside === true ? '?' : rate,
     history: ''
   }
   return (

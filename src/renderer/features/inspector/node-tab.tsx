@@ -19,7 +19,7 @@ import { Term, WithTerms } from '../../ui/term'
 import { useClockText, useNodeClock, useNow } from '../../state/window/use-now'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { chooseMachine } from '../../actions/multi-select'
-import { useLab, usePreference } from '../../state/window/lab'
+import { hasCallRates, useLab, usePreference, useWindow } from '../../state/window/lab'
 import { machineTitle } from '../../state/model/machines'
 import { currentNode } from '../../state/model/ownership'
 import { prefer } from '../../actions/window'
@@ -394,6 +394,7 @@ function Finger({ row, self, bits }: { row: FingerRow; self: Id; bits: number })
 
 function Rate({ node }: { node: NodeView }) {
   const rates = useLab((lab) => lab.nodeRates.get(node.id))
+  if (!useWindow(hasCallRates)) return null
   return (
     <section className="section rate" aria-label="Calls per second">
       <h3>Calls/s</h3>

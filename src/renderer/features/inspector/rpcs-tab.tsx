@@ -5,7 +5,7 @@ import type { Recorded } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
 import type { NodeView } from '../../../shared/model/types'
 import { count, millis } from '../../../shared/util/words'
-import { pastLab, useLab, useWindow } from '../../state/window/lab'
+import { hasCallRates, pastLab, useLab, useWindow } from '../../state/window/lab'
 import { laterOwner } from '../../state/model/key-view'
 import { nodeDetail } from '../../state/queries/sources'
 import { useRingLookups } from '../../state/queries/use-ring-lookups'
@@ -26,17 +26,18 @@ export function RpcsTab({ node }: { node: NodeView }) {
   const out = rows.filter((row) => row.direction === 'out').length
   const share = rows.length === 0 ? 0.5 : out / rows.length
   const outRate = Math.round(node.rpcPerSecond * share)
+  const hasRate = useWindow(hasCallRates)
+  const rate =
+    node.rpcPerSecond === 0
+      ? 'quiet'
+      : `${count(node.rpcPerSecond)}/s, about ${count(outRate)} out and ${count(node.rpcPerSecond - outRate)} in`
   return (
     <ScrollRegion label="Calls">
       {lookup === undefined ? null : <LookupSummary lookup={lookup} owner={owner} />}
       <section className="section" aria-label="Recent calls">
         <h3 className="row-head">
           <span className="strong">Recent</span>
-          <span className="hint">
-            {node.rpcPerSecond === 0
-              ? 'quiet'
-              : `${count(node.rpcPerSecond)}/s, about ${count(outRate)} out and ${count(node.rpcPerSecond - outRate)} in`}
-          </span>
+          {hasRate ? <span className="hint">{rate}</span> : null}
           <button
             type="button"
             className="button bare icon small end"

@@ -27,7 +27,7 @@ export function Pointed({ ring }: { ring: PlacedRing }) {
             <b>{`${name} owns ${plural(node.keys, 'key')}`}</b>
             {node.servedFrom === null ? '.' : `, from ${nodeLabel(node.servedFrom)} up to itself.`}
           </p>
-          {node.copies === undefined ? null : <p>{`It also holds copies of ${plural(node.copies, 'other')}.`}</p>}
+          {node.copies ? <p>{`It also holds copies of ${plural(node.copies, 'other')}.`}</p> : null}
         </>
       ) : (
         <p>

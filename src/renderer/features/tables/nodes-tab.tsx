@@ -5,7 +5,7 @@ import { copyText, toCsv } from '../../ui/clipboard'
 import { DataTable, type Sorting } from '../../ui/data-table'
 import { clickNode } from '../../actions/multi-select'
 import { forgetAll } from '../../actions/lab'
-import { useLab, usePreference, useReadOnlyReason, useWindow } from '../../state/window/lab'
+import { hasCallRates, useLab, usePreference, useReadOnlyReason, useWindow, windowStore } from '../../state/window/lab'
 import { hasEnded, membersOf } from '../../state/model/members'
 import { withoutReplacedClaims } from '../../state/model/ownership'
 import { openContextMenu, prefer, selectNode, setNodeFilter, toast } from '../../actions/window'
@@ -29,12 +29,15 @@ export function NodesTab({ isPinned = false }: { isPinned?: boolean }) {
   const selected = useWindow((state) => (state.selection?.kind === 'node' ? state.selection.id : null))
   const chosen = useWindow((state) => state.chosen)
   const filter = useWindow((state) => state.nodeFilter)
+  const hasRates = useWindow(hasCallRates)
+  const all = isPinned ? PINNED : isProgram ? OF_PROGRAM : hasMachines ? NODE_COLUMNS : WITHOUT_MACHINES
+  const columns = useMemo(() => all.filter(({ id }) => hasRates || id !== 'calls'), [all, hasRates])
   return (
     <div className="tab">
       <Tools rows={rows} total={total} isPinned={isPinned} />
       <DataTable
         label="Nodes"
-        columns={isPinned ? PINNED : isProgram ? OF_PROGRAM : hasMachines ? NODE_COLUMNS : WITHOUT_MACHINES}
+        columns={columns}
         count={rows.length}
         rowAt={(index) => rows[index] ?? null}
         keyOf={(row) => row.node.id}
@@ -160,7 +163,7 @@ async function copyRows(rows: readonly NodeRow[]): Promise<void> {
       node.successors.join(' '),
       node.keys,
       node.copies ?? 0,
-      node.rpcPerSecond
+      hasCallRates(windowStore.get()) ? node.rpcPerSecond : ''
     ])
   )
   if (await copyText(csv)) toast('ok', `${plural(rows.length, 'node')} copied as CSV`)

@@ -28,6 +28,7 @@ export const Gutter = memo(function Gutter() {
     const second = lab.rates.slice(-1000 / RATE_BUCKET_MS)
     return second.reduce((sum, sample) => sum + sample.rpcs, 0)
   })
+  const hasRate = !useWindow(isOneMoment)
   const tight = useMedia('(max-width: 1279px)') || values.total > 99
   const members = values.total === 0 ? '0' : `${values.live}${tight ? '/' : ' of '}${values.total}`
   return (
@@ -38,8 +39,11 @@ export const Gutter = memo(function Gutter() {
       <Head name="You" value={values.faults === 0 ? undefined : <FaultsOn count={values.faults} />} />
       <Head name="Membership" value={members} />
       <Head name="Keys" value={count(values.keys)} />
-      <Head name="Invariants" value={values.level === 'none' || values.predicates === 0 ? '–' : <Holding {...values} />} />
-      <Head name="Calls/s" value={count(rate)} className="rate-head" />
+      <Head
+        name="Invariants"
+        value={values.level === 'none' || values.predicates === 0 ? '–' : <Holding {...values} />}
+      />
+      <Head name="Calls/s" value={hasRate ? count(rate) : '–'} className="rate-head" />
     </div>
   )
 })

@@ -30,6 +30,9 @@ export const recordShown = (state: WindowState = windowStore.get()): { of?: stri
 /** Whether the open file holds only a single moment. */
 export const isOneMoment = ({ snapshot }: WindowState): boolean => snapshot !== null && snapshot.record === null
 
+/** Whether the displayed nodes have call rates. A snapshot does not record them, but a recording does. */
+export const hasCallRates = ({ snapshot, rewound }: WindowState): boolean => snapshot === null || rewound !== null
+
 /** The lab whose session the timeline shows: the open file's, else the live one, even during a rewind. */
 export const sessionLab = (state: WindowState): LabView => state.snapshot?.lab ?? state.live
 
