@@ -97,7 +97,7 @@ test('a rejected position is not graded, and a click on the ring replaces a type
   await field.fill('2b')
   await expect(lesson).toContainText('Marked at 2b00')
   const point = await win.centreOf('8f22'.padEnd(40, '0'))
-  await page.mouse.click(point.x, point.y)
+  await win.clickAt(point)
   await expect(lesson).toContainText('Marked at 8f')
   await expect(field).toHaveValue('')
 })

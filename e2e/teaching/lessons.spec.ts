@@ -32,7 +32,7 @@ test('a lesson is answered on the ring, and the previous ring comes back', { tag
   const [first = '', , , , fifth = ''] = (await lab.call('lab.state', {})).nodes.map(({ id }) => id)
   const circle = await win.circle(first, fifth)
   const point = pointOn(circle, turnOf('2f80'))
-  await page.mouse.click(point.x, point.y)
+  await win.clickAt(point)
   await expect(lesson).toContainText('Marked at 2f')
   await show.click()
   await expect(lesson.getByText('Right: 2bd8')).toBeVisible()
@@ -43,7 +43,7 @@ test('a lesson is answered on the ring, and the previous ring comes back', { tag
 
   // A node question: a wrong answer reveals the right one.
   const wrong = await win.centreOf('47d0'.padEnd(40, '0'))
-  await page.mouse.click(wrong.x, wrong.y)
+  await win.clickAt(wrong)
   await show.click()
   await expect(lesson.getByText('You said “47d0”; the answer is “5e91”')).toBeVisible()
   await next.click()
