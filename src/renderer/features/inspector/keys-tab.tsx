@@ -17,14 +17,14 @@ const COLUMNS: readonly Column<KeyRow>[] = [
     track: 'minmax(0, 1.4fr)',
     cell: (row) => <span className="mono">{keyText(row.key)}</span>
   },
-  { id: 'id', head: 'id', track: '84px', cell: (row) => <span className="mono hint">{longerId(row.id)}</span> },
-  { id: 'size', head: 'size', track: '60px', numeric: true, cell: (row) => bytes(row.size) }
+  { id: 'id', head: 'id', track: '68px', cell: (row) => <span className="mono hint">{longerId(row.id)}</span> },
+  { id: 'size', head: 'size', track: '52px', numeric: true, cell: (row) => bytes(row.size) }
 ]
 
 const roleColumn = (node: NodeView): Column<KeyRow> => ({
   id: 'role',
   head: 'role',
-  track: '44px',
+  track: '40px',
   cell: (row) => (ownsKey(node, row.id) ? 'owner' : <span className="hint">copy</span>)
 })
 
@@ -41,7 +41,7 @@ export function KeysTab({ node }: { node: NodeView }) {
     <div className="keys-tab">
       {moving === undefined ? null : <Moving transfer={moving} node={node} />}
       {copies === 0 ? null : (
-        <p className="section padded soft" data-testid="held-keys">
+        <p className="section padded soft">
           {`Owns ${plural(owned, 'key')} and holds ${plural(copies, 'copy', 'copies')}.`}
         </p>
       )}
