@@ -58,11 +58,19 @@ async function openPanels(page: Page, url: string, onRead: (read: Read) => void)
   await sleep(3000)
 }
 
-/** The CPU time of the lab per second of a sample, ms. */
-async function labCpuMs(lab: ServedLab): Promise<number> {
-  const [startMs, before] = [performance.now(), processorMs(lab.processId) ?? Number.NaN]
+/** The CPU time of the lab per second of a sample, and the load that it served. A busy machine lowers both. */
+async function sampleLab(lab: ServedLab): Promise<{ labMs: number; served: string }> {
+  const read = async () => ({
+    answered: (await lab.call('lab.state', {})).workload?.answered ?? 0,
+    cpuMs: processorMs(lab.processId) ?? Number.NaN,
+    atMs: performance.now()
+  })
+  const before = await read()
   await sleep(SAMPLE_MS)
-  return (((processorMs(lab.processId) ?? Number.NaN) - before) / (performance.now() - startMs)) * 1000
+  const after = await read()
+  const perSecond = (name: 'answered' | 'cpuMs'): number =>
+    ((after[name] - before[name]) / (after.atMs - before.atMs)) * 1000
+  return { labMs: perSecond('cpuMs'), served: `${Math.round(perSecond('answered'))} requests served per second` }
 }
 
 async function windowFigures(report: Report, lab: ServedLab, page: Page, keys: number): Promise<void> {
@@ -72,12 +80,12 @@ async function windowFigures(report: Report, lab: ServedLab, page: Page, keys: n
   await thread.send('Performance.enable', { timeDomain: 'threadTicks' })
   const threadMs = async (): Promise<number> => ((await metrics(thread)).get('ThreadTime') ?? Number.NaN) * 1000
   const before = { reads, threadMs: await threadMs() }
-  const labMs = await labCpuMs(lab)
+  const { labMs, served } = await sampleLab(lab)
   const add = (name: string, value: number, unit: string): void =>
     report.add({ name: `panels_${name}/${keys}`, value, unit })
   add('reads_per_s', ((reads - before.reads) / SAMPLE_MS) * 1000, '/s')
   add('page_ms_per_s', (((await threadMs()) - before.threadMs) / SAMPLE_MS) * 1000, 'ms')
-  add('lab_ms_per_s', labMs, 'ms')
+  report.add({ name: `panels_lab_ms_per_s/${keys}`, value: labMs, unit: 'ms', note: served })
   const tookMs: number[] = []
   for (let i = 1; i <= SCROLLS; i++) tookMs.push(await page.evaluate<number>(SCROLL(i / (SCROLLS + 1))))
   add('scroll_ms', median(tookMs), 'ms')
@@ -105,8 +113,8 @@ async function classFigures(report: Report, lab: ServedLab, browser: Browser): P
     viewers.push(...(await Promise.all(others)))
     await sleep(3000)
     Object.assign(tally, { reads: 0, refused: 0 })
-    const labMs = await labCpuMs(lab)
-    const note = `${Math.round((tally.reads / SAMPLE_MS) * 1000)} reads per second, ${tally.refused} refused`
+    const { labMs, served } = await sampleLab(lab)
+    const note = `${Math.round((tally.reads / SAMPLE_MS) * 1000)} reads per second, ${tally.refused} refused, ${served}`
     report.add({ name: `panels_viewers_lab_ms_per_s/${VIEWERS}`, value: labMs, unit: 'ms', note })
   } finally {
     for (const { socket } of viewers) socket.terminate()
