@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { inlineLab, ok, settled, virtualLab } from './testing'
+import { inlineLab, ok, refusal, settled, virtualLab } from './testing'
 
 it('the load figures count bytes and requests, and measure the host’s event loop lag', async () => {
   const lab = inlineLab()
@@ -21,7 +21,7 @@ it('the load figures count bytes and requests, and measure the host’s event lo
   await lab.close()
 })
 
-it('a load stops with its ring, and writes nothing to the next one', async () => {
+it('a load stops with its ring, and leaves neither writes nor results in the next one', async () => {
   const lab = virtualLab()
   onTestFinished(() => lab.close())
   await ok(lab, 'lab.start', { count: 2 })
@@ -31,5 +31,6 @@ it('a load stops with its ring, and writes nothing to the next one', async () =>
   await ok(lab, 'lab.reset', { confirm: true, aside: true })
   await ok(lab, 'lab.start', { count: 2 })
   await lab.time.pass(1000)
-  expect([lab.model.keys, lab.model.workload?.state]).toEqual([0, 'stopped'])
+  expect([lab.model.keys, lab.model.workload]).toEqual([0, null])
+  expect((await refusal(lab, 'load.stop', {})).message).toBe('no load is running')
 })
