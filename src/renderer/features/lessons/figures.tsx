@@ -1,5 +1,5 @@
 /** The figures next to a lesson's text, drawn from the current state of the ring. */
-import { useEffect, useMemo, useState } from 'react'
+import { useMemo } from 'react'
 import type { KeyRow } from '../../../shared/api/responses'
 import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import type { Figure as FigureName } from '../../../shared/formats/lesson'
@@ -10,6 +10,7 @@ import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { shallowEqual, useLab, useShownLookup } from '../../state/window/lab'
 import { keyPage } from '../../state/queries/sources'
+import { useKeyQuery } from '../../state/queries/use-key-query'
 import { behindById, statusOf } from '../../state/text/node-status'
 import { requirement } from '../../../shared/wording/predicates'
 import type { LessonRun } from './lesson-store'
@@ -32,18 +33,9 @@ export function Figure({ figure, run }: { figure: FigureName; run: LessonRun }) 
   }
 }
 
-/** All keys, read again when their number or the nodes change. */
 function useRows(): readonly KeyRow[] {
-  const [rows, setRows] = useState<readonly KeyRow[]>([])
-  const mark = useLab((lab) => `${lab.keys} ${lab.nodes.map(({ id, state }) => `${id.slice(0, 8)}${state}`).join()}`)
-  useEffect(() => {
-    let isOver = false
-    void keyPage({ limit: 1000, sort: 'id' }).then((answer) => {
-      if (!isOver && answer.ok) setRows(answer.value.rows)
-    })
-    return () => void (isOver = true)
-  }, [mark])
-  return rows
+  const answer = useKeyQuery({ limit: 1000, sort: 'id' } as const, keyPage)?.result
+  return answer?.ok === true ? answer.value.rows : []
 }
 
 const live = (nodes: readonly NodeView[]): NodeView[] => nodes.filter(({ state }) => LIVE_STATES.includes(state))
