@@ -1,5 +1,6 @@
 import { ChevronDown, X } from 'lucide-react'
 import type { KeyboardEvent } from 'react'
+import { keyLabel } from '../../ui/key-label'
 import { MenuButton, MenuChoice } from '../../ui/menu'
 import { chooseFile, readBase64 } from '../../actions/file'
 import { useWindow } from '../../state/window/lab'
@@ -31,7 +32,7 @@ export function ValueField() {
           className="input mono"
           rows={form.value.split('\n', MAX_ROWS).length}
           wrap="off"
-          title="Shift Enter starts a new line"
+          title={`${keyLabel('shift+enter')} starts a new line`}
           enterKeyHint="send"
           onKeyDown={submitOnEnter}
           placeholder={isProgram ? 'text' : PLACEHOLDERS[form.encoding]}
