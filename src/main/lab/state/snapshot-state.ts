@@ -46,7 +46,7 @@ export function snapshotState(snapshot: Snapshot): LabState {
     nodes,
     transfers: [],
     tasks: [],
-    health: healthOf(snapshot, nodes),
+    health: healthOf(snapshot, nodes, live.length),
     keys: live.length,
     density,
     load: { bytes: 0, requests: 0, lag: null }
@@ -65,13 +65,14 @@ function countsOf(
 }
 
 /** A new monitor can count nodes and compare pointers. It has not seen the ring's past, so all verdicts are the file's. */
-function healthOf(snapshot: Snapshot, nodes: readonly NodeView[]): HealthView {
+function healthOf(snapshot: Snapshot, nodes: readonly NodeView[], keys: number): HealthView {
   const { settings, clock, lab, health } = snapshot
   const losses = { keys: 0, by: {}, areRecent: false }
-  const input = { nodes, settings, clock, transfers: [], keys: 0, losses, starting: null, atMs: lab.atMs }
-  const { live, joining, behind, level: judged, regime } = new HealthMonitor().check(input)
+  const input = { nodes, settings, clock, transfers: [], keys, losses, starting: null, atMs: lab.atMs }
+  const computed = new HealthMonitor().check(input)
+  const { live, joining, behind } = computed
   const { level, sentence, broken, lostKeys, details } = health
-  const known = healthView.shape.level.catch(judged).parse(level)
+  const known = healthView.shape.level.catch(computed.level).parse(level)
   return {
     level: known,
     live,
@@ -80,7 +81,7 @@ function healthOf(snapshot: Snapshot, nodes: readonly NodeView[]): HealthView {
     sentence,
     broken,
     lostKeys,
-    ...(details ?? olderDetails(snapshot, regime))
+    ...(details ?? olderDetails(snapshot, computed))
   }
 }
 
@@ -88,10 +89,11 @@ function healthOf(snapshot: Snapshot, nodes: readonly NodeView[]): HealthView {
 const partitionEvent = z.object({ sides: z.array(z.array(z.string())) })
 
 /** An older file has no predicates. Its last change of health, if it is among the events, names the sides of a partition. */
-function olderDetails({ health, events }: Snapshot, regime: HealthView['regime']): HealthDetails {
+function olderDetails({ health, events }: Snapshot, computed: HealthView): HealthDetails {
   const last = events.filter(({ type }) => type === 'health-changed').at(-1)
   const sides = partitionEvent.safeParse(last).data?.sides.map((nodes) => ({ nodes }))
-  return { sinceMs: null, predicates: [], regime, short: health.sentence, ...(sides && { sides }) }
+  const short = health.sentence.startsWith(computed.sentence) ? computed.short : health.sentence
+  return { sinceMs: null, predicates: [], regime: computed.regime, short, ...(sides && { sides }) }
 }
 
 /** A fault that was active when the snapshot was taken. */

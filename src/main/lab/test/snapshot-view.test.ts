@@ -86,7 +86,7 @@ test('health details that cannot be read do not spoil the file', async () => {
     ...document,
     health: { ...document.health, details: { predicates: [{ name: 'Z9' }] } }
   })
-  expect(state.health).toMatchObject({ level: 'ideal', predicates: [] })
+  expect(state.health).toMatchObject({ level: 'ideal', short: '16 nodes · ideal', predicates: [] })
 })
 
 test.each(Object.values(releases).filter((commit) => commit !== 'd537b15'))(
