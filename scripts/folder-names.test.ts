@@ -30,7 +30,7 @@ test('the app builds in a path with spaces, brackets, punctuation and letters be
 }, 600_000)
 
 test.each(['torus-lab.mjs', 'test.mjs'])('%s refuses a path with # in one sentence, before installing', (script) => {
-  const root = copyTo('C#', ['scripts', 'package.json', 'package-lock.json', 'src/main/cli/launch'])
+  const root = copyTo('C#', ['scripts', 'package.json', 'package-lock.json', 'src/main/cli/launch', 'src/main/util'])
   const { status, stderr } = spawnSync(process.execPath, [join('scripts', script)], { cwd: root, encoding: 'utf8' })
   expect([status, stderr]).toEqual([1, expect.stringMatching(/^Torus Lab cannot be built in a path with "#".*C#\n$/)])
 })
