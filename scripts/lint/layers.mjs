@@ -21,7 +21,7 @@ export const MODULES = {
   renderer: { imports: ['shared'], bans: [NOT_IN_WINDOW] },
   util: inMain(''),
   chord: { ...inMain(''), bans: [ALL] },
-  store: inMain('chord'),
+  store: inMain('util chord'),
   faults: { ...inMain('chord'), bans: [SYSTEM] },
   rpc: inMain('util chord'),
   sim: inMain('util chord store faults rpc'),

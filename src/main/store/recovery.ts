@@ -1,10 +1,11 @@
 /** Inspects the folders of stopped nodes without changing them, and recovers damaged folders in a copy. */
-import { existsSync, realpathSync, renameSync } from 'node:fs'
+import { existsSync, realpathSync } from 'node:fs'
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { Id } from '../../shared/ring/ids'
 import { isVisible } from '../chord/records/records'
+import { renameOver } from '../util/rename-over.mjs'
 import { type Disk, openDisk } from './disk'
 import { DiskError, reasonOf } from './disk-error'
 import { DAMAGED, type DiskStoreOptions, KIND, openDiskStore, type OpenedStore, RECORDS } from './disk-store'
@@ -30,7 +31,7 @@ export async function openOrRecover(
   const copy = `${real}.mended`
   try {
     // Finish a recovery that was interrupted after the quarantine and before the rename.
-    if (!existsSync(real) && existsSync(copy)) renameSync(copy, real)
+    if (!existsSync(real) && existsSync(copy)) renameOver(copy, real)
     return await openDiskStore(folder, node, options)
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
@@ -40,7 +41,7 @@ export async function openOrRecover(
       })
     })
     const path = quarantine(real, 'damaged')
-    if (isRepaired) renameSync(copy, real)
+    if (isRepaired) renameOver(copy, real)
     const fate = isRepaired ? 'its readable records were recovered' : 'none of it is readable'
     options.onError(`${cause.message}; set aside as ${path}; ${fate}`, isRepaired ? undefined : basename(path))
     return openDiskStore(real, node, options)
@@ -74,7 +75,7 @@ async function repairCopy(folder: string, copy: string, node: Id | undefined): P
 /** Renames a folder out of the way, and returns its new path. */
 export function quarantine(folder: string, why: string): string {
   const path = free(`${folder}.${why}-1`)
-  renameSync(folder, path)
+  renameOver(folder, path)
   return path
 }
 

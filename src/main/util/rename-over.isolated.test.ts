@@ -1,8 +1,10 @@
 import type * as Fs from 'node:fs'
-import { mkdtempSync, readFileSync, readdirSync, renameSync } from 'node:fs'
+import { mkdtempSync, readFileSync, readdirSync, renameSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
+import { openOrRecover } from '../store/recovery'
+import { recordOf } from '../store/test/store-contract'
 import { writeWhole } from './write-whole'
 
 vi.mock('node:fs', async (original) => {
@@ -30,4 +32,19 @@ test('on Windows, a file that is being read is replaced a moment later', () => {
   openElsewhere('linux', 1)
   expect(() => writeWhole(file, 'newer')).toThrow('not allowed to write')
   expect([readFileSync(file, 'utf8'), readdirSync(folder)]).toEqual(['new', ['settings.json']])
+})
+
+test('on Windows, a damaged node folder that is being read is recovered a moment later', async () => {
+  const folder = join(mkdtempSync(join(tmpdir(), 'damaged-')), 'node')
+  const open = async () => (await openOrRecover(folder, 'a1', { onError: () => undefined })).store
+  const record = recordOf('1', 1)
+  const before = await open()
+  before.set(record)
+  await before.end()
+  writeFileSync(join(folder, 'CURRENT'), 'nonsense')
+  openElsewhere('win32', 2)
+  const after = await open()
+  const recovered = after.get(record.keyId, record.key)
+  await after.end()
+  expect(recovered?.key).toBe(record.key)
 })
