@@ -1,16 +1,10 @@
 /** Every lesson can be finished on a phone, by touch alone. */
-import { readdirSync } from 'node:fs'
-import { join } from 'node:path'
 import { expect, type Locator, type Page, test } from '@playwright/test'
-import { ROOT } from '../harness/process'
 import { WEB_URL } from '../harness/web'
+import { LESSONS } from '../window/lessons'
 
 const WIDTH = 390
 test.use({ hasTouch: true, isMobile: true, viewport: { width: WIDTH, height: 844 }, reducedMotion: 'reduce' })
-
-const LESSONS = readdirSync(join(ROOT, 'resources/lessons')).flatMap(
-  (file) => /^\d+-(.+)\.jsonc$/.exec(file)?.[1] ?? []
-)
 
 /** Gives some answer. Positions and nodes are tapped on the ring. */
 async function answer(page: Page, question: Locator) {
@@ -24,6 +18,15 @@ async function answer(page: Page, question: Locator) {
     const box = (await page.locator('[data-testid=ring] [data-node][data-state=running]').first().boundingBox())!
     await page.touchscreen.tap(box.x + box.width / 2, box.y + box.height / 2)
   }
+}
+
+/**
+ * Taps a button that has replaced the one tapped before. The window drops the second tap of a double tap, so this first
+ * taps the lesson's step count, which does nothing.
+ */
+async function tapSingly(lesson: Locator, button: Locator): Promise<void> {
+  await lesson.locator('.lesson-count').tap()
+  await button.tap()
 }
 
 for (const name of LESSONS)
@@ -48,16 +51,16 @@ for (const name of LESSONS)
       await expect(foot).not.toContainText('Preparing')
       const question = lesson.getByRole('group', { name: 'Question', exact: true })
       if ((await question.count()) > 0) await answer(page, question)
-      if (!/^(Next|Continue)$/.test((await proceed.textContent())!)) await proceed.tap()
+      if (!/^(Next|Continue)$/.test((await proceed.textContent())!)) await tapSingly(lesson, proceed)
       await expect(proceed).toHaveText(/^(Next|Continue)$/, { timeout: 120_000 })
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(WIDTH)
-      await proceed.tap()
+      await tapSingly(lesson, proceed)
     }
     await expect(proceed).toHaveText('Check')
     for (const question of await lesson.getByRole('group', { name: /^Question \d/ }).all()) await answer(page, question)
-    await proceed.tap()
+    await tapSingly(lesson, proceed)
     await expect(foot).toContainText(/\d of \d right/)
-    await foot.getByRole('button', { name: 'Close' }).tap()
+    await tapSingly(lesson, foot.getByRole('button', { name: 'Close' }))
     await expect(lesson).toHaveCount(0)
     expect(errors).toEqual([])
   })
