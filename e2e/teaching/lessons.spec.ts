@@ -4,6 +4,7 @@ import type { Locator } from '@playwright/test'
 import type { Question } from '../../src/shared/formats/lesson'
 import { expectClean } from '../window/axe'
 import { type LabWindow, pointOn, turnOf } from '../window/lab-window'
+import { LESSONS } from '../window/lessons'
 import { NO_RING, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
@@ -208,15 +209,22 @@ test(
   }
 )
 
-test('no step of any lesson marks its answer beforehand, or shows two Next buttons', async ({ win, lab }) => {
-  test.slow()
-  const { page } = win
-  const { lessons } = await lab.call('lesson.list', {})
-  const panel = page.getByRole('region', { name: /^Lesson:/ })
-  const foot = panel.locator('.lesson-foot').getByRole('button')
-  await win.command('Hashing on a circle')
-  await win.button('Begin').click()
-  for (const [index, { frames, check }] of lessons.entries()) {
+for (const name of LESSONS)
+  test(`no step of the lesson “${name}” marks its answer beforehand, or shows two Next buttons`, async ({
+    win,
+    lab
+  }) => {
+    test.slow()
+    const { page } = win
+    const { lessons } = await lab.call('lesson.list', {})
+    const panel = page.getByRole('region', { name: /^Lesson:/ })
+    const foot = panel.locator('.lesson-foot').getByRole('button')
+    const index = lessons.findIndex(({ id }) => id === name)
+    const { title: lessonTitle, frames, check } = lessons[index]!
+    await page.keyboard.press('Shift+L')
+    await page.getByRole('list', { name: 'Lessons' }).getByText(lessonTitle, { exact: true }).click()
+    await win.button(`Start: ${lessonTitle}`).click()
+    await win.button('Begin').click()
     for (const { title, ask, act, verb } of frames) {
       await expect(panel.getByRole('heading', { name: title, exact: true })).toBeVisible()
       let marked: string[] = []
@@ -244,10 +252,14 @@ test('no step of any lesson marks its answer beforehand, or shows two Next butto
     await expect(panel.locator('[data-right]')).toHaveCount(0)
     await win.button('Check').click()
     const next = lessons[index + 1]
-    if (next !== undefined) await win.button(`Next lesson: ${next.title}`).click()
-  }
-  await expect(foot).toHaveText(['Close', 'Start over'])
-})
+    const offers = next === undefined ? [] : [`Next lesson: ${next.title}`]
+    await expect(foot).toHaveText([...offers, 'Close', 'Start over'])
+    if (next === undefined) return
+    await foot.first().click()
+    await expect(panel.getByRole('heading', { name: next.frames[0]!.title, exact: true })).toBeVisible()
+    await expect(panel).not.toContainText('Preparing')
+    await expect(page.locator('[data-right], [data-answer=truth], [data-lit], .caption, .player')).toHaveCount(0)
+  })
 
 /** The labels of the nodes that are selected, on a route, or marked as serving a crashed node's range. */
 async function markedNodes(win: LabWindow): Promise<string[]> {
