@@ -44,6 +44,16 @@ const keysTable: Panel = {
   }
 }
 
+/**
+ * The key's history, from the newest step back to its first write in this ring. Tests share a lab, so older steps belong
+ * to other tests, and a window words those more briefly once it has discarded their events.
+ */
+async function historyInThisRing(win: LabWindow): Promise<string[]> {
+  const steps = await region(win, 'Why it is here').locator('.history-step').allTextContents()
+  const first = steps.findIndex((step) => step.endsWith(' written here'))
+  return first < 0 ? steps : steps.slice(0, first + 1)
+}
+
 const keyPanel: Panel = {
   exists: ({ value }) => value !== null,
   open: async (win) => {
@@ -54,7 +64,8 @@ const keyPanel: Panel = {
   details: async (win) => [
     await win.inspector.locator('.sentence').allTextContents(),
     await region(win, 'Copies').allTextContents(),
-    await region(win, 'Why it is here').allTextContents()
+    await region(win, 'Why it is here').locator('.soft.padded').allTextContents(),
+    await historyInThisRing(win)
   ],
   check: async (win, { rows, value }) => {
     const row = rows.find(({ key }) => key === KEY)
