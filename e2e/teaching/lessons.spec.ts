@@ -251,10 +251,9 @@ for (const name of LESSONS)
     for (const { ask } of check) await panel.getByRole('radiogroup', { name: ask }).getByRole('radio').first().check()
     await expect(panel.locator('[data-right]')).toHaveCount(0)
     await win.button('Check').click()
-    const next = lessons[index + 1]
-    const offers = next === undefined ? [] : [`Next lesson: ${next.title}`]
-    await expect(foot).toHaveText([...offers, 'Close', 'Start over'])
-    if (next === undefined) return
+    // The last lesson offers the first one that is not finished.
+    const next = lessons[(index + 1) % lessons.length]!
+    await expect(foot).toHaveText([`Next lesson: ${next.title}`, 'Close', 'Start over'])
     await foot.first().click()
     await expect(panel.getByRole('heading', { name: next.frames[0]!.title, exact: true })).toBeVisible()
     await expect(panel).not.toContainText('Preparing')
