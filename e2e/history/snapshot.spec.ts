@@ -207,6 +207,16 @@ test.describe('files', () => {
     await expect(win.page.getByText(/calls\/s|\b0\/s/i)).toHaveCount(0)
   })
 
+  test('an older file of an ideal ring shows no times that it does not record', async ({ win }) => {
+    const file = new URL('../released/31e4240/files/snapshot.torus.json', import.meta.url)
+    await open(win, 'old.torus.json', await readFile(file, 'utf8'))
+    await expect(win.banner).toContainText('Viewing old.torus.json')
+    await win.health.click()
+    const invariants = win.page.getByRole('dialog', { name: 'Invariants' })
+    await expect(invariants).toContainText('violated: none.')
+    await expect(invariants).not.toContainText('since')
+  })
+
   test('a file that is not a snapshot of this version is refused, and the error names it', async ({ win, lab }) => {
     const before = await fingerprint(lab)
     const good = snapshotOf(RING_8) as Record<string, unknown>

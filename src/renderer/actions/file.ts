@@ -144,7 +144,11 @@ async function readTimeline(of: string): Promise<void> {
 }
 
 function labOf(snapshot: Snapshot, state: LabState): LabView {
-  const { view } = applyUpdate(EMPTY_LAB, { kind: 'state', state }, 0)
+  // The predicates that the lab computes for an older file date from the export, so the window would show wrong times.
+  const areComputed =
+    snapshot.health.details === undefined && state.health.predicates.every(({ sinceMs }) => sinceMs === state.atMs)
+  const health = areComputed ? { ...state.health, predicates: [] } : state.health
+  const { view } = applyUpdate(EMPTY_LAB, { kind: 'state', state: { ...state, health } }, 0)
   return backfilled(view, snapshot.events)
 }
 

@@ -64,7 +64,7 @@ function countsOf(
   return { keys, copies: held.length - keys }
 }
 
-/** A new monitor can count nodes and compare pointers. It has not seen the ring's past, so all verdicts are the file's. */
+/** A new monitor can count nodes and compare pointers. It has not seen the ring's past, so the file's verdicts prevail. */
 function healthOf(snapshot: Snapshot, nodes: readonly NodeView[], keys: number): HealthView {
   const { settings, clock, lab, health } = snapshot
   const losses = { keys: 0, by: {}, areRecent: false }
@@ -88,12 +88,16 @@ function healthOf(snapshot: Snapshot, nodes: readonly NodeView[], keys: number):
 /** The reader of a snapshot does not validate the fields of its events. */
 const partitionEvent = z.object({ sides: z.array(z.array(z.string())) })
 
-/** An older file has no predicates. Its last change of health, if it is among the events, names the sides of a partition. */
+/**
+ * An older file only names the violated predicates, so it gets the computed ones if the same are violated. Its last
+ * change of health, if it is among the events, names the sides of a partition.
+ */
 function olderDetails({ health, events }: Snapshot, computed: HealthView): HealthDetails {
   const last = events.filter(({ type }) => type === 'health-changed').at(-1)
   const sides = partitionEvent.safeParse(last).data?.sides.map((nodes) => ({ nodes }))
   const short = health.sentence.startsWith(computed.sentence) ? computed.short : health.sentence
-  return { sinceMs: null, predicates: [], regime: computed.regime, short, ...(sides && { sides }) }
+  const predicates = computed.broken.join() === health.broken.join() ? computed.predicates : []
+  return { sinceMs: null, predicates, regime: computed.regime, short, ...(sides && { sides }) }
 }
 
 /** A fault that was active when the snapshot was taken. */

@@ -55,7 +55,7 @@ describe.each([1, 3])('with %i copies', (replicas) => {
   })
 })
 
-test('a file that records no predicates opens with its verdict, and with no invented ones', async () => {
+test('an older file opens with its verdict, and without computed predicates that contradict it', async () => {
   await partition(await start())
   await lab.time.pass(3000)
   const { level, sentence, broken, sides } = lab.model.state().health
@@ -64,6 +64,21 @@ test('a file that records no predicates opens with its verdict, and with no inve
   expect(health).toMatchObject({ level, sentence, short: sentence, broken, predicates: [] })
   expect(health.sides!.map(({ nodes }) => nodes)).toEqual(sides!.map(({ nodes }) => nodes))
 })
+
+test.each([false, true])(
+  'an older file has the predicates that agree with it (after a crash: %s)',
+  async (hasCrash) => {
+    const ids = await start()
+    await ok(lab, 'clock.set', { paused: true })
+    if (hasCrash) await ok(lab, 'node.crash', { node: ids[3]! })
+    const { state } = await open(await olderDocument())
+    const verdicts = ({ health }: LabState) =>
+      health.predicates.map(({ name, level, nodes }) => [name, level, new Set(nodes)])
+    expect(state.health.broken).toEqual(hasCrash ? ['L0'] : [])
+    expect(verdicts(state)).toHaveLength(10)
+    expect(verdicts(state)).toEqual(verdicts(lab.model.state()))
+  }
+)
 
 test('an older file with a recording opens with the recorded predicates', async () => {
   await partition(await start())
@@ -86,11 +101,12 @@ test('health details that cannot be read do not spoil the file', async () => {
     ...document,
     health: { ...document.health, details: { predicates: [{ name: 'Z9' }] } }
   })
-  expect(state.health).toMatchObject({ level: 'ideal', short: '16 nodes · ideal', predicates: [] })
+  expect(state.health).toMatchObject({ level: 'ideal', short: '16 nodes · ideal' })
+  expect(state.health).toEqual((await open(document)).state.health)
 })
 
 test.each(Object.values(releases).filter((commit) => commit !== 'd537b15'))(
-  'in the snapshot of release %s, the owned keys add up to the ring’s keys',
+  'in the snapshot of release %s, the owned keys add up to the ring’s keys, and no predicate is missing',
   async (commit) => {
     lab = virtualLab()
     const file = new URL(`../../../../e2e/released/${commit}/files/snapshot.torus.json`, import.meta.url)
@@ -99,6 +115,7 @@ test.each(Object.values(releases).filter((commit) => commit !== 'd537b15'))(
     expect(state.nodes.reduce((sum, { keys }) => sum + keys, 0)).toBe(state.keys)
     const { details: _, ...verdict } = snapshot.health
     expect(state.health).toMatchObject(verdict)
+    expect(state.health.predicates).toHaveLength(10)
   }
 )
 
