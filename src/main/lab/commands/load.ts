@@ -32,15 +32,10 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
         const group = targetsGroup ? groupOf(lab) : null
         const incidents = watchIncidents(model)
         const world = { ...worldOf(lab, group, request.consistency), incidents: incidents.list }
-        let isSameRing = true
-        const run = new LoadRun(world, { ...request, from }, identity, (view) => {
-          if (isSameRing) model.setWorkload(view)
-        })
-        // Every state after the first is that of a new ring, which must not get this load's writes or results.
+        const run = new LoadRun(world, { ...request, from }, identity, (view) => model.setWorkload(view))
+        // Every state after the first is that of a new ring, which must not get this load's writes.
         const unsubscribe = model.subscribe(({ kind }) => {
-          if (kind !== 'state' || running === null) return
-          isSameRing = false
-          running.stop()
+          if (kind === 'state') running?.stop()
         })
         running = run
         void run.ended.finally(() => {

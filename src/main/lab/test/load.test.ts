@@ -21,7 +21,7 @@ it('the load figures count bytes and requests, and measure the host’s event lo
   await lab.close()
 })
 
-it('a load stops with its ring, and leaves neither writes nor results in the next one', async () => {
+it('a load stops with its ring, and writes nothing to the next one', async () => {
   const lab = virtualLab()
   onTestFinished(() => lab.close())
   await ok(lab, 'lab.start', { count: 2 })
@@ -31,6 +31,6 @@ it('a load stops with its ring, and leaves neither writes nor results in the nex
   await ok(lab, 'lab.reset', { confirm: true, aside: true })
   await ok(lab, 'lab.start', { count: 2 })
   await lab.time.pass(1000)
-  expect([lab.model.keys, lab.model.workload]).toEqual([0, null])
+  expect([lab.model.keys, lab.model.workload?.state]).toEqual([0, 'stopped'])
   expect((await refusal(lab, 'load.stop', {})).message).toBe('no load is running')
 })

@@ -8,15 +8,17 @@ import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { changeLoadDraft, startLoad, stopLoad, useLoadDraft } from '../../actions/load'
 import { type LoadTexts, loadProblems, loadRequest, DEFAULT_LOAD } from './load-figures'
 import { LoadResults } from './load-seen'
+import { ringLoad } from './ring-load'
 import { useIsProgram } from '../../state/window/offered'
 import './load.css'
 
 /** The load generator: the request mix, rate and origin nodes, next to the results. */
 export function LoadTab() {
-  const workload = useLab((lab) => lab.workload)
+  const state = useLab((lab) => lab.workload?.state)
+  const workload = useLab(ringLoad)
   return (
     <div className="tab load">
-      <LoadForm isRunning={workload?.state === 'running' || workload?.state === 'judging'} state={workload?.state} />
+      <LoadForm isRunning={state === 'running' || state === 'judging'} state={state} />
       <LoadResults workload={workload} />
     </div>
   )

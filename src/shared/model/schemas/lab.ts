@@ -196,7 +196,7 @@ export const labState = z.strictObject({
   breaks: z.array(breakView),
   /** The current or most recent scenario. */
   scenario: scenarioView.nullable(),
-  /** The current or most recent load on this ring. */
+  /** The current or most recent load. */
   workload: workloadView.nullable(),
   nodes: z.array(nodeView),
   transfers: z.array(transferView),
