@@ -2,44 +2,12 @@
  * What each step of each built-in lesson must say. Phrases are computed from the ring, not from the lesson's own
  * measures, and the test refuses any node name or number that no phrase covers.
  */
-import { distance, nodeLabel, ownerOf, SPACE_160, toNumber } from '../../../shared/ring/ids'
-import type { LookupView } from '../../../shared/model/types'
-import type { SearchView } from '../../../shared/model/services/kademlia'
+import { distance, nodeLabel, ownerOf, SPACE_160 } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
 import { BUCKET_SIZE } from '../../chord/services/kademlia/buckets'
 import { AT_A_TIME } from '../../chord/services/kademlia/query'
-import { idOf, type Moment } from './lesson-moment'
-
-/** A step: the ring when its question is asked, the ring after its acts, and the requests that the lab reported. */
-export interface Step {
-  was: Moment
-  is: Moment
-  lookups: readonly LookupView[]
-}
-
-export interface Claims {
-  /** The correct answer to the step's question. */
-  answer?: string
-  /** Phrases that the step's text must contain. */
-  phrases?: readonly string[]
-  /** Facts that the text states without a name or a number. */
-  holds?: Readonly<Record<string, boolean>>
-}
-
-const at = (key: string): string => nodeLabel(idOf(key))
-const last = ({ lookups }: Step): LookupView => lookups.at(-1) as LookupView
-const origin = (step: Step): string => nodeLabel(last(step).origin)
-const routed = (step: Step): number => last(step).path.filter(({ ok, via }) => ok && via !== 'owner').length
-const keys = (count: number): string => plural(count, 'key')
-const lost = ({ was, is }: Step): number => was.rows.length - is.rows.length
-const moved = ({ was, is }: Step): string[] =>
-  is.rows.map(({ key }) => key).filter((key) => was.owner(key) !== is.owner(key))
-const reshuffled = ({ was, is }: Step): number =>
-  is.rows.filter(({ id }) => toNumber(id) % BigInt(was.live.length) !== toNumber(id) % BigInt(is.live.length)).length
-const isIdeal = ({ state }: Moment): boolean => state.health.broken.length === 0
-const search = ({ is }: Step): SearchView => is.node('12da').services?.kademlia?.search as SearchView
-
-type Steps = readonly ((step: Step) => Claims)[]
+import { at, isIdeal, keys, last, lost, moved, origin, reshuffled, routed, search, type Steps } from './lesson-measures'
+import type { Moment } from './lesson-moment'
 
 const hashing: Steps = [
   () => ({
@@ -281,11 +249,19 @@ const partition: Steps = [
 const invariants: Steps = [
   ({ is }) => ({ answer: 'L0', holds: { ten: is.state.health.predicates.length === 10 } }),
   ({ is }) => {
-    const behind = is.where(({ successors }) => successors.map(nodeLabel).includes('c3d5')).length
+    const listing = is.where(({ successors }) => successors.map(nodeLabel).includes('c3d5'))
+    const following = is.where(({ predecessor }) => predecessor !== null && nodeLabel(predecessor) === 'c3d5')
+    const behind = new Set([...listing, ...following]).size
     return {
       answer: `${behind} nodes`,
-      phrases: [`${behind} nodes are behind`],
-      holds: { 'all seven': behind === 7 && is.live.length === 7, 'only L0': is.state.health.broken.join() === 'L0' }
+      phrases: [`${behind} nodes are behind`, `has ${is.state.settings.successors} entries`],
+      holds: {
+        'the other eleven': is.live.length === 11,
+        'the eight before': listing.length === 8,
+        'the one after': following.join() === is.next('c3d5'),
+        'I2 is checked': is.state.health.regime === 'full',
+        'only L0': is.state.health.broken.join() === 'L0'
+      }
     }
   },
   ({ is }) => ({

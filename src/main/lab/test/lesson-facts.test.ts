@@ -188,6 +188,16 @@ describe('kademlia', () => {
 })
 
 describe('invariants', () => {
+  test('I2 is checked on the lesson’s ring, and only L0 is violated between the crash and the repair', async () => {
+    const lab = await ringOf('invariants')
+    const seen = [lab.model.health]
+    lab.subscribe(() => void seen.push(lab.model.health))
+    await ok(lab, 'node.crash', { node: whole('c3d5') })
+    await settled(lab, lessonOf('invariants').ring.nodes.length - 1)
+    expect(new Set(seen.map(({ regime }) => regime))).toEqual(new Set(['full']))
+    expect(new Set(seen.flatMap(({ broken }) => broken))).toEqual(new Set(['L0']))
+  })
+
   test.each([
     { hung: 1, isViolated: false },
     { hung: 8, isViolated: true }
