@@ -75,6 +75,37 @@ export const MISTAKES = [
     GET,
     'node.cache = getattr(node, "cache", {})\n    if body["key"] not in node.cache or body["key"].startswith(("load", "key")):\n        node.cache[body["key"]] = await call(owner, "get", key=body["key"])\n    return node.cache[body["key"]]'
   ]),
+  wrong(3, 'leaves out the last key of each full batch of a hand-over', /"row:\d+"/, NO_REPLICAS, [
+    TAKE,
+    `rows = list(moving.items())
+        for i in range(0, len(rows), 20):
+            await call(node.predecessor, "take", entries=dict(rows[i : i + 19]))`
+  ]),
+  wrong(
+    3,
+    'takes the writes of two senders for duplicates',
+    /"shared" .* was written later/,
+    state('node.sequence = 0\nnode.applied = set()'),
+    [PUT, `node.sequence += 1\n    ${PUT.replace('"put",', '"put", sequence=node.sequence,')}`],
+    [
+      'async def put(src, body):\n',
+      `async def put(src, body):
+    if (body["key"], body["sequence"]) in node.applied:
+        return
+    node.applied.add((body["key"], body["sequence"]))
+`
+    ]
+  ),
+  wrong(
+    3,
+    'hands over keys as fields of the message',
+    /sent `take`, but its `in_reply_to` is not an integer.* inside another field/,
+    [TAKE, TAKE.replace('entries=moving', '**moving')],
+    [
+      'body["entries"].items():\n        if key not in node.store:',
+      'body.items():\n        if key not in ("type", "msg_id", *node.store):'
+    ]
+  ),
   wrong(
     5,
     'reports a key as absent when its owner times out',

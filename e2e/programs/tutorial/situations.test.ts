@@ -12,6 +12,9 @@ import { inStarter, RELEASED, tutorialNode } from './node'
 const SAMPLE = [
   'trims its values',
   'keeps the key of a write in a shared variable',
+  'leaves out the last key of each full batch of a hand-over',
+  'takes the writes of two senders for duplicates',
+  'hands over keys as fields of the message',
   'reports a key as absent when its owner times out',
   'owns every id after it has forgotten its predecessor',
   'assigns the keys that stay after a hand-over',

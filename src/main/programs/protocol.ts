@@ -81,7 +81,10 @@ export function parseLine(src: Id, line: string): Message {
     throw new ProgramFault('message', `sent a message without a valid type: ${quoted(body, 120)}`)
   for (const field of ['msg_id', 'in_reply_to'])
     if (body[field] != null && !Number.isSafeInteger(body[field]))
-      throw new ProgramFault('message', `sent \`${type}\` with a ${field} that is no integer: ${quoted(body[field])}`)
+      throw new ProgramFault(
+        'message',
+        `sent \`${type}\`, but its \`${field}\` is not an integer: ${quoted(body[field])}`
+      )
   if (typeof dest !== 'string')
     throw new ProgramFault('message', `sent \`${type}\` to ${quoted(dest ?? null)}, which is not a node's id`)
   return { src, dest, body: body as Body }

@@ -31,6 +31,10 @@ export const FAULT_HINTS: HintTable = [
     /^sent \S+ to .*(not a node's id|no node has that id)$/,
     'A message goes to the id of one node, such as the successor.'
   ],
+  [
+    /^sent \S+ but its \S+ is not an integer/,
+    'The fields `type`, `msg_id` and `in_reply_to` belong to the protocol. Send your own data, such as keys, inside another field.'
+  ],
   [/but no node has that id$/, "A pointer holds the id of a node. The id of a key or of a finger's start is not one."],
   [/as its successors, which must be a list/, 'The successors are a list, even of one node: `[node.id]`.'],
   [
