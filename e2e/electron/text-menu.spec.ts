@@ -19,11 +19,13 @@ test('a text field has Cut, Copy and Paste, and a node keeps its own menu', asyn
   })
   const enabledRoles = () =>
     app.evaluate(() => openedMenus.map(({ items }) => items.flatMap(({ role, enabled }) => (enabled && role) || [])))
-  const choose = (role: string) =>
+  const choose = (role: 'cut' | 'paste') =>
     app.evaluate(({ BrowserWindow }, wanted) => {
       const [window] = BrowserWindow.getAllWindows()
       const item = openedMenus.at(-1)?.items.find((one) => one.role === wanted)
-      item?.click({}, window, window?.webContents)
+      // macOS performs these roles natively, and ignores a click from JavaScript.
+      if (process.platform === 'darwin') window?.webContents[wanted]()
+      else item?.click({}, window, window?.webContents)
     }, role)
 
   await win.ring.locator('[data-node]').first().click({ button: 'right' })

@@ -27,5 +27,5 @@ export async function showAbout(): Promise<void> {
     defaultId: 0,
     cancelId: 0
   })
-  if (response === 1) clipboard.writeText(`${title}\n${versions()}\n`)
+  if (response === 1) await clipboard.writeText(`${title}\n${versions()}\n`)
 }
