@@ -14,6 +14,7 @@ import type { HeldOrder, Scenario } from '../../shared/formats/scenario'
 import { SNAPSHOT_FORMAT, SNAPSHOT_VERSION, type Snapshot } from '../../shared/formats/snapshot'
 import type { ServicesView } from '../../shared/model/services/views'
 import type { Update } from '../../shared/model/schemas/stream'
+import { withoutReplacedClaims } from '../../shared/model/claims'
 import type { RingFacts } from '../faults/conditions'
 import type { FaultRequest } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
@@ -96,7 +97,7 @@ export class LabDriver implements ScenarioDriver {
   }
 
   picture(): readonly NodePicture[] {
-    return this.#state.nodes
+    return withoutReplacedClaims(this.#state.nodes, this.#state.keys)
   }
 
   hash(key: string): Id {

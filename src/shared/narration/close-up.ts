@@ -4,7 +4,7 @@ import { majorityOf } from '../ring/consistency'
 import { arcLabel, type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import type { Arrow, Chip, CloseUp, Column, IdList, RangeNotes } from './close-up-types'
-import { actorOf, areKeysLost, isSpare, servingOwner } from './frame'
+import { actorOf, areKeysLost, isCurrentMember, isSpare, servingOwner } from './frame'
 import { keyCount } from './keys'
 import { isLive } from './ring-state'
 
@@ -58,8 +58,7 @@ function roleOf(narration: Narration, { id, state, side, onMachineOf }: Narratio
   if (state === 'crashed' || state === 'failed') return [state, 'bad', 'dropped']
   if (state === 'hung') return [state, 'bad', 'spare']
   if (id === narration.push?.to) return ['receiving', 'move', 'arriving']
-  // A node that has restarted is not the member that it was.
-  const isMember = members.includes(id) && (hasAll || state === 'running' || state === 'leaving')
+  const isMember = isCurrentMember(narration, id)
   const isNew = firstMembers.length > 0 && !firstMembers.includes(id)
   if (isMember && id === servingOwner(narration)) {
     const isNewOwner = firstMembers.length > 0 && id !== firstMembers[0]

@@ -198,6 +198,14 @@ export const stalePointers = ({ pointers }: Narration): NarrationPointer[] =>
 export const columnOf = ({ nodes }: Narration, id: Id | undefined): Narration['nodes'][number] | undefined =>
   nodes.find((node) => node.id === id)
 
+/** Whether a node is in the range's replica set. A node that has restarted is not the member that it was. */
+export function isCurrentMember(narration: Narration, id: Id): boolean {
+  const state = columnOf(narration, id)?.state
+  return (
+    narration.members.includes(id) && (narration.holders.includes(id) || state === 'running' || state === 'leaving')
+  )
+}
+
 /** The owner, if it answers and can reach a majority of the replicas. */
 export function servingOwner(narration: Narration): Id | null {
   const [owner] = narration.members

@@ -38,7 +38,11 @@ const RING = {
     pattern: '\\([0-9a-z…]+, [0-9a-z…]+\\]'
   },
   range: { meaning: 'The arcs of ids that a node serves.' },
-  owner: { meaning: 'The first node clockwise at or after a key’s id.', pattern: 'owners?' },
+  owner: {
+    meaning:
+      'The first node clockwise at or after a key’s id; during a hand-over, the old owner until the range’s view changes.',
+    pattern: 'owners?'
+  },
   lookup: { meaning: 'The search for the owner of an id, from node to node.', pattern: 'lookups?' },
   hop: {
     meaning: 'One step of a lookup: a call to a node that is closer to the key, not counting the call to the owner.',

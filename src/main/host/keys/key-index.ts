@@ -51,7 +51,7 @@ export class KeyIndex {
   readonly #entries = new Map<string, IndexEntry>()
   readonly #pending = new PendingWrites()
   readonly #counts = new Map<Id, number>()
-  /** For nodes that also hold replicas for others: the arcs that they own, and the number of live keys in them. */
+  /** The arcs that each node owns, and the number of live keys in them. */
   readonly #owners = new Map<Id, { arcs: readonly Arc[]; keys: number }>()
   /** Hung nodes, whose replicas are unreachable while other nodes serve their ranges. */
   readonly #hidden = new Set<Id>()
@@ -94,9 +94,9 @@ export class KeyIndex {
     return this.#counts.get(node) ?? 0
   }
 
-  /** How many live keys a node owns: all that it holds, except replicas for other nodes. */
+  /** How many live keys a node owns: those that it holds in its arcs. A joining node has no arcs yet. */
   ownedBy(node: Id): number {
-    return this.#owners.get(node)?.keys ?? this.heldBy(node)
+    return this.#owners.get(node)?.keys ?? 0
   }
 
   /** Sets the arcs that a node owns. */

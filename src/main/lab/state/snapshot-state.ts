@@ -53,15 +53,14 @@ export function snapshotState(snapshot: Snapshot): LabState {
   }
 }
 
-/** As in a live ring: with replication, a node owns the keys in its range, and holds the others as copies. */
+/** As in a live ring, a node owns the keys in its range. With replication, it holds the others as copies. */
 function countsOf(
   { id, servedFrom }: SnapshotNode,
   held: readonly Id[],
   replicas: number
 ): Pick<NodeView, 'keys' | 'copies'> {
-  if (replicas === 1) return { keys: held.length }
   const keys = servedFrom === null ? 0 : held.filter((key) => inArc(servedFrom, key, id)).length
-  return { keys, copies: held.length - keys }
+  return replicas === 1 ? { keys } : { keys, copies: held.length - keys }
 }
 
 /** A new monitor can count nodes and compare pointers. It has not seen the ring's past, so the file's verdicts prevail. */

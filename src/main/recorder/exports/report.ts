@@ -1,4 +1,5 @@
 /** Exports a span as a self-contained HTML page: SVG pictures, invariant verdicts, call statistics and events. */
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 import type { Recorded } from '../../../shared/model/events'
 import { idSpace } from '../../../shared/ring/ids'
 import type { PredicateView } from '../../../shared/model/types'
@@ -19,10 +20,11 @@ const MAX_BARS = 60
 export function htmlReport(evidence: ReportEvidence): string {
   const { writer, fromMs, toMs, state, events, rpcs } = evidence
   const title = `Torus Lab: ${seconds(fromMs)} to ${seconds(toMs)} s`
+  const nodes = withoutReplacedClaims(state.nodes, state.keys)
   const sections = [
     section('Health', `<p>${escaped(state.health.sentence)}</p>${verdicts(state.health.predicates)}`),
-    section('Ring', ringPicture(idSpace(state.settings.bits), state.nodes)),
-    section('Nodes', nodeTable(state.nodes)),
+    section('Ring', ringPicture(idSpace(state.settings.bits), nodes)),
+    section('Nodes', nodeTable(nodes)),
     section('Calls', callTable(rpcs)),
     section('Longest requests', longest(rpcs)),
     section('What happened', eventTable(events))

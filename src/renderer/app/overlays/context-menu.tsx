@@ -8,7 +8,7 @@ import { copyText } from '../../ui/clipboard'
 import { MenuItem, MenuLine, MenuTitle } from '../../ui/menu'
 import { actionsOf } from '../../features/inspector/node-actions'
 import { isShortcutTarget, meets } from '../../actions/commands/command'
-import { ownerOfKey } from '../../state/model/key-view'
+import { ownerOfKey } from '../../state/model/ownership'
 import { sendRequest } from '../../state/queries/session'
 import { addNode, failureMessage } from '../../actions/lab'
 import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
@@ -136,7 +136,7 @@ const ForeignNodeItems = ({ foreignNode: { id, address } }: { foreignNode: Forei
 
 function ArcItems({ id }: { id: Id }) {
   const readOnly = useReadOnlyReason()
-  const owner = useLab((lab) => ownerOfKey(lab.nodes, id))
+  const owner = useLab((lab) => ownerOfKey(lab, id))
   const lookUp = async () => {
     const answer = await sendRequest('key.lookup', { id })
     if (answer.ok) showRequest(answer.value)

@@ -11,6 +11,7 @@ import { runCommand } from '../../actions/commands/command'
 import { Kbd } from '../../ui/kbd'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
 import { useLab, useWindow, windowStore } from '../../state/window/lab'
+import { ownerOfKey } from '../../state/model/ownership'
 import { sendRequest } from '../../state/queries/session'
 import { shippedScenarios } from '../../actions/scenario'
 import { keyPage } from '../../state/queries/sources'
@@ -61,6 +62,19 @@ function Search() {
   )
 }
 
+function KeyItem({ row }: { row: KeyRow }) {
+  const owner = useLab((lab) => ownerOfKey(lab, row.id, row.holders))
+  return (
+    <Item
+      value={`key ${row.key}`}
+      onRun={() => selectKey(row.key, row.id)}
+      kind={owner === null ? 'Key' : `Key at ${nodeLabel(owner)}`}
+    >
+      <span className="mono cut">{keyText(row.key)}</span>
+    </Item>
+  )
+}
+
 function Results({ text }: { text: string }) {
   const commands = useFoundCommands(text)
   const nodes = useLab((lab) => lab.nodes)
@@ -91,14 +105,7 @@ function Results({ text }: { text: string }) {
         <CommandItem key={entry.id} entry={entry} />
       ))}
       {keys.map((row) => (
-        <Item
-          key={row.key}
-          value={`key ${row.key}`}
-          onRun={() => selectKey(row.key, row.id)}
-          kind={`Key at ${nodeLabel(row.owner)}`}
-        >
-          <span className="mono cut">{keyText(row.key)}</span>
-        </Item>
+        <KeyItem key={row.key} row={row} />
       ))}
       {link === null && found.length + commands.length + keys.length === 0 ? (
         <p className="data-empty">Nothing matches.</p>

@@ -4,7 +4,7 @@ import { keyText } from '../../../shared/ring/key-text'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { beginRequest } from '../../actions/request'
 import { holdersOf } from '../../state/model/key-view'
-import { ownerOfRow } from '../../state/model/ownership'
+import { ownerOfKey } from '../../state/model/ownership'
 import { useHidesValues } from '../../state/window/viewer'
 import { KeyHistory } from './explain/key-history-view'
 import { bytes, groupId } from '../../state/text/format'
@@ -25,7 +25,7 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
   const hidesValues = useHidesValues()
   const { row = null, history = null, error = null } = key ?? {}
   const id = row?.id ?? selectedId
-  const owner = useLab((lab) => (row === null || row.owner === '' ? null : ownerOfRow(lab, row)))
+  const owner = useLab((lab) => (row === null ? null : ownerOfKey(lab, id, row.holders)))
   // Only a get can read a key that the lab does not index, such as one on a foreign node.
   const isIndexed = key === null || row !== null || (history !== null && history.changes.length > 0)
   const found = isIndexed ? null : (get?.value ?? null)
@@ -46,9 +46,9 @@ export function KeyInspector({ name, id: selectedId }: { name: string; id: Id })
         <ScrollRegion label="Key">
           <KeyActions name={name} />
           <KeyFacts id={id} row={row} owner={owner} />
-          {get === null ? null : <KeyPath get={get} owner={owner} />}
+          {get === null ? null : <KeyPath get={get} owner={row === null ? undefined : owner} />}
           {history?.copies === undefined ? null : <KeyReplicas id={id} replicas={history.copies} />}
-          {history === null || found !== null ? null : <KeyHistory id={id} history={history} />}
+          {history === null || found !== null ? null : <KeyHistory id={id} history={history} owner={owner} />}
           {hidesValues ? <p className="section padded hint">The presenter does not show values.</p> : null}
           {value === null || hidesValues ? null : <ValueView value={value} />}
         </ScrollRegion>
@@ -92,7 +92,7 @@ function KeyFacts({ id, row, owner }: { id: Id; row: KeyRow | null; owner: Id | 
       <Fact name="Id" copy={id} className="id">
         {groupId(id)}
       </Fact>
-      <Fact name="Owner">{owner === null ? '–' : <NodeLink id={owner} />}</Fact>
+      <Fact name="Owner">{owner !== null ? <NodeLink id={owner} /> : row === null ? '–' : 'no working owner'}</Fact>
       <Fact name="Held by">
         {row === null || row.holders.length === 0
           ? '–'

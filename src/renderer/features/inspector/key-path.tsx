@@ -5,7 +5,7 @@ import type { LookupView } from '../../../shared/model/types'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { failureMessage } from '../../actions/lab'
 import { computeRoute } from '../../actions/route'
-import { laterOwner } from '../../state/model/key-view'
+import { laterOwner } from '../../state/model/ownership'
 import { ringStartMs } from '../../state/model/statistics'
 import { sendRequest } from '../../state/queries/session'
 import { clockTime } from '../../state/text/format'
@@ -63,8 +63,8 @@ function drawPath(lookup: LookupView): void {
   )
 }
 
-/** The path of the get, with its time. `owner` is the key's current owner, if the lab knows the key. */
-export function KeyPath({ get, owner }: { get: OpeningGet; owner: Id | null }) {
+/** The path of the get, with its time. `owner` is the key's working owner; undefined if the lab does not know the key. */
+export function KeyPath({ get, owner }: { get: OpeningGet; owner: Id | null | undefined }) {
   const from = get.lookup === null ? '' : ` from ${nodeLabel(get.lookup.origin)}`
   return (
     <section className="section" aria-label="Path">
@@ -81,11 +81,15 @@ export function KeyPath({ get, owner }: { get: OpeningGet; owner: Id | null }) {
   )
 }
 
-function Route({ lookup, owner }: { lookup: LookupView; owner: Id | null }) {
+function Route({ lookup, owner }: { lookup: LookupView; owner: Id | null | undefined }) {
   const later = useLab((lab) => {
-    if (owner === null || isServedFromCopy(lookup)) return laterOwner(lab, lookup)
+    if (owner === undefined || isServedFromCopy(lookup)) return laterOwner(lab, lookup)
     return owner === lookup.owner ? null : owner
   })
+  const reason =
+    owner === null && lookup.owner !== null && !isServedFromCopy(lookup)
+      ? `The request went to ${nodeLabel(lookup.owner)}, but the key has no working owner now.`
+      : ownerReason(lookup, later)
   return (
     <>
       <p className="padded soft">
@@ -93,7 +97,7 @@ function Route({ lookup, owner }: { lookup: LookupView; owner: Id | null }) {
       </p>
       <Waterfall lookup={lookup} />
       <p className="why soft">
-        <WithTerms text={ownerReason(lookup, later)} />
+        <WithTerms text={reason} />
       </p>
     </>
   )

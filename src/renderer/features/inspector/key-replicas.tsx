@@ -1,9 +1,9 @@
 import type { KeyHistoryView } from '../../../shared/api/responses'
 import { type Id, arcLabel } from '../../../shared/ring/ids'
-import type { RangeView } from '../../../shared/model/types'
 import { Term, WithTerms } from '../../ui/term'
 import { useLab } from '../../state/window/lab'
 import { holdersOf, viewOf } from '../../state/model/key-view'
+import { roleOfCopy } from '../../state/model/ownership'
 import { clockTime } from '../../state/text/format'
 import { NodeLink } from '../../widgets/node-link'
 
@@ -12,11 +12,9 @@ type Replica = NonNullable<KeyHistoryView['copies']>[number]
 /** The replicas of a key, the version that each holds, and their view. Renders nothing without replication. */
 export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Replica[] }) {
   const nodes = useLab((lab) => lab.nodes)
-  const byId = useLab((lab) => lab.byId)
   const startedAt = useLab((lab) => lab.startedAt)
   const view = viewOf(nodes, id)
   if (view === null) return null
-  const role = (node: Id): string => (byId.get(node)?.state === 'hung' ? 'hung' : roleOf(node, view))
   const order = holdersOf({ id, holders: replicas.map(({ node }) => node) })
   const sorted = [...replicas].sort((a, b) => order.indexOf(a.node) - order.indexOf(b.node))
   const missing = view.members.filter((member) => !replicas.some((copy) => copy.node === member.id))
@@ -38,14 +36,14 @@ export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Repli
         {sorted.map((copy) => (
           <li key={copy.node} data-stale={copy.stale || undefined}>
             <NodeLink id={copy.node} />
-            <span className="soft">{role(copy.node)}</span>
+            <Role keyId={id} node={copy.node} />
             <span className={copy.stale ? 'tone-warn' : 'soft'}>{wordsOf(copy, startedAt)}</span>
           </li>
         ))}
         {missing.map(({ id: member }) => (
           <li key={member}>
             <NodeLink id={member} />
-            <span className="soft">{role(member)}</span>
+            <Role keyId={id} node={member} />
             <span className="tone-warn">no copy yet</span>
           </li>
         ))}
@@ -65,9 +63,9 @@ export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Repli
   )
 }
 
-function roleOf(node: Id, { members }: RangeView): string {
-  if (members[0]?.id === node) return 'owner'
-  return members.some((member) => member.id === node) ? 'replica' : 'spare copy'
+function Role({ keyId, node }: { keyId: Id; node: Id }) {
+  const role = useLab((lab) => roleOfCopy(lab, keyId, node))
+  return <span className="soft">{role}</span>
 }
 
 /** When the replica's value was written. A version starts with the wall-clock time. */

@@ -25,8 +25,13 @@ const roleColumn = (node: NodeView): Column<KeyRow> => ({
   id: 'role',
   head: 'role',
   track: '40px',
-  cell: (row) => (ownsKey(node, row.id) ? 'owner' : <span className="hint">copy</span>)
+  cell: (row) => <Role node={node} row={row} />
 })
+
+function Role({ node, row }: { node: NodeView; row: KeyRow }) {
+  const isOwner = useLab((lab) => ownsKey(lab, node, row.id))
+  return isOwner ? 'owner' : <span className="hint">copy</span>
+}
 
 /** The keys that a node holds, as their owner or as copies, and those in transit. */
 export function KeysTab({ node }: { node: NodeView }) {

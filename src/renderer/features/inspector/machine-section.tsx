@@ -1,21 +1,22 @@
 import { useMemo } from 'react'
 import { DENSITY_BINS } from '../../../shared/model/types'
+import { isLive } from '../../../shared/narration/ring-state'
 import { plural, count } from '../../../shared/util/words'
 import { chooseMachine } from '../../actions/multi-select'
 import { useLab } from '../../state/window/lab'
 import { type Machine, machinesOf, machineTitle, meanExtremes, randomPlacements } from '../../state/model/machines'
-import { withoutReplacedClaims } from '../../state/model/ownership'
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 
 /** The virtual node counts to compare. */
 const COMPARED = [1, 4, 16, 64]
 
 /** Each machine's keys against its fair share, and the effect of more or fewer virtual nodes. */
 export function MachineSection({ name }: { name: string }) {
-  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes))
+  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes, lab.keys))
   const machines = machinesOf(nodes)
   const current = machines.find((one) => one.name === name)
   const most = Math.max(1, ...machines.flatMap(({ keys, fair }) => [keys, fair]))
-  const owned = machines.map(({ keys }) => keys)
+  const owned = machines.filter(({ virtualNodes }) => virtualNodes.some(isLive)).map(({ keys }) => keys)
   return (
     <section className="section machines" aria-label="Machines">
       <h3>
@@ -38,11 +39,11 @@ export function MachineSection({ name }: { name: string }) {
         <tbody>
           <tr className="strong">
             <th scope="row">this ring</th>
-            <td className="num">{count(Math.min(...owned))}</td>
-            <td className="num">{count(Math.max(...owned))}</td>
+            <td className="num">{owned.length === 0 ? '–' : count(Math.min(...owned))}</td>
+            <td className="num">{owned.length === 0 ? '–' : count(Math.max(...owned))}</td>
           </tr>
           {COMPARED.map((one) => (
-            <Estimate key={one} machines={machines.length} virtualNodes={one} />
+            <Estimate key={one} machines={owned.length || machines.length} virtualNodes={one} />
           ))}
         </tbody>
       </table>

@@ -90,14 +90,14 @@ function RingAnswer({ node }: { node: NodeView }) {
 const isUp = ({ state }: NodeView): boolean => LIVE_STATES.includes(state) || state === 'hung' || state === 'starting'
 
 function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) {
+  const { servedFrom, keys } = useLab((lab) => currentNode(lab, node.id)) ?? node
   const bits = useLab((lab) => lab.settings.bits)
   const up = isUp(node)
   // Its keys are counted in the range that it serves, which can differ from its range in the ideal ring.
-  const from = (isProgramNode(node) ? null : node.servedFrom) ?? detail?.owns.from ?? node.servedFrom
-  const isReplaced = useLab((lab) => currentNode(lab, node.id) !== lab.byId.get(node.id))
+  const from = isProgramNode(node) ? (detail?.owns.from ?? null) : servedFrom
   const hasJoined = node.state !== 'starting' || !isProgramNode(node)
   // With replication, a hung node remains the owner until a majority of the replicas replaces it.
-  const isOwner = !isReplaced && (node.state !== 'hung' || node.copies !== undefined)
+  const isOwner = node.state !== 'hung' || node.copies !== undefined
   const owns = up && hasJoined && isOwner && from !== null
   // With replication, other nodes serve its keys.
   const isOnlyReplica = node.keys > 0 && node.copies === undefined
@@ -109,7 +109,7 @@ function Facts({ node, detail }: { node: NodeView; detail: NodeDetail | null }) 
             <span className="mono">
               <Term name="(a, b]">{arcLabel(from, node.id)}</Term>
             </span>
-            {` · ${percent(arcShare(idSpace(bits), from, node.id))} · ${node.outside === true ? 'keys unknown' : plural(node.keys, 'key')}`}
+            {` · ${percent(arcShare(idSpace(bits), from, node.id))} · ${node.outside === true ? 'keys unknown' : plural(keys, 'key')}`}
           </>
         ) : (
           `nothing${isOnlyReplica ? `; ${plural(node.keys, 'key')} unreachable` : ''}${up || !node.kept ? '' : `; ${plural(node.kept, 'key')} saved on disk`}`

@@ -5,7 +5,8 @@ import type { NodeClock } from '../../../shared/model/node-clock'
 import type { Id } from '../../../shared/ring/ids'
 import { useIsRaftView } from '../../state/window/use-raft-view'
 import { useNodeClock } from '../../state/window/use-now'
-import { ownerOfKey, viewOf } from '../../state/model/key-view'
+import { ownerOfKey } from '../../state/model/ownership'
+import { viewOf } from '../../state/model/key-view'
 import {
   isPast,
   labNowMs,
@@ -96,7 +97,7 @@ export function useRingData(): RingData {
 /** The followed keys, with their owners at the displayed moment. */
 function useFollowed(isHidden: boolean): readonly MarkedKey[] {
   const keys = useWindow((state) => (isHidden ? undefined : sessionLab(state).followed) ?? NO_KEYS)
-  const owners = useLab((lab) => keys.map(({ id }) => ownerOfKey(lab.nodes, id)), shallowEqual)
+  const owners = useLab((lab) => keys.map(({ id }) => ownerOfKey(lab, id)), shallowEqual)
   return useMemo(() => keys.map((key, i) => ({ ...key, owner: owners[i] ?? null })), [keys, owners])
 }
 

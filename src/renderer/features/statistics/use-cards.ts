@@ -2,7 +2,7 @@
 import { useMemo } from 'react'
 import type { ReplicaCountsView, LabSettings, LagView, LookupView, NodeView } from '../../../shared/model/types'
 import { useLab } from '../../state/window/lab'
-import { withoutReplacedClaims } from '../../state/model/ownership'
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 import { useRingLookups } from '../../state/queries/use-ring-lookups'
 import type { SecondSample } from '../../../shared/recording/types'
 import { count, millis, plural } from '../../../shared/util/words'
@@ -47,7 +47,7 @@ const SHARES = [0.5, 0.75, 0.9, 0.95, 0.99] as const
 /** All cards, and the number of requests behind the latency and hop cards. */
 export function useCards(): { cards: Figures[]; sample: string } {
   const lookups = useRingLookups()
-  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes))
+  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes, lab.keys))
   const keys = useLab((lab) => lab.keys)
   const settings = useLab((lab) => lab.settings)
   const seconds = useLab((lab) => lab.seconds)

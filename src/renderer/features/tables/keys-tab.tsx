@@ -11,7 +11,7 @@ import { keyPage } from '../../state/queries/sources'
 import { useKeys } from '../../state/queries/use-keys'
 import { openContextMenu, openSheet, selectKey, toast } from '../../actions/window'
 import { holdersOf } from '../../state/model/key-view'
-import { ownerOfRow } from '../../state/model/ownership'
+import { ownerOfKey } from '../../state/model/ownership'
 import { bytes, longerId } from '../../state/text/format'
 import { Expiry } from '../../widgets/expiry'
 import { Tasks } from '../../widgets/tasks'
@@ -38,7 +38,7 @@ const COLUMNS: readonly Column<KeyRow>[] = [
     id: 'holders',
     head: 'held by',
     track: 'minmax(64px, 140px)',
-    cell: (row) => <span className="mono soft">{holdersOf(row).map(nodeLabel).join(' ')}</span>
+    cell: (row) => <Holders row={row} />
   },
   { id: 'size', head: 'size', track: '72px', numeric: true, sortable: true, cell: (row) => bytes(row.size) },
   {
@@ -53,9 +53,25 @@ const COLUMNS: readonly Column<KeyRow>[] = [
   }
 ]
 
+/** The column cuts a long list off, so a tooltip repeats it. */
+function Holders({ row }: { row: KeyRow }) {
+  const labels = holdersOf(row).map(nodeLabel).join(' ')
+  return (
+    <span className="mono soft" title={labels}>
+      {labels}
+    </span>
+  )
+}
+
 /** The owner, highlighted if it does not hold the key. */
 function Owner({ row }: { row: KeyRow }) {
-  const owner = useLab((lab) => ownerOfRow(lab, row))
+  const owner = useLab((lab) => ownerOfKey(lab, row.id, row.holders))
+  if (owner === null)
+    return (
+      <span className="tone-warn" title="The key’s range has no working owner.">
+        none
+      </span>
+    )
   const held = row.holders.includes(owner)
   return (
     <span className={held ? 'mono' : 'mono tone-warn'} title={held ? undefined : 'The owner does not hold it yet.'}>
@@ -176,7 +192,14 @@ async function copyKeys(query: { search: string; sort: SortColumn; descending: b
   const lab = shownLab(windowStore.get())
   const csv = toCsv(
     ['key', 'id', 'owner', 'holders', 'size', 'expiresAt'],
-    rows.map((row) => [row.key, row.id, ownerOfRow(lab, row), holdersOf(row).join(' '), row.size, row.expiresAt ?? ''])
+    rows.map((row) => [
+      row.key,
+      row.id,
+      ownerOfKey(lab, row.id, row.holders) ?? '',
+      holdersOf(row).join(' '),
+      row.size,
+      row.expiresAt ?? ''
+    ])
   )
   if (await copyText(csv)) toast('ok', `${plural(rows.length, 'key')} copied as CSV`)
 }

@@ -7,7 +7,7 @@ import { clickNode } from '../../actions/multi-select'
 import { forgetAll } from '../../actions/lab'
 import { hasCallRates, useLab, usePreference, useReadOnlyReason, useWindow, windowStore } from '../../state/window/lab'
 import { hasEnded, membersOf } from '../../state/model/members'
-import { withoutReplacedClaims } from '../../state/model/ownership'
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 import { openContextMenu, prefer, selectNode, setNodeFilter, toast } from '../../actions/window'
 import { behindById } from '../../state/text/node-status'
 import { matches } from './filter'
@@ -67,7 +67,7 @@ export function NodesTab({ isPinned = false }: { isPinned?: boolean }) {
 
 /** The nodes that match the filter, sorted. */
 function useRows({ column, descending }: Sorting): { rows: readonly NodeRow[]; total: number } {
-  const nodes = useLab((lab) => withoutReplacedClaims(membersOf(lab)))
+  const nodes = useLab((lab) => withoutReplacedClaims(membersOf(lab), lab.keys))
   const behindList = useLab((lab) => lab.health.behind)
   const bits = useLab((lab) => lab.settings.bits)
   const filter = useWindow((state) => state.nodeFilter)

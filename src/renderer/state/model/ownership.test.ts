@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 import type { NodeView } from '../../../shared/model/types'
 import { nodeView } from '../../test/node-view'
-import { keysWithoutQuorum, withoutReplacedClaims } from './ownership'
+import { EMPTY_LAB, type LabView } from './lab-view'
+import { keysWithoutQuorum, ownerOfKey, roleOfCopy } from './ownership'
 
 /** A node that owns 10 keys in (start, id], which it replicates on `others`. */
 const owner = (id: string, start: string, others: string[], epoch = 1, more: Partial<NodeView> = {}): NodeView => {
@@ -43,4 +45,50 @@ test('keys lose their quorum where most of their replicas are silent, including 
   expect(keysWithoutQuorum(RING.with(2, owner('30', '20', ['40', '10'], 1, { state: 'hung' })), new Set(['20']))).toBe(
     20
   )
+})
+
+test('a node that has lost one of its two ranges owns only the keys of the other', () => {
+  const both = owner('20', '10', ['30', '40'], 1, { keys: 20, servedFrom: '40' })
+  both.views?.push(...(RING[0]?.views ?? []))
+  const nodes = [owner('10', '40', ['30', '40'], 2), both, ...RING.slice(2)]
+  expect(withoutReplacedClaims(nodes, 40)[1]).toMatchObject({ keys: 10, copies: 30, servedFrom: '10' })
+})
+
+const labOf = (nodes: NodeView[]): LabView => ({
+  ...EMPTY_LAB,
+  nodes,
+  byId: new Map(nodes.map((node) => [node.id, node])),
+  settings: { ...EMPTY_LAB.settings, replicas: 3 }
+})
+const rangeless = (id: string, state: NodeView['state']): NodeView =>
+  nodeView(id, { state, servedFrom: null, views: [] })
+
+test.each<[string, NodeView[], string | null]>([
+  ['a node joins', [...RING, rangeless('18', 'joining')], '20'],
+  [
+    'its leaving owner has handed it over',
+    RING.with(1, rangeless('20', 'leaving')).with(2, owner('30', '10', ['40', '10'], 2)),
+    '30'
+  ],
+  ['its owner has crashed', RING.with(1, rangeless('20', 'crashed')), null],
+  ['its owner hangs', RING.with(1, owner('20', '10', ['30', '40'], 1, { state: 'hung' })), null]
+])('a key has the same owner live and in a file when %s', (_, nodes, expected) => {
+  expect(ownerOfKey(labOf(nodes), '15')).toBe(expected)
+  expect(ownerOfKey(labOf(nodes.map((node) => ({ ...node, views: undefined }))), '15')).toBe(expected)
+})
+
+test('a coordinator without a majority is no working owner', () => {
+  const nodes = RING.with(2, rangeless('30', 'crashed'))
+  expect(ownerOfKey(labOf(nodes), '15')).toBe('20')
+  expect(ownerOfKey(labOf(nodes.with(3, rangeless('40', 'crashed'))), '15')).toBeNull()
+})
+
+test('a copy outside the view is new if its node is due to hold the key, and otherwise spare', () => {
+  const lab = labOf([...RING, rangeless('18', 'joining')])
+  expect(['18', '20', '30', '10'].map((id) => roleOfCopy(lab, '15', id))).toEqual([
+    'new copy',
+    'owner',
+    'replica',
+    'spare copy'
+  ])
 })

@@ -1,6 +1,6 @@
 /** Removes the last request's path, panel and error once the window shows something else. */
 import type { Recorded } from '../../../shared/model/events'
-import { laterOwner } from '../model/key-view'
+import { laterOwner } from '../model/ownership'
 import { isPast, windowStore } from '../window/lab'
 import { shownNarration } from './slow-motion'
 import { subscribeTraffic } from '../queries/traffic'

@@ -61,7 +61,7 @@ export const nodeView = z.strictObject({
   fingers: z.array(fingerSpan),
   /** The node serves (servedFrom, id]; null while it serves nothing. */
   servedFrom: id.nullable(),
-  /** Live keys that it stores; with replication, only those that it owns. */
+  /** Live keys that it stores in the ranges that it owns. */
   keys: count,
   /** Live keys that it replicates for other owners; absent without replication. */
   copies: count.optional(),

@@ -59,9 +59,11 @@ it('describes the history of a key: written, handed off, dropped, lost with a no
     ['30aa', 'lost with this node, which crashed; no copy is left', 'bad', 2]
   ])
   const row = { key: 'k', id: '2aaa', owner: '30aa', holders: ['30aa'], size: 1, expiresAt: null }
-  expect(placementReason(row, steps)).toBe('30aa is the first live node at or after its id: copied from 40aa (join).')
-  expect(placementReason({ ...row, holders: [] }, steps)).toBe('30aa should hold it but does not yet.')
-  expect(placementReason(null, steps)).toBe('No node holds it.')
+  expect(placementReason(row, steps, row.owner)).toBe(
+    '30aa is the first live node at or after its id: copied from 40aa (join).'
+  )
+  expect(placementReason({ ...row, holders: [] }, steps, row.owner)).toBe('30aa should hold it but does not yet.')
+  expect(placementReason(null, steps, null)).toBe('No node holds it.')
 })
 
 it('merges parallel copies of one write, and lists a newer version separately', () => {

@@ -7,7 +7,7 @@ import { historyOf, placementReason } from './key-history'
 import { HistoryLane, type Step, StepList } from './steps'
 
 /** Explains a key's location with the history of its replicas, as a timeline and a list. */
-export function KeyHistory({ id, history }: { id: Id; history: KeyHistoryView }) {
+export function KeyHistory({ id, history, owner }: { id: Id; history: KeyHistoryView; owner: Id | null }) {
   const events = useLab((lab) => lab.events)
   const atMs = useLab((lab) => lab.atMs)
   const changes = useMemo(() => historyOf(history, id, events), [history, id, events])
@@ -32,7 +32,7 @@ export function KeyHistory({ id, history }: { id: Id; history: KeyHistoryView })
         <span className="strong">Why it is here</span>
         <span className="hint">{history.fromMs > 0 ? `known since ${clockTime(history.fromMs)}` : ''}</span>
       </h3>
-      <p className="padded soft">{placementReason(history.row, changes)}</p>
+      <p className="padded soft">{placementReason(history.row, changes, owner)}</p>
       {history.reason === undefined ? null : (
         <p className="padded hint">{`Earlier history was lost with the nodes’ thread: ${history.reason}`}</p>
       )}

@@ -129,10 +129,13 @@ function requestNear(log: readonly Recorded[], keyId: Id, atMs: number): Recorde
   )
 }
 
-/** Explains the key's location in one sentence. */
-export function placementReason(row: KeyHistoryView['row'], steps: readonly HistoryStep[]): string {
+/** Explains the key's location in one sentence. The row names the ideal owner, and `working` is the actual one. */
+export function placementReason(row: KeyHistoryView['row'], steps: readonly HistoryStep[], working: Id | null): string {
   if (row === null) return 'No node holds it.'
+  if (working === null) return 'Its range has no working owner.'
   const owner = nodeLabel(row.owner)
+  if (working !== row.owner)
+    return `${nodeLabel(working)} owns it for now, although ${owner} is the first live node at or after its id.`
   if (!row.holders.includes(row.owner)) return `${owner} should hold it but does not yet.`
   const step = steps.findLast((one) => one.nodes.includes(row.owner) && one.event?.type === 'transfer')
   const first = steps.find((one) => one.nodes.includes(row.owner))

@@ -1,4 +1,5 @@
 import { useMemo } from 'react'
+import { withoutReplacedClaims } from '../../../../shared/model/claims'
 import { plural } from '../../../../shared/util/words'
 import { useLab } from '../../../state/window/lab'
 import { machinesOf, machineTitle, virtualNodesShown } from '../../../state/model/machines'
@@ -10,7 +11,7 @@ import { Shapes } from '../../../picture/shapes'
 /** Highlights all virtual nodes of the selected machine. */
 export function MachineLayer({ ring }: { ring: PlacedRing }) {
   const { selected, chosen, lookup, moves } = ring.model
-  const nodes = useLab((lab) => lab.nodes)
+  const nodes = useLab((lab) => withoutReplacedClaims(lab.nodes, lab.keys))
   const isQuiet = !useHasNarration() && lookup === null && moves.length === 0
   const shapes = useMemo(() => {
     const virtualNodes = isQuiet ? virtualNodesShown(nodes, selected, chosen ?? new Set()) : []
