@@ -8,6 +8,7 @@ import {
   useState,
   type RefObject,
   type CSSProperties,
+  type DOMAttributes,
   type KeyboardEvent,
   type MouseEvent,
   type ReactNode
@@ -81,15 +82,7 @@ export function DataTable<R>(props: Props<R>) {
   const template = columns.map((column) => column.track).join(' ')
   const shown = items.map((item) => ({ item, row: rowAt(item.index) }))
   const active = shown.find(({ row }) => row !== null && keyOf(row) === selected)?.item.index ?? -1
-  const onKey = (event: KeyboardEvent) => {
-    const next = STEPS[event.key]?.(active === -1 ? first - 1 : active, count)
-    if (next === undefined || count === 0) return
-    event.preventDefault()
-    const index = Math.min(count - 1, Math.max(0, next))
-    virtual.scrollToIndex(index)
-    const row = rowAt(index)
-    if (row !== null) onSelect(row)
-  }
+  const keyboard = useRowKeys(props, active === -1 ? first - 1 : active, (index) => virtual.scrollToIndex(index))
   return (
     <div
       ref={box}
@@ -100,7 +93,7 @@ export function DataTable<R>(props: Props<R>) {
       aria-colcount={columns.length}
       aria-activedescendant={active === -1 ? undefined : `${base}-${active}`}
       tabIndex={0}
-      onKeyDown={onKey}
+      {...keyboard}
     >
       <div className="data-heads" role="row" aria-rowindex={1} style={{ gridTemplateColumns: template }}>
         {columns.map((column) => (
@@ -125,6 +118,32 @@ export function DataTable<R>(props: Props<R>) {
       </div>
     </div>
   )
+}
+
+/** The handlers that move the selection from the row at `from`. A row that is still loading is selected when it arrives. */
+function useRowKeys<R>(
+  { count, rowAt, onSelect }: Props<R>,
+  from: number,
+  scrollTo: (index: number) => void
+): DOMAttributes<HTMLElement> {
+  const pending = useRef<number | null>(null)
+  const selectPending = (): void => {
+    const row = pending.current === null ? null : rowAt(pending.current)
+    if (row === null) return
+    pending.current = null
+    onSelect(row)
+  }
+  useEffect(selectPending)
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const next = STEPS[event.key]?.(pending.current ?? from, count)
+    if (next === undefined || count === 0) return
+    event.preventDefault()
+    pending.current = Math.min(count - 1, Math.max(0, next))
+    scrollTo(pending.current)
+    selectPending()
+  }
+  const cancel = (): void => void (pending.current = null)
+  return { onKeyDown, onPointerDown: cancel, onBlur: cancel }
 }
 
 function useWidth(box: RefObject<HTMLElement | null>): number {

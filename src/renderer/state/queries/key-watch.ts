@@ -1,7 +1,7 @@
 /** Keeps the result of one query on the keys current, for the displayed ring and moment. */
 import isEqual from 'fast-deep-equal'
 import { createStore } from '../../ui/store'
-import { windowStore } from '../window/lab'
+import { isPast, windowStore } from '../window/lab'
 import { IS_VIEWER } from '../window/viewer'
 import type { WindowState } from '../window/window-state'
 
@@ -31,6 +31,10 @@ function versionOf({ live, rewound, snapshot, connection }: WindowState): string
   return snapshot !== null ? 'file' : `${live.startedAt} ${live.keyRevision} ${connection.state}`
 }
 
+/** Whether the window shows the last known state of a live ring, whose lab it cannot reach. */
+export const isOffline = (state: WindowState): boolean =>
+  !isPast(state) && state.live.loaded && state.connection.state !== 'open'
+
 /** Reads one query at a time. A result stays until the next one replaces it. */
 export class KeyWatch<Q, R> {
   readonly latest = createStore<QueryResult<Q, R> | null>(null)
@@ -46,13 +50,19 @@ export class KeyWatch<Q, R> {
     let timer: ReturnType<typeof setTimeout> | undefined
     let isBusy = false
     let isStopped = false
+    let hasLiveResult = false
 
     const run = async (): Promise<void> => {
       const startMs = performance.now()
       readVersion = versionOf(windowStore.get())
+      const isLive = !isPast(windowStore.get())
       const next = { query, result: await read(query) }
       if (isStopped) return
-      this.latest.update((before) => (isEqual(before, next) ? before : next))
+      // A read fails without the lab, and its failure must not replace the last known result.
+      if (!hasLiveResult || !isOffline(windowStore.get())) {
+        this.latest.update((before) => (isEqual(before, next) ? before : next))
+        hasLiveResult = isLive
+      } else readVersion = versionOf(windowStore.get())
       const backoffMs = Math.min(MAX_BACKOFF_MS, BACKOFF_FACTOR * (performance.now() - startMs))
       notBeforeMs = startMs + Math.max(intervalMs, backoffMs)
       isBusy = false

@@ -3,6 +3,8 @@ import isEqual from 'fast-deep-equal'
 import { useCallback, useState } from 'react'
 import type { KeyRow } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ring/ids'
+import { useWindow } from '../window/lab'
+import { isOffline } from './key-watch'
 import { keyPage } from './sources'
 import { useKeyQuery } from './use-key-query'
 
@@ -26,11 +28,17 @@ const PAGE = 100
 export function useKeys(query: KeyListQuery): KeyTable {
   const [offset, setOffset] = useState(0)
   const [limit, setLimit] = useState(PAGE)
-  const onRange = useCallback((from: number, to: number) => {
-    const [first, last] = [Math.floor(from / PAGE), Math.floor(to / PAGE)]
-    setOffset(first * PAGE)
-    setLimit((last - first + 1) * PAGE)
-  }, [])
+  const isLastKnown = useWindow(isOffline)
+  const onRange = useCallback(
+    (from: number, to: number) => {
+      // No other page can be read, so scrolling must not discard the last known one.
+      if (isLastKnown) return
+      const [first, last] = [Math.floor(from / PAGE), Math.floor(to / PAGE)]
+      setOffset(first * PAGE)
+      setLimit((last - first + 1) * PAGE)
+    },
+    [isLastKnown]
+  )
   const latest = useKeyQuery({ ...query, offset, limit }, keyPage)
   if (latest === null) return { total: null, error: null, rowAt: () => null, onRange }
   const { result } = latest
