@@ -1,14 +1,26 @@
 /** A pool's key queries. They combine the index of the lab's nodes with the pages that attached nodes return. */
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 import { type Id, inArc } from '../../../shared/ring/ids'
 import { type KeyAnswers, keyAnswers, type KeyOp } from '../../host/keys/queries'
 import { mergeSpans } from '../../host/keys/key-span'
-import type { Handlers, HostRequest, HostResponse, PastTime } from '../../host/protocol/operations'
+import type { Handlers, HostRequest, HostResponse, KeyPage, KeyQuery, PastTime } from '../../host/protocol/operations'
 import type { PoolConfig } from './config'
 import type { Directory } from './directory'
-import { fromStart, mergeHistories, mergeKeys, mergeLosses, mergeRecords } from './merged-lists'
+import {
+  disputedKeys,
+  fromStart,
+  mergeHistories,
+  mergeKeys,
+  mergeLosses,
+  mergeRecords,
+  withNewestRows
+} from './merged-lists'
 import type { PoolStream } from './pool-stream'
 import type { Processes } from './processes'
 import type { Threads } from './threads'
+
+/** How many keys of one list are reconciled. Each costs a call to every host. */
+const MAX_DISPUTED_KEYS = 100
 
 type Query = <O extends KeyOp>(op: O, request: HostRequest<O>) => Promise<HostResponse<O>>
 
@@ -16,12 +28,12 @@ export interface KeyCommandDeps {
   readonly config: Pick<PoolConfig, 'options'>
   readonly threads: Pick<Threads, 'first'>
   readonly processes: Pick<Processes, 'call' | 'attached'>
-  readonly directory: Pick<Directory, 'live'>
+  readonly directory: Pick<Directory, 'live' | 'nodes'>
   readonly stream: Pick<PoolStream, 'spread' | 'caughtUp'>
 }
 
 export function keyCommands(deps: KeyCommandDeps): Handlers {
-  const { processes, directory } = deps
+  const { config, processes, directory } = deps
   const queryLab = labQuery(deps)
   const queryAll = async <O extends KeyOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> => {
     const [own, others] = await Promise.all([queryLab(op, request), processes.call(op, request, processes.attached)])
@@ -43,13 +55,26 @@ export function keyCommands(deps: KeyCommandDeps): Handlers {
     wide = request
   ): Promise<HostResponse<O>> =>
     processes.attached.length === 0 ? queryLab(op, request) : merge(await queryAll(op, wide))
+  /** Rows have no versions, so the histories decide where the hosts' pages disagree. */
+  const reconciled = async (query: KeyQuery, pages: KeyPage[]): Promise<KeyPage[]> => {
+    const owners = withoutReplacedClaims(directory.nodes).filter(({ servedFrom }) => servedFrom !== null)
+    const past = query.past ?? { atMs: config.options.atMs(), wallMs: Date.now(), live: query.live ?? [] }
+    const current = new Set(query.past?.live ?? owners.map(({ id }) => id))
+    const histories = await Promise.all(
+      disputedKeys(query, pages, current)
+        .slice(-MAX_DISPUTED_KEYS)
+        .map(async (key) => mergeHistories(1, await queryAll('keyHistory', { key, past, limit: 1 })))
+    )
+    return pages.map((page) => withNewestRows(page, histories))
+  }
   return {
     keys: (request) => {
       const query = { ...request, live: directory.live.map(({ id }) => id) }
-      return ofAll('keys', query, (pages) => mergeKeys(query, pages, request.past ? () => true : counts()), {
-        ...fromStart(query),
-        owned: true
-      })
+      // The list of a hung node's keys has no live holders.
+      const isUnfiltered = request.past !== undefined || request.node !== null
+      const merge = async (pages: KeyPage[]): Promise<KeyPage> =>
+        mergeKeys(query, await reconciled(query, pages), isUnfiltered ? () => true : counts())
+      return ofAll('keys', query, merge, { ...fromStart(query), owned: true })
     },
     losses: (query) => ofAll('losses', query, (pages) => mergeLosses(query, pages), fromStart(query)),
     records: (request) =>

@@ -1,6 +1,7 @@
 /** Merges the lists of keys, losses and records that several hosts return. */
 import type { KeyHistoryView, KeyRow, LossRow } from '../../../shared/api/responses'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import type { Id } from '../../../shared/ring/ids'
 import { eachPaced } from '../../util/pace'
 import type { KeyPage, KeyQuery } from '../../host/protocol/operations'
 
@@ -9,6 +10,31 @@ type Page<Row> = { total: number; rows: Row[] }
 /** The query to send to each host, so that their responses include the requested page. */
 export function fromStart<Query extends { offset: number; limit: number }>(query: Query): Query {
   return { ...query, offset: 0, limit: query.offset + query.limit }
+}
+
+/**
+ * The keys, up to the end of the page, on which the hosts may disagree: their rows differ, or no node of `current` lists
+ * the key, which may therefore have been deleted.
+ */
+export function disputedKeys(query: KeyQuery, pages: readonly KeyPage[], current: ReadonlySet<Id>): string[] {
+  const rows = new Map(mergeKeys(fromStart(query), pages, () => true).rows.map((row) => [row.key, row]))
+  const isDisputed = ({ key, size, expiresAt }: KeyRow): boolean => {
+    const row = rows.get(key)
+    if (row === undefined) return false
+    const isOutdated = row.holders.length > 0 && !row.holders.some((holder) => current.has(holder))
+    return isOutdated || row.size !== size || row.expiresAt !== expiresAt
+  }
+  return [...new Set(pages.flatMap((page) => page.rows.filter(isDisputed).map(({ key }) => key)))]
+}
+
+/** A host's page with the rows that the keys' merged histories give, and without the keys that no longer exist. */
+export function withNewestRows(page: KeyPage, histories: readonly KeyHistoryView[]): KeyPage {
+  const byKey = new Map(histories.map((history) => [history.row?.key, history]))
+  const rows = page.rows.flatMap((row) => {
+    const history = byKey.get(row.key)
+    return history?.value === null ? [] : (history?.row ?? row)
+  })
+  return { ...page, rows, total: page.total - (page.rows.length - rows.length) }
 }
 
 /** One page from the responses to `fromStart`, filtered by `counts`. A key held by several hosts is one row. */
@@ -67,14 +93,26 @@ function isNewer(a: string, b: string): boolean {
 
 /** The history of one key, merged from the part that each host saw. */
 export function mergeHistories(limit: number, parts: readonly KeyHistoryView[]): KeyHistoryView {
-  const held = parts.filter(({ row }) => row !== null)
-  const [first] = held
-  const row =
-    first?.row == null ? null : { ...first.row, holders: [...new Set(held.flatMap((part) => part.row?.holders ?? []))] }
   const changes = parts.flatMap((part) => part.changes).sort((a, b) => a.atMs - b.atMs)
   const { fromMs, reason } = parts.reduce((last, part) => (part.fromMs > last.fromMs ? part : last))
   const known = { changes: changes.slice(-limit), fromMs, ...(reason === undefined ? {} : { reason }) }
-  return { row, value: first?.value ?? null, ...known }
+  const held = parts.filter(({ row }) => row !== null)
+  const newest = held.find((part) => !held.some((other) => isNewer(versionOf(other), versionOf(part))))
+  if (newest?.row == null) return { row: null, value: null, ...known }
+  const holders = [...new Set(held.flatMap(({ row }) => row?.holders ?? []))]
+  const copies = held
+    .flatMap((part) => replicasOf(part, versionOf(newest)))
+    .sort((a, b) => Number(a.stale) - Number(b.stale))
+  return { row: { ...newest.row, holders }, value: newest.value, copies, ...known }
+}
+
+/** A host lists its newest copy first. */
+const versionOf = ({ copies }: KeyHistoryView): string => copies?.[0]?.version ?? ''
+
+/** A host's copies, marked as stale if they are older than the `newest` version on any host. */
+function replicasOf({ row, copies = [] }: KeyHistoryView, newest: string): NonNullable<KeyHistoryView['copies']> {
+  const expiry = row?.expiresAt == null ? {} : { expiresAt: row.expiresAt }
+  return copies.map((copy) => (copy.stale || copy.version === newest ? copy : { ...copy, stale: true, ...expiry }))
 }
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)

@@ -5,7 +5,7 @@
 import { isRoutine } from '../../../shared/model/events'
 import type { NodeView } from '../../../shared/model/types'
 import { joinColumns, sortedColumns } from '../../../shared/recording/rpc-columns'
-import type { HostBatch, Timed } from '../../host/protocol/batch'
+import type { HostBatch, SlowChanges, Timed } from '../../host/protocol/batch'
 import { CausalOrder, type EventClock } from './causal-order'
 import type { ReplicaChange } from '../../host/keys/change-feed'
 import { isThread, type PoolHost } from './threads'
@@ -32,6 +32,11 @@ export interface Part {
   readonly batch: HostBatch
   readonly changes: readonly ReplicaChange[]
 }
+
+/** The fields that are not merged here: `Totals` computes the counts, and `RingIndex` decodes the replica changes. */
+type Unmerged = 'keys' | 'keyDigest' | 'density' | 'copies' | 'copyNews' | 'copyShiftMs'
+/** Requires the optional fields too, so that a merge that omits one does not compile. */
+type Complete<T> = T & Record<keyof T, unknown>
 
 export interface MergedStreamOptions {
   /** Lab time. */
@@ -164,7 +169,7 @@ export class MergedStream {
     this.#options.emit({ ...this.#merged(parts.map(({ batch }) => batch)), events: ripe }, changes)
   }
 
-  #merged(batches: readonly HostBatch[]): HostBatch {
+  #merged(batches: readonly HostBatch[]): Complete<Omit<HostBatch, Unmerged>> {
     const nodes = new Map<string, NodeView>()
     const removed = new Set<string>()
     for (const batch of batches) {
@@ -191,6 +196,7 @@ export class MergedStream {
       calls: calls.length === 0 ? undefined : sortedColumns(joinColumns(calls)),
       losses: {},
       starting: null,
+      hasReplicaChanges: batches.some((one) => one.hasReplicaChanges) || undefined,
       load: loadOf(batches),
       held:
         held.length === 0
@@ -208,7 +214,7 @@ function isSignificant(event: Timed): boolean {
   return event.type !== 'rpc' && !isRoutine(event)
 }
 
-function slowOf(batches: readonly HostBatch[]): HostBatch['slow'] {
+function slowOf(batches: readonly HostBatch[]): Complete<SlowChanges> | undefined {
   const all = batches.flatMap(({ slow }) => slow ?? [])
   if (all.length === 0) return undefined
   return {

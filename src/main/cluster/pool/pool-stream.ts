@@ -230,11 +230,17 @@ export class PoolStream {
     const { config, threads, directory } = this.#deps
     const starting = this.#starting
     if (batch.calls !== undefined) inbound.take(batch.calls)
-    const { events, ...counts } = index.counts(config.settings, directory.live.length, this.#atMs())
+    const { events, hasReplicaChanges, ...counts } = index.counts(config.settings, directory.live.length, this.#atMs())
     this.#totals.take(threads, counts)
     const up = [...this.#started.values()].reduce((sum, one) => sum + one, 0)
     if (starting !== null) this.#starting = { ...starting, up: Math.max(starting.up, up) }
-    return { ...batch, nodes: inbound.withRates(batch.nodes, threads.views), events: [...batch.events, ...events] }
+    return {
+      ...batch,
+      // The index may apply a change in a later round than the one in which its host reported it.
+      hasReplicaChanges: hasReplicaChanges ?? batch.hasReplicaChanges,
+      nodes: inbound.withRates(batch.nodes, threads.views),
+      events: [...batch.events, ...events]
+    }
   }
 
   #tick(): void {

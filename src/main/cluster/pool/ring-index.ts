@@ -108,8 +108,15 @@ export class RingIndex {
     keys.sweep()
     keys.replicaCounts.want(Math.max(1, Math.min(settings.replicas ?? 1, live)), keys.all())
     const events = keys.losses.takeChanges().map((change): Timed => ({ ...change, atMs }))
-    const counts = { events, keyDigest: keys.digest, losses: keys.losses.byCause(), copies: keys.replicaCounts.take() }
-    return keys.takeChanges().keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
+    const changes = keys.takeChanges()
+    const counts = {
+      events,
+      hasReplicaChanges: changes.replicas || undefined,
+      keyDigest: keys.digest,
+      losses: keys.losses.byCause(),
+      copies: keys.replicaCounts.take()
+    }
+    return changes.keys ? { ...counts, keys: keys.keys, density: [...keys.density] } : counts
   }
 
   #enter(change: ReplicaChange): void {

@@ -32,10 +32,10 @@ function partOf(key: string, count: number): number {
 }
 
 /** The task is done when all parts are, and failed or cancelled if any part is. */
-function wholeOf(parts: readonly TaskView[], total: number): TaskView {
+function wholeOf(parts: readonly TaskView[], { total, members }: Split): TaskView {
   const [first] = parts as [TaskView]
   const ended = parts.find(({ state }) => state === 'failed') ?? parts.find(({ state }) => state === 'cancelled')
-  const isRunning = parts.some(({ state }) => state === 'running')
+  const isRunning = parts.length < members.length || parts.some(({ state }) => state === 'running')
   const { task, title } = first
   return {
     task,
@@ -82,7 +82,7 @@ export class SplitTasks {
           host.call('bulk', { ...request, source: parts[i] as Part }).then((one) => one.task)
         )
       )
-      return wholeOf(ended, total)
+      return wholeOf(ended, split)
     } finally {
       this.#running.delete(task)
       if (this.#running.size === 0) this.#numbers.clear()
@@ -117,7 +117,7 @@ export class SplitTasks {
     const split = this.#running.get(view.task)
     if (split === undefined) return view
     split.parts.set(member, view)
-    const whole = wholeOf([...split.parts.values()], split.total)
+    const whole = wholeOf([...split.parts.values()], split)
     // If one part fails, the others need not continue.
     if (view.state === 'failed') void this.cancel(view.task)
     return whole

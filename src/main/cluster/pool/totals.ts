@@ -1,4 +1,5 @@
 /** Adds up the hosts' key and loss counts for the whole ring. */
+import { withoutReplacedClaims } from '../../../shared/model/claims'
 import {
   type ReplicaCountsView,
   DENSITY_BINS,
@@ -39,7 +40,7 @@ export class Totals {
 
   /** The ring's losses, and the counts that changed since the last call. `nodes` are all of the ring's nodes. */
   changes(nodes: readonly NodeView[]): Reported {
-    const owned = this.#parts.size > 1 ? ownedBy(nodes) : null
+    const owned = this.#parts.size > 1 ? ownedBy(nodes, this.#owned ?? Infinity) : null
     const keyDigest = [...this.#parts.values()].reduce((sum, part) => (sum + part.keyDigest) | 0, 0)
     const changes: Reported = { keyDigest, losses: this.#losses() }
     if (this.#hasOtherKeys || owned !== this.#owned) Object.assign(changes, this.#keys(owned))
@@ -80,10 +81,7 @@ export class Totals {
 }
 
 /** The number of keys that the nodes own; null without replication, where the holder is the owner. */
-function ownedBy(nodes: readonly NodeView[]): number | null {
-  let owned: number | null = null
-  // A hung node still claims the views that other nodes have taken over.
-  for (const { keys, views, state } of nodes)
-    if (views !== undefined) owned = (owned ?? 0) + (state === 'hung' ? 0 : keys)
-  return owned
+function ownedBy(nodes: readonly NodeView[], lastCount: number): number | null {
+  if (nodes.every(({ views }) => views === undefined)) return null
+  return withoutReplacedClaims(nodes, lastCount).reduce((sum, { keys }) => sum + keys, 0)
 }
