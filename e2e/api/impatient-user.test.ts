@@ -1,9 +1,11 @@
 /**
- * Generated users who do not wait. Every caption, close-up, status and replay must be true. `FUZZ_SEED` sets the first
+ * Generated users who do not wait. Every caption, close-up, status, panel and replay must be true. `FUZZ_SEED` sets the first
  * seed, and `TORUS_LAB_USERS` the number of runs.
  */
 import { afterAll, expect, test } from 'vitest'
 import { generateRun, playRun, shortestRun } from '../../src/main/lab/test/oracle/user'
+import type { Watcher } from '../../src/main/lab/test/oracle/watcher'
+import { watchPanels } from './panel-models'
 import { watchRequests } from './request-captions'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
@@ -19,17 +21,22 @@ const SEEDS = [...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), ...(FI
 
 const totals = { frames: 0, briefFrames: 0, replays: 0, briefReplays: 0, unjudged: 0 }
 
+function watchWindow(watcher: Watcher): void {
+  watchRequests(watcher)
+  watchPanels(watcher)
+}
+
 afterAll(() => {
   if (process.env['TORUS_LAB_USERS'] !== undefined) process.stdout.write(`${JSON.stringify(totals)}\n`)
 })
 
 test.each(SEEDS)('the window stays true, seed %i', async (seed) => {
   const run = generateRun(seed)
-  const { errors, counts } = await playRun(run, watchRequests)
+  const { errors, counts } = await playRun(run, watchWindow)
   for (const name of Object.keys(totals) as (keyof typeof totals)[]) totals[name] += counts[name]
   if (errors.length === 0) return
-  const shortest = await shortestRun(run, watchRequests)
-  const { errors: remaining, transcript } = await playRun(shortest, watchRequests)
+  const shortest = await shortestRun(run, watchWindow)
+  const { errors: remaining, transcript } = await playRun(shortest, watchWindow)
   expect(errors, [`shortest run: ${JSON.stringify(shortest)}`, transcript, ...remaining, ''].join('\n')).toEqual([])
 })
 

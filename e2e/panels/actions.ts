@@ -3,7 +3,7 @@ import type { KeyRow } from '../../src/shared/api/responses'
 import { type LabState, LIVE_STATES } from '../../src/shared/model/types'
 import type { SocketClient } from '../window/client'
 import { hashId, idOf, ownerOf, RING_8, type RingSeed, sampleKeys, successorsOf } from '../window/ring'
-import { expect, seedLab } from '../window/test'
+import { type Call, expect, seedLab } from '../window/test'
 
 /** So few keys that a table renders all of its rows. */
 export const SEED: RingSeed = { ids: RING_8.ids, keys: sampleKeys(14), replicas: 3 }
@@ -96,4 +96,23 @@ export async function atRest(lab: SocketClient): Promise<Truth> {
     truth = { state, rows: served, value: (await lab.call('key.history', { key: KEY })).value?.data ?? null }
   }).toPass({ intervals: [200], timeout: 90_000 })
   return truth as Truth
+}
+
+/** How many of these commands the window has sent. */
+export const countOf = (calls: readonly Call[], ...commands: string[]): number =>
+  calls.filter(({ command }) => commands.includes(command)).length
+
+/** Waits until this much lab time has passed. */
+export async function passes(lab: SocketClient, ms: number): Promise<void> {
+  const { atMs } = await lab.call('lab.alive', {})
+  await expect.poll(async () => (await lab.call('lab.alive', {})).atMs).toBeGreaterThan(atMs + ms)
+}
+
+/** Checks that the window reads no keys while the ring is idle. */
+export async function expectNoReads(lab: SocketClient, calls: readonly Call[]): Promise<void> {
+  // The slowest throttle is that of the suggested key.
+  await passes(lab, 3000)
+  const reads = countOf(calls, 'key.list', 'key.history')
+  await passes(lab, 5000)
+  expect(countOf(calls, 'key.list', 'key.history')).toBe(reads)
 }

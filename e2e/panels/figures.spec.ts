@@ -1,14 +1,12 @@
 /** Figures that depend on time, on the scroll position or on earlier rings, and what an open panel costs the lab. */
-import type { LabWindow } from '../window/lab-window'
+import { LabWindow } from '../window/lab-window'
 import { NO_RING, sampleKeys } from '../window/ring'
-import { type Call, expect, seedLab, test } from '../window/test'
-import { ACTIONS, atRest, KEY, NEXT, NODE, SEED } from './actions'
+import { expect, seedLab, test } from '../window/test'
+import { ACTIONS, atRest, countOf, expectNoReads, KEY, NEXT, NODE, passes, SEED } from './actions'
 
 test.use({ seed: SEED })
 
 const numbersIn = (text: string | null): number[] => (text?.match(/\d+(\.\d+)?/g) ?? []).map(Number)
-const countOf = (calls: readonly Call[], ...commands: string[]): number =>
-  calls.filter(({ command }) => commands.includes(command)).length
 
 async function openKey(win: LabWindow): Promise<void> {
   await win.showTab('Keys')
@@ -20,15 +18,7 @@ test('an open key sends one get, and an idle ring causes no reads', { tag: '@ci'
   await openKey(win)
   await ACTIONS.import.run(lab)
   await expect(win.inspector.getByRole('region', { name: 'Value' })).toContainText('imported')
-  const passes = async (ms: number): Promise<void> => {
-    const { atMs } = await lab.call('lab.alive', {})
-    await expect.poll(async () => (await lab.call('lab.alive', {})).atMs).toBeGreaterThan(atMs + ms)
-  }
-  // The slowest throttle is that of the suggested key.
-  await passes(3000)
-  const reads = countOf(calls, 'key.list', 'key.history')
-  await passes(5000)
-  expect(countOf(calls, 'key.list', 'key.history')).toBe(reads)
+  await expectNoReads(lab, calls)
   expect(countOf(calls, 'key.get')).toBe(1)
 })
 
@@ -71,6 +61,45 @@ test.describe('a long table', () => {
     await expect(win.grid('Keys')).toHaveAttribute('aria-rowcount', '252')
     await scrollTo(1e6)
     await expect(win.rows('Keys').last()).toContainText('zebra')
+  })
+
+  test('End and Home select a row that is not loaded yet, and a tooltip lists its holders', async ({ win }) => {
+    await openKey(win)
+    for (const [press, name] of [
+      ['End', 'user:0250'],
+      ['Home', KEY]
+    ] as const) {
+      await win.grid('Keys').press(press)
+      await expect(win.inspector.getByRole('heading', { name })).toBeVisible()
+    }
+    await expect(
+      win
+        .rows('Keys')
+        .first()
+        .getByTitle(/^\w{4} \w{4} \w{4}$/)
+    ).toBeVisible()
+  })
+
+  test('a viewer keeps the table and the key when the sharing stops', { tag: '@served' }, async ({ lab, context }) => {
+    const page = await context.newPage()
+    const { sharing } = await lab.call('share.start', { host: '127.0.0.1', port: 0 })
+    const viewer = new LabWindow(page)
+    try {
+      await page.goto(sharing?.links[0] ?? '')
+      await openKey(viewer)
+      await expect(viewer.inspector).toContainText('held by')
+    } finally {
+      await lab.call('share.stop', {})
+    }
+    await expect(viewer.banner).toContainText('last known state')
+    // The last read is due within a viewer's throttle, and nothing on the page signals it.
+    await passes(lab, 3000)
+    await viewer.grid('Keys').press('End')
+    await expect(viewer.rows('Keys').last()).toHaveAttribute('aria-rowindex', '251')
+    await viewer.grid('Keys').press('Home')
+    await expect(viewer.rows('Keys').first()).toContainText(KEY)
+    await expect(viewer.inspector).toContainText('held by')
+    await page.close()
   })
 })
 
@@ -146,5 +175,10 @@ test.describe('machines', () => {
     await expect(section.getByRole('listitem')).toHaveCount(4)
     const bars = (await section.locator('li .num').allTextContents()).map(Number)
     await expect(section.locator('tr.strong td')).toHaveText([Math.min(...bars), Math.max(...bars)].map(String))
+
+    const { nodes } = await lab.call('lab.state', {})
+    for (const { id, machine } of nodes) if (machine === nodes[0]?.machine) await lab.call('node.crash', { node: id })
+    await expect(section.locator('li .num').filter({ hasText: /^0$/ })).toHaveCount(1)
+    await expect(section.locator('tr.strong td').first(), 'a crashed machine is left out').toHaveText(/^[1-9]/)
   })
 })

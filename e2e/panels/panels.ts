@@ -157,3 +157,13 @@ export const LAYOUTS = {
   'the Nodes table and a node’s keys': [nodesTable, nodeKeys],
   'the statistics and a node': [statistics, nodePanel]
 } satisfies Record<string, readonly Panel[]>
+
+/** The ring is at rest, so only the window's throttle and a busy machine delay a panel. */
+export const CATCH_UP = { timeout: 20_000, intervals: [200] }
+
+/** Waits until the open panels agree with the lab. */
+export async function expectTruth(win: LabWindow, panels: readonly Panel[], truth: Truth): Promise<void> {
+  await expect(async () => {
+    for (const panel of panels) await panel.check(win, truth)
+  }, 'the panels agree with the lab').toPass(CATCH_UP)
+}

@@ -7,7 +7,7 @@ import type { SocketClient } from '../window/client'
 import { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, SEED, type Truth } from './actions'
-import { LAYOUTS, type Panel } from './panels'
+import { CATCH_UP, expectTruth, LAYOUTS, type Panel } from './panels'
 
 test.use({ seed: SEED })
 
@@ -17,20 +17,11 @@ const IN_CI: Record<keyof typeof LAYOUTS, readonly (keyof typeof ACTIONS | 'rewi
   'the statistics and a node': ['a new ring']
 }
 
-/** The ring is at rest, so only the window's throttle and a busy machine delay a panel. */
-const CATCH_UP = { timeout: 20_000, intervals: [200] }
-
 const figuresOf = (win: LabWindow, panels: readonly Panel[]) => Promise.all(panels.map((panel) => panel.figures(win)))
 const factsOf = async (win: LabWindow, panels: readonly Panel[]) => [
   await figuresOf(win, panels),
   await Promise.all(panels.map((panel) => panel.details?.(win)))
 ]
-
-async function expectTruth(win: LabWindow, panels: readonly Panel[], truth: Truth): Promise<void> {
-  await expect(async () => {
-    for (const panel of panels) await panel.check(win, truth)
-  }, 'the panels agree with the lab').toPass(CATCH_UP)
-}
 
 /** Opens the panels whose subjects exist, and returns them. */
 async function open(win: LabWindow, panels: readonly Panel[], truth: Truth): Promise<readonly Panel[]> {
