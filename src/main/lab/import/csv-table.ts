@@ -53,6 +53,8 @@ interface Dialect {
   separator: Separator
   /** Whether spaces after a separator are part of it: `key, value`. */
   isSpaced: boolean
+  /** Refuses a quote inside an unquoted cell even between tabs, where it is otherwise text. */
+  isStrict?: boolean
 }
 
 interface Head extends Dialect {
@@ -64,10 +66,21 @@ interface Head extends Dialect {
 }
 
 function headOf(bytes: Buffer): Head {
+  // With its quotes read as text, a comma-separated row with a quoted tab would also pass for a tab-separated one.
+  try {
+    const head = detectHead(bytes, true)
+    if (head.separator !== '\t') return head
+  } catch (cause) {
+    if (!(cause instanceof LabFailure)) throw cause
+  }
+  return detectHead(bytes, false)
+}
+
+function detectHead(bytes: Buffer, isStrict: boolean): Head {
   const declared = SEPARATOR_LINE.exec(bytes.toString('latin1', 0, 16))
   const start = declared?.[0].length ?? 0
   const probes = SEPARATORS.filter((one) => declared === null || declared[1] === one).map((one) =>
-    probeSeparator(bytes, one, start)
+    probeSeparator(bytes, one, start, isStrict)
   )
   const [header] = probes
     .flatMap((probe) => (probe.header === null ? [] : [{ ...probe, header: probe.header }]))
@@ -166,11 +179,11 @@ interface Probe {
   header: CsvRow | null
 }
 
-function probeSeparator(bytes: Buffer, separator: Separator, start: number): Probe {
+function probeSeparator(bytes: Buffer, separator: Separator, start: number, isStrict: boolean): Probe {
   const probe: Probe = { separator, first: null, head: null, header: null }
   let seen = 0
   try {
-    eachRow(bytes, { separator, isSpaced: true, from: start }, (row) => {
+    eachRow(bytes, { separator, isSpaced: true, isStrict, from: start }, (row) => {
       probe.first ??= row
       if (row.cells.filter((cell) => cell !== '').length > 1) probe.head ??= row
       if (isHeader(row)) probe.header = row
@@ -187,9 +200,11 @@ function rowsOf(bytes: Buffer, dialect: Dialect & { from: number }): CsvRow[] {
   const rows: CsvRow[] = []
   try {
     eachRow(bytes, dialect, (row) => {
+      // Counting the rest of a huge file would take long.
+      if (rows.length === MAX_BULK_KEYS)
+        throw new LabFailure('invalid', `too many entries: more than the limit of ${MAX_BULK_KEYS}`)
       rows.push(row)
-      // Read one row beyond the limit, so that the caller detects the excess.
-      return rows.length <= MAX_BULK_KEYS
+      return true
     })
   } catch (cause) {
     if (!(cause instanceof CsvError)) throw cause
@@ -208,8 +223,13 @@ const ENOUGH = new Error('enough rows')
 /** Calls `onRow` for each non-empty row from `from` on, until it returns false. Throws CsvError. */
 function eachRow(bytes: Buffer, dialect: Dialect & { from: number }, onRow: (row: CsvRow) => boolean): void {
   let { from } = dialect
+  const isRelaxed = dialect.separator === '\t' && dialect.isStrict !== true
   const take = (cells: string[], info: { bytes: number }): null => {
     const row = { cells, from, to: dialect.from + info.bytes }
+    if (isRelaxed && hasBadClosingQuote(bytes, row))
+      throw new CsvError('CSV_INVALID_CLOSING_QUOTE', 'Invalid Closing Quote', undefined, {
+        bytes: from - dialect.from
+      })
     from = row.to
     if (!isBlank(cells) && !onRow(row)) throw ENOUGH
     return null
@@ -220,6 +240,7 @@ function eachRow(bytes: Buffer, dialect: Dialect & { from: number }, onRow: (row
       ltrim: dialect.isSpaced,
       skip_empty_lines: true,
       relax_column_count: true,
+      relax_quotes: isRelaxed,
       // Line endings may be mixed, as in a file concatenated from several.
       record_delimiter: ['\r\n', '\n', '\r'],
       max_record_size: MAX_RECORD_CHARS,
@@ -228,6 +249,16 @@ function eachRow(bytes: Buffer, dialect: Dialect & { from: number }, onRow: (row
   } catch (cause) {
     if (cause !== ENOUGH) throw cause
   }
+}
+
+/**
+ * `relax_quotes` also accepts text after a closing quote, so an unclosed quote would swallow the rows up to the next
+ * one. The parser leaves the opening quote in such a cell, whereas a well-formed cell has it doubled in the source.
+ */
+function hasBadClosingQuote(bytes: Buffer, { cells, from, to }: CsvRow): boolean {
+  const source = bytes.subarray(from, to)
+  let at = 0
+  return cells.some((cell) => cell.startsWith('"') && (at = source.indexOf(`"${cell.replaceAll('"', '""')}"`, at)) < 0)
 }
 
 /** Spreadsheets write separators even for empty rows. A key may consist of spaces, but a whole line may not. */

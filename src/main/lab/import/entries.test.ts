@@ -82,7 +82,14 @@ const invalid: [format: 'json' | 'csv', text: string, message: string][] = [
   ['json', '\ufeff{"a":1} \r\n\r\n{"b":2}', 'Use one array, [{"key": …, "value": …}, …], or one object'],
   ['json', '[{"key":"a","value":"1","Key":"b"}]', 'line 1: duplicate field: "Key"'],
   ['json', '[{"key":"a","value":"1","ttlSeconds":"soon"}]', 'line 1: ttl is not a number of seconds above 0: "soon"'],
-  ['json', '[{"key":"a","value":"1","ttlSeconds":0}]', 'line 1: ttl is not a number of seconds above 0: 0'],
+  ['json', '[{"key":"a","value":"1","ttlSeconds":-1}]', 'line 1: ttl is not a number of seconds above 0: -1'],
+  [
+    'json',
+    '[{"key":"a","value":"1","ttlSeconds":4e8}]',
+    'line 1: ttl is over the limit of 315360000 seconds: 400000000'
+  ],
+  ['csv', 'key\tvalue\na\t"open\nb\t{"c":1}\n', 'line 2: not CSV: invalid closing quote'],
+  ['csv', 'key\tvalue\na\t1\nb\t"c""d" e\n', 'line 3: not CSV: invalid closing quote'],
   ['json', '[{"key":"a","value":"1","encoding":"hex"}]', 'line 1: unknown encoding: "hex"'],
   ['json', '[{"key":"a","value":"1"},\n{"key":"a","value":"2"}]', 'line 2: duplicate key, first on line 1: "a"'],
   ['json', '{"dup": "1",\n"dup": "2"}', 'line 2: duplicate name, first on line 1: "dup"'],
@@ -96,7 +103,7 @@ const invalid: [format: 'json' | 'csv', text: string, message: string][] = [
   ['json', '[}'.repeat(100_000), 'line 1: nested too deeply: more than 64 levels'],
   ['json', `[${'[],'.repeat(8_000_000)}[]]`, 'line 1: too many values: more than 8000000'],
   ['json', `[\n${'[],'.repeat(100_000)}[]]`, 'too many entries: 100001 (limit 100000)'],
-  ['csv', `key,value\n${'k,v\n'.repeat(100_001)}`, 'too many entries: 100001 (limit 100000)'],
+  ['csv', `key,value\n${'k,v\n'.repeat(100_001)}`, 'too many entries: more than the limit of 100000'],
   ['csv', `key,value\n${','.repeat(5_000_000)}x`, 'line 2: '],
   ['csv', `key,value\nk,${'v'.repeat(3_000_000)}`, 'line 2: not CSV: max record size'],
   ['csv', 'key,value,value\na,1,2\n', 'line 1: duplicate column: value'],
@@ -124,3 +131,32 @@ test.each(invalid.map(([format, text, message]) => ({ format, text, message })))
     expect(failure).toMatchObject({ code: 'invalid', message: expect.stringContaining(message) })
   }
 )
+
+test.each(['', 'key\tvalue\n', 'sep=\t\n', 'The "users"\nkey\tvalue\n'])(
+  'between tabs, a quote inside an unquoted cell is text, after %j',
+  (head) => {
+    for (const value of ['{"name":"Ada"}', '{"a":"","b":["c","d"]}', '5" disk'])
+      expect(parseEntries('csv', `${head}u1\t${value}\nu2\t"""a""\tb"\n`)).toEqual([
+        utf8('u1', value),
+        utf8('u2', '"a"\tb')
+      ])
+  }
+)
+
+test('a quoted tab does not make a comma-separated file ambiguous', () => {
+  expect(parseEntries('csv', 'a,"b\tc"\n')).toEqual([utf8('a', 'b\tc')])
+})
+
+test.each([
+  ['csv', 'key,value,encoding,ttl_seconds\na,1,UTF-8,0\n'],
+  ['json', '[{"key":"a","value":"1","encoding":"utf-8","ttlSeconds":0}]']
+] as const)('%s: a TTL of 0 means no expiry, and utf-8 means utf8', (format, text) => {
+  expect(parseEntries(format, text)).toEqual([utf8('a', '1')])
+})
+
+test('a snapshot is refused with a pointer to Restore, but a key may be named like its first field', () => {
+  const snapshot = '{"format":"torus-lab-snapshot","nodes":[]}'
+  for (const text of [snapshot, `${snapshot}\n{"block":1}\n`])
+    expect(() => parseEntries('json', text)).toThrow('Restore as live ring')
+  expect(parseEntries('json', '{"format":"torus-lab-snapshot"}')).toEqual([utf8('format', 'torus-lab-snapshot')])
+})

@@ -1,4 +1,5 @@
 /** Parses key-value entries from JSON or CSV. All or nothing: a malformed entry fails with its line number. */
+import { SNAPSHOT_FORMAT } from '../../../shared/formats/snapshot'
 import { MAX_BULK_KEYS, MAX_TTL_MS } from '../../../shared/ring/limits'
 import { quoted } from '../../../shared/util/text'
 import { readJson } from '../../util/json'
@@ -15,11 +16,19 @@ export interface KeyEntries {
 
 /** The entries of a text. Throws LabFailure or TextError naming the line. */
 export function parseEntries(format: 'json' | 'csv', text: string): KeyEntries {
-  const read = format === 'json' ? jsonEntries(text) : csvEntries(text)
-  if (read.entries.length === 0) throw new LabFailure('invalid', `no entries in the ${format.toUpperCase()} text`)
-  return read
+  try {
+    const read = format === 'json' ? jsonEntries(text) : csvEntries(text)
+    if (read.entries.length === 0) fail(`no entries in the ${format.toUpperCase()} text`)
+    return read
+  } catch (cause) {
+    // Checked last, because a valid key file may have the same field.
+    if (/^\s*\{/.test(text) && SNAPSHOT_FIELD.test(text))
+      fail('the text is a snapshot, not a key file. Open it in the lab, and choose "Restore as live ring"')
+    throw cause
+  }
 }
 
+const SNAPSHOT_FIELD = new RegExp(`"format"\\s*:\\s*"${SNAPSHOT_FORMAT}"`)
 const JSON_LINES = /^\s*\{.*\}[ \t]*[\r\n]\s*\{/
 
 function jsonEntries(text: string): KeyEntries {
@@ -110,7 +119,8 @@ function collect(count: number, row: (i: number) => Row, lineOf: (i: number) => 
 }
 
 function entryOf({ key, value, encoding: given, ttlSeconds }: Row): BulkEntry {
-  const encoding = typeof given === 'string' ? given.trim().toLowerCase() || 'utf8' : (given ?? 'utf8')
+  const name = typeof given === 'string' ? given.trim().toLowerCase() : (given ?? '')
+  const encoding = name === '' || name === 'utf-8' ? 'utf8' : name
   if (typeof key !== 'string') fail(`key is not a string, number or boolean: ${excerpt(key)}`)
   checkKey(key)
   if (typeof value !== 'string') fail(`value of ${excerpt(key)} is not a string, number or boolean: ${excerpt(value)}`)
@@ -123,8 +133,10 @@ function ttlMs(given: unknown): number {
   const text = typeof given === 'string' ? given.trim() : undefined
   if (given === undefined || given === null || text === '') return 0
   const seconds = text !== undefined && /^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text) ? Number(text) : given
-  if (typeof seconds !== 'number' || !(seconds > 0) || seconds > MAX_TTL_MS / 1000)
-    fail(`ttl is not a number of seconds above 0: ${excerpt(seconds)}`)
+  if (seconds === 0) return 0
+  if (typeof seconds !== 'number' || !(seconds > 0)) fail(`ttl is not a number of seconds above 0: ${excerpt(seconds)}`)
+  if (seconds > MAX_TTL_MS / 1000)
+    fail(`ttl is over the limit of ${MAX_TTL_MS / 1000} seconds: ${text === undefined ? seconds : excerpt(text)}`)
   return Math.max(1, Math.round(seconds * 1000))
 }
 
