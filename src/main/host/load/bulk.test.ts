@@ -163,3 +163,20 @@ test('a cancelled task stops between two puts; a task that is not running cannot
   expect(puts.length).toBeLessThan(100 + 2 * MAX_LIMIT)
   expect(() => tasks.cancel('t')).toThrow('unknown task: t')
 })
+
+test.each([
+  [0, undefined],
+  [2, '2 puts in doubt']
+])('a cancelled task counts the puts that were in flight, of which %i fail', async (failures, reason) => {
+  const answers: ((isStored: boolean) => void)[] = []
+  const { tasks, puts } = setUp(async () => {
+    if (!(await new Promise((answer) => answers.push(answer)))) throw new ChordError('timeout', 'no answer')
+  })
+  const running = tasks.run({ ...base, source: { kind: 'generate', count: 1000, prefix: 'k' } })
+  await expect.poll(() => answers.length).toBe(INITIAL_LIMIT)
+  tasks.cancel('t')
+  expect(tasks.takeChanges()).toMatchObject([{ state: 'cancelled', done: 0, reason: `${INITIAL_LIMIT} puts in doubt` }])
+  answers.forEach((answer, i) => answer(i >= failures))
+  const view = await running
+  expect([view.done, view.reason, puts.length]).toEqual([INITIAL_LIMIT - failures, reason, INITIAL_LIMIT])
+})

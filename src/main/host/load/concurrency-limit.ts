@@ -23,17 +23,18 @@ export class ConcurrencyLimit {
   }
 
   /** Runs `request` when the limit allows it, in the order of the calls. */
-  async run(request: () => Promise<void>): Promise<void> {
+  async run<T>(request: () => Promise<T>): Promise<T> {
     if (this.#running + 1 <= this.#limit) this.#running++
     else await new Promise<void>((start) => this.#waiting.push(start))
     const round = this.#round
     const startedMs = this.#nowMs()
     try {
-      await request()
+      const result = await request()
       this.failedRounds = 0
       // A slow request does not lower the limit, because injected delays make requests slow on an idle machine too.
       const step = this.#nowMs() - startedMs < FAST_MS ? 1 : 1 / this.#limit
       this.#limit = Math.min(MAX_LIMIT, this.#limit + step)
+      return result
     } catch (cause) {
       if (round === this.#round) {
         this.#round++
