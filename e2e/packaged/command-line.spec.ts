@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import manifest from '../../package.json' with { type: 'json' }
@@ -45,6 +47,15 @@ test('serve serves the lab to a browser, and SIGTERM ends it with exit code 0', 
   expect([answer.status, answer.headers.get('set-cookie')]).toEqual([303, expect.stringContaining('HttpOnly')])
   await program.prints(/2 nodes are running with 3 sample keys\./)
   expect(await stopProgram(program)).toBe(0)
+})
+
+test('Ctrl+C ends a put that waits for its target', async () => {
+  test.skip(process.platform === 'win32', 'a signal kills a process outright')
+  const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1')
+  await once(silent, 'listening')
+  const program = run('put', 'a', '1', '--at', `127.0.0.1:${(silent.address() as AddressInfo).port}`)
+  silent.once('connection', () => program.child.kill('SIGINT'))
+  expect(await program.ended.finally(() => silent.close())).toBe('SIGINT')
 })
 
 test('serve without a display says what it needs', async () => {

@@ -18,6 +18,8 @@ export type NoNode =
 export function noNode({ code, message }: ChordError): NoNode {
   const bytes = /id is not \d+ bytes: (\d+)/.exec(message)?.[1]
   if (bytes !== undefined) return { kind: 'width', bytes: Number(bytes) }
+  const tooLarge = /id does not fit: ([0-9a-f]+)/.exec(message)?.[1]
+  if (tooLarge !== undefined) return { kind: 'width', bytes: tooLarge.length / 2 }
   if (code === 'unavailable' && message.includes('node is starting')) return { kind: 'starting' }
   if (code === 'refused' && REFUSES.test(message)) return { kind: 'refuses', why: message }
   // Either side may reject the other's certificate.

@@ -4,7 +4,7 @@ import { CommanderError } from 'commander'
 import { messageOf } from '../../shared/util/errors'
 import { isCommand, isLink, mainHelp } from '../startup/command-line'
 import { buildCommand, isBadInput, type Options } from '../startup/options'
-import { ClosedPipe, onClosedPipe } from '../startup/pipes'
+import { checkedExitCode, onOutputLost, OutputLost } from '../startup/pipes'
 import { EXIT } from '../startup/exit-codes'
 import { COMMANDS } from './program'
 import { guardTerminal } from './terminal'
@@ -13,28 +13,29 @@ import { guardTerminal } from './terminal'
 export async function runCommandLine(given: readonly string[]): Promise<number> {
   // As in the desktop app, which needs a leading `--` on Windows.
   const args = given[0] === '--' && isCommand(given[1], COMMANDS) ? given.slice(1) : given
-  // A closed pipe (`| head -1`) ends the command. Commands that run nodes shut down gracefully instead (stop.ts).
-  onClosedPipe(() => process.exit(EXIT.unread))
+  // A failed output (`| head -1`) ends the command. Commands that run nodes shut down gracefully instead (stop.ts).
+  onOutputLost(() => process.exit(checkedExitCode(EXIT.unread)))
   const unguard = [process.stdout, process.stderr].map(guardTerminal)
-  try {
-    if (isForWindow(args)) return await (await import('./commands/window')).openLab(args, COMMANDS)
-    const code = await runCommand(args[0] === 'help' ? [...args.slice(1, 2), '--help'] : args)
-    await written(process.stdout)
-    return code
-  } catch (cause) {
-    // Commander has printed help: on request, or because a subcommand is missing.
-    if (cause instanceof CommanderError) return cause.exitCode === 0 ? EXIT.done : EXIT.badInput
-    if (cause instanceof ClosedPipe) return EXIT.unread
-    const message = messageOf(cause)
-    const isUsage = isBadInput(cause)
-    process.stderr.write(`torus-lab: ${message}\n`)
-    // Only on a terminal: a parent process reports the last line as the reason.
-    if (isUsage && process.stderr.isTTY)
-      process.stderr.write('Run torus-lab --help for the commands, or torus-lab COMMAND --help for options.\n')
-    return isUsage ? EXIT.badInput : EXIT.failed
-  } finally {
-    for (const undo of unguard) undo()
-  }
+  const running = isForWindow(args)
+    ? import('./commands/window').then(({ openLab }) => openLab(args, COMMANDS))
+    : runCommand(args[0] === 'help' ? [...args.slice(1, 2), '--help'] : args)
+  const code = await running.catch(reportError)
+  await written(process.stdout)
+  for (const undo of unguard) undo()
+  return checkedExitCode(code)
+}
+
+/** Prints the error that ended a command, and returns its exit code. */
+function reportError(cause: unknown): number {
+  // Commander has printed help: on request, or because a subcommand is missing.
+  if (cause instanceof CommanderError) return cause.exitCode === 0 ? EXIT.done : EXIT.badInput
+  if (cause instanceof OutputLost) return EXIT.unread
+  const isUsage = isBadInput(cause)
+  process.stderr.write(`torus-lab: ${messageOf(cause)}\n`)
+  // Only on a terminal: a parent process reports the last line as the reason.
+  if (isUsage && process.stderr.isTTY)
+    process.stderr.write('Run torus-lab --help for the commands, or torus-lab COMMAND --help for options.\n')
+  return isUsage ? EXIT.badInput : EXIT.failed
 }
 
 /** Loads only the command that is named, and runs it. */
@@ -69,7 +70,10 @@ function isForWindow([first = '--']: readonly string[]): boolean {
   return first.startsWith('-') || isLink(first) || /[./\\]/.test(first) || existsSync(first)
 }
 
-/** Resolves when the output is flushed; writes to a pipe can be asynchronous. */
+/** Resolves when the output is flushed, or its error is emitted; writes to a pipe can be asynchronous. */
 function written(stream: NodeJS.WriteStream): Promise<void> {
-  return new Promise((resolve) => stream.write('', () => resolve()))
+  // Even an empty write can fail, which must not change the exit code of a command that printed nothing.
+  return new Promise((resolve) =>
+    stream.writableLength === 0 ? process.nextTick(resolve) : stream.write('', () => resolve())
+  )
 }

@@ -1,6 +1,6 @@
 import { constants, closeSync, fstatSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
-import { onClosedPipe } from '../startup/pipes'
+import { onOutputLost } from '../startup/pipes'
 import { EXIT } from '../startup/exit-codes'
 import { remark } from './terminal'
 
@@ -10,8 +10,8 @@ const ONE_PRESS_MS = 1000
 const POLL_MS = 1000
 
 /**
- * Resolves when this process is asked to stop: Ctrl+C, SIGTERM, a closed terminal or pipe, or the parent's exit. A
- * second Ctrl+C exits immediately, and prints what `leaves` says was left unfinished.
+ * Resolves when this process is asked to stop: Ctrl+C, SIGTERM, a closed terminal, a failed output, or the parent's
+ * exit. A second Ctrl+C exits immediately, and prints what `leaves` says was left unfinished.
  */
 export function untilStopRequested(leaves: () => string = () => 'shutdown was incomplete'): Promise<void> {
   return new Promise((resolve) => {
@@ -27,8 +27,7 @@ export function untilStopRequested(leaves: () => string = () => 'shutdown was in
     }
     process.on('SIGINT', press)
     for (const signal of ['SIGTERM', 'SIGHUP', 'disconnect']) process.on(signal, () => resolve())
-    // The reader of the output has gone.
-    onClosedPipe(resolve)
+    onOutputLost(resolve)
     const poll = setInterval(() => {
       if (!isUnread()) return
       clearInterval(poll)

@@ -6,7 +6,7 @@ import { messageOf } from '../../shared/util/errors'
 import { type Start, chromiumSwitches, readCommandLine } from '../startup/command-line'
 import { EXIT } from '../startup/exit-codes'
 import { type Commands, isBadInput } from '../startup/options'
-import { onClosedPipe } from '../startup/pipes'
+import { checkedExitCode, onOutputLost } from '../startup/pipes'
 import { checkRegular } from '../util/regular-file'
 import { type DesktopParts, runDesktop } from './desktop'
 
@@ -21,11 +21,11 @@ export interface Program extends DesktopParts {
 /** Runs the program. */
 export function runProgram({ commands, runCommand, ...parts }: Program): void {
   // The window stays open when the terminal that started it closes.
-  onClosedPipe(() => undefined)
+  onOutputLost(() => undefined)
   const start = commandLine(commands)
   if (start.kind === 'print') {
     process.stdout.write(start.text)
-    return process.exit(EXIT.done)
+    return process.exit(checkedExitCode(EXIT.done))
   }
   const missing = missingDisplay(start)
   if (missing !== null) return fail(missing, EXIT.failed)
@@ -33,10 +33,22 @@ export function runProgram({ commands, runCommand, ...parts }: Program): void {
   app.dock?.hide()
   // The command handles stop signals itself, and exits once it has shut down.
   app.on('before-quit', (event) => event.preventDefault())
-  app.whenReady().then(
-    () => runCommand(start.args).then((code) => app.exit(code), report),
-    (cause: unknown) => report(cause)
-  )
+  app
+    .whenReady()
+    .then(restoreDefaultSignals)
+    .then(
+      () => runCommand(start.args).then((code) => app.exit(code), report),
+      (cause: unknown) => report(cause)
+    )
+}
+
+/**
+ * Electron turns stop signals into `before-quit`, so a command without its own handler, such as `put`, would ignore
+ * Ctrl+C. When the last listener of a signal is removed, Node restores the default action, which ends the process.
+ */
+function restoreDefaultSignals(): void {
+  const listener = (): void => undefined
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, listener).off(signal, listener)
 }
 
 /** Exits if the command line is invalid. */

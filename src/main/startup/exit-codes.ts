@@ -3,7 +3,7 @@ export const EXIT = {
   done: 0,
   /** A negative result: a missing key, keys that could not be handed over, a request that failed. */
   failed: 1,
-  /** The command line is invalid, or its target does not answer. The message names the option, argument or address. */
+  /** The command line is invalid, its target does not answer, or its output cannot be written. */
   badInput: 2,
   /** `verify` gave up before visiting all states, or `sim` ran fewer seeds than `--min-seeds`. */
   undecided: 2,

@@ -133,7 +133,12 @@ function withFileError(file: string, work: () => void): void {
   try {
     work()
   } catch (cause) {
-    const { code = '', message } = cause as NodeJS.ErrnoException
-    throw new FileError(`${REFUSALS[code] ?? message}: ${file}`, code)
+    throw writeError(file, cause)
   }
+}
+
+/** Converts the system error of a write to one that gives the cause and names the file. */
+export function writeError(file: string, cause: unknown): FileError {
+  const { code = '', message } = cause as NodeJS.ErrnoException
+  return new FileError(`${REFUSALS[code] ?? message}: ${file}`, code)
 }

@@ -4,6 +4,8 @@
  * An id is a fixed-width lower-case hex string, so ids compare as strings and serve directly as map keys. BigInt is
  * used only for powers of two and distances.
  */
+import { MIN_BITS } from './limits'
+
 export type Id = string
 
 /** The identifier circle. `size` is 2^m for a ring of m bits; the exhaustive checker uses other sizes. */
@@ -213,4 +215,9 @@ export function ownerOf(liveNodes: readonly Id[], id: Id): Id | undefined {
     else high = middle
   }
   return liveNodes[low] ?? liveNodes[0]
+}
+
+/** The widths, in bits, of the ids that travel as `bytes` bytes: `9 to 16`. */
+export function widthsOfBytes(bytes: number): string {
+  return `${Math.max(MIN_BITS, 8 * bytes - 7)} to ${8 * bytes}`
 }

@@ -233,7 +233,7 @@ test('attach refuses a bad address, a missing node, another id width, or a lab t
   const narrow = inlineLab({ bits: 16 })
   closing.push(() => narrow.close())
   const { node } = await ok(narrow, 'node.add', {})
-  expect(await errorOf(node.address)).toBe(`ring with another id width: ${node.address} has ids of 2 bytes`)
+  expect(await errorOf(node.address)).toBe(`ring with another id width: ${node.address} has ids of 9 to 16 bits`)
   expect(lab.model.nodes.size).toBe(0)
   expect(await refusal(narrow, 'ring.attach', { address: node.address })).toMatchObject({
     message: 'lab already has a ring: 1 node (reset it first)'

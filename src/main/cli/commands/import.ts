@@ -1,6 +1,8 @@
 /** `import`: stores the keys of a file, using the same reader as the window and the REST API. */
 import { keyFormat } from '../../../shared/formats/key-format'
 import { MAX_IMPORT_CHARS } from '../../../shared/ring/limits'
+import type { TaskView } from '../../../shared/model/types'
+import { messageOf } from '../../../shared/util/errors'
 import { decodeText } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
 import { defineCommand, flag, OptionError } from '../../startup/options'
@@ -19,16 +21,21 @@ export const importCommand = defineCommand({
   run: importKeys
 })
 
+type Preview = Parameters<Import['agree']>[0]
+type Outcome = Pick<TaskView, 'state' | 'done' | 'total' | 'reason'>
+
 async function importKeys(flags: TargetFlags & { yes?: boolean }, file: string): Promise<number> {
   const name = file === '-' ? 'standard input' : file
   const text = await textOf(file).catch((cause: unknown) => {
     throw new OptionError(`keys cannot be read: ${whyUnread(name, cause)}`)
   })
   const stop = new AbortController()
-  void untilStopRequested(() => 'the keys stored so far remain').then(() => stop.abort())
+  const stopped = untilStopRequested(() => 'the keys stored so far remain').then(() => stop.abort())
   const progress = new ProgressLine()
-  let preview: Parameters<Import['agree']>[0] = { keys: 0, replaced: 0, notes: [] }
-  const task = await onTarget(flags, (target) =>
+  let preview: Preview = { keys: 0, replaced: 0, notes: [] }
+  let hasPreview = false
+  const notStarted = (): Outcome => ({ state: 'cancelled', done: 0, total: preview.keys })
+  const importing: Promise<Outcome> = onTarget(flags, (target) =>
     target.import({
       format: keyFormat(file, text),
       text,
@@ -36,6 +43,7 @@ async function importKeys(flags: TargetFlags & { yes?: boolean }, file: string):
       onProgress: ({ title, done, total }) => progress.show(`${title}: ${done} of ${total}`),
       agree(counts) {
         preview = counts
+        hasPreview = true
         for (const note of counts.notes) remark(`${name}: ${oneLine(note)}`)
         if (counts.replaced === 0) return
         const summary = `${counts.replaced} of ${plural(counts.keys, 'key')} already ${counts.replaced === 1 ? 'exists' : 'exist'}`
@@ -45,16 +53,32 @@ async function importKeys(flags: TargetFlags & { yes?: boolean }, file: string):
       }
     })
   )
-    .catch((cause: unknown) => {
+  try {
+    // Before the preview, the target only reads, so an interrupt need not wait for its answer.
+    const outcome = await Promise.race([importing, stopped.then(() => (hasPreview ? importing : notStarted()))])
+    report(flags, preview, outcome)
+    if (stop.signal.aborted || outcome.state === 'cancelled') return EXIT.interrupted
+    return outcome.state === 'done' ? EXIT.done : EXIT.failed
+  } catch (cause) {
+    if (!stop.signal.aborted) {
       const { code, message } = failureOf(cause)
       throw code === 'invalid' ? new OptionError(`${name}: ${message}`) : cause
-    })
-    .finally(() => progress.end())
-  const { state, done, total, reason } = task
-  if (flags.json === true) printJson({ ...preview, stored: done, state, reason })
-  else if (state === 'done') printLine(`stored ${plural(done, 'key')}`)
-  else remark(`import ${state}${reason === undefined ? '' : `: ${oneLine(reason)}`} · ${done} of ${total} keys stored`)
-  return state === 'done' ? EXIT.done : state === 'cancelled' ? EXIT.interrupted : EXIT.failed
+    }
+    if (cause === stop.signal.reason) report(flags, preview, notStarted())
+    else remark(`torus-lab: ${messageOf(cause)}`)
+    return EXIT.interrupted
+  } finally {
+    progress.end()
+  }
+}
+
+function report(flags: TargetFlags, preview: Preview, { state, done, total, reason }: Outcome): void {
+  if (flags.json === true) return printJson({ ...preview, stored: done, state, reason })
+  if (state === 'done') return printLine(`stored ${plural(done, 'key')}`)
+  // A put that failed may still have taken effect.
+  const bound = state === 'failed' && preview.keys > 0 ? 'at least ' : ''
+  const stored = total === 0 ? 'no' : `${bound}${done} of ${total}`
+  remark(`import ${state}${reason === undefined ? '' : `: ${oneLine(reason)}`} · ${stored} keys stored`)
 }
 
 async function textOf(file: string): Promise<string> {

@@ -132,4 +132,5 @@ function printResult(flags: TargetFlags, what: string, data: object, route: Requ
 /** Null if the node reported no route, which is optional for a custom node. */
 const hopsOf = ({ path }: RequestRoute): number | null => (path.length === 0 ? null : path.length - 1)
 
-const where = (owner: NodeRef | null): string => (owner === null ? 'an unknown node' : `${owner.id} (${owner.address})`)
+const where = (owner: NodeRef | null): string =>
+  owner === null ? 'an unknown node' : `${owner.id} (${owner.address || 'address unknown'})`

@@ -70,18 +70,22 @@ async function status(flags: TargetFlags): Promise<number> {
 
 async function watch(flags: TargetFlags): Promise<number> {
   const end = new AbortController()
-  void untilStopRequested().then(() => end.abort())
-  await onTarget(flags, (target) =>
+  const stopped = untilStopRequested().then(() => end.abort())
+  const watching = onTarget(flags, (target) =>
     target.watch(({ text, data }) => (flags.json === true ? printJson(data) : printLine(oneLine(text))), end.signal)
   )
+  // A slow target must not delay the exit.
+  await Promise.race([stopped, watching])
   return EXIT.done
 }
+
+const STANDARD_OUTPUT: ReadonlySet<string> = new Set(['/dev/stdout', '/dev/fd/1', '/proc/self/fd/1'])
 
 async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: string): Promise<number> {
   const progress = new ProgressLine()
   progress.show('exporting the ring')
   const text = await onTarget(flags, (target) => target.snapshot(flags.record === true)).finally(() => progress.end())
-  if (file === undefined) process.stdout.write(text)
+  if (file === undefined || STANDARD_OUTPUT.has(file)) process.stdout.write(text)
   else {
     writeNamed(file, text)
     if (flags.json === true) printJson({ file, bytes: Buffer.byteLength(text) })

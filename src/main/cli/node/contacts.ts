@@ -1,6 +1,6 @@
 /** Checks `--join` addresses and other peers without opening a link, so that no ring is affected. */
 import { setTimeout as pause } from 'node:timers/promises'
-import type { IdSpace } from '../../../shared/ring/ids'
+import { type IdSpace, widthsOfBytes } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
@@ -15,6 +15,7 @@ import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusDetection } from '../../interop/torus/detection'
 import { REAL_TIME } from '../../util/timers'
+import { idBitsAt } from '../id-width'
 import { noNode } from '../no-node'
 import { remark } from '../terminal'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
@@ -185,9 +186,9 @@ async function contactAt(
     if (found.kind === 'foreign') return await torusAt(address, space, torusToken)
     if (found.kind === 'starting') return startingAt(address)
     if (found.kind === 'width') {
-      const own = Math.ceil(space.bits / 8)
+      const bits = (await idBitsAt(address, found.bytes, credentials)) ?? widthsOfBytes(found.bytes)
       throw new OptionError(
-        `node with another id width: ${address} has ids of ${found.bytes} bytes, this node of ${own}`
+        `node with another id width: ${address} has ids of ${bits} bits, this node of ${space.bits}`
       )
     }
     const within = error.code === 'timeout' ? ` in ${ANSWER_MS} ms` : ''

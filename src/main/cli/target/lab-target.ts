@@ -6,13 +6,21 @@ import type { Recorded } from '../../../shared/model/events'
 import type { LookupView, NodeView, TaskView } from '../../../shared/model/types'
 import { silentText } from '../../../shared/wording/range-waits'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
+import type { ErrorBody } from '../../gateway/rest/errors'
 import { OptionError } from '../../startup/options'
+import { importAtLab } from './lab-import'
 import type { FoundValue, Happening, Import, RingStatus, Target, RequestRoute } from './target'
 
 const POLL_MS = 250
+/** Under a rate limit, polling must leave room for other requests, such as the one that cancels an import. */
+const LIMITED_POLL_MS = 1000
 const PAGE = 2000
 /** Request timeout. The ring's own deadline is 5 s, but exporting a large ring takes longer. */
 const ANSWER_MS = 60_000
+/** How long a request is repeated while the lab answers with `Retry-After`. */
+const RETRY_MS = 30_000
+/** Commands from one address share a rate limit. Without jitter, the same one could lose every time. */
+const JITTER_MS = 250
 
 /**
  * Connects to the lab at `url`, such as http://127.0.0.1:8080. Throws OptionError if no lab answers or the token is
@@ -41,21 +49,43 @@ function originOf(url: string): string {
 export class LabTarget implements Target {
   readonly #origin: string
   readonly #token: string
+  #pollMs = POLL_MS
 
   constructor(origin: string, token: string) {
     this.#origin = origin
     this.#token = token
   }
 
-  /** Runs one of the lab's commands. */
-  async call<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
-    const response = await this.#post(command, request)
+  /** Runs one of the lab's commands. After `stop` aborts, it sends nothing, but awaits a request that is under way. */
+  async call<C extends CommandName>(command: C, request: Request<C>, stop?: AbortSignal): Promise<Responses[C]> {
+    const response = await this.#postWithRetries(command, request, stop)
     const body: unknown = await response.json().catch(() => null)
     if (response.ok && body !== null) return body as Responses[C]
-    const { message = `lab answered with status ${response.status}` } = (body ?? {}) as { message?: string }
+    const { message = `lab answered with status ${response.status}`, details } = (body ?? {}) as Partial<ErrorBody>
     if (response.status === 401) throw new OptionError(`${message}: ${this.#origin}`)
+    // The lab knows the command, but not something that the request names.
+    if (details?.[0]?.reason === 'NOT_FOUND') throw new OptionError(message)
     if (body === null || response.status === 404) throw new OptionError(`no lab at: ${this.#origin} (${message})`)
     throw new ChordError(codeOf(response.status), message)
+  }
+
+  /** Waits until the next poll is due, or `signal` aborts. */
+  async untilNextPoll(signal?: AbortSignal): Promise<void> {
+    await pause(this.#pollMs, null, { signal }).catch(() => null)
+  }
+
+  /** The lab sends `Retry-After` only before it runs a command, so a repeated write is applied once. */
+  async #postWithRetries(command: string, request: unknown, stop?: AbortSignal): Promise<Response> {
+    const deadlineMs = performance.now() + RETRY_MS
+    for (;;) {
+      stop?.throwIfAborted()
+      const response = await this.#post(command, request)
+      const waitMs = retryAfterMs(response)
+      if (waitMs === null || performance.now() + waitMs > deadlineMs) return response
+      if (response.status === 429) this.#pollMs = LIMITED_POLL_MS
+      await response.arrayBuffer().catch(() => null)
+      await pause(waitMs + Math.random() * JITTER_MS, null, { signal: stop }).catch(() => null)
+    }
   }
 
   async #post(command: string, request: unknown): Promise<Response> {
@@ -89,13 +119,17 @@ export class LabTarget implements Target {
 
   async lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: string }> {
     const lookup = await this.call('key.lookup', what)
-    return { id: lookup.target, ...(await this.#route(lookup)) }
+    return { id: lookup.target, ...(await this.#route(lookup, { needsAddresses: true })) }
   }
 
   /** Converts a lookup to the route that a node would report: the nodes that handled the request, without the owner. */
-  async #route(lookup: LookupView): Promise<RequestRoute> {
+  async #route(lookup: LookupView, { needsAddresses = false } = {}): Promise<RequestRoute> {
     if (!lookup.ok) throw new ChordError('unavailable', lookup.result)
-    const { nodes } = await this.call('lab.state', {})
+    const { nodes } = await this.call('lab.state', {}).catch((cause: unknown) => {
+      if (needsAddresses) throw cause
+      // The request has succeeded, and this call only adds the addresses.
+      return { nodes: [] }
+    })
     const addresses = new Map(nodes.map((node) => [node.id, node.address]))
     const ref = (id: string) => ({ id, address: addresses.get(id) ?? '' })
     const handled = lookup.path.filter((hop) => hop.ok && hop.to !== lookup.owner).map((hop) => ref(hop.to))
@@ -103,20 +137,8 @@ export class LabTarget implements Target {
     return { owner, path: [ref(lookup.origin), ...handled], tookMs: lookup.tookMs }
   }
 
-  async import({ format, text, agree, onProgress, stop }: Import): Promise<TaskView> {
-    agree(await this.call('key.stake', { format, text }))
-    let { task } = await this.call('key.import', { format, text })
-    while (task.state === 'running') {
-      onProgress(task)
-      await pause(POLL_MS, null, { signal: stop }).catch(() => null)
-      // The task may have just finished.
-      if (stop.aborted) await this.call('task.cancel', { task: task.task }).catch(() => undefined)
-      const { tasks } = await this.call('lab.state', {})
-      const now = tasks.find((one) => one.task === task.task)
-      if (now === undefined) throw new ChordError('internal', `lab no longer lists its import: ${task.task}`)
-      task = now
-    }
-    return task
+  import(keys: Import): Promise<TaskView> {
+    return importAtLab(this, keys)
   }
 
   async status(): Promise<RingStatus> {
@@ -136,7 +158,7 @@ export class LabTarget implements Target {
       const fresh = await this.#eventsAfter(seq)
       for (const event of fresh) onEvent({ text: describeEvent(event), data: event })
       seq = fresh.at(-1)?.seq ?? seq
-      await pause(POLL_MS, null, { signal }).catch(() => null)
+      await this.untilNextPoll(signal)
     }
   }
 
@@ -185,6 +207,14 @@ function describeEvent(event: Recorded): string {
 function shown(value: unknown): string {
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   return text.replaceAll(/\b([0-9a-f]{8})[0-9a-f]{32}\b/g, '$1')
+}
+
+/** How long a refusal asks the client to wait; null if it does not invite a retry. A proxy may send a date. */
+function retryAfterMs({ status, headers }: Response): number | null {
+  if (status !== 429 && status !== 503) return null
+  const text = headers.get('retry-after') ?? ''
+  const waitMs = /^\d+$/.test(text) ? Number(text) * 1000 : Date.parse(text) - Date.now()
+  return Number.isNaN(waitMs) ? null : Math.max(0, waitMs)
 }
 
 function codeOf(status: number): ChordErrorCode {

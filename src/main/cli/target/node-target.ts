@@ -1,8 +1,8 @@
 /** A node as a target: calls it over gRPC, and discovers the rest of the ring from it. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Consistency } from '../../../shared/ring/consistency'
-import { type Id, type IdSpace, parseId } from '../../../shared/ring/ids'
-import { MAX_NODES } from '../../../shared/ring/limits'
+import { type Id, type IdSpace, parseId, widthsOfBytes } from '../../../shared/ring/ids'
+import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
 import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
@@ -17,6 +17,7 @@ import { Credentials } from '../../rpc/security/credentials'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
 import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
+import { idBitsAt } from '../id-width'
 import { noNode } from '../no-node'
 import type {
   FoundValue,
@@ -65,7 +66,11 @@ async function whyNoTarget(
     const why = await secureRefusal(address, credentials.tls, FOREIGN_NODE_MS)
     return why === null ? `no ring node at: ${address}` : `node refuses: ${address}: ${why}`
   }
-  return `node with another id width: ${address} has ids of ${found.bytes} bytes, not of ${space.bits} bits (--bits)`
+  return otherWidth(address, (await idBitsAt(address, found.bytes, credentials)) ?? widthsOfBytes(found.bytes), space)
+}
+
+function otherWidth(address: string, bits: number | string, space: IdSpace): string {
+  return `node with another id width: ${address} has ids of ${bits} bits, not of ${space.bits} bits (--bits)`
 }
 
 export class NodeTarget implements Target {
@@ -93,13 +98,22 @@ export class NodeTarget implements Target {
   }
 
   async lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: Id }> {
+    if ('key' in what && this.#space.bits !== MAX_BITS) await this.#checkWidth()
     const id = 'key' in what ? hashId(this.#space, what.key) : parseId(this.#space, what.id)
     return { id, ...(await timed(() => this.#client.lookup(id))) }
+  }
+
+  /** A lookup hashes its key here, so a wrong --bits would name a wrong owner. Throws OptionError. */
+  async #checkWidth(): Promise<void> {
+    const { address } = this.#client
+    const bits = await idBitsAt(address, Math.ceil(this.#space.bits / 8), this.#credentials)
+    if (bits !== null && bits !== this.#space.bits) throw new OptionError(otherWidth(address, bits, this.#space))
   }
 
   async import({ format, text, agree, onProgress, stop }: Import): Promise<TaskView> {
     const { entries, notes } = await inlineReader.read('entries', { format, text })
     const each = async (title: string, put: BulkDeps['put']): Promise<TaskView> => {
+      stop.throwIfAborted()
       const tasks = new BulkTasks({
         atMs: () => performance.now(),
         hash: (key) => hashId(this.#space, key),

@@ -68,6 +68,7 @@ export interface Import {
   /** Called with a preview before anything is stored. Throws to cancel the import. */
   readonly agree: (preview: Responses['key.stake']) => void
   readonly onProgress: (task: TaskView) => void
+  /** Cancels the import. If no write has been sent yet, the import may reject with the signal's reason. */
   readonly stop: AbortSignal
 }
 

@@ -112,7 +112,7 @@ describe('the ring', () => {
     const [address = ''] = small.addresses
     expect((await ran('status', '--at', address, '--bits', '16')).out).toContain('1 node · ')
     expect((await ran('status', '--at', address)).err).toContain(
-      `node with another id width: ${address} has ids of 2 bytes`
+      `node with another id width: ${address} has ids of 16 bits`
     )
   })
 })
@@ -336,7 +336,7 @@ describe('bad input', () => {
     ],
     [
       () => ['node', '--bits', '16', '--join', at[1] as string],
-      () => `node with another id width: ${at[1]} has ids of 20 bytes, this node of 2`
+      () => `node with another id width: ${at[1]} has ids of 160 bits, this node of 16`
     ],
     [
       () => ['node', '--id', ring.ids[1] as string, '--join', at[1] as string],

@@ -2,7 +2,7 @@
  * A node in a process that this lab did not start. If it accepts our token, the lab observes and controls it like its
  * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
  */
-import { exactLabel } from '../../../shared/ring/ids'
+import { exactLabel, widthsOfBytes } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import type { NodeRef, NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
@@ -160,7 +160,10 @@ export function noRingAt(address: string, cause: unknown): LabFailure {
   const { message } = failureOf(cause)
   const width = /id is not \d+ bytes: (\d+)/.exec(message)?.[1]
   if (width !== undefined)
-    return new LabFailure('conflict', `ring with another id width: ${address} has ids of ${width} bytes`)
+    return new LabFailure(
+      'conflict',
+      `ring with another id width: ${address} has ids of ${widthsOfBytes(Number(width))} bits`
+    )
   if (message.startsWith('no node answers at')) return new LabFailure('unavailable', message)
   const refuses = /^(?:token |role may not |certificate |it (?:uses|does not use) TLS)/.test(message)
   return new LabFailure(
