@@ -104,6 +104,19 @@ test('a held message shows in the list and on the ring, with its fields, until i
   await lab.call('clock.set', { paused: false })
 })
 
+test('Undo all faults delivers the messages that a fault holds', async ({ win, lab }) => {
+  // A hold with a count ends by itself, and leaves its message held.
+  for (const [i, limit] of [{}, { count: 1 }].entries()) {
+    const key = keysOf(RING_8, C)[i] ?? ''
+    await lab.call('fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request', ...limit }] })
+    await win.request('Get', key, { from: A })
+    await expect(win.outcome).toContainText(`No answer to get ${key}`)
+    await win.page.keyboard.press('Shift+M')
+    await expect(win.messages).toContainText('1 held message delivered')
+    await expect(win.outcome).toContainText(`value of ${key}`)
+  }
+})
+
 test.describe('with three copies', () => {
   test.use({ seed: { ...RING_8, replicas: 3 } })
 

@@ -1,7 +1,7 @@
 /** Actions that inject and clear faults, set breakpoints and release held messages. */
 import type { Condition } from '../../shared/model/condition'
 import type { FaultInput, Preset } from '../../shared/model/fault'
-import type { Decision } from '../../shared/model/held-messages'
+import type { Decision, HeldView } from '../../shared/model/held-messages'
 import type { Id } from '../../shared/ring/ids'
 import { plural } from '../../shared/util/words'
 import { PRESET_WORDS } from '../state/text/faults'
@@ -43,9 +43,29 @@ export async function undoFaults(names: readonly string[]): Promise<void> {
   if (active.length > 0) await clearFaults(active)
 }
 
+/** Breakpoints and stepping hold messages too, but they are not faults. */
+const isHeldByFault = ({ caughtBy }: HeldView): boolean => caughtBy === null
+
+/** Whether a fault is active, or has ended and left messages held. */
+export const hasFaultsToUndo = ({ faults, held }: WindowState['live']): boolean =>
+  faults.length > 0 || held.some(isHeldByFault)
+
+/** Clears all faults, and delivers the messages that they held. */
 export async function clearAllFaults(): Promise<void> {
   const answer = await requestOrToast('fault.clear', {})
-  if (answer !== null) toast('ok', `${plural(answer.cleared, 'fault')} cleared`)
+  if (answer === null) return
+  const delivered = await deliverHeldByFaults()
+  const messages = delivered === 0 ? '' : `, ${plural(delivered, 'held message')} delivered`
+  toast('ok', `${plural(answer.cleared, 'fault')} cleared${messages}`)
+}
+
+async function deliverHeldByFaults(): Promise<number> {
+  const all = (await requestOrToast('held.list', {}))?.held ?? []
+  const held = all.filter(isHeldByFault).map((message) => message.held)
+  if (held.length === 0) return 0
+  // The lab refuses a list if one of its messages has left in the meantime.
+  const which = held.length === all.length ? {} : { held }
+  return (await requestOrToast('held.decide', { decision: 'deliver', ...which }))?.decided ?? 0
 }
 
 /** Sets a breakpoint, which stops the protocol clock when the condition becomes true. */

@@ -13,7 +13,7 @@ import {
 import { acknowledgeLosses } from '../lab'
 import { togglePlay } from '../rewind'
 import { beginRequest, runRequest } from '../request'
-import { clearAllFaults, decide } from '../fault'
+import { clearAllFaults, decide, hasFaultsToUndo } from '../fault'
 import { openSheet, showInDrawer } from '../window'
 import { type Command, noNodes } from './command'
 
@@ -165,7 +165,7 @@ export const CLOCK_COMMANDS: readonly Command[] = [
     group: 'Clock',
     keys: ['shift+m'],
     run: () => void clearAllFaults(),
-    blocked: (state) => readOnlyReason(state) ?? (state.live.faults.length === 0 ? 'No fault is active.' : null)
+    blocked: (state) => readOnlyReason(state) ?? (hasFaultsToUndo(state.live) ? null : 'No fault is active.')
   },
   {
     id: 'held.deliver',

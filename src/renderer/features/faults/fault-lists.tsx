@@ -3,7 +3,7 @@ import { useState } from 'react'
 import { withShortIds } from '../../../shared/summary/caption'
 import type { HeldView } from '../../../shared/model/held-messages'
 import { nodeLabel } from '../../../shared/ring/ids'
-import { clearAllFaults, decide, setFaults } from '../../actions/fault'
+import { clearAllFaults, decide, hasFaultsToUndo, setFaults } from '../../actions/fault'
 import { useLab, useReadOnlyReason } from '../../state/window/lab'
 import { clearFaults } from '../../actions/lab'
 import { wordsOf } from '../../../shared/model/condition'
@@ -14,6 +14,7 @@ import { Sides } from './partitions'
 /** The active and scheduled faults, with buttons to clear one or all. */
 export function FaultsOn() {
   const faults = useLab((lab) => lab.faults)
+  const canUndo = useLab(hasFaultsToUndo)
   const readOnly = useReadOnlyReason()
   return (
     <section className="fault-list" aria-label="Active faults">
@@ -23,7 +24,7 @@ export function FaultsOn() {
         <button
           type="button"
           className="button small end"
-          disabled={faults.length === 0 || readOnly !== null}
+          disabled={!canUndo || readOnly !== null}
           onClick={() => void clearAllFaults()}
         >
           Undo all
