@@ -15,6 +15,7 @@ import { watchScenes } from '../../state/stage/scene'
 import { readSettings } from '../../actions/settings'
 import { dropRetargetedClicks } from '../../ui/clicks'
 import { Banner } from './banner'
+import { keepButtonsUncovered } from './notice-position'
 import { OverloadNotice } from './overload-notice'
 import { BottomBar } from './bottom-bar'
 import { Drawer } from './drawer'
@@ -91,7 +92,7 @@ export function App() {
       </ErrorBoundary>
       {drop.over ? <div className="drop">{DROP_TEXT}</div> : null}
       <ErrorBoundary name="The messages">
-        <div className="notices">
+        <div className="notices" ref={keepButtonsUncovered}>
           {viewport.layout === 'desktop' ? <OverloadNotice /> : null}
           <Toasts />
         </div>
