@@ -110,6 +110,40 @@ test('a double click on the ring adds one node, also while a node is being place
   expect(nodeCommands(calls)).toEqual(['node.add', 'node.add'])
 })
 
+test('a double click selects a node, although its panel moves the ring', async ({ win, page, calls }) => {
+  for (const size of [
+    { width: 1366, height: 768 },
+    { width: 880, height: 600 }
+  ]) {
+    await page.setViewportSize(size)
+    for (const id of RING_8.ids) {
+      const heading = win.inspector.getByRole('heading', { name: id.slice(0, 4), exact: true })
+      await win.disc(id).hover()
+      const point = await win.centreOf(id)
+      await win.clickAt(point)
+      await expect(heading).toBeVisible()
+      await win.clickAt(point, { clickCount: 2 })
+      await expect(heading).toBeVisible()
+      await page.keyboard.press('Escape')
+      await expect(heading).toBeHidden()
+    }
+  }
+  expect(nodeCommands(calls)).toEqual([])
+})
+
+test('typing in a dialog replaces the default of its first field', async ({ win, page }) => {
+  for (const name of ['Generate keys', 'Add many nodes']) {
+    await win.escape()
+    await win.command(name)
+    const field = win.dialog(name).locator('input:focus')
+    await expect(field).not.toHaveValue('')
+    await page.keyboard.type('12')
+    await expect(field).toHaveValue('12')
+  }
+  await page.keyboard.press('Enter')
+  await win.expectIdeal(20)
+})
+
 test('a double click that answers a lesson adds no node', async ({ win, lab, page, calls }) => {
   await win.barButton('Lessons').click()
   await win.button('Start: Hashing on a circle').click()

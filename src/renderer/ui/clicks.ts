@@ -3,7 +3,8 @@
 /** How far the pointer may move between down and up before a click becomes a drag, px. */
 export const CLICK_DISTANCE_PX = 6
 
-const TARGET = 'button, [role^=menuitem], .backdrop, .ring-svg'
+const RING = '.ring-svg'
+const TARGET = `button, [role^=menuitem], .backdrop, ${RING}`
 
 /**
  * Drops the second click of a double click if it lands on another control than the first, until the returned function
@@ -17,8 +18,10 @@ export function dropRetargetedClicks(): () => void {
   const classify = ({ target, detail }: MouseEvent): void => {
     const control = target instanceof Element ? target.closest(TARGET) : null
     const label = control?.getAttribute('aria-label') ?? control?.textContent ?? null
+    // A click on the ring may open a panel under the pointer, whose rows and links take clicks too.
+    const mayAct = control !== null || last.control?.matches(RING) === true
     // A control that was rendered again with the same label, such as Next, still takes quick clicks.
-    isRetargeted = detail > 1 && control !== null && control !== last.control && label !== last.label
+    isRetargeted = detail > 1 && mayAct && control !== last.control && label !== last.label
     last = { control, label }
   }
   const drop = (event: MouseEvent): void => {

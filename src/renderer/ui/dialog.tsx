@@ -1,6 +1,7 @@
 import * as Ariakit from '@ariakit/react'
 import { X } from 'lucide-react'
 import type { ReactNode } from 'react'
+import { selectText } from './focus'
 
 const notices = (): Iterable<Element> => document.querySelectorAll('.notices')
 
@@ -19,6 +20,10 @@ export function Dialog(props: {
       open={open}
       onClose={onClose}
       unmountOnHide
+      autoFocusOnShow={(field) => {
+        selectText(field)
+        return true
+      }}
       className={`dialog ${size}`}
       backdrop={<div className={alert ? 'backdrop' : 'backdrop below-notices'} />}
       getPersistentElements={() => (alert ? [] : notices())}

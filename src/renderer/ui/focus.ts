@@ -6,7 +6,12 @@ import { flushSync } from 'react-dom'
 export function focusFirst(root: ParentNode, ...selectors: string[]): void {
   const field = selectors.map((selector) => root.querySelector<HTMLElement>(selector)).find((found) => found !== null)
   field?.focus()
-  if (field instanceof HTMLInputElement) field.select()
+  selectText(field)
+}
+
+/** Selects the text of a field, so that typing replaces it. */
+export function selectText(field: Element | null | undefined): void {
+  if (field instanceof HTMLInputElement || field instanceof HTMLTextAreaElement) field.select()
 }
 
 /** Runs `open`, renders its result, and focuses a field, all before the next keystroke. */

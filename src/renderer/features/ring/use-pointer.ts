@@ -22,7 +22,7 @@ export interface PointerHandlers {
   onPointerCancel: () => void
   onPointerLeave: () => void
   onClick: (event: MouseEvent) => void
-  onDoubleClick: (event: MouseEvent) => void
+  onDoubleClick: () => void
   onContextMenu: (event: MouseEvent) => void
 }
 
@@ -43,8 +43,8 @@ export function usePointer(
   const lassoArmed = useLassoArmed()
   // The click that ends a lasso must not select what is under it.
   const drawn = useRef(false)
-  // A double click whose first click answered a question or placed a node must not add a node.
-  const wasPicking = useRef(false)
+  // Where a double click would add a node. Its first click decides, because it may move the ring by opening a panel.
+  const freeId = useRef<Id | null>(null)
   const latest = useRef(ring)
   latest.current = ring
   const handlers = useMemo(() => {
@@ -68,17 +68,19 @@ export function usePointer(
         setGhost(null)
       },
       onClick: (event: MouseEvent) => {
+        if (event.detail > 1) return
+        freeId.current = null
         if (drawn.current) return void (drawn.current = false)
         const point = pointOf(event)
-        if (event.detail < 2) wasPicking.current = placing || wantedOnRing() !== null
-        if (wantedOnRing() === 'place') return pickOnRing(idAt(latest.current, point))
-        if (placing) return place(latest.current, point)
+        const id = idAt(latest.current, point)
+        if (wantedOnRing() === 'place') return pickOnRing(id)
+        if (placing) return place(id)
+        if (wantedOnRing() === null && nodeAt(latest.current, point) === null && onRing(latest.current, point))
+          freeId.current = id
         selectAt(latest.current, point, event)
       },
-      onDoubleClick: (event: MouseEvent) => {
-        const point = pointOf(event)
-        if (!wasPicking.current && nodeAt(latest.current, point) === null && onRing(latest.current, point))
-          place(latest.current, point)
+      onDoubleClick: () => {
+        if (freeId.current !== null) place(freeId.current)
       },
       onContextMenu: (event: MouseEvent) => {
         event.preventDefault()
@@ -141,9 +143,9 @@ async function selectKeyAt(id: Id): Promise<void> {
   if (key !== undefined) selectKey(key, id)
 }
 
-function place(ring: PlacedRing, point: Point): void {
+function place(id: Id): void {
   setPlacing(false)
   const reason = readOnlyReason(windowStore.get())
   if (reason !== null) return toast('warn', reason)
-  void addNode({ id: idAt(ring, point) })
+  void addNode({ id })
 }
