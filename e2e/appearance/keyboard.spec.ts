@@ -34,8 +34,6 @@ test(
     await expect(focused(page)).toHaveAccessibleName('Key')
     await keyboard.type('by keyboard')
     await keyboard.press('Tab')
-    await expect(focused(page)).toHaveAccessibleName('Value given as text')
-    await keyboard.press('Tab')
     await expect(focused(page)).toHaveAccessibleName('Value')
     await keyboard.type('typed')
     await keyboard.press('Control+Enter')

@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test'
 import type { CommandName, Request, Responses } from '../../src/shared/api/contract'
 import { expect, labState, setContentSize, test } from '../harness/electron'
 import { LabWindow } from '../window/lab-window'
+import { type Contents, putTenKeys, readContents } from '../window/put-form'
 import { hashId, ownerOf } from '../window/ring'
 
 test.use({ nodes: 16, sampleKeys: 200 })
@@ -23,17 +24,8 @@ async function call<C extends CommandName>(page: Page, command: C, request: Requ
   return reply.value as Responses[C]
 }
 
-/** The state of every node, and the value of every key. */
-async function contentsOf(page: Page): Promise<{ nodes: Record<string, string>; keys: Record<string, string> }> {
-  const { nodes } = await labState(page)
-  const { rows } = await call(page, 'key.list', { limit: 1000 })
-  // Unlike a get, the history causes no traffic on the ring.
-  const values = rows.map(async ({ key }) => [key, (await call(page, 'key.history', { key, limit: 1 })).value?.data])
-  return {
-    nodes: Object.fromEntries(nodes.map(({ id, state }) => [id, state])),
-    keys: Object.fromEntries(await Promise.all(values))
-  }
-}
+const contentsOf = (page: Page): Promise<Contents> =>
+  readContents({ call: (command, request) => call(page, command, request) })
 
 /** How a user performs each step. */
 interface Steps {
@@ -111,8 +103,7 @@ test('the README’s steps work twice in a row by keyboard, with two keys', { ta
     put: async (key, value) => {
       await press(...open)
       await keyboard.type(key)
-      await press('Tab', 'Tab')
-      if (open.length === 0) await press('Enter')
+      await press('Tab')
       await keyboard.type(value)
       await press('Enter')
     },
@@ -125,6 +116,13 @@ test('the README’s steps work twice in a row by keyboard, with two keys', { ta
     get: () => press('g', 'Enter')
   })
   await play(win, steps(['p']), 'watermelon', 'green')
-  // The caret is still in the key field, and Tab leads to Put. As shortcuts, these letters would delete a key.
+  // The caret is still in the key field, and Tab leads to Get. As shortcuts, these letters would delete a key.
   await play(win, steps([]), 'dragonfruit', 'vivid pink')
+})
+
+test('ten keys in a row are stored exactly, by keyboard and by mouse', async ({ page }) => {
+  const win = new LabWindow(page)
+  const { nodes, keys } = await contentsOf(page)
+  const typed = { ...(await putTenKeys(win, 'keyboard')), ...(await putTenKeys(win, 'mouse')) }
+  await expect.poll(() => contentsOf(page)).toEqual({ nodes, keys: { ...keys, ...typed } })
 })

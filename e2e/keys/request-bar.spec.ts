@@ -43,7 +43,7 @@ async function sentBy(calls: readonly Call[], act: () => Promise<unknown>): Prom
 async function setPutOptions(win: LabWindow): Promise<void> {
   await barButton(win, 'Put').click()
   await win.chooseFromMenuRadio('Value given as text', 'Bytes as base64')
-  await valueField(win).fill('b2xk')
+  await optionsOf(win).getByLabel('Base64', { exact: true }).fill('b2xk')
   await optionsOf(win).getByLabel('TTL in seconds').fill('600')
   await optionsOf(win).getByRole('radio', { name: 'one', exact: true }).click()
 }
@@ -75,6 +75,9 @@ const CANCELS: Record<string, (win: LabWindow) => Promise<void>> = {
     await win.escape()
   }
 }
+
+/** These leave the options open while they hold a value. */
+const KEEP_A_VALUE = ['cancelled by a click outside', 'reset in Settings']
 
 const GET = { command: 'key.get' }
 const DELETE = { command: 'key.delete' }
@@ -140,6 +143,10 @@ for (const { name, set, shown } of SETUPS)
             const used = await sentBy(calls, () => win.page.keyboard.press('Control+Enter'))
             expect(used).toEqual({ ...shown, key: 'earlier', from: expect.any(String) })
           } else await CANCELS[ending]?.(win)
+          if (name === 'put' && KEEP_A_VALUE.includes(ending)) {
+            await expect(optionsOf(win).getByLabel('Base64', { exact: true })).toHaveValue('b2xk')
+            await win.page.keyboard.press('Escape')
+          }
           await expect(optionsOf(win)).toBeHidden()
           await keyField(win).fill(sender)
           const sent = await sentBy(calls, () => next.send(win))
@@ -184,18 +191,6 @@ test('a key’s Put… does not open with the value of another request', async (
   await expect(keyField(win)).toHaveValue('user:0001')
   await expect(valueField(win)).not.toHaveValue('secret')
   await expect(optionsOf(win).getByLabel('TTL in seconds')).toHaveValue('')
-})
-
-test('Put offers the value of a failed put again, for the same key only', async ({ win, lab }) => {
-  await lab.call('fault.set', { faults: [{ kind: 'drop', from: A, to: null, percent: 100 }] })
-  await win.request('Put', 'user:0001', { value: 'long text', from: A })
-  await expect(win.inspector.getByRole('region', { name: 'Why it stopped' })).toBeVisible()
-  await barButton(win, 'Put').click()
-  await expect(valueField(win)).toHaveValue('long text')
-  await win.page.keyboard.press('Escape')
-  await keyField(win).fill('another')
-  await barButton(win, 'Put').click()
-  await expect(valueField(win)).toHaveValue('')
 })
 
 test('after Enter, the next key that is typed replaces the last one', { tag: '@ci' }, async ({ win, lab, calls }) => {

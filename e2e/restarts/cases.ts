@@ -1,4 +1,5 @@
 /** The restart cases of docs/run/ring-identity.md, and a pairwise subset of them. */
+import { coveringSubset } from '../harness/covering-subset'
 import { FOLDERS, type Restart } from './table'
 
 /** One ring, and what happens to its nodes. */
@@ -51,13 +52,5 @@ function coverageOf({ size, signal, folder, procedure, order }: RestartCase): st
 
 /** Greedily picks cases until they cover every pair of parameter values, and every order. */
 export function pairwiseCases(): RestartCase[] {
-  const uncovered = new Set(ALL_CASES.flatMap(coverageOf))
-  const gainOf = (restart: RestartCase) => coverageOf(restart).filter((item) => uncovered.has(item)).length
-  const picked: RestartCase[] = []
-  while (uncovered.size > 0) {
-    const best = ALL_CASES.reduce((a, b) => (gainOf(b) > gainOf(a) ? b : a))
-    for (const item of coverageOf(best)) uncovered.delete(item)
-    picked.push(best)
-  }
-  return picked
+  return coveringSubset(ALL_CASES, coverageOf)
 }

@@ -58,3 +58,19 @@ test('N8 offers the node, and the palette finds a label’s key and lookup', asy
   await page.keyboard.press('Enter')
   await expect(win.outcome).toContainText('K54 belongs to N56')
 })
+
+test('dismissing the question reopens the put, with its key selected', async ({ win, lab, page }) => {
+  const dialog = win.dialog('What do you mean by N8?')
+  for (const [key, dismiss] of Object.entries({
+    escape: () => page.keyboard.press('Escape'),
+    button: () => dialog.getByRole('button', { name: 'Close' }).click(),
+    backdrop: () => page.mouse.click(20, 400)
+  })) {
+    await win.request('Put', 'N8', { value: 'typed' })
+    await expect(win.button(/^Show N8/)).toBeFocused()
+    await dismiss()
+    await expect(page.getByRole('textbox', { name: 'Value' })).toHaveValue('typed')
+    await page.keyboard.type(`${key}\n`)
+    await expect.poll(async () => (await lab.call('key.get', { key })).value?.data).toBe('typed')
+  }
+})

@@ -75,8 +75,12 @@ test('forms work in a sandboxed frame, and a reload returns to the paper’s rin
   await expect(frame.getByTestId('caption')).toContainText('5 keys were stored')
   await frame.getByRole('textbox', { name: 'Key' }).fill('colour')
   await button(frame, 'Put').tap()
-  await frame.locator('.request-details button[type=submit]').tap()
+  await button(frame, 'Put an empty value').tap()
   await expect(frame.getByTestId('caption')).toContainText('colour')
+  await frame.getByRole('textbox', { name: 'Key' }).fill('shape')
+  await button(frame, 'Put').tap()
+  await page.keyboard.type('round\n')
+  await expect(frame.getByTestId('caption')).toContainText('shape')
   await Promise.all([
     page.waitForEvent('framenavigated'),
     frame.evaluate(() => void setTimeout(() => location.reload()))

@@ -205,11 +205,11 @@ export class LabWindow {
       await more.getByRole('combobox', { name: 'Ask' }).click()
       await this.page.getByRole('option', { name: new RegExp(`^${from.slice(0, 4)} ·`) }).click()
     }
-    if (operation === 'Delete') return more.getByRole('button', { name: 'Delete the key' }).click()
+    if (operation === 'Delete') return more.getByRole('button', { name: /^Delete( the key)?$/ }).click()
     if (operation === 'Get') return verb.click()
-    await more.getByLabel('Value', { exact: true }).fill(value)
+    await more.getByLabel(/^(Value|Base64)$/).fill(value)
     await more.getByLabel('TTL in seconds').fill(ttl)
-    await more.getByRole('button', { name: 'Put', exact: true }).click()
+    await more.getByRole('button', { name: value === '' ? 'Put an empty value' : 'Put', exact: true }).click()
   }
 
   /** The ring's centre and radius in the window, computed from two nodes drawn at their true angles. */

@@ -22,6 +22,8 @@ import { subscribeTraffic } from '../state/queries/traffic'
 import { openSheet, selectNode } from './window'
 import {
   EMPTY_REQUEST,
+  hasValue,
+  lacksValue,
   type OwnRequest,
   type RequestForm,
   type RequestOp,
@@ -46,6 +48,11 @@ const refuse = (message: string, isInDoubt = false): void =>
     isInDoubt,
     afterSeq: windowStore.get().live.events.at(-1)?.seq ?? 0
   })
+
+function failSubmitted(message: string, isInDoubt = false): void {
+  windowStore.update((state) => ({ ...state, hasSubmitFailed: true }))
+  refuse(message, isInDoubt)
+}
 
 /** The form's validation error, or null. */
 export function requestProblem(form: RequestForm): string | null {
@@ -86,19 +93,29 @@ function valueOf(form: RequestForm): { encoding: 'utf8' | 'base64'; data: string
 
 let lastRequest = 0
 
-/** The last put, unless it was stored. Its value has left the screen with the options, and must not be lost. */
-let unstoredPut: RequestForm | null = null
+interface RunOptions {
+  /** The operation of the button that was pressed. Default: the form's. */
+  op?: RequestOp
+  isClick?: boolean
+  /** Whether the user asked to store an empty value. */
+  mayBeEmpty?: boolean
+}
 
-/** Sends the form's request and shows its route. If the key is a label of the ring, first asks what it means. */
-export async function runRequest({ isClick = false } = {}): Promise<void> {
+/**
+ * Sends the form's request and shows its route, or focuses the first missing field. If the key is a label of the ring,
+ * first asks what it means.
+ */
+export async function runRequest({ op, isClick = false, mayBeEmpty = false }: RunOptions = {}): Promise<void> {
   const state = windowStore.get()
-  const form = state.request
+  const form = { ...state.request, op: op ?? state.request.op }
+  if (form.key !== '' && lacksValue(form) && !mayBeEmpty) return focusValue()
+  // A get or delete that is refused must not hide a typed value.
+  if (!hasValue(state.request)) editRequest({ op: form.op })
   const problem = readOnlyReason(state) ?? requestProblem(form)
   // The answer appears on the live ring, which a fork hides.
-  windowStore.update((now) => ({ ...now, submitted: form, fork: null }))
+  windowStore.update((now) => ({ ...now, submitted: form, hasSubmitFailed: false, fork: null }))
   if (form.key === '' && requestForm.current !== null) focusFirst(requestForm.current, KEY_FIELD)
   if (problem !== null) return refuse(problem)
-  if (form.op === 'put') unstoredPut = form
   if (isClick || !keepsCaret()) leaveRequest()
   else openAndFocus(closeOptions, KEY_FIELD)
   if (labelIn(form.key, state.live.settings.bits) !== null) {
@@ -120,18 +137,16 @@ async function submit(form: RequestForm): Promise<void> {
   const { preferences, shownLookup } = windowStore.get()
   const number = ++lastRequest
   const outcome = { state: 'running', startedAtMs: performance.now() } as const
-  windowStore.update((state) => ({ ...state, submitted: form, outcome }))
-  if (form.op === 'put') unstoredPut = form
+  windowStore.update((state) => ({ ...state, submitted: form, hasSubmitFailed: false, outcome }))
   const unsubscribe = showFailure(form, () => number === lastRequest)
   if (preferences.slowMotion === 'always') await slowDown()
   const answer = await send(form)
   if (answer.ok) unsubscribe()
-  if (answer.ok && unstoredPut === form) unstoredPut = null
   if (number !== lastRequest) return
   if (!answer.ok) {
     // The previous request's path must not appear to belong to this one.
     if (windowStore.get().shownLookup === shownLookup) hidePath()
-    return refuse(answer.message, answer.isInDoubt)
+    return failSubmitted(answer.message, answer.isInDoubt)
   }
   settle({ state: 'done', lookup: answer.lookup, value: answer.value })
   showRequest(answer.lookup, { value: answer.value, consistency: form.consistency })
@@ -184,7 +199,7 @@ function showFailure({ op, key, consistency }: RequestForm, isLatest: () => bool
 /** Stops waiting for the pending request, which may still take effect. */
 export function abandonRequest(): void {
   lastRequest++
-  refuse('No longer waiting; the request may still take effect.')
+  failSubmitted('No longer waiting; the request may still take effect.')
 }
 
 type Sent =
@@ -235,40 +250,61 @@ export async function repeatLookup(lookup: LookupView): Promise<string | null> {
 export const requestForm: { current: HTMLFormElement | null } = { current: null }
 
 const KEY_FIELD = '#request-key'
+const VALUE_FIELD = '#request-value'
 
 /** The control that had the focus when a command opened the form. */
 let opener: Element | null = null
 
-/** The form with another operation. A put gets back the value of the last one, if that failed for the same key. */
-function withOperation(form: RequestForm, op: RequestOp): RequestForm {
-  if (op !== 'put' || unstoredPut?.key !== form.key) return { ...form, op }
-  return { ...unstoredPut, from: form.from, consistency: form.consistency }
+/** Changes the form, shows its options, and focuses the first of `fields` that it has. */
+function showOptions(change: Partial<RequestForm>, ...fields: string[]): void {
+  const open = (): void => {
+    editRequest(change)
+    openSheet('request')
+  }
+  openAndFocus(open, ...fields)
 }
 
-/** Starts a request with default options, and focuses the key field. */
-export function beginRequest(op: RequestOp, key?: string): void {
+/** Replaces the form. A get shows its options only if one is set. */
+function showForm(form: RequestForm, field: string): void {
+  if (form.op !== 'get' || form.consistency !== null) return showOptions(form, field, KEY_FIELD)
+  openAndFocus(() => {
+    editRequest(form)
+    openSheet(null)
+  }, KEY_FIELD)
+}
+
+/** Starts a request with default options, unless that put is being typed. A put of a given key starts at its value. */
+export function beginRequest(op: RequestOp, name?: string): void {
   opener = document.activeElement
   const { request } = windowStore.get()
-  const form = withoutOptions({ ...request, key: key === undefined ? request.key : keyText(key) })
-  openAndFocus(() => {
-    editRequest(withOperation(form, op))
-    // A get needs only a key.
-    openSheet(op === 'get' ? null : 'request')
-  }, KEY_FIELD)
+  const key = name === undefined ? request.key : keyText(name)
+  const isBegun = op === 'put' && hasValue(request) && key === request.key
+  showForm(isBegun ? request : { ...withoutOptions(request), op, key }, name === undefined ? KEY_FIELD : VALUE_FIELD)
+}
+
+/** Sets the node to ask and shows the options. A put that is being typed continues. */
+export function beginRequestFrom(from: Id): void {
+  opener = document.activeElement
+  showOptions({ from }, windowStore.get().request.key === '' ? KEY_FIELD : VALUE_FIELD, KEY_FIELD)
+}
+
+/** Puts the last request back into the form, and focuses one of its fields. */
+export function reopenRequest(field: 'key' | 'value'): void {
+  showForm(windowStore.get().submitted, field === 'key' ? KEY_FIELD : VALUE_FIELD)
 }
 
 /** Shows the options of an operation, and focuses the field that the user needs next. */
 export function openRequestOptions(op: RequestOp): void {
-  const { request } = windowStore.get()
-  const next = request.key === '' ? [] : ['textarea#request-value', '.request-details [role=combobox]']
-  const open = (): void => {
-    editRequest(withOperation(request, op))
-    openSheet('request')
-  }
-  openAndFocus(open, ...next, KEY_FIELD)
+  const next = windowStore.get().request.key === '' ? [] : [VALUE_FIELD, '.request-details [role=combobox]']
+  showOptions({ op }, ...next, KEY_FIELD)
 }
 
+/** Shows the options of a put, with `change` applied, and focuses its value. */
+export const focusValue = (change: Partial<RequestForm> = {}): void =>
+  showOptions({ ...change, op: 'put' }, VALUE_FIELD)
+
 function closeOptions(): void {
+  editRequest(withoutOptions(windowStore.get().request))
   if (windowStore.get().sheet === 'request') openSheet(null)
 }
 

@@ -11,7 +11,7 @@ import { select } from './window'
 export function clearScene(): void {
   select(null)
   closeWalkthrough()
-  windowStore.update((state) => ({ ...state, pinned: null, outcome: { state: 'idle' } }))
+  windowStore.update((state) => ({ ...state, pinned: null, outcome: { state: 'idle' }, hasSubmitFailed: false }))
   clearCaptions()
   stage()?.fit()
 }

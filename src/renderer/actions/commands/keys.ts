@@ -56,6 +56,14 @@ const isShiftedPeriod = ({ key, code, shiftKey }: KeyPress): boolean => shiftKey
 export const isMacEditingKey = (event: KeyPress): boolean =>
   event.ctrlKey && !event.metaKey && /^[a-z]$/i.test(event.key)
 
+/** Whether a text field would take the key as a character, an accent or a paste. Space is left to press buttons. */
+export function insertsText(event: KeyPress, isMac: boolean): boolean {
+  if (['ctrl+v', 'ctrl+shift+v', 'shift+insert'].includes(comboOf(event))) return true
+  // Option types characters on a Mac, and Windows reports AltGr as Ctrl with Alt.
+  const isCommand = event.metaKey || (isMac ? event.ctrlKey : event.ctrlKey !== event.altKey)
+  return !isCommand && /^(\S|Dead)$/u.test(event.key)
+}
+
 /** Whether a key types something that no shortcut uses: a non-ASCII character or a dead key. */
 const isNonAscii = (key: string): boolean => key === 'Dead' || [...key].some((letter) => letter > '~')
 

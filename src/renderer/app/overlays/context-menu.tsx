@@ -12,9 +12,9 @@ import { ownerOfKey } from '../../state/model/ownership'
 import { sendRequest } from '../../state/queries/session'
 import { addNode, failureMessage } from '../../actions/lab'
 import { useLab, useReadOnlyReason, useWindow } from '../../state/window/lab'
-import { beginRequest, editRequest } from '../../actions/request'
+import { beginRequest, beginRequestFrom } from '../../actions/request'
 import { showRequest } from '../../actions/route-drawing'
-import { openSheet, closeContextMenu, openAddAt, selectNode, toast } from '../../actions/window'
+import { closeContextMenu, openAddAt, selectNode, toast } from '../../actions/window'
 import type { MenuTarget } from '../../state/window/window-state'
 
 /** The context menu of a node, an empty ring position or a key, shown where the user opened it. */
@@ -97,15 +97,7 @@ function NodeItems({ id }: { id: Id }) {
       <MenuItem icon={<Crosshair size={14} />} onRun={() => selectNode(id)}>
         Inspect
       </MenuItem>
-      <MenuItem
-        icon={<Search size={14} />}
-        disabled={readOnly !== null || !live}
-        onRun={() => {
-          editRequest({ from: id })
-          beginRequest('get')
-          openSheet('request')
-        }}
-      >
+      <MenuItem icon={<Search size={14} />} disabled={readOnly !== null || !live} onRun={() => beginRequestFrom(id)}>
         Send a request from here
       </MenuItem>
       <MenuItem icon={<Copy size={14} />} onRun={() => void copyText(id)}>

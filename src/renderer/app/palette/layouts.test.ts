@@ -1,6 +1,6 @@
 /** A user who types what a shortcut's label says runs its command, on US, German and French keyboards. */
 import { describe, expect, test } from 'vitest'
-import { comboOf, type KeyPress } from '../../actions/commands/keys'
+import { comboOf, insertsText, type KeyPress } from '../../actions/commands/keys'
 import { keyLabel } from '../../ui/key-label'
 import { ALL_COMMANDS } from './all-commands'
 
@@ -85,4 +85,18 @@ describe.each(LAYOUTS)('%s', (name, levels) => {
 
 test('Shift with the period is the same shortcut on the US and German layouts', () => {
   expect([US, GERMAN].map((levels) => comboOf(press('Shift .', levels)))).toEqual(['>', '>'])
+})
+
+test.each<[string, Partial<KeyPress>, onPc: boolean, onMac: boolean]>([
+  ['a letter', { key: 'ж' }, true, true],
+  ['an accent', { key: 'Dead' }, true, true],
+  ['a sign with AltGr', { key: '{', ctrlKey: true, altKey: true }, true, false],
+  ['a sign with Alt or Option', { key: '{', altKey: true }, false, true],
+  ['a paste', { key: 'v', metaKey: true }, true, true],
+  ['a shortcut', { key: 'k', ctrlKey: true }, false, false],
+  ['Space', { key: ' ' }, false, false],
+  ['Tab', { key: 'Tab' }, false, false]
+])('whether %s on a button of the request bar starts a value', (_name, keys, onPc, onMac) => {
+  const event = { key: '', code: '', ctrlKey: false, metaKey: false, altKey: false, shiftKey: false, ...keys }
+  expect([insertsText(event, false), insertsText(event, true)]).toEqual([onPc, onMac])
 })

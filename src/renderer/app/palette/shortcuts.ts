@@ -113,7 +113,7 @@ function stepBack(event: KeyboardEvent): void {
   const state = windowStore.get()
   const { target } = event
   const isClickedControl = wasClicked(target) && yieldsAfterClick(target, 'escape')
-  if (target instanceof HTMLInputElement && requestForm.current?.contains(target) === true) return leaveKeyField(state)
+  if (target instanceof Element && requestForm.current?.contains(target) === true) return leaveRequestBar(state)
   if (focusAt(target) === 'typing' && !isClickedControl && target instanceof HTMLElement) return target.blur()
   if (state.sheet === 'request') return leaveRequest()
   if (playerStore.get() !== null) return closeWalkthrough()
@@ -139,7 +139,7 @@ function skipAhead(state: WindowState): boolean {
 }
 
 /** The caret stays in the key field after a request, so the Esc that leaves it also does what the caption offers. */
-function leaveKeyField(state: WindowState): void {
+function leaveRequestBar(state: WindowState): void {
   leaveRequest()
   const { outcome, live } = state
   if (skipAhead(state) || outcome.state !== 'running' || live.clock.slow !== undefined) return

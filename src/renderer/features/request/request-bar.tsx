@@ -3,10 +3,19 @@ import { type KeyboardEvent, type MouseEvent, useEffect } from 'react'
 import { LIVE_STATES } from '../../../shared/model/types'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { useLab, useReadOnlyReason, useWindow, windowStore } from '../../state/window/lab'
-import { editRequest, leaveRequest, openRequestOptions, requestForm, runRequest } from '../../actions/request'
+import {
+  editRequest,
+  focusValue,
+  leaveRequest,
+  openRequestOptions,
+  requestForm,
+  runRequest
+} from '../../actions/request'
 import { useExampleKey } from '../../state/queries/use-example-key'
 import { openSheet } from '../../actions/window'
-import type { RequestOp } from '../../state/window/window-state'
+import { focusAt, insertsText } from '../../actions/commands/keys'
+import { hasValue, type RequestOp, showsOptions } from '../../state/window/window-state'
+import { IS_MAC } from '../../ui/key-label'
 import { LabelDialog } from './label-dialog'
 import { RequestDetails } from './request-details'
 
@@ -20,19 +29,15 @@ function useOff(): string | null {
 /** The request form above the ring: a key to get or put. The chevron opens the other options. */
 export function RequestBar({ isShort }: { isShort: boolean }) {
   const key = useWindow((state) => state.request.key)
-  const isOpen = useWindow((state) => state.sheet === 'request')
+  const isOpen = useWindow(showsOptions)
+  const isInFront = useWindow((state) => state.sheet === 'request')
   const off = useOff()
-  useOutsideClick(requestForm, isOpen)
+  useOutsideClick(requestForm, isInFront)
+  const mustClose = useWindow((state) => isInFront && off !== null && !hasValue(state.request))
   useEffect(() => {
-    if (isOpen && off !== null) openSheet(null)
-  }, [isOpen, off])
+    if (mustClose) openSheet(null)
+  }, [mustClose])
   const example = useExampleKey()
-  const onKeyDown = (event: KeyboardEvent) => {
-    // In a menu of the options, Esc closes only that menu.
-    if (event.key !== 'Escape' || !isOpen || (event.target as Element).closest('.menu') !== null) return
-    event.preventDefault()
-    leaveRequest()
-  }
   const form = (
     <form
       ref={requestForm}
@@ -51,6 +56,8 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
         aria-label="Key"
         placeholder={isShort || off !== null || example === null ? 'Key' : `Key, such as ${example}`}
         autoComplete="off"
+        autoCapitalize="off"
+        autoCorrect="off"
         spellCheck={false}
         value={key}
         disabled={off !== null}
@@ -64,13 +71,13 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
         aria-label="Request options"
         title="Copies to wait for, node to ask, delete"
         aria-expanded={isOpen}
-        disabled={off !== null}
+        disabled={off !== null && !isOpen}
         tabIndex={isOpen ? -1 : 0}
-        onClick={() => (isOpen ? openSheet(null) : openRequestOptions('get'))}
+        onClick={() => (isOpen ? leaveRequest() : openRequestOptions('get'))}
       >
         <ChevronDown size={14} strokeWidth={2} aria-hidden="true" />
       </button>
-      {isOpen && off === null ? <RequestDetails /> : null}
+      {isOpen ? <RequestDetails /> : null}
     </form>
   )
   return (
@@ -81,17 +88,38 @@ export function RequestBar({ isShort }: { isShort: boolean }) {
   )
 }
 
-function onGet({ detail }: MouseEvent): void {
-  editRequest({ op: 'get' })
-  void runRequest({ isClick: detail > 0 })
+function onKeyDown(event: KeyboardEvent): void {
+  const state = windowStore.get()
+  const target = event.target as Element
+  // A menu of the options keeps its keys, so Esc closes only that menu.
+  if (target.closest('.menu') !== null) return
+  if (event.key === 'Escape' && showsOptions(state)) {
+    event.preventDefault()
+    leaveRequest()
+  } else if (isSubmitKey(event, target)) {
+    event.preventDefault()
+    void runRequest()
+  } else if (state.request.op !== 'put' && focusAt(target) !== 'typing' && insertsText(event, IS_MAC)) {
+    // Text after the key and Tab is a value, not a shortcut. The browser inserts it into the newly focused field.
+    event.stopPropagation()
+    focusValue()
+  }
 }
 
-/** Asks for the value, and sends it once its field is on the screen. */
+/** Enter submits from any field, but Shift Enter starts a line in the value. The window's shortcut handles Ctrl Enter. */
+function isSubmitKey({ key, shiftKey, ctrlKey, metaKey }: KeyboardEvent, target: Element): boolean {
+  return key === 'Enter' && !ctrlKey && !metaKey && target.matches(shiftKey ? 'input' : 'input, textarea, output')
+}
+
+const onGet = ({ detail }: MouseEvent): void => void runRequest({ op: 'get', isClick: detail > 0 })
+
+/** Asks for the value, and sends it once it is typed. */
 function onPut({ detail }: MouseEvent): void {
-  const { op, value } = windowStore.get().request
-  // A double click must not overwrite the key with an empty value.
-  if (op !== 'put' || (detail > 1 && value === '')) openRequestOptions('put')
-  else void runRequest({ isClick: detail > 0 })
+  const { request } = windowStore.get()
+  if (hasValue(request)) void runRequest({ isClick: detail > 0 })
+  // The first click of this double click has sent the put.
+  else if (detail > 1 && request.op !== 'put') leaveRequest()
+  else openRequestOptions('put')
 }
 
 /** The node that requests are sent from. It outlasts the options, so the bar shows it until it is removed or stops. */
@@ -137,7 +165,7 @@ function Verb(props: {
   )
 }
 
-/** Closes the options on a click outside. Their menus render outside the form, so clicks there are exempt. */
+/** Closes the options on a click outside, unless they hold a value. Their menus may render outside the form. */
 function useOutsideClick(form: React.RefObject<HTMLFormElement | null>, isOpen: boolean): void {
   useEffect(() => {
     if (!isOpen) return

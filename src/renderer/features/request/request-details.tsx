@@ -6,7 +6,7 @@ import { Kbd } from '../../ui/kbd'
 import { Select } from '../../ui/select'
 import { shallowEqual, useLab, useWindow } from '../../state/window/lab'
 import { editRequest, requestProblem, runRequest } from '../../actions/request'
-import type { RequestOp } from '../../state/window/window-state'
+import { lacksValue, type RequestOp } from '../../state/window/window-state'
 import { ValueField } from './value-field'
 import { useIsProgram } from '../../state/window/offered'
 import { ariaKeys, keyLabel } from '../../ui/key-label'
@@ -19,6 +19,7 @@ export function RequestDetails() {
   const form = useWindow((state) => state.request)
   const isProgram = useIsProgram()
   const problem = form.key === '' ? null : requestProblem(form)
+  const isEmpty = lacksValue(form)
   return (
     <div className="request-details" role="group" aria-label="Request options">
       {form.op === 'put' ? <ValueField /> : null}
@@ -32,25 +33,23 @@ export function RequestDetails() {
       )}
       <div className="request-foot">
         <button
-          type="submit"
+          // A browser clicks the submit button on behalf of Enter, which must not store an empty value.
+          type={isEmpty ? 'button' : 'submit'}
           className="button primary"
-          aria-keyshortcuts={ariaKeys('ctrl+enter')}
+          aria-keyshortcuts={isEmpty ? undefined : ariaKeys('ctrl+enter')}
           onClick={(event) => {
             event.preventDefault()
-            void runRequest({ isClick: event.detail > 0 })
+            void runRequest({ isClick: event.detail > 0, mayBeEmpty: isEmpty })
           }}
         >
-          {VERBS[form.op]}
-          <Kbd>{keyLabel('ctrl+enter')}</Kbd>
+          {isEmpty ? 'Put an empty value' : VERBS[form.op]}
+          {isEmpty ? null : <Kbd>{keyLabel('ctrl+enter')}</Kbd>}
         </button>
         {form.op === 'delete' || isProgram ? null : (
           <button
             type="button"
             className="button bare end"
-            onClick={({ detail }) => {
-              editRequest({ op: 'delete' })
-              void runRequest({ isClick: detail > 0 })
-            }}
+            onClick={({ detail }) => void runRequest({ op: 'delete', isClick: detail > 0 })}
           >
             Delete the key
           </button>

@@ -1,10 +1,11 @@
 import { ChevronDown, X } from 'lucide-react'
-import type { KeyboardEvent } from 'react'
+import type { FocusEvent } from 'react'
+import { wasClicked } from '../../ui/focus-origin'
 import { keyLabel } from '../../ui/key-label'
 import { MenuButton, MenuChoice } from '../../ui/menu'
 import { chooseFile, readBase64 } from '../../actions/file'
-import { useWindow } from '../../state/window/lab'
-import { editRequest } from '../../actions/request'
+import { useWindow, windowStore } from '../../state/window/lab'
+import { editRequest, focusValue } from '../../actions/request'
 import { toast } from '../../actions/window'
 import type { RequestForm } from '../../state/window/window-state'
 import { bytes } from '../../state/text/format'
@@ -19,11 +20,8 @@ export function ValueField() {
   const form = useWindow((state) => state.request)
   const isProgram = useIsProgram()
   return (
-    <div className="form-row">
-      <span className="label-menu">
-        <label htmlFor="request-value">Value</label>
-        {isProgram ? null : <FormMenu form={form} />}
-      </span>
+    <div className="form-row value-row">
+      <label htmlFor="request-value">{form.encoding === 'base64' ? 'Base64' : 'Value'}</label>
       {form.encoding === 'file' ? (
         <FileValue form={form} />
       ) : (
@@ -34,23 +32,25 @@ export function ValueField() {
           wrap="off"
           title={`${keyLabel('shift+enter')} starts a new line`}
           enterKeyHint="send"
-          onKeyDown={submitOnEnter}
+          onFocus={selectOnTab}
           placeholder={isProgram ? 'text' : PLACEHOLDERS[form.encoding]}
           autoComplete="off"
+          autoCapitalize="off"
+          autoCorrect="off"
           spellCheck={false}
           value={form.value}
           onChange={(event) => editRequest({ value: event.target.value })}
         />
       )}
+      {/* After the field, so that one Tab leads from the key to the value. */}
+      <span className="label-menu">{isProgram ? null : <FormMenu form={form} />}</span>
     </div>
   )
 }
 
-/** Enter sends the request, as it does in the form's other fields. The window's shortcut handles Ctrl Enter. */
-function submitOnEnter(event: KeyboardEvent<HTMLTextAreaElement>): void {
-  if (event.key !== 'Enter' || event.shiftKey || event.ctrlKey || event.metaKey) return
-  event.preventDefault()
-  event.currentTarget.form?.requestSubmit()
+/** Tab selects the text of an input, but not of a textarea. A click or a return from another app keeps the caret. */
+function selectOnTab({ target, currentTarget, relatedTarget }: FocusEvent<HTMLTextAreaElement>): void {
+  if (relatedTarget !== null && !wasClicked(target)) currentTarget.select()
 }
 
 /** The menu that picks the value's encoding. */
@@ -62,13 +62,10 @@ function FormMenu({ form }: { form: RequestForm }) {
       placement="bottom-start"
       items={
         <>
-          <MenuChoice checked={form.encoding === 'text'} onRun={() => editRequest({ encoding: 'text', file: null })}>
+          <MenuChoice checked={form.encoding === 'text'} onRun={() => focusValue({ encoding: 'text', file: null })}>
             Text, UTF-8
           </MenuChoice>
-          <MenuChoice
-            checked={form.encoding === 'base64'}
-            onRun={() => editRequest({ encoding: 'base64', file: null })}
-          >
+          <MenuChoice checked={form.encoding === 'base64'} onRun={() => focusValue({ encoding: 'base64', file: null })}>
             Bytes as base64
           </MenuChoice>
           <MenuChoice checked={form.encoding === 'file'} onRun={() => chooseFile('', (file) => void takeFile(file))}>
@@ -85,14 +82,14 @@ function FormMenu({ form }: { form: RequestForm }) {
 function FileValue({ form }: { form: RequestForm }) {
   return (
     <span className="field">
-      <output id="request-value" className="cut mono file-name">
+      <output id="request-value" className="cut mono file-name" tabIndex={0}>
         {form.file === null ? 'no file' : `${form.file.name} · ${bytes(form.file.size)}`}
       </output>
       <button
         type="button"
         className="button bare icon small"
         aria-label="Remove the file"
-        onClick={() => editRequest({ encoding: 'text', file: null })}
+        onClick={() => focusValue({ encoding: 'text', file: null })}
       >
         <X size={14} strokeWidth={1.75} />
       </button>
@@ -103,7 +100,9 @@ function FileValue({ form }: { form: RequestForm }) {
 async function takeFile(file: File): Promise<void> {
   try {
     const base64 = await readBase64(file)
-    editRequest({ encoding: 'file', file: { name: file.name, base64, size: file.size } })
+    // The user may have closed the form while the file was read.
+    if (windowStore.get().request.op !== 'put') return
+    focusValue({ encoding: 'file', value: '', file: { name: file.name, base64, size: file.size } })
   } catch (error) {
     toast('bad', `File not readable: ${error instanceof Error ? error.message : file.name}`)
   }

@@ -1,17 +1,18 @@
+import { Pencil } from 'lucide-react'
 import type { ComponentType, ReactNode } from 'react'
 import type { SummaryCaption } from '../../../shared/summary/caption'
 import { keyOf } from '../../../shared/ring/key-text'
 import { nodeLabel } from '../../../shared/ring/ids'
 import { keyNameOf } from '../../../shared/walkthrough/route-words'
 import type { Summary } from '../../../shared/summary/fold'
-import { WAITING_NOTICE_MS } from '../../actions/request'
+import { reopenRequest, WAITING_NOTICE_MS } from '../../actions/request'
 import { WithTerms } from '../../ui/term'
 import { useWaitedMs } from '../../state/window/use-now'
 import { MomentLink } from '../../widgets/moment-link'
-import { useLab, useWindow } from '../../state/window/lab'
+import { readOnlyReason, useLab, useWindow } from '../../state/window/lab'
 import { useLatestSummary } from '../../state/stage/summaries'
 import { excerptOf } from '../../state/text/value'
-import type { ShownRequest, WindowState } from '../../state/window/window-state'
+import { type ShownRequest, showsOptions, type WindowState } from '../../state/window/window-state'
 import { seconds } from '../../state/text/format'
 import { ReplayButton } from '../../widgets/replay-button'
 import { CAPTION_PX, type RingFrame } from '../../picture/geometry/frame'
@@ -35,6 +36,8 @@ const TIME_PX = 60
 /** The width of Replay in each of its forms, and the room that the long one needs. */
 const REPLAY_PX = { long: 156, short: 84, icon: 38 }
 const LONG_REPLAY_FROM_PX = 1000
+/** The width of the button that reopens a put, with its label. */
+const REOPEN_PX = 132
 const MIN_TEXT_PX = 160
 /** Two lines hold less than twice as much as one, because they break at words. */
 const TWO_LINES = 1.8
@@ -66,10 +69,12 @@ function LatestCaption({ frame, free }: { frame: RingFrame; free: number }) {
   const caption = useCaption(latest)
   const refused = useWindow((state) => refusalOf(state, latest?.summary ?? null))
   const waiting = useWaiting()
-  if (caption === null && refused === null && waiting === null) return null
+  const canReopen = useWindow(canReopenPut)
+  if (caption === null && refused === null && waiting === null && !canReopen) return null
   // On a phone, or between two panels of a narrow window, the text needs the room of Replay's label.
   const form = free >= LONG_REPLAY_FROM_PX ? 'long' : free < REPLAY_PX.short + TIME_PX + MIN_TEXT_PX ? 'icon' : 'short'
-  const textPx = free - REPLAY_PX[form]
+  const hasReopenLabel = free >= REPLAY_PX.short + REOPEN_PX + TIME_PX + 2 * MIN_TEXT_PX
+  const textPx = free - REPLAY_PX[form] - (!canReopen ? 0 : hasReopenLabel ? REOPEN_PX : REPLAY_PX.icon)
   return (
     <div
       className="caption"
@@ -93,8 +98,31 @@ function LatestCaption({ frame, free }: { frame: RingFrame; free: number }) {
           <ReplayButton seq={caption.seq} form={form} />
         </>
       )}
+      {canReopen ? <ReopenButton hasLabel={hasReopenLabel} /> : null}
       {latest === null || refused !== null || waiting !== null ? null : <Cells summary={latest.summary} />}
     </div>
+  )
+}
+
+/** The offer lasts until the next request, so that the user can repair the ring first. */
+function canReopenPut(state: WindowState): boolean {
+  return state.hasSubmitFailed && state.submitted.op === 'put' && !showsOptions(state) && readOnlyReason(state) === null
+}
+
+function ReopenButton({ hasLabel }: { hasLabel: boolean }) {
+  const key = useWindow(({ submitted }) => submitted.key)
+  return (
+    <button
+      type="button"
+      className="button small reopen"
+      aria-label="Reopen the put"
+      title={`Reopen the put of ${key}, with its value and options`}
+      data-export="skip"
+      onClick={() => reopenRequest('value')}
+    >
+      <Pencil size={12} aria-hidden="true" />
+      {hasLabel ? 'Reopen the put' : null}
+    </button>
   )
 }
 

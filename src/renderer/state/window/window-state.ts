@@ -179,6 +179,8 @@ export interface WindowState {
   request: RequestForm
   /** The request that `outcome` belongs to. */
   submitted: RequestForm
+  /** Whether `submitted` was sent, and then failed or was abandoned. Unlike `outcome`, this outlasts the next action. */
+  hasSubmitFailed: boolean
   outcome: ShownRequest
   nodeFilter: string
   toasts: readonly Toast[]
@@ -202,6 +204,16 @@ export const EMPTY_REQUEST: RequestForm = {
 
 /** The request that the bar shows while its options are closed: a get. */
 export const withoutOptions = ({ key, from }: RequestForm): RequestForm => ({ ...EMPTY_REQUEST, key, from })
+
+/** Whether the form is a put with text or a file as its value. White space in base64 encodes nothing. */
+export const hasValue = ({ op, encoding, value, file }: RequestForm): boolean =>
+  op === 'put' && (file !== null || (encoding === 'base64' ? value.trim() : value) !== '')
+
+/** Whether the form is a put that would store an empty value. */
+export const lacksValue = (form: RequestForm): boolean => form.op === 'put' && !hasValue(form)
+
+/** Whether the request's options are on the screen. With a value, they stay there behind a dialog. */
+export const showsOptions = ({ sheet, request }: WindowState): boolean => sheet === 'request' || hasValue(request)
 
 /** The window's state before any update arrives. */
 export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): WindowState {
@@ -227,6 +239,7 @@ export function initialWindow(preferences: Preferences = DEFAULT_PREFERENCES): W
     inspectorTab: 'node',
     request: EMPTY_REQUEST,
     submitted: EMPTY_REQUEST,
+    hasSubmitFailed: false,
     outcome: { state: 'idle' },
     nodeFilter: '',
     toasts: [],

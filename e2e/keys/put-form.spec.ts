@@ -1,0 +1,160 @@
+/** What the form of a put does with a value that is missing, half typed or not stored. */
+import { expectClean } from '../window/axe'
+import type { SocketClient } from '../window/client'
+import { type LabWindow, middleOf } from '../window/lab-window'
+import { controlsOf, expiring, readContents } from '../window/put-form'
+import { RING_8, sampleKeys } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const KEYS = sampleKeys(3)
+const [, , C = ''] = RING_8.ids
+
+test.use({ seed: { ids: RING_8.ids, keys: KEYS, replicas: 3 } })
+
+/** Waits until the ring differs from its seed in exactly these keys. */
+async function expectStored(lab: SocketClient, keys: Record<string, string>): Promise<void> {
+  const nodes = Object.fromEntries(RING_8.ids.map((id) => [id, 'running']))
+  await expect.poll(() => readContents(lab)).toEqual({ nodes, keys: { ...KEYS, ...keys } })
+}
+
+async function typePut(win: LabWindow, key: string, value: string): Promise<void> {
+  await win.page.keyboard.press('p')
+  await win.page.keyboard.type(key)
+  await controlsOf(win).value.click()
+  await win.page.keyboard.type(value)
+}
+
+test('only “Put an empty value” stores an empty value', { tag: '@ci' }, async ({ win, lab, page }) => {
+  const form = controlsOf(win)
+  await form.barPut.click()
+  await page.keyboard.press('Enter')
+  await page.keyboard.type('user:0001')
+  await form.barPut.click()
+  await expect(form.value).toBeFocused()
+  await form.barPut.click()
+  for (const field of [form.key, form.value, form.ttl])
+    for (const key of ['Enter', 'ControlOrMeta+Enter']) {
+      await field.click()
+      await page.keyboard.press(key)
+      await expect(form.value).toBeFocused()
+    }
+  await expectStored(lab, {})
+  await win.button('Put an empty value').click()
+  await expectStored(lab, { 'user:0001': '' })
+})
+
+test('a click outside, a dialog and a look at the past keep a typed value', async ({ win, lab, page }) => {
+  const form = controlsOf(win)
+  await typePut(win, 'color', '')
+  await win.select(C)
+  await expect(form.options).toBeHidden()
+  await typePut(win, 'color', 'red')
+  await win.select(C)
+  await expect(form.value).toHaveValue('red')
+  await page.keyboard.type('nx')
+  await win.health.click()
+  await expect(page.getByRole('dialog')).toBeVisible()
+  await win.escape()
+  await win.command('Previous event')
+  await expect(form.key).toBeDisabled()
+  await win.command('Return to live')
+  await form.value.click()
+  await page.keyboard.type('dish\n')
+  await expectStored(lab, { color: 'reddish' })
+})
+
+test('“Send a request from here” keeps a typed value', async ({ win, lab, page, calls }) => {
+  await typePut(win, 'color', 'red')
+  await win.click(C, { button: 'right' })
+  await page.getByRole('menuitem', { name: 'Send a request from here' }).click()
+  await expect(win.button(/^Remove: from /)).toBeVisible()
+  await page.keyboard.press('Enter')
+  // Tab now leads to the node's name in the bar.
+  await page.keyboard.type('shape')
+  await page.keyboard.press('Tab')
+  await page.keyboard.type('none\n')
+  await expectStored(lab, { color: 'red', shape: 'none' })
+  expect(calls.find(({ command }) => command === 'key.put')?.request).toMatchObject({ from: C })
+})
+
+test('Tab selects the value, and a paste after Tab starts one', async ({ win, lab, page: { keyboard } }) => {
+  await typePut(win, 'color', 'red')
+  await keyboard.press('Shift+Tab')
+  await keyboard.press('Tab')
+  await keyboard.type('blue\ncopy')
+  for (const key of ['ControlOrMeta+a', 'ControlOrMeta+c', 'Tab', 'ControlOrMeta+v', 'Enter']) await keyboard.press(key)
+  await expectStored(lab, { color: 'blue', copy: 'copy' })
+})
+
+test('Esc on a button of the bar leaves the bar', async ({ win, page }) => {
+  for (const key of ['g', 'k', 'Tab', 'Escape']) await page.keyboard.press(key)
+  await expect(win.button('Get')).not.toBeFocused()
+  await page.keyboard.press('p')
+  await expect(controlsOf(win).key).toBeFocused()
+  await expect(controlsOf(win).value).toHaveValue('')
+})
+
+test('a double click on the bar’s Put sends the value and leaves the form closed', async ({ win, lab }) => {
+  await typePut(win, 'color', 'red')
+  const point = await middleOf(controlsOf(win).barPut)
+  for (const clickCount of [1, 2]) await win.clickAt(point, { clickCount })
+  await expectStored(lab, { color: 'red' })
+  await expect(controlsOf(win).options).toBeHidden()
+})
+
+test('choosing an encoding or a file returns the focus to the value', async ({ win, lab, page }) => {
+  const { keyboard } = page
+  await typePut(win, 'mouse', '')
+  await win.chooseFromMenuRadio('Value given as text', 'Bytes as base64')
+  await expect(page.getByRole('textbox', { name: 'Base64' })).toBeFocused()
+  await keyboard.type('cmVk\n')
+  await keyboard.press('Escape')
+
+  await typePut(win, 'keyboard', '')
+  await keyboard.press('Tab')
+  for (const [key, name] of [
+    ['Enter', 'Text, UTF-8'],
+    ['ArrowDown', 'Bytes as base64']
+  ] as const) {
+    await keyboard.press(key)
+    await expect(page.getByRole('menuitemradio', { name })).toBeFocused()
+  }
+  await keyboard.press('Enter')
+  await keyboard.type('cmVk\n')
+  await keyboard.press('Escape')
+
+  await typePut(win, 'file', '')
+  const chooser = page.waitForEvent('filechooser')
+  await win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…')
+  await (await chooser).setFiles({ name: 'color.txt', mimeType: 'text/plain', buffer: Buffer.from('red') })
+  await expect(controlsOf(win).value).toContainText('color.txt')
+  await expectClean(win, 'a file as the value')
+  await keyboard.press('Enter')
+  await expectStored(lab, { mouse: 'red', keyboard: 'red', file: 'red' })
+})
+
+test('a failed put can be reopened, also after the fault is undone', { tag: '@ci' }, async ({ win, lab, page }) => {
+  await lab.call('fault.set', { faults: [{ kind: 'hold', from: null, to: null, freeze: false, trace: 'request' }] })
+  await win.request('Put', 'color', { value: 'red', ttl: '86400' })
+  await expect(win.button('Reopen the put')).toBeVisible()
+  await expectClean(win, 'a failed put')
+  await lab.call('held.decide', { decision: 'drop' })
+  await page.keyboard.press('Shift+M')
+  await expect(win.messages).toContainText('1 fault cleared')
+  await win.button('Reopen the put').click()
+  await page.keyboard.press('Enter')
+  await expectStored(lab, { color: expiring('red') })
+  await expect(win.button('Reopen the put')).toBeHidden()
+})
+
+test('an abandoned put can be reopened, and typing replaces its value', async ({ win, lab, page }) => {
+  await lab.call('fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request' }] })
+  await typePut(win, 'color', 'red\n')
+  await expect(win.outcome).toContainText('Press Esc to stop waiting')
+  await page.keyboard.press('Escape')
+  await win.button('Reopen the put').click()
+  await expect(controlsOf(win).value).toHaveValue('red')
+  await lab.call('fault.clear', {})
+  await page.keyboard.type('blue\n')
+  await expectStored(lab, { color: 'blue' })
+})

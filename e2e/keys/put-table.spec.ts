@@ -1,0 +1,128 @@
+/**
+ * The ring stores what the user typed, for each pair of these: what came before, and how the user opens the form,
+ * reaches the value and sends it. No step calls `fill()` or `focus()`, which hide faults of the caret.
+ */
+import { coveringSubset } from '../harness/covering-subset'
+import type { SocketClient } from '../window/client'
+import type { LabWindow } from '../window/lab-window'
+import { controlsOf, expiring, readContents } from '../window/put-form'
+import { RING_8, sampleKeys } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const KEY = 'color'
+/** As shortcuts, these letters would add a node and delete a key. */
+const VALUE = 'navy and blue'
+
+test.use({ seed: { ids: RING_8.ids, keys: { ...sampleKeys(3), [KEY]: 'green' }, replicas: 3 } })
+
+type Step = (win: LabWindow) => Promise<void>
+
+const click =
+  (control: keyof ReturnType<typeof controlsOf>): Step =>
+  (win) =>
+    win.clickOn(controlsOf(win)[control])
+const press =
+  (key: string): Step =>
+  (win) =>
+    win.page.keyboard.press(key)
+const type =
+  (text: string): Step =>
+  (win) =>
+    win.page.keyboard.type(text)
+const steps =
+  (...all: Step[]): Step =>
+  async (win) => {
+    for (const step of all) await step(win)
+  }
+
+const replaceKey = steps(click('key'), press('ControlOrMeta+a'), type(KEY))
+const typeEarlierPut = steps(press('p'), type(KEY), click('value'), type('red'), click('ttl'), type('86400'))
+const sendEarlierPut = steps(typeEarlierPut, click('optionsPut'))
+
+const heldCount = async (lab: SocketClient): Promise<number> => (await lab.call('held.list', {})).held.length
+
+const BEFORE: Record<string, (win: LabWindow, lab: SocketClient) => Promise<void>> = {
+  nothing: steps(),
+  'a stored put': async (win, lab) => {
+    await sendEarlierPut(win)
+    await expect(win.outcome).toContainText('stored at')
+    await expect.poll(async () => (await readContents(lab)).keys[KEY]).toBe(expiring('red'))
+  },
+  'a pending put': async (win, lab) => {
+    await lab.call('fault.set', { faults: [{ kind: 'hold', from: null, to: null, trace: 'request' }] })
+    await sendEarlierPut(win)
+    await expect.poll(() => heldCount(lab)).toBeGreaterThan(0)
+    // The message stays held, and later ones pass.
+    await lab.call('fault.clear', {})
+  },
+  'a failed put': async (win, lab) => {
+    await lab.call('fault.set', { faults: [{ kind: 'hold', from: null, to: null, freeze: false, trace: 'request' }] })
+    await sendEarlierPut(win)
+    await expect(win.inspector.getByRole('region', { name: 'Why it stopped' })).toBeVisible()
+    await lab.call('fault.clear', {})
+  },
+  'a cancelled put': steps(typeEarlierPut, press('Escape'))
+}
+
+/** Each way leaves the key in its field. `reach` lists the ways that then lead to the value. */
+const FROM_KEY = ['Tab', 'Enter', 'Ctrl Enter', 'the bar’s Put', 'a click']
+const OPEN: Record<string, { run: Step; reach: string[] }> = {
+  P: { run: steps(press('p'), type(KEY)), reach: FROM_KEY },
+  'the bar’s Put': { run: steps(click('barPut'), replaceKey), reach: FROM_KEY },
+  'the palette': {
+    run: async (win) => {
+      await search(win, 'Put a key')
+      await expect(controlsOf(win).key).toBeFocused()
+      await type(KEY)(win)
+    },
+    reach: FROM_KEY
+  },
+  'the key field': { run: replaceKey, reach: ['Tab', 'two Tabs', 'the bar’s Put'] },
+  'the arrow': { run: steps(click('arrow'), replaceKey), reach: ['Tab', 'the bar’s Put'] },
+  'the key’s Put…': {
+    run: async (win) => {
+      await search(win, KEY)
+      await win.clickOn(win.button('Put…'))
+    },
+    reach: ['typing', 'Enter', 'Ctrl Enter', 'the bar’s Put', 'a click']
+  }
+}
+
+async function search(win: LabWindow, text: string): Promise<void> {
+  const palette = win.dialog('Search or run a command')
+  await press('ControlOrMeta+k')(win)
+  await expect(palette.getByRole('combobox')).toBeFocused()
+  await type(text)(win)
+  await palette.getByRole('option', { name: new RegExp(`^${text}`) }).click()
+}
+
+const SUBMIT = { Enter: press('Enter'), 'Ctrl Enter': press('ControlOrMeta+Enter'), 'the bar’s Put': click('barPut') }
+const REACH: Record<string, Step> = {
+  ...SUBMIT,
+  Tab: press('Tab'),
+  'two Tabs': steps(press('Tab'), press('Tab')),
+  'a click': click('value'),
+  typing: steps()
+}
+const SEND: Record<string, Step> = { ...SUBMIT, 'the options’ Put': click('optionsPut') }
+
+const CASES = Object.keys(BEFORE).flatMap((before) =>
+  Object.entries(OPEN).flatMap(([open, opening]) =>
+    opening.reach.flatMap((reach) => Object.keys(SEND).map((send) => ({ before, open, reach, send })))
+  )
+)
+
+const pairsOf = (one: object): string[] =>
+  Object.entries(one).flatMap((a, i, all) => all.slice(i + 1).map((b) => [...a, ...b].join()))
+
+for (const { before, open, reach, send } of coveringSubset(CASES, pairsOf))
+  test(`after ${before}: open by ${open}, reach the value by ${reach}, send by ${send}`, async ({ win, lab }) => {
+    const { nodes, keys } = await readContents(lab)
+    await BEFORE[before]?.(win, lab)
+    await OPEN[open]?.run(win)
+    await REACH[reach]?.(win)
+    await type(VALUE)(win)
+    await SEND[send]?.(win)
+    await expect.poll(() => readContents(lab)).toEqual({ nodes, keys: { ...keys, [KEY]: VALUE } })
+    await expect(controlsOf(win).options).toBeHidden()
+  })
