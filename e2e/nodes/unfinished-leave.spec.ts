@@ -76,7 +76,9 @@ test('a write that may have taken effect is distinguished from one that failed',
   await answerInstead(page, 'key.put', 1, { ok: false, error: { code: 'in-doubt', message } })
   await win.expectIdeal(8)
   await win.request('Put', 'maybe', { value: '1' })
-  await expect(win.outcome).toHaveText(`Outcome unknown · ${message.charAt(0).toUpperCase()}${message.slice(1)}`)
+  await expect(win.outcome.getByRole('alert')).toHaveText(
+    `Outcome unknown · ${message.charAt(0).toUpperCase()}${message.slice(1)}`
+  )
   await expectClean(win, 'outcome unknown')
   await win.request('Put', 'maybe', { value: '1' })
   await expect(win.outcome).toContainText('stored at')
