@@ -114,6 +114,15 @@ test('the main job in Firefox', async () => {
       await expectText(page, CAPTION, `found at ${owner.slice(0, 4)}`)
     })
 
+    await test.step('a value that is typed after Tab keeps its first character', async () => {
+      await page.keyboard.press('Tab')
+      await page.keyboard.type('navy')
+      await page.keyboard.press('Enter')
+      await expectText(page, CAPTION, 'stored at')
+      await page.keyboard.press('Enter')
+      await expectText(page, CAPTION, 'navy')
+    })
+
     await test.step('a snapshot is downloaded, and a second worker opens it', async () => {
       await chord(page, 'Control', 'e')
       const read = () => readFileSync(join(downloads, readdirSync(downloads)[0] ?? ''), 'utf8')
