@@ -54,6 +54,11 @@ describe.skipIf(lacks('python3'))('the situations', () => {
       expect((await play(tutorialNode(name, ...edits), 5)).failure?.text, name).toBeUndefined()
   })
 
+  test('the largest hand-over leaves enough time for one key per round', async () => {
+    const { name, edits } = DESIGNS.find((one) => one.name.includes('one key per round'))!
+    expect((await play(tutorialNode(name, ...edits), 3)).failure?.text).toBeUndefined()
+  })
+
   test('a write that continues in the trace of a tick is not judged lost', async () => {
     expect(await playOwn({ nodes: 3, keys: 6, steps: [{ after: 1 }] }, DEFERRALS.tick)).toBeNull()
   })
