@@ -193,6 +193,9 @@ function afterView(narration: Narration, { node, members, lossy }: EventOf<'view
   const push = members.includes(narration.push?.to ?? '') ? null : narration.push
   const changes = withoutReplaced(narration.changes)
   const vote = isWaived ? { waived: dead } : isNewOwner && narration.waived !== undefined ? { waived: [] } : {}
-  const next = framed({ ...narration, ...vote, members, holders: members, isLossy, push, changes }, world)
+  // An owner that gets its range back is a new owner, compared with the view that it replaces.
+  const hasReturned = node !== narration.members[0] && node === narration.firstMembers[0]
+  const firstMembers = hasReturned ? narration.members : narration.firstMembers
+  const next = framed({ ...narration, ...vote, firstMembers, members, holders: members, isLossy, push, changes }, world)
   return isNewOwner ? [next, { kind: 'owner', node }] : [next]
 }
