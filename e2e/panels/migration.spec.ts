@@ -44,3 +44,24 @@ for (const action of ['join', 'crash', 'leave'] as const)
     const frames = (await recorded.jsonValue()).map((owners) => owners.join(' and '))
     expect(frames.filter((one, i) => one !== frames[i - 1])).toEqual(OWNERS[action].map((id) => id.slice(0, 4)))
   })
+
+test.describe('with one copy', () => {
+  test.use({ seed: { ...SEED, replicas: 1 } })
+
+  test('the Keys tab of a joining node counts the keys that it holds before it owns them', async ({ win, lab }) => {
+    await atRest(lab)
+    const joiner = hashId(KEY)
+    await lab.call('clock.slow', { automatic: true, paced: true, messageMs: 500 })
+    await lab.call('break.set', { when: { message: 'push' }, hold: false })
+    // The join stays paused, so its call fails when the test ends.
+    void ACTIONS.join.run(lab).catch(() => undefined)
+    const heldAtPause = async () => {
+      await expect.poll(async () => (await lab.call('lab.state', {})).clock.paused).toBe(true)
+      return (await lab.call('key.list', {})).rows.filter(({ holders }) => holders.includes(joiner)).length
+    }
+    while ((await heldAtPause()) === 0) await lab.call('clock.next', {})
+    expect((await lab.call('lab.state', {})).nodes.find(({ id }) => id === joiner)?.keys).toBe(0)
+    await win.select(joiner)
+    await expect(win.inspector.getByRole('tab', { name: 'Keys' })).toHaveText(`Keys${await heldAtPause()}`)
+  })
+})
