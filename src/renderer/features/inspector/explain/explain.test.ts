@@ -64,6 +64,10 @@ it('describes the history of a key: written, handed off, dropped, lost with a no
   )
   expect(placementReason({ ...row, holders: [] }, steps, row.owner)).toBe('30aa should hold it but does not yet.')
   expect(placementReason(null, steps, null)).toBe('No node holds it.')
+
+  // The transfer explains the copy that was lost, and not a later one.
+  const rewritten = historyOf({ changes: [...changes, change(2000, '30aa', 'took', '9.0.30aa')] }, '2aaa', events)
+  expect(placementReason(row, rewritten, row.owner)).toMatch(/: it was written there\.$/)
 })
 
 it('merges parallel copies of one write, and lists a newer version separately', () => {

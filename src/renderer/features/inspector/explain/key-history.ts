@@ -129,6 +129,8 @@ function requestNear(log: readonly Recorded[], keyId: Id, atMs: number): Recorde
   )
 }
 
+const isDrop = ({ tone }: HistoryStep): boolean => tone === 'plain' || tone === 'bad'
+
 /** Explains the key's location in one sentence. The row names the ideal owner, and `working` is the actual one. */
 export function placementReason(row: KeyHistoryView['row'], steps: readonly HistoryStep[], working: Id | null): string {
   if (row === null) return 'No node holds it.'
@@ -137,8 +139,11 @@ export function placementReason(row: KeyHistoryView['row'], steps: readonly Hist
   if (working !== row.owner)
     return `${nodeLabel(working)} owns it for now, although ${owner} is the first live node at or after its id.`
   if (!row.holders.includes(row.owner)) return `${owner} should hold it but does not yet.`
-  const step = steps.findLast((one) => one.nodes.includes(row.owner) && one.event?.type === 'transfer')
-  const first = steps.find((one) => one.nodes.includes(row.owner))
+  const own = steps.filter((one) => one.nodes.includes(row.owner))
+  // Only its latest copy counts. It may have held and dropped others, also in an earlier ring.
+  const current = own.slice(own.slice(0, -1).findLastIndex(isDrop) + 1)
+  const step = current.findLast((one) => one.event?.type === 'transfer')
+  const [first] = current
   const how =
     step !== undefined
       ? `: ${step.text.replace(' here', '')}`
