@@ -24,9 +24,9 @@ test('a key is put, read and deleted from a chosen node', { tag: '@first' }, asy
 
   // The lab answers these by itself, and sends nothing to the ring.
   const local = ['key.list', 'key.history', 'key.follow']
-  const sent = calls.filter(({ command }) => command.startsWith('key.') && !local.includes(command))
-  expect(sent.map(({ command }) => command)).toEqual(['key.put', 'key.get', 'key.delete', 'key.get'])
-  for (const { request, reply } of sent) {
+  const sent = () => calls.filter(({ command }) => command.startsWith('key.') && !local.includes(command))
+  await expect.poll(() => sent().map(({ command }) => command)).toEqual(['key.put', 'key.get', 'key.delete', 'key.get'])
+  for (const { request, reply } of sent()) {
     expect(request).toMatchObject({ from, key: 'colour' })
     expect(reply).toMatchObject({ ok: true, value: { origin: from } })
   }

@@ -74,7 +74,7 @@ test('“Send a request from here” keeps a typed value', async ({ win, lab, pa
   await page.keyboard.press('Tab')
   await page.keyboard.type('none\n')
   await expectStored(lab, { color: 'red', shape: 'none' })
-  expect(calls.find(({ command }) => command === 'key.put')?.request).toMatchObject({ from: C })
+  await expect.poll(() => calls.find(({ command }) => command === 'key.put')?.request).toMatchObject({ from: C })
 })
 
 test('Tab selects the value, and a paste after Tab starts one', async ({ win, lab, page: { keyboard } }) => {

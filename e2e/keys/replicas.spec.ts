@@ -24,11 +24,14 @@ test('a request sets its consistency level, and the window states the guarantee'
   await expect(promise).toContainText('W 2 + R 1 ≤ 3: they do not overlap')
   await win.request('Get', 'colour')
   await expect(win.outcome).toContainText('found at')
-  const sent = calls.filter(({ command }) => command === 'key.put' || command === 'key.get')
-  expect(sent.map(({ request }) => (request as { consistency: string }).consistency).slice(0, 2)).toEqual([
-    'one',
-    'one'
-  ])
+  const sent = () => calls.filter(({ command }) => command === 'key.put' || command === 'key.get')
+  await expect
+    .poll(() =>
+      sent()
+        .map(({ request }) => (request as { consistency: string }).consistency)
+        .slice(0, 2)
+    )
+    .toEqual(['one', 'one'])
 })
 
 test('the reply does not wait for a late replica', async ({ win, lab }) => {

@@ -242,7 +242,7 @@ test('the bar’s Put sends the typed value, but a double click on it sends noth
   await win.page.keyboard.type('new')
   await win.clickAt(put)
   await expect(win.outcome).toContainText('stored at')
-  expect(requestsIn(calls)).toMatchObject([{ ...PUT, key: 'user:0001' }])
+  await expect.poll(() => requestsIn(calls)).toMatchObject([{ ...PUT, key: 'user:0001' }])
 })
 
 test('Esc in a menu of the options keeps the typed value', async ({ win, page }) => {

@@ -40,7 +40,7 @@ test.describe('at the default speed', () => {
       await win.button('Drop').click()
       await expect(notify).toHaveCount(0)
       await expect(win.outcome).toContainText('The call “notify” from 7000 to 8f22 is lost.')
-      expect(calls.find(({ command }) => command === 'clock.decide')?.reply.ok).toBe(true)
+      await expect.poll(() => calls.find(({ command }) => command === 'clock.decide')?.reply.ok).toBe(true)
 
       await win.page.locator(`[data-close-up="${idOf('8f22')}"]`).click()
       await win.inspector.getByRole('button', { name: /^Crash/ }).click()

@@ -107,7 +107,7 @@ test('a double click on the ring adds one node, also while a node is being place
   await win.ring.hover()
   await doubleClick(0.83)
   await win.expectIdeal(10)
-  expect(nodeCommands(calls)).toEqual(['node.add', 'node.add'])
+  await expect.poll(() => nodeCommands(calls)).toEqual(['node.add', 'node.add'])
 })
 
 test('a double click selects a node, although its panel moves the ring', async ({ win, page, calls }) => {

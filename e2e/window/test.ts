@@ -31,7 +31,7 @@ interface Fixtures {
   seed: RingSeed
   /** A connection to the lab that bypasses the window. */
   lab: SocketClient
-  /** Commands that the window sent so far and that were answered. */
+  /** The window's answered commands. A reply can arrive after its effect is visible, so poll for an expected one. */
   calls: Call[]
   /** Whether the window shows the first steps, as it does to a new user. */
   firstRun: boolean
