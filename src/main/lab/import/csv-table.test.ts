@@ -65,6 +65,34 @@ test.each([
   expect(() => parseEntries('csv', text)).toThrow(message)
 })
 
+test.each(['u1\tHe said, hi\n', 'u1\tHe said, "hi"\n', 'u1\tHe said; "hi"\r\n', 'u1\t1,"2"\nu2\t3,"4"\n'])(
+  '%j is ambiguous without a header, and is split at the tab with one',
+  (text) => {
+    expect(() => parseEntries('csv', text)).toThrow('line 1: separator is ambiguous; add a key,value header')
+    const [key, data] = text.split(/[\t\r\n]/)
+    expect(parseEntries('csv', `key\tvalue\n${text}`).entries[0]).toMatchObject({ key, data })
+  }
+)
+
+test.each([
+  ['a quoted tab in a key', '"a\tb",1\n', 'a\tb'],
+  ['a tab at the start', '\ta,"1"\n', '\ta'],
+  ['a tab on a line of its own', '\t\na,1\n', 'a'],
+  ['a tab in a key, below a sep= line', 'sep=,\na\tb,"1"\n', 'a\tb']
+])('a comma-separated file may have %s', (_, text, key) => {
+  expect(parseEntries('csv', text).entries).toMatchObject([{ key, data: '1' }])
+})
+
+test.each([
+  ['\t', ['line 4: ttl 7.200 read as 7.2 seconds, not 7200']],
+  [',', []]
+])('with the separator %j, the TTL 7.200 is 7.2 s, and the notes are %j', (separator, expected) => {
+  const text = 'key,value,ttl_seconds\na,1,0.500\n\nb,2,7.200\nc,3,3.600\n'.replaceAll(',', separator)
+  const { entries, notes } = parseEntries('csv', text)
+  expect(entries.map(({ ttlMs }) => ttlMs)).toEqual([500, 7200, 3600])
+  expect(notes).toEqual(expected)
+})
+
 test('tables that the lab writes come back unchanged', () => {
   const word = fc.string({ unit: fc.constantFrom(...'a0=+-@\'",;\t\r\n e1.'), minLength: 1, maxLength: 8 })
   const pairs = fc.uniqueArray(fc.tuple(word, word), { selector: ([key]) => key, minLength: 1, maxLength: 5 })
