@@ -12,7 +12,7 @@ describe('for people', () => {
           ['bc', 10]
         ]
       )
-    ).toBe('name       n\na\\u001b[2J   5\nbc          10\n'.replace('name       n', 'name         n'))
+    ).toEqual(['name         n', 'a\\u001b[2J   5', 'bc          10'])
     expect(oneLine('a\nb\u202e')).toBe('a\\u000ab\\u202e')
   })
 

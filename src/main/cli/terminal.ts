@@ -58,8 +58,8 @@ export function guardTerminal(stream: NodeJS.WriteStream): () => void {
   return () => void (stream.write = write)
 }
 
-/** Formats a table. Each column is as wide as its widest cell, and numbers are right-aligned. */
-export function table(heads: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
+/** Formats the lines of a table. Each column is as wide as its widest cell, and numbers are right-aligned. */
+export function table(heads: readonly string[], rows: readonly (readonly (string | number)[])[]): string[] {
   const cells = rows.map((row) => row.map((cell) => oneLine(String(cell))))
   const widths = heads.map((head, i) => Math.max(head.length, ...cells.map((row) => (row[i] ?? '').length)))
   const isNumber = heads.map((_, i) => rows.length > 0 && rows.every((row) => typeof row[i] === 'number'))
@@ -68,7 +68,7 @@ export function table(heads: readonly string[], rows: readonly (readonly (string
       .map((cell, i) => (isNumber[i] === true ? cell.padStart(widths[i] ?? 0) : cell.padEnd(widths[i] ?? 0)))
       .join('  ')
       .trimEnd()
-  return [coloured(line(heads), 'bold'), ...cells.map(line)].map((text) => `${text}\n`).join('')
+  return [coloured(line(heads), 'bold'), ...cells.map(line)]
 }
 
 /** Clears the progress line, if one is showing, so that other output can replace it. */
@@ -78,6 +78,11 @@ let endStanding: (() => void) | null = null
 export function printLine(text: string): void {
   endStanding?.()
   process.stdout.write(`${text}\n`)
+}
+
+/** Prints a result in one write. A second write would fail if a reader such as `grep -q` had seen enough and left. */
+export function printLines(lines: readonly string[]): void {
+  if (lines.length > 0) printLine(lines.join('\n'))
 }
 
 /** Prints a value as one line of JSON. */

@@ -16,7 +16,7 @@ import { type CommandGroup, defineCommand, OptionError, valued, type Values } fr
 import { parseDuration } from '../address'
 import type { LabTarget } from '../target/lab-target'
 import { onLab, TARGET_OPTIONS, type TargetFlags } from '../target/open'
-import { oneLine, remark, printLine, printJson, table } from '../terminal'
+import { oneLine, remark, printLine, printLines, printJson, table } from '../terminal'
 
 const GROUP_OPTIONS = {
   ...TARGET_OPTIONS,
@@ -70,7 +70,7 @@ async function status(flags: GroupFlags): Promise<number> {
       const { role, term, commit, last, group } = services!.raft!
       return [nodeLabel(id), role, term, commit, last, group]
     })
-    process.stdout.write(table(['node', 'role', 'term', 'committed', 'last entry', 'group'], rows))
+    printLines(table(['node', 'role', 'term', 'committed', 'last entry', 'group'], rows))
   }
   if (groups.length === 0) remark('no node is in a Raft group')
   const leaderless = groups.filter(({ leader }) => leader === null)
@@ -92,10 +92,9 @@ function selected(nodes: readonly NodeView[], { group }: GroupFlags): GroupState
 async function get(flags: GroupFlags, name: string): Promise<number> {
   const answer = await atMember(flags, { do: 'get', name })
   const isMany = name.endsWith('/')
-  for (const one of answer.found)
-    if (flags.json !== true) printLine(isMany ? `${one.name} ${oneLine(one.value)}` : one.value)
   if (flags.json === true) printJson(answer.found)
   else if (answer.found.length === 0) remark(`no such setting: ${name}`)
+  else printLines(answer.found.map((one) => (isMany ? `${one.name} ${oneLine(one.value)}` : one.value)))
   return answer.found.length === 0 ? EXIT.failed : EXIT.done
 }
 

@@ -12,7 +12,7 @@ import { parseDuration } from '../address'
 import { isInputRedirected, readInput } from '../input'
 import { type TargetFlags, onTarget, TARGET_OPTIONS } from '../target/open'
 import type { RequestRoute } from '../target/target'
-import { oneLine, remark, printLine, printJson, table, visible } from '../terminal'
+import { oneLine, remark, printLine, printLines, printJson, table, visible } from '../terminal'
 
 const KEY = { '<KEY>': 'the key' }
 const KEY_OPTIONS = {
@@ -110,10 +110,10 @@ async function lookup(flags: Values<typeof LOOKUP_OPTIONS>, key?: string): Promi
   const { id, ...route } = await onTarget(flags, (target) => target.lookup(what))
   if (flags.json === true) printJson({ key: key ?? null, id, hops: hopsOf(route), ...route })
   else {
-    printLine(`${id} is owned by ${route.owner?.id ?? 'no node'}`)
+    const summary = `${id} is owned by ${route.owner?.id ?? 'no node'}`
     const rows = route.path.map(({ id: node, address }, i) => [i === 0 ? 'asked' : `hop ${i}`, node, address])
     const last: string[][] = route.owner === null ? [] : [['owner', route.owner.id, route.owner.address]]
-    process.stdout.write(table(['step', 'node', 'address'], [...rows, ...last]))
+    printLines([summary, ...table(['step', 'node', 'address'], [...rows, ...last])])
   }
   return EXIT.done
 }

@@ -4,7 +4,7 @@ import { describeIssue } from '../../../shared/api/contract'
 import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, OptionError } from '../../startup/options'
 import { onLab, TARGET_OPTIONS, type TargetFlags } from '../target/open'
-import { printLine, printJson, remark } from '../terminal'
+import { printLines, printJson, remark } from '../terminal'
 
 export const orderCommand = defineCommand({
   arguments: {
@@ -40,6 +40,6 @@ async function send(node: string, order: Order, flags: TargetFlags): Promise<num
   const { warning, ...fields } = answer
   if (typeof warning === 'string') remark(`warning: ${warning}`)
   if (flags.json === true) printJson({ node: view.id, answer, services: view.services ?? {} })
-  else for (const [name, value] of Object.entries(fields)) printLine(`${name} ${JSON.stringify(value)}`)
+  else printLines(Object.entries(fields).map(([name, value]) => `${name} ${JSON.stringify(value)}`))
   return EXIT.done
 }
