@@ -9,6 +9,7 @@ import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import type { ErrorBody } from '../../gateway/rest/errors'
 import { OptionError } from '../../startup/options'
 import { importAtLab } from './lab-import'
+import { NoReplyError } from './no-reply'
 import type { FoundValue, Happening, Import, RingStatus, Target, RequestRoute } from './target'
 
 const POLL_MS = 250
@@ -65,7 +66,10 @@ export class LabTarget implements Target {
     if (response.status === 401) throw new OptionError(`${message}: ${this.#origin}`)
     // The lab knows the command, but not something that the request names.
     if (details?.[0]?.reason === 'NOT_FOUND') throw new OptionError(message)
-    if (body === null || response.status === 404) throw new OptionError(`no lab at: ${this.#origin} (${message})`)
+    const noLab = `no lab at: ${this.#origin} (${message})`
+    // The reply was cut off, or a proxy reports that it got none.
+    if (body === null && (response.ok || response.status >= 500)) throw new NoReplyError(noLab)
+    if (body === null || response.status === 404) throw new OptionError(noLab)
     throw new ChordError(codeOf(response.status), message)
   }
 
@@ -97,7 +101,7 @@ export class LabTarget implements Target {
         signal: AbortSignal.timeout(ANSWER_MS)
       })
     } catch {
-      throw new OptionError(`no lab answers at: ${this.#origin}`)
+      throw new NoReplyError(`no lab answers at: ${this.#origin}`)
     }
   }
 

@@ -10,17 +10,21 @@ import { labRest } from '../../gateway/rest/lab-rest'
 import { inlineLab, ok, settled } from '../../lab/test/testing'
 import { apiSettings } from '../../startup/api-options'
 import { buildCli } from './built-cli'
-import { labProxy, nodeProxy } from './proxies'
+import { labProxy, nodeProxy, type Relay } from './proxies'
 import { cliRing } from './test-ring'
 
 const isWindows = process.platform === 'win32'
 const LARGE = 'v'.repeat(100_000)
+/** A script that ends each write to standard output with a NUL, because a pipe does not keep writes apart. */
+const MARK_WRITES = `
+  const write = process.stdout.write.bind(process.stdout)
+  process.stdout.write = (text, done) => write(text + '\\0', done)`
 
 vi.stubEnv('TORUS_LAB_TOKEN', 'the-token-of-this-test-lab')
 const lab = inlineLab()
 const restOf = (values = {}) => labRest(lab, { ...apiSettings(values), host: '127.0.0.1', version: '0' })
 const rest = restOf()
-const words = { LAB: '', NODE: '' }
+const words = { LAB: '', NODE: '', ID: '' }
 let folder: string
 
 beforeAll(async () => {
@@ -29,7 +33,7 @@ beforeAll(async () => {
   await settled(lab, 3)
   const { nodes } = await ok(lab, 'lab.state', {})
   const [first = '', ...others] = nodes.map(({ id }) => id)
-  Object.assign(words, { LAB: `http://127.0.0.1:${await rest.listen(0)}`, NODE: nodes[0]?.address })
+  Object.assign(words, { LAB: `http://127.0.0.1:${await rest.listen(0)}`, NODE: nodes[0]?.address, ID: first })
   await ok(lab, 'node.order', { node: first, order: { raft: { do: 'form', nodes: others } } })
   await put('large', LARGE)
   keyFile('few', 3)
@@ -116,6 +120,20 @@ describe.skipIf(isWindows)('redirected output', () => {
     expect(await ended).toMatchObject({ code: 141, err: '' })
   })
 
+  test.each([
+    'status --at LAB',
+    'status --at NODE',
+    'lookup a --at NODE',
+    'group get config/list/ --at LAB',
+    'order ID raft get name=config/list/a --at LAB'
+  ])('%s prints its lines in one write, so that a reader may leave after the first', async (line) => {
+    for (const name of ['config/list/a', 'config/list/b'])
+      await ok(lab, 'node.order', { node: words.ID, order: { raft: { do: 'set', name, value: '1' } } })
+    writeFileSync(join(folder, 'mark-writes.cjs'), MARK_WRITES)
+    const { out, err } = await run(line, 'NODE_OPTIONS="--require ./mark-writes.cjs" exec "$@"')
+    expect(out.split('\0').filter(Boolean), err).toEqual([expect.stringMatching(/^(.+\n){2,}$/)])
+  })
+
   test('snapshot export /dev/stdout prints only the snapshot', async () => {
     const { out } = await run('snapshot export /dev/stdout --at LAB', '"$@" | cat')
     expect(JSON.parse(out)).toHaveProperty('format')
@@ -179,6 +197,30 @@ describe('a lab that refuses requests', () => {
       err: expect.stringContaining('may still be running')
     })
   })
+
+  test.each<[string, Relay]>([
+    ['lost', (response) => response.destroy()],
+    ['truncated', (response) => response.write('{"task":', () => response.destroy())],
+    ['replaced', (response) => response.writeHead(502).end('<h1>Bad Gateway</h1>')]
+  ])('an import whose reply is %s says that it may be running', async (prefix, relay) => {
+    const at = await labProxy(words.LAB, () => null, { 'key.import': relay })
+    expect(await run(`import ${keyFile(prefix, 3)} --at ${at}`)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('import may be running')
+    })
+    await expect.poll(() => countOf(prefix)).toBe(3)
+  })
+
+  test.each([{ status: 401 }, { status: 404 }, { status: 413, body: '<h1>Too Large</h1>' }])(
+    'an import that is refused with %j does not say that it may be running',
+    async (refusal) => {
+      const at = await labProxy(words.LAB, (command) => (command === 'key.import' ? refusal : null))
+      expect(await run(`import few.csv --yes --at ${at}`)).toMatchObject({
+        code: 2,
+        err: expect.not.stringContaining('running')
+      })
+    }
+  )
 
   test('order names an unknown node', async () => {
     expect(await run('order 0123456789 raft get name=config/a --at LAB')).toMatchObject({

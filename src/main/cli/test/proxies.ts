@@ -1,6 +1,11 @@
 /** Proxies that make a command's target slow, or answer in its place. Each closes when its test ends. */
 import { once } from 'node:events'
-import { createServer as createHttpServer, request as httpRequest } from 'node:http'
+import {
+  createServer as createHttpServer,
+  type IncomingMessage,
+  request as httpRequest,
+  type ServerResponse
+} from 'node:http'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { onTestFinished } from 'vitest'
 
@@ -8,23 +13,33 @@ import { onTestFinished } from 'vitest'
 export interface Refusal {
   status: number
   retryAfter?: string
+  body?: string
 }
 
-/** Forwards each command to the lab at `url`, unless `intercept` refuses it. Resolves to the proxy's URL. */
+/** Answers the client once the lab has replied. */
+export type Relay = (response: ServerResponse, reply: IncomingMessage) => unknown
+
+const relayUnchanged: Relay = (response, reply) => reply.pipe(response.writeHead(reply.statusCode ?? 502))
+
+/**
+ * Forwards each command to the lab at `url`, unless `intercept` refuses it. `relays` replaces the replies to some
+ * commands. Resolves to the proxy's URL.
+ */
 export async function labProxy(
   url: string,
-  intercept: (command: string) => Refusal | null | Promise<null>
+  intercept: (command: string) => Refusal | null | Promise<null>,
+  relays: Record<string, Relay> = {}
 ): Promise<string> {
   const server = createHttpServer(async (request, response) => {
-    const refusal = await intercept(request.url?.split('/').at(-1) ?? '')
+    const command = request.url?.split('/').at(-1) ?? ''
+    const refusal = await intercept(command)
     if (refusal !== null) {
       response.writeHead(refusal.status, refusal.retryAfter === undefined ? {} : { 'retry-after': refusal.retryAfter })
-      return void response.end(JSON.stringify({ message: 'refused by the proxy' }))
+      return void response.end(refusal.body ?? JSON.stringify({ message: 'refused by the proxy' }))
     }
     const options = { method: 'POST', headers: { ...request.headers, host: new URL(url).host }, agent: false }
-    const forwarded = httpRequest(`${url}${request.url}`, options, (answer) =>
-      answer.pipe(response.writeHead(answer.statusCode ?? 502))
-    )
+    const relay = relays[command] ?? relayUnchanged
+    const forwarded = httpRequest(`${url}${request.url}`, options, (reply) => relay(response, reply))
     request.pipe(forwarded).on('error', () => response.destroy())
   })
   return `http://${await listen(server)}`
