@@ -1,6 +1,7 @@
 /** Starts the `torus-lab` command for the portable tests. `TORUS_LAB_PACKAGE` names an installed package to test. */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -12,16 +13,17 @@ const WAIT_MS = 180_000
 const running = new Set()
 
 /** Starts a command. `text` grows with both of its outputs, and `ended` gives its exit code and standard output. */
-export function start(args, { input = '', cwd } = {}) {
-  const child = spawn(process.execPath, [join(PACKAGE, 'scripts/torus-lab.mjs'), ...args], { cwd })
+export function start(args, { input = '', cwd, hasChannel = false } = {}) {
+  const stdio = ['pipe', 'pipe', 'pipe', ...(hasChannel ? ['ipc'] : [])]
+  const child = spawn(process.execPath, [join(PACKAGE, 'scripts/torus-lab.mjs'), ...args], { cwd, stdio })
   const chunks = []
-  const command = { text: '', ended: null, kill: () => (child.kill('SIGKILL'), command.ended) }
-  command.ended = new Promise((resolve) =>
-    child.on('close', (code) => {
-      running.delete(command)
-      resolve({ code, text: command.text, bytes: Buffer.concat(chunks) })
-    })
-  )
+  const command = { child, text: '', ended: null, kill: () => (child.kill('SIGKILL'), command.ended) }
+  // A child emits no `close` once its parent has disconnected the channel.
+  const ends = [once(child, 'exit'), once(child.stdout, 'close'), once(child.stderr, 'close')]
+  command.ended = Promise.all(ends).then(([[code]]) => {
+    running.delete(command)
+    return { code, text: command.text, bytes: Buffer.concat(chunks) }
+  })
   child.stdout.on('data', (chunk) => chunks.push(chunk))
   for (const output of [child.stdout, child.stderr]) output.on('data', (chunk) => (command.text += chunk))
   // A command that does not read its input may have closed it.

@@ -3,7 +3,9 @@
  * because Vitest does not load under Wine. `PYTHON` names a Python for the tests that need one.
  */
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { copyFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, afterEach, test } from 'node:test'
@@ -61,6 +63,44 @@ test('a served lab keeps text and bytes unchanged, imports a spreadsheet and exp
   await cli(['snapshot', 'check', 'état.torus.json'])
   assert.match((await cli(['serve', '--port', new URL(url).port, '--no-open'], { code: 2 })).text, /port in use/)
 })
+
+test('commands that call a lab end with their own exit code', async () => {
+  const { at, url } = await serve('--nodes', '3')
+  writeFileSync('two.csv', 'a,1\nb,2\n')
+  for (const line of ['import two.csv', 'put a 2', 'get a', 'lookup a', 'delete a', 'status', 'snapshot export'])
+    await cli([...line.split(' '), ...at])
+  await cli(['get', 'a', ...at], { code: 1 })
+  writeFileSync('wrong.token', 'not-the-token-of-this-lab')
+  await cli(['status', '--at', url, '--token-file', 'wrong.token'], { code: 2 })
+  const unread = start(['status', ...at])
+  unread.child.stdout.destroy()
+  assert.equal((await unread.ended).code, 141, unread.text)
+})
+
+for (const line of ['serve --port 0 --no-open --nodes 1 --sample-keys 0', 'node --listen 0 --http 0'])
+  test(`${line.split(' ')[0]} ends with its own exit code after exporting traces`, async (t) => {
+    let exports = 0
+    // Node can abort only once its HTTP parser has had enough work, which otherwise takes many exports.
+    const padding = Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`x-padding-${i}`, 'x']))
+    const collector = createServer((request, response) =>
+      request.resume().on('end', () => (exports++, response.writeHead(200, padding).end('{}')))
+    )
+    await once(collector.listen(0, '127.0.0.1'), 'listening')
+    t.after(() => collector.close())
+    const otlp = `http://127.0.0.1:${collector.address().port}`
+    const command = start([...line.split(' '), '--token-file', 'traces.token', '--otlp', otlp], { hasChannel: true })
+    const url = await prints(command, /(http:\S+)\/api/)
+    const headers = { authorization: `Bearer ${readFileSync('traces.token', 'utf8').trim()}` }
+    const get = async (path) => (await fetch(`${url}${path}`, { headers })).text()
+    await until('a request in the metrics', async () => {
+      await get('/api/keys/absent')
+      return /^torus_lookup_hops_count\S* [1-9]/m.test(await get('/metrics'))
+    })
+    // A signal would kill a Windows process outright. This stops it gracefully, so it exports the queued spans.
+    command.child.disconnect()
+    assert.equal((await command.ended).code, 0, command.text)
+    assert.ok(exports > 0, command.text)
+  })
 
 test('a key survives the node through which it was put', async () => {
   const first = await startNode('--replicas', '3')

@@ -8,6 +8,7 @@ import { silentText } from '../../../shared/wording/range-waits'
 import { ChordError, type ChordErrorCode } from '../../chord/errors'
 import type { ErrorBody } from '../../gateway/rest/errors'
 import { OptionError } from '../../startup/options'
+import { exitSafeFetch } from '../../util/fetch'
 import { importAtLab } from './lab-import'
 import { NoReplyError } from './no-reply'
 import type { FoundValue, Happening, Import, RingStatus, Target, RequestRoute } from './target'
@@ -94,7 +95,7 @@ export class LabTarget implements Target {
 
   async #post(command: string, request: unknown): Promise<Response> {
     try {
-      return await fetch(`${this.#origin}/api/lab/${command}`, {
+      return await exitSafeFetch(`${this.#origin}/api/lab/${command}`, {
         method: 'POST',
         headers: { authorization: `Bearer ${this.#token}`, 'content-type': 'application/json' },
         body: JSON.stringify(request),

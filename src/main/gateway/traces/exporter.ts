@@ -1,5 +1,6 @@
 /** Sends spans to an OpenTelemetry collector as OTLP/HTTP JSON. Used only if the user names a collector. */
 import type { Span } from '../../recorder/exports/otlp-types'
+import { exitSafeFetch } from '../../util/fetch'
 
 /** The queue limit; the oldest spans are dropped first. */
 const MAX_WAITING = 8192
@@ -97,7 +98,7 @@ export class SpanExporter {
     const attributes = Object.entries(resource).map(([key, value]) => ({ key, value: { stringValue: value } }))
     const scopeSpans = [{ scope: { name: 'torus-lab', version }, spans }]
     try {
-      const response = await fetch(`${url}/v1/traces`, {
+      const response = await exitSafeFetch(`${url}/v1/traces`, {
         method: 'POST',
         headers: { 'content-type': 'application/json' },
         body: JSON.stringify({ resourceSpans: [{ resource: { attributes }, scopeSpans }] }),
