@@ -40,7 +40,7 @@ const RING = {
   range: { meaning: 'The arcs of ids that a node serves.' },
   owner: {
     meaning:
-      'The first node clockwise at or after a key’s id; during a hand-over, the old owner until the range’s view changes.',
+      'The first node clockwise at or after a key’s id; during a hand-off, the old owner until the range’s view changes.',
     pattern: 'owners?'
   },
   lookup: { meaning: 'The search for the owner of an id, from node to node.', pattern: 'lookups?' },
