@@ -1,6 +1,6 @@
 /**
  * The ring stores what the user typed, for each pair of these: what came before, and how the user opens the form,
- * reaches the value and sends it. No step calls `fill()` or `focus()`, which hide faults of the caret.
+ * reaches the value, sets a TTL and sends it. No step calls `fill()` or `focus()`, which hide faults of the caret.
  */
 import { coveringSubset } from '../harness/covering-subset'
 import type { SocketClient } from '../window/client'
@@ -12,6 +12,7 @@ import { expect, test } from '../window/test'
 const KEY = 'color'
 /** As shortcuts, these letters would add a node and delete a key. */
 const VALUE = 'navy and blue'
+const TTL_SECONDS = 7200
 
 test.use({ seed: { ids: RING_8.ids, keys: { ...sampleKeys(3), [KEY]: 'green' }, replicas: 3 } })
 
@@ -61,7 +62,8 @@ const BEFORE: Record<string, (win: LabWindow, lab: SocketClient) => Promise<void
     await expect(win.inspector.getByRole('region', { name: 'Why it stopped' })).toBeVisible()
     await lab.call('fault.clear', {})
   },
-  'a cancelled put': steps(typeEarlierPut, press('Escape'))
+  'a put cancelled with Esc': steps(typeEarlierPut, press('Escape')),
+  'a put closed with Cancel': steps(typeEarlierPut, click('cancel'))
 }
 
 /** Each way leaves the key in its field. `reach` lists the ways that then lead to the value. */
@@ -104,25 +106,43 @@ const REACH: Record<string, Step> = {
   'a click': click('value'),
   typing: steps()
 }
+const NO_TTL = 'no TTL'
+const SET_TTL: Record<string, Step> = {
+  [NO_TTL]: steps(),
+  'a TTL by Tab': steps(press('Tab'), type(`${TTL_SECONDS}`)),
+  'a TTL by a click': steps(click('ttl'), type(`${TTL_SECONDS}`))
+}
 const SEND: Record<string, Step> = { ...SUBMIT, 'the options’ Put': click('optionsPut') }
 
 const CASES = Object.keys(BEFORE).flatMap((before) =>
   Object.entries(OPEN).flatMap(([open, opening]) =>
-    opening.reach.flatMap((reach) => Object.keys(SEND).map((send) => ({ before, open, reach, send })))
+    opening.reach.flatMap((reach) =>
+      Object.keys(SET_TTL).flatMap((ttl) => Object.keys(SEND).map((send) => ({ before, open, reach, ttl, send })))
+    )
   )
 )
 
 const pairsOf = (one: object): string[] =>
   Object.entries(one).flatMap((a, i, all) => all.slice(i + 1).map((b) => [...a, ...b].join()))
 
-for (const { before, open, reach, send } of coveringSubset(CASES, pairsOf))
-  test(`after ${before}: open by ${open}, reach the value by ${reach}, send by ${send}`, async ({ win, lab }) => {
+for (const { before, open, reach, ttl, send } of coveringSubset(CASES, pairsOf))
+  test(`after ${before}: open by ${open}, reach the value by ${reach}, set ${ttl}, send by ${send}`, async ({
+    win,
+    lab,
+    calls
+  }) => {
     const { nodes, keys } = await readContents(lab)
     await BEFORE[before]?.(win, lab)
     await OPEN[open]?.run(win)
     await REACH[reach]?.(win)
     await type(VALUE)(win)
+    await SET_TTL[ttl]?.(win)
     await SEND[send]?.(win)
-    await expect.poll(() => readContents(lab)).toEqual({ nodes, keys: { ...keys, [KEY]: VALUE } })
+    const stored = ttl === NO_TTL ? VALUE : expiring(VALUE)
+    await expect.poll(() => readContents(lab)).toEqual({ nodes, keys: { ...keys, [KEY]: stored } })
+    if (ttl !== NO_TTL)
+      await expect
+        .poll(() => calls.map(({ request }) => request))
+        .toContainEqual(expect.objectContaining({ key: KEY, ttlSeconds: TTL_SECONDS }))
     await expect(controlsOf(win).options).toBeHidden()
   })

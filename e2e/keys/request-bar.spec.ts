@@ -66,6 +66,7 @@ const SETUPS = [
 /** The ways in which the options close without a request. */
 const CANCELS: Record<string, (win: LabWindow) => Promise<void>> = {
   'cancelled with Esc': (win) => win.page.keyboard.press('Escape'),
+  'closed with Cancel': (win) => optionsOf(win).getByRole('button', { name: 'Cancel' }).click(),
   'cancelled by a click outside': (win) => win.page.getByRole('heading', { name: 'Torus Lab' }).click(),
   'closed with the arrow': (win) => barButton(win, 'Request options').click(),
   'reset in Settings': async (win) => {

@@ -3,7 +3,7 @@ import type { Locator } from '@playwright/test'
 import type { SocketClient } from './client'
 import type { LabWindow } from './lab-window'
 
-type Control = 'key' | 'value' | 'ttl' | 'barPut' | 'arrow' | 'options' | 'optionsPut'
+type Control = 'key' | 'value' | 'ttl' | 'barPut' | 'arrow' | 'options' | 'optionsPut' | 'cancel'
 
 /** The controls of the request form. */
 export function controlsOf({ page }: LabWindow): Record<Control, Locator> {
@@ -16,7 +16,8 @@ export function controlsOf({ page }: LabWindow): Record<Control, Locator> {
     barPut: form.getByRole('button', { name: 'Put', exact: true }).first(),
     arrow: form.getByRole('button', { name: 'Request options' }),
     options,
-    optionsPut: options.getByRole('button', { name: 'Put', exact: true })
+    optionsPut: options.getByRole('button', { name: 'Put', exact: true }),
+    cancel: options.getByRole('button', { name: 'Cancel' })
   }
 }
 
