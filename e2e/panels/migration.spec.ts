@@ -2,6 +2,7 @@
 import { hashId } from '../window/ring'
 import { expect, test } from '../window/test'
 import { ACTIONS, atRest, KEY, NEXT, NODE, SEED } from './actions'
+import { openSnapshot } from './panels'
 
 test.use({ seed: SEED })
 
@@ -61,6 +62,10 @@ test.describe('with one copy', () => {
     }
     while ((await heldAtPause()) === 0) await lab.call('clock.next', {})
     expect((await lab.call('lab.state', {})).nodes.find(({ id }) => id === joiner)?.keys).toBe(0)
+    await win.select(joiner)
+    await expect(win.inspector.getByRole('tab', { name: 'Keys' })).toHaveText(`Keys${await heldAtPause()}`)
+
+    await openSnapshot(win, lab)
     await win.select(joiner)
     await expect(win.inspector.getByRole('tab', { name: 'Keys' })).toHaveText(`Keys${await heldAtPause()}`)
   })

@@ -1,6 +1,7 @@
 /** The panels of the table: how each opens, what it shows, and how that must relate to the lab's state. */
 import type { Locator } from '@playwright/test'
 import { LIVE_STATES } from '../../src/shared/model/types'
+import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { expect } from '../window/test'
 import { KEY, NEXT, NODE, type Truth } from './actions'
@@ -166,4 +167,13 @@ export async function expectTruth(win: LabWindow, panels: readonly Panel[], trut
   await expect(async () => {
     for (const panel of panels) await panel.check(win, truth)
   }, 'the panels agree with the lab').toPass(CATCH_UP)
+}
+
+/** Exports the lab's ring, and opens the file in a window. */
+export async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<void> {
+  const text = JSON.stringify(await lab.call('snapshot.export', {}))
+  const chosen = win.page.waitForEvent('filechooser')
+  await win.chooseFromMenu('More', 'Open snapshot…')
+  await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
+  await expect(win.banner).toContainText('rest.torus.json')
 }

@@ -3,11 +3,10 @@
  * and with a snapshot.
  */
 import type { BrowserContext } from '@playwright/test'
-import type { SocketClient } from '../window/client'
 import { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
 import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, SEED, type Truth } from './actions'
-import { CATCH_UP, expectTruth, LAYOUTS, type Panel } from './panels'
+import { CATCH_UP, expectTruth, LAYOUTS, openSnapshot, type Panel } from './panels'
 
 test.use({ seed: SEED })
 
@@ -36,14 +35,6 @@ async function newWindow(context: BrowserContext, win: LabWindow): Promise<LabWi
   const fresh = new LabWindow(page)
   await expect(fresh.nodeList.getByRole('option').first()).toBeAttached()
   return fresh
-}
-
-async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<void> {
-  const text = JSON.stringify(await lab.call('snapshot.export', {}))
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
-  await expect(win.banner).toContainText('rest.torus.json')
 }
 
 for (const [layout, panels] of Object.entries(LAYOUTS)) {

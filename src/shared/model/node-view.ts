@@ -26,5 +26,6 @@ export function blankView({ id, address }: NodeRef, state: NodeState, atMs: numb
 /** A node that has stopped. It keeps its last pointers, but stores and serves nothing. */
 export function stoppedView(view: NodeView, change: Pick<NodeView, 'state' | 'sinceMs' | 'reason'>): NodeView {
   const replicas = view.views === undefined ? {} : { views: [], copies: 0 }
-  return { ...view, ...change, keys: 0, servedFrom: null, rpcPerSecond: 0, ...replicas }
+  const { copies: _, ...rest } = view
+  return { ...rest, ...change, keys: 0, servedFrom: null, rpcPerSecond: 0, ...replicas }
 }

@@ -55,6 +55,17 @@ describe.each([1, 3])('with %i copies', (replicas) => {
   })
 })
 
+test('the keys of a student’s program are not copies, although its nodes report no range', async () => {
+  await start(1)
+  const { settings, nodes, ...rest } = await olderDocument()
+  const { state } = await open({
+    ...rest,
+    settings: { ...settings, program: true },
+    nodes: nodes.map((node) => ({ ...node, servedFrom: null }))
+  })
+  expect(state.nodes.filter(({ copies }) => copies !== undefined)).toEqual([])
+})
+
 test('an older file opens with its verdict, and without computed predicates that contradict it', async () => {
   await partition(await start())
   await lab.time.pass(3000)
