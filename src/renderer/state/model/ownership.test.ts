@@ -39,6 +39,19 @@ test('without replication, both sides of a partition own the keys that they hold
   expect(owned([alone('10'), alone('20')])).toEqual([5, 5])
 })
 
+test.each<[string, Record<string, string>, string[]]>([
+  ['a node has joined within a replaced claim', { 20: '90', 30: '90', 50: '20', 90: '50' }, ['20', '50', '90']],
+  ['the new node covers an older claim', { 10: '90', 20: '90', 30: '90', 50: '20', 90: '50' }, ['20', '50', '90']],
+  ['two claims cover each other', { 10: '20', 50: '60' }, []]
+])('the owners in a file do not depend on the order of its nodes when %s', (_, starts, expected) => {
+  const nodes = Object.entries(starts).map(([id, start]) => owner(id, start, [], 1, { views: undefined }))
+  const rotations = nodes.map((_node, i) => [...nodes.slice(i), ...nodes.slice(0, i)])
+  for (const order of [...rotations, ...rotations.map((rotation) => rotation.toReversed())]) {
+    const owners = withoutReplacedClaims(order).filter(({ keys }) => keys > 0)
+    expect(owners.map(({ id }) => id).sort()).toEqual(expected)
+  }
+})
+
 test('keys lose their quorum where most of their replicas are silent, including nodes that already hang', () => {
   expect(keysWithoutQuorum(RING, new Set(['20']))).toBe(0)
   expect(keysWithoutQuorum(RING, new Set(['20', '30']))).toBe(20)
