@@ -69,9 +69,8 @@ export interface ScenarioDriver {
   clock(act: 'pause' | 'run' | 'step' | number): Promise<void>
 }
 
-/** Defaults for settings that a file omits. */
+/** The id width of a file that names none. */
 export const DEFAULT_BITS = 160
-export const DEFAULT_SUCCESSORS = 8
 
 /** How long to wait for a condition by default, ms. */
 export const DEFAULT_WITHIN_MS = 10_000

@@ -2,6 +2,7 @@
 import { isLasting, renamed, wordsOf } from '../../shared/model/condition'
 import { FLAPPING, presetFaults, renamedFault } from '../../shared/model/fault'
 import { type Id, idSpace, parseId, toId } from '../../shared/ring/ids'
+import { DEFAULT_SUCCESSORS } from '../../shared/ring/limits'
 import { type Order, partsOf, placed as withNodes } from '../../shared/model/services/registry'
 import type { RaftAnswer } from '../../shared/model/services/raft'
 import { assignVirtualNodes, machineNumber, type VirtualNode } from '../../shared/ring/machines'
@@ -13,14 +14,7 @@ import { SeededRandom } from '../faults/seeded-random'
 import { checkFound, unmetExpectations } from './expect'
 import type { Film } from './film'
 import { listOf, lowered, capacityError, resolve, resolveAll, type NamedRing } from './names'
-import {
-  DEFAULT_BITS,
-  DEFAULT_SUCCESSORS,
-  DEFAULT_WITHIN_MS,
-  type NodeAct,
-  type ScenarioDriver,
-  type Written
-} from './driver'
+import { DEFAULT_BITS, DEFAULT_WITHIN_MS, type NodeAct, type ScenarioDriver, type Written } from './driver'
 
 const ACTS: readonly NodeAct[] = ['crash', 'hang', 'resume', 'leave', 'restart']
 

@@ -4,6 +4,7 @@ import type { Accepted, CommandName, Reply, Request, Responses } from '../../sha
 import { type Fault, targetOf } from '../../shared/model/fault'
 import { heldThatFit } from '../../shared/model/held-messages'
 import { type Id, type IdSpace, idSpace } from '../../shared/ring/ids'
+import { DEFAULT_SUCCESSORS } from '../../shared/ring/limits'
 import { foldBatch } from '../../shared/model/lab-state'
 import type { WorkloadView } from '../../shared/model/load'
 import type { VirtualNode } from '../../shared/ring/machines'
@@ -19,7 +20,7 @@ import type { RingFacts } from '../faults/conditions'
 import type { FaultRequest } from '../faults/schedule'
 import { hashId } from '../rpc/wire/hash'
 import type { NodePicture } from '../recorder/exports/page'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS, type NodeAct, type ScenarioDriver, type DriverNode } from './driver'
+import { DEFAULT_BITS, type NodeAct, type ScenarioDriver, type DriverNode } from './driver'
 import { REAL_TIME, sleep, type Timers } from '../util/timers'
 
 /** What the driver needs from a lab. */

@@ -1,5 +1,6 @@
 /** Plays a scenario's schedule step by step against mutants of the ring protocol, and against the correct protocol. */
 import { type Id, idSpace, parseId } from '../../shared/ring/ids'
+import { DEFAULT_SUCCESSORS } from '../../shared/ring/limits'
 import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
 import { messageOf } from '../../shared/util/errors'
 import { CORRECT_RULES, type Rules } from '../model-check/rules'
@@ -8,7 +9,7 @@ import { MUTANTS } from '../model-check/mutants/ring'
 import { brokenSafety, cycles, PREDICATE_NAMES, type SafetyPredicate } from '../invariants/predicates'
 import { startIds } from './engine'
 import { listOf, resolve, type NamedRing } from './names'
-import { DEFAULT_BITS, DEFAULT_SUCCESSORS } from './driver'
+import { DEFAULT_BITS } from './driver'
 
 /** The step fields that a schedule for mutants may use: those that are ignored here, then the ring actions. */
 const KNOWN: ReadonlySet<string> = new Set([

@@ -80,6 +80,8 @@ export const MAX_BITS = 160
 /** The narrowest ring that a user can start. */
 export const MIN_BITS = 3
 export const MAX_SUCCESSORS = 32
+/** The default length of the successor list. The texts and answers of lessons assume it. */
+export const DEFAULT_SUCCESSORS = 8
 /** The maximum and default replication factor. */
 export const MAX_REPLICAS = 8
 /** The window follows one key, and a lesson as many as a question can name. */

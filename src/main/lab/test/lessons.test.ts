@@ -48,8 +48,8 @@ interface Watching {
 
 /** Plays a lesson and checks each step. Resolves to the number of steps. */
 async function play(lesson: Lesson, seed: number, watching?: Watching): Promise<number> {
-  // Like a new user's lab. A lesson brings its own ring settings.
-  const over = new VirtualLab({ seed, settings: { replicas: 3 } })
+  // A lesson brings its own ring settings. With successor lists this short, some of its answers would be wrong.
+  const over = new VirtualLab({ seed, settings: { replicas: 3, successors: 2 } })
   lab = over
   const io: LessonIo = {
     call: (command, request) => send(over, command, request),
