@@ -36,6 +36,7 @@ function ownerErrors(view: LabView, keyId: Id, truth: Truth): string[] {
   const drawn = (columns.find(({ role, tone }) => role?.endsWith('owner') && tone !== 'bad') ?? receiver)?.node ?? null
   return [
     ...(owner === drawn ? [] : [`the owner is ${labelOf(owner)}, but ${labelOf(drawn)} in the close-up`]),
+    // This checks only that the panel follows the close-up. `rangeErrors` checks the close-up's roles against the ring.
     ...columns.flatMap(({ node, role = '' }) => {
       const listed = /(owner|replica|(new|old|spare) copy)$/.test(role) ? roleOfCopy(view, keyId, node) : role
       return listed === role ? [] : `${nodeLabel(node)} is listed as "${listed}", but drawn as "${role}"`
