@@ -42,6 +42,7 @@ test('without replication, both sides of a partition own the keys that they hold
 test.each<[string, Record<string, string>, string[]]>([
   ['a node has joined within a replaced claim', { 20: '90', 30: '90', 50: '20', 90: '50' }, ['20', '50', '90']],
   ['the new node covers an older claim', { 10: '90', 20: '90', 30: '90', 50: '20', 90: '50' }, ['20', '50', '90']],
+  ['two nodes have joined within it', { 10: '90', 20: '10', 30: '90', 50: '20', 90: '50' }, ['10', '20', '50', '90']],
   ['two claims cover each other', { 10: '20', 50: '60' }, []]
 ])('the owners in a file do not depend on the order of its nodes when %s', (_, starts, expected) => {
   const nodes = Object.entries(starts).map(([id, start]) => owner(id, start, [], 1, { views: undefined }))
@@ -51,6 +52,19 @@ test.each<[string, Record<string, string>, string[]]>([
     expect(owners.map(({ id }) => id).sort()).toEqual(expected)
   }
 })
+
+test.each([
+  ['hung', '90', [0, 10, 0, 10, 10]],
+  ['crashed', null, [0, 0, 0, 10, 10]]
+] as const)(
+  'in a file, an old claim stays replaced when the node that took over is %s',
+  (state, servedFrom, expected) => {
+    const inFile = (id: string, start: string) => owner(id, start, [], 1, { views: undefined })
+    const failed = { ...inFile('20', '90'), state, servedFrom, keys: servedFrom === null ? 0 : 10 }
+    const nodes = [inFile('10', '90'), failed, inFile('30', '90'), inFile('50', '20'), inFile('90', '50')]
+    expect(owned(nodes)).toEqual(expected)
+  }
+)
 
 test('keys lose their quorum where most of their replicas are silent, including nodes that already hang', () => {
   expect(keysWithoutQuorum(RING, new Set(['20']))).toBe(0)
