@@ -91,6 +91,22 @@ function brokenCitations(files: Repository): string[] {
     )
 }
 
+/** The paths in a page's code spans that do not exist. A bare file name is looked up in the folder that was named last. */
+function brokenPaths(files: Repository, page: string, base: string): string[] {
+  // The first cell of a table's row names a layer of the folder that the table describes.
+  const prose = withoutBlocks(files.get(page) ?? '').replaceAll(/^\| `\w+\/` /gm, '')
+  let folder = base
+  return [...prose.matchAll(/`([a-z\d./-]+)`/g)]
+    .map(([, name = '']) => name)
+    .filter((name) => /\/|\.(tsx?|css)$/.test(name))
+    .filter((name) => {
+      const start = /^(src|e2e|proto|scripts)\//.test(name) ? '' : base
+      const path = posix.join(name.includes('/') ? start : folder, name)
+      folder = files.has(path) ? posix.dirname(path) : path
+      return !resolves(files, path, undefined)
+    })
+}
+
 const repository = readRepository()
 
 test('every link and image of the Markdown files resolves', () => {
@@ -100,6 +116,14 @@ test('every link and image of the Markdown files resolves', () => {
 
 test('every document and section that the code cites exists', () => {
   expect(brokenCitations(repository)).toEqual([])
+})
+
+test.each([
+  ['ARCHITECTURE.md', 'src/main'],
+  ['docs/internals/window.md', 'src/renderer']
+])('every path that %s names exists', (page, base) => {
+  expect(repository.has(page)).toBe(true)
+  expect(brokenPaths(repository, page, base)).toEqual([])
 })
 
 test('broken links and citations are found, and correct ones pass', () => {
