@@ -1,5 +1,5 @@
-// npm run pin [-- COMMIT]: builds a released commit, by default HEAD, and saves its interfaces and the files that it writes in
-// e2e/released.
+// npm run pin [-- COMMIT]: builds a released commit, by default HEAD, and saves in e2e/released what it adds to the
+// interfaces, and the files that it writes.
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -29,10 +29,11 @@ await runScript(async () => {
     await outputOf('git', ['clone', '--quiet', '--shared', '--no-checkout', ROOT, checkout])
     await outputOf('git', ['-C', checkout, 'checkout', '--quiet', hash])
     await outputOf(process.execPath, [join(checkout, 'scripts/build.mjs')])
-    await released.pin(checkout, join(scratch, commit))
+    const added = await released.pin(version, checkout, join(scratch, commit))
     cpSync(join(scratch, commit), inRoot('e2e/released', commit), { recursive: true })
     released.register(version, commit)
     print(`Pinned ${version} in e2e/released/${commit}.`)
+    print(`Facts added: ${added.map(([listing, count]) => `${listing} ${count}`).join(', ')}.`)
   } finally {
     rmSync(scratch, { recursive: true, force: true })
   }

@@ -1,6 +1,6 @@
 /**
  * The observer service carries JSON whose shape is defined only by TypeScript types, and Raft and the manifest write their state
- * to disk the same way. `JsonFields` lists every field and string value of these types.
+ * to disk the same way. `JsonField` lists every field and string value of these types.
  */
 import type { PersistentState } from '../../src/main/chord/services/raft/state'
 import type { ManifestData } from '../../src/main/host/protocol/manifest-data'
@@ -21,9 +21,8 @@ type Fields<T, Path extends string, Depth extends unknown[] = []> = Depth['lengt
               [K in keyof T & string]-?: string extends K ? never : Fields<T[K], `${Path}.${K}`, [...Depth, K]>
             }[keyof T & string]
 
-export interface JsonFields {
-  Batch: Fields<HostBatch, 'batch'>
-  Commands: Fields<ProcessOps, 'op'>
-  RaftState: Fields<PersistentState, 'raft'>
-  Manifest: Fields<ManifestData, 'manifest'>
-}
+export type JsonField =
+  | Fields<HostBatch, 'batch'>
+  | Fields<ProcessOps, 'op'>
+  | Fields<PersistentState, 'raft'>
+  | Fields<ManifestData, 'manifest'>

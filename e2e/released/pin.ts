@@ -1,18 +1,19 @@
 /** Writes the folder of a release from its built checkout, for `npm run pin`. */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { runnerImport } from 'vite'
 import type { z } from 'zod'
 import { grade, SUBMISSIONS } from './grades'
+import { type Listing, readAdditions, writeAdditions } from './listings'
 import { runCli, withLab, withNode } from './programs'
+import releases from './releases.json'
 import { SURFACES, surfacesOf } from './surface'
 
-const JSON_TYPES = ['Batch', 'Commands', 'RaftState', 'Manifest']
+const folderOf = (commit: string): string => join(import.meta.dirname, commit)
 
-const sorted = (facts: string[]): string[] => [...new Set(facts)].sort()
-
-export async function pin(checkout: string, folder: string): Promise<void> {
+/** Returns how many facts the release added to each listing. */
+export async function pin(version: string, checkout: string, folder: string): Promise<[Listing, number][]> {
   mkdirSync(join(folder, 'files'), { recursive: true })
   const schemaOf = async (format: string): Promise<z.ZodType> => {
     const file = join(checkout, `src/shared/formats/${format}.ts`)
@@ -21,31 +22,39 @@ export async function pin(checkout: string, folder: string): Promise<void> {
   }
   const schemas = { scenarioSchema: await schemaOf('scenario'), lessonSchema: await schemaOf('lesson') }
   const surfaces = await surfacesOf(checkout, schemas)
-  for (const name of SURFACES)
-    writeFileSync(join(folder, `${name}.txt`), `${sorted(surfaces[name](null)).join('\n')}\n`)
-  writeFileSync(join(folder, 'json-fields.ts'), jsonFields(checkout, basename(folder)))
+  const earlier = foldersBefore(version)
+  const counts = [...SURFACES, 'json-fields' as const].map((listing): [Listing, number] => {
+    const facts = listing === 'json-fields' ? jsonFields(checkout) : surfaces[listing](null)
+    return [listing, writeAdditions(folder, listing, facts, earlier)]
+  })
   const flags = surfaces.flags(null)
   await storeRing(checkout, join(folder, 'files'), flags.includes('torus-lab serve --share'))
   await storeClass(checkout, join(folder, 'files'), flags.includes('torus-lab grade --gradebook'))
+  return counts
+}
+
+/** A version is already listed if its folder was deleted in order to pin it again. */
+function foldersBefore(version: string): string[] {
+  const at = Object.keys(releases).indexOf(version)
+  return Object.values(releases)
+    .slice(0, at === -1 ? undefined : at)
+    .map(folderOf)
 }
 
 /** TypeScript has no API that lists the members of a union, but it prints them in an error. */
-function jsonFields(checkout: string, commit: string): string {
+function jsonFields(checkout: string): string[] {
   const folder = join(checkout, 'e2e/released')
   cpSync(join(import.meta.dirname, 'json-fields.ts'), join(folder, 'json-fields.ts'))
-  const probes = JSON_TYPES.map((name) => `export const ${name}: { of: JsonFields['${name}'] & string } = 0`)
-  writeFileSync(join(folder, 'probe.ts'), ["import type { JsonFields } from './json-fields'", ...probes].join('\n'))
+  const probe = "import type { JsonField } from './json-fields'\nexport const probe: { of: JsonField & string } = 0"
+  writeFileSync(join(folder, 'probe.ts'), probe)
   const config = { extends: '../../tsconfig.json', compilerOptions: { noErrorTruncation: true }, include: ['probe.ts'] }
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config))
   const tsc = [join(checkout, 'node_modules/typescript/bin/tsc'), '-p', folder, '--pretty', 'false']
   const { stdout } = spawnSync(process.execPath, tsc, { encoding: 'utf8' })
-  const errors = stdout.split('\n').filter((line) => line.includes('probe.ts('))
-  const types = JSON_TYPES.map((name, at) => {
-    const fields = sorted([...(errors[at] ?? '').matchAll(/"([^"]+)"/g)].map(([, field]) => `  | '${field}'`))
-    if (fields.length === 0) throw new Error(`the type checker did not list the fields of ${name}:\n${stdout}`)
-    return `export type ${name} =\n${fields.join('\n')}\n`
-  })
-  return [`/** The JSON fields of commit ${commit}. Never edit this file. */\n`, ...types].join('\n')
+  const error = stdout.split('\n').find((line) => line.includes('probe.ts(')) ?? ''
+  const fields = [...error.matchAll(/"([^"]+)"/g)].map(([, field = '']) => field)
+  if (!fields.includes('batch')) throw new Error(`the type checker did not list the JSON fields:\n${stdout}`)
+  return fields
 }
 
 /** Leaves a lab's data folder, settings, recording, share secret and snapshot, and the folder of a node in a process. */
@@ -77,15 +86,16 @@ async function storeClass(checkout: string, files: string, withGradebooks: boole
 
 /** Lists a pinned release in the two files that the tests read. */
 export function register(version: string, commit: string): void {
-  const list = join(import.meta.dirname, 'releases.json')
-  const releases = { ...(JSON.parse(readFileSync(list, 'utf8')) as Record<string, string>), [version]: commit }
-  writeFileSync(list, `${JSON.stringify(releases, null, 2)}\n`)
-  const commits = Object.values(releases)
+  const pinned: Record<string, string> = { ...releases, [version]: commit }
+  writeFileSync(join(import.meta.dirname, 'releases.json'), `${JSON.stringify(pinned, null, 2)}\n`)
+  const withFields = Object.entries(pinned).filter(([, one]) => readAdditions(folderOf(one), 'json-fields').length > 0)
   const lines = [
-    '/** The JSON fields of all releases. `npm run pin` writes this file. */',
-    ...commits.map((one) => `import type * as Of${one} from './${one}/json-fields'`),
+    '/** The JSON fields that each release added. `npm run pin` writes this file. */',
+    ...withFields.map(([, one]) => `import type * as Of${one} from './${one}/json-fields'`),
     '',
-    ...JSON_TYPES.map((name) => `export type ${name} = ${commits.map((one) => `Of${one}.${name}`).join(' | ')}`)
+    'export interface AddedIn {',
+    ...withFields.map(([name, one]) => `  '${name}': Of${one}.Added`),
+    '}'
   ]
   writeFileSync(join(import.meta.dirname, 'released-json-fields.ts'), `${lines.join('\n')}\n`)
 }

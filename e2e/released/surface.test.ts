@@ -1,14 +1,12 @@
 /**
- * The current build must offer everything that a release offered. Each folder beside this file holds what `npm run pin` read
- * from one released commit, and is never edited.
+ * The current build must offer everything that a release offered. Each folder beside this file holds what one release added,
+ * as `npm run pin` read it from the released commit, and is never edited.
  */
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
 import { lessonSchema } from '../../src/shared/formats/lesson'
 import { scenarioSchema } from '../../src/shared/formats/scenario'
 import { ROOT } from '../harness/process'
-import releases from './releases.json'
+import { missingFacts } from './listings'
 import { SURFACES, type Surfaces, surfacesOf } from './surface'
 
 let current: Surfaces
@@ -17,14 +15,15 @@ beforeAll(async () => {
 })
 
 test.each(SURFACES)('the released %s surface is still there', (name) => {
-  for (const [version, commit] of Object.entries(releases)) {
-    const pinned = readFileSync(join(import.meta.dirname, commit, `${name}.txt`), 'utf8')
-      .trimEnd()
-      .split('\n')
-    const facts = new Set(current[name](pinned))
-    expect(
-      pinned.filter((fact) => !facts.has(fact)),
-      `released in ${version}`
-    ).toEqual([])
-  }
+  expect(missingFacts(name, current[name])).toEqual([])
+})
+
+test.each([
+  ['a route', 'openapi', 'POST /api/lab/share.start is shareStart', '0.4.0'],
+  ['a field of a request', 'openapi', 'labResetRequest.successors: integer', '0.7.5'],
+  ['a command', 'flags', 'torus-lab serve', '0.2.0'],
+  ['a flag', 'flags', 'torus-lab levels --jobs', '0.7.0']
+] as const)('the removal of %s is reported with the release that added it', (_, name, removed, version) => {
+  const missing = missingFacts(name, (pinned) => current[name](pinned).filter((fact) => fact !== removed))
+  expect(missing).toEqual([`${removed}, added in ${version}`])
 })

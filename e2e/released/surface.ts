@@ -167,8 +167,10 @@ async function served(checkout: string): Promise<{ openApi: OpenApi; scrape: str
 /** The files of facts in a release's folder, without `.txt`. */
 export const SURFACES = ['openapi', 'metrics', 'scenario', 'lesson', 'proto', 'flags'] as const
 
-/** Lists the facts of one surface, for comparison with `pinned`, or with null for a new pin. */
-export type Surfaces = Record<(typeof SURFACES)[number], (pinned: string[] | null) => string[]>
+export type Surface = (typeof SURFACES)[number]
+
+/** Lists the facts of one surface, for comparison with all that was `pinned` up to some release, or with null for a new pin. */
+export type Surfaces = Record<Surface, (pinned: string[] | null) => string[]>
 
 /** Reads all surfaces. The schemas come from the checkout's sources, because its bundle does not export them. */
 export async function surfacesOf(

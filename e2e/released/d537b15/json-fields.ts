@@ -1,6 +1,5 @@
-/** The JSON fields of commit d537b15, as `Fields` in observer.test.ts lists them. Never edit this file. */
-
-export type Batch =
+/** The JSON fields that this release added. Never edit this file. */
+export type Added =
   | 'batch.atMs'
   | 'batch.calls.atMs'
   | 'batch.calls.first'
@@ -402,8 +401,17 @@ export type Batch =
   | 'batch.touched.fault'
   | 'batch.touched.messages'
   | 'batch.touched.of'
-
-export type Commands =
+  | 'manifest.nodes.address'
+  | 'manifest.nodes.id'
+  | 'manifest.nodes.machine'
+  | 'manifest.nodes.port'
+  | 'manifest.nodes.state=crashed'
+  | 'manifest.nodes.state=failed'
+  | 'manifest.nodes.state=left'
+  | 'manifest.nodes.state=up'
+  | 'manifest.settings.bits'
+  | 'manifest.settings.stabilizeIntervalMs'
+  | 'manifest.settings.successors'
   | 'op.bulk.request.from'
   | 'op.bulk.request.source.after'
   | 'op.bulk.request.source.count'
@@ -1064,8 +1072,6 @@ export type Commands =
   | 'op.views.response.nodes.views.state=changing'
   | 'op.views.response.nodes.views.state=serving'
   | 'op.views.response.nodes.views.state=unreachable'
-
-export type RaftState =
   | 'raft.cell'
   | 'raft.group'
   | 'raft.log.base.index'
@@ -1095,16 +1101,3 @@ export type RaftState =
   | 'raft.log.entries.term'
   | 'raft.term'
   | 'raft.vote'
-
-export type Manifest =
-  | 'manifest.nodes.address'
-  | 'manifest.nodes.id'
-  | 'manifest.nodes.machine'
-  | 'manifest.nodes.port'
-  | 'manifest.nodes.state=crashed'
-  | 'manifest.nodes.state=failed'
-  | 'manifest.nodes.state=left'
-  | 'manifest.nodes.state=up'
-  | 'manifest.settings.bits'
-  | 'manifest.settings.stabilizeIntervalMs'
-  | 'manifest.settings.successors'
