@@ -19,6 +19,7 @@ import { TorusClient } from '../../interop/torus/client'
 import { TorusPeer } from '../../interop/torus/peer'
 import { idBitsAt } from '../id-width'
 import { noNode } from '../no-node'
+import { inDoubt } from './no-reply'
 import type {
   FoundValue,
   Happening,
@@ -34,6 +35,7 @@ import type {
 const AT_ONCE = 16
 const WATCH_MS = 1000
 const FOREIGN_NODE_MS = 2000
+const CONNECTION_BROKE = /^node unreachable: \S+: (?!no connection)/
 /** The fields of a node that did not report them. */
 const UNKNOWN = { predecessor: null, successor: null, servedFrom: null, keys: null }
 
@@ -85,7 +87,7 @@ export class NodeTarget implements Target {
   }
 
   put(key: string, value: Uint8Array, ttlMs: number, consistency?: Consistency): Promise<RequestRoute> {
-    return timed(() => this.#client.put(key, value, ttlMs, consistency))
+    return timed(() => this.#client.put(key, value, ttlMs, consistency)).catch(failWrite)
   }
 
   async get(key: string, consistency?: Consistency): Promise<FoundValue> {
@@ -94,7 +96,7 @@ export class NodeTarget implements Target {
   }
 
   delete(key: string, consistency?: Consistency): Promise<RequestRoute> {
-    return timed(() => this.#client.delete(key, consistency))
+    return timed(() => this.#client.delete(key, consistency)).catch(failWrite)
   }
 
   async lookup(what: { key: string } | { id: string }): Promise<RequestRoute & { id: Id }> {
@@ -291,6 +293,12 @@ function changesBetween(before: RingStatus | null, now: RingStatus): Happening[]
 }
 
 const short = (id: Id | null): string => id?.slice(0, 8) ?? 'none'
+
+/** After a broken connection or a timeout, the node may have run the write. */
+function failWrite(cause: unknown): never {
+  const { code, message } = ChordError.from(cause)
+  throw code === 'timeout' || CONNECTION_BROKE.test(message) ? inDoubt(message) : cause
+}
 
 async function timed<R extends { owner: NodeRef; path: NodeRef[] }>(
   call: () => Promise<R>

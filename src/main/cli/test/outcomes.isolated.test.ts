@@ -10,7 +10,7 @@ import { labRest } from '../../gateway/rest/lab-rest'
 import { inlineLab, ok, settled } from '../../lab/test/testing'
 import { apiSettings } from '../../startup/api-options'
 import { buildCli } from './built-cli'
-import { labProxy, nodeProxy, type Relay } from './proxies'
+import { BROKEN_REPLIES, labProxy, nodeProxy } from './proxies'
 import { cliRing } from './test-ring'
 
 const isWindows = process.platform === 'win32'
@@ -198,18 +198,17 @@ describe('a lab that refuses requests', () => {
     })
   })
 
-  test.each<[string, Relay]>([
-    ['lost', (response) => response.destroy()],
-    ['truncated', (response) => response.write('{"task":', () => response.destroy())],
-    ['replaced', (response) => response.writeHead(502).end('<h1>Bad Gateway</h1>')]
-  ])('an import whose reply is %s says that it may be running', async (prefix, relay) => {
-    const at = await labProxy(words.LAB, () => null, { 'key.import': relay })
-    expect(await run(`import ${keyFile(prefix, 3)} --at ${at}`)).toMatchObject({
-      code: 1,
-      err: expect.stringContaining('import may be running')
-    })
-    await expect.poll(() => countOf(prefix)).toBe(3)
-  })
+  test.each(Object.entries(BROKEN_REPLIES))(
+    'an import whose reply is %s says that it may be running',
+    async (prefix, relay) => {
+      const at = await labProxy(words.LAB, () => null, { 'key.import': relay })
+      expect(await run(`import ${keyFile(prefix, 3)} --at ${at}`)).toMatchObject({
+        code: 1,
+        err: expect.stringContaining('import may be running')
+      })
+      await expect.poll(() => countOf(prefix)).toBe(3)
+    }
+  )
 
   test.each([{ status: 401 }, { status: 404 }, { status: 413, body: '<h1>Too Large</h1>' }])(
     'an import that is refused with %j does not say that it may be running',

@@ -21,6 +21,13 @@ export type Relay = (response: ServerResponse, reply: IncomingMessage) => unknow
 
 const relayUnchanged: Relay = (response, reply) => reply.pipe(response.writeHead(reply.statusCode ?? 502))
 
+/** The ways in which a reply can fail to arrive. */
+export const BROKEN_REPLIES = {
+  lost: (response) => response.destroy(),
+  truncated: (response) => response.write('{"task":', () => response.destroy()),
+  replaced: (response) => response.writeHead(502).end('<h1>Bad Gateway</h1>')
+} satisfies Record<string, Relay>
+
 /**
  * Forwards each command to the lab at `url`, unless `intercept` refuses it. `relays` replaces the replies to some
  * commands. Resolves to the proxy's URL.

@@ -63,6 +63,11 @@ export function partsOf(order: Order): { service: ServiceName; order: OrderOf<Se
   return { service, order: what }
 }
 
+/** Whether a command only reads, so that its sender need not know whether it ran. */
+export function isReadOnly(order: Order): boolean {
+  return ['get', 'find'].includes(partsOf(order).order.do)
+}
+
 /** Maps the node names in a command through `find`. */
 export function placed<N>(
   order: OrderOf<ServiceName>,
