@@ -1,4 +1,7 @@
-/** Shell completion scripts. Each offers commands first, then the command's words and options, then files. */
+/**
+ * Shell completion scripts. After a dash, each offers options. Otherwise it offers the commands as the first word and a
+ * command's own words as the second, and files if none of these matches.
+ */
 
 export const SHELLS = ['bash', 'zsh', 'fish'] as const
 export type Shell = (typeof SHELLS)[number]
@@ -13,56 +16,64 @@ export interface CompletionEntry {
   readonly words: readonly string[]
 }
 
-/** Generates the script for a shell. */
-export function scriptFor(shell: Shell, entries: readonly CompletionEntry[]): string {
-  return { bash, zsh, fish }[shell](entries)
+/** Generates the script for a shell. `windowOptions` apply if the first word is not a command. */
+export function scriptFor(shell: Shell, entries: readonly CompletionEntry[], windowOptions: readonly string[]): string {
+  return { bash, zsh, fish }[shell](entries, windowOptions)
 }
 
-function bash(entries: readonly CompletionEntry[]): string {
-  const cases = entries.map(({ name, options, words }) => `    ${name}) words="${[...words, ...options].join(' ')}" ;;`)
+const namesOf = (entries: readonly CompletionEntry[]): string => entries.map(({ name }) => name).join(' ')
+
+/** The branches of a `case` on the first word, which set `flags` and `choices` in bash and zsh. */
+function branches(entries: readonly CompletionEntry[], windowOptions: readonly string[]): string {
+  const lines = entries.map(
+    ({ name, options, words }) => `    ${name}) flags="${options.join(' ')}" choices="${words.join(' ')}" ;;`
+  )
+  return [...lines, `    *) flags="${windowOptions.join(' ')}" ;;`].join('\n')
+}
+
+function bash(entries: readonly CompletionEntry[], windowOptions: readonly string[]): string {
+  // With `-o default`, bash completes a file if the function finds nothing.
   return `# bash completion for torus-lab
 _torus_lab() {
-  local current="\${COMP_WORDS[COMP_CWORD]}" words=""
-  if [ "$COMP_CWORD" -eq 1 ]; then
-    COMPREPLY=($(compgen -W "${entries.map(({ name }) => name).join(' ')} --help" -- "$current"))
-    return
-  fi
+  local current="\${COMP_WORDS[COMP_CWORD]}" flags="" choices="" words=""
   case "\${COMP_WORDS[1]}" in
-${cases.join('\n')}
+${branches(entries, windowOptions)}
+  esac
+  case "$COMP_CWORD:$current" in
+    *:-*) words="$flags" ;;
+    1:*) words="${namesOf(entries)}" ;;
+    2:*) words="$choices" ;;
   esac
   COMPREPLY=($(compgen -W "$words" -- "$current"))
-  if [ "\${#COMPREPLY[@]}" -eq 0 ]; then
-    # One name a line: names have spaces.
-    local IFS=$'\\n'
-    COMPREPLY=($(compgen -f -- "$current"))
-  fi
 }
-complete -o filenames -F _torus_lab torus-lab
+complete -o default -F _torus_lab torus-lab
 `
 }
 
-function zsh(entries: readonly CompletionEntry[]): string {
+function zsh(entries: readonly CompletionEntry[], windowOptions: readonly string[]): string {
   const commands = entries.map(
     ({ name, description }) => `    ${quoted(`${name}:${description.replaceAll(':', '\\:')}`)}`
-  )
-  const cases = entries.map(
-    ({ name, options, words }) => `    ${name}) compadd -- ${[...words, ...options].map(quoted).join(' ')} && return ;;`
   )
   // The function has the name of its file in fpath, so that the script completes on the Tab that loads it.
   return `#compdef torus-lab
 _torus-lab() {
-  local -a commands
-  commands=(
+  local flags choices
+  local -a described
+  described=(
 ${commands.join('\n')}
   )
-  if (( CURRENT == 2 )); then
-    _describe 'command' commands
-    return
-  fi
   case "$words[2]" in
-${cases.join('\n')}
+${branches(entries, windowOptions)}
   esac
-  _files
+  if compset -P 1 '--*='; then
+    _files
+  elif [[ $PREFIX == -* ]]; then
+    compadd -- $=flags
+  elif (( CURRENT == 2 )); then
+    _describe 'command' described || _files
+  else
+    (( CURRENT == 3 )) && compadd -- $=choices || _files
+  fi
 }
 if [ "$funcstack[1]" = "_torus-lab" ]; then
   _torus-lab "$@"
@@ -72,13 +83,31 @@ fi
 `
 }
 
-function fish(entries: readonly CompletionEntry[]): string {
+function fish(entries: readonly CompletionEntry[], windowOptions: readonly string[]): string {
+  const rule = (condition: string, rest: string): string => `complete -c torus-lab -n '${condition}' ${rest}`
+  const optionRule = (condition: string, options: readonly string[]): string =>
+    rule(condition, options.map((option) => `-l ${option.slice(2)}`).join(' '))
   const lines = entries.flatMap(({ name, description, options, words }) => [
-    `complete -c torus-lab -n __fish_use_subcommand -f -a ${name} -d ${quoted(description)}`,
-    ...words.map((word) => `complete -c torus-lab -n '__fish_seen_subcommand_from ${name}' -f -a ${word}`),
-    ...options.map((option) => `complete -c torus-lab -n '__fish_seen_subcommand_from ${name}' -l ${option.slice(2)}`)
+    rule('__torus_lab_at 1', `-a ${name} -d ${quoted(description)}`),
+    ...words.map((word) => rule(`__torus_lab_at 2; and __torus_lab_runs ${name}`, `-f -a ${word}`)),
+    optionRule(`__torus_lab_runs ${name}`, options)
   ])
-  return `# fish completion for torus-lab\n${lines.join('\n')}\n`
+  return `# fish completion for torus-lab
+function __torus_lab_at
+    test (count (commandline -opc)) -eq $argv[1]
+end
+function __torus_lab_runs
+    set -l words (commandline -opc)
+    contains -- "$words[2]" $argv
+end
+function __torus_lab_begins
+    set -l current (commandline -ct)
+    string match -q -- "$current*" $argv
+end
+${rule(`__torus_lab_at 1; and __torus_lab_begins ${namesOf(entries)}`, '-f')}
+${optionRule(`not __torus_lab_runs ${namesOf(entries)}`, windowOptions)}
+${lines.join('\n')}
+`
 }
 
 /** Quotes text in a way that all three shells accept. */

@@ -1,6 +1,6 @@
 /** The help of every command, and Tab completion in each shell. */
 import { execFile, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -68,42 +68,74 @@ describe('help and completion', () => {
     }
   })
 
-  /** Command lines before and after Tab. */
+  const FILES = ['ring.torus.json', 'example.json', 'my keys.csv', 'status/only.csv']
+  /** What is typed after `torus-lab`, and the last word after Tab, in a folder with these files. */
   const COMPLETED = [
-    ['torus-lab stat', 'torus-lab status'],
-    ['torus-lab node --lis', 'torus-lab node --listen'],
-    ['torus-lab snapshot ex', 'torus-lab snapshot export'],
-    ['torus-lab completion fi', 'torus-lab completion fish']
-  ]
+    ['stat', 'status'],
+    ['node --lis', '--listen'],
+    ['snapshot ex', 'export'],
+    ['completion fi', 'fish'],
+    ['ring.t', 'ring.torus.json'],
+    ['--user-d', '--user-data-dir'],
+    ['--nodes 3 --sample', '--sample-keys'],
+    ['ring.torus.json --api', '--api-port'],
+    ['--open ring', 'ring.torus.json'],
+    ['--open=ring', '--open=ring.torus.json'],
+    ['import my', 'my keys.csv'],
+    ['import status/', 'status/only.csv'],
+    ['snapshot check ex', 'example.json'],
+    // Several files match, so nothing is inserted.
+    ['import ', ''],
+    // This is an option of `get`, but not of `group get`.
+    ['group get --cons', '--cons']
+  ] as const
+
+  /** A folder with the files, and with a shell's script as `_torus-lab`. */
+  async function folderFor(shell: string): Promise<string> {
+    const folder = mkdtempSync(join(tmpdir(), 'torus-completion-'))
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+    mkdirSync(join(folder, 'status'))
+    for (const file of FILES) writeFileSync(join(folder, file), '')
+    writeFileSync(join(folder, '_torus-lab'), (await ran('completion', shell)).out)
+    return folder
+  }
+
+  const ZSH = 'unsetopt autolist; autoload -Uz compinit'
 
   test.skipIf(missing('zsh')).each([
-    ['sourced', 'compinit -u -D; source $folder/_torus-lab'],
-    ['in fpath', 'fpath=($folder $fpath); compinit -u -D']
-  ])('zsh completes from the first Tab when its script is %s', async (_how, load) => {
-    const { out } = await ran('completion', 'zsh')
-    const folder = mkdtempSync(join(tmpdir(), 'torus-zsh-'))
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-    writeFileSync(join(folder, '_torus-lab'), out)
-    // Runs in a pseudo-terminal; Ctrl+X prints the line and clears it.
-    const show = `show() { print -r -- "<$BUFFER>"; BUFFER= }; zle -N show; bindkey '^X' show`
-    writeFileSync(join(folder, 'rc'), `folder=${folder}; autoload -Uz compinit; ${load}; ${show}\n`)
+    ['bash', 'sourced', 'source ./_torus-lab'],
+    ['zsh', 'sourced', `${ZSH}; compinit -u -D; source ./_torus-lab`],
+    ['zsh', 'in fpath', `${ZSH}; fpath=($PWD $fpath); compinit -u -D`]
+  ])('%s completes from the first Tab when its script is %s', async (shell, _how, load) => {
+    const cwd = await folderFor(shell)
+    // Stands in for the command, and prints its arguments.
+    writeFileSync(join(cwd, 'rc'), `${load}\ntorus-lab() { local IFS='|'; echo "<$*>"; }\n`)
+    // Both shells run in a pseudo-terminal of zsh. The @ marks the cursor's position after Tab.
     const press = COMPLETED.map(
-      ([typed]) => `zpty -w -n z '${typed}'$'\\t\\x18'; zpty -r z said '*<torus-lab*>*'; print -r -- "$said"`
+      ([typed]) => `zpty -w z 'torus-lab ${typed}'$'\\t@'; zpty -r z said '*<*>*'; print -r -- "$said"`
     )
-    const start = `zmodload zsh/zpty; zpty z zsh -f -i; zpty -w z 'source ${folder}/rc'`
-    const { stdout } = await promisify(execFile)('zsh', ['-f', '-c', [start, ...press].join('\n')])
-    expect([...stdout.matchAll(/<(torus-lab .*) >/g)].map((match) => match[1])).toEqual(
-      COMPLETED.map(([, line]) => line)
-    )
+    const start = `zmodload zsh/zpty; zpty z ${shell} ${shell === 'bash' ? '--norc' : '-f'} -i; zpty -w z 'source ./rc'`
+    const env = { ...process.env, HISTFILE: join(cwd, '.history'), INPUTRC: '/dev/null', TERM: 'vt100' }
+    const { stdout } = await promisify(execFile)('zsh', ['-f', '-c', [start, ...press].join('\n')], { cwd, env })
+    const expected = COMPLETED.map(([typed, word]) => {
+      const words = typed.split(' ')
+      // A completed word is followed by a space.
+      return `<${[...words.slice(0, -1), word].join('|')}${word === words.at(-1) ? '' : '|'}@>`
+    })
+    expect(stdout.match(/<.*>/g)).toEqual(expected)
   })
 
   test.skipIf(missing('fish'))('fish completes by its script', async () => {
-    const { out } = await ran('completion', 'fish')
-    for (const [typed = '', line = ''] of COMPLETED) {
-      const { stdout } = spawnSync('fish', ['--no-config', '-c', `${out}\ncomplete -C '${typed}'`], {
-        encoding: 'utf8'
-      })
-      expect(stdout.split(/\s/)[0]).toBe(line.split(' ').at(-1))
-    }
+    const cwd = await folderFor('fish')
+    const completed = COMPLETED.map(([typed]) => {
+      const script = `source ./_torus-lab; complete -C 'torus-lab ${typed}'`
+      const { stdout, stderr } = spawnSync('fish', ['--no-config', '-c', script], { cwd, encoding: 'utf8' })
+      expect(stderr).toBe('')
+      const word = typed.split(' ').at(-1)!
+      // Fish also lists fuzzy matches, which Tab uses only if no candidate starts with the word.
+      const matches = (stdout.match(/^[^\t\n]+/gm) ?? []).filter((one) => one.startsWith(word))
+      return [typed, matches.length === 1 ? matches[0] : word]
+    })
+    expect(completed).toEqual(COMPLETED)
   })
 })

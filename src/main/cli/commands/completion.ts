@@ -1,5 +1,6 @@
 /** `completion`: prints a shell completion script, generated from the option tables of all commands. */
 import { EXIT } from '../../startup/exit-codes'
+import { WINDOW_OPTIONS } from '../../startup/lab-options'
 import { type CommandGroup, type Commands, type CommandSpec, defineCommand, OptionError } from '../../startup/options'
 import { type CompletionEntry, scriptFor, SHELLS } from './completion-scripts'
 
@@ -18,20 +19,24 @@ fish  torus-lab completion fish > ~/.config/fish/completions/torus-lab.fish`,
       const entries = Object.entries(commands).map(async ([one, { description, load }]) =>
         entryOf(one, description, await load())
       )
-      process.stdout.write(scriptFor(shell, await Promise.all(entries)))
+      process.stdout.write(scriptFor(shell, await Promise.all(entries), optionsOf([{ options: WINDOW_OPTIONS }])))
       return EXIT.done
     }
   })
 
 function entryOf(name: string, description: string, spec: Partial<CommandSpec & CommandGroup>): CompletionEntry {
   const { commands = {}, completions = [] } = spec
-  // The scripts look only at the first word, so they offer the options of all its subcommands.
-  const rows = [spec, ...Object.values(commands)].flatMap(({ options = {} }) => Object.entries(options))
-  const options = rows.filter(([, { hidden }]) => hidden !== true).map(([option]) => `--${option}`)
   return {
     name,
     description,
-    options: [...new Set([...options, '--help'])],
+    // The scripts look only at the first word, so they offer the options of all its subcommands.
+    options: optionsOf([spec, ...Object.values(commands)]),
     words: [...Object.keys(commands), ...completions]
   }
+}
+
+function optionsOf(specs: readonly Partial<CommandSpec>[]): string[] {
+  const rows = specs.flatMap(({ options = {} }) => Object.entries(options))
+  const options = rows.filter(([, { hidden }]) => hidden !== true).map(([option]) => `--${option}`)
+  return [...new Set([...options, '--help'])]
 }
