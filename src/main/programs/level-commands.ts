@@ -12,7 +12,7 @@ import {
 } from './levels'
 import type { Program } from './node-process'
 import { addRequirements, basicRequirements, type Requirements } from './requirements'
-import { lastSaved } from './sources'
+import { type ListSaves, trackSaves } from './sources'
 
 /** Makes a player for one run of a level; undefined if the machine has a single core. */
 export type StartPlayer = (program: Program) => (RingPlayer & { close(): Promise<void> }) | undefined
@@ -20,6 +20,7 @@ export type StartPlayer = (program: Program) => (RingPlayer & { close(): Promise
 export class LevelCommands {
   readonly #startPlayer: StartPlayer | undefined
   readonly #program: Program
+  readonly #saves: ListSaves
   readonly #levels: readonly Level[]
   /** The optional levels that the command line did not name. */
   readonly #optional: readonly Level[]
@@ -32,6 +33,7 @@ export class LevelCommands {
   constructor(program: Program, levels: readonly Level[], startPlayer?: StartPlayer) {
     this.#startPlayer = startPlayer
     this.#program = program
+    this.#saves = trackSaves(program)
     this.#levels = levels
     const isNamed = ({ scenario }: Level): boolean =>
       levels.some((one) => one.scenario.name === scenario.name || one.scenario.rules === scenario.rules)
@@ -43,7 +45,7 @@ export class LevelCommands {
 
   /** The requirements for the code that is saved now. */
   required(): Requirements {
-    const savedAt = lastSaved(this.#program)?.at
+    const savedAt = this.#saves()[0]?.at
     if (this.#code === undefined || this.#code.savedAt !== savedAt)
       this.#code = { savedAt, required: basicRequirements() }
     return this.#code.required
@@ -58,7 +60,7 @@ export class LevelCommands {
     return {
       'level.list': () => ({
         program: program.command,
-        saved: lastSaved(program),
+        saved: this.#saves()[0] ?? null,
         levels: this.#levels.map(viewOf),
         optional: this.#optional.map(viewOf)
       }),

@@ -19,7 +19,7 @@ import {
 import { type Program, STEP_LIMIT_MS } from '../../programs/node-process'
 import { startPool } from '../../programs/parallel/ring-pool'
 import { detailsOf, titleOf } from '../../programs/report'
-import { lastSaved } from '../../programs/sources'
+import { type Save, staleBuild, trackSaves } from '../../programs/sources'
 import { EXIT } from '../../startup/exit-codes'
 import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
 import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
@@ -102,28 +102,38 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const levels = selected(all, values.level)
   // `grade` prints these once for the whole class.
   if (values.stream !== true) for (const text of copyRemarks(levels)) remark(text)
-  if (values.watch === true && lastSaved(program) === null)
+  const saves = trackSaves(program)
+  if (values.watch === true && saves().length === 0)
     throw new OptionError(`--watch finds no source file in ${program.folder}`)
   const stop = new AbortController()
   const { signal } = stop
   void untilStopRequested().then(() => stop.abort())
   try {
     for (;;) {
-      const before = lastSaved(program)?.at
+      const before = saves()[0]?.at
       const player = startPool(program, BUNDLE.ringsEntry, jobs)
       const options = { ...values, seed, seeds, chosen: all, player }
       const results = await playAll(program, levels, options, signal).finally(() => player?.close())
       const code = report(results, values.json === true)
+      if (values.stream !== true) warnOfStaleBuild(program, saves())
       if (values.watch !== true) return code
       remark('\nWaiting for a change. Ctrl+C stops.')
-      while (!signal.aborted && lastSaved(program)?.at === before) await sleep(REAL_TIME, WATCH_MS)
+      while (!signal.aborted && saves()[0]?.at === before) await sleep(REAL_TIME, WATCH_MS)
       if (signal.aborted) return code
-      remark(`\n${visible(lastSaved(program)?.file ?? 'A file')} was saved.`)
+      remark(`\n${visible(saves()[0]?.file ?? 'A file')} was saved.`)
     }
   } catch (cause) {
     if (signal.aborted) return EXIT.interrupted
     throw cause
   }
+}
+
+/** Follows the verdict, which may be longer than the screen. */
+function warnOfStaleBuild(program: Program, saves: readonly Save[]): void {
+  const stale = staleBuild(program, saves)
+  if (stale === null) return
+  const [executable, source] = [stale.executable, stale.source].map((file) => visible(file))
+  remark(`\n${executable} is older than ${source}, so these results may be for old code. Build it again.`)
 }
 
 type PlayOptions = Pick<Values<typeof OPTIONS>, 'json' | 'recordings' | 'all' | 'stream'> & {

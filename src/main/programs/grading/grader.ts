@@ -19,6 +19,8 @@ import type { InThread } from './thread'
 
 const BUILD_LIMIT_MS = 600_000
 const OUTPUT_CHARS = 1500
+/** What `go build` prints before an error: its downloads and the package's name. The first line is shown as the reason. */
+const GO_PREAMBLE = /^(# \S+|go: downloading .*)\r?\n/gm
 const UNFINISHED = 'Not played, because grading was stopped before the end of this level.'
 
 export interface Plan {
@@ -139,7 +141,7 @@ export class Grader {
     if (code === 0) return
     const hidden = hiddenCause({ command, folder })
     const how = code === null ? `did not end within ${BUILD_LIMIT_MS / 60_000} minutes, or was killed` : 'failed'
-    const text = tidyOutput(output, folder).trim().slice(0, OUTPUT_CHARS)
+    const text = tidyOutput(output, folder).replace(GO_PREAMBLE, '').trim().slice(0, OUTPUT_CHARS)
     throw new CannotRun(`The build ${how}. ${hidden === null ? '' : `${hidden}. `}${text}`.trim())
   }
 
