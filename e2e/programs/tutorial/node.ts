@@ -8,6 +8,11 @@ export const HANDLERS_FILE = join(import.meta.dirname, 'handlers.py')
 const read = (...path: string[]): string => readFileSync(join(...path), 'utf8')
 const HANDLERS = read(HANDLERS_FILE)
 const STARTER = read(ROOT, 'resources/starters/node.py')
+const PAGE = read(ROOT, 'docs/learn/build-your-own-chord.md')
+
+/** The page's code blocks in a language. */
+export const blocks = (language: string): string[] =>
+  [...PAGE.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)\\n\`\`\`$`, 'gm'))].map(([, text = '']) => text)
 
 /** The starter, with these handlers in place of its own. */
 export const inStarter = (handlers = HANDLERS): string =>

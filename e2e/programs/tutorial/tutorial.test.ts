@@ -1,14 +1,11 @@
 /** Runs the commands of the tutorial on the node that it builds, and compares the output with what the page shows. */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { folderWith, lacks, ROOT, scratch, shell } from '../testing'
+import { folderWith, lacks, scratch, shell } from '../testing'
 import type { Edit } from '../wrong/mistakes'
-import { PLAIN_PYTHON, tutorialNode } from './node'
+import { blocks, PLAIN_PYTHON, tutorialNode } from './node'
 
-const PAGE = readFileSync(join(ROOT, 'docs/learn/build-your-own-chord.md'), 'utf8')
-const blocks = (language: string): string[] =>
-  [...PAGE.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)\\n\`\`\`$`, 'gm'))].map(([, text = '']) => text)
 const [starter = '', cd = '', watch = '', ...checks] = blocks('sh').flatMap((block) => block.split('\n'))
 const folder = join(scratch, cd.replace('cd ', ''))
 
