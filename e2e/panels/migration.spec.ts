@@ -70,3 +70,31 @@ test.describe('with one copy', () => {
     await expect(win.inspector.getByRole('tab', { name: 'Keys' })).toHaveText(`Keys${await heldAtPause()}`)
   })
 })
+
+for (const replicas of [1, 3])
+  test.describe(`with replicas = ${replicas}`, () => {
+    test.use({ seed: { ...SEED, replicas } })
+
+    test('the Keys tab of a leaving node never says that it owns none of the keys that it lists', async ({
+      win,
+      lab
+    }) => {
+      await atRest(lab)
+      await win.select(NODE)
+      await win.inspector.getByRole('tab', { name: 'Keys' }).click()
+      await expect(win.inspector).toContainText(KEY)
+      const recorded = await win.page.evaluateHandle(() => {
+        const frames: string[] = []
+        const record = () => frames.push(document.querySelector('.keys-tab')?.textContent ?? '')
+        new MutationObserver(record).observe(document.body, { subtree: true, childList: true, characterData: true })
+        return frames
+      })
+      await lab.call('clock.slow', { automatic: true, paced: true, messageMs: 200 })
+      const closeUp = win.page.getByTestId('live-close-up')
+      await Promise.all([ACTIONS.leave.run(lab), expect(closeUp).toBeVisible()])
+      await expect(closeUp).toBeHidden()
+      const frames = await recorded.jsonValue()
+      expect(frames).toContainEqual(expect.stringContaining('Going to'))
+      expect(frames.filter((text) => /Owns 0 keys.*owner/.test(text))).toEqual([])
+    })
+  })

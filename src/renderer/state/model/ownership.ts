@@ -92,6 +92,12 @@ export function ownsKey(lab: LabView, node: NodeView, keyId: Id): boolean {
   return node.servedFrom !== null && inArc(node.servedFrom, keyId, node.id)
 }
 
+/** Whether a narration and the node itself disagree on whether it owns the narrated range, as in mid-migration. */
+export function differsFromNarration(lab: LabView, node: NodeView): boolean {
+  const subject = lab.clock.slow?.narration?.subject
+  return subject !== undefined && ownsKey(lab, node, subject) !== serves(node, subject)
+}
+
 /** How many keys have no majority of their replicas left if the `silent` nodes stop answering too. */
 export function keysWithoutQuorum(nodes: readonly NodeView[], silent: ReadonlySet<Id>): number {
   const answering = new Set(
