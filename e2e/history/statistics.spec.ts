@@ -1,6 +1,7 @@
 /** The lab's measurements of itself, and the window's warning about an overloaded host. */
 import type { SocketToWindow } from '../../src/shared/api/connection'
 import type { LagView } from '../../src/shared/model/types'
+import { startProgram } from '../harness/process'
 import { violationsOf } from '../window/axe'
 import type { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
@@ -27,6 +28,17 @@ test('bytes, requests and lag match the lab', { tag: '@served' }, async ({ win, 
       .getByRole('cell', { name: /^([1-9]|10)$/ })
       .first()
   ).toBeVisible()
+})
+
+test('Statistics says that it omits a request sent straight to a node', { tag: '@served' }, async ({ win, lab }) => {
+  await win.showTab('Statistics')
+  const { nodes, keys, load } = await lab.call('lab.state', {})
+  const put = startProgram(process.execPath, ['out/main/cli.cjs', 'put', 'direct', '1', '--at', nodes[0]!.address])
+  expect(await put.ended).toBe(0)
+  await expect.poll(async () => (await lab.call('lab.state', {})).keys).toBe(keys + 1)
+  expect((await lab.call('lab.state', {})).load.requests).toBe(load.requests)
+  await expect(card(win, 'Now')).toContainText('requests/s through the lab')
+  await expect(card(win, 'Latency')).toContainText('No request through the lab has finished yet.')
 })
 
 test('an overloaded host is reported, with a remedy, and leaves a running task visible', async ({ win, lab }) => {

@@ -181,4 +181,16 @@ test.describe('machines', () => {
     await expect(section.locator('li .num').filter({ hasText: /^0$/ })).toHaveCount(1)
     await expect(section.locator('tr.strong td').first(), 'a crashed machine is left out').toHaveText(/^[1-9]/)
   })
+
+  test('beside ordinary nodes, the estimates say that they give all keys to the machines', async ({ win, lab }) => {
+    await lab.call('lab.start', { count: 4, sampleKeys: 200 })
+    await lab.call('node.addMany', { count: 1, places: 4 })
+    await win.expectIdeal(8)
+    const { nodes } = await lab.call('lab.state', {})
+    await win.select(nodes.find(({ machine }) => machine !== undefined)!.id)
+    await win.inspector.getByRole('button', { name: /^Machine \d/ }).click()
+    const section = win.inspector.getByRole('region', { name: 'Machines' })
+    await expect(section.getByRole('row', { name: /^4 each/ }).getByRole('cell')).toHaveText(['200', '200'])
+    await expect(section).toContainText('if the machines alone held all current keys')
+  })
 })

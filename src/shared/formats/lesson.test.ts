@@ -82,6 +82,8 @@ describe('an answer', () => {
   it('is compared with the value that the lesson measured on the ring', async () => {
     const number = { kind: 'number', ask: '?', of: 'hops', unit: 'hops', within: 1 }
     expect(await verdict(number, { kind: 'number', value: 2 })).toMatchObject({ isRight: true, truth: '3 hops' })
+    expect(await verdict(number, { kind: 'number', value: 2 })).toMatchObject({ isInexact: true })
+    expect(await verdict(number, { kind: 'number', value: 3 })).toMatchObject({ isRight: true, isInexact: false })
     expect(await verdict(number, { kind: 'number', value: 5 })).toMatchObject({ isRight: false })
     const node = { kind: 'node', ask: '?', of: 'owner' }
     expect(await verdict(node, { kind: 'node', id: wholeId('8f') })).toMatchObject({ isRight: true, truth: '8f00' })

@@ -14,6 +14,8 @@ export type Guess =
 /** The result of a guess; `truth` is the correct answer as text. */
 export interface Verdict {
   isRight: boolean
+  /** Whether a number or a position differs from `truth`. Within the question's tolerance, it is still right. */
+  isInexact?: boolean
   truth: string
   /** The correct position or node, for the picture. */
   at: Id | null
@@ -28,6 +30,7 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
     if (truth === undefined) throw new LessonError(`nothing measured: ${question.of}`)
     return {
       isRight: Math.abs(guess.value - truth) <= question.within,
+      isInexact: guess.value !== truth,
       truth: withUnit(truth, question.unit),
       at: null
     }
@@ -45,7 +48,12 @@ export async function judge(io: LessonIo, question: Question, guess: Guess, meas
   if (question.kind === 'place' && guess.kind === 'place') {
     const { target } = await call(io, 'key.lookup', { key: question.key })
     const { bits } = (await call(io, 'lab.state', {})).settings
-    return { isRight: apart(idSpace(bits), guess.id, target) <= question.within, truth: idLabel(target), at: target }
+    return {
+      isRight: apart(idSpace(bits), guess.id, target) <= question.within,
+      isInexact: idLabel(guess.id) !== idLabel(target),
+      truth: idLabel(target),
+      at: target
+    }
   }
   throw new LessonError(`wrong kind of answer: ${guess.kind} for ${question.kind}`)
 }

@@ -81,7 +81,12 @@ const fingers: Steps = [
     const exponent = distance(SPACE_160, id, successors[0] ?? id).toString(2).length - 1
     return {
       answer: 'Their positions all come before the next node',
-      phrases: ['2^i', `It has ${is.state.settings.bits} entries`, `between 2^0 and 2^${exponent} ahead`]
+      phrases: [
+        '2^i',
+        'Open Fingers in the inspector',
+        `It has ${is.state.settings.bits} entries`,
+        `between 2^0 and 2^${exponent} ahead`
+      ]
     }
   },
   (step) => ({
@@ -100,9 +105,13 @@ const fingers: Steps = [
     answer: 'It succeeds by another route',
     phrases: [
       `from 02a1 goes through ${nodeLabel(step.lookups[0]?.path[0]?.to ?? '')}, its longest finger`,
-      `same owner, ${step.was.owner('user:0042')}, in ${plural(routed(step), 'hop')}`
+      `same owner, ${step.was.owner('user:0042')}, in ${plural(routed(step), 'hop')}`,
+      'the keys of 82f7 are lost'
     ],
-    holds: { 'longest finger': nodeLabel(step.was.node('02a1').fingers.at(-1)?.node ?? '') === '82f7' }
+    holds: {
+      'its keys are lost': lost(step) > 0 && lost(step) === step.was.keysOf('82f7'),
+      'longest finger': nodeLabel(step.was.node('02a1').fingers.at(-1)?.node ?? '') === '82f7'
+    }
   })
 ]
 
@@ -145,7 +154,10 @@ const joining: Steps = [
 const crash: Steps = [
   ({ was, is }) => ({
     answer: `Only ${is.where(({ successors }) => nodeLabel(successors[0] ?? '') === '47d0').join()}`,
-    phrases: [`${was.previous('47d0')} comes just before it`, `${keys(was.keysOf('47d0'))} are lost`],
+    phrases: [
+      `${was.previous('47d0')} comes just before it`,
+      `${keys(was.keysOf('47d0'))} are lost, because 47d0 held`
+    ],
     holds: { 'all list it': is.live.every(({ successors }) => successors.map(nodeLabel).includes('47d0')) }
   }),
   (step) => ({
@@ -248,14 +260,19 @@ const partition: Steps = [
 
 const invariants: Steps = [
   ({ is }) => ({ answer: 'L0', holds: { ten: is.state.health.predicates.length === 10 } }),
-  ({ is }) => {
+  ({ was, is }) => {
     const listing = is.where(({ successors }) => successors.map(nodeLabel).includes('c3d5'))
     const following = is.where(({ predecessor }) => predecessor !== null && nodeLabel(predecessor) === 'c3d5')
     const behind = new Set([...listing, ...following]).size
     return {
       answer: `${behind} nodes`,
-      phrases: [`${behind} nodes are behind`, `has ${is.state.settings.successors} entries`],
+      phrases: [
+        `${behind} nodes are behind`,
+        `has ${is.state.settings.successors} entries`,
+        'the keys of c3d5 are lost'
+      ],
       holds: {
+        'its keys are lost': was.keysOf('c3d5') > 0 && is.state.health.lostKeys === was.keysOf('c3d5'),
         'the other eleven': is.live.length === 11,
         'the eight before': listing.length === 8,
         'the one after': following.join() === is.next('c3d5'),
@@ -346,8 +363,12 @@ const kademlia: Steps = [
     const rounds = plural(new Set(search(step).questions.map(({ round }) => round)).size, 'round')
     return {
       answer: rounds,
-      phrases: [`with ${step.is.live.length} nodes`, `It took ${rounds}`],
-      holds: { 'four in a bucket': BUCKET_SIZE === 4, 'three at once': AT_A_TIME === 3 }
+      phrases: [`with ${step.is.live.length} nodes`, `It took ${rounds}`, "in the key's half of the circle"],
+      holds: {
+        'the first are in that half': search(step).questions.every(({ round, node }) => round > 1 || node >= '8'),
+        'four in a bucket': BUCKET_SIZE === 4,
+        'three at once': AT_A_TIME === 3
+      }
     }
   },
   (step) => ({
@@ -370,8 +391,12 @@ const raft: Steps = [
     const { commit, last: end } = is.node(is.leader).services?.raft ?? {}
     return {
       answer: 'It is committed',
-      phrases: [`${is.holds('colour').join(' and ')} have it`],
-      holds: { committed: commit === end, 'a6b4 lacks it': (is.node('a6b4').services?.raft?.last ?? 0) < (end ?? 0) }
+      phrases: [`${is.holds('colour').join(' and ')} have it`, 'its range of the ring is not served'],
+      holds: {
+        'no node takes over': nodeLabel(is.node(is.next('a6b4')).servedFrom ?? '') === 'a6b4',
+        committed: commit === end,
+        'a6b4 lacks it': (is.node('a6b4').services?.raft?.last ?? 0) < (end ?? 0)
+      }
     }
   },
   ({ was, is }) => ({
