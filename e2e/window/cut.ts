@@ -27,3 +27,20 @@ export function cutControls(page: Page): Promise<string[]> {
     return cut
   })
 }
+
+/** The placeholders that are wider than their visible field. */
+export function cutPlaceholders(page: Page): Promise<string[]> {
+  return page.evaluate(() => {
+    const ruler = document.createElement('canvas').getContext('2d')!
+    const isCut = (input: HTMLInputElement): boolean => {
+      const { paddingLeft, paddingRight } = getComputedStyle(input)
+      const { fontSize, fontFamily, fontWeight } = getComputedStyle(input, '::placeholder')
+      ruler.font = `${fontWeight} ${fontSize} ${fontFamily}`
+      const room = input.clientWidth - Number.parseFloat(paddingLeft) - Number.parseFloat(paddingRight)
+      return input.checkVisibility() && ruler.measureText(input.placeholder).width > room + 1
+    }
+    return [...document.querySelectorAll<HTMLInputElement>('input[placeholder]')]
+      .filter(isCut)
+      .map((one) => one.placeholder)
+  })
+}

@@ -2,15 +2,22 @@ import * as Ariakit from '@ariakit/react'
 import { useEffect, useState } from 'react'
 import { HealthGlyph } from '../../widgets/glyphs/health-glyph'
 import { isPast, useLab, useWindow } from '../../state/window/lab'
+import { useMedia } from '../../state/window/use-media'
 import { seconds } from '../../state/text/format'
 import { splitSummary } from '../../state/text/summary'
 import { InvariantsAnchor } from './invariants'
 import { AcknowledgeButton } from './losses'
 import { ClearFaultsButton } from './clear-faults'
 
+/** Only this wide a window fits the whole summary beside Acknowledge and Undo. */
+const ROOM_FOR_TWO_BUTTONS = '(min-width: 1760px)'
+
 /** The ring's health summary. A click opens the list of predicates. */
-export function Health({ short }: { short: boolean }) {
+export function Health({ isNarrow }: { isNarrow: boolean }) {
   const health = useLab((lab) => lab.health)
+  const hasTwoButtons = useLab((lab) => lab.health.level === 'lost' && lab.faults.length > 0)
+  const isCrowded = !useMedia(ROOM_FOR_TWO_BUTTONS) && hasTwoButtons
+  const short = isNarrow || isCrowded
   const connection = useWindow((state) => state.connection.state)
   const past = useWindow(isPast)
   const isPaused = useLab((lab) => lab.clock.paused && lab.health.live > 0)
@@ -37,7 +44,7 @@ export function Health({ short }: { short: boolean }) {
   const level =
     (health.unserved ?? health.ownerless) !== undefined && health.level === 'ideal' ? 'healing' : health.level
   return (
-    <div className="health">
+    <div className="health" data-crowded={isCrowded || undefined}>
       <InvariantsAnchor>
         <Ariakit.PopoverDisclosure
           className="health-button"

@@ -44,7 +44,7 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
       <div className="top-left">
         <Mark />
         <h1 className={viewport.width === 'full' ? '' : 'unseen'}>Torus Lab</h1>
-        <Health short={viewport.width === 'narrow'} />
+        <Health isNarrow={viewport.width === 'narrow'} />
       </div>
       {IS_VIEWER ? <LookupBar /> : <RequestBar isShort={viewport.width === 'narrow'} />}
       <div className="top-right">

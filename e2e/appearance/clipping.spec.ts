@@ -1,0 +1,74 @@
+/** Long names, placeholders and extra buttons do not cut a control or a text. */
+import { steadyDelay } from '../../src/shared/model/fault'
+import { cutPlaceholders } from '../window/cut'
+import { RING_8 } from '../window/ring'
+import { expect, test } from '../window/test'
+
+const SIZES = [
+  { width: 1366, height: 768 },
+  { width: 880, height: 600 },
+  { width: 390, height: 844 }
+]
+
+test.describe('on a phone', () => {
+  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true })
+
+  test('a long file name leaves the buttons of a put on the screen', async ({ win, page }) => {
+    const form = page.getByRole('form', { name: 'Request' })
+    await form.getByRole('button', { name: 'Put', exact: true }).tap()
+    const chooser = page.waitForEvent('filechooser')
+    await win.chooseFromMenuRadio('Value given as text', 'Bytes from a file…')
+    const name = 'Notes on distributed hash tables, second draft with corrections.txt'
+    await (await chooser).setFiles({ name, mimeType: 'text/plain', buffer: Buffer.from('red') })
+    await expect(form).toContainText(name)
+    for (const button of ['Cancel', 'Remove the file']) await expect(win.button(button)).toBeInViewport({ ratio: 1 })
+  })
+})
+
+for (const viewport of SIZES)
+  test.describe(`at ${viewport.width} × ${viewport.height}`, () => {
+    test.use({ viewport, hasTouch: viewport.width < 880 })
+
+    test('every placeholder of the panels and of a lesson fits its field', async ({ win, page }) => {
+      const cut = new Set<string>()
+      const look = async () => (await cutPlaceholders(page)).forEach((text) => cut.add(text))
+      for (const panel of ['Nodes', 'Keys', 'Events', 'Traces', 'Faults', 'Load']) {
+        await win.showTab(panel)
+        await look()
+      }
+      await win.command('Show lessons')
+      await expect(win.button('Start: Hashing on a circle')).toBeVisible()
+      await look()
+      await win.button('Start: Hashing on a circle').click()
+      await win.button('Begin').click()
+      await expect(page.getByLabel('Position, in hex digits')).toBeVisible()
+      await look()
+      expect([...cut]).toEqual([])
+    })
+  })
+
+test('Acknowledge and Undo leave room for the status, and a wide window shows their words', async ({ win, lab }) => {
+  const victims = [...RING_8.ids]
+  /** The status reports a loss only for a while, so a slow run causes another. */
+  const withLoss = (width: number, check: () => Promise<void>) =>
+    expect(async () => {
+      await win.page.setViewportSize({ width, height: 900 })
+      if ((await lab.call('lab.state', {})).health.level === 'ideal')
+        await lab.call('node.crash', { node: victims.pop()! })
+      await expect(win.health).toHaveAttribute('data-level', 'lost', { timeout: 5000 })
+      await check()
+    }, `at ${width} px`).toPass()
+  const fits = async () =>
+    expect(await win.health.locator('.cut').evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0)
+  const showsWord = async () =>
+    expect(
+      await win.page.getByText('Acknowledge', { exact: true }).evaluateAll((all) => all[0]?.clientWidth)
+    ).toBeGreaterThan(50)
+
+  await lab.call('fault.set', { faults: [steadyDelay(null, null, 1)] })
+  await expect(win.button('Undo')).toBeVisible()
+  for (const width of [880, 1100, 1280, 1366, 1440, 1536, 1760]) await withLoss(width, fits)
+  await withLoss(1920, showsWord)
+  await win.button('Undo').click()
+  await withLoss(1366, showsWord)
+})
