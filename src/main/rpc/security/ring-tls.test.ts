@@ -120,3 +120,11 @@ test('certificates are renewed while the ring runs, and a revoked member is disc
   await lost
   await expect(b.links.call(a.ref, 'ping', {}, 3000)).rejects.toMatchObject({ code: 'unavailable' })
 })
+
+// OpenSSL writes serial numbers in upper case and Electron's BoringSSL in lower case, and a ring may run on both.
+test.each(['toUpperCase', 'toLowerCase'] as const)('a revocation list matches in either case: %s', async (toCase) => {
+  const [a, b] = [await member(ID.a), await member(ID.b)]
+  a.tls.renew({ ...a.material, revoked: new Set([serialOf(b.material.certificate)[toCase]()]) })
+  await expect(a.links.call(b.ref, 'ping', {}, 3000)).rejects.toThrow('certificate is revoked')
+  await expect(b.links.call(a.ref, 'ping', {}, 3000)).rejects.toMatchObject({ code: 'unavailable' })
+})

@@ -198,9 +198,9 @@ export class Connections {
   }
 }
 
-/** OpenSSL's reason, without the source locations that it appends. */
+/** OpenSSL's reason, without the source locations that it appends. Electron's BoringSSL gives a constant's name instead. */
 function reasonOf({ message, reason }: Error & { reason?: string }): string {
-  return reason ?? message.trim()
+  return reason?.replace(/^[A-Z\d_]+$/, (name) => name.toLowerCase().replaceAll('_', ' ')) ?? message.trim()
 }
 
 /** Describes Node's error code for a rejected certificate. */
