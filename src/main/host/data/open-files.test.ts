@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest'
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { checkOpenFiles } from './open-files'
 
 test('a large start is refused up front if the open file limit is too low', () => {
@@ -15,3 +17,26 @@ test('a large start is refused up front if the open file limit is too low', () =
 test.skipIf(process.platform === 'win32')('the limit is that of this process', () => {
   expect(() => checkOpenFiles(1e12, true)).toThrow(/ is limited to \d+: /)
 })
+
+test.skipIf(process.platform === 'win32')(
+  'reading the limit does not look up the names of connected addresses',
+  async () => {
+    const server = createServer().listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const { port } = server.address() as AddressInfo
+    const socket = connect(port, '127.0.0.1')
+    const getReport = vi.spyOn(process.report, 'getReport')
+    onTestFinished(() => {
+      getReport.mockRestore()
+      socket.destroy()
+      server.close()
+    })
+    await once(socket, 'connect')
+    checkOpenFiles(49, false)
+    const { libuv } = getReport.mock.results[0]!.value as {
+      libuv: { remoteEndpoint?: { host: string; port: number } }[]
+    }
+    // A lookup would turn the address into `localhost`.
+    expect(libuv.find(({ remoteEndpoint }) => remoteEndpoint?.port === port)?.remoteEndpoint?.host).toBe('127.0.0.1')
+  }
+)
