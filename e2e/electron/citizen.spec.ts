@@ -64,7 +64,7 @@ test('Help shows the log file, and About lists the versions', async ({ desktop }
     let shown = ''
     let about = ''
     shell.showItemInFolder = (path) => void (shown = path)
-    dialog.showMessageBox = (async (options: Electron.MessageBoxOptions) => {
+    dialog.showMessageBox = (async (_window: unknown, options: Electron.MessageBoxOptions) => {
       about = `${options.message}\n${options.detail}`
       return { response: 0, checkboxChecked: false }
     }) as typeof dialog.showMessageBox
@@ -76,6 +76,24 @@ test('Help shows the log file, and About lists the versions', async ({ desktop }
   const { electron, chrome, node } = seen.versions
   for (const part of [`Torus Lab ${manifest.version}`, `Electron ${electron}`, `Chromium ${chrome}`, `Node ${node}`])
     expect(seen.about).toContain(part)
+})
+
+// On macOS, a message box without a parent blocks the main process, and the menu works while no window has the focus.
+test('About belongs to a visible window', { tag: '@ci' }, async ({ desktop }) => {
+  await expect.poll(() => isOnScreen(desktop.app)).toBe(true)
+  const hasParent = await desktop.app.evaluate(({ BrowserWindow, Menu, dialog }) => {
+    const [window] = BrowserWindow.getAllWindows()
+    let parent: unknown
+    dialog.showMessageBox = (async (first: unknown) => {
+      parent = first
+      return { response: 0, checkboxChecked: false }
+    }) as typeof dialog.showMessageBox
+    window?.hide()
+    Menu.getApplicationMenu()?.getMenuItemById('about')?.click()
+    return parent === window
+  })
+  expect(hasParent).toBe(true)
+  await expect.poll(() => isOnScreen(desktop.app)).toBe(true)
 })
 
 test('the window opens where it was, in the size that it had', async ({ nodes, sampleKeys }) => {

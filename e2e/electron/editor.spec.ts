@@ -76,3 +76,39 @@ test('the editor’s menu opens under its button and over the code', async ({ de
   const [above, menu] = [await button.boundingBox(), await editor.page.getByRole('menu').boundingBox()]
   expect((menu?.y ?? 0) - (above?.y ?? 0) - (above?.height ?? 0)).toBeLessThan(10)
 })
+
+for (const [name, isEditor] of [
+  ['lab', false],
+  ['editor', true]
+] as const)
+  test(
+    `when the process of the ${name}’s page dies, the page reloads and the ring survives`,
+    { tag: '@ci' },
+    async ({ desktop }) => {
+      await new LabWindow(desktop.page).expectIdeal(8)
+      const before = (await labState(desktop.page)).nodes.map(({ id }) => id)
+      const page = isEditor ? (await openEditor(desktop)).page : desktop.page
+      await page.waitForLoadState()
+      // Playwright cannot use a page again after its crash.
+      const [lab, victim] = [await desktop.app.browserWindow(desktop.page), await desktop.app.browserWindow(page)]
+      await victim.evaluate(({ webContents }) => {
+        const reloaded = new Promise((resolve) => webContents.once('did-finish-load', () => resolve(null)))
+        process.kill(webContents.getOSProcessId(), 'SIGKILL')
+        return reloaded
+      })
+      const shown = isEditor ? '.cm-content' : '[data-node]'
+      await expect
+        .poll(() =>
+          victim.evaluate(
+            ({ webContents }, selector) =>
+              webContents.executeJavaScript(`document.querySelector('${selector}') !== null`),
+            shown
+          )
+        )
+        .toBe(true)
+      const state = await lab.evaluate(({ webContents }) =>
+        webContents.executeJavaScript("torusLab.call('lab.state', {})")
+      )
+      expect(state.value.nodes).toMatchObject(before.map((id) => ({ id, state: 'running' })))
+    }
+  )

@@ -1,4 +1,5 @@
-import { app, clipboard, dialog } from 'electron'
+import { type BrowserWindow, app, clipboard, dialog } from 'electron'
+import { bringToFront } from './show-window'
 
 /** The versions that a bug report needs, one per line. */
 export function versions(): string {
@@ -15,10 +16,11 @@ export function versions(): string {
     .join('\n')
 }
 
-/** Shows the About dialog. */
-export async function showAbout(): Promise<void> {
+/** Shows the About dialog. On macOS, a message box without a parent window would block the main process. */
+export async function showAbout(window: BrowserWindow): Promise<void> {
   const title = `Torus Lab ${app.getVersion()}`
-  const { response } = await dialog.showMessageBox({
+  bringToFront(window)
+  const { response } = await dialog.showMessageBox(window, {
     type: 'info',
     title: 'About Torus Lab',
     message: title,

@@ -40,16 +40,26 @@ export function installMenu(log: Logger): void {
       submenu: [
         { id: 'show-logs', label: 'Show &logs', click: () => shell.showItemInFolder(log.file) },
         { type: 'separator' },
-        { id: 'about', label: '&About Torus Lab', click: () => void showAbout() }
+        { id: 'about', label: '&About Torus Lab', click: openAbout }
       ]
     }
   ]
   Menu.setApplicationMenu(Menu.buildFromTemplate(template))
 }
 
+/** On macOS, the menu also works while no window has the focus. */
+const currentWindow = (): BrowserWindow | undefined =>
+  BrowserWindow.getFocusedWindow() ?? BrowserWindow.getAllWindows()[0]
+
+function openAbout(): void {
+  const window = currentWindow()
+  if (window !== undefined) void showAbout(window)
+}
+
 /** Runs a command of the window. An IPC message would not count as a user gesture, which the file picker requires. */
 function runInWindow(id: string, log: Logger): void {
   const script = `dispatchEvent(new CustomEvent(${JSON.stringify(MENU_EVENT)}, { detail: ${JSON.stringify(id)} }))`
-  const window = BrowserWindow.getFocusedWindow() ?? BrowserWindow.getAllWindows()[0]
-  window?.webContents.executeJavaScript(script, true).catch(() => log.error(`menu command did not run: ${id}`))
+  currentWindow()
+    ?.webContents.executeJavaScript(script, true)
+    .catch(() => log.error(`menu command did not run: ${id}`))
 }
