@@ -29,7 +29,8 @@ export interface PackagedApp extends Running {
 export async function launchPackaged(
   { nodes, sampleKeys }: HarnessOptions,
   more: string[] = [],
-  profile?: string
+  profile?: string,
+  env: Record<string, string | undefined> = {}
 ): Promise<PackagedApp> {
   const userDataDir = profile ?? mkdtempSync(join(tmpdir(), 'torus-lab-profile-'))
   const downloads = mkdtempSync(join(tmpdir(), 'torus-lab-downloads-'))
@@ -44,7 +45,7 @@ export async function launchPackaged(
     `--sample-keys=${sampleKeys}`,
     ...more
   ]
-  const program = startProgram(PACKAGED.program, args, { TORUS_LAB_DOWNLOADS: downloads })
+  const program = startProgram(PACKAGED.program, args, { TORUS_LAB_DOWNLOADS: downloads, ...env })
   const [, endpoint = ''] = await program.prints(/DevTools listening on (ws:\S+)/)
   await program.prints(/The window is open\./)
   // Electron has no browser contexts of its own: Playwright must not try to set up downloads in one.

@@ -1,5 +1,5 @@
 /** The Electron fuses of the binary: read back, and each one exercised. */
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -11,7 +11,8 @@ import { expect, runningNodes, test } from '../harness/electron'
 import { PACKAGED, ROOT_FLAGS, closePackaged, copyPackaged, debuggableCopy } from '../harness/packaged'
 import { launchPackaged, removeCopy } from '../harness/packaged'
 import { expectPolicyHolds } from '../harness/policy'
-import { ROOT, startProgram } from '../harness/process'
+import { ROOT, startProgram, stopProgram } from '../harness/process'
+import { LabWindow } from '../window/lab-window'
 
 const MAX_ASAR_BYTES = 15 * 1024 * 1024
 const ON = '1'.charCodeAt(0)
@@ -70,6 +71,26 @@ test('the packaged app ignores NODE_OPTIONS and --inspect', async () => {
   expect(await program.ended).toBe(0)
   expect(program.output()).not.toContain('Debugger listening')
   expect(existsSync(marker)).toBe(false)
+})
+
+test('the packaged app keeps no compiled code outside its archive', { tag: '@ci' }, async () => {
+  const [cache, profile] = [join(folder, 'cache'), join(folder, 'profile')]
+  const env = { XDG_CACHE_HOME: cache, NODE_COMPILE_CACHE: undefined }
+  const app = await launchPackaged({ nodes: 2, sampleKeys: 0 }, [], profile, env)
+  try {
+    const win = new LabWindow(app.page)
+    await win.expectIdeal(2)
+    // Chromium caches a script when it runs for the second time, and Node writes its cache on exit.
+    await app.page.reload()
+    await win.expectIdeal(2)
+    expect(await stopProgram(app)).toBe(0)
+    expect.soft(existsSync(join(cache, 'torus-lab')), 'the cache of Node').toBe(false)
+    const ofPage = join(profile, 'Code Cache/js')
+    const entries = existsSync(ofPage) ? readdirSync(ofPage).filter((name) => !name.startsWith('index')) : []
+    expect(entries, 'the cache of Chromium').toEqual([])
+  } finally {
+    await closePackaged(app)
+  }
 })
 
 test('a folder beside the archive is not loaded in its place', async () => {

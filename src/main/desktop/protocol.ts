@@ -1,4 +1,4 @@
-import { protocol, type Session } from 'electron'
+import { app, protocol, type Session } from 'electron'
 import { EDITOR_PATH } from '../../shared/programs/editor-page'
 import { editorHeaders, readAsset, securityHeaders } from '../api/assets'
 
@@ -10,8 +10,10 @@ export const EDITOR_URL = `${SCHEME}://editor/`
 
 /** Must run before Electron is ready. */
 export function declareAppScheme(): void {
+  // The code cache is in the profile, and the packaged app must load no code from outside its archive.
+  const codeCache = !app.isPackaged
   protocol.registerSchemesAsPrivileged([
-    { scheme: SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true, codeCache: true } }
+    { scheme: SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true, codeCache } }
   ])
 }
 
