@@ -41,14 +41,16 @@ async function focusNextWindow({ child }: DesktopApp, known: Set<string>): Promi
   }).toPass({ timeout: 60_000 })
 }
 
-/** Replaces the name in the focused file dialog, and accepts it. */
+/** Replaces the name in the focused file dialog, and clicks Save or Open. In Electron 41, Enter does not save. */
 async function enterName(name: string): Promise<void> {
   const dialog = await xdotool('getwindowfocus')
   await xdotool('key', 'ctrl+l', 'ctrl+a', 'type', name)
-  // GTK ignores Enter until it has checked the name.
+  // GTK ignores the button until it has checked the name.
   await expect(async () => {
     if ((await xdotool('getwindowfocus').catch(() => null)) !== dialog) return
-    await xdotool('key', 'Return')
+    const [, width, height] = /Geometry: (\d+)x(\d+)/.exec(await xdotool('getwindowgeometry', dialog)) ?? []
+    // The button is in the bottom right corner.
+    await xdotool('mousemove', '--window', dialog, `${Number(width) - 45}`, `${Number(height) - 22}`, 'click', '1')
     throw new Error('the dialog is still open')
   }).toPass({ intervals: [1000], timeout: 60_000 })
 }
