@@ -2,11 +2,13 @@
 // `--ci` runs nearly all unit tests and a journey through each feature, as `.ci/run` does.
 // `--all` runs the full tier.
 // `--ci` and `--all` run the unit tests on the Node that ships, and the end-to-end tests on the oldest supported one.
-// `--only unit|simulator|e2e|browser|web|firefox|electron|packaged|platforms` runs one whole suite.
+// `--only NAME` runs one whole suite, or a group of them: see GROUPS.
 // Other arguments go to the runner: npm test -- --only browser nodes.spec
 import { mkdirSync, rmSync } from 'node:fs'
-import { windowEnvironment } from '../src/main/cli/launch/electron.mjs'
+import { resolve } from 'node:path'
+import { binaryIn, windowEnvironment } from '../src/main/cli/launch/electron.mjs'
 import { buildVirtualLab, ensureBuilt } from './lib/build.mjs'
+import { CI_TESTS, systemTests } from './lib/electron-node.mjs'
 import { ensureInstalled } from './lib/install.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { setup as ownFolder } from './lib/own-folder.mjs'
@@ -22,20 +24,24 @@ import {
   vitestResults
 } from './lib/results.mjs'
 import {
+  DIALOG_TOOLS,
   NODES,
+  UNIT_TEST_TOOLS,
   setUpChromium,
   setUpDisplay,
   setUpElectron,
   setUpFirefox,
   setUpNode,
-  setUpUnitTestTools
+  setUpOldestElectron,
+  setUpTools
 } from './lib/setup.mjs'
 
 requireNode(20, 19)
 
 const REPORTS = inRoot('test-results')
-const ALL = ['unit', 'simulator', 'browser', 'firefox', 'electron', 'packaged']
-const FULL = [...ALL, ...Object.keys(PLATFORMS)]
+const INSTALLED_ELECTRON = inRoot('node_modules/electron/dist')
+const ALL = ['unit', 'electron-node', 'simulator', 'browser', 'firefox', 'electron', 'packaged']
+const FULL = [...ALL, 'electron-25', ...Object.keys(PLATFORMS)]
 const GROUPS = {
   ...Object.fromEntries(FULL.map((suite) => [suite, [suite]])),
   web: ['web'],
@@ -55,6 +61,7 @@ const PARTS = {
     projects: ['pure', 'searches', 'ring', 'rings', 'programs'],
     tag: ['--grep=@first|@ci'],
     seeds: 25,
+    onElectronNode: CI_TESTS,
     withoutDeb: true
   },
   all: { suites: FULL, projects: [], tag: [] }
@@ -64,19 +71,32 @@ const isCi = Boolean(process.env.CI)
 /** A build in this process sets it to `production`, with which a test's `npm ci` would omit the development packages. */
 const { NODE_ENV } = process.env
 
-async function unitSuite({ projects, node }, more) {
-  // An empty list means all projects.
-  if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpUnitTestTools()
-  const report = inRoot('test-results/unit.json')
-  const unhandled = inRoot('test-results/unhandled.json')
+async function vitest(suite, node, more, env = process.env) {
+  const report = inRoot(`test-results/${suite}.json`)
+  const unhandled = inRoot(`test-results/${suite}-unhandled.json`)
   const reporters = [
     ...['--reporter=default', '--reporter=json', '--reporter=./scripts/lib/unhandled-reporter.mjs'],
     ...[`--outputFile.json=${report}`, `--outputFile.unhandled=${unhandled}`]
   ]
-  const args = [...reporters, ...projects.map((name) => `--project=${name}`), ...more]
-  const { code } = await run(node, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...args])
+  const { code } = await run(node, [inRoot('node_modules/vitest/vitest.mjs'), 'run', ...reporters, ...more], { env })
   print(`The slowest files: ${slowestFiles(report).join(', ')}`)
   return settled(addResults(vitestResults(report), unhandledResults(unhandled)), code)
+}
+
+async function unitSuite({ projects, node }, more) {
+  // An empty list means all projects.
+  if (isCi && (projects.length === 0 || projects.includes('programs'))) await setUpTools(UNIT_TEST_TOOLS)
+  return vitest('unit', node, [...projects.map((name) => `--project=${name}`), ...more])
+}
+
+/** Runs unit tests with Electron as their Node. Files among the arguments replace the selection. */
+async function electronNodeSuite({ onElectronNode = systemTests() }, more) {
+  const { folder, missing } = await setUpElectron()
+  if (missing !== undefined) return withoutTools('electron-node', missing)
+  if (isCi) await setUpTools(UNIT_TEST_TOOLS)
+  const electron = binaryIn(resolve(folder ?? INSTALLED_ELECTRON))
+  const files = more.some((arg) => !arg.startsWith('-')) ? [] : onElectronNode
+  return vitest('electron-node', electron, [...files, ...more], { ...process.env, ELECTRON_RUN_AS_NODE: '1' })
 }
 
 /**
@@ -104,14 +124,13 @@ async function simulatorSuite({ node, seeds = 100 }, more) {
   return results.reduce(addResults)
 }
 
-async function playwright(projects, { wrap = [], env = {} }, { node, tag }, more) {
-  const [project] = projects
-  const report = inRoot(`test-results/${project}.json`)
+async function playwright(projects, { wrap = [], env = {}, suite = projects[0] }, { node, tag }, more) {
+  const report = inRoot(`test-results/${suite}.json`)
   const command = [...wrap, node, inRoot('node_modules/@playwright/test/cli.js'), 'test']
   const args = [
     ...command,
     ...projects.map((name) => `--project=${name}`),
-    `--output=test-results/${project}-artifacts`,
+    `--output=test-results/${suite}-artifacts`,
     ...tag,
     ...more
   ]
@@ -169,6 +188,7 @@ async function onPlatform(name, part, more) {
 const SUITES = {
   ...Object.fromEntries(Object.keys(PLATFORMS).map((name) => [name, (part, more) => onPlatform(name, part, more)])),
   unit: unitSuite,
+  'electron-node': electronNodeSuite,
   simulator: simulatorSuite,
   // Most window tests run in only one of the two projects (playwright.config.ts).
   browser: (part, more) => inChromium(['browser', 'web'], part, more),
@@ -187,7 +207,21 @@ const SUITES = {
     // The test of sharing opens the link in a browser.
     const { path } = await setUpChromium()
     if (path !== undefined) env.CHROMIUM_PATH = path
+    if (part.tag.length === 0) await setUpTools(DIALOG_TOOLS)
     return playwright(['electron'], { wrap: display.wrap, env }, part, more)
+  },
+  /** The main workflow in the oldest Electron, which keeps `src/main` running on Node 18.15. */
+  async 'electron-25'(part, more) {
+    const electron = await setUpOldestElectron()
+    if (electron === null) {
+      print('The electron-25 suite was skipped: TORUS_LAB_ELECTRON_RUNTIME names no script beside an electron-runtime.')
+      return { ...noResults(), skipped: 1 }
+    }
+    const display = await setUpDisplay()
+    const missing = electron.missing ?? display.missing
+    if (missing !== undefined) return withoutTools('electron-25', missing)
+    const options = { suite: 'electron-25', wrap: display.wrap, env: { ELECTRON_OVERRIDE_DIST_PATH: electron.folder } }
+    return playwright(['electron'], options, { ...part, tag: PARTS.first.tag }, more)
   },
   async packaged(part, more) {
     const electron = await setUpElectron()
@@ -196,7 +230,7 @@ const SUITES = {
     if (display.missing !== undefined) return withoutTools('packaged', display.missing)
     const { buildDeb, packFolder } = await import('./lib/package.mjs')
     const startedMs = performance.now()
-    const folder = await packFolder(electron.folder ?? inRoot('node_modules/electron/dist'))
+    const folder = await packFolder(electron.folder ?? INSTALLED_ELECTRON)
     const { files: [deb] = [], missing } = part.withoutDeb ? {} : await buildDeb(folder, { quick: true })
     print(`Packed ${folder} in ${((performance.now() - startedMs) / 1000).toFixed(0)} s.`)
     if (missing !== undefined) print(`No deb, and no test of it: ${missing}.`)
@@ -217,7 +251,7 @@ async function runSuite(name, part, nodes, more) {
   const version = ['unit', 'simulator'].includes(name) ? NODES.shipped : NODES.oldest
   const { path: node = process.execPath, missing } = nodes[version] ?? {}
   if (missing !== undefined && isCi) return withoutTools(name, missing)
-  print(missing ?? `Node ${part.onCurrentNode ? process.versions.node : version}`)
+  if (name !== 'electron-node') print(missing ?? `Node ${part.onCurrentNode ? process.versions.node : version}`)
   return SUITES[name]({ ...part, node }, more)
 }
 

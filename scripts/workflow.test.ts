@@ -18,7 +18,7 @@ const read = (path: string): string => readFileSync(resolve(ROOT, path), 'utf8')
 const { jobs } = parse(read('.github/workflows/build.yml')) as { jobs: Record<string, Job> }
 
 test('the installers wait for every suite', () => {
-  const suites = /^const ALL = \[(.*)\]$/m.exec(read('scripts/test.mjs'))?.[1]?.match(/\w+/g)
+  const suites = /^const ALL = \[(.*)\]$/m.exec(read('scripts/test.mjs'))?.[1]?.match(/[\w-]+/g)
   expect(jobs['suite']?.strategy?.matrix.include?.map(({ suite }) => suite)).toEqual(suites)
   expect(jobs['installers']?.needs).toEqual(Object.keys(jobs).filter((job) => !['installers', 'release'].includes(job)))
 })

@@ -34,6 +34,7 @@ jobs:
       matrix:
         include:
           - suite: unit
+          - suite: electron-node
           - suite: simulator
           - suite: browser
           - suite: firefox
@@ -50,8 +51,8 @@ jobs:
           cache: npm
       - run: npm ci
       # The tests install missing tools only as root.
-      - if: matrix.suite == 'unit'
-        run: sudo apt-get update && sudo apt-get install -y zsh fish
+      - if: matrix.suite == 'unit' || startsWith(matrix.suite, 'electron')
+        run: sudo apt-get update && sudo apt-get install -y zsh fish xdotool
       # Ubuntu requires an AppArmor profile to create the namespaces that Chromium's sandbox needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm test -- --only ${{ matrix.suite }}

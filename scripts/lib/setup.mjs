@@ -2,7 +2,7 @@
  * Finds or installs what the tests need: Chromium, a display, Electron and system tools. Reports why if one is missing.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { findElectron } from '../../src/main/cli/launch/electron.mjs'
 import { ROOT, inRoot, run, runNpm, print } from './project.mjs'
 
@@ -91,7 +91,7 @@ export async function setUpFirefox() {
 }
 
 /** Programs that unit tests run, with their Debian packages: shells for completion, OpenSSL, and the rest for network namespaces. */
-const UNIT_TEST_TOOLS = {
+export const UNIT_TEST_TOOLS = {
   zsh: 'zsh',
   fish: 'fish',
   openssl: 'openssl',
@@ -102,10 +102,13 @@ const UNIT_TEST_TOOLS = {
   unshare: 'util-linux'
 }
 
-/** Installs the missing ones where possible. Each test reports a tool that it still lacks. */
-export async function setUpUnitTestTools() {
+/** Programs that operate the native file dialogs, on a display of their own. */
+export const DIALOG_TOOLS = { Xvfb: 'xvfb', xdotool: 'xdotool' }
+
+/** Installs the missing programs where possible. Each test reports a tool that it still lacks. */
+export async function setUpTools(tools) {
   const missing = new Set()
-  for (const [program, name] of Object.entries(UNIT_TEST_TOOLS)) if (!(await isOnPath(program))) missing.add(name)
+  for (const [program, name] of Object.entries(tools)) if (!(await isOnPath(program))) missing.add(name)
   if (missing.size > 0 && isDebianRoot()) await aptInstall([...missing])
 }
 
@@ -118,6 +121,14 @@ export async function setUpDisplay() {
   return { wrap: ['xvfb-run', '-a', '-s', '-screen 0 1920x1080x24 -noreset'] }
 }
 
+/** Runs a script that prints the folder of an Electron. Returns `{ folder }`, or `{ missing }` with the reason. */
+async function electronFrom(script) {
+  const { code, output } = await run(resolve(ROOT, script), [], { quiet: true })
+  const folder = output.trim().split('\n').at(-1)
+  if (code === 0 && folder && existsSync(folder)) return { folder }
+  return { missing: `no Electron from ${script}: ${folder || `exit code ${code}`}` }
+}
+
 /**
  * Returns the Electron to test as `{ folder }` (null for the installed one), or `{ missing }` with the reason. A script
  * named by TORUS_LAB_ELECTRON_RUNTIME may print the folder to use.
@@ -125,12 +136,21 @@ export async function setUpDisplay() {
 export async function setUpElectron() {
   const { ELECTRON_OVERRIDE_DIST_PATH: override, TORUS_LAB_ELECTRON_RUNTIME: script } = process.env
   if (!override && script) {
-    const { code, output } = await run(resolve(ROOT, script), [], { quiet: true })
-    const folder = output.trim().split('\n').at(-1)
-    if (code === 0 && folder && existsSync(folder)) return { folder }
-    print(`No Electron from ${script}: ${folder || `exit code ${code}`}`)
+    const { folder, missing } = await electronFrom(script)
+    if (missing === undefined) return { folder }
+    print(`There is ${missing}`)
   }
   const { missing, advice } = await findElectron(ROOT)
   if (advice !== undefined) print(advice)
   return missing === undefined ? { folder: override ?? null } : { missing }
+}
+
+/**
+ * Electron 25, from the script `electron-runtime` beside the one that TORUS_LAB_ELECTRON_RUNTIME names; null if there is
+ * no such script. The tests look nowhere else, so that they run nothing outside the checkout unasked.
+ */
+export async function setUpOldestElectron() {
+  const named = process.env.TORUS_LAB_ELECTRON_RUNTIME
+  const script = named && resolve(ROOT, dirname(named), 'electron-runtime')
+  return script && existsSync(script) ? electronFrom(script) : null
 }

@@ -10,7 +10,7 @@ const BINARY = {
 }
 
 /** The executable in an Electron distribution. */
-function binaryIn(folder) {
+export function binaryIn(folder) {
   return join(folder, BINARY[process.platform] ?? 'electron')
 }
 
