@@ -31,18 +31,18 @@ for (const viewport of SIZES)
 
     test('every placeholder of the panels and of a lesson fits its field', async ({ win, page }) => {
       const cut = new Set<string>()
-      const look = async () => (await cutPlaceholders(page)).forEach((text) => cut.add(text))
+      const check = async () => (await cutPlaceholders(page)).forEach((text) => cut.add(text))
       for (const panel of ['Nodes', 'Keys', 'Events', 'Traces', 'Faults', 'Load']) {
         await win.showTab(panel)
-        await look()
+        await check()
       }
       await win.command('Show lessons')
       await expect(win.button('Start: Hashing on a circle')).toBeVisible()
-      await look()
+      await check()
       await win.button('Start: Hashing on a circle').click()
       await win.button('Begin').click()
       await expect(page.getByLabel('Position, in hex digits')).toBeVisible()
-      await look()
+      await check()
       expect([...cut]).toEqual([])
     })
   })

@@ -36,8 +36,8 @@ export function cutPlaceholders(page: Page): Promise<string[]> {
       const { paddingLeft, paddingRight } = getComputedStyle(input)
       const { fontSize, fontFamily, fontWeight } = getComputedStyle(input, '::placeholder')
       ruler.font = `${fontWeight} ${fontSize} ${fontFamily}`
-      const room = input.clientWidth - Number.parseFloat(paddingLeft) - Number.parseFloat(paddingRight)
-      return input.checkVisibility() && ruler.measureText(input.placeholder).width > room + 1
+      const space = input.clientWidth - Number.parseFloat(paddingLeft) - Number.parseFloat(paddingRight)
+      return input.checkVisibility() && ruler.measureText(input.placeholder).width > space + 1
     }
     return [...document.querySelectorAll<HTMLInputElement>('input[placeholder]')]
       .filter(isCut)

@@ -10,13 +10,13 @@ import { AcknowledgeButton } from './losses'
 import { ClearFaultsButton } from './clear-faults'
 
 /** Only this wide a window fits the whole summary beside Acknowledge and Undo. */
-const ROOM_FOR_TWO_BUTTONS = '(min-width: 1760px)'
+const VERY_WIDE = '(min-width: 1760px)'
 
 /** The ring's health summary. A click opens the list of predicates. */
 export function Health({ isNarrow }: { isNarrow: boolean }) {
   const health = useLab((lab) => lab.health)
   const hasTwoButtons = useLab((lab) => lab.health.level === 'lost' && lab.faults.length > 0)
-  const isCrowded = !useMedia(ROOM_FOR_TWO_BUTTONS) && hasTwoButtons
+  const isCrowded = !useMedia(VERY_WIDE) && hasTwoButtons
   const short = isNarrow || isCrowded
   const connection = useWindow((state) => state.connection.state)
   const past = useWindow(isPast)
