@@ -21,9 +21,9 @@ export interface StoppedRing {
 }
 
 /** The size of a parked ring, as windows show it. */
-export function parkedSizeOf({ state: { health, keys, nodes } }: StoppedRing): LabState['aside'] {
+export function parkedSizeOf({ state: { keys, nodes } }: StoppedRing): LabState['aside'] {
   const down = nodes.reduce((sum, { state, kept = 0 }) => (DEAD_STATES.includes(state) ? sum + kept : sum), 0)
-  return { nodes: health.live, keys, ...(down === 0 ? {} : { down }) }
+  return { nodes: nodes.filter(isUp).length, keys, ...(down === 0 ? {} : { down }) }
 }
 
 export interface RingPlan {

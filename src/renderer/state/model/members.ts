@@ -26,6 +26,10 @@ const ENDED: ReadonlySet<RingMemberState> = new Set(['crashed', 'left', 'failed'
 
 export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED.has(state)
 
+/** How many nodes have not ended. Unlike `health.live`, it includes hung nodes. */
+export const countUp = (nodes: readonly Pick<RingMember, 'state'>[]): number =>
+  nodes.filter((node) => !hasEnded(node)).length
+
 /** Whether a member is drawn at a lab time. Nodes that ended a while ago are hidden. */
 export const isOnRing = (member: Pick<RingMember, 'state' | 'sinceMs'>, atMs: number): boolean =>
   !hasEnded(member) || atMs - member.sinceMs <= GONE_AFTER_MS

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import type { FaultView } from '../../../shared/model/fault'
 import type { NodeState } from '../../../shared/model/types'
 import { backWords, deletedWords, parkedRingText, waitingWords } from './parked-ring'
 import { nodeView } from '../../test/node-view'
@@ -43,6 +44,26 @@ test('starting a temporary ring explains what happens to each ring', () => {
   )
   expect(waitingWords({ nodes: 8, keys: 1 })).toBe(', in memory only; yours (8 nodes and 1 key) is set aside.')
   expect(waitingWords({ nodes: 0, keys: 0 })).toBe(', in memory only; yours has no live nodes.')
+})
+
+test('faults that were set together are named once, and at most three are named', () => {
+  const cut = (title: string): FaultView => ({
+    fault: 'f1',
+    group: 'g1',
+    title,
+    what: { kind: 'cut', from: 'a', to: null },
+    state: 'on',
+    setAtMs: 0,
+    sinceMs: 0,
+    startsAtMs: null,
+    endsAtMs: null,
+    when: null,
+    flap: null
+  })
+  const textWith = (...titles: string[]) => parkedRingText({ nodes: [], keys: 0, faults: titles.map(cut) }, 'then')
+  expect(textWith('partition', 'partition')).toMatch(/ This fault ends: partition\.$/)
+  expect(textWith('a', 'b', 'c')).toMatch(/ These faults end: a; b; c\.$/)
+  expect(textWith('a', 'b', 'c', 'd', 'e')).toMatch(/ These faults end: a; b; c; and 2 more\.$/)
 })
 
 test('a restored ring reports its live and down nodes separately', () => {
