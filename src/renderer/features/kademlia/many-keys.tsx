@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { useEffect, useRef, useState } from 'react'
 import { nodeLabel } from '../../../shared/ring/ids'
 import type { LookupView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
@@ -11,9 +11,13 @@ export function ManyKeys({ lookup }: { lookup: LookupView }) {
   const keys = useLab((lab) => lab.keys)
   const [averages, setAverages] = useState<Averages | null>(null)
   const [isBusy, setBusy] = useState(false)
+  const run = useRef<AbortController>(null)
+  // A run that outlived its panel would keep the caption busy, close a fork, and open the panel again.
+  useEffect(() => () => run.current?.abort(), [])
   const measure = async (): Promise<void> => {
+    run.current = new AbortController()
     setBusy(true)
-    setAverages(await manyKeys(lookup))
+    setAverages(await manyKeys(lookup, run.current.signal))
     setBusy(false)
   }
   if (averages === null)
