@@ -101,6 +101,8 @@ export function openAddAt(id: Id | '' = ''): void {
   patch({ addAtId: id })
   openSheet('add-at')
 }
+export const closeFork = (): void =>
+  windowStore.update((state) => (state.fork === null ? state : { ...state, fork: null }))
 export const confirmFirst = (confirmation: Confirmation | null): void => patch({ confirmation })
 
 export const showInspectorTab = (inspectorTab: InspectorTab): void => patch({ inspectorTab, inspectedBeforeLeft: null })

@@ -66,7 +66,8 @@ export const scenarioCommand = (scenario: ShippedScenario): Command => ({
   title: scenario.name,
   group: 'Scenario',
   keywords: `${scenario.file.replaceAll('-', ' ')} ${scenario.about}`,
-  run: () => void playScenario(scenario)
+  run: () => void playScenario(scenario),
+  blocked: readOnlyReason
 })
 
 /** One command per term, which shows its meaning. */

@@ -1,6 +1,5 @@
 /** Keyboard shortcuts: one listener that maps a key combination to its command. */
 import { closeFlight, returnToRealTime } from '../../actions/clock'
-import { closeFork } from '../../actions/fork'
 import { armLasso, isLassoArmed } from '../../actions/lasso'
 import { isPlacing, setPlacing } from '../../state/stage/place-mode'
 import { clearChoice } from '../../actions/multi-select'
@@ -10,7 +9,7 @@ import { endRouteDrawing } from '../../actions/route-drawing'
 import { routeDrawing } from '../../state/stage/route-drawing'
 import { hidePath } from '../../state/stage/scene'
 import { abandonRequest, leaveRequest, requestForm, WAITING_NOTICE_MS } from '../../actions/request'
-import { select, showAtLeft, togglePin } from '../../actions/window'
+import { closeFork, select, showAtLeft, togglePin } from '../../actions/window'
 import { ALL_COMMANDS } from './all-commands'
 import { type Command, runCommand } from '../../actions/commands/command'
 import {

@@ -4,7 +4,6 @@ import type { LevelResult } from '../../../shared/programs/level-result'
 import type { EditorCommands, LevelOutput, LineNote } from '../../../shared/api/worker-messages'
 import { returnToLive } from '../../actions/file'
 import { indexOf, playerStore } from '../../actions/player'
-import { returnToPresent } from '../../actions/rewind'
 import { usualRing } from '../../actions/settings'
 import { select } from '../../actions/window'
 import { windowStore } from '../../state/window/lab'
@@ -49,7 +48,6 @@ export async function runCode(): Promise<void> {
   // In a compact layout, the manual covers the verdict.
   if (layoutStore.get() !== 'desktop') closeManual()
   returnToLive()
-  returnToPresent()
   select(null)
   ranCode.update(() => source)
   clearMarks()

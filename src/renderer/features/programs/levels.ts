@@ -8,7 +8,6 @@ import { usualRing } from '../../actions/settings'
 import { showAtLeft } from '../../actions/window'
 import { windowStore } from '../../state/window/lab'
 import { BUILD_PANEL } from '../../state/window/preferences'
-import { returnToPresent } from '../../actions/rewind'
 import { IS_VIEWER } from '../../state/window/viewer'
 import { sendRequest } from '../../state/queries/session'
 import { IS_IN_TAB } from '../../ui/runtime'
@@ -178,7 +177,6 @@ export const chooseLevel = (chosen: number): void => patch({ chosen })
 /** Replaces the live ring with new processes, which load the saved code. */
 export async function restartRing(): Promise<void> {
   returnToLive()
-  returnToPresent()
   const state = windowStore.get()
   const { nodes: count, sampleKeys } = usualRing(state)
   await startNewRing({ bits: state.live.settings.bits, fingersOnly: false, start: { count, sampleKeys } })

@@ -23,6 +23,10 @@ export const pastLab = (state: WindowState): LabView | null => state.rewound?.la
 /** Whether the window shows anything other than the present. */
 export const isPast = (state: WindowState): boolean => pastLab(state) !== null
 
+/** Names what the window shows in place of the live ring; null while it shows that ring. */
+export const shownInstead = ({ snapshot, rewound }: WindowState): string | null =>
+  snapshot !== null ? 'the open file' : rewound !== null ? 'the moment shown' : null
+
 /** The request fields that name the recording to rewind in: the open file's, else the live one. */
 export const recordShown = (state: WindowState = windowStore.get()): { of?: string } =>
   state.snapshot === null || state.snapshot.record === null ? {} : { of: state.snapshot.record.of }
