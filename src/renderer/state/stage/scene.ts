@@ -1,10 +1,11 @@
 /** Removes the last request's path, panel and error once the window shows something else. */
 import type { Recorded } from '../../../shared/model/events'
+import type { LabView } from '../model/lab-view'
 import { laterOwner } from '../model/ownership'
 import { isPast, windowStore } from '../window/lab'
 import { shownNarration } from './slow-motion'
 import { subscribeTraffic } from '../queries/traffic'
-import type { WindowState } from '../window/window-state'
+import type { Pinned, WindowState } from '../window/window-state'
 
 /** Actions that change the ring, after which an earlier path or error no longer describes it. */
 const NEW_SCENE = /^(node\.(?!order)|fault\.|latency\.|lab\.|ring\.|scenario\.|snapshot\.)/
@@ -52,13 +53,36 @@ export function afterViewChange(before: WindowState, state: WindowState): Window
   return state.rewound !== null && before.rewound === null ? withoutError(state) : state
 }
 
+/** Whether another ring has replaced the live one: no node has run through the change. */
+function isReplaced(before: LabView, live: LabView): boolean {
+  if (before.nodes === live.nodes || before.nodes.length + live.nodes.length === 0) return false
+  return live.nodes.every(({ id, startedAtMs }) => before.byId.get(id)?.startedAtMs !== startedAtMs)
+}
+
+/** A request or an event belongs to one ring. A node or a key can be shown as it is on the next. */
+const belongsToRing = (shown: Pinned | null): boolean => shown?.kind === 'lookup' || shown?.kind === 'event'
+
+/**
+ * The state without the request or event of a live ring that has been replaced, even if it is pinned. This compares
+ * states, because the live ring's events are not published while the window shows the past.
+ */
+function afterRingChange(before: WindowState, state: WindowState): WindowState {
+  const { snapshot, selection, pinned } = state
+  if (snapshot !== null || !isReplaced(before.live, state.live)) return state
+  return {
+    ...withoutPath(state),
+    selection: belongsToRing(selection) ? null : selection,
+    pinned: belongsToRing(pinned) ? null : pinned
+  }
+}
+
 /** Clears outdated paths and errors until the returned function is called. */
 export function watchScenes(): () => void {
   let last = windowStore.get()
   const stopViews = windowStore.subscribe(() => {
     const before = last
     last = windowStore.get()
-    windowStore.update((state) => afterViewChange(before, state))
+    windowStore.update((state) => afterRingChange(before, afterViewChange(before, state)))
   })
   const stopActions = subscribeTraffic(({ events }) => windowStore.update((state) => afterActions(state, events)))
   return () => {
