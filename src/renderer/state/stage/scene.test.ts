@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
 import type { Recorded } from '../../../shared/model/events'
 import { pictureLookup } from '../../picture/test/pictured'
-import { afterActions, afterViewChange } from './scene'
+import { nodeView } from '../../test/node-view'
+import { afterActions, afterRingChange, afterViewChange } from './scene'
 import { initialWindow, type WindowState } from '../window/window-state'
 
 const lookup = { ...pictureLookup(), atMs: 100 }
@@ -39,4 +40,25 @@ test('the view of a service removes them, except Kademlia’s, which compares pa
   expect(afterViewChange(FAILED, viewing('raft'))).toMatchObject(CLEARED)
   expect(afterViewChange(FAILED, viewing('kademlia')).shownLookup).toBe(FAILED.shownLookup)
   expect(afterViewChange(viewing('raft'), viewing('raft')).shownLookup).toBe(FAILED.shownLookup)
+})
+
+/** A window with a selected and pinned request, on a ring whose nodes started at these times. */
+function pinnedOn(starts: Record<string, number>): WindowState {
+  const nodes = Object.entries(starts).map(([id, startedAtMs]) => nodeView(id, { startedAtMs }))
+  const live = { ...FAILED.live, nodes, byId: new Map(nodes.map((node) => [node.id, node])) }
+  return { ...FAILED, live, pinned: FAILED.selection }
+}
+
+test('another ring closes a pinned request, even if it has the same ids or no nodes', () => {
+  for (const next of [pinnedOn({ a: 200, b: 200 }), pinnedOn({})])
+    expect(afterRingChange(pinnedOn({ a: 0, b: 0 }), next)).toMatchObject({
+      selection: null,
+      pinned: null,
+      shownLookup: null
+    })
+})
+
+test('a pinned request outlasts the restart of one node, and the late state of its own ring', () => {
+  for (const next of [pinnedOn({ a: 0, b: 200 }), pinnedOn({ a: 50, b: 50 })])
+    expect(afterRingChange(pinnedOn({ a: 0, b: 0 }), next)).toEqual(next)
 })

@@ -59,20 +59,23 @@ function isReplaced(before: LabView, live: LabView): boolean {
   return live.nodes.every(({ id, startedAtMs }) => before.byId.get(id)?.startedAtMs !== startedAtMs)
 }
 
-/** A request or an event belongs to one ring. A node or a key can be shown as it is on the next. */
-const belongsToRing = (shown: Pinned | null): boolean => shown?.kind === 'lookup' || shown?.kind === 'event'
+/** When a request or an event took place. A node or a key has no time: the inspector shows it as it is on the next ring. */
+const timeOf = (shown: Pinned | null): number =>
+  shown?.kind === 'lookup' ? shown.lookup.atMs : shown?.kind === 'event' ? shown.event.atMs : Infinity
 
 /**
  * The state without the request or event of a live ring that has been replaced, even if it is pinned. This compares
  * states, because the live ring's events are not published while the window shows the past.
  */
-function afterRingChange(before: WindowState, state: WindowState): WindowState {
-  const { snapshot, selection, pinned } = state
-  if (snapshot !== null || !isReplaced(before.live, state.live)) return state
+export function afterRingChange(before: WindowState, state: WindowState): WindowState {
+  const { live, snapshot, selection, pinned, shownLookup } = state
+  if (snapshot !== null || !isReplaced(before.live, live)) return state
+  // A reply from the new ring can overtake its state.
+  const startMs = Math.min(...live.nodes.map(({ startedAtMs }) => startedAtMs))
   return {
-    ...withoutPath(state),
-    selection: belongsToRing(selection) ? null : selection,
-    pinned: belongsToRing(pinned) ? null : pinned
+    ...(shownLookup !== null && shownLookup.atMs < startMs ? withoutPath(state) : state),
+    selection: timeOf(selection) < startMs ? null : selection,
+    pinned: timeOf(pinned) < startMs ? null : pinned
   }
 }
 
