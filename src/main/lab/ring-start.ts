@@ -118,7 +118,8 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
   const entries = plan.entries.filter(({ key }) => !held.has(key))
   const ids = nodes.filter(isUp).map(({ id }) => id)
   const hung = plan.nodes.filter(({ state }) => state === 'hung').map(({ id }) => id)
-  const isThere = nodes.length + entries.length + hung.length + latency.length === 0
+  // An empty ring is logged too, because histories begin at this event.
+  const isThere = model.nodes.size > 0 && nodes.length + entries.length + hung.length + latency.length === 0
   if (isThere && clock.rate === 1 && !clock.paused) return { nodes: [] }
   return lab.act('snapshot.restore', `${verb} ${sizeOf(plan)}`, ids, async () => {
     const dead = nodes.filter((node) => !isUp(node)).map((node) => deadNode(node, model.atMs()))

@@ -6,6 +6,7 @@
 import type { Recorded } from '../../shared/model/events'
 import type { ComparedRecord } from '../../shared/recording/compare'
 import { foldBatch } from '../../shared/model/lab-state'
+import { NO_RING_STARTS, ringStartsAfter } from '../../shared/model/ring-starts'
 import { MAX_RECORDING_BYTES } from '../../shared/ring/limits'
 import type { LabState } from '../../shared/model/types'
 import type { RpcColumns } from '../../shared/recording/rpc-columns'
@@ -49,6 +50,7 @@ export class Recording {
   #bytes = 0
   #rpcs = 0
   readonly #timeline: TimelineWriter
+  #ringStarts = NO_RING_STARTS
   /** Number of the next call. */
   #nextCall = 1
   /** The thinning in progress. Blocks are thinned one at a time, in the background. */
@@ -77,7 +79,10 @@ export class Recording {
     recording.#blocks = blocks
     recording.#bytes = blocks.reduce((sum, block) => sum + block.bytes, 0)
     recording.#rpcs = parts.reduce((sum, { rpcs }) => sum + rpcs, 0)
-    for (const { timeline } of parts) recording.#timeline.join(timeline)
+    for (const { timeline } of parts) {
+      recording.#timeline.join(timeline)
+      recording.#ringStarts = ringStartsAfter(recording.#ringStarts, timeline.events)
+    }
     recording.#state = recording.at(Infinity).state
     return recording
   }
@@ -126,6 +131,7 @@ export class Recording {
     this.#sink?.add(text, calls)
     this.#state = foldBatch(this.#state, batch)
     this.#timeline.add(batch)
+    this.#ringStarts = ringStartsAfter(this.#ringStarts, batch.events)
     for (const columns of calls) this.#rpcs += columns.atMs.length
   }
 
@@ -173,6 +179,11 @@ export class Recording {
   /** The timeline, with the last `events` events. */
   timeline(events: number): Timeline {
     return this.#timeline.read(events)
+  }
+
+  /** When the ring of the moment `atMs` began; undefined if no reset or restore before it is recorded. */
+  ringStartMs(atMs: number): number | undefined {
+    return this.#ringStarts.events.filter((event) => event.atMs <= atMs).at(-1)?.atMs
   }
 
   get info(): RecordingInfo {

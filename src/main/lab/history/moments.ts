@@ -95,6 +95,24 @@ export function pastOf(
   return { past: { atMs, wallMs: state.startedAt + atMs, live: live.sort() }, nodes }
 }
 
+/** A key at a lab time, with its last `limit` changes in the ring of that time. Throws LabFailure like `momentAt`. */
+export async function keyHistoryAt(
+  source: RecordingSource,
+  key: string,
+  atMs: number,
+  limit: number
+): Promise<KeyHistoryView> {
+  const history = await source.keys.historyOf(key, pastOf(source, atMs).past, limit)
+  const startMs = source.recording.ringStartMs(atMs)
+  if (startMs === undefined) return history
+  // The earlier ring may drop its copies at the very time at which this one begins.
+  const areEarlier = history.changes.map((one) => one.atMs < startMs || (one.atMs === startMs && one.did === 'dropped'))
+  const first = areEarlier.lastIndexOf(true) + 1
+  if (first === 0) return history
+  const { reason: _reason, changes, ...current } = history
+  return { ...current, changes: changes.slice(first), fromMs: startMs }
+}
+
 /** The live ring's state and all its records at the same moment. Fetching the records may be slow. */
 export async function ringNow(lab: LabHistory): Promise<StoppedRing> {
   // Once `sync` returns, the host has reported every earlier event.

@@ -140,7 +140,7 @@ export function placementReason(row: KeyHistoryView['row'], steps: readonly Hist
     return `${nodeLabel(working)} owns it for now, although ${owner} is the first live node at or after its id.`
   if (!row.holders.includes(row.owner)) return `${owner} should hold it but does not yet.`
   const own = steps.filter((one) => one.nodes.includes(row.owner))
-  // Only its latest copy counts. It may have held and dropped others, also in an earlier ring.
+  // Only its latest copy counts. It may have held and dropped others.
   const current = own.slice(own.slice(0, -1).findLastIndex(isDrop) + 1)
   const step = current.findLast((one) => one.event?.type === 'transfer')
   const [first] = current

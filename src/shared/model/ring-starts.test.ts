@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest'
+import type { LabEvent, Recorded } from './events'
+import { eventsOfNewestRing } from './ring-starts'
+import type { NodeState } from './types'
+
+const user = (action: string): LabEvent => ({ type: 'user', action, text: '', nodes: [] })
+const node = (after: NodeState): LabEvent => ({ type: 'node-state', node: '10', address: '', before: null, after })
+
+/** The index of the first event of the newest ring. */
+function startOf(...events: LabEvent[]): number | undefined {
+  return eventsOfNewestRing(events.map((event, i): Recorded => ({ ...event, seq: i, atMs: i })))[0]?.seq
+}
+
+test.each(['lab.reset', 'lab.reopen', 'snapshot.restore'])('%s begins a ring', (action) => {
+  expect(startOf(user('lab.reset'), node('running'), node('left'), user(action), node('running'))).toBe(3)
+})
+
+test('a ring that returns from its data folder and then from memory began with the folder', () => {
+  const returned = [node('left'), user('lab.reopen'), node('running'), node('failed'), user('snapshot.restore')]
+  expect(startOf(...returned)).toBe(1)
+  expect(startOf(...returned, node('left'), user('snapshot.restore'))).toBe(6)
+})
+
+test.each(['left', 'crashed'] as const)('a restore replaces a ring from a data folder whose nodes have %s', (end) => {
+  expect(startOf(user('lab.reopen'), node('running'), node(end), user('snapshot.restore'))).toBe(3)
+})
+
+test('a log that has dropped the start stays whole, even if every node has restarted', () => {
+  expect(startOf(node('crashed'), user('node.restart'), node('starting'), node('running'))).toBe(0)
+})
