@@ -53,6 +53,8 @@ export interface NodeEnvironment {
   reachabilityChanged?(): void
   /** When the ring last changed, if it has been at rest since, and the host runs all of `peers`; otherwise null. */
   restingSinceMs?(peers: readonly Id[]): number | null
+  /** Whether the host has hung the node, so that its calls are not sent. It affects events, but not the protocol. */
+  isHung?(): boolean
   /** Middleware: lets the host wrap the node's RPC handlers. */
   gate?(answers: RpcHandlers, tracing: Tracing): RpcHandlers
   /** Called before querying a peer's records of an arc, so that data held outside the store is sent first. */

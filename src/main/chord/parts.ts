@@ -58,7 +58,16 @@ export function makeParts(
   const clock = new DisciplinedClock(base.clock)
   const environment = { ...base, clock }
   const { self, space, tombstoneMs = TOMBSTONE_MS, maxViews = MAX_VIEWS, batchRecords = CHUNK_RECORDS } = options
-  const { transport, random, store, hash, onCall, giveAhead, durableState = new MemoryDurableState(life) } = environment
+  const {
+    transport,
+    random,
+    store,
+    hash,
+    onCall,
+    giveAhead,
+    isHung,
+    durableState = new MemoryDurableState(life)
+  } = environment
   const tracing = new Tracing(environment.numbers)
   const emit = (event: NodeEvent): void => environment.emit(tracing.stamp(event))
   const { hashedIds = false, rpcTimeoutMs: timeoutMs } = options
@@ -92,7 +101,7 @@ export function makeParts(
   const check = (record: StoredRecord): void => checkRecord(record, hash, clock.wall())
   const reachabilityChanged = (): void => environment.reachabilityChanged?.()
   const shared = { self, life, peers, ring, lookup, membership, storage, prober, clock, random }
-  const hooks = { check, emit, wake, giveAhead, reachabilityChanged }
+  const hooks = { check, emit, wake, giveAhead, isHung, reachabilityChanged }
   const ranges = new RangeManager({ ...shared, ...hooks, tombstoneMs, maxViews, batchRecords })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })

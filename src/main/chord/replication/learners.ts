@@ -6,6 +6,7 @@ import type { Id } from '../../../shared/ring/ids'
 import type { NodeEvent } from '../../../shared/model/events'
 import type { Arc } from '../arcs'
 import type { Storage } from '../records/storage'
+import type { NodeEnvironment } from '../environment'
 import { ChordError } from '../errors'
 import type { Peers } from '../peers'
 import type { Clock } from '../ports'
@@ -22,7 +23,7 @@ const READY_MS = 5000
 /** How long to skip a node that failed to catch up. */
 const UNABLE_MS = 1000
 
-export interface LearnersDeps {
+export interface LearnersDeps extends Pick<NodeEnvironment, 'isHung'> {
   readonly self: Id
   readonly peers: Peers
   readonly storage: Storage
@@ -87,7 +88,11 @@ export class Learners {
     const { start, end } = arc
     const fields = { transfer: `${self}.${id}.${++this.#transferCount}`, cause, brings, from: self, to: id, start, end }
     let moved = 0
+    // A hung node's timers still start transfers. Nothing is sent, so they are not reported unless they make progress.
+    let isUnsent = this.#deps.isHung?.() === true
     const report = (phase: Transfer['phase'], total: number, reason?: string): void => {
+      isUnsent &&= phase === 'started' || phase === 'failed'
+      if (isUnsent) return
       const why = reason === undefined ? {} : { reason }
       const tookMs = clock.now() - startedMs
       peers.tracing.within(by, () => emit({ type: 'transfer', phase, ...fields, total, moved, tookMs, ...why }))

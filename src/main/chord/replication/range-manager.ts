@@ -42,7 +42,7 @@ import { detach } from '../timers'
 /** How many successors beyond the members are notified of new views, in case all members die at once. */
 const AUDIENCE = 2
 
-export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead'> {
+export interface RangeManagerDeps extends Pick<NodeEnvironment, 'giveAhead' | 'isHung'> {
   readonly self: NodeRef
   readonly life: string
   readonly lookup: LookupDeps

@@ -24,8 +24,10 @@ export class Transfers {
     const changed = new Map<string, TransferView>()
     for (const event of events) {
       if (event.type === 'transfer') changed.set(event.transfer, this.enter(event, ring))
-      if (event.type !== 'node-state' || !DEAD_STATES.includes(event.after)) continue
-      for (const view of this.abandon(event.node, `node is ${event.after}: ${exactLabel(event.node)}`))
+      if (event.type !== 'node-state') continue
+      const isHung = event.after === 'hung'
+      if (!isHung && !DEAD_STATES.includes(event.after)) continue
+      for (const view of this.abandon(event.node, `node is ${event.after}: ${exactLabel(event.node)}`, isHung))
         changed.set(view.transfer, view)
     }
     return [...changed.values()]
@@ -56,10 +58,13 @@ export class Transfers {
     return view
   }
 
-  /** Fails every transfer in progress that involves a dead node. */
-  abandon(node: string, reason: string): TransferView[] {
+  /**
+   * Fails every transfer in progress that involves a dead node. Of a hung node's, it fails those that the node sends: a
+   * stopped process cannot report their end, whereas a live sender reports its timeout.
+   */
+  abandon(node: string, reason: string, isHung = false): TransferView[] {
     const failed = this.#views
-      .filter((view) => view.state === 'moving' && (view.from === node || view.to === node))
+      .filter((view) => view.state === 'moving' && (view.from === node || (!isHung && view.to === node)))
       .map((view): TransferView => ({ ...view, state: 'failed', reason }))
     this.#views = foldTransfers(this.#views, failed)
     return failed

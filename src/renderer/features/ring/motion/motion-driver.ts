@@ -6,7 +6,7 @@ import { clearedRing } from '../../../picture/canvas'
 import { paceAfter, SMOOTH_MOTIONS } from './frame-pace'
 import { MotionField, type Trail, tracesOf } from './motion-field'
 import type { MoveBoard } from './move-board'
-import { layerOf, type Motion, motionsOf } from './narrate'
+import { layerOf, type Motion, motionsOf, withoutHungNodes } from './narrate'
 import { noteMotion } from './recent-motions'
 import { type Meter, TrafficMeter } from './traffic-meter'
 
@@ -58,8 +58,8 @@ export class MotionDriver {
     this.meter.addDropped(dropped, nowMs)
     const scene = this.#scene
     if (scene === null || scene.still) return
-    const { layers } = scene.ring.model
-    const shown = events.filter((event) => {
+    const { layers, nodes } = scene.ring.model
+    const shown = withoutHungNodes(events, nodes).filter((event) => {
       const layer = layerOf(event)
       return layer === null || layers[layer]
     })

@@ -3,6 +3,7 @@ import type { Id } from '../../../../shared/ring/ids'
 import { LOOKUP_METHODS, type Recorded } from '../../../../shared/model/events'
 import type { TraceKind } from '../../../../shared/model/trace'
 import { HOP_MS, MOVE_MS } from '../../../picture/ease'
+import type { RingNode } from '../../../picture/figure/ring-node'
 import type { Token } from '../../../picture/figure/shape'
 
 interface Timed {
@@ -24,6 +25,19 @@ export type Motion =
 
 /** Injected latency below this is too short to see as a message in flight. */
 const VISIBLE_LATENCY_MS = 40
+
+/** The events that may be drawn. A hung node's timers keep running, but nothing leaves it, so it is drawn still. */
+export function withoutHungNodes(
+  events: readonly Recorded[],
+  nodes: readonly Pick<RingNode, 'id' | 'state'>[]
+): readonly Recorded[] {
+  const hung = new Set(nodes.flatMap(({ id, state }) => (state === 'hung' ? id : [])))
+  if (hung.size === 0) return events
+  return events.filter(
+    (event) =>
+      event.type === 'node-state' || !hung.has('node' in event ? event.node : 'from' in event ? event.from : '')
+  )
+}
 
 /** The motions for an event. */
 export function motionsOf(event: Recorded): Motion[] {
