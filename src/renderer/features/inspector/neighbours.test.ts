@@ -30,6 +30,12 @@ it('marks a predecessor that should be another', () => {
   })
 })
 
+it('marks a first successor that belongs further down the list', () => {
+  const [, first, second] = neighbourRows({ ...view, successors: ['d', 'e'] }, truth)
+  expect(first).toEqual({ label: 'successor 1', believes: 'd', truth: 'a', verdict: 'wrong' })
+  expect(second?.verdict).toBe('right')
+})
+
 it("shows no predecessor for a program's node that reports none", () => {
   const [row] = neighbourRows({ ...view, id: 'n', address: 'program:n', predecessor: 'n' }, truth)
   expect(row).toMatchObject({ believes: null, truth: 'p', verdict: 'wrong' })

@@ -57,10 +57,17 @@ describe('a choice of several nodes', () => {
   })
 
   it('finds the longest run of neighbours, including across the top of the ring', () => {
-    expect(longestRow(IDS, new Set(['10', '30', '50']))).toBe(1)
-    expect(longestRow(IDS, new Set(['80', '10', '20', '50']))).toBe(3)
-    expect(longestRow(IDS, new Set(IDS))).toBe(8)
-    expect(longestRow(IDS, NO_CHOICE)).toBe(0)
+    const running = IDS.map((id) => ({ id, state: 'running' as const }))
+    expect(longestRow(running, new Set(['10', '30', '50']))).toBe(1)
+    expect(longestRow(running, new Set(['80', '10', '20', '50']))).toBe(3)
+    expect(longestRow(running, new Set(IDS))).toBe(8)
+    expect(longestRow(running, NO_CHOICE)).toBe(0)
     expect(longestRow([], NO_CHOICE)).toBe(0)
+  })
+
+  it.each(['crashed', 'hung'] as const)('skips a %s node, whether it is chosen or not', (state) => {
+    const nodes = IDS.map((id) => ({ id, state: id === '30' ? state : ('running' as const) }))
+    expect(longestRow(nodes, new Set(['20', '40', '50']))).toBe(3)
+    expect(longestRow(nodes, new Set(['20', '30', '40', '50']))).toBe(3)
   })
 })

@@ -1,4 +1,5 @@
 /** Operations for selecting several nodes. Pure; ids are passed and returned in ring order. */
+import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { inArc, type Id } from '../../../shared/ring/ids'
 
 /** A multiple selection; empty when fewer than two nodes are selected. */
@@ -49,8 +50,12 @@ export function extended(ids: readonly Id[], choice: Choice, from: Id, to: Id): 
   return ids.filter((id) => (isBack ? before.has(id) && id !== from : before.has(id) || id === to))
 }
 
-/** The longest circular run of adjacent selected nodes, which a successor list must be able to skip. */
-export function longestRow(ids: readonly Id[], choice: ReadonlySet<Id>): number {
+/**
+ * The longest circular run of adjacent selected nodes, which a successor list must be able to skip. A node that is down
+ * or hung has left the lists already, so it neither counts nor separates its neighbours.
+ */
+export function longestRow(nodes: readonly Pick<NodeView, 'id' | 'state'>[], choice: ReadonlySet<Id>): number {
+  const ids = nodes.flatMap(({ id, state }) => (LIVE_STATES.includes(state) ? id : []))
   if (ids.length > 0 && ids.every((id) => choice.has(id))) return ids.length
   let longest = 0
   let row = 0

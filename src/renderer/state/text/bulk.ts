@@ -50,9 +50,8 @@ export interface Prospect {
 
 /** The effects, one sentence each, most severe first. */
 export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Prospect): string[] {
-  const live = nodes.filter(isLive).map((node) => node.id)
   const going = new Set(chosen.map((node) => node.id))
-  const left = live.filter((id) => !going.has(id)).length
+  const left = nodes.filter((node) => isLive(node) && !going.has(node.id)).length
   const keys = keysAtRisk === null ? 'Keys that only they hold' : plural(keysAtRisk, 'key')
   const isOne = keysAtRisk === 1
   switch (act) {
@@ -61,7 +60,7 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
         keysAtRisk === 0
           ? 'No keys are lost: other nodes hold copies.'
           : `${keys} ${isOne ? 'has no copy' : 'have no copies'} elsewhere and ${isOne ? 'is' : 'are'} lost.`,
-        ...rowWords(longestRow(live, going), listLength, left),
+        ...rowWords(longestRow(nodes, going), listLength, left),
         left === 0
           ? 'No nodes are left: the ring is gone.'
           : `${plural(left, 'live node')} ${left === 1 ? 'is' : 'are'} left.`
@@ -71,7 +70,7 @@ export function consequences({ act, nodes, chosen, keysAtRisk, listLength }: Pro
         `They accept requests but never answer. Other nodes route around them after a timeout.`,
         ...(keysAtRisk === 0 ? [] : [`${keys} ${isOne ? 'is' : 'are'} unreachable until they resume.`]),
         ...quorumWords(keysWithoutQuorum(nodes, going), keysAtRisk),
-        ...rowWords(longestRow(live, going), listLength, left)
+        ...rowWords(longestRow(nodes, going), listLength, left)
       ]
     case 'leave':
       return left === 0

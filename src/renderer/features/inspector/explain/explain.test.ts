@@ -163,6 +163,15 @@ it('says since when a pointer is wrong, and why', () => {
   ).toEqual([])
 })
 
+it('dates a wrong first successor from the join of the node that it skips', () => {
+  const events = log([70, { type: 'node-state', node: '20', address: '', before: 'starting', after: 'joining' }])
+  const view = node('10', 'running', { predecessor: '30', successors: ['30'] })
+  const nodes = [view, node('20'), node('30')]
+  const { truth } = detailFrom(nodes, view, 2, 6)
+  const [first] = wrongBeliefs(view, truth, { nodes, events, settings: { bits: 6, successors: 2 } })
+  expect(first).toMatchObject({ label: 'successor 1', text: 'points to N48; should be N32', sinceMs: 70 })
+})
+
 it('dates a missing successor from the crash that made room for it, not from its own join', () => {
   const joined = (id: string, atMs: number): [number, LabEvent] => [
     atMs,
