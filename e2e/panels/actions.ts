@@ -1,7 +1,8 @@
 /** The ring of the panels' table, and the actions that change it. */
 import type { KeyRow } from '../../src/shared/api/responses'
-import { type LabState, LIVE_STATES } from '../../src/shared/model/types'
+import { type LabState, LIVE_STATES, type LookupView } from '../../src/shared/model/types'
 import type { SocketClient } from '../window/client'
+import type { LabWindow } from '../window/lab-window'
 import { hashId, idOf, ownerOf, RING_8, type RingSeed, sampleKeys, successorsOf } from '../window/ring'
 import { type Call, expect, seedLab } from '../window/test'
 
@@ -15,7 +16,9 @@ export const NEXT = successorsOf(SEED.ids, NODE)[0] ?? ''
 export interface Action {
   /** Runs before the panel opens. */
   prepare?: (lab: SocketClient) => Promise<unknown>
-  run: (lab: SocketClient) => Promise<unknown>
+  run: (lab: SocketClient, win: LabWindow) => Promise<unknown>
+  /** Whether the action may close the panels, so that the user opens them again. */
+  closesPanels?: true
 }
 
 const put = (lab: SocketClient, data: string, ttlSeconds?: number) =>
@@ -23,6 +26,25 @@ const put = (lab: SocketClient, data: string, ttlSeconds?: number) =>
 const crash = (lab: SocketClient) => lab.call('node.crash', { node: NODE })
 const hang = (lab: SocketClient) => lab.call('node.hang', { node: NODE })
 const partition = (lab: SocketClient) => lab.call('fault.preset', { preset: 'split-brain', nodes: [NODE] })
+
+const confirm = (win: LabWindow, verb: string) =>
+  win.page.getByRole('alertdialog').getByRole('button', { name: verb, exact: true }).click()
+
+/** Exports the lab's ring, and opens the file in a window. */
+export async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<void> {
+  const text = JSON.stringify(await lab.call('snapshot.export', {}))
+  const chosen = win.page.waitForEvent('filechooser')
+  await win.chooseFromMenu('More', 'Open snapshot…')
+  await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
+  await expect(win.banner).toContainText('rest.torus.json')
+}
+
+/** Shows the moment of a state that the lab reported earlier. */
+export async function rewindTo(win: LabWindow, { atMs, startedAt }: LabState): Promise<void> {
+  const moment = `#/moment/${Math.floor(atMs)}@${Math.round(startedAt).toString(36)}`
+  await win.page.evaluate((hash) => void (location.hash = hash), moment)
+  await expect(win.page.getByTestId('live-pill')).toHaveText('PAST')
+}
 
 export const ACTIONS = {
   // The new node's id is the key's, so it becomes the owner.
@@ -62,6 +84,37 @@ export const ACTIONS = {
         keys: Object.fromEntries(Object.keys(SEED.keys).map((key) => [key, 'of the new ring'])),
         replicas: 3
       })
+  },
+  'a lesson and its return': {
+    closesPanels: true,
+    run: async (_, win) => {
+      await win.page.keyboard.press('Shift+L')
+      await win.button('Start: Hashing on a circle').click()
+      await confirm(win, 'Begin')
+      await expect(win.page.getByRole('region', { name: /^Lesson: / })).toContainText('Answer first')
+      await win.button('Close the lesson').click()
+      await expect(win.messages).toContainText('Your ring is back')
+      await win.button('Close the lessons').click()
+    }
+  },
+  'a restore': {
+    closesPanels: true,
+    run: async (lab, win) => {
+      await openSnapshot(win, lab)
+      await win.button('Restore as live ring').click()
+      await confirm(win, 'Restore')
+      await expect(win.banner).toHaveCount(0)
+    }
+  },
+  'Start from here': {
+    run: async (lab, win) => {
+      const before = await lab.call('lab.state', {})
+      await put(lab, 'of the ring that stops')
+      await rewindTo(win, before)
+      await win.button('Start from here…').click()
+      await confirm(win, 'Start from here')
+      await expect(win.banner).toHaveCount(0)
+    }
   }
 } satisfies Record<string, Action>
 
@@ -70,6 +123,14 @@ export interface Truth {
   state: LabState
   rows: KeyRow[]
   value: string | null
+  /** The latest get of the key, which an earlier ring may have answered. */
+  request: LookupView | undefined
+}
+
+async function latestGet(lab: SocketClient): Promise<LookupView | undefined> {
+  const { events } = await lab.call('record.tape', { events: 1000 })
+  const lookups = events.flatMap((event) => (event.type === 'lookup' ? event.lookup : []))
+  return lookups.findLast(({ op, key }) => op === 'get' && key === KEY)
 }
 
 /** Waits until every key has exactly its ideal holders and the pointers have settled. */
@@ -93,7 +154,8 @@ export async function atRest(lab: SocketClient): Promise<Truth> {
     expect(state.keys).toBe(rows.length)
     // The lab names the first live node as the owner, even if that is cut off and another has taken over.
     const served = rows.map((row) => ({ ...row, owner: ownerOf(ids, row.id) }))
-    truth = { state, rows: served, value: (await lab.call('key.history', { key: KEY })).value?.data ?? null }
+    const value = (await lab.call('key.history', { key: KEY })).value?.data ?? null
+    truth = { state, rows: served, value, request: await latestGet(lab) }
   }).toPass({ intervals: [200], timeout: 90_000 })
   return truth as Truth
 }

@@ -6,7 +6,7 @@ import { type Running, startProgram } from '../harness/process'
 import type { SocketClient } from '../window/client'
 import { NO_RING, successorsOf } from '../window/ring'
 import { expect, seedLab, test } from '../window/test'
-import { ACTIONS, atRest, expectNoReads, NODE, SEED } from './actions'
+import { ACTIONS, atRest, expectNoReads, NODE, passes, SEED } from './actions'
 import { expectTruth, LAYOUTS } from './panels'
 
 test.use({ seed: NO_RING, labOf: 'hosts' })
@@ -58,6 +58,15 @@ const HOSTS = {
   }
 } satisfies Record<string, (lab: SocketClient) => Promise<void>>
 
+/** Checks that the hung node starts no transfers, in a time in which its timers attempt several. */
+async function expectNothingSent(lab: SocketClient): Promise<void> {
+  const { atMs } = await lab.call('lab.alive', {})
+  await passes(lab, 5000)
+  const { transfers } = await lab.call('lab.state', {})
+  const sent = transfers.filter(({ from }) => from === NODE)
+  expect(sent.filter(({ state, startedAtMs }) => state === 'moving' || startedAtMs > atMs)).toEqual([])
+}
+
 for (const [host, start] of Object.entries(HOSTS))
   for (const action of ['join', 'crash', 'hang', 'put again'] as const) {
     const tag = action === 'put again' ? ['@served', '@ci'] : ['@served']
@@ -66,7 +75,7 @@ for (const [host, start] of Object.entries(HOSTS))
       const pausesProcess = action === 'hang' && host === 'a node in its own process'
       test.skip(pausesProcess && process.platform === 'win32', 'Windows cannot pause a process')
       await start(lab)
-      const { 'the Keys table and a key': watched, ...others } = LAYOUTS
+      const watched = LAYOUTS['the Keys table and a key']
       const before = await atRest(lab)
       for (const panel of watched) await panel.open(win)
       await expectTruth(win, watched, before)
@@ -77,10 +86,10 @@ for (const [host, start] of Object.entries(HOSTS))
       const truth = await atRest(lab)
       await expectTruth(win, watched, truth)
       await expect(win.inspector.getByRole('region', { name: 'Copies' })).toContainText('owner')
-      // The inspector keeps its tab, so the node's keys come last.
-      for (const panels of Object.values(others).toReversed()) {
+      for (const panels of [LAYOUTS['the statistics and a node'], LAYOUTS['the Nodes table and a node’s keys']]) {
         for (const panel of panels) await panel.open(win)
         await expectTruth(win, panels, truth)
       }
+      if (action === 'hang') await expectNothingSent(lab)
     })
   }

@@ -1,8 +1,7 @@
 /** During a migration in slow motion, the ring, the close-up, the Keys table and the key's panel name one owner. */
 import { hashId } from '../window/ring'
 import { expect, test } from '../window/test'
-import { ACTIONS, atRest, KEY, NEXT, NODE, SEED } from './actions'
-import { openSnapshot } from './panels'
+import { ACTIONS, atRest, KEY, NEXT, NODE, openSnapshot, SEED } from './actions'
 
 test.use({ seed: SEED })
 

@@ -1,7 +1,6 @@
 /** The panels of the table: how each opens, what it shows, and how that must relate to the lab's state. */
 import type { Locator } from '@playwright/test'
 import { LIVE_STATES } from '../../src/shared/model/types'
-import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { expect } from '../window/test'
 import { KEY, NEXT, NODE, type Truth } from './actions'
@@ -10,6 +9,8 @@ export interface Panel {
   /** Whether the panel's subject exists, so that it can be opened. */
   exists?: (truth: Truth) => boolean
   open: (win: LabWindow) => Promise<void>
+  /** Needed only if the panel would keep another from opening. */
+  close?: (win: LabWindow) => Promise<void>
   /** The facts that a snapshot records too. */
   figures: (win: LabWindow) => Promise<unknown>
   /** The facts that only a live ring or a recording has. */
@@ -45,14 +46,15 @@ const keysTable: Panel = {
   }
 }
 
-/**
- * The key's history, from the newest step back to its first write in this ring. Tests share a lab, so older steps belong
- * to other tests, and a window words those more briefly once it has discarded their events.
- */
+const stepsOf = (win: LabWindow, name: string): Promise<string[]> =>
+  region(win, name).locator('.history-step').allTextContents()
+
+/** The key's history, newest first. Tests share a lab, so earlier rings had the key too, but their steps must not show. */
 async function historyInThisRing(win: LabWindow): Promise<string[]> {
-  const steps = await region(win, 'Why it is here').locator('.history-step').allTextContents()
+  const steps = await stepsOf(win, 'Why it is here')
   const first = steps.findIndex((step) => step.endsWith(' written here'))
-  return first < 0 ? steps : steps.slice(0, first + 1)
+  expect(steps.slice(first + 1), 'steps before the first write in this ring').toEqual([])
+  return steps
 }
 
 const keyPanel: Panel = {
@@ -75,13 +77,14 @@ const keyPanel: Panel = {
       row === undefined ? [[], [], 0] : [[short(row.owner)], row.holders.map(short).sort(), row.size]
     )
     expect(await region(win, 'Value').locator('pre').allTextContents()).toEqual(value === null ? [] : [value])
+    await historyInThisRing(win)
     // The path is that of a past get, but its conclusion must not name a former owner alone.
     for (const reason of await region(win, 'Path').locator('.why').allTextContents())
       if (row !== undefined) expect(reason).toContain(short(row.owner))
   }
 }
 
-/** Node, state, port, owned keys, copies, share of the ring, and calls per second. */
+/** Node, state, port, owned keys, copies, share of the ring, calls per second, and whether its pointers are right. */
 const nodeRows = (win: LabWindow): Promise<string[][]> => cellsOf(win.rows('Nodes'))
 
 const nodesTable: Panel = {
@@ -95,18 +98,22 @@ const nodesTable: Panel = {
     for (const [i, { id, state: now }] of state.nodes.entries())
       if (LIVE_STATES.includes(now))
         expect(sum(shown[i]?.slice(3, 5) ?? [])).toBe(rows.filter(({ holders }) => holders.includes(id)).length)
+      else expect(shown[i]?.at(-1), `the verdict on a ${now} node`).toBe('–')
   }
 }
 
 const keysTab = (win: LabWindow): Locator => win.inspector.getByRole('tab', { name: /^Keys/ })
 const heldRows = (win: LabWindow): Promise<string[][]> => cellsOf(win.rows(`Keys of ${short(NODE)}`))
 
+const selectInTable = (win: LabWindow): Promise<void> =>
+  win
+    .rows('Nodes')
+    .filter({ hasText: short(NODE) })
+    .click()
+
 const nodeKeys: Panel = {
   open: async (win) => {
-    await win
-      .rows('Nodes')
-      .filter({ hasText: short(NODE) })
-      .click()
+    await selectInTable(win)
     await keysTab(win).click()
   },
   figures: async (win) => [await keysTab(win).textContent(), await heldRows(win)],
@@ -139,7 +146,10 @@ const statistics: Panel = {
 }
 
 const nodePanel: Panel = {
-  open: (win) => win.select(NEXT),
+  open: async (win) => {
+    await win.select(NEXT)
+    await win.inspector.getByRole('tab', { name: 'Node' }).click()
+  },
   figures: async (win) => [
     (await factsOf(win))[0],
     await win.inspector.getByRole('table', { name: 'Neighbours' }).allTextContents()
@@ -152,11 +162,56 @@ const nodePanel: Panel = {
   }
 }
 
-/** Each layout has one panel in the drawer and one in the inspector, which open in this order. */
+/** The node's changes of state, newest first, each as the state that it entered. */
+const statesOf = async (win: LabWindow): Promise<string[]> =>
+  (await stepsOf(win, 'History')).flatMap((step) => /(?:, now|is) (\w+)$/.exec(step)?.[1] ?? [])
+
+const nodeHistory: Panel = {
+  open: async (win) => {
+    await selectInTable(win)
+    await win.inspector.getByRole('tab', { name: 'History' }).click()
+  },
+  figures: statesOf,
+  check: async (win, { state }) => {
+    const states = await statesOf(win)
+    expect([states[0], states.at(-1)]).toEqual([state.nodes.find(({ id }) => id === NODE)?.state, 'starting'])
+    expect(states.slice(1), 'the end of an earlier ring').not.toContain('left')
+  }
+}
+
+/** Whether this ring answered the latest get of the key. */
+const hasRequest = ({ state, request }: Truth): boolean =>
+  request !== undefined && state.nodes.some(({ startedAtMs }) => startedAtMs < request.atMs)
+
+const requestPanel: Panel = {
+  exists: hasRequest,
+  open: async (win) => {
+    await win.showTab('Events')
+    await win.page.getByRole('searchbox', { name: 'Filter events by text or node' }).fill(`get ${KEY}:`)
+    await win.rows('Events').first().click()
+    await expect(region(win, 'Route')).toBeVisible()
+    // A pinned inspector is the harder case, because clearing the selection does not close it.
+    await win.button('Pin the inspector').click()
+  },
+  close: (win) => win.button('Close the inspector').click(),
+  figures: async (win) => [
+    await win.inspector.locator('.sentence').allTextContents(),
+    (await factsOf(win)).map((fact) => fact.trim())
+  ],
+  check: async (win, truth) => {
+    const reasons = await region(win, 'Route').locator('.why.soft').allTextContents()
+    const owner = truth.rows.find(({ key }) => key === KEY)?.owner ?? ''
+    expect(reasons).toEqual(hasRequest(truth) ? [expect.stringContaining(`${short(owner)} owns`)] : [])
+  }
+}
+
+/** A layout has at most one panel in the drawer and one in the inspector, which open in this order. */
 export const LAYOUTS = {
   'the Keys table and a key': [keysTable, keyPanel],
   'the Nodes table and a node’s keys': [nodesTable, nodeKeys],
-  'the statistics and a node': [statistics, nodePanel]
+  'the statistics and a node': [statistics, nodePanel],
+  'the Nodes table and a node’s history': [nodesTable, nodeHistory],
+  'a pinned request': [requestPanel]
 } satisfies Record<string, readonly Panel[]>
 
 /** The ring is at rest, so only the window's throttle and a busy machine delay a panel. */
@@ -167,13 +222,4 @@ export async function expectTruth(win: LabWindow, panels: readonly Panel[], trut
   await expect(async () => {
     for (const panel of panels) await panel.check(win, truth)
   }, 'the panels agree with the lab').toPass(CATCH_UP)
-}
-
-/** Exports the lab's ring, and opens the file in a window. */
-export async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<void> {
-  const text = JSON.stringify(await lab.call('snapshot.export', {}))
-  const chosen = win.page.waitForEvent('filechooser')
-  await win.chooseFromMenu('More', 'Open snapshot…')
-  await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
-  await expect(win.banner).toContainText('rest.torus.json')
 }

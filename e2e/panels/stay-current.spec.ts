@@ -5,15 +5,25 @@
 import type { BrowserContext } from '@playwright/test'
 import { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
-import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, SEED, type Truth } from './actions'
-import { CATCH_UP, expectTruth, LAYOUTS, openSnapshot, type Panel } from './panels'
+import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, openSnapshot, rewindTo, SEED, type Truth } from './actions'
+import { CATCH_UP, expectTruth, LAYOUTS, type Panel } from './panels'
 
 test.use({ seed: SEED })
 
 const IN_CI: Record<keyof typeof LAYOUTS, readonly (keyof typeof ACTIONS | 'rewind')[]> = {
   'the Keys table and a key': ['join', 'crash', 'put again', 'rewind'],
   'the Nodes table and a node’s keys': ['hang'],
-  'the statistics and a node': ['a new ring']
+  'the statistics and a node': ['a new ring'],
+  'the Nodes table and a node’s history': ['a lesson and its return'],
+  'a pinned request': ['Start from here']
+}
+
+const REPLACEMENTS = ['a new ring', 'a lesson and its return', 'a restore', 'Start from here'] as const
+
+/** These panels read only the log and the nodes, so the other actions would add time but no new case. */
+const ONLY: Partial<Record<keyof typeof LAYOUTS, readonly (keyof typeof ACTIONS)[]>> = {
+  'the Nodes table and a node’s history': ['restart', 'hang', ...REPLACEMENTS],
+  'a pinned request': ['join', 'crash', ...REPLACEMENTS]
 }
 
 const figuresOf = (win: LabWindow, panels: readonly Panel[]) => Promise.all(panels.map((panel) => panel.figures(win)))
@@ -39,17 +49,20 @@ async function newWindow(context: BrowserContext, win: LabWindow): Promise<LabWi
 
 for (const [layout, panels] of Object.entries(LAYOUTS)) {
   const tagOf = (action: string) => (IN_CI[layout as keyof typeof LAYOUTS].some((one) => one === action) ? ['@ci'] : [])
+  const only = ONLY[layout as keyof typeof LAYOUTS]
+  const actions = Object.entries<Action>(ACTIONS).filter(([name]) => only?.some((one) => one === name) ?? true)
 
   test.describe(layout, () => {
-    for (const [name, action] of Object.entries<Action>(ACTIONS))
+    for (const [name, action] of actions)
       test(`stay current through ${name}`, { tag: tagOf(name) }, async ({ win, lab, context }) => {
         await lab.call('key.get', { key: KEY, from: NEXT })
         await action.prepare?.(lab)
         const before = await atRest(lab)
         await expectTruth(win, await open(win, panels, before), before)
 
-        await action.run(lab)
+        await action.run(lab, win)
         const truth = await atRest(lab)
+        if (action.closesPanels) await open(win, panels, truth)
         await expectTruth(win, panels, truth)
 
         const fresh = await newWindow(context, win)
@@ -59,6 +72,7 @@ for (const [layout, panels] of Object.entries(LAYOUTS)) {
             expect(await factsOf(win, opened)).toEqual(await factsOf(fresh, opened))
           }, 'a new window shows the same facts').toPass(CATCH_UP)
 
+          for (const panel of opened) await panel.close?.(fresh)
           await openSnapshot(fresh, lab)
           await open(fresh, opened, truth)
           await expect(async () => {
@@ -70,18 +84,17 @@ for (const [layout, panels] of Object.entries(LAYOUTS)) {
       })
 
     test('stay current through a rewind and the return', { tag: tagOf('rewind') }, async ({ win, lab }) => {
+      await lab.call('key.get', { key: KEY, from: NEXT })
       const before = await atRest(lab)
       await expectTruth(win, await open(win, panels, before), before)
       const figures = await figuresOf(win, panels)
-      const { atMs, startedAt } = await lab.call('lab.state', {})
+      const moment = await lab.call('lab.state', {})
       await ACTIONS['put again'].run(lab)
       await lab.call('node.crash', { node: NODE })
       const truth = await atRest(lab)
       await expectTruth(win, panels, truth)
 
-      const moment = `#/moment/${Math.floor(atMs)}@${Math.round(startedAt).toString(36)}`
-      await win.page.evaluate((hash) => void (location.hash = hash), moment)
-      await expect(win.page.getByTestId('live-pill')).toHaveText('PAST')
+      await rewindTo(win, moment)
       await expectTruth(win, panels, before)
       await expect.poll(() => figuresOf(win, panels), CATCH_UP).toEqual(figures)
 
