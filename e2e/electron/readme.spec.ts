@@ -1,6 +1,7 @@
 /** The README's four steps in the desktop app, on a laptop's screen and with the default slow motion. */
 import { expect, labState, setContentSize, test } from '../harness/electron'
 import { contentsOf, play, pointerSteps, type Steps } from '../harness/readme-steps'
+import { rewind } from '../history/shown-ring'
 import { LabWindow } from '../window/lab-window'
 import { putTenKeys } from '../window/put-form'
 
@@ -16,6 +17,26 @@ test.beforeEach(async ({ desktop, page }) => {
 test('the README’s steps work with a drifting pointer', { tag: '@ci' }, async ({ page }) => {
   const win = new LabWindow(page)
   await play(win, pointerSteps(win), 'watermelon', 'green')
+})
+
+test('the README’s steps work again after a lesson and a rewind', async ({ page }) => {
+  const win = new LabWindow(page)
+  await play(win, pointerSteps(win), 'watermelon', 'green')
+
+  await win.barButton('Lessons').click()
+  await win.button('Start: Hashing on a circle').click()
+  await win.button('Begin').click()
+  await expect(page.getByRole('region', { name: /^Lesson: / })).toContainText('Answer first')
+  await rewind(win)
+  await win.button('Close the lesson').click()
+  await expect(win.messages).toContainText('Your ring is back')
+  await win.button('Close the lessons').click()
+  await win.expectIdeal(16)
+  await rewind(win)
+  await win.banner.getByRole('button', { name: 'Return to live' }).click()
+
+  await page.getByRole('form', { name: 'Request' }).getByLabel('Key', { exact: true }).clear()
+  await play(win, pointerSteps(win), 'dragonfruit', 'vivid pink')
 })
 
 test('the README’s steps work twice in a row by keyboard, with two keys', { tag: '@ci' }, async ({ page }) => {
