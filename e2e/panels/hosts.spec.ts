@@ -93,3 +93,23 @@ for (const [host, start] of Object.entries(HOSTS))
       if (action === 'hang') await expectNothingSent(lab)
     })
   }
+
+for (const host of ['a node in its own process', 'an attached ring'] as const)
+  test(
+    `with ${host}, a lesson says that the nodes return inside the lab, and they do`,
+    { tag: '@served' },
+    async ({ win, lab }) => {
+      await HOSTS[host](lab)
+      const { rows } = await atRest(lab)
+      await win.barButton('Lessons').click()
+      await win.button('Start: Hashing on a circle').click()
+      await expect(win.page.getByRole('alertdialog')).toContainText('Nodes in other processes return inside the lab.')
+      await win.button('Begin').click()
+      await expect(win.page.getByRole('region', { name: /^Lesson: / })).toContainText('Answer first')
+      await win.button('Close the lesson').click()
+      await expect(win.messages).toContainText('Your ring is back')
+      const back = await atRest(lab)
+      expect(back.state.nodes.map(({ process }) => process)).toEqual([NODE, ...OTHERS].map(() => undefined))
+      expect(back.rows.map(({ key }) => key)).toEqual(rows.map(({ key }) => key))
+    }
+  )

@@ -46,6 +46,12 @@ test('starting a temporary ring explains what happens to each ring', () => {
   expect(waitingWords({ nodes: 0, keys: 0 })).toBe(', in memory only; yours has no live nodes.')
 })
 
+test('a ring with nodes in other processes does not return unchanged', () => {
+  expect(parkedRingText({ nodes: [node('a'), nodeView('b', { process: { pid: 7 } })], keys: 0 }, 'then')).toBe(
+    'Your ring (2 nodes and 0 keys) is set aside until then. Nodes in other processes return inside the lab.'
+  )
+})
+
 test('faults that were set together are named once, and at most three are named', () => {
   const cut = (title: string): FaultView => ({
     fault: 'f1',
