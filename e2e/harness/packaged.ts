@@ -4,10 +4,12 @@
  */
 import { copyFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type Page, chromium } from '@playwright/test'
 import { FuseV1Options, FuseVersion, flipFuses } from '@electron/fuses'
+import { WebSocket } from 'ws'
 import { unpackedApp } from '../../scripts/lib/package.mjs'
 import type { HarnessOptions } from './options'
 import { type Running, startProgram } from './process'
@@ -27,7 +29,7 @@ export interface PackagedApp extends Running {
 
 /** Starts the packaged app and connects to its window. */
 export async function launchPackaged(
-  { nodes, sampleKeys }: HarnessOptions,
+  { nodes, sampleKeys, executable = PACKAGED.program }: HarnessOptions & { executable?: string },
   more: string[] = [],
   profile?: string,
   env: Record<string, string | undefined> = {}
@@ -45,7 +47,7 @@ export async function launchPackaged(
     `--sample-keys=${sampleKeys}`,
     ...more
   ]
-  const program = startProgram(PACKAGED.program, args, { TORUS_LAB_DOWNLOADS: downloads, ...env })
+  const program = startProgram(executable, args, { TORUS_LAB_DOWNLOADS: downloads, ...env })
   const [, endpoint = ''] = await program.prints(/DevTools listening on (ws:\S+)/)
   await program.prints(/The window is open\./)
   // Electron has no browser contexts of its own: Playwright must not try to set up downloads in one.
@@ -89,4 +91,24 @@ export async function debuggableCopy(): Promise<{ folder: string; program: strin
   const copy = copyPackaged()
   await flipFuses(copy.program, { version: FuseVersion.V1, [FuseV1Options.EnableNodeCliInspectArguments]: true })
   return copy
+}
+
+/**
+ * Evaluates an expression in the main process of a debuggable copy that was started with `--inspect`. Playwright's own
+ * launcher cannot hold back a packaged app's window, and may hang if that opens during the attach.
+ */
+export async function evaluateInMain(app: PackagedApp, expression: string): Promise<unknown> {
+  const [, endpoint = ''] = await app.prints(/Debugger listening on (ws:\S+)/)
+  const socket = new WebSocket(endpoint)
+  try {
+    await once(socket, 'open')
+    const params = { expression, includeCommandLineAPI: true, returnByValue: true }
+    socket.send(JSON.stringify({ id: 1, method: 'Runtime.evaluate', params }))
+    const [reply] = await once(socket, 'message')
+    const { result, exceptionDetails } = JSON.parse(String(reply)).result
+    if (exceptionDetails !== undefined) throw new Error(`evaluation failed: ${result.description}`)
+    return result.value
+  } finally {
+    socket.terminate()
+  }
 }

@@ -4,12 +4,11 @@ import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { FuseV1Options, getCurrentFuseWire } from '@electron/fuses'
-import { _electron } from '@playwright/test'
 import { EDITOR_OUTPUT } from '../../scripts/lib/build.mjs'
 import { asarFile } from '../../scripts/lib/package.mjs'
 import { expect, runningNodes, test } from '../harness/electron'
 import { PACKAGED, ROOT_FLAGS, closePackaged, copyPackaged, debuggableCopy } from '../harness/packaged'
-import { launchPackaged, removeCopy } from '../harness/packaged'
+import { evaluateInMain, launchPackaged, removeCopy } from '../harness/packaged'
 import { expectPolicyHolds } from '../harness/policy'
 import { ROOT, startProgram, stopProgram } from '../harness/process'
 import { LabWindow } from '../window/lab-window'
@@ -123,22 +122,17 @@ test('the packaged page enforces the content security policy', async () => {
 
 test('a debuggable copy of the package runs from app.asar with secure web preferences', async () => {
   const copy = await debuggableCopy()
-  const args = [...ROOT_FLAGS, `--user-data-dir=${folder}`, '--nodes=3', '--sample-keys=0']
-  const app = await _electron.launch({ executablePath: copy.program, args })
+  const app = await launchPackaged({ nodes: 3, sampleKeys: 0, executable: copy.program }, ['--inspect=0'])
   try {
-    const page = await app.firstWindow()
-    await expect.poll(() => runningNodes(page)).toBe(3)
-    const inside = await app.evaluate(({ app: electron, BrowserWindow }) => {
-      const contents = BrowserWindow.getAllWindows()[0]?.webContents
-      // The method exists, but Electron's types omit it.
-      const { getLastWebPreferences } = contents as unknown as { getLastWebPreferences(): Electron.WebPreferences }
-      const last = getLastWebPreferences.call(contents)
-      return {
-        isPackaged: electron.isPackaged,
-        path: electron.getAppPath().split(/[\\/]/).at(-1),
-        preferences: JSON.parse(JSON.stringify(last)) as Record<string, unknown>
-      }
-    })
+    await expect.poll(() => runningNodes(app.page)).toBe(3)
+    const inside = (await evaluateInMain(
+      app,
+      `(({ app, BrowserWindow }) => ({
+        isPackaged: app.isPackaged,
+        path: require('node:path').basename(app.getAppPath()),
+        preferences: BrowserWindow.getAllWindows()[0].webContents.getLastWebPreferences()
+      }))(require('electron'))`
+    )) as { preferences: Record<string, unknown> }
     expect(inside).toMatchObject({ isPackaged: true, path: 'app.asar' })
     expect(inside.preferences).toMatchObject({ contextIsolation: true, sandbox: true, webSecurity: true })
     for (const name of ['nodeIntegration', 'nodeIntegrationInWorker', 'nodeIntegrationInSubFrames', 'webviewTag'])
@@ -146,7 +140,7 @@ test('a debuggable copy of the package runs from app.asar with secure web prefer
     for (const name of ['allowRunningInsecureContent', 'experimentalFeatures', 'enableBlinkFeatures'])
       expect(inside.preferences[name], name).toBeFalsy()
   } finally {
-    await app.close().catch(() => {})
+    await closePackaged(app)
     removeCopy(copy)
   }
 })
