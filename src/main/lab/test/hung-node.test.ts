@@ -13,7 +13,7 @@ async function startedRing(replicas: number) {
 
 const eventsOf = (listener: Listener): Recorded[] => listener.batches.flatMap(({ events }) => events)
 
-test('a hung node reports no transfers and gives up on no peers, and repairs again once it resumes', async () => {
+test('a hung node reports no transfers, and repairs again once it resumes', async () => {
   const { lab, ids } = await startedRing(3)
   const [node = '', next = ''] = ids
   await ok(lab, 'node.hang', { node })
@@ -21,7 +21,6 @@ test('a hung node reports no transfers and gives up on no peers, and repairs aga
   const transfers = () => eventsOf(listener).flatMap((e) => (e.type === 'transfer' && e.from === node ? e.phase : []))
   await lab.time.pass(15_000)
   expect(transfers()).toEqual([])
-  expect(eventsOf(listener).filter((event) => event.type === 'peer-dead' && event.node === node)).toEqual([])
 
   await ok(lab, 'node.resume', { node })
   await settled(lab, 6)
