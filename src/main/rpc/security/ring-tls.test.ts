@@ -94,6 +94,15 @@ test('a missing, foreign, expired or revoked certificate is refused', async () =
   )
 })
 
+test('a client of another ring learns that the node’s certificate is for another ring', async () => {
+  const other = await newAuthority()
+  const tls = new RingTls({
+    ...(await material({ role: 'client', address: null }, other)),
+    authority: other.certificate
+  })
+  await expect(client(await member(ID.a), tls).ping()).rejects.toThrow('certificate is for another ring')
+})
+
 test('a node cannot send a hello as another node or impersonate it at its address', async () => {
   const a = await member(ID.a)
   const b = await member(ID.b)

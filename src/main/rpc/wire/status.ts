@@ -60,9 +60,9 @@ export function statusOf(code: ChordErrorCode): Status {
 const UNCONNECTED = /^No connection established\. Last error: (.*?)(?: \(\d{4}-[^)]*\))?\. Resolution note:.*$/s
 const LATE = /^Deadline exceeded after ([\d.]+)s.*$/s
 
-/** OpenSSL's errors for a certificate from an unexpected authority. */
+/** The errors for a certificate from an unexpected authority. Electron's BoringSSL omits OpenSSL's hyphen. */
 const FOREIGN_AUTHORITY =
-  /(?:Error: )?(?:self-signed certificate in certificate chain|unable to verify the first certificate)/
+  /(?:Error: )?(?:self[- ]signed certificate in certificate chain|unable to verify the first certificate)/
 
 /** A node renews its certificate long before it expires, so this usually means that one of the clocks is wrong. */
 const UNTIMELY = /(?:Error: )?certificate (has expired|is not yet valid)/
