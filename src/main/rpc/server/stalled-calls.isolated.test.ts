@@ -69,7 +69,8 @@ function calling(times: number): Buffer[] {
 const bytesInUse = (): number => {
   setFlagsFromString('--expose_gc')
   ;(runInNewContext('gc') as () => void)()
-  return process.memoryUsage().arrayBuffers
+  // Electron reports 0 for `arrayBuffers`.
+  return process.memoryUsage().external
 }
 
 test.each([5, 60])('a link whose peer leaves %i values unread ends, and gives their memory back', async (values) => {

@@ -17,8 +17,9 @@ export async function usedBytes(): Promise<number> {
     await setImmediate()
     collect()
   }
-  const { heapUsed, arrayBuffers } = process.memoryUsage()
-  return heapUsed + arrayBuffers
+  // `external` includes the buffers. Electron reports 0 for `arrayBuffers`.
+  const { heapUsed, external } = process.memoryUsage()
+  return heapUsed + external
 }
 
 /** The resident memory after a collection, without the heap's free space. Unlike `usedBytes`, it includes native memory. */
