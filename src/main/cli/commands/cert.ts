@@ -29,7 +29,8 @@ async function cert(flags: Values<typeof OPTIONS>): Promise<number> {
   const forMs = parseDuration('--expires', flags.expires, MAX_CERTIFICATE_MS)
   // Loaded on demand: the certificate library is slow to load.
   const { authorityIn, revoke, writeCertificate } = await import('./certificates')
-  const { issue, serialOf } = await import('../../rpc/security/authority')
+  const { issue } = await import('../../rpc/security/authority')
+  const { serialOf } = await import('../../rpc/security/ring-tls')
   const authority = await authorityIn(tls)
   if (authority === null) throw new OptionError(`folder has a certificate but no authority: ${tls}`)
   if (revoked !== undefined) {

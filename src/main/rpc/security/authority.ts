@@ -1,5 +1,5 @@
 /** A ring's certificate authority. Its certificates bind a node to an address and a program to a role. */
-import { randomBytes, X509Certificate } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
 import forge from 'node-forge'
@@ -58,11 +58,6 @@ function ipBytes(ip: string): Buffer {
     .split('::')
     .map((half) => half.replace(/([\da-f]+):?/g, (_, group: string) => group.padStart(4, '0')))
   return Buffer.from(head + tail.padStart(32 - head.length, '0'), 'hex')
-}
-
-/** The serial number, by which a certificate is revoked. */
-export function serialOf(certificate: string): string {
-  return new X509Certificate(certificate).serialNumber
 }
 
 interface Wanted {

@@ -2,12 +2,12 @@
 import { afterEach, beforeAll, expect, test } from 'vitest'
 import { status } from '@grpc/grpc-js'
 import type { Refused } from '../server/admission'
-import { issue, newAuthority, type Pair, serialOf } from './authority'
+import { issue, newAuthority, type Pair } from './authority'
 import { RingClient } from '../client/client'
 import { Credentials } from './credentials'
 import { SystemClock } from '../../host/time/system-clock'
 import { probeAddress } from '../link/probe'
-import { type Named, RingTls, type TlsMaterial } from './ring-tls'
+import { type Named, RingTls, serialOf, type TlsMaterial } from './ring-tls'
 import { pingHandler, type TestNode, testNode } from '../test/test-nodes'
 import { TEST_DEADLINE_MS } from '../../util/test/deadline'
 
@@ -128,6 +128,11 @@ test('certificates are renewed while the ring runs, and a revoked member is disc
   a.tls.renew({ ...a.material, revoked: new Set([serialOf(b.material.certificate), serialOf(next.certificate)]) })
   await lost
   await expect(b.links.call(a.ref, 'ping', {}, 3000)).rejects.toMatchObject({ code: 'unavailable' })
+})
+
+test('a serial number is reported in upper case, as the revocation list has it', async () => {
+  const own = await material({ role: 'client', address: null })
+  for (const serial of [serialOf(own.certificate), new RingTls(own).serial]) expect(serial).toMatch(/^[\dA-F]{32}$/)
 })
 
 // OpenSSL writes serial numbers in upper case and Electron's BoringSSL in lower case, and a ring may run on both.

@@ -10,7 +10,7 @@ import {
 } from '../../../shared/ring/limits'
 import { Semaphore } from '../../../shared/util/semaphore'
 import { Backpressure } from '../../../shared/util/backpressure'
-import { type Named, namedBy, type RingTls } from '../security/ring-tls'
+import { type Named, namedBy, type RingTls, serialOf } from '../security/ring-tls'
 
 /** The size of the HTTP/2 client preface plus an empty SETTINGS frame. */
 const PREFACE_BYTES = 24 + 9
@@ -204,7 +204,8 @@ function reasonOf({ message, reason }: Error & { reason?: string }): string {
 }
 
 /** Describes Node's error code for a rejected certificate. */
-function whyNotTaken(code: unknown, { valid_to: end, serialNumber }: PeerCertificate): string {
-  if (code === 'CERT_HAS_EXPIRED') return `certificate expired: ${new Date(end).toISOString()}: ${serialNumber}`
+function whyNotTaken(code: unknown, certificate: PeerCertificate): string {
+  if (code === 'CERT_HAS_EXPIRED')
+    return `certificate expired: ${new Date(certificate.valid_to).toISOString()}: ${serialOf(certificate)}`
   return code === 'UNABLE_TO_GET_ISSUER_CERT' ? 'certificate is missing' : 'certificate is for another ring'
 }
