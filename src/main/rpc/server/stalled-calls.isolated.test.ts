@@ -1,11 +1,10 @@
 /** A node disconnects a caller that reads nothing, and frees the data buffered for it. */
 import { type ClientHttp2Stream, connect } from 'node:http2'
-import { setFlagsFromString } from 'node:v8'
-import { runInNewContext } from 'node:vm'
 import { Server, ServerCredentials } from '@grpc/grpc-js'
 import { afterEach, expect, test } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import type { Handler } from '../../chord/ports'
+import { MIB, usedBytes } from '../../util/test/memory'
 import { FrameWriter } from '../wire/frames'
 import { METHODS } from '../wire/messages'
 import { LINK_PATH, rawService } from '../wire/protos'
@@ -14,7 +13,6 @@ import { idWidth } from '../wire/protobuf'
 
 const LOW = '1'.repeat(40)
 const HIGH = '9'.repeat(40)
-const MIB = 1024 * 1024
 const READ_MS = 200
 
 const cleanups: (() => unknown)[] = []
@@ -66,23 +64,16 @@ function calling(times: number): Buffer[] {
   return [frames.take()]
 }
 
-const bytesInUse = (): number => {
-  setFlagsFromString('--expose_gc')
-  ;(runInNewContext('gc') as () => void)()
-  // Electron reports 0 for `arrayBuffers`.
-  return process.memoryUsage().external
-}
-
 test.each([5, 60])('a link whose peer leaves %i values unread ends, and gives their memory back', async (values) => {
   // The link may last only READ_MS, which a poll could miss.
   let mostLinks = 0
   const node: TestNode = await giver(() => (mostLinks = Math.max(mostLinks, node.links.linkCount)))
-  const before = bytesInUse()
+  const before = await usedBytes()
   const { over } = deaf(node, LINK_PATH, calling(values))
   await expect.poll(over).toBe(true)
   expect(mostLinks).toBe(1)
   expect(node.links.linkCount).toBe(0)
-  await expect.poll(() => bytesInUse() - before).toBeLessThan(4 * MIB)
+  await expect.poll(async () => (await usedBytes()) - before).toBeLessThan(4 * MIB)
 })
 
 test('a link that the node dialled ends when its peer reads nothing', async () => {
