@@ -21,7 +21,7 @@ const arrowStarts = (win: LabWindow): Promise<Point[]> =>
     })
   )
 
-test('a ring that has had a crashed and a hung node for a minute', async ({ win, lab }) => {
+test('a ring that has had a crashed and a hung node for a minute @ci', async ({ win, lab }) => {
   // The three live nodes around the crashed one are neighbours.
   const [, , before = '', dead = '', after = '', last = ''] = successorsOf(SEED.ids, NODE)
   const failed = [await win.centreOf(NODE), await win.centreOf(dead)]
