@@ -13,7 +13,7 @@ import { messageOf } from '../../shared/util/errors'
 import { wholeText } from '../../shared/util/text'
 import { readBySchema } from '../util/commented-json'
 import { readTextFileSync } from '../util/regular-file'
-import { writeWhole } from '../util/write-whole'
+import { isSymbolicLink, writeNamed, writeWhole } from '../util/write-whole'
 import { LabFailure } from '../host/protocol/failure'
 import { readSettings } from './read-settings'
 import { type SettingsFile, SettingsStore } from './settings-store'
@@ -72,7 +72,9 @@ function write(file: string, next: SavedSettings, before: SavedSettings): string
     if (text === null && problem !== null && existsSync(file)) throw new Error(problem)
     const fresh = `${JSON.stringify({ format: FORMAT, version: VERSION, ...next }, null, 2)}\n`
     const changed = Object.entries(next).filter(([name, value]) => before[name as keyof SavedSettings] !== value)
-    writeWhole(file, text === null ? fresh : changed.reduce(withValue, text))
+    // Users link the file into a repository of their settings.
+    const save = isSymbolicLink(file) ? writeNamed : writeWhole
+    save(file, text === null ? fresh : changed.reduce(withValue, text))
   } catch (cause) {
     throw new LabFailure('unavailable', `settings not saved: ${messageOf(cause)}`, { cause })
   }

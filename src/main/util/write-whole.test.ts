@@ -55,6 +55,13 @@ describe('on a full disk', () => {
     expect(readdirSync(disk)).toEqual(['kept.json'])
   })
 
+  test('the missing target of a symbolic link is not left half written', () => {
+    const link = join(folder, 'dangling')
+    symlinkSync(join(disk, 'target'), link)
+    expect(() => writeNamed(link, TOO_MUCH)).toThrow('no space left on the disk')
+    expect(readdirSync(disk)).toEqual(['kept.json'])
+  })
+
   test('a new file is not left half written', () => {
     const fresh = join(disk, 'new')
     expect(() => writeNew(fresh, TOO_MUCH)).toThrow('no space left on the disk')

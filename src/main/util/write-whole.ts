@@ -8,6 +8,7 @@ import {
   lstatSync,
   openSync,
   readFileSync,
+  readlinkSync,
   realpathSync,
   rmSync,
   type Stats,
@@ -15,7 +16,7 @@ import {
   writeFileSync
 } from 'node:fs'
 import { randomBytes } from 'node:crypto'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { makeFolders } from './make-folders'
 import { FileError } from './regular-file'
 import { renameOver } from './rename-over.mjs'
@@ -56,11 +57,19 @@ export function writeNamed(file: string, content: string | Buffer, { makesFolder
     if (makesFolder) makeFolders(dirname(file))
     const bytes = typeof content === 'string' ? Buffer.from(content) : content
     const before = statSync(file, { throwIfNoEntry: false })
-    const isNew = before === undefined && lstatSync(file, { throwIfNoEntry: false }) === undefined
-    if (isNew) replace(file, bytes)
-    else if (before?.isFile() === true) replaceExisting(realpathSync(file), bytes, before)
+    if (before === undefined) replace(missingTarget(file), bytes)
+    else if (before.isFile()) replaceExisting(realpathSync(file), bytes, before)
     else writeFileSync(file, bytes)
   })
+}
+
+/** Whether the path itself is a symbolic link, with or without a target. */
+export const isSymbolicLink = (path: string): boolean =>
+  lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
+
+/** The path at which to create a missing file: the end of its chain of links, which `realpathSync` does not resolve. */
+function missingTarget(file: string): string {
+  return isSymbolicLink(file) ? missingTarget(resolve(realpathSync(dirname(file)), readlinkSync(file))) : file
 }
 
 /** Creates a file; `isSecret` makes it private to the owner. Throws FileError, with `EEXIST` if the file exists. */
