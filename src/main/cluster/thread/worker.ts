@@ -1,6 +1,7 @@
 /** The entry point of a host's worker thread: serves a Host over the message port. */
 import { setFlagsFromString } from 'node:v8'
 import { parentPort, workerData } from 'node:worker_threads'
+import { excludeNetworkFromReports } from '../../host/data/open-files'
 import { LOGGED_FRAMES } from '../../host/platform/containment'
 import { failureOf } from '../../host/protocol/failure'
 import { Host } from '../../host/host'
@@ -23,6 +24,7 @@ function main(): void {
   setFlagsFromString('--always-sparkplug')
   // Each link and each failed call creates several errors, so capture only the frames that the log shows.
   Error.stackTraceLimit = LOGGED_FRAMES
+  excludeNetworkFromReports()
   const port = parentPort
   if (port === null) throw new Error('host thread has no parent: it is started by the lab')
   const options = workerData as HostThreadData

@@ -3,8 +3,9 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
-import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { threadedHost, WorkerHost } from '../../cluster/thread/worker-host'
+import { checkOpenFiles } from '../../host/data/open-files'
 import { labStart, labTime } from '../../host/time/lab-time'
 import { createLab } from '../create-lab'
 import { DEFAULT_SETTINGS } from '../settings-store'
@@ -75,6 +76,22 @@ test('a threaded lab runs commands as an inline one does, and its update stream 
   expect(Math.min(...times)).toBeGreaterThanOrEqual(0)
   expect(Math.max(...times)).toBeLessThanOrEqual(lab.model.atMs())
   expect(listener.gaps()).toEqual([])
+})
+
+test('reading the open file limit does not look up the addresses of sockets in worker threads', async ({ skip }) => {
+  skip(process.platform === 'win32', 'Windows has no such limit')
+  lab = createLab({ connect: threadedHost(hostEntry), protoDir: PROTO_DIR, threads: 2 })
+  await ok(lab, 'lab.start', { count: 4, sampleKeys: 0 })
+  await settled(lab, 4)
+  const getReport = vi.spyOn(process.report, 'getReport')
+  onTestFinished(() => getReport.mockRestore())
+  checkOpenFiles(49, false)
+  const { workers } = getReport.mock.results[0]!.value as {
+    workers: { libuv: { localEndpoint?: { host: string } | null }[] }[]
+  }
+  const hosts = workers.flatMap(({ libuv }) => libuv.flatMap(({ localEndpoint }) => localEndpoint?.host ?? []))
+  // A lookup would turn the address into `localhost`.
+  expect(new Set(hosts)).toEqual(new Set(['127.0.0.1']))
 })
 
 test('when a host exits, its nodes count as crashed and their keys as lost, and the lab keeps working', async () => {
