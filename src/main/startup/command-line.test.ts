@@ -64,6 +64,14 @@ describe('command line of the installed program', () => {
     expect(() => read('file://elsewhere/%')).toThrow(new OptionError('not a local file: file://elsewhere/%'))
   })
 
+  test.each([[['--class', 'cs451']], [['--class=cs451']]])("leaves grade its own %j, but not Chromium's", (option) => {
+    const commands = { grade: { description: '' }, serve: { description: '' } } as never
+    const after = (command: string) =>
+      readCommandLine(['--class=lab', command, ...option, '--no-sandbox'], '1', commands)
+    expect(after('grade')).toEqual({ kind: 'command', args: ['grade', ...option] })
+    expect(after('serve')).toEqual({ kind: 'command', args: ['serve', ...option.slice(1)] })
+  })
+
   test('passes a command its arguments, without Chromium switches', () => {
     const args = ['--no-sandbox', 'serve', '--port=0', '--ozone-platform=headless', '--no-open', '--help']
     expect(read(...args)).toEqual({ kind: 'command', args: ['serve', '--port=0', '--no-open', '--help'] })
