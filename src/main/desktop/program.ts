@@ -7,6 +7,7 @@ import { type Start, chromiumSwitches, readCommandLine } from '../startup/comman
 import { EXIT } from '../startup/exit-codes'
 import { type Commands, isBadInput } from '../startup/options'
 import { checkedExitCode, onOutputLost } from '../startup/pipes'
+import { enterPortableFolder } from '../startup/portable'
 import { checkRegular } from '../util/regular-file'
 import { type DesktopParts, runDesktop } from './desktop'
 
@@ -54,7 +55,9 @@ function restoreDefaultSignals(): void {
 /** Exits if the command line is invalid. */
 function commandLine(commands: Commands): Start {
   try {
-    const start = readCommandLine(ownArguments(), app.getVersion(), commands)
+    const args = ownArguments()
+    enterPortableFolder()
+    const start = readCommandLine(args, app.getVersion(), commands)
     if (start.kind === 'window' && start.file !== null) checkRegular(start.file, MAX_SNAPSHOT_CHARS)
     return start
   } catch (cause) {
