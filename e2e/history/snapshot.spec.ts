@@ -61,6 +61,15 @@ test('the ring is exported as a document of the schema', { tag: '@first' }, asyn
   expect(snapshot.events.length).toBeLessThanOrEqual(5000)
 })
 
+test('an export says how many keys it lacks', async ({ win, lab }) => {
+  await exported(win, 'JSON snapshot')
+  await expect(win.messages).not.toContainText('lacks')
+  const { keysLost } = await lab.call('node.crash', { node: RING_8.ids[2] ?? '' })
+  expect(keysLost).toBeGreaterThan(1)
+  await exported(win, 'JSON snapshot')
+  await expect(win.messages).toContainText(`The snapshot lacks ${keysLost} keys that no running node holds`)
+})
+
 test('an export while the past is shown says that it holds the present', async ({ win, lab }) => {
   await lab.call('node.add', { id: idOf('7000') })
   await win.expectIdeal(9)

@@ -181,7 +181,7 @@ export class NodeTarget implements Target {
     }
   }
 
-  snapshot(): Promise<string> {
+  snapshot(): Promise<never> {
     return Promise.reject(new OptionError('snapshot needs a lab (--at http://host:port): a node sees only itself'))
   }
 

@@ -72,6 +72,12 @@ export interface Import {
   readonly stop: AbortSignal
 }
 
+export interface ExportedSnapshot {
+  readonly text: string
+  /** Which keys the snapshot lacks; null if it is complete. */
+  readonly warning: string | null
+}
+
 /** Failed calls reject with a ChordError. */
 export interface Target {
   /** `consistency` defaults to the lab's setting, or to `quorum` if the target is a node. */
@@ -85,7 +91,7 @@ export interface Target {
   status(): Promise<RingStatus>
   /** Reports events until `signal` aborts. Rejects if the connection is lost. */
   watch(onEvent: (happening: Happening) => void, signal: AbortSignal): Promise<void>
-  /** The ring as snapshot text, optionally with its recording. */
-  snapshot(withRecording: boolean): Promise<string>
+  /** The ring as a snapshot, optionally with its recording. */
+  snapshot(withRecording: boolean): Promise<ExportedSnapshot>
   close(): void
 }

@@ -1,0 +1,138 @@
+/** `snapshot export` warns if the snapshot lacks keys. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import type { Snapshot } from '../../../shared/formats/snapshot'
+import { labRest } from '../../gateway/rest/lab-rest'
+import { InlineHost } from '../../host/inline-host'
+import { createLab } from '../../lab/create-lab'
+import type { Lab } from '../../lab/lab'
+import { keysSettled, ok, PROTO_DIR, settled } from '../../lab/test/testing'
+import { apiSettings } from '../../startup/api-options'
+import { cliRing } from './test-ring'
+import { type Ran, ran } from './testing'
+
+const KEYS = 60
+const NODES = ['0', '3', '6', '9', 'c'].map((digit) => digit.repeat(40))
+const ADJACENT = NODES.slice(0, 3)
+const ADVICE = '; restart the nodes that are down, and export again'
+
+let folder = ''
+let file = ''
+const closing: (() => Promise<unknown>)[] = []
+
+async function closeAll(): Promise<void> {
+  for (const close of closing.splice(0).reverse()) await close()
+}
+
+beforeEach(() => {
+  vi.stubEnv('TORUS_LAB_TOKEN', 'a-token-that-nobody-guesses')
+  folder = mkdtempSync(join(tmpdir(), 'torus-lab-missing-'))
+  file = join(folder, 'ring.json')
+})
+afterEach(async () => {
+  await closeAll()
+  vi.unstubAllEnvs()
+  rmSync(folder, { recursive: true, force: true })
+})
+
+/** A lab with three copies of each key, which the commands reach. */
+async function servedLab(dataDir: string | undefined): Promise<Lab> {
+  const settings = { stabilizeIntervalMs: 200 }
+  // Only a lab that can start processes attaches to a ring.
+  const program = { command: process.execPath, args: [] }
+  const lab = createLab({
+    connect: (options) => new InlineHost(options),
+    protoDir: PROTO_DIR,
+    program,
+    replicas: 3,
+    settings,
+    dataDir
+  })
+  const rest = labRest(lab, { ...apiSettings({}), host: '127.0.0.1', version: '0' })
+  closing.push(
+    () => lab.close(),
+    () => rest.close()
+  )
+  vi.stubEnv('TORUS_LAB_AT', `http://127.0.0.1:${await rest.listen(0)}`)
+  return lab
+}
+
+async function filledLab(dataDir: string | undefined): Promise<Lab> {
+  const lab = await servedLab(dataDir)
+  for (const id of NODES) await ok(lab, 'node.add', { id })
+  await settled(lab, NODES.length)
+  await ok(lab, 'key.generate', { count: KEYS })
+  await keysSettled(lab, KEYS)
+  const replicas = (): number =>
+    [...lab.model.nodes.values()].reduce((sum, node) => sum + node.keys + (node.copies ?? 0), 0)
+  await expect.poll(replicas).toBe(3 * KEYS)
+  return lab
+}
+
+const crash = (lab: Lab, nodes: string[]) => ok(lab, 'node.bulk', { act: 'crash', nodes, confirm: true })
+const exported = (...flags: string[]): Promise<Ran> => ran('snapshot', 'export', file, ...flags)
+const keysInFile = (): number => (JSON.parse(readFileSync(file, 'utf8')) as Snapshot).keys.length
+
+test('the warning counts each key of three crashed nodes once, and ends when they are restarted', async () => {
+  const lab = await filledLab(join(folder, 'data'))
+  await crash(lab, ADJACENT)
+  const first = await exported()
+  const missing = KEYS - keysInFile()
+  expect(missing).toBeGreaterThan(1)
+  const err = `warning: snapshot lacks ${missing} keys that no running node holds${ADVICE}\n`
+  expect(first).toEqual({ code: 0, out: `written: ${file}\n`, err })
+
+  await ok(lab, 'losses.acknowledge', {})
+  expect(await exported('--record')).toEqual(first)
+  const json = await exported('--json')
+  expect([JSON.parse(json.out), json.err]).toEqual([{ file, bytes: readFileSync(file).length }, err])
+  const piped = await ran('snapshot', 'export')
+  expect([(JSON.parse(piped.out) as Snapshot).keys.length, piped.err]).toEqual([KEYS - missing, err])
+
+  for (const node of ADJACENT) await ok(lab, 'node.restart', { node })
+  await keysSettled(lab, KEYS)
+  expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
+})
+
+test('without a data folder, the warning advises no restart', async () => {
+  await crash(await filledLab(undefined), ADJACENT)
+  const { err } = await exported()
+  expect(err).toBe(`warning: snapshot lacks ${KEYS - keysInFile()} keys that no running node holds\n`)
+})
+
+test('nodes that were down when the ring was opened cause a warning', async () => {
+  await crash(await filledLab(join(folder, 'data')), ADJACENT)
+  await closeAll()
+  await ok(await servedLab(join(folder, 'data')), 'lab.reopen', {})
+  const { code, err } = await exported()
+  expect(keysInFile()).toBeLessThan(KEYS)
+  expect([code, err]).toEqual([
+    0,
+    `warning: snapshot may lack keys of 3 nodes that were down when the ring was opened${ADVICE}\n`
+  ])
+})
+
+test('a node that is down causes no warning if other nodes hold its keys', async () => {
+  await crash(await filledLab(join(folder, 'data')), ADJACENT.slice(0, 1))
+  expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
+  await closeAll()
+  await ok(await servedLab(join(folder, 'data')), 'lab.reopen', {})
+  expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
+})
+
+test('hung nodes cause no warning, because the snapshot has their keys', async () => {
+  const lab = await filledLab(undefined)
+  await ok(lab, 'node.bulk', { act: 'hang', nodes: ADJACENT, confirm: true })
+  expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
+})
+
+test('nodes that the lab sees only from outside cause a warning', async () => {
+  const ring = await cliRing(2)
+  closing.push(() => ring.close())
+  await ok(await servedLab(undefined), 'ring.attach', { address: ring.addresses[0]! })
+  expect((await exported()).err).toBe(
+    'warning: snapshot may lack keys of 2 nodes that the lab sees only from outside\n'
+  )
+})
