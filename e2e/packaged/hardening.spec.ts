@@ -72,7 +72,7 @@ test('the packaged app ignores NODE_OPTIONS and --inspect', async () => {
   expect(existsSync(marker)).toBe(false)
 })
 
-test('the packaged app keeps no compiled code outside its archive', { tag: '@ci' }, async () => {
+test('the packaged app caches no compiled code for Node or its page', { tag: '@ci' }, async () => {
   const [cache, profile] = [join(folder, 'cache'), join(folder, 'profile')]
   const env = { XDG_CACHE_HOME: cache, NODE_COMPILE_CACHE: undefined }
   const app = await launchPackaged({ nodes: 2, sampleKeys: 0 }, [], profile, env)

@@ -10,7 +10,7 @@ export const EDITOR_URL = `${SCHEME}://editor/`
 
 /** Must run before Electron is ready. */
 export function declareAppScheme(): void {
-  // The code cache is in the profile, and the packaged app must load no code from outside its archive.
+  // The code cache is in the profile, and the packaged page must load no code from outside the app's archive.
   const codeCache = !app.isPackaged
   protocol.registerSchemesAsPrivileged([
     { scheme: SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true, codeCache } }
