@@ -11,6 +11,10 @@ export function plural(n: number, noun: string, nouns = `${noun}s`): string {
   return `${count(n)} ${n === 1 ? noun : nouns}`
 }
 
+/** A message with the number of its occurrences, if it was repeated: `no answer · 3 times`. */
+export const withRepeats = (text: string, times: number): string =>
+  times === 1 ? text : `${text} · ${count(times)} times`
+
 /** One decimal and a space: `0.8 s`. */
 export function seconds(ms: number): string {
   return `${(Math.max(0, ms) / 1000).toFixed(1)} s`

@@ -1,5 +1,5 @@
 /** Toast notifications. Repeats are merged into a count, and only a few are shown at once. Pure. */
-import { count } from '../../../shared/util/words'
+import { withRepeats } from '../../../shared/util/words'
 
 /** The button of a toast. */
 export interface ToastAction {
@@ -40,5 +40,4 @@ function merged({ times = 1, action: earlier }: Toast, next: Toast): Toast {
 }
 
 /** "no answer · 3 times". */
-export const toastWords = ({ text, times = 1 }: Toast): string =>
-  times === 1 ? text : `${text} · ${count(times)} times`
+export const toastWords = ({ text, times = 1 }: Toast): string => withRepeats(text, times)

@@ -20,8 +20,8 @@ it('lists a repeated verdict once, at its first moment and with its count', () =
   const rounds = Array.from({ length: 150 }, () => [gaveUp('bbbb'), gaveUp('cccc')]).flat()
   expect(rowsOf(hung, ...rounds, gaveUp('bbbb', 'dddd'))).toEqual([
     [0, eventWords({ ...hung, seq: 1, atMs: 0 }).text],
-    [1, 'aaaa gave up on bbbb: no answer in time (150 times)'],
-    [2, 'aaaa gave up on cccc: no answer in time (150 times)'],
+    [1, 'aaaa gave up on bbbb: no answer in time · 150 times'],
+    [2, 'aaaa gave up on cccc: no answer in time · 150 times'],
     [301, 'dddd gave up on bbbb: no answer in time']
   ])
 })

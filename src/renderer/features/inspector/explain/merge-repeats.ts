@@ -1,3 +1,4 @@
+import { withRepeats } from '../../../../shared/util/words'
 import type { Step } from './steps'
 
 /**
@@ -21,7 +22,7 @@ export function mergeRepeats(steps: readonly Step[]): Step[] {
     else run.set(verdict, row)
   }
   return rows.map(({ step, count }) => {
-    const words = `${step.words} (${count} times)`
+    const words = withRepeats(step.words, count)
     return count === 1 ? step : { ...step, text: words, words }
   })
 }
