@@ -51,6 +51,9 @@ export const episodeTitle = (kind: EpisodeKind, who: number | string): string =>
 export const isReset = (event: Recorded): boolean =>
   event.type === 'user' && ['lab.reset', 'lab.reopen', 'snapshot.restore', 'fork.restore'].includes(event.action)
 
+/** Whether the user adds or restarts nodes with this event. */
+export const isAdding = (event: Recorded): boolean => event.type === 'user' && ADDING_ACTIONS.includes(event.action)
+
 /** The membership change that a change of state begins, if any. */
 export function kindOf({ before, after }: StateChange): EpisodeKind | null {
   if (after === 'crashed') return 'crash'
@@ -65,8 +68,7 @@ export function episodesAfter(before: readonly Episode[], events: readonly Recor
   return events.reduce((all, event) => {
     if (isReset(event)) return closed(all, () => true)
     // A node that the user adds is not part of the ring's start, however soon it follows.
-    if (event.type === 'user' && ADDING_ACTIONS.includes(event.action))
-      return closed(all, (one) => one.hasInitialMembers && !isUnderway(one))
+    if (isAdding(event)) return closed(all, (one) => one.hasInitialMembers && !isUnderway(one))
     return event.type === 'node-state' ? withChange(all, event) : all
   }, before)
 }

@@ -97,6 +97,28 @@ test('a bulk insert says where the keys are, and a reset clears the captions', (
   expect(captionAfter([put(3), reset])).toBe('')
 })
 
+test('while a ring returns from disk, only a node that the user adds or that fails has a caption', () => {
+  const user = (action: string, seq: number): Recorded => ({
+    type: 'user',
+    action,
+    text: '',
+    nodes: [],
+    seq,
+    atMs: seq * 1000
+  })
+  const reopening = summariesAfter(NO_SUMMARIES, [user('lab.reopen', 1), state('aaaa', 'crashed', 'starting', 2)])
+  const joins = (node: string, seq: number) => [
+    state(node, 'starting', 'joining', seq),
+    state(node, 'joining', 'running', seq + 1)
+  ]
+  expect(captionAfter(joins('aaaa', 3), reopening)).toBe('')
+  expect(captionAfter([state('aaaa', 'starting', 'failed', 3)], reopening)).toBe('aaaa could not join.')
+  const added = [user('node.add', 3), state('bbbb', 'crashed', 'starting', 4), ...joins('bbbb', 5), ...joins('aaaa', 7)]
+  expect(captionAfter(added, reopening)).toBe('bbbb joined.')
+  const ideal: Recorded = { type: 'health-changed', level: 'ideal', sentence: '', broken: [], seq: 3, atMs: 3000 }
+  expect(captionAfter([ideal, ...joins('cccc', 4)], reopening)).toBe('cccc joined.')
+})
+
 test('nodes that join at once share a caption, and a hung node has one until it resumes', () => {
   const joining = ['aaaa', 'bbbb', 'cccc'].map((node, i) => state(node, 'starting', 'joining', i + 1))
   const started = summariesAfter(NO_SUMMARIES, [...joining, state('aaaa', 'joining', 'running', 4)])

@@ -6,7 +6,7 @@
  */
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
 import { SERVICE_WORDS } from '../model/services/registry'
-import { type Episode, episodeOf, episodesAfter, isReset } from '../model/episodes'
+import { type Episode, episodeOf, episodesAfter, isAdding, isReset } from '../model/episodes'
 import { type Id, inArc } from '../ring/ids'
 import { isIdealLevel } from '../model/settled'
 import type { LookupView } from '../model/types'
@@ -86,9 +86,15 @@ export interface Summaries {
   readonly episodes: Episodes
   /** Each node that answers serves (start, end], as far as the events have told. */
   readonly served: readonly { readonly start: Id; readonly end: Id; readonly node: Id }[]
+  /**
+   * Set while the ring returns from its data folder. Its nodes then join one another again, which changes no key's owner,
+   * so only the nodes that the user has `added` get a summary. That list is null until the user adds one.
+   */
+  readonly reopening: { readonly added: readonly Id[] | null } | null
 }
 
-export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [] }
+export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [], reopening: null }
+const REOPENING: Summaries = { ...NO_SUMMARIES, reopening: { added: null } }
 
 /** How many summaries are retained. */
 const MOST = 200
@@ -101,13 +107,27 @@ export function summariesAfter(before: Summaries, events: readonly Recorded[]): 
   return events.reduce(after, before)
 }
 
+/** Folds the newest events of a log. A join whose cause they omit may be part of a reopening, so it gets no summary. */
+export function summariesOfTail(events: readonly Recorded[]): Summaries {
+  return summariesAfter(events.some(({ type }) => type === 'node-state') ? REOPENING : NO_SUMMARIES, events)
+}
+
 function after(before: Summaries, event: Recorded): Summaries {
-  if (isReset(event)) return NO_SUMMARIES
+  if (isReset(event)) return event.type === 'user' && event.action === 'lab.reopen' ? REOPENING : NO_SUMMARIES
+  const reopening = reopeningAfter(before.reopening, event)
   const episodes = episodesAfter(before.episodes, [event])
   const served = servedAfter(before.served, event)
-  const all = changed(withReactions(before.all, event), event, { episodes, served })
+  const all = changed(withReactions(before.all, event), event, { episodes, served, reopening })
   const isSame = all === before.all && episodes === before.episodes && served === before.served
-  return isSame ? before : { all: all.slice(-MOST), episodes, served }
+  return isSame && reopening === before.reopening ? before : { all: all.slice(-MOST), episodes, served, reopening }
+}
+
+function reopeningAfter(reopening: Summaries['reopening'], event: Recorded): Summaries['reopening'] {
+  if (reopening === null) return null
+  if (event.type === 'health-changed') return event.level === 'none' || event.level === 'starting' ? reopening : null
+  const { added } = reopening
+  if (added === null) return isAdding(event) ? { added: [] } : reopening
+  return event.type === 'node-state' && event.after === 'starting' ? { added: [...added, event.node] } : reopening
 }
 
 function servedAfter(served: Summaries['served'], event: Recorded): Summaries['served'] {
@@ -201,7 +221,8 @@ function mapped<T>(items: readonly T[], change: (item: T) => T): readonly T[] {
   return next.every((item, at) => item === items[at]) ? items : next
 }
 
-function withState(all: All, event: EventOf<'node-state'>, { episodes, served }: Omit<Summaries, 'all'>): All {
+function withState(all: All, event: EventOf<'node-state'>, ring: Omit<Summaries, 'all'>): All {
+  const { episodes, served, reopening } = ring
   const { node, before, after: state, reason } = event
   const isMine = (one: Departure): boolean => one.node === node
   const hangs = before === 'hung' ? newest(all, 'hung', ({ departures }) => departures.some(isMine)) : undefined
@@ -210,7 +231,7 @@ function withState(all: All, event: EventOf<'node-state'>, { episodes, served }:
     return hang === undefined ? all : withDeparture(all, 'resumed', hang, event, episodes)
   switch (state) {
     case 'joining':
-      return withNewcomer(all, event, episodes)
+      return reopening === null || reopening.added?.includes(node) ? withNewcomer(all, event, episodes) : all
     case 'running':
       return before === 'leaving' ? all : withJoined(all, event, episodes)
     case 'failed':

@@ -2,7 +2,13 @@
 import { useEffect, useMemo } from 'react'
 import { type SummaryCaption, summaryCaption } from '../../../shared/summary/caption'
 import type { Recorded } from '../../../shared/model/events'
-import { NO_SUMMARIES, type Summaries, summariesAfter, type Summary } from '../../../shared/summary/fold'
+import {
+  NO_SUMMARIES,
+  type Summaries,
+  summariesAfter,
+  summariesOfTail,
+  type Summary
+} from '../../../shared/summary/fold'
 import { useIsRaftView } from '../window/use-raft-view'
 import { pacer } from '../window/user-activity'
 import { shownLab, useWindow, windowStore } from '../window/lab'
@@ -65,7 +71,7 @@ function grow(): void {
       ...base,
       source,
       lastSeq: Math.max(base.lastSeq, events.at(-1)?.seq ?? 0),
-      summaries: summariesAfter(base.summaries, fresh)
+      summaries: base.lastSeq === 0 ? summariesOfTail(fresh) : summariesAfter(base.summaries, fresh)
     }
   })
 }
