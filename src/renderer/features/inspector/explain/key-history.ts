@@ -2,6 +2,7 @@
 import type { KeyHistoryView } from '../../../../shared/api/responses'
 import type { Recorded } from '../../../../shared/model/events'
 import { inArc, nodeLabel, type Id } from '../../../../shared/ring/ids'
+import type { NodeView } from '../../../../shared/model/types'
 import type { KeyChange } from '../../../../shared/recording/types'
 import { hasEnded } from '../../../state/model/members'
 
@@ -19,20 +20,35 @@ export interface HistoryStep {
 const TOGETHER_MS = 50
 /** A node's stop and the loss of its replicas are reported within this interval, ms. */
 const NEAR_MS = 250
+/** A node drops the keys that it has handed off within this time, ms. */
+const DROP_WITHIN_MS = 30_000
+const LOADED = 'read from disk'
 
-/** The steps of a key's history, oldest first. `keyId` is its ring position; `log` holds the window's events. */
+/** A time at which a node started, with the event if the log still has it. */
+interface Start {
+  node: Id
+  atMs: number
+  event: Recorded | null
+}
+
+/** The steps of a key's history, oldest first. `keyId` is its ring position; `log` and `nodes` are those of its ring. */
 export function historyOf(
   { changes }: Pick<KeyHistoryView, 'changes'>,
   keyId: Id,
-  log: readonly Recorded[]
+  log: readonly Recorded[],
+  nodes: readonly NodeView[] = []
 ): HistoryStep[] {
+  const starts = startsOf(log, nodes)
   const holders = new Map<Id, string>()
   const seen = new Set<string>()
   const steps: HistoryStep[] = []
   for (const change of changes) {
     const { node, did, version } = change
     if (did === 'dropped') holders.delete(node)
-    const step = did === 'dropped' ? dropped(change, holders, keyId, log) : taken(change, holders, seen, keyId, log)
+    const step =
+      did === 'dropped'
+        ? dropped(change, changes, holders, keyId, log)
+        : (loaded(change, changes, starts) ?? taken(change, holders, seen, keyId, log))
     if (did !== 'dropped') {
       holders.set(node, version)
       seen.add(version)
@@ -42,6 +58,28 @@ export function historyOf(
     else steps.push(step)
   }
   return steps
+}
+
+/** The starts of the nodes, oldest first for each node. */
+function startsOf(log: readonly Recorded[], nodes: readonly NodeView[]): Start[] {
+  // The lab logs the start of a process when it hears of it, and by then the node may have received keys.
+  const processes = new Set(nodes.filter(({ process }) => process !== undefined).map(({ id }) => id))
+  const logged = log.flatMap((event) =>
+    event.type === 'node-state' && event.after === 'starting' && !processes.has(event.node)
+      ? [{ node: event.node, atMs: event.atMs, event }]
+      : []
+  )
+  return [...logged, ...nodes.map(({ id, startedAtMs }) => ({ node: id, atMs: startedAtMs, event: null }))]
+}
+
+/** A node that stops drops all its copies. So a copy that it took before a start, and still had then, came from its disk. */
+function loaded(change: KeyChange, changes: readonly KeyChange[], starts: readonly Start[]): HistoryStep | null {
+  const { node, deleted } = change
+  const next = changes.slice(changes.indexOf(change) + 1).find((one) => one.node === node)
+  const start = starts.find((one) => one.node === node && one.atMs > change.atMs)
+  if (start === undefined || (next !== undefined && next.atMs <= start.atMs)) return null
+  const text = deleted ? `deletion ${LOADED}` : LOADED
+  return { atMs: start.atMs, tone: 'move', nodes: [node], text, event: start.event }
 }
 
 function taken(
@@ -56,12 +94,10 @@ function taken(
     return { atMs, tone: 'ok', nodes: [node], text, event: requestNear(log, keyId, atMs) }
   }
   const sources = [...holders].filter(([holder, held]) => held === version && holder !== node).map(([holder]) => holder)
-  const transfer = transferNear(
-    log,
-    keyId,
-    atMs,
-    (from, to) => to === node && (sources.length === 0 || sources.includes(from))
+  const reports = transfersOf(log, keyId).filter(
+    ({ from, to }) => to === node && (sources.length === 0 || sources.includes(from))
   )
+  const transfer = runningAt(reports, atMs)
   const from = transfer?.from ?? (sources.length === 1 ? sources[0] : undefined)
   const why = transfer === undefined ? '' : ` (${transfer.cause})`
   const text = from === undefined ? 'copied here' : `copied here from ${nodeLabel(from)}${why}`
@@ -70,6 +106,7 @@ function taken(
 
 function dropped(
   { atMs, node, deleted }: KeyChange,
+  changes: readonly KeyChange[],
   left: ReadonlyMap<Id, string>,
   keyId: Id,
   log: readonly Recorded[]
@@ -90,7 +127,11 @@ function dropped(
     const tone = others.length === 0 ? 'bad' : 'plain'
     return { atMs, tone, nodes: [node], text: `lost with this node, which ${end.after}; ${rest}`, event: end }
   }
-  const transfer = transferNear(log, keyId, atMs, (from) => from === node)
+  const took = changes.findLast((one) => one.node === node && one.did === 'took' && one.atMs <= atMs)
+  const sinceMs = Math.max(took?.atMs ?? 0, atMs - DROP_WITHIN_MS)
+  const transfer = transfersOf(log, keyId).findLast(
+    (one) => one.from === node && one.brings !== 'copies' && one.atMs >= sinceMs && one.atMs <= atMs + NEAR_MS
+  )
   const tone = others.length === 0 && !deleted ? 'bad' : 'plain'
   const verb = transfer === undefined ? 'dropped here' : 'dropped after the hand-off'
   return { atMs, tone, nodes: [node], text: `${verb}; ${rest}`, event: transfer ?? null }
@@ -98,21 +139,15 @@ function dropped(
 
 type TransferEvent = Extract<Recorded, { type: 'transfer' }>
 
-/** The latest event of a hand-off that covered the key at that time. */
-function transferNear(
-  log: readonly Recorded[],
-  keyId: Id,
-  atMs: number,
-  fits: (from: Id, to: Id) => boolean
-): TransferEvent | undefined {
-  return log.findLast(
-    (event): event is TransferEvent =>
-      event.type === 'transfer' &&
-      event.atMs <= atMs + NEAR_MS &&
-      event.atMs + event.tookMs + 30_000 > atMs &&
-      fits(event.from, event.to) &&
-      inArc(event.start, keyId, event.end)
-  )
+/** The events of the transfers whose range has the key. */
+const transfersOf = (log: readonly Recorded[], keyId: Id): TransferEvent[] =>
+  log.filter((event): event is TransferEvent => event.type === 'transfer' && inArc(event.start, keyId, event.end))
+
+/** The latest event of a transfer that began by `atMs` and reported again afterwards. */
+function runningAt(reports: readonly TransferEvent[], atMs: number): TransferEvent | undefined {
+  // In slow motion, `tookMs` is shorter than the lab time that has passed, so only the first report dates the start.
+  const begun = new Set(reports.filter((one) => one.atMs - one.tookMs <= atMs).map(({ transfer }) => transfer))
+  return reports.findLast((one) => begun.has(one.transfer) && one.atMs >= atMs)
 }
 
 /** The request that wrote the key at that time. */
@@ -149,6 +184,8 @@ export function placementReason(row: KeyHistoryView['row'], steps: readonly Hist
       ? `: ${step.text.replace(' here', '')}`
       : first?.text.startsWith('written') === true
         ? ': it was written there'
-        : ''
+        : first?.text === LOADED
+          ? `: it was ${LOADED}`
+          : ''
   return `${owner} is the first live node at or after its id${how}.`
 }
