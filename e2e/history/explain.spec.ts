@@ -1,5 +1,5 @@
 /** Explanations of keys, nodes and lookups, each within two clicks, for the present and for any recorded moment. */
-import { hashId, ownerOf, RING_8 } from '../window/ring'
+import { hashId, ownerOf, RING_16, RING_8 } from '../window/ring'
 import { expect, test } from '../window/test'
 
 test.use({ seed: RING_8 })
@@ -77,4 +77,27 @@ test('a crash shows its effects, a node its stale pointers, and a lookup the rea
     .first()
     .click()
   await expect(win.inspector.getByRole('region', { name: 'Why these hops' })).toContainText('7 nodes were live')
+})
+
+test.describe('with full successor lists', () => {
+  test.use({ seed: RING_16 })
+
+  test('the padding after a crash is not named as a node', async ({ win, lab }) => {
+    const [first = '', second = ''] = RING_16.ids
+    await lab.call('node.crash', { node: second })
+    await win.acknowledgeLosses()
+    await win.expectIdeal(15)
+    const padded = `${short(first)} dropped ${short(second)} from its successor list and padded the list`
+    await win.select(first)
+    await win.page.keyboard.press('Alt+4')
+    const history = win.inspector.getByRole('list', { name: 'History of the node' })
+    await expect(history).toContainText(`added ${short(RING_16.ids[9]!)} to its successor list as it stabilized`)
+    await history.getByRole('button', { name: padded }).click()
+    const changed = win.inspector.getByRole('table', { name: 'What it changed' })
+    await expect(changed.getByRole('row').last()).toHaveText(`successor 8${short(RING_16.ids[8]!)}padding`)
+
+    await win.showTab('Events')
+    await win.page.getByLabel('Filter events by text or node').fill('padded')
+    await expect(win.rows('Events').first()).toContainText(padded)
+  })
 })

@@ -23,6 +23,17 @@ async function open(win: LabWindow, name: string, text: string): Promise<void> {
   await (await chosen).setFiles({ name, mimeType: 'application/json', buffer: Buffer.from(text) })
 }
 
+test('a node of a snapshot shows the padding of its successor list as such', async ({ win }) => {
+  const snapshot = snapshotOf(RING_8) as Snapshot
+  const [first] = snapshot.nodes
+  first!.successors.push((BigInt(`0x${RING_8.ids.at(-1)}`) + 1n).toString(16))
+  await open(win, 'padded.torus.json', JSON.stringify(snapshot))
+  await expect(win.banner).toContainText('padded.torus.json')
+  await win.select(first!.id)
+  await expect(win.inspector.getByRole('table', { name: 'Neighbours' }).locator('s')).toHaveText(['padding'])
+  await expect(win.inspector.getByRole('list', { name: 'Wrong beliefs' })).toContainText('successor 8 is padding')
+})
+
 test('the ring is exported as a document of the schema', { tag: '@first' }, async ({ win, lab }) => {
   const dead = RING_8.ids[2] ?? ''
   await lab.call('node.crash', { node: dead })

@@ -114,6 +114,7 @@ export type NodeEvent =
       error?: string
     }
 
+/** `restore`: the lab set the pointers, at the start of a new ring or of a simulation. */
 export type PointerCause = 'bootstrap' | 'join' | 'stabilize' | 'notify' | 'dead' | 'leave' | 'restore' | 'program'
 /** `copy`: the owner replicated the record to this node. */
 export type RecordCause = 'put' | 'delete' | 'hand-off' | 'forward' | 'copy' | 'restore'

@@ -66,7 +66,7 @@ function pointerStep(script: Script): void {
   const live = [...script.ring.values()].filter(isLive)
   const heads = live.filter(({ id, successors }) => successors[0] !== before.get(id)?.successors[0])
   const preds = live.filter(({ id, predecessor }) => predecessor !== before.get(id)?.predecessor)
-  const first = changes.filter(({ node }) => script.isUp(node)).flatMap((event) => pointerChange(event) ?? [])
+  const first = changes.filter(({ node }) => script.isUp(node)).flatMap((event) => pointerChange(script, event) ?? [])
   script.add({
     id: 'pointers',
     title: 'Neighbours link up',

@@ -104,11 +104,11 @@ function notifiedStep(script: Script, { node, after, seq }: HeadChange): void {
 }
 
 /** One line for each of `nodes` whose successor differs between two rings. */
-function newSuccessors(before: Ring, after: Ring, nodes: readonly Id[]): string[] {
+function newSuccessors(script: Script, before: Ring, after: Ring, nodes: readonly Id[]): string[] {
   return nodes.flatMap((id) => {
     const [old, next] = [before.get(id)?.successors[0], after.get(id)?.successors[0]]
     if (old === next || old === undefined || next === undefined) return []
-    return [`successor of ${nodeLabel(id)}: ${nodeLabel(old)} → ${nodeLabel(next)}`]
+    return [`successor of ${nodeLabel(id)}: ${script.entryLabel(old)} → ${script.entryLabel(next)}`]
   })
 }
 
@@ -124,7 +124,7 @@ function ringsStep(script: Script, sides: Sides): boolean {
   const areAllClosed = closed.length === sides.filter(({ length }) => length > 1).length
   if (closed.length === 0 || !(areAllClosed || script.span.isComplete)) return false
   script.apply(changes)
-  const links = newSuccessors(script.span.ring, script.ring, closed.flat())
+  const links = newSuccessors(script, script.span.ring, script.ring, closed.flat())
   script.add({
     id: 'rings',
     title: closed.length === 1 ? 'The ring closes' : `${closed.length === 2 ? 'Two' : closed.length} rings`,
@@ -213,7 +213,7 @@ function mergeSteps(script: Script, sides: Sides): void {
   script.inOrder(...stabilizePhases(script, first))
   notifiedStep(script, first)
   script.apply([...headChanges(script, () => true), ...script.all('predecessor-changed')])
-  const links = newSuccessors(script.span.ring, script.ring, sides.flat())
+  const links = newSuccessors(script, script.span.ring, script.ring, sides.flat())
   const nodes = unique(crossings.map(({ node }) => node))
   script.add({
     id: 'merge',

@@ -188,12 +188,13 @@ export function catchUpStep(script: Script, subject: Id | null): void {
 }
 
 /** Describes a change of a successor or predecessor; null for any other event. */
-export function pointerChange(event: Recorded): string | null {
+export function pointerChange(script: Script, event: Recorded): string | null {
   if (event.type !== 'predecessor-changed' && event.type !== 'successors-changed') return null
   const isList = event.type === 'successors-changed'
   const [before = '', after = ''] = isList ? [event.before[0], event.after[0]] : [event.before, event.after]
   if (before === after) return null
-  const change = event.cause === 'join' ? `= ${nodeLabel(after)}` : `${nodeLabel(before)} → ${nodeLabel(after)}`
+  const [old, next] = [before, after].map(isList ? script.entryLabel : nodeLabel)
+  const change = event.cause === 'join' ? `= ${next}` : `${old} → ${next}`
   return `${isList ? 'successor' : 'predecessor'} of ${nodeLabel(event.node)}${event.cause === 'join' ? ' ' : ': '}${change}`
 }
 
@@ -201,7 +202,7 @@ export function pointerChange(event: Recorded): string | null {
 export function summaryStep(script: Script, subject: Id, events: readonly (Recorded | undefined)[]): void {
   const changes = [...events]
     .sort((a, b) => (a?.seq ?? 0) - (b?.seq ?? 0))
-    .flatMap((event) => (event === undefined ? [] : (pointerChange(event) ?? [])))
+    .flatMap((event) => (event === undefined ? [] : (pointerChange(script, event) ?? [])))
   if (!script.span.isComplete) return
   const { narration } = script
   if (narration.isOverlapping === true && narration.keys !== null) {

@@ -2,6 +2,7 @@
 import type { Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
 import { idealNeighbours } from '../model/ideal-ring'
+import { entryLabel, paddingIn } from '../model/padding'
 import type { Id } from '../ring/ids'
 import { inRingOrder } from '../model/lab-state'
 import { type LabState, LIVE_STATES } from '../model/types'
@@ -50,6 +51,8 @@ export class Script {
   readonly #first: World
   readonly #seq: number
   #atMs: number
+  /** The label of an entry of a successor list. */
+  readonly entryLabel: (id: Id) => string
 
   /** Steps apply the state changes of `subjects` themselves, unless actions overlap. All others are applied as time passes. */
   constructor(
@@ -68,6 +71,8 @@ export class Script {
     this.#seq = seq
     this.#atMs = atMs
     this.#subjects = new Set(subjects)
+    const isPadding = paddingIn({ ...this.last, nodes: [...span.ring.values(), ...this.last.nodes] }, events)
+    this.entryLabel = (id) => entryLabel(id, isPadding)
   }
 
   /** The last whole state of the span. */

@@ -2,7 +2,8 @@
 import { otherRingText } from './other-ring'
 import { WAIT_OVER, waitsProblem } from './range-waits'
 import type { LabEvent, PointerCause, Recorded } from '../model/events'
-import { arcLabel, nodeLabel, type Id, matchesLabel } from '../ring/ids'
+import { hasPadded, type IsPadding } from '../model/padding'
+import { arcLabel, nodeLabel, type Id, isDecimal, matchesLabel } from '../ring/ids'
 import { keyText } from '../ring/key-text'
 import { SERVICE_WORDS } from '../model/services/registry'
 import { millis, plural, seconds } from '../util/words'
@@ -58,11 +59,13 @@ const POINTER_CAUSES: Readonly<Record<PointerCause, string>> = {
   notify: 'when it was notified',
   dead: 'because a peer was unreachable',
   leave: 'because a peer left',
-  restore: 'from a snapshot',
+  restore: 'when the lab set its first pointers',
   program: 'on a message'
 }
 
-type Words = { [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { type: T }>>) => EventWords }
+type Words = {
+  [T in LabEvent['type']]: (event: Recorded<Extract<LabEvent, { type: T }>>, isPadding: IsPadding) => EventWords
+}
 
 const WORDS: Words = {
   'node-state': ({ node, before, after, reason }) => {
@@ -76,8 +79,10 @@ const WORDS: Words = {
     const text = `${nodeLabel(node)} changed its predecessor from ${name(before)} to ${name(after)} ${POINTER_CAUSES[cause]}`
     return line('predecessor', text, [node, after])
   },
-  'successors-changed': ({ node, before, after, cause }) =>
-    line('successors', `${nodeLabel(node)} ${changeOf(before, after)} ${POINTER_CAUSES[cause]}`, [node]),
+  'successors-changed': (event, isPadding) => {
+    const { node, cause } = event
+    return line('successors', `${nodeLabel(node)} ${changeOf(event, isPadding)} ${POINTER_CAUSES[cause]}`, [node])
+  },
   'fingers-changed': ({ node, after }) =>
     line('fingers', `${nodeLabel(node)} updated its finger table, which has ${plural(after.length, 'row')}`, [node]),
   'served-changed': ({ node, after, cause }) => {
@@ -175,10 +180,10 @@ const RENAMED: readonly (readonly [RegExp, string])[] = [
 export const actWords = (text: string): string =>
   RENAMED.reduce((result, [released, shown]) => result.replace(released, shown), text)
 
-/** An event as a log line. An unknown type, from a newer file, is shown by its name. */
-export function eventWords(event: Recorded): EventWords {
-  const words = WORDS[event.type] as ((event: Recorded) => EventWords) | undefined
-  return words === undefined ? line((event as { type: string }).type, '', []) : words(event)
+/** An event as a log line. An unknown type, from a newer file, is shown by its name. Only `text` needs `isPadding`. */
+export function eventWords(event: Recorded, isPadding: IsPadding = () => false): EventWords {
+  const words = WORDS[event.type] as ((event: Recorded, isPadding: IsPadding) => EventWords) | undefined
+  return words === undefined ? line((event as { type: string }).type, '', []) : words(event, isPadding)
 }
 
 function line(kind: string, text: string, nodes: Id[], tone: Tone = 'plain'): EventWords {
@@ -195,12 +200,21 @@ const STATE_TONES: Partial<Record<string, Tone>> = {
 }
 const HEALTH_TONES = { none: 'plain', starting: 'move', ideal: 'ok', healing: 'warn', lost: 'bad' } as const
 
-function changeOf(before: readonly Id[], after: readonly Id[]): string {
-  const added = after.filter((id) => !before.includes(id))
-  const gone = before.filter((id) => !after.includes(id))
-  if (added.length === 0)
-    return gone.length === 0 ? 'reordered its successor list' : `dropped ${names(gone)} from its successor list`
-  return `added ${names(added)} to its successor list${gone.length === 0 ? '' : ` and dropped ${names(gone)}`}`
+function changeOf(event: LabEvent & { type: 'successors-changed' }, isPadding: IsPadding): string {
+  const { before, after } = event
+  const [added, gone] = [after.filter((id) => !before.includes(id)), before.filter((id) => !after.includes(id))]
+  const isPadded = hasPadded(event)
+  const addedNodes = isPadded ? [] : added.filter((id) => !isPadding(id))
+  const goneNodes = gone.filter((id) => !isPadding(id))
+  if (addedNodes.length > 0)
+    return `added ${names(addedNodes)} to its successor list${goneNodes.length === 0 ? '' : ` and dropped ${names(goneNodes)}`}`
+  // On a small ring, the padding is often the id of a node, which the list then shows.
+  const taken = added.filter((id) => isDecimal(id) && !isPadding(id))
+  const how = taken.length === 0 ? '' : ` with the id of ${names(taken)}`
+  if (goneNodes.length > 0)
+    return `dropped ${names(goneNodes)} from its successor list${added.length === 0 ? '' : ` and padded the list${how}`}`
+  if (added.length > 0) return `padded its successor list${how}`
+  return gone.length === 0 ? 'reordered its successor list' : 'dropped padding from its successor list'
 }
 
 function transferWords(event: Extract<LabEvent, { type: 'transfer' }>): EventWords {
@@ -218,9 +232,9 @@ function transferWords(event: Extract<LabEvent, { type: 'transfer' }>): EventWor
 }
 
 /** Whether an event's text or one of its node ids matches a search. */
-export function eventMatches(event: Recorded, search: string): boolean {
+export function eventMatches(event: Recorded, search: string, isPadding?: IsPadding): boolean {
   const text = search.trim().toLowerCase()
   if (text === '') return true
-  const words = eventWords(event)
+  const words = eventWords(event, isPadding)
   return `${words.kind} ${words.text}`.toLowerCase().includes(text) || words.nodes.some((id) => matchesLabel(id, text))
 }

@@ -150,6 +150,17 @@ test('the summary reports a missing successor, a stale successor and an outdated
   )
 })
 
+test('the summary does not name padding as a node, but names a node that was forgotten', () => {
+  const padded = nodes(RING)
+  padded[3] = { ...padded[3]!, successors: ['81e1', 'b07c', 'e7aa', 'e7ab'] }
+  expect(new HealthMonitor().check(input({ nodes: padded })).sentence).toBe(
+    'Healing 0.0 s: 1 successor list is still padded'
+  )
+  const monitor = new HealthMonitor()
+  monitor.check(input({ nodes: nodes([...RING, 'e7ab'].sort()) }))
+  expect(monitor.check(input({ nodes: padded })).sentence).toContain('1 successor list still names e7ab')
+})
+
 test('a join reports how many keys have moved', () => {
   const transfer: TransferView = {
     transfer: 't',

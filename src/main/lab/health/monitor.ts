@@ -2,6 +2,7 @@
  * Computes the ring's health: each node's pointers against the ideal ring, the invariants, and the top bar's summary.
  */
 import type { FaultView } from '../../../shared/model/fault'
+import { type IsPadding, paddingAmong } from '../../../shared/model/padding'
 import { sidesOf } from '../../../shared/model/sides'
 import type { Recorded } from '../../../shared/model/events'
 import { type Id, idSpace } from '../../../shared/ring/ids'
@@ -99,6 +100,8 @@ export class HealthMonitor {
   readonly #machines = new ReplicaPlacement()
   #safety: Broken[] = []
   #judgeAgainAtMs = 0
+  /** Every node that a check has seen. A list may name one after it is forgotten, and that entry is no padding. */
+  readonly #seen = new Set<Id>()
   readonly #cache = new WeakMap<NodeView, { truth: IdealRing; behind: BehindView | null }>()
 
   /** The ideal ring for the nodes of the last check. */
@@ -160,9 +163,11 @@ export class HealthMonitor {
       lostKeys: input.losses.keys,
       lostBy: input.losses.by
     }
+    for (const { id } of [...nodes, ...strangers]) this.#seen.add(id)
+    const isPadding = settings.program === true ? () => false : paddingAmong(this.#seen)
     const waits = unservedRanges(live)
     const silent = silentNodes(live, waits)
-    const summary = withWaits(condition(view, input, live, truth), waits)
+    const summary = withWaits(condition(view, input, live, truth, isPadding), waits)
     if (silent.length > 0) Object.assign(view, { silent })
     // A fault that is on explains the silence, and the summary already mentions it.
     if (!faults.some(({ state }) => state === 'on')) Object.assign(summary, withSilent(summary, silent))
@@ -238,7 +243,8 @@ function condition(
   view: Judged,
   input: HealthInput,
   live: NodeView[],
-  truth: IdealRing
+  truth: IdealRing,
+  isPadding: IsPadding
 ): Pick<HealthView, 'level' | 'ownerless'> & Summary {
   if (input.starting !== null) return { level: 'starting', ...startingSummary(input.starting.total, input.starting.up) }
   const joining = [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining')
@@ -253,6 +259,7 @@ function condition(
       forMs: elapsedMs(input, view.sinceMs),
       behind: ringBehind,
       dead,
+      isPadding,
       outOfReach: input.losses.by.hung ?? 0
     }
     return { level: 'healing', ...healingSummary(healing) }

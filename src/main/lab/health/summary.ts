@@ -1,4 +1,5 @@
 /** The health summaries, exactly as the window shows them. */
+import type { IsPadding } from '../../../shared/model/padding'
 import { splitWords } from '../../../shared/summary/caption'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import {
@@ -28,6 +29,7 @@ export interface Healing {
   behind: BehindView[]
   /** Listed nodes that are not live. */
   dead: ReadonlySet<Id>
+  isPadding: IsPadding
   /** Keys that only hung nodes hold. Healing cannot make them reachable. */
   outOfReach: number
 }
@@ -122,27 +124,29 @@ export function movingSummary({ ids, verb, forMs, moved, total }: Moving): Summa
   return { sentence: total === 0 ? short : `${short} · ${moved} of ${total} ${keys} moved`, short }
 }
 
-export function healingSummary({ forMs, behind, dead, outOfReach }: Healing): Summary {
+export function healingSummary({ forMs, behind, dead, isPadding, outOfReach }: Healing): Summary {
   const lead = `Healing ${seconds(forMs)}`
   const nodes = `${plural(behind.filter(isRingBehind).length, 'node')} behind`
-  if (outOfReach === 0) return { sentence: `${lead}: ${cause(behind, dead)}`, short: `${lead} · ${nodes}` }
+  if (outOfReach === 0) return { sentence: `${lead}: ${cause(behind, dead, isPadding)}`, short: `${lead} · ${nodes}` }
   // The keys come first, because the top bar truncates a long summary.
   const keys = `${plural(outOfReach, 'key')} out of reach`
-  return { sentence: `${lead}: ${keys} · ${cause(behind, dead)}`, short: `${lead} · ${keys}` }
+  return { sentence: `${lead}: ${keys} · ${cause(behind, dead, isPadding)}`, short: `${lead} · ${keys}` }
 }
 
 /**
- * The most informative symptom: a dead node that is still listed, a missing node, another misplaced entry (a live node
- * too far away, or padding), or the number of wrong predecessors.
+ * The most informative symptom: a dead node that is still listed, a missing node, another misplaced node, padding,
+ * or the number of wrong predecessors.
  */
-function cause(behind: readonly BehindView[], dead: ReadonlySet<Id>): string {
+function cause(behind: readonly BehindView[], dead: ReadonlySet<Id>, isPadding: IsPadding): string {
   const stale = behind.map((one) => one.stale)
   const named = mostNamed(stale.map((ids) => ids.filter((id) => dead.has(id))))
   if (named !== null) return stillNames(named)
   const missing = mostNamed(behind.map((one) => one.missing))
   if (missing !== null) return `${plural(missing.lists, 'successor list')} ${verb('miss', missing.lists)} ${missing.id}`
-  const other = mostNamed(stale)
+  const other = mostNamed(stale.map((ids) => ids.filter((id) => !isPadding(id))))
   if (other !== null) return stillNames(other)
+  const padded = stale.filter((ids) => ids.length > 0).length
+  if (padded > 0) return `${plural(padded, 'successor list')} ${padded === 1 ? 'is' : 'are'} still padded`
   const wrong = behind.filter((one) => one.predecessorWrong).length
   return `${plural(wrong, 'predecessor')} out of date`
 }

@@ -1,5 +1,6 @@
 /** Building blocks for self-contained HTML pages: the style sheet, a picture of the ring, and tables. */
 import { type IdSpace, turnOf, nodeLabel } from '../../../shared/ring/ids'
+import { type IsPadding, paddingAmong } from '../../../shared/model/padding'
 import type { NodeView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { isDown } from '../traces'
@@ -58,14 +59,17 @@ export function ringPicture(space: IdSpace, nodes: readonly NodePicture[]): stri
 export const at = (value: number): string => value.toFixed(1)
 
 /** A table of each node's state and pointers. */
-export function nodeTable(nodes: readonly NodePicture[]): string {
+export function nodeTable(
+  nodes: readonly NodePicture[],
+  isPadding: IsPadding = paddingAmong(new Set(nodes.map(({ id }) => id)))
+): string {
   const rows = nodes.map(({ id, address, state, keys, predecessor, successors }) => [
     reportLabel(id),
     address,
     state,
     keys,
     reportLabel(predecessor),
-    successors.map(reportLabel).join(' ')
+    successors.map((one) => (isPadding(one) ? 'padding' : reportLabel(one))).join(' ')
   ])
   return table(['Node', 'Address', 'State', 'Keys', 'Predecessor', 'Successors'], rows)
 }

@@ -1,6 +1,7 @@
 /** Exports a span as a self-contained HTML page: SVG pictures, invariant verdicts, call statistics and events. */
 import { withoutReplacedClaims } from '../../../shared/model/claims'
 import type { Recorded } from '../../../shared/model/events'
+import { type IsPadding, paddingIn } from '../../../shared/model/padding'
 import { idSpace } from '../../../shared/ring/ids'
 import type { PredicateView } from '../../../shared/model/types'
 import { quantile } from '../../../shared/util/quantile'
@@ -21,13 +22,14 @@ export function htmlReport(evidence: ReportEvidence): string {
   const { writer, fromMs, toMs, state, events, rpcs } = evidence
   const title = `Torus Lab: ${seconds(fromMs)} to ${seconds(toMs)} s`
   const nodes = withoutReplacedClaims(state.nodes, state.keys)
+  const isPadding = paddingIn(state, events)
   const sections = [
     section('Health', `<p>${escaped(state.health.sentence)}</p>${verdicts(state.health.predicates)}`),
     section('Ring', ringPicture(idSpace(state.settings.bits), nodes)),
-    section('Nodes', nodeTable(nodes)),
+    section('Nodes', nodeTable(nodes, isPadding)),
     section('Calls', callTable(rpcs)),
     section('Longest requests', longest(rpcs)),
-    section('What happened', eventTable(events))
+    section('What happened', eventTable(events, isPadding))
   ]
   const started = new Date(state.startedAt + toMs).toISOString()
   const about = `Written by ${escaped(writer)} for the ring at ${started}: ${plural(rpcs.length, 'call')}, ${plural(events.length, 'event')}.`
@@ -96,11 +98,11 @@ function waterfall(calls: readonly TracedRpc[], fromMs: number, tookMs: number):
   return `<svg viewBox="0 0 ${width} ${height}" width="${width}" role="img" aria-label="${text}"><text x="0" y="10">${text}</text>${bars.join('')}</svg>`
 }
 
-function eventTable(events: readonly Recorded[]): string {
+function eventTable(events: readonly Recorded[], isPadding: IsPadding): string {
   const listed = events.filter(({ type }) => type !== 'rpc' && type !== 'stabilized' && type !== 'rpc-started')
   const shown = mostNotable(listed, MAX_EVENTS)
   const rows = shown.map((event) => {
-    const { kind, text } = eventWords(event)
+    const { kind, text } = eventWords(event, isPadding)
     return [seconds(event.atMs), event.seq, kind, text]
   })
   const share = `${shown.length} of ${plural(listed.length, 'event')}. Routine and older ones are left out.`

@@ -152,6 +152,12 @@ test('the page needs no network and escapes text', () => {
   expect(page).toContain('&lt;b&gt;&amp;')
 })
 
+test('the page does not name the padding of a successor list as a node', () => {
+  const padding = (BigInt(`0x${C}`) + 1n).toString(16)
+  const nodes = STATE.nodes.map((node) => ({ ...node, successors: [C, padding] }))
+  expect(htmlReport({ ...EVIDENCE, state: { ...STATE, nodes } })).toMatch(/<td>c+ padding<\/td>/)
+})
+
 test('the page describes events in words, and routine ones do not displace an action', () => {
   const action = { type: 'user' as const, action: 'node.crash', text: 'crash bbbb', nodes: [B], seq: 1, atMs: 1 }
   const routine = Array.from({ length: 600 }, (_, i) => ({

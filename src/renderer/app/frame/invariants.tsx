@@ -7,7 +7,7 @@ import { count } from '../../../shared/util/words'
 import { Term } from '../../ui/term'
 import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
 import { NodeLink } from '../../widgets/node-link'
-import { useLab, useWindow } from '../../state/window/lab'
+import { isPadding, useLab, useWindow } from '../../state/window/lab'
 import { openSheet, selectEvent } from '../../actions/window'
 import { eventWords } from '../../../shared/wording/events'
 import { clockTime } from '../../state/text/format'
@@ -103,7 +103,7 @@ const Row = memo(function Row({ predicate }: { predicate: PredicateView }) {
       </span>
       <span className="invariant-meaning soft">{requirement(name)}</span>
       {level === 'holds' || cause === undefined ? null : (
-        <span className="invariant-cause">{`Why: ${eventWords(cause).text}`}</span>
+        <span className="invariant-cause">{`Why: ${eventWords(cause, isPadding).text}`}</span>
       )}
       {nodes.length === 0 ? null : <Nodes nodes={nodes} />}
     </li>
@@ -125,7 +125,7 @@ function Nodes({ nodes }: { nodes: readonly string[] }) {
 /** Links to the event that last changed a predicate's level, while the log still has it. */
 function CauseLink({ event, children }: { event: Recorded | undefined; children: string }) {
   if (event === undefined) return <span className="mono">{children}</span>
-  const { text } = eventWords(event)
+  const { text } = eventWords(event, isPadding)
   return (
     <button
       type="button"

@@ -8,7 +8,7 @@ import { keyText } from '../../../shared/ring/key-text'
 import { count, millis, plural } from '../../../shared/util/words'
 import { Term, WithTerms } from '../../ui/term'
 import { useNow } from '../../state/window/use-now'
-import { shownLab, windowStore } from '../../state/window/lab'
+import { isPadding, shownLab, windowStore } from '../../state/window/lab'
 import { selectEvent } from '../../actions/window'
 import { causesOf, effectsOf } from '../../state/text/causes'
 import { seconds } from '../../state/text/format'
@@ -19,14 +19,14 @@ import { Fact } from './fact'
 import { InspectorHead } from './inspector-head'
 import { BeliefColumns } from './belief-columns'
 import { MomentLink } from '../../widgets/moment-link'
-import { NodeLink } from '../../widgets/node-link'
+import { NodeLink, SuccessorLink } from '../../widgets/node-link'
 import { ScrollRegion } from '../../ui/scroll-region'
 import { RepairTree, useOtherEnd } from './explain/repair-tree'
 import { ReplayButton } from '../../widgets/replay-button'
 
 /** Inspects an event: the nodes involved, its cause, what it changed, and its effects. */
 export function EventInspector({ event }: { event: Recorded }) {
-  const words = eventWords(event)
+  const words = eventWords(event, isPadding)
   const tone = words.tone === 'plain' ? 'soft' : `tone-${words.tone}`
   const second = useNow(REFRESH_MS)
   const { cause, effects } = useCauses(event, second)
@@ -98,7 +98,7 @@ function Who({ event, nodes }: { event: Recorded; nodes: readonly Id[] }) {
 }
 
 function EventLink({ event }: { event: Recorded }) {
-  const words = eventWords(event)
+  const words = eventWords(event, isPadding)
   return (
     <button
       type="button"
@@ -187,7 +187,7 @@ const POINTER_REASONS: Readonly<Record<PointerCause, string>> = {
   notify: 'a neighbour notified it',
   dead: 'a neighbour does not answer',
   leave: 'a neighbour leaves',
-  restore: 'a snapshot is restored',
+  restore: 'the lab sets the pointers with which a ring starts',
   program: 'its program handled a message'
 }
 
@@ -270,7 +270,8 @@ function More({ event }: { event: Recorded }) {
 
 /** For an event that changed pointers, their values before and after. */
 function Change({ event }: { event: Recorded }) {
-  if (event.type === 'predecessor-changed') return <Changed rows={[['predecessor', event.before, event.after]]} />
+  if (event.type === 'predecessor-changed')
+    return <Changed Link={NodeLink} rows={[['predecessor', event.before, event.after]]} />
   if (event.type !== 'successors-changed') return null
   const length = Math.max(event.before.length, event.after.length)
   const rows = Array.from({ length }, (_, i): [string, Id | null, Id | null] => [
@@ -278,10 +279,15 @@ function Change({ event }: { event: Recorded }) {
     event.before[i] ?? null,
     event.after[i] ?? null
   ])
-  return <Changed rows={rows} />
+  return <Changed Link={SuccessorLink} rows={rows} />
 }
 
-function Changed({ rows }: { rows: readonly (readonly [string, Id | null, Id | null])[] }) {
+interface ChangedProps {
+  rows: readonly (readonly [string, Id | null, Id | null])[]
+  Link: typeof NodeLink
+}
+
+function Changed({ rows, Link }: ChangedProps) {
   return (
     <table className="beliefs section" aria-label="What it changed">
       <BeliefColumns />
@@ -302,15 +308,15 @@ function Changed({ rows }: { rows: readonly (readonly [string, Id | null, Id | n
               {before === null ? (
                 '–'
               ) : before === after ? (
-                <NodeLink id={before} className="soft" />
+                <Link id={before} className="soft" />
               ) : (
                 <s>
-                  <NodeLink id={before} />
+                  <Link id={before} />
                 </s>
               )}
             </td>
             <td className="truth">
-              {after === null ? '–' : <NodeLink id={after} className={before === after ? 'soft' : 'strong'} />}
+              {after === null ? '–' : <Link id={after} className={before === after ? 'soft' : 'strong'} />}
             </td>
           </tr>
         ))}

@@ -29,7 +29,7 @@ import { everyFinger, fingerRows, foldAgreeing, neighbourRows, type BeliefRow, t
 import { Fact } from './fact'
 import { BeliefColumns } from './belief-columns'
 import { ringAnswer } from './ring-answer'
-import { NodeLink } from '../../widgets/node-link'
+import { NodeLink, SuccessorLink } from '../../widgets/node-link'
 import { Spark } from './spark'
 import { lastOf, useLocalDetail, useNodeDetail } from './use-detail'
 import { ScrollRegion } from '../../ui/scroll-region'
@@ -252,9 +252,7 @@ const Believed = ({ row }: { row: BeliefRow }) =>
   row.verdict === 'right' ? (
     <NodeLink id={row.believes ?? ''} />
   ) : (
-    <s>
-      <NodeLink id={row.believes ?? ''} />
-    </s>
+    <s>{row.verdict === 'stale' ? <SuccessorLink id={row.believes ?? ''} /> : <NodeLink id={row.believes ?? ''} />}</s>
   )
 
 function Truth({ row }: { row: BeliefRow }) {

@@ -1,6 +1,7 @@
 /** The figures next to a lesson's text, drawn from the current state of the ring. */
 import { useMemo } from 'react'
 import type { KeyRow } from '../../../shared/api/responses'
+import { entryLabel } from '../../../shared/model/padding'
 import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import type { Figure as FigureName } from '../../../shared/formats/lesson'
 import { remainder } from '../../../shared/lessons/run'
@@ -8,7 +9,7 @@ import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
 import { NodeGlyph } from '../../widgets/glyphs/node-glyph'
-import { shallowEqual, useLab, useShownLookup } from '../../state/window/lab'
+import { isPadding, shallowEqual, useLab, useShownLookup } from '../../state/window/lab'
 import { keyPage } from '../../state/queries/sources'
 import { useKeyQuery } from '../../state/queries/use-key-query'
 import { behindById, statusOf } from '../../state/text/node-status'
@@ -130,7 +131,7 @@ function Lists() {
               {node.successors.slice(0, SHOWN_ENTRIES).map((id) =>
                 behind.get(node.id)?.stale.includes(id) === true ? (
                   <s key={id} className="tone-warn">
-                    {nodeLabel(id)}{' '}
+                    {entryLabel(id, isPadding)}{' '}
                   </s>
                 ) : (
                   `${nodeLabel(id)} `
@@ -200,7 +201,7 @@ function Sides() {
       <ul className="lesson-lists two">
         {nodes.map((node) => (
           <li key={node.id}>
-            <span className="mono">{`${nodeLabel(node.id)} → ${nodeLabel(node.successors[0] ?? node.id)}`}</span>
+            <span className="mono">{`${nodeLabel(node.id)} → ${entryLabel(node.successors[0] ?? node.id, isPadding)}`}</span>
           </li>
         ))}
       </ul>

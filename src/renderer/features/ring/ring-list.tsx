@@ -1,7 +1,8 @@
 import { type KeyboardEvent, memo, useEffect, useRef } from 'react'
+import { entryLabel } from '../../../shared/model/padding'
 import { nodeLabel, type Id } from '../../../shared/ring/ids'
 import { useNow } from '../../state/window/use-now'
-import { shownLab, windowStore } from '../../state/window/lab'
+import { isPadding, shownLab, windowStore } from '../../state/window/lab'
 import { choose, clickNode } from '../../actions/multi-select'
 import { NO_CHOICE, extended } from '../../state/model/multi-select'
 import { openContextMenu } from '../../actions/window'
@@ -115,7 +116,7 @@ function itemOf({ node }: PlacedNode, behind: BehindView | undefined, keys: stri
   const { id, address, successors } = node
   const predecessor = predecessorOf(node)
   const port = isProgramNode(node) ? '' : `, port ${address.slice(address.lastIndexOf(':') + 1)}`
-  const next = successors[0] === undefined ? 'none' : nodeLabel(successors[0])
+  const next = successors[0] === undefined ? 'none' : entryLabel(successors[0], isPadding)
   const words = `${nodeLabel(id)}${port}, ${stateWord(node, behind)}, keys ${keys}, successor ${next}, predecessor ${predecessor === null ? 'none' : nodeLabel(predecessor)}`
   return { id, words }
 }

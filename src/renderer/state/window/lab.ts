@@ -1,6 +1,8 @@
 /** The window's store, and the hooks that components use to read it. */
 import type { LookupView } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
 import type { LabView } from '../model/lab-view'
+import { isPaddingIn } from '../model/padding'
 import type { Preferences } from './preferences'
 import { onSpeedOfOtherTab, readPreferences } from './preferences'
 import { createStore, useStore, type IsEqual } from '../../ui/store'
@@ -16,6 +18,9 @@ onSpeedOfOtherTab((speed) =>
 
 /** The displayed ring: a past moment during a rewind, else the open file, else the live ring. */
 export const shownLab = (state: WindowState): LabView => pastLab(state) ?? state.live
+
+/** Whether an entry of a successor list is padding on the displayed ring. */
+export const isPadding = (id: Id): boolean => isPaddingIn(shownLab(windowStore.get()), id)
 
 /** The ring of the displayed file or past moment; null while the window shows the present. */
 export const pastLab = (state: WindowState): LabView | null => state.rewound?.lab ?? state.snapshot?.lab ?? null

@@ -17,6 +17,7 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
     (truth.all('lookup', ({ lookup }) => lookup.key === key && lookup.op === 'put').at(-1)?.seq ?? 0)
   const isServed = (id: Id) => truth.isLive(truth.membersAt(id)[0] ?? '') && truth.hasMajority(truth.membersAt(id))
   const naming = (id: Id) => live.filter((node) => truth.nodes.get(node)!.successors.includes(id)).length
+  const isPadded = (id: Id) => truth.nodes.get(id)!.successors.some((one) => !truth.nodes.has(one))
   const isTrue = (clause: string): boolean => {
     const { named, numbers } = truth.read(clause)
     const [n = 0, m = 0] = numbers
@@ -46,6 +47,7 @@ export function statusErrors(status: string, lostKeys: number, truth: Truth): st
           n <= m && m <= truth.keys.size * [...truth.nodes.keys()].filter(is('starting', 'joining', 'leaving')).length
       ],
       [/^\d+ successor lists? still names? \w+$/, () => n <= naming(a) || !truth.nodes.has(a)],
+      [/^\d+ successor lists? (is|are) still padded$/, () => n <= live.filter(isPadded).length],
       [/^\d+ successor lists? miss(es)? \w+$/, () => truth.isLive(a) && n <= live.length - naming(a)],
       [
         /^\d+ predecessors? out of date$/,

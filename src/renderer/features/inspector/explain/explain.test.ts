@@ -31,7 +31,7 @@ const crash = (id: string, atMs: number): [number, LabEvent] => [
 ]
 
 it('describes the history of a key: written, handed off, dropped, lost with a node', () => {
-  const transfer: LabEvent = {
+  const handOff: LabEvent = {
     type: 'transfer',
     transfer: 't1',
     phase: 'committed',
@@ -44,7 +44,7 @@ it('describes the history of a key: written, handed off, dropped, lost with a no
     moved: 3,
     tookMs: 8
   }
-  const events = log([100, transfer], crash('30aa', 900))
+  const events = log([100, handOff], crash('30aa', 900))
   const changes = [
     change(10, '40aa', 'took', '5.0.40aa'),
     change(95, '30aa', 'took', '5.0.40aa'),
@@ -84,6 +84,44 @@ it('merges parallel copies of one write, and lists a newer version separately', 
     [1, 'copied here'],
     [1, 'overwritten here']
   ])
+})
+
+const transfer = (phase: 'started' | 'committed', tookMs: number, more: object = {}): LabEvent => ({
+  ...{ type: 'transfer', transfer: 't1', cause: 'repair', from: '40aa', to: '50aa', start: '2000', end: '40aa' },
+  ...{ phase, total: 1, moved: 1, tookMs, ...more }
+})
+
+it.each([
+  [90, 'copied here from 40aa'],
+  [110, 'copied here from 40aa (repair)'],
+  [2110, 'copied here from 40aa']
+])('explains a copy at %i ms only by a transfer that was running, also in slow motion', (atMs, text) => {
+  const events = log([100, transfer('started', 0)], [2100, transfer('committed', 200)])
+  const changes = [change(10, '40aa', 'took', '5.0.40aa'), change(atMs, '50aa', 'took', '5.0.40aa')]
+  expect(historyOf({ changes }, '2aaa', events).at(-1)?.text).toBe(text)
+})
+
+it.each([
+  ['sent only replicas', 10, 'copies'],
+  ['ended before the node had the key', 200, 'ownership']
+])('does not explain a drop by a transfer that %s', (_, tookAtMs, brings) => {
+  const changes = [change(tookAtMs, '40aa', 'took', '5.0.40aa'), change(900, '40aa', 'dropped', '5.0.40aa')]
+  const steps = historyOf({ changes }, '2aaa', log([100, transfer('committed', 8, { brings })]))
+  expect(steps.at(-1)?.text).toBe('dropped here; no copy is left')
+})
+
+it('says that a copy was read from disk in each of the runs of its node', () => {
+  const start: LabEvent = { type: 'node-state', node: '40aa', address: '', before: null, after: 'starting' }
+  const events = log([11, start], crash('40aa', 500), [901, { ...start, before: 'crashed' }])
+  const changes = (['took', 'dropped', 'took'] as const).map((did, i) => change([10, 501, 900][i]!, '40aa', did, '5.0'))
+  const steps = historyOf({ changes }, '2aaa', events, [node('40aa', 'running', { startedAtMs: 901 })])
+  expect(steps.map(({ text, event }) => [text, event?.seq])).toEqual([
+    ['read from disk', 1],
+    ['lost with this node, which crashed; no copy is left', 2],
+    ['read from disk', 3]
+  ])
+  const row = { key: 'k', id: '2aaa', owner: '40aa', holders: ['40aa'], size: 1, expiresAt: null }
+  expect(placementReason(row, steps, '40aa')).toMatch(/: it was read from disk\.$/)
 })
 
 // Stoica et al., §4.2, figure 4: N8 looks up K54 via N42 and N51; N56 owns it.
@@ -161,6 +199,14 @@ it('says since when a pointer is wrong, and why', () => {
   expect(
     wrongBeliefs({ ...view, successors: ['30', '38'] }, truth, { nodes, events, settings: { bits: 6, successors: 2 } })
   ).toEqual([])
+})
+
+it('does not say that padding points to a node', () => {
+  const view = node('10', 'running', { predecessor: '30', successors: ['30', '31'] })
+  const nodes = [view, node('30')]
+  const lab = { nodes, events: [], settings: { bits: 6, successors: 2 } }
+  const [first] = wrongBeliefs(view, detailFrom(nodes, view, 2, 6).truth, lab)
+  expect(first).toMatchObject({ label: 'successor 2', text: 'is padding' })
 })
 
 it('dates a wrong first successor from the join of the node that it skips', () => {

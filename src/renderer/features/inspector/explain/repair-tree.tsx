@@ -2,7 +2,7 @@ import { useMemo } from 'react'
 import type { Recorded } from '../../../../shared/model/events'
 import { nodeMsBetween } from '../../../../shared/model/node-clock'
 import { count } from '../../../../shared/util/words'
-import { shownLab, windowStore } from '../../../state/window/lab'
+import { isPadding, shownLab, windowStore } from '../../../state/window/lab'
 import { useNodeClock } from '../../../state/window/use-now'
 import { selectEvent } from '../../../actions/window'
 import { eventWords } from '../../../../shared/wording/events'
@@ -39,7 +39,7 @@ function Branches({ branches, fromMs, depth }: { branches: readonly Branch[]; fr
   return (
     <ul className={depth === 0 ? 'repairs' : ''}>
       {branches.map(({ event, branches: more, count: times }) => {
-        const { kind, text } = eventWords(event)
+        const { kind, text } = eventWords(event, isPadding)
         return (
           <li key={event.seq}>
             <div className="row">
