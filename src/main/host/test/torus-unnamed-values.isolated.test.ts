@@ -91,6 +91,12 @@ const idOf = (key: string): string => hexOf(torusHash(key))
 const get = ({ running }: Node, key: string): Promise<string | undefined> =>
   running.node.get(key).then(({ record }) => (record === null ? undefined : Buffer.from(record.value).toString()))
 
+/** Closes the port after the leave, as every host does. A peer that adopts the leaver again drops it only then. */
+async function leave({ running }: Node, timeoutMs = TEST_DEADLINE_MS): Promise<void> {
+  expect(await running.node.leave(timeoutMs)).toMatchObject({ stays: false })
+  await running.close(50)
+}
+
 async function tls(): Promise<Kind> {
   const authority = await newAuthority()
   const certify = async (address: string): Promise<RingTls> => {
@@ -110,7 +116,7 @@ test.each<[string, () => Kind | Promise<Kind>]>([
   const [leaver, successor] = await ring(2, await kind())
   const [key] = keysOf(leaver, 1)
   await leaver.call('BulkStore', { items: { [idOf(key)]: Buffer.from('v') } })
-  expect(await leaver.running.node.leave(TEST_DEADLINE_MS)).toMatchObject({ stays: false })
+  await leave(leaver)
   expect(await get(successor, key)).toBe('v')
 })
 
@@ -149,6 +155,6 @@ test('a leaving node hands off unnamed values that take longer than a view chang
     return call.apply(this, request)
   })
   cleanups.push(() => slow.mockRestore())
-  expect(await leaver.running.node.leave(30_000)).toMatchObject({ stays: false })
+  await leave(leaver, 30_000)
   expect(await get(successor, keys[0])).toHaveLength(1024 * 1024)
 })

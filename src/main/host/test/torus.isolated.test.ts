@@ -303,6 +303,7 @@ describe('our nodes on a ring of Torus', () => {
     expect(await leaver.running.node.leave(300)).toMatchObject({ stays: true })
     full.mockRestore()
     expect(await leaver.running.node.leave(TEST_DEADLINE_MS)).toMatchObject({ stays: false })
+    await leaver.running.close(50)
     expect(await get(successor, key)).toBe('v')
   })
 
