@@ -62,6 +62,7 @@ const FULL = [
   'e2e/compose/compose.test.ts',
   'e2e/lost-machines/*.test.ts',
   'src/main/cli/test/machines.isolated.test.ts',
+  'src/main/lab/test/failover/all-pairs.test.ts',
   'src/main/lab/test/lesson-actions-all.test.ts',
   'src/main/lab/test/memory-limits.isolated.test.ts',
   'src/main/lab/test/scenarios.test.ts'
@@ -70,6 +71,7 @@ const FULL = [
 /** What takes longest. Begun last, as small files are, it would keep one processor busy and leave the others idle. */
 const LONG = [
   'src/main/lab/test/lesson-actions-all.test.ts',
+  'src/main/lab/test/failover/all-pairs.test.ts',
   'e2e/restarts/five-nodes.test.ts',
   'e2e/restarts/three-nodes.test.ts',
   'e2e/install/install.test.ts',

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { MemoryRing } from '../test/memory-ring'
 import { after, bytes, inOrder, text, until } from '../test/ring-keys'
 import { KEY, setting } from '../test/three-replicas'
@@ -65,4 +65,48 @@ test('a coordinator that waits for its members does not suspect itself', async (
   }
   await expect(ring.finish(c.put(KEY, bytes('new'), 0))).rejects.toMatchObject({ code: 'unavailable' })
   expect(callsItself).toBe(false)
+})
+
+describe('a member whose connection attempts to the coordinator time out', () => {
+  /** The coordinator's ring predecessor still reaches it, so no pointer changes. */
+  async function cutOffMember() {
+    const all = await setting()
+    const { ring, c, p } = all
+    const transport = ring.network.transports.get(p.self.address)!
+    const probe = transport.probe.bind(transport)
+    transport.probe = (to, timeoutMs) =>
+      to.id === c.self.id
+        ? new Promise((resolve) => ring.clock.deadline(timeoutMs, () => resolve('silent')))
+        : probe(to, timeoutMs)
+    const { views } = await c.handle('viewsOf', { start: c.beliefs().predecessor, end: c.self.id }, 500)
+    ring.events.length = 0
+    const hasGivenUp = async () => {
+      await ring.clock.run(3000)
+      return ring.events.some((one) => one.type === 'peer-dead' && one.node === p.self.id && one.peer === c.self.id)
+    }
+    return { all, views, hasGivenUp }
+  }
+
+  test('gives up on it when a waiting node repeats the view', async () => {
+    const { all, views, hasGivenUp } = await cutOffMember()
+    all.lose = ({ from, to }) => from === all.p && to === all.c
+    await all.p.handle('install', { views }, 500)
+    expect(await hasGivenUp()).toBe(true)
+  })
+
+  test('keeps it if it answers a ping within three timeouts', async () => {
+    const { all, views, hasGivenUp } = await cutOffMember()
+    const slow = [all.c.self.address, all.p.self.address]
+    all.ring.network.delayOf = (from, to) => (slow.includes(from) && slow.includes(to) ? 600 : 5)
+    await all.p.handle('install', { views }, 500)
+    expect(await hasGivenUp()).toBe(false)
+  })
+
+  test('keeps it if only a client’s request caused the probe', async () => {
+    const { all, hasGivenUp } = await cutOffMember()
+    all.lose = ({ from, to }) => from === all.p && to === all.c
+    const reply = await all.p.handle('read', { keyId: all.ring.hash(KEY), key: KEY, consistency: 'quorum' }, 500)
+    expect(reply).toMatchObject({ kind: 'moved', hint: all.c.self })
+    expect(await hasGivenUp()).toBe(false)
+  })
 })

@@ -37,7 +37,7 @@ export interface ReplicaDeps {
   silentPeers(): Pick<ResponseOf<'viewsOf'>, 'hasSilent' | 'silent'>
   /** Called when a message arrives from this incarnation. */
   onContact(incarnation: Incarnation): void
-  /** Checks whether the view's coordinator is dead. */
+  /** Checks whether the view's coordinator is dead or silent. */
   probeCoordinator(view: View): void
   /** Called after this member has confirmed a view to its coordinator. */
   onConfirmed(view: ViewName): void
