@@ -25,7 +25,7 @@ test.describe('with three copies', () => {
     }
     await expect.poll(async () => (await lab.call('lab.state', {})).settings.stabilizeIntervalMs).toBe(1500)
     await expect(settings).toContainText('These settings apply to the live ring, not the moment shown.')
-    await expect(settings).not.toContainText(/ring keeps|was restored with/)
+    await expect(settings).not.toContainText(/ring keeps|ring uses/)
   })
 })
 

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from '@playwright/test'
 import { ROOT, startProgram, stopProgram } from '../harness/process'
-import { NO_RING } from '../window/ring'
+import type { SocketClient } from '../window/client'
+import { NO_RING, RING_8, snapshotOf } from '../window/ring'
 import { expect, test } from '../window/test'
 
 const DEFAULTS = {
@@ -142,6 +143,58 @@ test('“Reset all” also resets invalid text, and one click undoes it in the o
   await win.messages.getByRole('button', { name: 'Undo' }).click()
   await expect(field('Sample keys')).toHaveValue('7')
   await win.escape()
+})
+
+test.describe('a restored ring with settings of its own', () => {
+  const ringSettings = async (lab: SocketClient) => (await lab.call('lab.state', {})).settings
+  const field = (page: Page, name: string) => sheet(page).getByRole('textbox', { name })
+
+  test.beforeEach(async ({ win, lab }) => {
+    const settings = { bits: 160, successors: 8, stabilizeIntervalMs: 700 }
+    const text = JSON.stringify({ ...snapshotOf(RING_8), settings })
+    await lab.call('snapshot.restore', { text, confirm: true })
+    await win.page.keyboard.press('Control+,')
+    await expect(sheet(win.page)).toContainText('700 ms')
+  })
+
+  test('takes a saved value that is typed again', async ({ page, lab }) => {
+    await field(page, 'Copies of each key').selectText()
+    await page.keyboard.type('3')
+    await page.keyboard.press('Enter')
+    await expect.poll(() => ringSettings(lab)).toMatchObject({ replicas: 3, stabilizeIntervalMs: 700 })
+    await field(page, 'Maintenance period').fill('2000')
+    await sheet(page).getByRole('button', { name: 'Done' }).click()
+    await expect.poll(() => ringSettings(lab)).toMatchObject({ replicas: 3, stabilizeIntervalMs: 2000 })
+  })
+
+  test('is the ring that the notes and the guarantee describe', async ({ page }) => {
+    await expect.soft(sheet(page)).toContainText('This ring uses 700 ms; the next ring uses 2000 ms.')
+    await expect(sheet(page).getByTestId('promise')).toContainText('One copy of each key')
+  })
+
+  test('keeps them through unedited fields, other settings and closing', async ({ win, page, lab }) => {
+    for (const name of ['Copies of each key', 'Maintenance period']) {
+      await field(page, name).click()
+      await page.keyboard.press('Enter')
+      await page.keyboard.press('Tab')
+    }
+    await win.escape()
+    await page.keyboard.press('Control+,')
+    await sheet(page).getByRole('radio', { name: 'all', exact: true }).click()
+    await field(page, 'RPC timeout').fill('800')
+    await sheet(page).getByRole('button', { name: 'Done' }).click()
+    await expect(sheet(page)).toBeHidden()
+    expect(await ringSettings(lab)).toMatchObject({ replicas: 1, stabilizeIntervalMs: 700, rpcTimeoutMs: 800 })
+  })
+
+  test('keeps its copies through “Reset all” and its undo', async ({ win, page, lab }) => {
+    await field(page, 'RPC timeout').fill('800')
+    await sheet(page).getByRole('button', { name: 'Reset all' }).click()
+    await expect(field(page, 'RPC timeout')).toHaveValue('300')
+    await win.messages.getByRole('button', { name: 'Undo' }).click()
+    await expect(field(page, 'RPC timeout')).toHaveValue('800')
+    expect(await ringSettings(lab)).toMatchObject({ replicas: 1, rpcTimeoutMs: 800 })
+  })
 })
 
 test.describe('an empty lab', () => {

@@ -45,7 +45,10 @@ export async function resetAllSettings(): Promise<string | null> {
   prefer({ ...DEFAULT_PREFERENCES, callout: preferences.callout })
   const undo = async (): Promise<void> => {
     prefer(preferences)
-    if (settings !== null) await changeSettings(settings.kept)
+    if (settings === null) return
+    // The lab applies any `replicas` that it is given, and the ring may have a value of its own.
+    const { replicas, ...others } = settings.kept
+    await changeSettings(replicas === windowStore.get().settings?.kept.replicas ? others : settings.kept)
   }
   toast('info', 'Settings reset', { action: { label: 'Undo', run: undo, isUndo: true } })
   return null

@@ -1,4 +1,4 @@
-import { createContext, use, useEffect, useId, useState, type KeyboardEvent } from 'react'
+import { createContext, use, useEffect, useId, useRef, useState, type KeyboardEvent } from 'react'
 
 export interface NumberBounds {
   least: number
@@ -21,7 +21,10 @@ export type SaveField = () => Promise<string | null>
 /** Collects the `NumberRow`s of a dialog, which must save them when it closes. */
 export const OpenFields = createContext<Set<SaveField> | null>(null)
 
-/** An integer field that is saved on blur or Enter. `onSave` returns an error message, or null. */
+/**
+ * An integer field that is saved on blur or Enter, if the user has edited it. That includes typing the same value again,
+ * which may not be the one in effect. `onSave` returns an error message, or null.
+ */
 export function NumberRow(props: {
   label: string
   unit?: string
@@ -34,16 +37,19 @@ export function NumberRow(props: {
   const id = useId()
   const [text, setText] = useState(String(value))
   const [problem, setProblem] = useState<string | null>(null)
+  const isEdited = useRef(false)
   useEffect(() => {
     setText(String(value))
     setProblem(null)
+    isEdited.current = false
   }, [value])
   const save: SaveField = async () => {
     const digits = ungrouped(text)
     const invalid = numberProblem(digits, label, bounds)
     // Clear the previous error now, without waiting for the lab's reply.
     setProblem(invalid)
-    if (invalid !== null || Number(digits) === value) return invalid
+    if (invalid !== null || (Number(digits) === value && !isEdited.current)) return invalid
+    isEdited.current = false
     const refusal = await onSave(Number(digits))
     setProblem(refusal)
     return refusal
@@ -68,6 +74,8 @@ export function NumberRow(props: {
           aria-invalid={problem !== null}
           aria-describedby={`${id}-note`}
           onChange={(event) => setText(event.target.value)}
+          // React omits `onChange` if the text stays the same.
+          onInput={() => void (isEdited.current = true)}
           onBlur={() => void save()}
           onKeyDown={onKey}
         />

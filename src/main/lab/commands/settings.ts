@@ -1,4 +1,5 @@
 /** Commands on the settings that are saved between runs. */
+import type { Accepted } from '../../../shared/api/contract'
 import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../../shared/api/settings'
 import type { LabSettings } from '../../../shared/model/types'
 import type { Commands } from './types'
@@ -6,25 +7,24 @@ import type { LabContext } from '../lab-context'
 
 export function settingsCommands(lab: LabContext): Commands<'settings'> {
   const applier = new SettingsApplier(lab)
-  const follow = async (next: SavedSettings, setsPeriod: boolean): Promise<SettingsView> => {
-    const before = lab.settingsFile.view().kept.replicas
+  const follow = async (change: Accepted<'settings.set'>): Promise<SettingsView> => {
+    const present = Object.entries(change).filter(([, value]) => value !== undefined)
+    const next: SavedSettings = { ...lab.settingsFile.view().kept, ...Object.fromEntries(present) }
     lab.settingsFile.keep(next)
     // Some rings have their own replication factor and period, which a change to another setting must not reset.
-    if (next.replicas !== before) applier.replicas = next.replicas
-    if (setsPeriod) applier.periodMs = next.stabilizeIntervalMs
+    if (change.replicas !== undefined) applier.replicas = next.replicas
+    if (change.stabilizeIntervalMs !== undefined) applier.periodMs = lab.nextPeriodMs = next.stabilizeIntervalMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
   }
   return {
     'settings.get': () => lab.settingsFile.view(),
-    'settings.set': (change) => {
-      const present = Object.entries(change).filter(([, value]) => value !== undefined)
-      return follow(
-        { ...lab.settingsFile.view().kept, ...Object.fromEntries(present) },
-        change.stabilizeIntervalMs !== undefined
-      )
-    },
-    'settings.reset': () => follow(DEFAULT_SAVED_SETTINGS, true)
+    'settings.set': follow,
+    'settings.reset': () => {
+      // If the saved value is the default already, the ring keeps its own: an undo could not restore that.
+      const { replicas, ...others } = DEFAULT_SAVED_SETTINGS
+      return follow(replicas === lab.settingsFile.view().kept.replicas ? others : DEFAULT_SAVED_SETTINGS)
+    }
   }
 }
 
