@@ -1,4 +1,5 @@
 /** Long names, placeholders and extra buttons do not cut a control or a text. */
+import type { SocketToWindow } from '../../src/shared/api/connection'
 import { steadyDelay } from '../../src/shared/model/fault'
 import { cutPlaceholders } from '../window/cut'
 import { RING_8 } from '../window/ring'
@@ -46,6 +47,32 @@ for (const viewport of SIZES)
       expect([...cut]).toEqual([])
     })
   })
+
+test('the title gives way to the status beside Undo, and the request bar stays', async ({ win, lab, page }) => {
+  const title = page.getByRole('heading', { name: 'Torus Lab' }).getByText('Torus Lab')
+  const bar = () => page.getByRole('form', { name: 'Request' }).boundingBox()
+  await page.setViewportSize({ width: 1366, height: 768 })
+  await expect(title).toBeInViewport({ ratio: 1 })
+  const before = await bar()
+  // A range is without an owner only for a moment, so keep that status in every frame.
+  const sentence = 'Healing: 1 range without a working owner · 1 fault on'
+  await page.routeWebSocket(/\/door$/, (socket) =>
+    socket.connectToServer().onMessage((data) => {
+      const frame = JSON.parse(String(data)) as SocketToWindow
+      const update = frame.t === 'update' ? frame.update : null
+      const health = update?.kind === 'state' ? update.state.health : update?.health
+      if (health !== undefined) Object.assign(health, { level: 'ideal', ownerless: 1, sentence })
+      socket.send(JSON.stringify(frame))
+    })
+  )
+  await lab.call('node.hang', { node: RING_8.ids[2]! })
+  await page.reload()
+  await expect(win.button('Undo')).toBeVisible()
+  await expect(win.health).toHaveText(sentence)
+  expect(await win.health.locator('.cut').evaluate((text) => text.scrollWidth - text.clientWidth)).toBe(0)
+  await expect(title).not.toBeInViewport()
+  expect(await bar()).toEqual(before)
+})
 
 test('Acknowledge and Undo leave room for the status, and a wide window shows their words', async ({ win, lab }) => {
   const victims = [...RING_8.ids]

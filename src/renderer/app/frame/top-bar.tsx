@@ -43,7 +43,9 @@ export function TopBar({ viewport }: { viewport: Viewport }) {
     <header className="top">
       <div className="top-left">
         <Mark />
-        <h1 className={viewport.width === 'full' ? '' : 'unseen'}>Torus Lab</h1>
+        <h1 className={viewport.width === 'full' ? '' : 'unseen'}>
+          <span>Torus Lab</span>
+        </h1>
         <Health isNarrow={viewport.width === 'narrow'} />
       </div>
       {IS_VIEWER ? <LookupBar /> : <RequestBar isShort={viewport.width === 'narrow'} />}
