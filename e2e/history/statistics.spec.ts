@@ -38,7 +38,23 @@ test('Statistics says that it omits a request sent straight to a node', { tag: '
   await expect.poll(async () => (await lab.call('lab.state', {})).keys).toBe(keys + 1)
   expect((await lab.call('lab.state', {})).load.requests).toBe(load.requests)
   await expect(card(win, 'Now')).toContainText('requests/s through the lab')
-  await expect(card(win, 'Latency')).toContainText('No request through the lab has finished yet.')
+  await expect(card(win, 'Latency')).toContainText('No requests to show.')
+})
+
+test('Statistics says that latency and hops omit a load, whose latency is in the Load panel', async ({ win, lab }) => {
+  await win.barButton('Experiments').click()
+  await win
+    .button(/Send 200 requests per second/)
+    .first()
+    .click()
+  await expect.poll(async () => (await lab.call('lab.state', {})).workload?.answered).toBeGreaterThan(0)
+  await win.showTab('Statistics')
+  await expect(win.panel('Statistics')).not.toContainText('has finished')
+  await expect(win.panel('Statistics')).toContainText('loads (see the Load panel)')
+  for (const name of ['Latency', 'Forward hops']) await expect(card(win, name)).toContainText('This card omits loads')
+  await win.showTab('Load')
+  await expect(win.panel('Load')).toContainText(/p50[\d.]+ ms/)
+  await lab.call('load.stop', {})
 })
 
 test('an overloaded host is reported, with a remedy, and leaves a running task visible', async ({ win, lab }) => {

@@ -100,3 +100,15 @@ test('by keyboard alone every third node is chosen, hung and resumed', { tag: '@
   await win.expectIdeal(8)
   expect(await states()).toBe(0)
 })
+
+test.describe('with three copies', () => {
+  test.use({ seed: { ...RING_8, replicas: 3 } })
+
+  test('nodes that leave together report the copies that they handed over, not as many keys', async ({ win }) => {
+    await win.click(A)
+    await win.click(D, { modifiers: ['Shift'] })
+    await win.inspector.getByRole('button', { name: 'Leave' }).click()
+    await win.page.getByRole('alertdialog').getByRole('button', { name: 'Leave 4 nodes' }).click()
+    await expect(win.messages).toContainText(/4 nodes left · \d+ copies handed over/)
+  })
+})

@@ -1,5 +1,6 @@
 /** Nodes in separate processes, as the window shows them. */
 import { rmSync } from 'node:fs'
+import { serveLab } from '../harness/lab'
 import { startProgram, stopProgram } from '../harness/process'
 import { NO_RING } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -78,4 +79,64 @@ test.describe('a ring of other processes', () => {
       }
     }
   )
+
+  test('without a token, no panel shows an unknown count as zero', { tag: '@served' }, async ({ win, lab }) => {
+    const program = startProgram(process.execPath, ['out/main/cli.cjs', 'node', '--json'])
+    try {
+      const [, id = '', address = ''] = await program.prints(/"running","id":"(\w+)","address":"([^"]+)"/)
+      await lab.call('ring.attach', { address, token: '' })
+      await expect.soft(win.health).toHaveText('1 node · ring ideal · keys unknown')
+      await win.click(id)
+      for (const [tab, noun] of [
+        ['Keys ?', 'keys'],
+        ['Calls ?', 'calls']
+      ]) {
+        await win.inspector.getByRole('tab', { name: tab }).click()
+        await expect.soft(win.inspector).toContainText(`Seen from outside: its ${noun} are unknown.`)
+      }
+      await win.showTab('Statistics')
+      await expect.soft(win.page.getByRole('region', { name: 'Keys per node' })).toContainText('Unknown')
+      await expect.soft(win.page.getByRole('region', { name: 'Now', exact: true })).toContainText('calls/s?')
+      await win.showTab('Timeline')
+      await expect.soft(win.panel('Timeline')).toContainText(/Keys\?.*Calls\/s\?/)
+      await win.barButton('Tables').click()
+      await win.page.getByRole('region', { name: 'Drawer' }).getByRole('tab', { name: 'Keys', exact: true }).click()
+      await expect.soft(win.page.getByTestId('key-count')).toHaveText('keys unknown')
+      await expect.soft(win.panel('Keys')).toContainText('The keys of nodes seen from outside are unknown.')
+      await win.button('Crash').click()
+      await expect.soft(win.page.getByRole('alertdialog')).toContainText('Its keys will be lost')
+      await win.escape()
+      await win.chooseFromMenu('More', 'New ring…')
+      await expect.soft(win.dialog('New ring')).toContainText('1 live node and an unknown number of keys')
+      await win.escape()
+    } finally {
+      await stopProgram(program)
+    }
+  })
+})
+
+test('`status` prints “?” for the keys of a node seen from outside, and its JSON keeps a number', async () => {
+  const env = { TORUS_LAB_TOKEN: 'the-token-of-this-test' }
+  const cli = (...args: string[]) => startProgram(process.execPath, ['out/main/cli.cjs', ...args], env)
+  const node = cli('node', '--json')
+  const served = await serveLab({ nodes: 0, sampleKeys: 0 }, [], env)
+  const status = async (...flags: string[]): Promise<string> => {
+    const run = cli('status', '--at', served.origin, ...flags)
+    await run.ended
+    return run.output()
+  }
+  try {
+    const [, id = '', address = ''] = await node.prints(/"running","id":"(\w+)","address":"([^"]+)"/)
+    await fetch(`${served.origin}/api/lab/ring.attach`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${env.TORUS_LAB_TOKEN}`, 'content-type': 'application/json' },
+      body: JSON.stringify({ address, token: '' })
+    })
+    await expect.poll(status).toMatch(/ running .* \?$/m)
+    const json = JSON.parse(await status('--json')) as object
+    expect(Object.keys(json)).toEqual(['ok', 'sentence', 'silent', 'nodes'])
+    expect(json).toMatchObject({ nodes: [{ id, keys: 0 }] })
+  } finally {
+    await Promise.all([served.stop(), stopProgram(node)])
+  }
 })

@@ -10,6 +10,7 @@ import { readOnlyReason, windowStore } from '../state/window/lab'
 import { undoFaults } from './fault'
 import { requestOrToast } from './lab'
 import { confirmFirst, toast } from './window'
+import { hasUnknownCounts } from '../../shared/model/key-counts'
 
 /** Describes what an action would do to the nodes that it applies to, and runs it once the user confirms. */
 export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Promise<void> {
@@ -19,7 +20,7 @@ export async function confirmMany(act: ManyAct, chosen: readonly NodeView[]): Pr
   if (eligible.length === 0) return toast('info', `${MANY_VERBS[act]} applies to none of the chosen nodes.`)
   const ids = eligible.map(({ id }) => id)
   const atRisk = await sendRequest('node.stake', { act, nodes: ids })
-  const keysAtRisk = atRisk.ok ? atRisk.value.keys : null
+  const keysAtRisk = atRisk.ok && !hasUnknownCounts(eligible) ? atRisk.value.keys : null
   const { nodes, settings } = windowStore.get().live
   const verb = `${MANY_VERBS[act]} ${plural(ids.length, 'node')}`
   const others = chosen.length - eligible.length
@@ -56,8 +57,12 @@ function reportDone(act: ManyAct, { done: ids, keysLost, keysHandedOver, faults 
   switch (act) {
     case 'crash':
       return toast(keysLost > 0 ? 'warn' : 'info', `${nodes} crashed · ${plural(keysLost, 'key')} lost`, restart)
-    case 'leave':
-      return toast('info', `${nodes} left · ${plural(keysHandedOver, 'key')} handed over`, restart)
+    case 'leave': {
+      // Each node counts every key that it held, so replicas of one key count separately.
+      const isReplicated = (windowStore.get().live.settings.replicas ?? 1) > 1
+      const handed = isReplicated ? plural(keysHandedOver, 'copy', 'copies') : plural(keysHandedOver, 'key')
+      return toast('info', `${nodes} left · ${handed} handed over`, restart)
+    }
     case 'hang':
       return toast('info', `${nodes} ${ids.length === 1 ? 'is' : 'are'} hung`, resume)
     case 'cut':

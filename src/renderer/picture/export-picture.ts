@@ -1,6 +1,5 @@
 /** Exports the stage as it is on screen, under a title with the health and the time, and draws the frames of videos. */
 import type { LabState, LookupView } from '../../shared/model/types'
-import { plural } from '../../shared/util/words'
 import { shownLab, windowStore } from '../state/window/lab'
 import { clockTime } from '../state/text/format'
 import { behindById } from '../state/text/node-status'
@@ -12,6 +11,7 @@ import { ringNodes } from './figure/ring-node'
 import { type Caption, type Palette, standaloneSheet, standaloneSvg } from './figure/standalone'
 import { type RingFrame, ringFrame } from './geometry/frame'
 import { stageScale } from './geometry/stage-scale'
+import { hasUnknownCounts, keyCountWords } from '../../shared/model/key-counts'
 
 /** The size of a video's frames. */
 const WIDTH = 960
@@ -92,8 +92,11 @@ function onScreen(): Picture {
   return present()
 }
 
-function captionOf({ health, keys, atMs }: Pick<LabState, 'health' | 'keys' | 'atMs'>): Caption {
-  return { title: 'Torus Lab', lines: [health.sentence, `${plural(keys, 'key')} · ${clockTime(atMs)}`] }
+function captionOf({ health, nodes, keys, atMs }: Pick<LabState, 'health' | 'nodes' | 'keys' | 'atMs'>): Caption {
+  return {
+    title: 'Torus Lab',
+    lines: [health.sentence, `${keyCountWords(keys, hasUnknownCounts(nodes))} · ${clockTime(atMs)}`]
+  }
 }
 
 /** A canvas for the frames of a video, at `scale` times the normal size. */

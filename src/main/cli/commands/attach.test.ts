@@ -90,6 +90,21 @@ test('nodes that refuse the token are seen from outside, and nothing about them 
   )
 })
 
+test('the keys of nodes that are seen from outside are reported as unknown, not as zero', async () => {
+  const ring = await ringOf(2, 1)
+  const [observed = '', outside = ''] = ring.ids
+  const lab = emptyLab()
+  await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
+  await expect.poll(() => lab.model.health.sentence).toBe('2 nodes · ring ideal · keys unknown')
+  for (let i = 0; nodeOf(lab, observed).keys === 0; i++)
+    await ok(lab, 'key.put', { key: `k${i}`, value: { encoding: 'utf8', data: 'v' } })
+  await expect.poll(() => lab.model.health.sentence).toMatch(/^2 nodes · ring ideal · at least \d+ keys?$/)
+  expect(await ok(lab, 'node.stake', { act: 'crash', nodes: [outside] })).toMatchObject({
+    keys: 0,
+    sentence: 'crash 1 node; keys that only they hold would be lost'
+  })
+})
+
 test('a paused process, in the lab or not, is shown as hung, can be declared gone, and recovers', async () => {
   const outDir = await buildCli()
   closing.push(async () => rmSync(outDir, { recursive: true }))

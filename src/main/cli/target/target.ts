@@ -53,6 +53,8 @@ export interface RingStatus {
   /** The nodes that are still silent. They do not affect `ok` while no range waits for them. */
   readonly silent: readonly SilentNode[]
   readonly nodes: readonly NodeStatusRow[]
+  /** The nodes that a lab sees only from outside. Their `keys` is 0, but the real count is unknown. */
+  readonly outside?: readonly Id[]
 }
 
 /** An event, as text and as JSON data. */

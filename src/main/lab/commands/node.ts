@@ -159,7 +159,8 @@ function checkPort(lab: LabContext, port: number): void {
 /** Stopping the last node loses every key, so the user must confirm. */
 function requireConfirmation(lab: LabContext, node: NodeView, text: string, confirm: boolean): void {
   if (confirm || hasOthers(lab, node)) return
-  throw new LabFailure('confirm', `last live node: ${text}; ${plural(lab.model.keys, 'key')} would be lost`)
+  const held = node.outside === true ? 'its keys' : plural(lab.model.keys, 'key')
+  throw new LabFailure('confirm', `last live node: ${text}; ${held} would be lost`)
 }
 
 /** Whether another node is live. */

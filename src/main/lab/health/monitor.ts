@@ -42,6 +42,7 @@ import {
 import { silentNodes, unservedRanges, withSilent, withWaits } from './unserved'
 import { countOwnerless } from './ownerless'
 import { IdealRing } from '../../invariants/ideal-ring'
+import { hasUnknownCounts } from '../../../shared/model/key-counts'
 
 /** Lost keys: how many, by cause, and whether their notice is still active. */
 export interface LossInput {
@@ -272,9 +273,10 @@ function condition(
   if (ownerless > 0) return { level: 'ideal', ownerless, ...ownerlessSummary(ownerless) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)
   const { keys, replicaCounts } = input
+  const isPartial = hasUnknownCounts([...input.nodes])
   return {
     level: 'ideal',
-    ...idealSummary({ live: view.live, keys, replicaCounts, fingersWrong, lost: view.lostKeys })
+    ...idealSummary({ live: view.live, keys, isPartial, replicaCounts, fingersWrong, lost: view.lostKeys })
   }
 }
 

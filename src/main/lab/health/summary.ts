@@ -11,6 +11,7 @@ import {
   type ReplicaCountsView
 } from '../../../shared/model/types'
 import { plural, seconds } from '../../../shared/util/words'
+import { keyCountWords } from '../../../shared/model/key-counts'
 
 export type Summary = Required<Pick<HealthView, 'sentence' | 'short'>>
 
@@ -44,6 +45,8 @@ export function startingSummary(total: number, up: number): Summary {
 export interface Ideal {
   live: number
   keys: number
+  /** Whether `keys` and `replicaCounts` omit the keys of some nodes. */
+  isPartial: boolean
   /** Replicas per key. Not mentioned if there is only one. */
   replicaCounts?: Pick<ReplicaCountsView, 'wanted' | 'short'> | undefined
   /** Fingers only speed up lookups, so some may still be converging. */
@@ -52,12 +55,13 @@ export interface Ideal {
   lost: number
 }
 
-export function idealSummary({ live, keys, replicaCounts, fingersWrong, lost }: Ideal): Summary {
+export function idealSummary({ live, keys, isPartial, replicaCounts, fingersWrong, lost }: Ideal): Summary {
   const nodes = plural(live, 'node')
   const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
+  const replicas = isPartial ? '' : replicasClause(keys, replicaCounts)
   if (fingersWrong === 0)
     return {
-      sentence: `${nodes} · ring ideal · ${plural(keys, 'key')}${replicasClause(keys, replicaCounts)}${end}`,
+      sentence: `${nodes} · ring ideal · ${keyCountWords(keys, isPartial)}${replicas}${end}`,
       short: `${nodes} · ideal`
     }
   const fingers = plural(fingersWrong, 'finger')

@@ -9,7 +9,7 @@ import { NODE_LIMIT } from '../../ui/runtime'
 import { Dialog } from '../../ui/dialog'
 import { Select } from '../../ui/select'
 import { useWindow, windowStore } from '../../state/window/lab'
-import { deletedWords } from '../../state/text/parked-ring'
+import { deletedWords, ringKeys } from '../../state/text/parked-ring'
 import { DialogFoot } from './dialog-foot'
 import { numberProblem } from '../../ui/number-row'
 import { useIsProgram } from '../../state/window/offered'
@@ -106,7 +106,7 @@ function NewRingForm() {
 /** What the new ring destroys. The dialog is the confirmation. */
 function Loss() {
   const text = useWindow(({ live }) => {
-    const size = `${plural(live.health.live, 'live node')} and ${plural(live.keys, 'key')}`
+    const size = `${plural(live.health.live, 'live node')} and ${ringKeys(live)}`
     return `${live.nodes.length === 0 ? '' : `The current ring is deleted, with its ${size}.`}${deletedWords(live)}`
   })
   return text === '' ? null : <p className="dialog-text">{text}</p>

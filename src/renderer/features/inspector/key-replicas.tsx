@@ -44,7 +44,11 @@ export function KeyReplicas({ id, replicas }: { id: Id; replicas: readonly Repli
           <li key={member}>
             <NodeLink id={member} />
             <Role keyId={id} node={member} />
-            <span className="tone-warn">no copy yet</span>
+            {nodes.some((node) => node.id === member && node.outside === true) ? (
+              <span className="soft">unknown</span>
+            ) : (
+              <span className="tone-warn">no copy yet</span>
+            )}
           </li>
         ))}
       </ul>

@@ -122,7 +122,7 @@ function Actions({ compared }: { compared: Compared | null }) {
   const typed = useWindow(({ request }) => request.key)
   const start = compared?.lookup ?? (first === undefined ? null : { key: null, origin: first })
   const noNode = start === null ? 'There are no nodes' : null
-  const noKey = noNode ?? (keys === 0 ? 'There are no keys: type one above the ring' : null)
+  const noKey = noNode ?? (keys === 0 ? 'The lab knows of no keys: type one above the ring' : null)
   return (
     <div className="node-actions many" role="group" aria-label="Compare">
       {typed === '' || typed === start?.key ? null : (

@@ -19,7 +19,7 @@ export function StatisticsTab() {
   return (
     <div className="tab">
       <div className="tool-row">
-        <span className="hint">{`Latency and hops of the last ${sample}; direct requests to nodes are omitted`}</span>
+        <span className="hint">{`Latency and hops of the last ${sample}; loads (see the Load panel), imports and direct requests to nodes are omitted`}</span>
         <span className="end">
           <Segmented label="Show as" choices={FORMS} value={form} onChange={setForm} />
         </span>

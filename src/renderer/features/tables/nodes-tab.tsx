@@ -11,7 +11,7 @@ import { withoutReplacedClaims } from '../../../shared/model/claims'
 import { openContextMenu, prefer, selectNode, setNodeFilter, toast } from '../../actions/window'
 import { behindById } from '../../state/text/node-status'
 import { matches } from './filter'
-import { MACHINE_COLUMN, NODE_COLUMNS, type NodeRow } from './node-columns'
+import { isKnown, MACHINE_COLUMN, NODE_COLUMNS, type NodeRow } from './node-columns'
 import { useIsProgram } from '../../state/window/offered'
 import { predecessorOf } from '../../state/model/program-node'
 
@@ -161,9 +161,9 @@ async function copyRows(rows: readonly NodeRow[]): Promise<void> {
       node.state,
       predecessorOf(node) ?? '',
       node.successors.join(' '),
-      node.keys,
-      node.copies ?? 0,
-      hasCallRates(windowStore.get()) ? node.rpcPerSecond : ''
+      isKnown({ node }) ? node.keys : '',
+      isKnown({ node }) ? (node.copies ?? 0) : '',
+      isKnown({ node }) && hasCallRates(windowStore.get()) ? node.rpcPerSecond : ''
     ])
   )
   if (await copyText(csv)) toast('ok', `${plural(rows.length, 'node')} copied as CSV`)

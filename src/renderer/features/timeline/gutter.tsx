@@ -9,6 +9,7 @@ import { RATE_BUCKET_MS } from '../../state/model/lab-view'
 import { isOnRing } from '../../state/model/members'
 import { openSheet, showInDrawer } from '../../actions/window'
 import { ariaKeys, keyLabel } from '../../ui/key-label'
+import { hasUnknownCounts } from '../../../shared/model/key-counts'
 
 /** The lane names with their current values. */
 export const Gutter = memo(function Gutter() {
@@ -17,6 +18,7 @@ export const Gutter = memo(function Gutter() {
       live: lab.health.live,
       total: lab.nodes.filter((node) => node.state !== 'left' && isOnRing(node, lab.atMs)).length,
       keys: lab.keys,
+      isPartial: hasUnknownCounts(lab.nodes),
       faults: lab.faults.filter(({ state }) => state === 'on').length,
       holding: lab.health.predicates.filter((one) => one.level === 'holds').length,
       predicates: lab.health.predicates.length,
@@ -30,6 +32,7 @@ export const Gutter = memo(function Gutter() {
   })
   const hasRate = !useWindow(isOneMoment)
   const tight = useMedia('(max-width: 1279px)') || values.total > 99
+  const figure = (value: number): string => (!values.isPartial ? count(value) : value === 0 ? '?' : `${count(value)}+`)
   const members = values.total === 0 ? '0' : `${values.live}${tight ? '/' : ' of '}${values.total}`
   return (
     <div className="timeline-gutter">
@@ -38,12 +41,12 @@ export const Gutter = memo(function Gutter() {
       </div>
       <Head name="You" value={values.faults === 0 ? undefined : <FaultsOn count={values.faults} />} />
       <Head name="Membership" value={members} />
-      <Head name="Keys" value={count(values.keys)} />
+      <Head name="Keys" value={figure(values.keys)} />
       <Head
         name="Invariants"
         value={values.level === 'none' || values.predicates === 0 ? '–' : <Holding {...values} />}
       />
-      <Head name="Calls/s" value={hasRate ? count(rate) : '–'} className="rate-head" />
+      <Head name="Calls/s" value={hasRate ? figure(rate) : '–'} className="rate-head" />
     </div>
   )
 })

@@ -22,12 +22,22 @@ test('keys on disk count once however many replicas exist, and those of down nod
   )
 })
 
+test('replicas on nodes that are down are not counted as further keys', () => {
+  const settings = { bits: 160, successors: 8, stabilizeIntervalMs: 2000, replicas: 3 }
+  const down = [node('b', 10, 'crashed'), node('c', 10, 'crashed')]
+  const words = ' Saved keys are deleted from disk: 10 keys, and 20 copies on 2 nodes that are down.'
+  expect(deletedWords({ nodes: [node('a', 10), ...down], keys: 10, settings })).toBe(words)
+  // The nodes went down before replication was turned off.
+  const nodes = [node('a', 10), ...down.map((one) => ({ ...one, copies: 0 }))]
+  expect(deletedWords({ nodes, keys: 10, settings: { ...settings, replicas: 1 } })).toBe(words)
+})
+
 test('a parked ring is deleted too', () => {
   expect(deletedWords({ nodes: [node('a')], keys: 3, aside: { nodes: 8, keys: 60 } })).toBe(
     ' The ring you set aside is deleted too, with its saved data: 8 nodes and 60 keys.'
   )
   expect(deletedWords({ nodes: [], keys: 0, aside: { nodes: 1, keys: 2, down: 5 } })).toContain(
-    ': 1 node and 2 keys, and 5 keys on nodes that are down.'
+    ': 1 node and 2 keys, and 5 copies on nodes that are down.'
   )
   expect(deletedWords({ nodes: [node('a')], keys: 3, aside: { nodes: 0, keys: 0 } })).toBe(
     ' The ring you set aside is deleted too, with its saved data.'

@@ -214,7 +214,7 @@ export const labState = z.strictObject({
   followed: followedKeys.optional(),
   /**
    * The user's ring, parked while a lesson or scenario uses a temporary one; `lab.reopen` restores it. `down` counts the
-   * keys in the folders of its stopped nodes, and is absent if there are none.
+   * replicas in the folders of its stopped nodes, and is absent if there are none.
    */
   aside: z.strictObject({ nodes: count, keys: count, down: count.optional() }).optional()
 })

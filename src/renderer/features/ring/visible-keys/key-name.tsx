@@ -1,9 +1,10 @@
 import { keyText } from '../../../../shared/ring/key-text'
-import { plural, count } from '../../../../shared/util/words'
-import { useSelection } from '../../../state/window/lab'
+import { plural } from '../../../../shared/util/words'
+import { useLab, useSelection } from '../../../state/window/lab'
 import type { PlacedRing } from '../../../picture/figure/ring-model'
 import { keyMarks, type KeyMark } from '../../../picture/sight'
 import type { Sight } from '../../../picture/sight-key'
+import { hasUnknownCounts } from '../../../../shared/model/key-counts'
 
 const WORDS = { held: '', waiting: ' · waiting', arrived: ' · arrived', astray: ' · not at its owner' } as const
 
@@ -39,10 +40,12 @@ function Name({ ring, mark }: { ring: PlacedRing; mark: KeyMark }) {
 
 /** How many keys are in view, and whether they are drawn individually. */
 export function SightNote({ sight }: { sight: Sight | null }) {
+  const isPartial = useLab((lab) => hasUnknownCounts(lab.nodes))
   if (sight === null) return null
+  const keys = plural(sight.total, isPartial ? 'known key' : 'key')
   return (
     <span className="traffic-note" data-testid="sight-note">
-      {sight.keys === null ? `${count(sight.total)} keys in view, as bars` : `${plural(sight.total, 'key')} in view`}
+      {`${keys} in view${sight.keys === null ? ', as bars' : ''}`}
     </span>
   )
 }
