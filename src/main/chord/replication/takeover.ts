@@ -12,7 +12,7 @@ import { OwnedRange } from './owned-range'
 import { waitsOf } from './range-waits'
 import { ABANDONED, type Condition, decide, type Evidence, UNKNOWN, UNKNOWN_MS } from './recovery-steps'
 import { type Sources, TakeoverQueries, type TakeoverQueriesDeps } from './takeover-queries'
-import { epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
+import { coordinatorOf, epochAfterForeign, type ViewMember, unknownPast, type View } from './view'
 
 /** The minimum interval between queries. */
 const PAUSE_MS = 100
@@ -82,9 +82,13 @@ export class Takeover {
   #checkOtherViews(): void {
     const { clock, liveness, peers, ring } = this.#deps
     const others = this.#range.heldByOthers()
+    // A silent coordinator hands nothing over, and its replicas may not know that it is silent.
+    const isUrgent =
+      this.#heldByOthersSinceMs === Number.POSITIVE_INFINITY &&
+      others.some(({ view }) => view.members.length > 1 && peers.isSilent(coordinatorOf(view).id))
     this.#heldByOthersSinceMs =
       others.length > 0 ? Math.min(this.#heldByOthersSinceMs, clock.now()) : Number.POSITIVE_INFINITY
-    if (clock.now() < this.#heldByOthersSinceMs + HELD_BY_OTHERS_MS) return
+    if (!isUrgent && clock.now() < this.#heldByOthersSinceMs + HELD_BY_OTHERS_MS) return
     this.#heldByOthersSinceMs = clock.now()
     for (const { view } of others) {
       peers.learn(...view.members.filter(({ id }) => !peers.isKnown(id)))
