@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { buildCli } from '../../src/main/cli/test/built-cli'
 import { InlineHost } from '../../src/main/host/inline-host'
-import { createLab } from '../../src/main/lab/create-lab'
+import { createLab, type CreateLabOptions } from '../../src/main/lab/create-lab'
 import type { Lab } from '../../src/main/lab/lab'
 import { ok, PROTO_DIR, settled, virtualLab } from '../../src/main/lab/test/testing'
 import { historyOf } from '../../src/renderer/features/inspector/explain/key-history'
@@ -44,10 +45,10 @@ function memoryLab(options: Parameters<typeof virtualLab>[0] = {}) {
 
 describe('a ring with a data folder', () => {
   /** A running ring with the key, and a function that stops its lab and opens the folder in a new one. */
-  async function savedRing() {
+  async function savedRing(more: Partial<CreateLabOptions> = {}) {
     const dataDir = mkdtempSync(join(tmpdir(), 'torus-lab-histories-'))
     const open = () =>
-      createLab({ connect: (options) => new InlineHost(options), protoDir: PROTO_DIR, dataDir, replicas: 3 })
+      createLab({ connect: (options) => new InlineHost(options), protoDir: PROTO_DIR, dataDir, replicas: 3, ...more })
     let lab = open()
     onTestFinished(async () => {
       await lab.close()
@@ -118,6 +119,27 @@ describe('a ring with a data folder', () => {
       'read from disk'
     ])
     expect(captionsOf(lab).at(-1)).toBe(`${nodeLabel(owner)} joined.`)
+  })
+
+  test('says the same of a node in its own process', async () => {
+    const outDir = await buildCli()
+    onTestFinished(() => rmSync(outDir, { recursive: true, force: true }))
+    const { lab } = await savedRing({ program: { command: process.execPath, args: [join(outDir, 'cli.cjs')] } })
+    const { id } = (await ok(lab, 'key.history', { key: KEY })).row!
+    const own = async () =>
+      (await keyHistoryOf(lab)).lines.filter((line) => line.startsWith(nodeLabel(id))).map((line) => line.slice(5))
+    await ok(lab, 'node.add', { id, process: true })
+    await settled(lab, 5)
+    await ok(lab, 'node.crash', { node: id })
+    await settled(lab, 4)
+    await ok(lab, 'node.restart', { node: id })
+    await vi.waitFor(async () =>
+      expect((await own()).slice(0, 3)).toEqual([
+        expect.stringMatching(/^copied here/),
+        expect.stringMatching(/^lost with this node/),
+        'read from disk'
+      ])
+    )
   })
 })
 

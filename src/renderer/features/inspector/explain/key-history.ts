@@ -48,7 +48,9 @@ export function historyOf(
     const step =
       did === 'dropped'
         ? dropped(change, changes, holders, keyId, log)
-        : (loaded(change, changes, starts) ?? taken(change, holders, seen, keyId, log))
+        : (loaded(change, changes, starts) ??
+          reloaded(change, changes, log, nodes) ??
+          taken(change, holders, seen, keyId, log))
     if (did !== 'dropped') {
       holders.set(node, version)
       seen.add(version)
@@ -74,12 +76,29 @@ function startsOf(log: readonly Recorded[], nodes: readonly NodeView[]): Start[]
 
 /** A node that stops drops all its copies. So a copy that it took before a start, and still had then, came from its disk. */
 function loaded(change: KeyChange, changes: readonly KeyChange[], starts: readonly Start[]): HistoryStep | null {
-  const { node, deleted } = change
+  const { node } = change
   const next = changes.slice(changes.indexOf(change) + 1).find((one) => one.node === node)
   const start = starts.find((one) => one.node === node && one.atMs > change.atMs)
   if (start === undefined || (next !== undefined && next.atMs <= start.atMs)) return null
-  const text = deleted ? `deletion ${LOADED}` : LOADED
-  return { atMs: start.atMs, tone: 'move', nodes: [node], text, event: start.event }
+  return loadStep(change, start)
+}
+
+/** A process reports its copies only after its start. One with a folder has read those that it held when it crashed. */
+function reloaded(
+  change: KeyChange,
+  changes: readonly KeyChange[],
+  log: readonly Recorded[],
+  nodes: readonly NodeView[]
+): HistoryStep | null {
+  const { node, atMs, version } = change
+  if (!nodes.some(({ id, process, kept }) => id === node && process !== undefined && kept !== undefined)) return null
+  const before = changes.slice(0, changes.indexOf(change)).findLast((one) => one.node === node)
+  const hasCrashed = before?.did === 'dropped' && endNear(log, node, before.atMs)?.after === 'crashed'
+  return hasCrashed && before.version === version ? loadStep(change, { node, atMs, event: null }) : null
+}
+
+function loadStep({ deleted }: KeyChange, { node, atMs, event }: Start): HistoryStep {
+  return { atMs, tone: 'move', nodes: [node], text: deleted ? `deletion ${LOADED}` : LOADED, event }
 }
 
 function taken(
@@ -111,19 +130,13 @@ function dropped(
   keyId: Id,
   log: readonly Recorded[]
 ): HistoryStep {
-  const end = log.findLast(
-    (event) =>
-      event.type === 'node-state' &&
-      event.node === node &&
-      hasEnded({ state: event.after }) &&
-      Math.abs(event.atMs - atMs) < NEAR_MS
-  )
+  const end = endNear(log, node, atMs)
   const others = [...left.keys()]
   const rest =
     others.length === 0
       ? 'no copy is left'
       : `${others.map(nodeLabel).join(', ')} ${others.length === 1 ? 'holds' : 'hold'} it`
-  if (end !== undefined && end.type === 'node-state') {
+  if (end !== undefined) {
     const tone = others.length === 0 ? 'bad' : 'plain'
     return { atMs, tone, nodes: [node], text: `lost with this node, which ${end.after}; ${rest}`, event: end }
   }
@@ -135,6 +148,19 @@ function dropped(
   const tone = others.length === 0 && !deleted ? 'bad' : 'plain'
   const verb = transfer === undefined ? 'dropped here' : 'dropped after the hand-off'
   return { atMs, tone, nodes: [node], text: `${verb}; ${rest}`, event: transfer ?? null }
+}
+
+type StateEvent = Extract<Recorded, { type: 'node-state' }>
+
+/** The event with which a node stopped at about that time. */
+function endNear(log: readonly Recorded[], node: Id, atMs: number): StateEvent | undefined {
+  return log.findLast(
+    (event): event is StateEvent =>
+      event.type === 'node-state' &&
+      event.node === node &&
+      hasEnded({ state: event.after }) &&
+      Math.abs(event.atMs - atMs) < NEAR_MS
+  )
 }
 
 type TransferEvent = Extract<Recorded, { type: 'transfer' }>
