@@ -10,7 +10,17 @@ import type { Store } from '../ports'
 import { recordWith } from '../test/testing'
 import { NO_PAST, type View } from './view'
 
-test('orphans are handed off past a range that is waiting for an unresponsive node', async () => {
+/** A view from before the ring grew. Its only member was an earlier incarnation of the node. */
+const outdatedView = (id: string): View => ({
+  ...{ start: '10', end: 'f0', epoch: 0, ...NO_PAST },
+  members: [{ id, address: id, life: 'earlier' }]
+})
+
+test.each([
+  ['no view', []],
+  ['an outdated view of this node', [outdatedView('10')]],
+  ['an outdated view of another node', [outdatedView('a0')]]
+])('orphans are handed off past a range that waits for an unresponsive node, and has %s', async (_, views) => {
   const ring = new MemoryRing({ space: idSpace(8) })
   const nodes = ['10', '40', '70', 'a0'].map((id) => ring.make(id, id))
   // No node serves (10, 30].
@@ -21,6 +31,7 @@ test('orphans are handed off past a range that is waiting for an unresponsive no
     node.place({ predecessor, successors: others, others, servedFrom })
   }
   ring.network.cutOff('a0')
+  await nodes[0]?.handle('install', { views }, 1000)
   const keyIn = (start: string, end: string): string => {
     for (let i = 0; ; i++) if (inArc(start, ring.hash(`key-${i}`), end)) return `key-${i}`
   }

@@ -98,8 +98,9 @@ export class Orphans {
         const { keyId } = first
         const known = queryOwner ? undefined : replica.knownAt(keyId)
         const { owner, view } = known === undefined ? await this.#queryOwner(keyId) : { owner: self.id, view: known }
-        // A range with no view has to wait, but must not block the ranges after it.
-        const around = view ?? { start: idBefore(keyId), end: owner }
+        // A range may have no view, or an outdated one that spans many owners. It must not block the ranges after it.
+        const { start, end } = view ?? { start: idBefore(keyId), end: owner }
+        const around = { start, end: known === undefined && inArc(idBefore(keyId), owner, end) ? owner : end }
         const arc: Arc | undefined = common(left, around).find((one) => inArc(one.start, keyId, one.end))
         if (arc === undefined) break
         if (view !== undefined && coordinatorOf(view).id !== self.id) {
