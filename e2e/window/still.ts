@@ -118,7 +118,9 @@ class Steady {
       tasks: [],
       events: update.events.flatMap((event): Recorded[] => {
         if (event.type === 'lookup') return [{ ...event, atMs: AT_MS, lookup: lookup(event.lookup) }]
-        return CAPTIONED.has(event.type) ? [{ ...event, atMs: AT_MS }] : []
+        // A join gets a caption only after the action that added its node.
+        const isAdding = event.type === 'user' && event.action === 'node.add'
+        return isAdding || CAPTIONED.has(event.type) ? [{ ...event, atMs: AT_MS }] : []
       }),
       rpcs: 0,
       ...(update.health === undefined ? {} : { health: health(update.health) })
