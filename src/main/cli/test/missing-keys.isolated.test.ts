@@ -64,7 +64,8 @@ async function filledLab(dataDir: string | undefined): Promise<Lab> {
   for (const id of NODES) await ok(lab, 'node.add', { id })
   await settled(lab, NODES.length)
   await ok(lab, 'key.generate', { count: KEYS })
-  await keysSettled(lab, KEYS)
+  // The nodes hold a key before its put is acknowledged, and only an acknowledged write counts as lost.
+  await expect.poll(() => lab.model.tasks).toMatchObject([{ state: 'done' }])
   const replicas = (): number =>
     [...lab.model.nodes.values()].reduce((sum, node) => sum + node.keys + (node.copies ?? 0), 0)
   await expect.poll(replicas).toBe(3 * KEYS)
