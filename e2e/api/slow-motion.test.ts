@@ -19,9 +19,11 @@ test('the messages of both hosts fly and can be decided on, and a join settles w
   const { lab, nodes } = await started()
   const listener = new Listener(lab)
   await ok(lab, 'clock.slow', { paused: true, automatic: true })
-  const pings = nodes.map(({ id }, i) => ok(lab, 'fault.ping', { from: id, to: nodes.at(i - 1)!.id }))
+  const pairs = nodes.map(({ id }, i) => ({ from: id, to: nodes.at(i - 1)!.id }))
+  const pings = pairs.map((pair) => ok(lab, 'fault.ping', pair))
   const requests = () => lab.model.flights.filter(({ method, isAnswer }) => method === 'ping' && !isAnswer)
-  await expect.poll(requests).toHaveLength(4)
+  // The pause may also hold a ping that a node has sent by itself.
+  await expect.poll(() => requests().map(({ from, to }) => ({ from, to }))).toEqual(expect.arrayContaining(pairs))
   for (const { flight } of requests()) await ok(lab, 'clock.decide', { flight, decision: 'deliver' })
   await ok(lab, 'clock.slow', { paused: false, messageMs: 100 })
   expect((await Promise.all(pings)).map(({ error }) => error)).toEqual([null, null, null, null])
