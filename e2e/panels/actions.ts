@@ -1,6 +1,7 @@
 /** The ring of the panels' table, and the actions that change it. */
 import type { KeyRow } from '../../src/shared/api/responses'
 import { type LabState, LIVE_STATES, type LookupView } from '../../src/shared/model/types'
+import { momentLink, rewindTo } from '../history/shown-ring'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { hashId, idOf, ownerOf, RING_8, type RingSeed, sampleKeys, successorsOf } from '../window/ring'
@@ -37,13 +38,6 @@ export async function openSnapshot(win: LabWindow, lab: SocketClient): Promise<v
   await win.chooseFromMenu('More', 'Open snapshot…')
   await (await chosen).setFiles({ name: 'rest.torus.json', mimeType: 'application/json', buffer: Buffer.from(text) })
   await expect(win.banner).toContainText('rest.torus.json')
-}
-
-/** Shows the moment of a state that the lab reported earlier. */
-export async function rewindTo(win: LabWindow, { atMs, startedAt }: LabState): Promise<void> {
-  const moment = `#/moment/${Math.floor(atMs)}@${Math.round(startedAt).toString(36)}`
-  await win.page.evaluate((hash) => void (location.hash = hash), moment)
-  await expect(win.page.getByTestId('live-pill')).toHaveText('PAST')
 }
 
 export const ACTIONS = {
@@ -108,7 +102,7 @@ export const ACTIONS = {
   },
   'Start from here': {
     run: async (lab, win) => {
-      const before = await lab.call('lab.state', {})
+      const before = await momentLink(lab)
       await put(lab, 'of the ring that stops')
       await rewindTo(win, before)
       await win.button('Start from here…').click()

@@ -3,9 +3,10 @@
  * and with a snapshot.
  */
 import type { BrowserContext } from '@playwright/test'
+import { momentLink, rewindTo } from '../history/shown-ring'
 import { LabWindow } from '../window/lab-window'
 import { expect, test } from '../window/test'
-import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, openSnapshot, rewindTo, SEED, type Truth } from './actions'
+import { type Action, ACTIONS, atRest, KEY, NEXT, NODE, openSnapshot, SEED, type Truth } from './actions'
 import { CATCH_UP, expectTruth, LAYOUTS, type Panel } from './panels'
 
 test.use({ seed: SEED })
@@ -88,7 +89,7 @@ for (const [layout, panels] of Object.entries(LAYOUTS)) {
       const before = await atRest(lab)
       await expectTruth(win, await open(win, panels, before), before)
       const figures = await figuresOf(win, panels)
-      const moment = await lab.call('lab.state', {})
+      const moment = await momentLink(lab)
       await ACTIONS['put again'].run(lab)
       await lab.call('node.crash', { node: NODE })
       const truth = await atRest(lab)
