@@ -1,10 +1,9 @@
 /** Resolves the node names and ids that users type. */
 import { type Id, idSpace, parseId, isDecimal, nodeLabel } from '../../shared/ring/ids'
-import type { LabSettings, NodeView } from '../../shared/model/types'
+import { DEAD_STATES, type LabSettings, type NodeView } from '../../shared/model/types'
 import { machineNumber } from '../../shared/ring/machines'
 import { nodeNamed } from '../../shared/model/node-names'
 import { messageOf } from '../../shared/util/errors'
-import { DEAD_STATES } from '../host/protocol/operations'
 import { LabFailure } from '../host/protocol/failure'
 
 /** The node that `text` names. Throws LabFailure if none or several match. */

@@ -1,7 +1,7 @@
 /** The plan of a ring to start, made from a snapshot to restore or from a stopped ring to bring back. */
 import { MAX_TTL_MS } from '../../shared/ring/limits'
 import type { LatencyRule } from '../../shared/model/fault'
-import type { ClockView, LabSettings, LabState } from '../../shared/model/types'
+import { type ClockView, DEAD_STATES, type LabSettings, type LabState } from '../../shared/model/types'
 import {
   isLiveRecord,
   latencyOf,
@@ -11,7 +11,7 @@ import {
 } from '../../shared/formats/snapshot'
 import { quoted } from '../../shared/util/text'
 import { LabFailure } from '../host/protocol/failure'
-import { type BulkEntry, DEAD_STATES } from '../host/protocol/operations'
+import type { BulkEntry } from '../host/protocol/operations'
 
 /** A ring as it was when it stopped. */
 export interface StoppedRing {

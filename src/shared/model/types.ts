@@ -17,6 +17,15 @@ export interface NodeRef {
 /** States in which a node's server answers. */
 export const LIVE_STATES: readonly NodeState[] = ['joining', 'running', 'leaving']
 
+const DEAD = ['crashed', 'left', 'failed'] as const
+
+/** The states of a node that is down and can be restarted. */
+export const DEAD_STATES: readonly NodeState[] = DEAD
+
+/** Whether a state is one of `DEAD_STATES`. It accepts a foreign node's state, and none. */
+export const isDeadState = (state: string | undefined): state is (typeof DEAD)[number] =>
+  DEAD.some((dead) => dead === state)
+
 /** The prefix of `reason` for a node that went down with its host. */
 export const HOST_ENDED = 'host ended: '
 

@@ -1,14 +1,13 @@
 /** The warning that an exported snapshot lacks keys. A snapshot holds only what the nodes that are up report. */
 import type { Request, Responses } from '../api/contract'
 import type { Snapshot } from '../formats/snapshot'
-import type { NodeView } from '../model/types'
+import { DEAD_STATES, type NodeView } from '../model/types'
 import { plural } from '../util/words'
 
 type ListLosses = (page: Request<'losses.list'>) => Promise<Responses['losses.list']>
 
 /** The largest page of `losses.list`. */
 const PAGE_ROWS = 1000
-const DOWN_STATES: readonly NodeView['state'][] = ['crashed', 'left', 'failed']
 /** The errors with which a lab opens a data folder if a node that is down has the only replicas of some keys. */
 const ONLY_ON_DISK = /no running node has|stored only there/
 
@@ -27,7 +26,7 @@ export async function missingKeysWarning(
     (listed) => listed + host,
     () => lostKeys - hung
   )
-  const down = nodes.filter(({ state }) => DOWN_STATES.includes(state))
+  const down = nodes.filter(({ state }) => DEAD_STATES.includes(state))
   // The list of losses starts empty, so it omits the keys of nodes that were already down when the ring was opened.
   const unlisted = down.filter((node) => hadOnlyReplicas(snapshot, node)).length
   const outside = nodes.filter((node) => node.outside === true).length

@@ -1,16 +1,9 @@
 /** How a pool handles each command once it has several hosts. */
 import { type Id, exactLabel } from '../../../shared/ring/ids'
-import type { LabSettings, NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, type LabSettings, type NodeView } from '../../../shared/model/types'
 import { LabFailure } from '../../host/protocol/failure'
 import { lastNumberOf } from '../../host/keys/key-lists'
-import {
-  DEAD_STATES,
-  type Handlers,
-  type HostOp,
-  type HostRequest,
-  type HostResponse,
-  type WorkloadResult
-} from '../../host/protocol/operations'
+import type { Handlers, HostOp, HostRequest, HostResponse, WorkloadResult } from '../../host/protocol/operations'
 import type { HostConnection } from '../../host/protocol/connection'
 import { WORKLOAD_KEYS } from '../../host/load/bench-load'
 import { keyCommands } from './key-commands'

@@ -1,8 +1,7 @@
 /** The nodes of all threads and processes of a pool, and the host that runs each one. */
 import { type Id, exactLabel } from '../../../shared/ring/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { LabFailure } from '../../host/protocol/failure'
-import { DEAD_STATES } from '../../host/protocol/operations'
 import type { Processes } from './processes'
 import type { PoolHost, Thread, Threads } from './threads'
 

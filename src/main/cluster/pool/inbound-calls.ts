@@ -1,10 +1,9 @@
 /** Tracks the calls that a node receives from other threads, because only the caller's thread reports a call. */
 import type { RpcRow } from '../../../shared/api/responses'
 import type { Id } from '../../../shared/ring/ids'
-import type { NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, type NodeView } from '../../../shared/model/types'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { CallRate, LARGE_RING_NODES } from '../../host/metrics/call-rate'
-import { DEAD_STATES } from '../../host/protocol/operations'
 
 /** The minimum number of recent calls that are retained for per-node queries. */
 const RETAINED_CALLS = 50_000

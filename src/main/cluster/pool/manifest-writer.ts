@@ -1,6 +1,6 @@
 /** Forwards the node states of other threads and of processes to the first thread, which writes the manifest for all. */
 import type { Id } from '../../../shared/ring/ids'
-import type { NodeView } from '../../../shared/model/types'
+import { isDeadState, type NodeView } from '../../../shared/model/types'
 import type { ManifestNode } from '../../host/protocol/manifest-data'
 import type { HostConnection } from '../../host/protocol/connection'
 import type { HostBatch } from '../../host/protocol/batch'
@@ -48,6 +48,5 @@ export class ManifestWriter {
 }
 
 function manifestNode({ id, address, port, state, machine }: NodeView): ManifestNode {
-  const isDown = state === 'crashed' || state === 'left' || state === 'failed'
-  return { id, address, port, machine, state: isDown ? state : 'up' }
+  return { id, address, port, machine, state: isDeadState(state) ? state : 'up' }
 }

@@ -1,10 +1,9 @@
 /** Turns the batches of a pool's hosts into one stream of batches, with totals for the whole ring. */
 import type { Id } from '../../../shared/ring/ids'
-import { HOST_ENDED, type NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, HOST_ENDED, type NodeView } from '../../../shared/model/types'
 import { stoppedView } from '../../../shared/model/node-view'
 import { plural } from '../../../shared/util/words'
 import type { ReplicaChange } from '../../host/keys/change-feed'
-import { DEAD_STATES } from '../../host/protocol/operations'
 import type { HostBatch, Timed } from '../../host/protocol/batch'
 import type { RemoteHost } from '../remote/remote-host'
 import type { PoolConfig } from './config'

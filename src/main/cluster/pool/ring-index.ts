@@ -1,11 +1,10 @@
 /** The key index of a ring that spans several threads or lab processes, built from their change feeds. */
 import { type Id, type IdSpace, idSpace } from '../../../shared/ring/ids'
-import type { LabSettings, LossCause } from '../../../shared/model/types'
+import { DEAD_STATES, type LabSettings, type LossCause } from '../../../shared/model/types'
 import { compareVersions } from '../../chord/records/records'
 import type { StoredRecord, Version } from '../../chord/messages'
 import { KeyIndex } from '../../host/keys/key-index'
 import { holds, type KeyEntry } from '../../host/keys/key-lists'
-import { DEAD_STATES } from '../../host/protocol/operations'
 import type { HostBatch, Timed } from '../../host/protocol/batch'
 import { type ReplicaChange, decodeChanges, replicaChangeOf } from '../../host/keys/change-feed'
 

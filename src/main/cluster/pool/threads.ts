@@ -1,7 +1,6 @@
 /** The threads that run lab nodes: starts them on demand, and tracks which thread runs which node. */
 import type { Id } from '../../../shared/ring/ids'
-import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
-import { DEAD_STATES } from '../../host/protocol/operations'
+import { DEAD_STATES, LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import type { HostConnection } from '../../host/protocol/connection'
 import type { HostBatch } from '../../host/protocol/batch'
 import type { PoolConfig } from './config'

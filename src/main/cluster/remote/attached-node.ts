@@ -4,13 +4,13 @@
  */
 import { exactLabel, widthsOfBytes } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
-import type { NodeRef, NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
 import type { Neighbours } from '../../chord/messages'
 import type { Credentials } from '../../rpc/security/credentials'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { ProcessOps } from '../observer/commands'
-import { DEAD_STATES, type HostResponse } from '../../host/protocol/operations'
+import type { HostResponse } from '../../host/protocol/operations'
 import { RemoteHost, type RemoteHostOptions } from './remote-host'
 import { RemoteNode } from './remote-node'
 

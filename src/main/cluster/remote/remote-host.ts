@@ -1,17 +1,10 @@
 /** The base class of single-node hosts that are called over the network, in a process on this or another machine. */
 import type { ClockOffset } from '../../../shared/api/responses'
-import type { LossCounts, NodeState, NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, type LossCounts, type NodeState, type NodeView } from '../../../shared/model/types'
 import { stoppedView } from '../../../shared/model/node-view'
 import type { Id } from '../../../shared/ring/ids'
 import type { ProcessOps } from '../observer/commands'
-import {
-  DEAD_STATES,
-  type Handlers,
-  type HostOp,
-  type HostRequest,
-  type HostResponse,
-  type ProcessFolder
-} from '../../host/protocol/operations'
+import type { Handlers, HostOp, HostRequest, HostResponse, ProcessFolder } from '../../host/protocol/operations'
 import type { HostBatch, Timed } from '../../host/protocol/batch'
 import type { RemoteNode } from './remote-node'
 import type { RingToEnter } from './child-process'

@@ -1,7 +1,7 @@
 /** Counters and histograms fed by the event stream and by the calls between nodes. */
 import type { Metric } from 'prom-client'
 import type { LabEvent, RecordCause } from '../../../shared/model/events'
-import type { LookupView, NodeState } from '../../../shared/model/types'
+import { DEAD_STATES, type LookupView, type NodeState } from '../../../shared/model/types'
 import type { RpcColumns } from '../../../shared/recording/rpc-columns'
 import { counter, Counts, histogram, Histograms } from './tally'
 
@@ -134,7 +134,7 @@ export class Counters {
         if (event.after === 'crashed' || event.after === 'left' || event.after === 'hung' || event.after === 'failed')
           this.#nodeChanges.add({ change: event.after })
         // A sender that is gone cannot report the failure.
-        if (event.after === 'crashed' || event.after === 'left' || event.after === 'failed')
+        if (DEAD_STATES.includes(event.after))
           for (const last of this.#moving.values()) if (last.from === event.node) this.#endTransfer(last)
         return
       case 'call-refused':

@@ -4,7 +4,7 @@
  * interrupts.
  */
 import { type Id, exactLabel, firstFree } from '../../../shared/ring/ids'
-import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
+import { DEAD_STATES, type LabSettings, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import type { ChordNode } from '../../chord/node'
 import { type LeaveOptions, MAX_LEAVE_MS } from '../../chord/replication/decommission'
@@ -14,7 +14,7 @@ import type { KeyIndex } from '../keys/key-index'
 import type { NodeFactory, PerNodeDeps } from '../nodes/node-factory'
 import type { ManifestNode } from '../protocol/manifest-data'
 import { NodeEntry } from '../nodes/node-entry'
-import { type DeadNode, DEAD_STATES, type HostResponse } from '../protocol/operations'
+import type { DeadNode, HostResponse } from '../protocol/operations'
 import type { Reporter } from '../reporting/reporter'
 import { notIn, type NodeTable } from '../nodes/node-table'
 import type { RunningNode } from '../nodes/running-node'

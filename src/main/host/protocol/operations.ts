@@ -20,15 +20,7 @@ import type { ViewMember } from '../../chord/replication/view'
 import type { ActiveFault } from '../../faults/rules'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import type { OrderAnswer, ServiceOrder } from '../../../shared/model/services/registry'
-import type {
-  ClockView,
-  LabSettings,
-  LookupView,
-  NodeRef,
-  NodeState,
-  NodeView,
-  TaskView
-} from '../../../shared/model/types'
+import type { ClockView, LabSettings, LookupView, NodeRef, NodeView, TaskView } from '../../../shared/model/types'
 import type { ManifestData, ManifestNode } from './manifest-data'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 
@@ -348,9 +340,6 @@ export type HostRequest<O extends HostOp> = HostOps[O]['request']
 export type HostResponse<O extends HostOp> = HostOps[O]['response']
 /** Handlers for a subset of the operations. */
 export type Handlers = { [O in HostOp]?: (request: HostRequest<O>) => Promise<HostResponse<O>> }
-
-/** The states of a node that is down and can be restarted. */
-export const DEAD_STATES: readonly NodeState[] = ['crashed', 'left', 'failed']
 
 /** The credentials that the lab presents to the nodes of an attached ring. */
 export interface RingCredentials {

@@ -1,7 +1,7 @@
 /** Commands that remove one dead node, or all of them, from the node list. */
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { plural } from '../../../shared/util/words'
-import { DEAD_STATES } from '../../host/protocol/operations'
+import { DEAD_STATES } from '../../../shared/model/types'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { unlist } from '../parked-ring'

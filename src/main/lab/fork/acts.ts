@@ -1,9 +1,7 @@
 /** Converts the node state changes of a recorded run into the actions of a fork. Pure. */
 import type { ForkAct } from '../../../shared/api/fork'
-import type { NodeState } from '../../../shared/model/types'
+import { DEAD_STATES, type NodeState } from '../../../shared/model/types'
 import type { Batch } from '../../../shared/model/schemas/stream'
-
-const GONE: ReadonlySet<NodeState> = new Set(['crashed', 'left', 'failed'])
 
 /**
  * The actions after event `afterSeq`, in order, with times relative to `fromMs`. A batch arrives shortly after its
@@ -25,6 +23,6 @@ function actOf(before: NodeState | null, after: NodeState): ForkAct['do'] | null
   if (after === 'hung') return 'hang'
   if (after === 'leaving') return 'leave'
   if (before === 'hung' && after === 'running') return 'resume'
-  const isNew = before === null || GONE.has(before)
+  const isNew = before === null || DEAD_STATES.includes(before)
   return isNew && (after === 'starting' || after === 'joining') ? 'join' : null
 }

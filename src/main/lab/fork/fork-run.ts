@@ -7,13 +7,19 @@ import type { ForkAct, ForkRun } from '../../../shared/api/fork'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import type { LabEvent } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
-import type { LabSettings, LabState, LossCause, LossCounts, NodeView } from '../../../shared/model/types'
+import {
+  DEAD_STATES,
+  type LabSettings,
+  type LabState,
+  type LossCause,
+  type LossCounts,
+  type NodeView
+} from '../../../shared/model/types'
 import { withoutSlowMotion } from '../../../shared/model/slow-motion'
 import type { FaultRequest } from '../../faults/schedule'
 import { StoreBudget } from '../../host/keys/store-budget'
 import { virtualPlatform } from '../../host/platform/memory'
 import { PlatformHost } from '../../host/platform-host'
-import { DEAD_STATES } from '../../host/protocol/operations'
 import type { HostBatch } from '../../host/protocol/batch'
 import { LINKING_MS, type RecordedRing } from '../../host/lifecycle/recorded-ring'
 import { VirtualTime } from '../../sim/virtual-time'

@@ -1,10 +1,15 @@
 /** The ring with which a run of a fork starts: the recorded one, as if it had been running with the run's settings. Pure. */
 import { isIdealLevel } from '../../../shared/model/settled'
-import type { LabSettings, LabState, NodeView, RangeView } from '../../../shared/model/types'
+import {
+  DEAD_STATES,
+  type LabSettings,
+  type LabState,
+  type NodeView,
+  type RangeView
+} from '../../../shared/model/types'
 import { type Id, inArc } from '../../../shared/ring/ids'
 import { apart } from '../../chord/replication/plan-steps'
 import type { RecordedRing } from '../../host/lifecycle/recorded-ring'
-import { DEAD_STATES } from '../../host/protocol/operations'
 
 type Records = RecordedRing['records']
 

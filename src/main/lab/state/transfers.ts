@@ -2,8 +2,7 @@
 import { exactLabel } from '../../../shared/ring/ids'
 import type { LabEvent, Recorded } from '../../../shared/model/events'
 import { foldTransfers } from '../../../shared/model/lab-state'
-import type { TransferView } from '../../../shared/model/types'
-import { DEAD_STATES } from '../../host/protocol/operations'
+import { DEAD_STATES, type TransferView } from '../../../shared/model/types'
 
 type TransferEvent = Extract<LabEvent, { type: 'transfer' }>
 

@@ -1,5 +1,5 @@
 /** All members of the displayed ring: lab nodes, and foreign nodes as they describe themselves. Pure. */
-import type { NodeState, NodeView, ForeignNodeView } from '../../../shared/model/types'
+import { type ForeignNodeView, isDeadState, type NodeState, type NodeView } from '../../../shared/model/types'
 import { blankView } from '../../../shared/model/node-view'
 import type { LabView } from './lab-view'
 
@@ -22,9 +22,8 @@ export function membersOf(lab: LabView): readonly RingMember[] {
 
 /** How long an ended node stays on the ring. It remains in the table. */
 const GONE_AFTER_MS = 60_000
-const ENDED: ReadonlySet<RingMemberState> = new Set(['crashed', 'left', 'failed'])
 
-export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => ENDED.has(state)
+export const hasEnded = ({ state }: Pick<RingMember, 'state'>): boolean => isDeadState(state)
 
 /** How many nodes have not ended. Unlike `health.live`, it includes hung nodes. */
 export const countUp = (nodes: readonly Pick<RingMember, 'state'>[]): number =>
