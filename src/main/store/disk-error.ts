@@ -31,6 +31,10 @@ export class DiskError extends ChordError {
   }
 }
 
+/** The error for a folder that disappeared while it was open. */
+export const deletedError = (folder: string): DiskError =>
+  new DiskError('io', `data folder was deleted or moved: ${folder} (move it back, or export the keys and restore them)`)
+
 /** Advice by system error. LevelDB passes on only the message of POSIX or Windows; Node also has the code. */
 const REMEDIES: readonly [RegExp, string][] = [
   [/no space left|not enough space|disk (is )?full|ENOSPC|quota|EDQUOT/i, 'make room there: free some space or inodes'],

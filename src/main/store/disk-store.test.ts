@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
@@ -44,6 +44,48 @@ describe('on a disk', () => {
   storeContract('DiskStore', () => {
     store.clear()
     return store
+  })
+})
+
+// Windows cannot delete open files.
+describe.skipIf(process.platform === 'win32')('a folder that changes while it is open', () => {
+  async function written(folder: string): Promise<DiskStore> {
+    const store = await opened(folder)
+    store.set(recordOf('1'))
+    await store.flushed()
+    return store
+  }
+
+  test('refuses writes once it is emptied, and stays empty', async () => {
+    const folder = newFolder()
+    const store = await written(folder)
+    for (const name of readdirSync(folder)) rmSync(join(folder, name))
+    for (const id of ['2', '3']) {
+      store.set(recordOf(id))
+      await expect(store.flushed()).rejects.toThrow(`data folder was deleted or moved: ${folder}`)
+    }
+    expect(readdirSync(folder)).toEqual([])
+  })
+
+  test('does not continue in another folder that takes its place', async () => {
+    const [folder, other] = [newFolder(), newFolder()]
+    await (await opened(other)).end()
+    const store = await written(folder)
+    rmSync(folder, { recursive: true })
+    store.set(recordOf('2'))
+    await expect(store.flushed()).rejects.toThrow('deleted or moved')
+    renameSync(other, folder)
+    await expect(store.flushed()).rejects.toThrow('deleted or moved')
+  })
+
+  test('takes writes if only its summary file is deleted', async () => {
+    const folder = newFolder()
+    const store = await written(folder)
+    rmSync(join(folder, 'SUM'))
+    store.set(recordOf('2'))
+    await store.end()
+    expect(readdirSync(folder)).toContain('SUM')
+    expect((await opened(folder)).size).toBe(2)
   })
 })
 

@@ -6,8 +6,8 @@ import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, wr
 import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { crcOf } from './crc32c'
-import { DiskError, diskError, reasonOf } from './disk-error'
-import { contentOf, lacksManifest, repairFiles } from './leveldb-repair'
+import { deletedError, DiskError, diskError, reasonOf } from './disk-error'
+import { contentOf, hasDatabase, lacksManifest, repairFiles } from './leveldb-repair'
 
 /** Key of the folder's kind, version and owner. */
 const IDENTITY = 'identity'
@@ -89,11 +89,16 @@ class LevelDisk implements Disk {
   #last: Sum
   /** After a failure LevelDB refuses writes until it is reopened. */
   #hasFailed = false
+  /** Whether a write has found the folder missing. */
+  #wasDeleted = false
+  /** What the summary file holds. It tells this folder from another one at the same path. */
+  #filed: Sum
 
   constructor(level: Level, folder: string, last: Sum) {
     this.#level = level
     this.#folder = folder
     this.#last = last
+    this.#filed = readSumFile(folder)
   }
 
   get sum(): string | null {
@@ -101,12 +106,7 @@ class LevelDisk implements Disk {
   }
 
   async write(batch: readonly DiskWrite[], sum?: string): Promise<void> {
-    if (this.#hasFailed) {
-      await this.#level.close()
-      await repairFiles(this.#folder, 'logs')
-      await this.#level.open()
-      this.#hasFailed = false
-    }
+    if (this.#hasFailed) await this.#reopen()
     const next = sum === undefined ? null : { number: this.#last.number + 1, text: sum }
     const text = next === null ? '' : textOf(next)
     const noted: DiskWrite[] = next === null ? [] : [{ type: 'put', key: SUM, value: Buffer.from(text) }]
@@ -120,7 +120,26 @@ class LevelDisk implements Disk {
     }
     if (next === null) return
     this.#last = next
-    writeSumFile(this.#folder, text)
+    const outcome = writeSumFile(this.#folder, text)
+    // LevelDB's open files accept writes even after they are deleted, so this is the only sign of it.
+    if (outcome === 'deleted') throw this.#deleted()
+    if (outcome === 'written') this.#filed = next
+  }
+
+  /** Refuses to continue in an empty folder, or in another one, which would lack the earlier records. */
+  async #reopen(): Promise<void> {
+    const folder = this.#folder
+    if (!hasDatabase(folder)) throw this.#deleted()
+    if (this.#wasDeleted && readSumFile(folder).text !== this.#filed.text) throw this.#deleted()
+    await this.#level.close()
+    await repairFiles(folder, 'logs')
+    await this.#level.open()
+    this.#hasFailed = this.#wasDeleted = false
+  }
+
+  #deleted(): DiskError {
+    this.#hasFailed = this.#wasDeleted = true
+    return deletedError(this.#folder)
   }
 
   async *entries(prefix: string): AsyncIterable<[string, Uint8Array]> {
@@ -199,11 +218,15 @@ function textOf({ number, text }: Sum): string {
 /** The newer of the summaries in the database and in the file. */
 function newest(among: Uint8Array | undefined, folder: string): Sum {
   const inside = parsed(among === undefined ? '' : Buffer.from(among).toString())
+  const beside = readSumFile(folder)
+  return beside.number > inside.number ? beside : inside
+}
+
+function readSumFile(folder: string): Sum {
   try {
-    const beside = parsed(readFileSync(join(folder, SUM_FILE), 'utf8'))
-    return beside.number > inside.number ? beside : inside
+    return parsed(readFileSync(join(folder, SUM_FILE), 'utf8'))
   } catch {
-    return inside
+    return parsed('')
   }
 }
 
@@ -213,17 +236,21 @@ function parsed(text: string): Sum {
   return sum !== undefined && text.startsWith(textOf(found)) ? found : { number: 0, text: null }
 }
 
-/** Best effort: a missing or stale file only means that fewer losses are detected. */
-function writeSumFile(folder: string, text: string): void {
+/** A stale file only means that fewer losses are detected, and the next write tries again. */
+function writeSumFile(folder: string, text: string, flags = constants.O_WRONLY): 'written' | 'stale' | 'deleted' {
   try {
     // The file is overwritten in place, not truncated.
-    const file = openSync(join(folder, SUM_FILE), constants.O_WRONLY | constants.O_CREAT)
+    const file = openSync(join(folder, SUM_FILE), flags)
     try {
       writeSync(file, text.padEnd(SUM_CHARS))
     } finally {
       closeSync(file)
     }
-  } catch {
-    // The next write tries again.
+    return 'written'
+  } catch (cause) {
+    if (!['ENOENT', 'ENOTDIR'].includes((cause as NodeJS.ErrnoException).code ?? '')) return 'stale'
+    // Creating the file at once would hide that the folder was emptied.
+    if (flags !== constants.O_WRONLY || !hasDatabase(folder)) return 'deleted'
+    return writeSumFile(folder, text, flags | constants.O_CREAT)
   }
 }

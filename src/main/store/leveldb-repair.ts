@@ -3,7 +3,7 @@
  * byte, and then deletes the log. So the logs are read before LevelDB opens them: that distinguishes I/O errors from
  * corruption, and a single damaged byte can be corrected from its checksum.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CRC_START, crcOf, crcStep, maskedCrc, repairByte } from './crc32c'
@@ -37,6 +37,9 @@ export function contentOf(folder: string, own: string): 'begun' | 'level' | 'hea
   if (!names.some((name) => (LOG.test(name) || TABLE.test(name)) && holds(name))) return 'begun'
   return isLevel ? 'headless' : 'other'
 }
+
+/** Whether the folder exists and holds a database. */
+export const hasDatabase = (folder: string): boolean => existsSync(join(folder, FIRST_FILE))
 
 /** Whether `CURRENT` names a manifest that is not in the folder. False if the folder cannot be read. */
 export function lacksManifest(folder: string): boolean {

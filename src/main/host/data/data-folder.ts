@@ -9,7 +9,8 @@ import { renameOver } from '../../util/rename-over.mjs'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import type { LabSettings } from '../../../shared/model/types'
 import type { RingVariant } from '../../../shared/ring/ring-variant'
-import { DiskError, reasonOf } from '../../store/disk-error'
+import { deletedError, DiskError, reasonOf } from '../../store/disk-error'
+import { hasDatabase } from '../../store/leveldb-repair'
 import {
   quarantine,
   checkPassphrase,
@@ -106,6 +107,11 @@ export class DataFolder {
     if (!this.#isClosed) this.#manifest?.setRingId(id)
   }
 
+  /** Whether the manifest has disappeared since the folder was opened. */
+  get isDeleted(): boolean {
+    return !hasDatabase(join(this.#folder, 'lab'))
+  }
+
   /** Whether the node has a folder. */
   has(node: Id): boolean {
     return existsSync(this.folderOf(node))
@@ -122,6 +128,8 @@ export class DataFolder {
   }
 
   async #open(node: Id, options: FolderOptions): Promise<ManagedStore> {
+    // Opening a store would create the folder again, with only a part of the ring.
+    if (this.isDeleted) throw new FolderFailure(node, asFailure(deletedError(this.#folder)))
     await (this.#fits ??= this.#checkPassphrase(node, options))
     await this.#ending.get(node)
     try {

@@ -199,6 +199,7 @@ export class Lifecycle {
     return this.stopAll('lab was reset', async () => {
       for (const entry of [...nodeTable.entries]) this.#remove(entry)
       await factory.data?.released()
+      await factory.dropDeletedFolder()
       factory.reset(settings, inMemory)
       index.clear(factory.space)
       reporter.reportStarting(null)

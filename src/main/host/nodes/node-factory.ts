@@ -203,6 +203,13 @@ export class NodeFactory {
     await data?.close()
   }
 
+  /** Releases a data folder that was deleted, so that the next ring is saved whole in a new one. No store may be open. */
+  async dropDeletedFolder(): Promise<void> {
+    if (this.#folder?.isDeleted !== true) return
+    await this.close()
+    this.#opening = this.#folder = null
+  }
+
   /**
    * Sets the periods, variant and replica count of the `up` nodes and of future ones. Returns whether the replica count was
    * applied: foreign nodes do not support replication.

@@ -1,0 +1,73 @@
+/** A lab whose data folder is deleted while it runs treats that as a failing disk. */
+import { existsSync, renameSync, rmSync } from 'node:fs'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { startRing } from '../../api/start-ring'
+import type { Lab } from '../lab'
+import { expectAll, expectSaved, KEYS, SavedRings } from './data-folder-testing'
+import { ok, refusal } from './testing'
+
+const rings = new SavedRings(startRing)
+const PUT = { key: 'late', value: { encoding: 'utf8', data: 'x' } } as const
+
+async function opened(replicas: number): Promise<{ lab: Lab; folder: string }> {
+  const folder = rings.folder(replicas)
+  const lab = rings.lab(folder, replicas)
+  await rings.open(lab)
+  await expectAll(lab)
+  return { lab, folder }
+}
+
+// Windows cannot delete or rename a folder with open files.
+describe.skipIf(process.platform === 'win32')('a deleted data folder', () => {
+  beforeAll(async () => {
+    for (const replicas of [1, 3]) await rings.make(replicas)
+  })
+  afterEach(() => rings.close())
+  afterAll(() => rings.end())
+
+  test.each([1, 3])('refuses writes and is named, while reads and exports work, with copies: %i', async (replicas) => {
+    const { lab, folder } = await opened(replicas)
+    rmSync(folder, { recursive: true })
+    const error = await refusal(lab, 'key.put', PUT)
+    expect(error.message).toContain(`data folder was deleted or moved: ${folder}`)
+    await refusal(lab, 'key.delete', { key: 'late' })
+    await expectAll(lab)
+    const { keys } = await ok(lab, 'snapshot.export', {})
+    expect(keys.map(({ key }) => key)).toEqual(expect.arrayContaining(KEYS))
+    await lab.close()
+    expect(existsSync(folder)).toBe(false)
+  })
+
+  test('is not created again for a new or restarted node', async () => {
+    const { lab, folder } = await opened(3)
+    const node = '4'.repeat(40)
+    await ok(lab, 'node.crash', { node })
+    await lab.callHost('savedKeys', { folders: [node] })
+    rmSync(folder, { recursive: true })
+    expect((await refusal(lab, 'node.add', {})).message).toContain(`deleted or moved: ${folder}`)
+    expect((await refusal(lab, 'node.restart', { node })).message).toContain(`deleted or moved: ${folder}`)
+    expect(existsSync(folder)).toBe(false)
+  })
+
+  test('takes writes again once it is moved back', async () => {
+    const { lab, folder } = await opened(1)
+    renameSync(folder, `${folder}.away`)
+    await refusal(lab, 'key.put', PUT)
+    renameSync(`${folder}.away`, folder)
+    await vi.waitFor(() => ok(lab, 'key.put', PUT), { interval: 100 })
+    await expectSaved(rings, folder, 1)
+  })
+
+  test.each(['restored', 'brought back'])('is replaced by a whole one when the ring is %s', async (how) => {
+    const { lab, folder } = await opened(3)
+    rmSync(folder, { recursive: true })
+    if (how === 'restored') {
+      const text = JSON.stringify(await ok(lab, 'snapshot.export', {}))
+      await ok(lab, 'snapshot.restore', { text, confirm: true })
+    } else {
+      await ok(lab, 'lab.reset', { confirm: true, aside: true })
+      await ok(lab, 'lab.reopen', {})
+    }
+    await expectSaved(rings, folder, 3)
+  })
+})
