@@ -13,12 +13,11 @@ import type { SavedRecordings } from './saved-recordings'
 import { quoted } from '../../../shared/util/text'
 import { LabFailure } from '../../host/protocol/failure'
 
-export type SavedRecordingStore = Pick<SavedRecordings, 'setSaving' | 'saveKeys' | 'view' | 'read'>
+export type SavedRecordingStore = Pick<SavedRecordings, 'setSaving' | 'view' | 'read'>
 
 /** The saved recordings of a lab without a disk. */
 const NO_DISK: SavedRecordingStore = {
   setSaving: async () => undefined,
-  saveKeys: async () => undefined,
   view: async () => ({ folder: null, mostBytes: MAX_SAVED_RECORDING_BYTES, runs: [] }),
   read: (run) => Promise.reject(new LabFailure('not-found', `no such run on disk: ${quoted(run)}`))
 }

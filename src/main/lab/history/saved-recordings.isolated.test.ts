@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { KeyRow } from '../../../shared/api/responses'
 import type { LabState } from '../../../shared/model/types'
 import { InlineHost } from '../../host/inline-host'
+import type { HostOptions } from '../../host/protocol/connection'
 import { createLab } from '../create-lab'
 import { SavedRecordings } from './saved-recordings'
 import type { Lab } from '../lab'
@@ -122,6 +123,43 @@ test('a run is saved only with keepRecord, and a clean exit leaves no .open file
   expect(state.nodes.map((node) => node.state)).toEqual(['running', 'running'])
   expect((await refusal(lab, 'record.open', { run: '../../etc' })).message).toBe('no such run on disk: "../../etc"')
 })
+
+/** Reports its nodes' shutdown before it closes, as a host does whose disk is slow to release. */
+class SlowlyClosingHost extends InlineHost {
+  static settings: LabState['settings']
+
+  override async close(): Promise<void> {
+    await this.call('reset', { settings: SlowlyClosingHost.settings })
+    await this.call('sync', {})
+    await super.close()
+  }
+}
+
+test.each([1, 2])(
+  'a run on %i threads ends with the ring and the last keys, not with the shutdown',
+  async (threads) => {
+    const connect = (options: HostOptions): InlineHost => new SlowlyClosingHost(options)
+    const first = createLab({
+      connect,
+      protoDir: PROTO_DIR,
+      settingsFolder: folder,
+      dataDir: join(folder, 'data'),
+      threads
+    })
+    labs.push(first)
+    SlowlyClosingHost.settings = first.model.settings
+    await ok(first, 'settings.set', { keepRecord: true })
+    await ok(first, 'lab.start', { count: 4, sampleKeys: 20 })
+    await settled(first, 4)
+    await ok(first, 'key.put', { key: 'last', value: { encoding: 'utf8', data: 'x' } })
+    const { seq } = first.model.state()
+    await first.close()
+    const { saved, state, snapshot } = await opened(labIn(folder))
+    expect(state.nodes.map((node) => node.state)).toEqual(Array(4).fill('running'))
+    expect([state.keys, snapshot.keys.length, saved?.isOpen]).toEqual([21, 21, false])
+    expect(state.seq).toBeGreaterThanOrEqual(seq)
+  }
+)
 
 test('a failure to save the recording is reported once, and the ring keeps running', async () => {
   writeFileSync(join(folder, 'record'), 'in the way')

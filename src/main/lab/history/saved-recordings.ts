@@ -46,7 +46,7 @@ export class SavedRecordings {
     if (folder !== null && isOn !== (this.#writer !== null)) {
       const onError = (reason: string): void =>
         model.emit({ type: 'error', text: `recording not saved to disk: ${reason}`, nodes: [] })
-      const keysWritten = this.saveKeys()
+      const keysWritten = this.#saveKeys()
       this.#unsubscribe()
       this.#writer = isOn ? folder.write(onError) : null
       // Also save what was recorded before now, including its keys.
@@ -61,12 +61,12 @@ export class SavedRecordings {
 
   #saveKeysSoon(): void {
     // Wait for the previous write, or a busy host would be queried for the same changes repeatedly.
-    const save = (): void => void this.#keysWritten.then(() => this.saveKeys())
+    const save = (): void => void this.#keysWritten.then(() => this.#saveKeys())
     this.#keysTimer ??= setTimeout(save, KEYS_EVERY_MS).unref()
   }
 
   /** Writes the key changes since the last call. */
-  saveKeys(): Promise<void> {
+  #saveKeys(): Promise<void> {
     clearTimeout(this.#keysTimer)
     this.#keysTimer = undefined
     const writer = this.#writer
