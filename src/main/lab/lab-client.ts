@@ -2,7 +2,7 @@
 import { parseRequest, type Accepted, type Caller, type CommandName, type Reply } from '../../shared/api/contract'
 import type { LabClient } from '../scenario/lab-driver'
 
-interface Server extends Pick<LabClient, 'subscribe'> {
+interface Server extends Pick<LabClient, 'subscribe' | 'setTemporaryTimeout'> {
   handle<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller): Promise<Reply<C>>
 }
 
@@ -12,6 +12,7 @@ export function labClient(lab: Server): LabClient {
       const parsed = parseRequest(command, request)
       return parsed.ok ? lab.handle(command, parsed.request, 'program') : Promise.resolve(parsed)
     },
-    subscribe: (listener) => lab.subscribe(listener)
+    subscribe: (listener) => lab.subscribe(listener),
+    setTemporaryTimeout: (rpcTimeoutMs) => lab.setTemporaryTimeout(rpcTimeoutMs)
   }
 }

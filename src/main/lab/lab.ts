@@ -75,6 +75,14 @@ export class Lab {
     return this.#context.host.call(op, request)
   }
 
+  /** Sets the RPC timeout of a temporary ring, without saving it. Does nothing to the user's ring. */
+  async setTemporaryTimeout(rpcTimeoutMs: number): Promise<void> {
+    const { model } = this
+    if (model.parked === null) return
+    model.setSettings({ ...model.settings, rpcTimeoutMs })
+    await this.#context.host.callIfUp('settings', { settings: model.settings })
+  }
+
   /** Sets the ports at which HTTP clients reach the nodes. */
   setHttpPorts(ports: HttpPorts): Promise<void> {
     return this.#context.host.setHttpPorts(ports)

@@ -81,7 +81,7 @@ export class MeasuredRing {
       if (this.#fault === null && !(cause instanceof Abandoned)) throw cause
       this.#result.notes.push(this.#fault ?? (cause as Abandoned).message)
     } finally {
-      await this.#driver.close()
+      this.#driver.close()
       await this.#lab.close()
     }
     return this.#result

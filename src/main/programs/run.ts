@@ -143,7 +143,7 @@ export class ProgramRun implements RunObserver {
       }
     } finally {
       signal?.removeEventListener('abort', cancel)
-      await this.#driver.close()
+      this.#driver.close()
       await lab.close()
     }
   }

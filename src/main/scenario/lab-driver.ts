@@ -27,6 +27,8 @@ import { REAL_TIME, sleep, type Timers } from '../util/timers'
 export interface LabClient {
   call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
   subscribe(listener: (update: Update) => void): () => void
+  /** Sets the RPC timeout of the temporary ring. The command `settings.set` would save it as the user's own. */
+  setTemporaryTimeout(rpcTimeoutMs: number): Promise<void>
 }
 
 /** Polling interval, ms. */
@@ -48,8 +50,6 @@ export class LabDriver implements ScenarioDriver {
   /** Whether the lab has replaced the scenario's ring; the steps must not run on the new one. */
   #isReplaced = false
   #isClosed = false
-  /** The lab's previous setting, if the scenario overrides it. */
-  #rpcTimeoutMs: number | null = null
 
   constructor(lab: LabClient, timers = REAL_TIME) {
     this.#timers = timers
@@ -65,12 +65,10 @@ export class LabDriver implements ScenarioDriver {
     })
   }
 
-  /** Unsubscribes from the lab and restores its settings. */
-  async close(): Promise<void> {
+  /** Unsubscribes from the lab. */
+  close(): void {
     this.#stop()
     this.#isClosed = true
-    const rpcTimeoutMs = this.#rpcTimeoutMs
-    if (rpcTimeoutMs !== null) await this.#lab.call('settings.set', { rpcTimeoutMs })
   }
 
   nowMs(): number {
@@ -82,10 +80,7 @@ export class LabDriver implements ScenarioDriver {
     this.#consistency = consistency
     await this.#call('snapshot.restore', { text: JSON.stringify(ringOf(scenario, nodes)), confirm: true, aside: true })
     this.#hasRing = true
-    if (rpcTimeoutMs !== undefined) {
-      this.#rpcTimeoutMs = (await this.#call('settings.get', {})).kept.rpcTimeoutMs
-      await this.#call('settings.set', { rpcTimeoutMs })
-    }
+    if (rpcTimeoutMs !== undefined) await this.#lab.setTemporaryTimeout(rpcTimeoutMs)
     await this.#call('fault.seed', { seed: scenario.seed })
     this.#violated.clear()
     if (!(await this.until(() => isIdealLevel(this.#state.health.level), START_LIMIT_MS)))

@@ -35,7 +35,7 @@ export async function playOnLab(
     if (outcome !== 'failed') return run
     return { ...run, film: filmed(film, scenario), violation: await violationIn(lab, failures) }
   } finally {
-    await driver.close()
+    driver.close()
   }
 }
 

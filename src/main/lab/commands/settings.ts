@@ -11,9 +11,10 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     const present = Object.entries(change).filter(([, value]) => value !== undefined)
     const next: SavedSettings = { ...lab.settingsFile.view().kept, ...Object.fromEntries(present) }
     lab.settingsFile.keep(next)
-    // Some rings have their own replication factor and period, which a change to another setting must not reset.
+    // Some rings have their own replication factor, period and timeout, which a change to another setting must not reset.
     if (change.replicas !== undefined) applier.replicas = next.replicas
     if (change.stabilizeIntervalMs !== undefined) applier.periodMs = lab.nextPeriodMs = next.stabilizeIntervalMs
+    if (change.rpcTimeoutMs !== undefined || lab.model.parked === null) applier.rpcTimeoutMs = next.rpcTimeoutMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
   }
@@ -42,6 +43,8 @@ class SettingsApplier {
   replicas: number | null = null
   /** The same for the maintenance period. */
   periodMs: number | null = null
+  /** The same for the RPC timeout. */
+  rpcTimeoutMs: number | null = null
 
   constructor(lab: LabContext) {
     this.#lab = lab
@@ -54,8 +57,9 @@ class SettingsApplier {
   }
 
   async #apply(): Promise<void> {
-    const { model, settingsFile } = this.#lab
-    const { rpcTimeoutMs } = settingsFile.view().kept
+    const { model } = this.#lab
+    const rpcTimeoutMs = this.rpcTimeoutMs ?? model.settings.rpcTimeoutMs
+    this.rpcTimeoutMs = null
     const stabilizeIntervalMs = this.periodMs ?? model.settings.stabilizeIntervalMs
     this.periodMs = null
     const before = model.settings.replicas ?? 1

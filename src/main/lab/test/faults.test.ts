@@ -127,7 +127,8 @@ test('a scenario shows its progress, clears its faults when stopped, and leaves 
   expect(await refusal(lab, 'scenario.run', { text, confirm: true })).toMatchObject({ code: 'conflict' })
   await until(() => expect(lab.model.state()).toMatchObject({ scenario: { step: 1, caption: 'all is late' } }))
   expect(lab.model.faults).toHaveLength(1)
-  expect((await ok(lab, 'settings.get', {})).kept.rpcTimeoutMs).toBe(777)
+  expect(lab.model.settings.rpcTimeoutMs).toBe(777)
+  expect((await ok(lab, 'settings.get', {})).kept).toEqual(kept)
   await ok(lab, 'scenario.stop', {})
   // The lab's settings are its own.
   expect((await ok(lab, 'settings.get', {})).kept).toEqual(kept)

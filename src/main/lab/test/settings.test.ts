@@ -2,14 +2,15 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { DEFAULT_SAVED_SETTINGS } from '../../../shared/api/settings'
 import { InlineHost } from '../../host/inline-host'
 import type { HostOptions } from '../../host/protocol/connection'
 import { createLab } from '../create-lab'
 import { openSettings } from '../settings-file'
 import { withReplicas } from '../settings-store'
-import { inlineLab, ok, PROTO_DIR, refusal, settled } from './testing'
+import { VirtualLab } from '../virtual-lab'
+import { inlineLab, ok, PROTO_DIR, refusal, settled, waitFor } from './testing'
 
 let folder = ''
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'torus-lab-settings-'))))
@@ -262,6 +263,23 @@ describe('the settings of a lab', () => {
     await ok(lab, 'settings.set', { replicas: 2 })
     await expect.poll(() => lab.model.settings.replicas).toBe(2)
     await lab.close()
+  })
+
+  it("stay in their file as they are while a scenario has its own RPC timeout, and return with the user's ring", async () => {
+    written({ rpcTimeoutMs: 2000 })
+    const lab = new VirtualLab({ settingsFile: openSettings(folder) })
+    onTestFinished(() => lab.close())
+    await ok(lab, 'lab.start', { count: 2 })
+    const scenario = { name: 'Waits', settings: { rpcTimeoutMs: 300 }, nodes: 2, steps: [{}, { after: 600_000 }] }
+    await ok(lab, 'scenario.run', { text: JSON.stringify(scenario), confirm: true })
+    await waitFor(lab, () => expect(lab.model.scenario?.step).toBe(1))
+    expect(readFileSync(file(), 'utf8')).toBe('{"rpcTimeoutMs":2000}')
+    await ok(lab, 'settings.set', { nodes: 5 })
+    expect(lab.model.settings.rpcTimeoutMs).toBe(300)
+    await ok(lab, 'scenario.stop', {})
+    await ok(lab, 'lab.reopen', {})
+    expect(lab.model.settings.rpcTimeoutMs).toBe(2000)
+    expect(openSettings(folder).view().kept).toEqual({ ...DEFAULT_SAVED_SETTINGS, rpcTimeoutMs: 2000, nodes: 5 })
   })
 
   it('change the maintenance interval of live nodes at once', async () => {
