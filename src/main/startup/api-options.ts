@@ -65,7 +65,7 @@ type Token = Pick<ApiSettings, 'token' | 'tokenFrom'>
 function tokenOfEnvironment(env: NodeJS.ProcessEnv): Token {
   const token = env[TOKEN_VARIABLE]
   if (token === undefined || token === '') return { token: newToken(), tokenFrom: null }
-  return { token: checked(token, TOKEN_VARIABLE), tokenFrom: TOKEN_VARIABLE }
+  return { token: checked(token.trim(), TOKEN_VARIABLE), tokenFrom: TOKEN_VARIABLE }
 }
 
 function tokenOfFile(file: string): Token {

@@ -1,6 +1,7 @@
 /** Reads secrets from files, because every process on the computer can read a command line. */
 import { MAX_SETTINGS_BYTES } from '../../shared/ring/limits'
 import { readTextFileSync, whyUnread } from '../util/regular-file'
+import { INVALID_TOKEN, trimToken } from '../util/token-text'
 import { OptionError } from './options'
 
 /** The secret in a file, trimmed; `what` names it in errors. Throws OptionError. */
@@ -12,6 +13,13 @@ export function secretIn(file: string, what: string): string {
   } catch (cause) {
     throw new OptionError(`${what} cannot be read: ${whyUnread(file, cause)}`)
   }
+}
+
+/** The token that a client presents: from `file`, or else from the variable; empty if there is none. Throws OptionError. */
+export function clientToken(variable: string, file?: string): string {
+  const token = trimToken(file === undefined ? (process.env[variable] ?? '') : secretIn(file, 'token'))
+  if (token === null) throw new OptionError(`${INVALID_TOKEN}: ${file ?? variable}`)
+  return token
 }
 
 /** The token of Torus nodes; undefined without a file. Throws OptionError if it is not valid in a header. */

@@ -5,6 +5,7 @@ import { plural } from '../../../shared/util/words'
 import type { Lab } from '../../lab/lab'
 import { SERVE_OPTIONS } from '../../startup/lab-options'
 import { defineCommand, OptionError, valued, type Values } from '../../startup/options'
+import { clientToken } from '../../startup/secret-file'
 import { SHARE_OPTIONS } from '../../startup/share-options'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress } from '../address'
@@ -32,7 +33,7 @@ that refuse it are seen from outside only. The ring outlives the lab.`,
 function attach(values: Values<typeof OPTIONS>, at: string): Promise<number> {
   const address = addressOf(parseAddress('address', at))
   const tls = values.tls === undefined ? '' : resolve(values.tls)
-  const token = process.env['TORUS_LAB_RING_TOKEN'] ?? ''
+  const token = clientToken('TORUS_LAB_RING_TOKEN')
   return serveLab(serveOptionsOf(values), (lab) => attached(lab, { address, token, tls }))
 }
 

@@ -37,7 +37,7 @@ function firstLine(input: Readable): Promise<string> {
     const end = (): void => {
       clearTimeout(timer)
       input.off('data', take).off('end', end)
-      const [line = ''] = text.split('\n')
+      const line = text.split('\n')[0]?.trim() ?? ''
       if (line === '' || !text.includes('\n')) reject(new OptionError('standard input has no secret for --observers'))
       else resolve(line)
     }

@@ -1,7 +1,7 @@
 /** The options that select a command's target (`--at`), and the code that connects to it. */
 import { idSpace } from '../../../shared/ring/ids'
 import { flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
-import { secretIn } from '../../startup/secret-file'
+import { clientToken } from '../../startup/secret-file'
 import { Credentials } from '../../rpc/security/credentials'
 import { addressOf } from '../../rpc/security/address'
 import { parseAddress } from '../address'
@@ -48,10 +48,9 @@ async function open(flags: TargetFlags): Promise<Target> {
     throw new OptionError('no target: --at or TORUS_LAB_AT names a node (host:port) or a lab (http://host:port)')
   }
   const space = idSpace(wholeNumber('bits', bits, { least: 3, most: 160, fallback: 160 }))
-  if (at.includes('://'))
-    return labTarget(at, tokenFile === undefined ? process.env['TORUS_LAB_TOKEN'] : secretIn(tokenFile, 'token'))
+  if (at.includes('://')) return labTarget(at, clientToken('TORUS_LAB_TOKEN', tokenFile))
   // A separate variable, so that the lab's token is never sent to a node.
-  const token = tokenFile === undefined ? process.env['TORUS_LAB_RING_TOKEN'] : secretIn(tokenFile, 'token')
+  const token = clientToken('TORUS_LAB_RING_TOKEN', tokenFile)
   const certificate = tls === undefined ? null : (await import('../commands/certificates')).programTls(tls)
-  return nodeTarget(addressOf(parseAddress('--at', at)), space, Credentials.showing(token ?? '', certificate))
+  return nodeTarget(addressOf(parseAddress('--at', at)), space, Credentials.showing(token, certificate))
 }

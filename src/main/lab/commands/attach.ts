@@ -3,6 +3,7 @@ import { plural } from '../../../shared/util/words'
 import { messageOf } from '../../../shared/util/errors'
 import { LabFailure } from '../../host/protocol/failure'
 import type { TlsMaterial } from '../../rpc/security/ring-tls'
+import { INVALID_TOKEN, trimToken } from '../../util/token-text'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 
@@ -23,12 +24,14 @@ function certificateIn({ system }: LabContext, folder: string): TlsMaterial {
 export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
   const { model } = lab
   return {
-    'ring.attach': ({ address: typed, token, tls: folder }) => {
+    'ring.attach': ({ address: typed, token: text, tls: folder }) => {
       const address = typed
         .trim()
         .toLowerCase()
         .replace(/^localhost:/, '127.0.0.1:')
       if (!ADDRESS.test(address)) throw new LabFailure('invalid', `address is not host:port: ${typed}`)
+      const token = trimToken(text)
+      if (token === null) throw new LabFailure('invalid', INVALID_TOKEN)
       if (model.nodes.size > 0)
         throw new LabFailure('conflict', `lab already has a ring: ${plural(model.nodes.size, 'node')} (reset it first)`)
       const tls = folder.trim() === '' ? undefined : certificateIn(lab, folder.trim())
