@@ -65,7 +65,9 @@ export async function runScript(work) {
 function endTree({ pid }) {
   if (pid === undefined) return
   try {
-    if (process.platform === 'win32') spawn('taskkill', ['/pid', `${pid}`, '/t', '/f'], { stdio: 'ignore' })
+    // Windows searches the working directory for a bare name.
+    const taskkill = join(process.env.SystemRoot ?? 'C:\\Windows', 'System32', 'taskkill.exe')
+    if (process.platform === 'win32') spawn(taskkill, ['/pid', `${pid}`, '/t', '/f'], { stdio: 'ignore' })
     else process.kill(-pid, 'SIGTERM')
   } catch {
     // It has ended already.

@@ -1,6 +1,7 @@
 /** Inspects and kills the processes that a program started. Only Linux can list them; elsewhere the lists are empty. */
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
+import { windowsTool } from '../util/windows-tool'
 
 export interface ProcessInfo {
   readonly pid: number
@@ -69,7 +70,7 @@ export function treeOf(leader: number, all = listProcesses()): ProcessInfo[] {
 
 export function killTree(leader: number, all = listProcesses()): void {
   if (process.platform === 'win32') {
-    spawnSync('taskkill', ['/pid', String(leader), '/T', '/F'], { stdio: 'ignore', windowsHide: true })
+    spawnSync(windowsTool('taskkill.exe'), ['/pid', String(leader), '/T', '/F'], { stdio: 'ignore', windowsHide: true })
     return
   }
   for (const group of new Set([leader, ...treeOf(leader, all).map((one) => one.group)])) {

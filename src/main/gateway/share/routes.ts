@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
-import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { windowsTool } from '../../util/windows-tool'
 
 const COMMAND_TIMEOUT_MS = 3000
 
@@ -56,7 +56,7 @@ export async function readUplinks(): Promise<string[]> {
 async function readTable(): Promise<string> {
   if (process.platform === 'darwin') return outputOf('/usr/sbin/netstat', ['-rn', '-f', 'inet'])
   if (process.platform !== 'win32') return readFile('/proc/net/route', 'utf8')
-  return outputOf(join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', 'route.exe'), ['print', '-4'])
+  return outputOf(windowsTool('route.exe'), ['print', '-4'])
 }
 
 async function outputOf(program: string, args: string[]): Promise<string> {
