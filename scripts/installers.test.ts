@@ -14,6 +14,7 @@ test('each launch of the portable app unpacks into a folder of its own', () => {
 test("the portable launcher sets the variables that the app reads, with the package's name", () => {
   const launcher = readFileSync('node_modules/app-builder-lib/templates/nsis/portable.nsi', 'utf8')
   expect(launcher).toContain('("PORTABLE_EXECUTABLE_DIR", "$EXEDIR")')
+  expect(launcher).toContain('("PORTABLE_EXECUTABLE_FILE", "$EXEPATH")')
   expect(launcher).toContain('("PORTABLE_EXECUTABLE_APP_FILENAME", "${APP_FILENAME}")')
   // With these options, electron-builder would use the product's name instead.
   expect(config.portable).not.toHaveProperty('oneClick')

@@ -22,3 +22,8 @@ test('the installed app registers for links, and the portable app does not', () 
   expect(schemesOnWindows({})).toEqual(['torus-lab'])
   expect(schemesOnWindows({ PORTABLE_EXECUTABLE_FILE: 'D:\\torus-lab-portable.exe' })).toEqual([])
 })
+
+test('the installed app registers for links when another portable app starts it', () => {
+  const env = { PORTABLE_EXECUTABLE_FILE: 'D:\\terminal.exe', PORTABLE_EXECUTABLE_APP_FILENAME: 'terminal' }
+  expect(schemesOnWindows(env)).toEqual(['torus-lab'])
+})
