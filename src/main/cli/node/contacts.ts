@@ -45,19 +45,22 @@ export interface Contacts {
 export class NoContactError extends OptionError {}
 
 /**
- * Finds the nodes at `addresses`. Throws an OptionError that names the address if it is this node's own, if something
- * other than a node of this ring answers there, or if no address answers. A silent address is only a warning as long as
- * another one answers, and so is a node that is starting, or that is on another ring than an earlier one.
+ * Finds the nodes at the `listed` addresses. Throws an OptionError that names the address if the only one is this node's
+ * own, if something other than a node of this ring answers there, or if no address answers. A silent address is only a
+ * warning as long as another one answers, and so is a node that is starting, or that is on another ring than an earlier
+ * one.
  */
 export async function findContacts(
-  addresses: readonly string[],
+  listed: readonly string[],
   self: NodeRef,
   space: IdSpace,
   credentials?: Credentials,
   torusToken = credentials?.token ?? ''
 ): Promise<Contacts> {
-  const itself = addresses.find((address) => address === self.address)
-  if (itself !== undefined) throw new OptionError(`join address is the node itself: ${itself}`)
+  // Every node of a ring may be given the same list.
+  const addresses = listed.filter((address) => address !== self.address)
+  if (listed.length > 0 && addresses.length === 0)
+    throw new OptionError(`join address is the node itself: ${self.address}`)
   // The user named these addresses, so their networks are trusted.
   for (const address of addresses) allowNetworkOf(hostOf(address))
   const found = await untilStarted(() =>
