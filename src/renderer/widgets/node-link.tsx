@@ -8,7 +8,7 @@ export function NodeLink({ id, className = '' }: { id: Id; className?: string })
   const known = useLab((lab) => lab.byId.has(id) || lab.health.strangers?.some((one) => one.id === id) === true)
   if (!known)
     return (
-      <span className={`mono ${className}`} title={`${exactLabel(id, idLabel)}: no node has this id`}>
+      <span className={`mono ${className}`} title={`${exactLabel(id, idLabel)}: the lab lists no node with this id`}>
         {nodeLabel(id)}
       </span>
     )

@@ -243,3 +243,23 @@ test('lost keys are reported once the ring is ideal again; wrong fingers alone a
   expect(view.level).toBe('ideal')
   expect(view.behind).toHaveLength(7)
 })
+
+test('nodes that the lab does not run are members, even side by side; a forgotten or crashed predecessor is not', () => {
+  const announcing = (monitor: HealthMonitor, after: Id): HealthMonitor => {
+    const event = { node: '3237', before: '0dd7', after, cause: 'notify', seq: 1, atMs: 0 } as const
+    monitor.note([{ type: 'predecessor-changed', ...event }])
+    return monitor
+  }
+  const mixed = input({ nodes: nodes(RING, [...RING, '1000', '2000', '3000'].sort()) })
+  expect(announcing(new HealthMonitor(), '3000').check(mixed)).toMatchObject({
+    level: 'ideal',
+    behind: [],
+    sentence: '7 nodes · ring ideal · at least 200 keys · 3 more nodes that this lab does not run',
+    short: '7 nodes · ideal · 3 external'
+  })
+
+  const all = [...RING, '3000'].sort()
+  const monitor = announcing(new HealthMonitor(), '3000')
+  for (const listed of [nodes(all, all, { 3000: 'crashed' }), nodes(RING, all)])
+    expect(monitor.check(input({ nodes: listed })).short).toBe('Healing 0.0 s · 4 nodes behind')
+})

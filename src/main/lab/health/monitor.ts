@@ -23,6 +23,7 @@ import {
 } from '../../../shared/model/types'
 import { type Broken, brokenSafety, notIdeal, type RingView } from '../../invariants/predicates'
 import { behindOf } from './stale-pointers'
+import { ExternalNodes } from './external-nodes'
 import { InvariantMonitor, type RecordEvent } from './invariants'
 import { ReplicaPlacement } from './replica-placement'
 import {
@@ -36,6 +37,7 @@ import {
   type Summary,
   partitionSummary,
   startingSummary,
+  withExternalNodes,
   withFaults,
   withForeignNodes
 } from './summary'
@@ -99,6 +101,7 @@ export class HealthMonitor {
   #isPartitioned = false
   readonly #invariants = new InvariantMonitor()
   readonly #machines = new ReplicaPlacement()
+  readonly #external = new ExternalNodes()
   #safety: Broken[] = []
   #judgeAgainAtMs = 0
   /** Every node that a check has seen. A list may name one after it is forgotten, and that entry is no padding. */
@@ -113,15 +116,20 @@ export class HealthMonitor {
   /** Notes the events since the last check. */
   note(events: readonly Recorded[]): void {
     this.#invariants.note(events)
+    this.#external.note(events)
   }
 
   /** Checks the whole ring. */
   check(input: HealthInput, { costClock = () => 0, record = () => null }: CheckTools = {}): HealthView {
     const { settings, clock, atMs } = input
-    const live = [...input.nodes].filter((node) => LIVE_STATES.includes(node.state))
+    const nodes = [...input.nodes]
+    const live = nodes.filter((node) => LIVE_STATES.includes(node.state))
     const ours = new Set(live.map((node) => node.id))
     const strangers = foreignNodesOf(live, ours, input.reports)
-    const truth = this.#truthFor([...ours, ...strangers.map(({ id }) => id)], input.settings)
+    const listed = [...nodes, ...strangers]
+    for (const { id } of listed) this.#seen.add(id)
+    const external = this.#external.find(live, listed, this.#seen)
+    const truth = this.#truthFor([...ours, ...strangers.map(({ id }) => id), ...external], input.settings)
     const behind = live.map((node) => this.#behind(node, truth)).filter((one) => one !== null)
     // The predicates assume one length of list, and a program's level may require less than the setting.
     const length = live.reduce(
@@ -136,8 +144,8 @@ export class HealthMonitor {
       ])
     )
     const judging = { settings: { ...settings, successors: length }, atMs }
-    // Zave's predicates apply to a whole ring. With foreign nodes we see only part, so check only our own lists.
-    const isMixed = strangers.length > 0
+    // Zave's predicates apply to a whole ring. With others' nodes we see only part, so check only our own lists.
+    const isMixed = strangers.length + external.length > 0
     const notIdealNodes =
       isMixed || isShort ? behind.filter(isRingBehind).map((one) => one.node) : notIdeal(ring, settings.successors)
     const ideal = notIdealNodes.length === 0
@@ -147,7 +155,6 @@ export class HealthMonitor {
     if (ideal || live.length === 0 || (this.#isPartitioned && partition === null)) this.#sinceMs = null
     if (!ideal && live.length > 0) this.#sinceMs ??= input.atMs
     this.#isPartitioned = partition !== null
-    const nodes = [...input.nodes]
     this.#invariants.begin({ nodes, settings, clock, ideal, atMs })
     const judged = this.#judge(isMixed ? NO_RING : ring, ideal, judging, costClock)
     const broken = ideal ? [] : [...this.#safety, { predicate: 'L0' as const, nodes: notIdealNodes }]
@@ -164,19 +171,19 @@ export class HealthMonitor {
       lostKeys: input.losses.keys,
       lostBy: input.losses.by
     }
-    for (const { id } of [...nodes, ...strangers]) this.#seen.add(id)
     const isPadding = settings.program === true ? () => false : paddingAmong(this.#seen)
     const waits = unservedRanges(live)
     const silent = silentNodes(live, waits)
-    const summary = withWaits(condition(view, input, live, truth, isPadding), waits)
+    const summary = withWaits(condition(view, input, live, truth, isPadding, external.length > 0), waits)
     if (silent.length > 0) Object.assign(view, { silent })
     // A fault that is on explains the silence, and the summary already mentions it.
     if (!faults.some(({ state }) => state === 'on')) Object.assign(summary, withSilent(summary, silent))
     if (partition !== null) Object.assign(summary, partitionSummary(partition))
     const others = faults.filter(({ state, what }) => state === 'on' && (partition === null || what.kind !== 'cut'))
     Object.assign(summary, withFaults(summary, others.length))
+    Object.assign(summary, withExternalNodes(summary, external.length))
     const sides = partition === null ? {} : { sides: partition.map((nodes) => sideOf(nodes, writes)) }
-    if (!isMixed) return { ...view, ...summary, ...sides }
+    if (strangers.length === 0) return { ...view, ...summary, ...sides }
     return { ...view, ...summary, ...withForeignNodes(summary, strangers.length), ...sides, strangers }
   }
 
@@ -245,7 +252,8 @@ function condition(
   input: HealthInput,
   live: NodeView[],
   truth: IdealRing,
-  isPadding: IsPadding
+  isPadding: IsPadding,
+  hasExternal: boolean
 ): Pick<HealthView, 'level' | 'ownerless'> & Summary {
   if (input.starting !== null) return { level: 'starting', ...startingSummary(input.starting.total, input.starting.up) }
   const joining = [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining')
@@ -268,12 +276,12 @@ function condition(
   const leaving = live.filter((node) => node.state === 'leaving')
   if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
   if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
-  const ownerless = countOwnerless(live, input.epochs)
+  const ownerless = hasExternal ? 0 : countOwnerless(live, input.epochs)
   // The released level `ideal` is about the pointers alone.
   if (ownerless > 0) return { level: 'ideal', ownerless, ...ownerlessSummary(ownerless) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)
   const { keys, replicaCounts } = input
-  const isPartial = hasUnknownCounts([...input.nodes])
+  const isPartial = hasExternal || hasUnknownCounts([...input.nodes])
   return {
     level: 'ideal',
     ...idealSummary({ live: view.live, keys, isPartial, replicaCounts, fingersWrong, lost: view.lostKeys })

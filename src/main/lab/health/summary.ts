@@ -89,6 +89,15 @@ export function withForeignNodes({ sentence, short }: Summary, count: number): S
   }
 }
 
+/** Appends the number of members that report nothing to this lab, although they run its program. */
+export function withExternalNodes({ sentence, short }: Summary, count: number): Summary {
+  if (count === 0) return { sentence, short }
+  return {
+    sentence: `${sentence} · ${plural(count, 'more node')} that this lab does not run`,
+    short: `${short} · ${count} external`
+  }
+}
+
 /** A partition overrides any other summary, because nothing heals until the cuts do. */
 export function partitionSummary(sides: readonly (readonly Id[])[]): Summary {
   const sizes = sides.map((side) => side.length).sort((a, b) => a - b)

@@ -5,6 +5,7 @@ import type { NodeView } from '../../../shared/model/types'
 import type { Answer } from '../../state/queries/session'
 import { pastLab, useLab, useWindow } from '../../state/window/lab'
 import { nodeDetail } from '../../state/queries/sources'
+import type { LabView } from '../../state/model/lab-view'
 import { detailFrom } from '../../state/model/truth'
 
 export type Detail =
@@ -49,18 +50,23 @@ const hasSameMembers = (a: readonly NodeView[], b: readonly NodeView[]): boolean
 
 /**
  * A running node's correct pointers, computed in the window so that its tables are drawn with the click. Null if only
- * the lab can tell, as in a ring with foreign nodes.
+ * the lab can tell, as in a ring with nodes that it does not run.
  */
 export function useLocalDetail(node: NodeView): NodeDetail | null {
   const nodes = useLab((lab) => lab.nodes, hasSameMembers)
   const bits = useLab((lab) => lab.settings.bits)
   const successors = useLab((lab) => lab.settings.successors)
-  const isKnown = useLab(({ health }) => node.state === 'running' && health.live > 1 && !health.strangers?.length)
+  const isKnown = useLab((lab) => node.state === 'running' && lab.health.live > 1 && !hasOtherNodes(lab))
   return useMemo(
     () => (isKnown ? detailFrom(nodes, node, successors, bits) : null),
     [isKnown, nodes, node, successors, bits]
   )
 }
+
+/** Every run of nodes that the lab does not list ends with the predecessor of one that it lists. */
+const hasOtherNodes = ({ health, nodes, byId }: LabView): boolean =>
+  health.strangers !== undefined ||
+  nodes.some(({ state, predecessor }) => state === 'running' && !byId.has(predecessor))
 
 function settled(answer: Answer<'node.detail'>, last: NodeDetail | null): Detail {
   return answer.ok ? { state: 'known', detail: answer.value } : { state: 'failed', message: answer.error.message, last }
