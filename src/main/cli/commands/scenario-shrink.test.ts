@@ -25,3 +25,11 @@ it('shrinks a failed scenario to the steps that reproduce the failure', async ()
   const good = await playSimulated(passed, 'two.jsonc')
   expect(await shrunk(good, passed)).toBe(good)
 })
+
+it('lists every step up to one that also fails on its own', async () => {
+  const crash = { crash: 'owner:a' }
+  const steps = [{ put: { a: '1' } }, crash, { expect: { value: { a: '1' }, withinMs: 2000 } }, { add: 1 }]
+  const scenario = readScenario(JSON.stringify({ name: 'One copy', nodes: 4, settings: { replicas: 1 }, steps }))
+  const run = await shrunk(await playSimulated(scenario, 'one-copy.jsonc'), scenario)
+  expect(run).toMatchObject({ outcome: 'failed', enough: [1, 2, 3] })
+})

@@ -18,6 +18,8 @@ export async function shrunk(run: RunReport, scenario: Scenario): Promise<RunRep
     const { failures } = await playSimulated({ ...scenario, steps }, run.file)
     return failures.some((one) => withoutStep(one) === withoutStep(failure))
   }
+  // A step that fails on its own, such as a read of a key that was never put, would hide the real cause.
+  if (await fails([at])) return { ...run, enough: numbers }
   return { ...run, enough: await smallest(numbers, fails, MAX_RUNS) }
 }
 
