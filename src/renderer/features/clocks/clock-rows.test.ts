@@ -20,6 +20,12 @@ test('a row has the offset of a clock and its error bound', () => {
   expect(clockRows([nodeView('a')], [fault as unknown as FaultView], 2000)[0]?.offMs).toBe(90_001)
 })
 
+test('a clock whose source was forgotten stays inside its bound', () => {
+  const time = { does: 'follow' as const, nodes: ['gone'], withinMs: 2, agoMs: 0, steeredMs: 9000 }
+  const [row] = clockRows([nodeView('a', { services: { time } }), nodeView('b')], [], 2000)
+  expect(row).toEqual({ id: 'a', offMs: 9000, sourceMs: 9000, withinMs: 2 })
+})
+
 test('one scale fits all clocks', () => {
   const row = (offMs: number, withinMs: number | null = null) => ({ id: '', offMs, sourceMs: 0, withinMs })
   expect(rangeOf([row(0.2)])).toBe(1)

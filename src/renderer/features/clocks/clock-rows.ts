@@ -22,14 +22,19 @@ const SAME_MS = 0.001
 export function clockRows(nodes: readonly NodeView[], faults: readonly FaultView[], atMs: number): ClockRow[] {
   const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
   const views = new Map<Id, TimeView>()
-  for (const { id, services } of live) if (services?.time !== undefined) views.set(id, services.time)
+  for (const { id, services } of nodes) if (services?.time !== undefined) views.set(id, services.time)
   const faultyOf = (id: Id): number => faultyMs(id, faults, atMs)
-  const followed = new Set([...views.values()].flatMap((view) => (view.does === 'follow' ? view.nodes : [])))
+  const followed = new Set(
+    live.flatMap(({ services }) => (services?.time?.does === 'follow' ? services.time.nodes : []))
+  )
+  const listed = new Set(nodes.map(({ id }) => id))
   const rows = live.map(({ id }): ClockRow => {
     const view = views.get(id)
     const offMs = faultyOf(id) + (view?.steeredMs ?? 0)
     const isSource = followed.has(id) && (view?.nodes ?? []).length === 0
-    const sourceMs = isSource ? offMs : offMs - aheadMs(id, views, faultyOf)
+    // The offset of a forgotten source is gone with its fault, so the bound is drawn around the clock itself.
+    const lacksSource = view?.nodes.some((source) => !listed.has(source)) === true
+    const sourceMs = isSource || lacksSource ? offMs : offMs - aheadMs(id, views, faultyOf)
     return { id, offMs, sourceMs, withinMs: view?.withinMs ?? null }
   })
   const sharedMs = rows[0]?.sourceMs ?? 0

@@ -25,7 +25,7 @@ export const timeView = z.strictObject({
   does: z.enum(['follow', 'agree', 'nothing']),
   /** The nodes that it compares its clock with. */
   nodes: z.array(id),
-  /** Its own bound on the offset from their clocks; null before the first comparison. */
+  /** Its own bound on the offset from their clocks; null until it has a sample of each. */
   withinMs: ms.nullable(),
   /** Time since the last comparison. */
   agoMs: ms,

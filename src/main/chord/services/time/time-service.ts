@@ -144,7 +144,8 @@ export class TimeService implements Service<TimeMethods, TimeView, TimeCommand, 
     const [first] = samples
     if (first !== undefined) {
       const goal = does === 'follow' ? first : { ...mean(samples, nowMs), atMs: nowMs }
-      this.#goal = goal
+      // The mean of only some of the clocks may be any distance from the mean of all.
+      this.#goal = samples.length === nodes.length ? goal : null
       const beforeMs = clock.steeredMs
       if (clock.steer(goal.aheadMs)) this.#context.emit('step', { byMs: goal.aheadMs - beforeMs })
     }
