@@ -3,9 +3,10 @@ import { exactLabel } from '../../../shared/ring/ids'
 import type { Accepted } from '../../../shared/api/contract'
 import { renamedFault } from '../../../shared/model/fault'
 import { type ForkResult, isForkable } from '../../../shared/api/fork'
-import { MAX_FORK_ACTS, MAX_NODES, MAX_RECORD_BATCHES } from '../../../shared/ring/limits'
+import { MAX_FORK_ACTS, MAX_NODES, MAX_RECORD_BATCHES, MAX_TTL_MS } from '../../../shared/ring/limits'
 import { SERVICES } from '../../../shared/model/services/registry'
 import { LabFailure } from '../../host/protocol/failure'
+import type { BulkEntry } from '../../host/protocol/operations'
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { Commands } from './types'
 import { actsIn } from '../fork/acts'
@@ -24,12 +25,18 @@ export function forkCommands(lab: LabContext): Commands<'fork'> {
       const { state } = momentAt(source, atMs)
       refuseProgram(state.settings)
       const records = await recordsAt(source, atMs)
-      // TTLs resume from that moment: a key that had ten seconds left then has ten seconds left now.
-      const plan = planOfLiving(state, records, state.startedAt + atMs)
+      const thenMs = state.startedAt + atMs
+      const plan = planOfLiving(state, records, thenMs)
+      const entries = plan.entries.map((entry) => withTtlLeft(entry, thenMs))
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
-      return lab.exclusive.run('starting from a moment', () => replaceRing(lab, { ...plan, settings }))
+      return lab.exclusive.run('starting from a moment', () => replaceRing(lab, { ...plan, entries, settings }))
     }
   }
+}
+
+/** TTLs resume: a key that had ten seconds left at `thenMs` has ten seconds left when it is put again. */
+function withTtlLeft({ expiresAtMs, ...entry }: BulkEntry, thenMs: number): BulkEntry {
+  return expiresAtMs === undefined ? entry : { ...entry, ttlMs: Math.min(Math.ceil(expiresAtMs - thenMs), MAX_TTL_MS) }
 }
 
 async function runFork(

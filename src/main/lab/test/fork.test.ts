@@ -238,6 +238,74 @@ test('fork.restore makes a past moment the live ring, with its nodes, keys and v
   expect(past.value?.data).toBe('blue')
 })
 
+const expiryOf = async (key: string) => (await ok(lab, 'key.get', { key })).value?.expiresAt
+const putBrief = (key: string, ttlSeconds: number) =>
+  ok(lab, 'key.put', { key, value: { encoding: 'utf8', data: 'v' }, ttlSeconds })
+
+test('fork.restore resumes TTLs, even of keys that have expired since the moment', async () => {
+  await ringOf(4, 10)
+  await putBrief('expired', 10)
+  await putBrief('alive', 60)
+  await lab.time.pass(1000)
+  const { atMs } = lab.model.state()
+  await lab.time.pass(20_000)
+  await ok(lab, 'fork.restore', { atMs, confirm: true })
+  const secondsLeft = async (key: string) => Math.round((Number(await expiryOf(key)) - lab.time.wall()) / 1000)
+  expect([await secondsLeft('expired'), await secondsLeft('alive')]).toEqual([9, 59])
+  expect(await expiryOf('user:0001')).toBeNull()
+})
+
+test('the keys of a snapshot and of a parked ring expire at their original times', async () => {
+  await ringOf(4, 0)
+  await putBrief('brief', 60)
+  const expiresAt = Number(await expiryOf('brief'))
+  const text = JSON.stringify(await ok(lab, 'snapshot.export', {}))
+  await ok(lab, 'lab.reset', { confirm: true, aside: true })
+  await lab.time.pass(10_000)
+  await ok(lab, 'lab.reopen', {})
+  expect(await expiryOf('brief')).toBeCloseTo(expiresAt, -2)
+  await lab.time.pass(10_000)
+  await ok(lab, 'snapshot.restore', { text, confirm: true })
+  expect(await expiryOf('brief')).toBeCloseTo(expiresAt, -2)
+})
+
+test.each([
+  ['paused slow motion', () => ok(lab, 'clock.slow', { messageMs: 500, paused: true })],
+  ['stepping', () => ok(lab, 'held.stepThrough', {})]
+])('fork.restore of a moment of %s starts a ring at normal speed', async (_, begin) => {
+  await ringOf(4, 10)
+  await begin()
+  await lab.time.pass(500)
+  const { atMs, clock } = lab.model.state()
+  expect(clock.paused).toBe(true)
+  await ok(lab, 'fork.restore', { atMs, confirm: true })
+  expect(lab.model.clock).toEqual({ rate: 1, paused: false })
+  expect((await ok(lab, 'key.get', { key: 'user:0001' })).value).not.toBeNull()
+})
+
+test('fork.restore keeps the rate and the pause of maintenance', async () => {
+  await ringOf(4, 0)
+  const clock = await ok(lab, 'clock.set', { rate: 0.5, paused: true })
+  await lab.time.pass(500)
+  await ok(lab, 'fork.restore', { atMs: lab.model.atMs(), confirm: true })
+  expect(lab.model.clock).toEqual(clock)
+})
+
+test('a fork that spans a reset replays only the events of its own ring', async () => {
+  await ringOf(8, 10)
+  const { atMs, nodes } = lab.model.state()
+  await ok(lab, 'node.crash', { node: nodes[0]!.id })
+  await ok(lab, 'lab.reset', { confirm: true })
+  const emptyAtMs = lab.model.atMs()
+  await ok(lab, 'lab.start', { count: 5 })
+  await settled(5)
+  const { same, again } = await ok(lab, 'fork.run', { atMs, forMs: 10_000, seed: 1 })
+  expect(again).toMatchObject([{ do: 'crash' }])
+  expect(endOf(same).nodes.map(({ id }) => id)).toEqual(nodes.map(({ id }) => id))
+  const next = await ok(lab, 'fork.run', { atMs: emptyAtMs, forMs: 10_000, seed: 1 })
+  expect(endOf(next.same).health.live).toBe(5)
+})
+
 test('a fork’s actions are derived from node state events, one for each user action', () => {
   const reported = (atMs: number, node: string, before: string | null, after: string) =>
     ({ type: 'node-state', node, address: '', before, after, seq: atMs, atMs }) as never

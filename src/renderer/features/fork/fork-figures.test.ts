@@ -2,7 +2,8 @@ import { expect, it } from 'vitest'
 import type { LabState } from '../../../shared/model/types'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import { EMPTY_LAB } from '../../state/model/lab-view'
-import { figureRows, figuresOf, stateAt } from './fork-figures'
+import { nodeView } from '../../test/node-view'
+import { figureRows, figuresOf, restartsWithoutDisk, stateAt } from './fork-figures'
 
 const health = (change: object) => ({ ...EMPTY_LAB.health, live: 3, short: '3 nodes', ...change })
 const ideal = health({ level: 'ideal' })
@@ -70,4 +71,15 @@ it('does not highlight times that are one batch apart', () => {
   const differs = (...times: (number | null)[]) =>
     figureRows(times.map((idealAfterMs) => ({ ...figuresOf(run, 1000), idealAfterMs }))).some((row) => row.differs)
   expect([differs(735, 768), differs(735, 900), differs(0, null)]).toEqual([false, true, true])
+})
+
+it('tells whether a run restarts a node that has a data folder', () => {
+  const run = (before: string | null) => {
+    const events = [{ type: 'node-state', node: 'a', before, after: 'starting' }] as Batch['events']
+    return { state, batches: [batch(200, { events })] }
+  }
+  const withFolder = { ...state, nodes: [nodeView('a', { kept: 0 })] }
+  expect(restartsWithoutDisk(withFolder, run('crashed'))).toBe(true)
+  expect(restartsWithoutDisk(withFolder, run(null))).toBe(false)
+  expect(restartsWithoutDisk({ ...state, nodes: [nodeView('a')] }, run('crashed'))).toBe(false)
 })

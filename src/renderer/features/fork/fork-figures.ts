@@ -2,7 +2,7 @@
 import type { ForkRun } from '../../../shared/api/fork'
 import { foldBatch } from '../../../shared/model/lab-state'
 import { isIdeal } from '../../../shared/model/settled'
-import type { LabState } from '../../../shared/model/types'
+import { DEAD_STATES, type LabState } from '../../../shared/model/types'
 import { BATCH_INTERVAL_MS } from '../../../shared/ring/limits'
 import { count } from '../../../shared/util/words'
 import type { Batch } from '../../../shared/model/schemas/stream'
@@ -55,6 +55,14 @@ function moved(batches: readonly Batch[]): number {
   for (const { transfers } of batches)
     for (const { transfer, state, moved: keys } of transfers) if (state === 'done') done.set(transfer, keys)
   return [...done.values()].reduce((sum, keys) => sum + keys, 0)
+}
+
+/** Whether the run restarts a node that has a data folder in the lab. The simulation has no disks. */
+export function restartsWithoutDisk({ nodes }: LabState, { batches }: ForkRun): boolean {
+  if (nodes.every(({ kept }) => kept === undefined)) return false
+  return batches.some(({ events }) =>
+    events.some((event) => event.type === 'node-state' && event.before !== null && DEAD_STATES.includes(event.before))
+  )
 }
 
 interface FigureRow {
