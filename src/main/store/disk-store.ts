@@ -14,7 +14,7 @@ import { claimFor, type Disk, type DiskWrite, openDisk } from './disk'
 import { diskError, reasonOf } from './disk-error'
 import { MemoryStore } from './memory-store'
 import { decodeJson, decodeRecord, encodeJson, encodeRecord, diskKeyOf } from './record-codec'
-import { unsealed } from './encrypted-disk'
+import { isBlank, unsealed } from './encrypted-disk'
 
 /** Key prefixes of records and of quarantined records. */
 export const RECORDS = 'r'
@@ -66,6 +66,25 @@ export async function openDiskStore(
   } catch (cause) {
     await disk.close()
     throw diskError(folder, cause)
+  }
+}
+
+/** The state that a service saved in a stopped node's folder; null if there is none. Throws DiskError. */
+export async function savedStateIn(
+  folder: string,
+  name: string,
+  passphrase: string | undefined
+): Promise<string | null> {
+  const { disk } = await openDisk(folder, KIND, undefined)
+  try {
+    const prefixes = [RECORDS, DAMAGED, DURABLE_STATE]
+    // `unsealed` would encrypt a blank folder.
+    if (await isBlank(disk, prefixes)) return null
+    const store = new DiskStore(await unsealed(disk, passphrase, prefixes, folder), { onError: () => undefined })
+    await store.restoreDurableState()
+    return store.durableState.read(name)
+  } finally {
+    await disk.close()
   }
 }
 

@@ -11,6 +11,7 @@ import type { LabSettings } from '../../../shared/model/types'
 import type { RingVariant } from '../../../shared/ring/ring-variant'
 import { deletedError, DiskError, reasonOf } from '../../store/disk-error'
 import { hasDatabase } from '../../store/leveldb-repair'
+import { savedStateIn } from '../../store/disk-store'
 import {
   quarantine,
   checkPassphrase,
@@ -190,6 +191,15 @@ export class DataFolder {
       keys.set(folder, this.has(folder) ? await keysIn(this.folderOf(folder), passphrase) : [])
     })
     return folders.map((folder) => keys.get(folder) ?? null)
+  }
+
+  /** The state that a service saved in the folder of a down node; null if there is none. Throws DiskError. */
+  savedState(node: Id, service: string, passphrase: string | undefined): Promise<string | null> {
+    const reading = Promise.resolve(this.#ending.get(node)).then(() =>
+      this.has(node) ? savedStateIn(this.folderOf(node), service, passphrase) : null
+    )
+    this.release(node, reading)
+    return reading
   }
 
   /** Deletes the folder that an aborted start created, unless it holds records. */

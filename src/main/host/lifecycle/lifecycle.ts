@@ -193,6 +193,16 @@ export class Lifecycle {
     this.#insert(NodeEntry.dead(node, this.#deps.platform.random))
   }
 
+  /** Shows the Raft log in a down node's folder. A group counts as defunct unless most voters show their logs. */
+  async recallRaft(node: Id): Promise<void> {
+    const { factory, nodeTable, reporter } = this.#deps
+    const raft = await factory.savedRaft(node)
+    const entry = nodeTable.find(node)
+    if (raft === null || entry === undefined) return
+    entry.showSaved({ raft })
+    reporter.touch(entry)
+  }
+
   /** Stops and removes all nodes, and applies new settings. Resolves when their folders are released. */
   reset(settings: LabSettings, inMemory: boolean): Promise<void> {
     const { nodeTable, factory, reporter, index } = this.#deps

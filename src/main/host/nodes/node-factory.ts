@@ -1,4 +1,5 @@
 /** Creates nodes: binds their servers and assembles them with the settings, clock and faults that they share. */
+import type { RaftView } from '../../../shared/model/services/raft'
 import { type Id, type IdSpace, idSpace } from '../../../shared/ring/ids'
 import type { NodeEvent } from '../../../shared/model/events'
 import { DEFAULT_RPC_TIMEOUT_MS } from '../../../shared/ring/limits'
@@ -6,6 +7,7 @@ import type { LabSettings, NodeRef } from '../../../shared/model/types'
 import { withVariant } from '../../../shared/ring/ring-variant'
 import { slowRpcTimeoutMs } from '../../../shared/model/slow-motion'
 import { ChordError } from '../../chord/errors'
+import { savedViewOf } from '../../chord/services/raft/status'
 import type { ChordNode } from '../../chord/node'
 import { FaultTable } from '../../faults/table'
 import type { SystemClock } from '../time/system-clock'
@@ -167,6 +169,14 @@ export class NodeFactory {
       },
       passphrase: this.#deps.passphrase
     })
+  }
+
+  /** The Raft status in the folder of a down node; null if it has no readable log. */
+  savedRaft(node: Id): Promise<RaftView | null> {
+    return this.dataFolder()
+      .then((data) => data?.savedState(node, 'raft', this.#deps.passphrase) ?? null)
+      .then((json) => (json === null ? null : savedViewOf(json)))
+      .catch(() => null)
   }
 
   /** Assembles a node from its server and its store. */

@@ -1,8 +1,8 @@
 /** The status that a Raft member exposes to observers. */
 import { type Id, nodeLabel } from '../../../../shared/ring/ids'
 import type { RaftView } from '../../../../shared/model/services/raft'
-import { type Content, lastIndex, type RaftMember, membersOf } from './log'
-import { isVoter, type Raft } from './state'
+import { type Content, lastIndex, type RaftMember, membersOf, restoreLog } from './log'
+import { isVoter, type PersistentState, type Raft, restart } from './state'
 
 /** How many entries from the end of the log a status shows. */
 const SHOWN = 16
@@ -30,6 +30,12 @@ export function viewOf(raft: Raft, shown = SHOWN): RaftView | null {
     last: lastIndex(log),
     entries: entries.map((entry, i) => ({ index: first + i + 1, term: entry.term, text: textOf(entry.content) }))
   }
+}
+
+/** The status that a member would have if it restarted from this saved state. */
+export function savedViewOf(json: string): RaftView | null {
+  const saved = JSON.parse(json) as PersistentState
+  return viewOf(restart({ ...saved, log: restoreLog(saved.log) }))
 }
 
 /** Whether the change is visible to observers. */
