@@ -7,6 +7,7 @@ import { RaftLoad, groupRefusal } from '../../scenario/load/raft-load'
 import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
+import { unusedNumber } from '../load-number'
 import { findServingNode } from '../node-lookup'
 import { watchIncidents } from '../state/incidents'
 import { sleep } from '../../util/timers'
@@ -14,11 +15,14 @@ import { sleep } from '../../util/timers'
 export function loadCommandsOf(lab: LabContext): Commands<'load'> {
   const { model } = lab
   let running: LoadRun | null = null
-  let count = 0
+  let lastNumber = 0
+  const checkIdle = (): void => {
+    if (running !== null) throw new LabFailure('conflict', 'load is already running')
+  }
 
   return {
-    'load.start': (request) => {
-      if (running !== null) throw new LabFailure('conflict', 'load is already running')
+    'load.start': async (request) => {
+      checkIdle()
       const { get, put, delete: remove } = request.mix
       if (get + put + remove === 0) throw new LabFailure('invalid', 'request mix is empty: 0')
       const from = (request.from ?? []).map((text) => findServingNode(model.nodes, text).id)
@@ -27,8 +31,13 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
       const refusal = targetsGroup ? groupRefusal(model.live(), request) : null
       if (refusal !== null) throw new LabFailure('conflict', refusal)
       const text = `load on ${plural(request.keys, targetsGroup ? 'setting' : 'key')}, ${request.inFlight} in flight`
+      const unused = await unusedNumber(lab, lastNumber + 1, request.asks, from[0])
+      // Another load may have started meanwhile.
+      checkIdle()
+      lastNumber = unused ?? lastNumber
       return lab.act('load.start', text, from, () => {
-        const identity = { number: ++count, startedAtMs: model.atMs() }
+        // If the names in use are unknown, the time is a number that no earlier load had.
+        const identity = { number: unused ?? Math.floor(lab.timers.wall()), startedAtMs: model.atMs() }
         const group = targetsGroup ? groupOf(lab) : null
         const incidents = watchIncidents(model)
         const world = { ...worldOf(lab, group, request.consistency), incidents: incidents.list }

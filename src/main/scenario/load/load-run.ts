@@ -19,6 +19,12 @@ const PROGRESS_MS = 250
 const HOT_SHARE = 0.5
 const MAX_LABEL_CHARS = 16
 
+/** The start of every load's keys. */
+export const KEY_PREFIX = 'load:'
+
+/** The start of the keys of the load with this number. */
+export const keyPrefixOf = (number: number): string => `${KEY_PREFIX}${number}:`
+
 export type ClientOp = 'get' | 'put' | 'delete'
 
 /** What the clients need from the ring under load, real or simulated. */
@@ -63,7 +69,7 @@ export class LoadRun {
   #tookMs = 0
   #verdict: WorkloadView['verdict'] = null
 
-  /** `number` keeps the keys of different loads apart, and `startedAtMs` stamps the views. `options.from` holds ids. */
+  /** No key with the prefix of `number` may exist. `startedAtMs` stamps the views, and `options.from` holds ids. */
   constructor(
     world: LoadWorld,
     options: Accepted<'load.start'>,
@@ -74,7 +80,7 @@ export class LoadRun {
     this.#options = options
     this.#onProgress = onProgress
     this.#random = new SeededRandom(`${options.seed}/load`)
-    this.#prefix = `load:${number}:`
+    this.#prefix = keyPrefixOf(number)
     this.#startedAtMs = startedAtMs
     this.#startMs = world.now()
     this.#second = { atMs: this.#startMs, ended: 0, rate: 0 }

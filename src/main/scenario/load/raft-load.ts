@@ -9,6 +9,9 @@ import { ChordError } from '../../chord/errors'
 import type { Value } from '../../invariants/linearizability'
 import type { ClientOp } from './load-run'
 
+/** The start of a setting's name, before the load's key. */
+export const SETTING_PREFIX = 'config/'
+
 /** The commands that clients send to a member. */
 export type RaftCommand = Extract<RaftOrder, { do: 'get' | 'set' | 'delete' }>
 
@@ -42,7 +45,7 @@ export class RaftLoad {
 
   /** Sends a request to `from`, or to the members in rotation; resolves to the value read. */
   async request(from: Id | null, op: ClientOp, key: string, value: Value): Promise<Value> {
-    const name = `config/${key}`
+    const name = SETTING_PREFIX + key
     this.#names.add(name)
     if (from !== null) this.#group ??= [...this.#nodes()].find(({ id }) => id === from)?.services?.raft?.group
     const commands = {
