@@ -102,6 +102,19 @@ it.each([
 })
 
 it.each([
+  ['a copy that it reports late', 10, 'committed', [], 'copied here from 40aa (repair)'],
+  ['the copy of a later put', 121, 'committed', [], 'copied here from 40aa'],
+  ['a copy after a failed transfer', 10, 'failed', [], 'copied here from 40aa'],
+  ['a copy that it had dropped since', 10, 'committed', ['took', 'dropped'], 'copied here from 40aa']
+] as const)('for a node in its own process, explains %s', (_, writtenAtMs, phase, earlier, text) => {
+  const events = log([100, transfer('started', 0)], [120, transfer('committed', 20, { phase })])
+  const own = [...earlier, 'took' as const].map((did, i) => change(400 + i * 100, '50aa', did, '5.0.40aa'))
+  const changes = [change(writtenAtMs, '40aa', 'took', '5.0.40aa'), ...own]
+  const nodes = [node('50aa', 'running', { process: { pid: 1 }, startedAtMs: 90 })]
+  expect(historyOf({ changes }, '2aaa', events, nodes).at(-1)?.text).toBe(text)
+})
+
+it.each([
   ['sent only replicas', 10, 'copies'],
   ['ended before the node had the key', 200, 'ownership']
 ])('does not explain a drop by a transfer that %s', (_, tookAtMs, brings) => {

@@ -31,6 +31,15 @@ interface Start {
   event: Recorded | null
 }
 
+/** What is known about a key and its ring. */
+interface Evidence {
+  changes: readonly KeyChange[]
+  keyId: Id
+  log: readonly Recorded[]
+  nodes: readonly NodeView[]
+  starts: readonly Start[]
+}
+
 /** The steps of a key's history, oldest first. `keyId` is its ring position; `log` and `nodes` are those of its ring. */
 export function historyOf(
   { changes }: Pick<KeyHistoryView, 'changes'>,
@@ -38,23 +47,17 @@ export function historyOf(
   log: readonly Recorded[],
   nodes: readonly NodeView[] = []
 ): HistoryStep[] {
-  const starts = startsOf(log, nodes)
+  const evidence = { changes, keyId, log, nodes, starts: startsOf(log, nodes) }
   const holders = new Map<Id, string>()
-  const seen = new Set<string>()
   const steps: HistoryStep[] = []
   for (const change of changes) {
     const { node, did, version } = change
     if (did === 'dropped') holders.delete(node)
     const step =
       did === 'dropped'
-        ? dropped(change, changes, holders, keyId, log)
-        : (loaded(change, changes, starts) ??
-          reloaded(change, changes, log, nodes) ??
-          taken(change, holders, seen, keyId, log))
-    if (did !== 'dropped') {
-      holders.set(node, version)
-      seen.add(version)
-    }
+        ? dropped(change, holders, evidence)
+        : (loaded(change, evidence) ?? taken(change, holders, evidence))
+    if (did !== 'dropped') holders.set(node, version)
     const last = steps.at(-1)
     if (last !== undefined && last.text === step.text && step.atMs - last.atMs < TOGETHER_MS) last.nodes.push(node)
     else steps.push(step)
@@ -74,49 +77,60 @@ function startsOf(log: readonly Recorded[], nodes: readonly NodeView[]): Start[]
   return [...logged, ...nodes.map(({ id, startedAtMs }) => ({ node: id, atMs: startedAtMs, event: null }))]
 }
 
-/** A node that stops drops all its copies. So a copy that it took before a start, and still had then, came from its disk. */
-function loaded(change: KeyChange, changes: readonly KeyChange[], starts: readonly Start[]): HistoryStep | null {
-  const { node } = change
+/**
+ * The node, if it runs in its own process. The copies that a process gets while it starts are all dated when the lab
+ * subscribes to it, so their time does not tell where they came from.
+ */
+const processOf = (nodes: readonly NodeView[], node: Id): NodeView | undefined =>
+  nodes.find(({ id, process }) => id === node && process !== undefined)
+
+const previousOf = (change: KeyChange, changes: readonly KeyChange[]): KeyChange | undefined =>
+  changes.slice(0, changes.indexOf(change)).findLast((one) => one.node === change.node)
+
+/**
+ * A node that stops drops all its copies, so a copy that it has at a start came from its disk. A process with a folder
+ * starts with the copy that it had when it crashed.
+ */
+function loaded(change: KeyChange, { changes, log, nodes, starts }: Evidence): HistoryStep | null {
+  const { node, version, deleted } = change
+  const before = previousOf(change, changes)
   const next = changes.slice(changes.indexOf(change) + 1).find((one) => one.node === node)
-  const start = starts.find((one) => one.node === node && one.atMs > change.atMs)
-  if (start === undefined || (next !== undefined && next.atMs <= start.atMs)) return null
-  return loadStep(change, start)
-}
-
-/** A process reports its copies only after its start. One with a folder has read those that it held when it crashed. */
-function reloaded(
-  change: KeyChange,
-  changes: readonly KeyChange[],
-  log: readonly Recorded[],
-  nodes: readonly NodeView[]
-): HistoryStep | null {
-  const { node, atMs, version } = change
-  if (!nodes.some(({ id, process, kept }) => id === node && process !== undefined && kept !== undefined)) return null
-  const before = changes.slice(0, changes.indexOf(change)).findLast((one) => one.node === node)
-  const hasCrashed = before?.did === 'dropped' && endNear(log, node, before.atMs)?.after === 'crashed'
-  return hasCrashed && before.version === version ? loadStep(change, { node, atMs, event: null }) : null
-}
-
-function loadStep({ deleted }: KeyChange, { node, atMs, event }: Start): HistoryStep {
-  return { atMs, tone: 'move', nodes: [node], text: deleted ? `deletion ${LOADED}` : LOADED, event }
+  const isSaved =
+    processOf(nodes, node)?.kept !== undefined &&
+    before?.did === 'dropped' &&
+    before.version === version &&
+    endNear(log, node, before.atMs)?.after === 'crashed'
+  const start = isSaved
+    ? { atMs: change.atMs, event: null }
+    : starts.find((one) => one.node === node && one.atMs > change.atMs && one.atMs < (next?.atMs ?? Infinity))
+  if (start === undefined) return null
+  const text = deleted ? `deletion ${LOADED}` : LOADED
+  return { atMs: start.atMs, tone: 'move', nodes: [node], text, event: start.event }
 }
 
 function taken(
-  { atMs, node, version, deleted, did }: KeyChange,
+  change: KeyChange,
   holders: ReadonlyMap<Id, string>,
-  seen: ReadonlySet<string>,
-  keyId: Id,
-  log: readonly Recorded[]
+  { changes, keyId, log, nodes }: Evidence
 ): HistoryStep {
-  if (!seen.has(version)) {
+  const { atMs, node, version, deleted, did } = change
+  const first = changes.find((one) => one.version === version && one.did !== 'dropped') ?? change
+  if (first === change) {
     const text = deleted ? 'deleted here' : did === 'replaced' ? 'overwritten here' : 'written here'
     return { atMs, tone: 'ok', nodes: [node], text, event: requestNear(log, keyId, atMs) }
   }
   const sources = [...holders].filter(([holder, held]) => held === version && holder !== node).map(([holder]) => holder)
-  const reports = transfersOf(log, keyId).filter(
-    ({ from, to }) => to === node && (sources.length === 0 || sources.includes(from))
+  const isProcess = processOf(nodes, node) !== undefined
+  const received = transfersOf(log, keyId).filter(({ to }) => to === node)
+  const running = runningAt(
+    received.filter(({ from }) => sources.length === 0 || sources.includes(from)),
+    atMs
   )
-  const transfer = runningAt(reports, atMs)
+  // A completed transfer brought this version if the version is older, and the node has not held the key since.
+  const sinceMs = Math.max(first.atMs, previousOf(change, changes)?.atMs ?? 0)
+  const isEarlier = (one: TransferEvent): boolean =>
+    one.phase === 'committed' && one.atMs - one.tookMs >= sinceMs && one.atMs <= atMs
+  const transfer = running ?? (isProcess ? received.findLast(isEarlier) : undefined)
   const from = transfer?.from ?? (sources.length === 1 ? sources[0] : undefined)
   const why = transfer === undefined ? '' : ` (${transfer.cause})`
   const text = from === undefined ? 'copied here' : `copied here from ${nodeLabel(from)}${why}`
@@ -125,10 +139,8 @@ function taken(
 
 function dropped(
   { atMs, node, deleted }: KeyChange,
-  changes: readonly KeyChange[],
   left: ReadonlyMap<Id, string>,
-  keyId: Id,
-  log: readonly Recorded[]
+  { changes, keyId, log }: Evidence
 ): HistoryStep {
   const end = endNear(log, node, atMs)
   const others = [...left.keys()]
