@@ -135,7 +135,7 @@ describe('a ring with a data folder', () => {
     await ok(lab, 'node.restart', { node: id })
     await vi.waitFor(async () =>
       expect((await own()).slice(0, 3)).toEqual([
-        expect.stringMatching(/^copied here/),
+        expect.stringMatching(/^copied here from \w+ \(join\)$/),
         expect.stringMatching(/^lost with this node/),
         'read from disk'
       ])
@@ -159,6 +159,31 @@ test('a repair explains the copy that it made, but not the copies of a later put
   const later = (await keyHistoryOf(lab)).lines.slice(repaired.length)
   expect(later).toHaveLength(3)
   expect(later.join()).not.toContain('(repair)')
+})
+
+test('the caption of a hang names the joining node that got the range, not the one that passed it on', async () => {
+  const idOf = (digit: string): Id => digit.repeat(40)
+  const lab = memoryLab({ replicas: 3 })
+  await ok(lab, 'lab.start', { count: 5, ids: ['1', '3', '9', 'b', 'd'].map(idOf), sampleKeys: 50 })
+  await settled(lab, 5)
+  const hangCaption = (): string | undefined =>
+    summariesAfter(NO_SUMMARIES, logOf(lab))
+      .all.map(summaryCaption)
+      .filter(({ what }) => what === '3333 hung.')
+      .map(({ why, follows }) => `${why} ${follows}`)[0]
+  await ok(lab, 'node.hang', { node: idOf('3') })
+  await ok(lab, 'node.add', { id: idOf('7') })
+  await lab.time.pass(60_000)
+  const holders = logOf(lab).flatMap((one) => (one.type === 'view-changed' && one.end === idOf('3') ? one.node : []))
+  expect(holders).toContain(idOf('9'))
+  expect(hangCaption()).toMatch(/7777 (gave up .* and )?took over its range/)
+  // Later changes of owner are not the outcome of the hang.
+  const caption = hangCaption()
+  await ok(lab, 'node.add', { id: idOf('5') })
+  await lab.time.pass(30_000)
+  await ok(lab, 'node.crash', { node: idOf('5') })
+  await lab.time.pass(30_000)
+  expect(hangCaption()).toBe(caption)
 })
 
 /** The lines of the log about a node's successor list. */

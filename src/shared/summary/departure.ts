@@ -1,6 +1,7 @@
 /** Follows a node that crashed, hung or began to leave, and how the other nodes react. Pure. */
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
-import { type Id, inArc } from '../ring/ids'
+import type { NodeState } from '../model/types'
+import { between, type Id, inArc } from '../ring/ids'
 
 export interface Departure {
   readonly node: Id
@@ -16,6 +17,8 @@ export interface Departure {
   readonly noticed: { readonly by: Id; readonly atMs: number } | null
   /** The node that took over its range. */
   readonly newOwner: Id | null
+  /** Whether a node has come or gone since the takeover. A later change of owner may then have another cause. */
+  readonly isOwnerFinal: boolean
   /** Keys whose newest write was lost with it and has not come back. */
   readonly lost: number
   /** Whether a crash has lost keys since, of this node or of another. */
@@ -28,9 +31,17 @@ export interface Departure {
 /** The departure that a change of state begins. `hang` is the one that it ends, if the node was hung. */
 export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-state' }>>, hang?: Departure): Departure {
   const { node, before, atMs: sinceMs, keys = null } = event
-  const wasJoining = hang?.wasJoining ?? (before === 'joining' || before === 'starting')
+  const wasJoining = hang?.wasJoining ?? isJoining(before)
   const reactions = { noticed: null, newOwner: null, lost: 0, hasSeenLoss: false, end: null, endedAtMs: null }
-  return { node, sinceMs, beganAtMs: nodeMsOf(event), wasJoining, keys: wasJoining ? null : keys, ...reactions }
+  return {
+    node,
+    sinceMs,
+    beganAtMs: nodeMsOf(event),
+    wasJoining,
+    keys: wasJoining ? null : keys,
+    isOwnerFinal: false,
+    ...reactions
+  }
 }
 
 /** The departure after a later event; the same object if the event does not concern it. */
@@ -38,24 +49,26 @@ export function afterEvent(before: Departure, event: Recorded): Departure {
   const one = event.type === 'keys-lost' && event.cause !== 'hung' ? { ...before, hasSeenLoss: true } : before
   if (one.end === 'back' || one.end === 'down') return one
   const { node } = one
-  const needsOwner = one.newOwner === null && !one.wasJoining
   switch (event.type) {
-    case 'node-state':
+    case 'node-state': {
+      const continuesJoin = isJoining(event.before) && (event.after === 'joining' || event.after === 'running')
+      const next = one.newOwner === null || one.isOwnerFinal || continuesJoin ? one : { ...one, isOwnerFinal: true }
       return event.node === node && one.end === null
-        ? { ...one, end: endOf(event.after), endedAtMs: nodeMsOf(event) }
-        : one
+        ? { ...next, end: endOf(event.after), endedAtMs: nodeMsOf(event) }
+        : next
+    }
     case 'peer-dead':
       return event.peer === node && one.noticed === null
         ? { ...one, noticed: { by: event.node, atMs: nodeMsOf(event) } }
         : one
     case 'served-changed': {
       const covers = (start: Id | null): boolean => start !== null && inArc(start, node, event.node)
-      const isNewOwner = needsOwner && event.node !== node && covers(event.after) && !covers(event.before)
+      const isNewOwner = mayTakeOver(one, event.node) && covers(event.after) && !covers(event.before)
       return isNewOwner ? { ...one, newOwner: event.node } : one
     }
     case 'view-changed':
       // This is the only sign of a takeover by a node whose other ranges do not adjoin this one.
-      return needsOwner && event.node !== node && inArc(event.start, node, event.end)
+      return mayTakeOver(one, event.node) && inArc(event.start, node, event.end)
         ? { ...one, newOwner: event.node }
         : one
     case 'keys-lost':
@@ -67,7 +80,15 @@ export function afterEvent(before: Departure, event: Recorded): Departure {
   }
 }
 
-function endOf(state: Extract<LabEvent, { type: 'node-state' }>['after']): Departure['end'] {
+const isJoining = (state: NodeState | null): boolean => state === 'joining' || state === 'starting'
+
+/** Only a replica can take a range over. It then passes the range on to a closer node that was still joining. */
+function mayTakeOver({ node, wasJoining, newOwner, isOwnerFinal }: Departure, other: Id): boolean {
+  if (wasJoining || isOwnerFinal || other === node) return false
+  return newOwner === null || between(node, other, newOwner)
+}
+
+function endOf(state: NodeState): Departure['end'] {
   if (state === 'left') return 'left'
   return state === 'crashed' || state === 'hung' || state === 'failed' ? 'down' : 'back'
 }
