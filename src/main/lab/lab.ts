@@ -37,19 +37,23 @@ export class Lab {
   async handle<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller = 'window'): Promise<Reply<C>> {
     try {
       if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
-      const steps = this.#context.scenarioRecorder?.stepsOf(command, request, this.model) ?? []
-      const value = await this.#context.slowMotion.during(command, request, caller, () =>
-        this.#commands[command](request)
-      )
-      // Publish a command's effects before replying. Key requests are too frequent to force a health check each time.
-      if (command.startsWith('key.')) await this.#flushAfterTick()
-      else this.model.flush(true)
-      this.#context.scenarioRecorder?.add(steps, this.model.nodeTime.now())
+      const run = () => this.#run(command, request, caller)
+      const value = await (this.#context.actionWatcher?.during(command, request, run) ?? run())
       // `LongText` and `WrittenJson` serialise to plain values, so the cast holds for API clients.
       return { ok: true, value } as unknown as Reply<C>
     } catch (cause) {
       return { ok: false, error: failureOf(cause) }
     }
+  }
+
+  async #run<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller): Promise<unknown> {
+    const value = await this.#context.slowMotion.during(command, request, caller, () =>
+      this.#commands[command](request)
+    )
+    // Publish a command's effects before replying. Key requests are too frequent to force a health check each time.
+    if (command.startsWith('key.')) await this.#flushAfterTick()
+    else this.model.flush(true)
+    return value
   }
 
   /** Requests that finish in one event-loop tick share a batch, since the recording and every window process each batch. */

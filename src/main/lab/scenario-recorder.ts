@@ -1,121 +1,231 @@
-/** Records the user's commands as the steps of a scenario. */
-import type { Accepted, CommandName } from '../../shared/api/contract'
-import type { Id } from '../../shared/ring/ids'
+/** Builds the file of a recorded scenario within the format's limits, and lists what the file omits. */
+import type { Accepted, CommandName, Responses } from '../../shared/api/contract'
+import { MAX_SCENARIO_CHARS, MAX_STEPS, type Scenario, type ScenarioStep } from '../../shared/formats/scenario'
 import type { FaultView } from '../../shared/model/fault'
-import type { LabSettings, LabState } from '../../shared/model/types'
-import type { Scenario, ScenarioStep } from '../../shared/formats/scenario'
-import { virtualNodeCount } from './virtual-nodes'
+import type { LabSettings } from '../../shared/model/types'
+import type { Consistency } from '../../shared/ring/consistency'
+import type { Id } from '../../shared/ring/ids'
+import { MAX_FAULT_MS } from '../../shared/ring/limits'
+import { quoted } from '../../shared/util/text'
+import { count, plural } from '../../shared/util/words'
+import { isNumbered } from '../scenario/names'
+import { type Entry, faultStep, renamedStep, type Seen, WITHIN_MS, WRITERS } from './scenario-steps'
 
-type Step = Partial<ScenarioStep>
-/** State that a command refers to and that is gone once it has run. */
-type Seen = Pick<LabState, 'faults' | 'held' | 'clock'>
-type Writers = { [C in CommandName]?: (request: Accepted<C>, seen: Seen) => Step | Step[] | null }
+/** A key to write. Its value is null if it is not text. */
+export interface KeyWrite {
+  key: string
+  value: string | null
+  ttlSeconds?: number | undefined
+  from?: Id | undefined
+}
 
-/** Maximum number of steps in a recorded scenario. */
-const MAX_STEPS = 500
+/** The window limits a file's bytes, and the lab its characters. The margin is for the comment and the last step. */
+const MAX_BYTES = MAX_SCENARIO_CHARS - 16 * 1024
+/** Keys leave this much space for the actions that follow them. */
+const ACTION_BYTES = 128 * 1024
+/** Keys with different lifetimes need a step each, and may take this many at once. */
+const MAX_PUT_STEPS = 100
+/** How many omitted keys of each kind are named. */
+const NAMED_KEYS = 3
 
 export class ScenarioRecorder {
   readonly #startMs: number
-  readonly #settings: LabSettings
-  readonly #nodes: readonly Id[]
-  readonly #steps: Step[] = []
+  readonly #head: Partial<Scenario>
+  readonly #steps: ScenarioStep[] = []
+  /** The name in the file of each node that the scenario starts. */
+  readonly #names = new Map<Id, string>()
+  readonly #omitted = new Set<string>()
+  /** The omitted keys, by the reason. */
+  readonly #omittedKeys = new Map<string, Set<string>>()
+  #bytes: number
+  #addedNodes = 0
+  /** The number of actions for which the file had no space. */
+  #dropped = 0
+  #lastStepMs: number
+  /** Set after a step that takes longer than the action did, so that the next ones keep their distances. */
+  #isRelative = false
+  /** When the recorded faults, loads and keys end by themselves. */
+  readonly #endsMs: number[] = []
+  #load: { order: NonNullable<ScenarioStep['load']>; sinceMs: number } | null = null
 
-  constructor(nowMs: number, settings: LabSettings, nodes: readonly Id[]) {
-    this.#startMs = nowMs
-    this.#settings = settings
-    this.#nodes = nodes
+  /** `nodes` are in ring order. */
+  constructor(
+    nowMs: number,
+    {
+      bits,
+      successors,
+      stabilizeIntervalMs,
+      rpcTimeoutMs,
+      replicas = 1,
+      consistency
+    }: LabSettings & { consistency?: Consistency },
+    nodes: readonly Id[],
+    more: Partial<Pick<Scenario, 'seed' | 'places'>> = {}
+  ) {
+    this.#startMs = this.#lastStepMs = nowMs
+    const settings = { bits, successors, stabilizeIntervalMs, rpcTimeoutMs, replicas, consistency }
+    this.#head = { name: 'Recorded by hand', ...more, settings, nodes: [...nodes] }
+    this.#bytes = bytesOf(this.#head)
+    nodes.forEach((id, i) => this.#names.set(id, isNumbered(id) ? `n${i}` : id))
   }
 
-  /** The steps for a command. Call it before the command runs. */
-  stepsOf<C extends CommandName>(command: C, request: Accepted<C>, seen: Seen): readonly Step[] {
-    const write = WRITERS[command] as ((request: Accepted<C>, seen: Seen) => Step | Step[] | null) | undefined
-    const steps = write?.(request, seen) ?? []
-    return Array.isArray(steps) ? steps : [steps]
+  /** Whether the file has stopped taking steps. */
+  get isFull(): boolean {
+    return this.#dropped > 0
   }
 
-  /** Appends the steps of a command that succeeded. */
-  add(steps: readonly Step[], nowMs: number): void {
-    const at = Math.round(nowMs - this.#startMs)
-    for (const step of steps) if (this.#steps.length < MAX_STEPS) this.#steps.push({ at, ...step })
+  /** Whether the scenario starts this node. */
+  has(node: Id): boolean {
+    return this.#names.has(node)
+  }
+
+  /** The steps for a command that succeeded. */
+  stepsOf<C extends CommandName>(command: C, request: Accepted<C>, seen: Seen, reply?: Responses[C]): Entry[] {
+    return [WRITERS[command]?.(request, seen, reply as Responses[C]) ?? []].flat()
+  }
+
+  /** Appends the steps of one action, which name nodes by their ids. With a null time, they prepare the ring. */
+  add(entries: readonly Entry[], nowMs: number | null): void {
+    let isDropped = false
+    for (const entry of entries)
+      if ('omitted' in entry) this.omit(entry.omitted)
+      else if (!isDropped) isDropped = !this.#append(entry, nowMs)
+    if (isDropped) this.#dropped++
   }
 
   /** Records a delayed or conditional fault at the time when it actually started. */
-  began({ what, flap, sinceMs, endsAtMs }: FaultView, nowMs: number): void {
-    const forMs = endsAtMs === null ? {} : { forMs: endsAtMs - (sinceMs ?? nowMs) }
-    this.add([{ faults: [what], ...forMs, ...(flap === null ? {} : { flap }) }], nowMs)
+  began(fault: FaultView, nowMs: number): void {
+    this.add([faultStep(fault, fault.sinceMs ?? nowMs)], nowMs)
   }
 
-  /** The scenario file. Its last step expects an ideal ring. */
-  text(): string {
-    const { bits, successors, stabilizeIntervalMs, replicas = 1 } = this.#settings
-    const scenario: Partial<Scenario> = {
-      name: 'Recorded by hand',
-      settings: { bits, successors, stabilizeIntervalMs, replicas },
-      nodes: [...this.#nodes],
-      steps: [...(this.#steps as ScenarioStep[]), { expect: { ring: 'ideal', withinMs: 30_000 } }]
+  /** Appends the puts of one action, as far as they fit. */
+  put(writes: readonly KeyWrite[], nowMs: number | null): void {
+    const groups = new Map<number | undefined, [string, string][]>()
+    // A put by hand is an action too, and may use part of their reserve.
+    let freeBytes = MAX_BYTES - this.#bytes - (writes.length === 1 ? ACTION_BYTES / 2 : ACTION_BYTES)
+    for (const { key, value, ttlSeconds } of writes) {
+      const bytes = Buffer.byteLength(JSON.stringify([key, value])) + 10
+      if (value === null) this.omitKey(key, 'with a binary value')
+      // The reader of scenarios ignores this name.
+      else if (key === '__proto__') this.omitKey(key, 'with a reserved name')
+      else if (bytes > freeBytes || (!groups.has(ttlSeconds) && groups.size === MAX_PUT_STEPS))
+        this.omitKey(key, 'for lack of space')
+      else {
+        freeBytes -= bytes
+        if (!groups.has(ttlSeconds)) groups.set(ttlSeconds, [])
+        groups.get(ttlSeconds)?.push([key, value])
+      }
     }
-    return `// Recorded by hand; docs/teach/scenarios.md describes the format.\n${JSON.stringify(scenario, null, 2)}\n`
+    const lasting = groups.get(undefined)
+    if (nowMs === null && this.#steps.length === 0 && lasting !== undefined) {
+      this.#head.keys = Object.fromEntries(lasting)
+      this.#bytes = bytesOf(this.#head)
+      groups.delete(undefined)
+    }
+    const from = writes[0]?.from
+    const steps = [...groups].map(([ttlSeconds, pairs]) => ({ put: Object.fromEntries(pairs), ttlSeconds, from }))
+    this.add(steps, nowMs)
+    // A scenario puts its keys one by one.
+    this.#isRelative ||= steps.length > 0 && writes.length > 1
+  }
+
+  /** Shortens the last load so that it ends now. */
+  endLoad(nowMs: number): void {
+    if (this.#load === null) return
+    const { order, sinceMs } = this.#load
+    order.forMs = Math.min(order.forMs, Math.max(1, Math.round(nowMs - sinceMs)))
+    this.#endsMs.push(Math.min(nowMs, sinceMs + order.forMs))
+    this.#load = null
+  }
+
+  /** `what` completes "The scenario omits …". */
+  omit(what: string): void {
+    this.#omitted.add(what)
+  }
+
+  /** `which` completes "2 keys …". */
+  omitKey(key: string, which: string): void {
+    this.#omittedKeys.set(which, (this.#omittedKeys.get(which) ?? new Set<string>()).add(key))
+  }
+
+  /** A sentence that names what the file omits, if anything. */
+  warning(): string | undefined {
+    const omissions = this.#omissions()
+    return omissions.length === 0 ? undefined : `The scenario omits ${omissions.join('; ')}.`
+  }
+
+  /** The scenario file. Its last step waits for what had ended by `endMs`, and with `isIdeal` expects an ideal ring. */
+  text(endMs = this.#lastStepMs, isIdeal = true): string {
+    const lastMs = Math.max(...this.#endsMs.filter((ms) => ms <= endMs))
+    const last: ScenarioStep = {
+      ...(lastMs > this.#lastStepMs || !isIdeal ? this.#timing(Math.max(lastMs, this.#lastStepMs)) : {}),
+      ...(isIdeal ? { expect: { ring: 'ideal', withinMs: WITHIN_MS } } : {})
+    }
+    const omissions = this.#omissions().map((what) => `// It omits ${what}.\n`)
+    const scenario = JSON.stringify({ ...this.#head, steps: [...this.#steps, last] }, null, 2)
+    return `// Recorded by hand; docs/teach/scenarios.md describes the format.\n${omissions.join('')}${scenario}\n`
+  }
+
+  #omissions(): string[] {
+    const keys = [...this.#omittedKeys].map(([which, all]) => {
+      const names = [...all].slice(0, NAMED_KEYS).map(onOneLine)
+      return `${plural(all.size, 'key')} ${which} (${names.join(', ')}${all.size > NAMED_KEYS ? ', …' : ''})`
+    })
+    const limits = `${count(MAX_STEPS)} steps and 1 MiB`
+    const dropped = this.isFull ? [`the last ${plural(this.#dropped, 'action')}, because a file holds ${limits}`] : []
+    return [...dropped, ...keys, ...this.#omitted]
+  }
+
+  /** Returns false if the file has no space for the step. */
+  #append({ ids, ...given }: Exclude<Entry, { omitted: string }>, nowMs: number | null): boolean {
+    if (this.isFull || this.#steps.length === MAX_STEPS - 1) return false
+    // The scenario still lists a node that was forgotten, so its id cannot be added again.
+    const listed = Array.isArray(given.add) ? given.add : []
+    const [fresh, again] = [listed.filter((id) => !this.has(id)), listed.filter((id) => this.has(id))]
+    const action = again.length === 0 ? given : { ...given, add: fresh.length > 0 ? fresh : undefined, restart: again }
+    let isKnown = true
+    const named = renamedStep(action, (id) => {
+      isKnown &&= this.has(id)
+      return this.#names.get(id) ?? id
+    })
+    if (!isKnown) {
+      this.omit('actions on nodes that it does not start')
+      return true
+    }
+    const step = { ...(nowMs === null ? {} : this.#timing(nowMs)), ...named }
+    const bytes = bytesOf(step)
+    if (this.#bytes + bytes > MAX_BYTES) return false
+    this.#bytes += bytes
+    this.#steps.push(step)
+    for (const id of ids ?? fresh) {
+      const number = this.#addedNodes++
+      this.#names.set(id, ids !== undefined || isNumbered(id) ? `a${number}` : id)
+    }
+    this.#noteTimes(step, nowMs)
+    return true
+  }
+
+  #noteTimes({ expect, places, forMs, ttlSeconds, load }: ScenarioStep, nowMs: number | null): void {
+    const atMs = (this.#lastStepMs = nowMs ?? this.#lastStepMs)
+    this.#isRelative ||= nowMs === null || expect !== undefined || places !== undefined
+    if (forMs !== undefined) this.#endsMs.push(atMs + forMs)
+    if (ttlSeconds !== undefined) this.#endsMs.push(atMs + ttlSeconds * 1000)
+    if (load !== undefined) this.#load = { order: load, sinceMs: atMs }
+  }
+
+  #timing(nowMs: number): Pick<ScenarioStep, 'at' | 'after'> {
+    const at = Math.round(nowMs - this.#startMs)
+    if (!this.#isRelative && at <= MAX_FAULT_MS) return { at }
+    return { after: Math.min(MAX_FAULT_MS, Math.max(0, Math.round(nowMs - this.#lastStepMs))) }
   }
 }
 
-const WRITERS: Writers = {
-  'node.add': ({ id }) => ({ add: id === undefined ? 1 : [id] }),
-  'node.addMany': (machines) => {
-    const places = virtualNodeCount(machines)
-    return { add: machines.count, ...(places === 1 ? {} : { places }) }
-  },
-  'node.crash': ({ node }) => ({ crash: node }),
-  'node.leave': ({ node }) => ({ leave: node }),
-  'node.restart': ({ node }) => ({ restart: node }),
-  'node.hang': ({ node }) => ({ hang: node }),
-  'node.resume': ({ node }) => ({ resume: node }),
-  'node.order': ({ node, order }) => ({ order: { nodes: node, order } }),
-  'node.bulk': ({ act, nodes }) => (act === 'cut' ? { preset: { preset: 'split-brain', nodes } } : { [act]: nodes }),
-  // Scenarios can only write text values.
-  'key.put': ({ key, value, ttlSeconds }) =>
-    value.encoding !== 'utf8'
-      ? null
-      : { put: { [key]: value.data }, ...(ttlSeconds === undefined ? {} : { ttlSeconds }) },
-  'key.delete': ({ key }) => ({ delete: [key] }),
-  'key.generate': ({ count }) => ({ generate: count }),
-  // Delayed and conditional faults are recorded when they start (`began`).
-  'fault.set': ({ faults, forMs, flap, when, afterMs }) =>
-    when !== undefined || afterMs !== undefined ? null : { faults, ...timingOf(forMs, flap) },
-  'fault.preset': ({ preset, nodes, others, forMs, flap, when, afterMs }) =>
-    when !== undefined || afterMs !== undefined
-      ? null
-      : {
-          preset: { preset, nodes, ...(others === undefined ? {} : { others }) },
-          ...timingOf(forMs, flap)
-        },
-  'fault.clear': ({ faults, group }, seen) => {
-    if (faults === undefined && group === undefined) return { clear: true }
-    const meant = seen.faults.filter((one) => one.group === group || faults?.includes(one.fault))
-    const on = meant.flatMap(({ what, state }) => (state === 'on' ? [what] : []))
-    return on.length === 0 ? null : { clear: on }
-  },
-  'load.start': (load) => ({ load }),
-  'held.decide': ({ decision, held, ms }, seen) => {
-    const order = { decision, ...(ms === undefined ? {} : { ms }) }
-    if (held === undefined) return { held: order }
-    // One step per message preserves their order.
-    return held.flatMap((name) => {
-      const { method, from, to, isAnswer } = seen.held.find((one) => one.held === name) ?? {}
-      if (method === undefined) return []
-      return [{ held: { ...order, method, from, to, answers: isAnswer, count: 1 } }]
-    })
-  },
-  // Slow motion is not recorded, but its start ends a pause or a lower rate.
-  'clock.slow': (_, { clock }) =>
-    clock.slow === undefined && (clock.paused || clock.rate !== 1) ? { clock: 1 } : null,
-  'clock.set': ({ rate, paused }, { clock }) =>
-    clock.slow !== undefined && !(paused ?? clock.paused) && (rate ?? 1) === 1
-      ? null
-      : { clock: paused === true ? 'pause' : (rate ?? 'run') },
-  'clock.step': () => ({ clock: 'step' })
+/** The size of a part of the file, indented as a step. */
+function bytesOf(part: object): number {
+  const text = JSON.stringify(part, null, 2)
+  return Buffer.byteLength(text) + 4 * text.split('\n').length + 2
 }
 
-const timingOf = (forMs: number | undefined, flap: ScenarioStep['flap']): Step => ({
-  ...(forMs === undefined ? {} : { forMs }),
-  ...(flap === undefined ? {} : { flap })
-})
+/** JSON leaves some line breaks unescaped, at which a parser or an editor would end the comment. */
+const onOneLine = (key: string): string =>
+  quoted(key).replace(/[\u0085\u2028\u2029]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`)

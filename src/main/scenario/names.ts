@@ -25,6 +25,9 @@ const AFTER = /^(.*)\+(\d{1,3})$/
 /** Ids and machine names may be in either case. Keys may not, and neither may `n3`: `N3` labels the node at id 3. */
 export const lowered = (name: string): string => (/^(?:[0-9a-f]+|m\d+)$/i.test(name) ? name.toLowerCase() : name)
 
+/** Whether a text is read as a name such as `a3`, even if it is also an id. */
+export const isNumbered = (text: string): boolean => NUMBERED.test(text)
+
 /** Validates a node name before the run; returns the error, or null. */
 export function nameError(name: string, known: { started: number; added: number }): string | null {
   const after = AFTER.exec(name)

@@ -181,8 +181,9 @@ async function setRecording(on: boolean): Promise<void> {
   const answer = await sendRequest('scenario.record', { on })
   if (!answer.ok) return toast('bad', failureMessage(answer.error))
   editor.update((state) => ({ ...state, isRecording: answer.value.recording }))
-  const { text } = answer.value
+  const { text, warning } = answer.value
   if (text === null) return
+  if (warning !== undefined) toast('warn', warning)
   editor.update((state) => ({ ...state, text, savedText: '', file: null, isEditing: true }))
   await check(text)
 }

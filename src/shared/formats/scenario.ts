@@ -30,7 +30,7 @@ import { count } from '../model/schemas/fields'
 import { scenarioView } from '../model/schemas/lab'
 
 export const SCENARIO_VERSION = 1
-const MAX_STEPS = 500
+export const MAX_STEPS = 500
 export const MAX_SCENARIO_CHARS = 1024 * 1024
 
 const ms = z.number().min(0).max(MAX_FAULT_MS)
@@ -263,5 +263,10 @@ export const scenarioResponses = {
   'scenario.run': z.strictObject({ scenario: scenarioView }),
   'scenario.next': z.strictObject({}),
   'scenario.stop': z.strictObject({}),
-  'scenario.record': z.strictObject({ recording: z.boolean(), text: z.string().nullable() })
+  /** `warning` names what the scenario omits. */
+  'scenario.record': z.strictObject({
+    recording: z.boolean(),
+    text: z.string().nullable(),
+    warning: z.string().optional()
+  })
 }

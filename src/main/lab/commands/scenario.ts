@@ -8,9 +8,9 @@ import { Engine } from '../../scenario/engine'
 import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { readScenario } from '../../scenario/read'
 import type { Commands } from './types'
+import { ActionWatcher } from '../action-watcher'
 import type { LabContext } from '../lab-context'
 import { outlineOf, ScenarioGuide, withLabels } from '../scenario-guide'
-import { ScenarioRecorder } from '../scenario-recorder'
 import { shippedScenarios } from '../shipped-scenarios'
 
 /** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
@@ -65,18 +65,18 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
         return {}
       })
     },
-    'scenario.record': ({ on }) => {
-      const recorder = lab.scenarioRecorder
+    'scenario.record': async ({ on }) => {
+      const watcher = lab.actionWatcher
       if (on) {
-        if (recorder !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
-        const live = model.live().map(({ id }) => id)
-        if (live.length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
-        lab.scenarioRecorder = new ScenarioRecorder(model.nodeTime.now(), model.settings, live.sort())
+        if (watcher !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
+        if (model.live().length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
+        lab.actionWatcher = new ActionWatcher(lab)
+        await lab.actionWatcher.settled()
         return { recording: true, text: null }
       }
-      if (recorder === null) throw new LabFailure('not-found', 'no scenario is being recorded')
-      lab.scenarioRecorder = null
-      return { recording: false, text: recorder.text() }
+      if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
+      lab.actionWatcher = null
+      return { recording: false, ...(await watcher.finish()) }
     }
   }
 }

@@ -1,0 +1,172 @@
+/** The scenario steps that repeat a command or rebuild a ring, and the words for what no step can express. */
+import type { Accepted, CommandName, Responses } from '../../shared/api/contract'
+import type { ScenarioStep } from '../../shared/formats/scenario'
+import { type FaultView, renamedFault, steadyDelay } from '../../shared/model/fault'
+import { type Order, partsOf, placed } from '../../shared/model/services/registry'
+import type { LabState, NodeView } from '../../shared/model/types'
+import type { Id } from '../../shared/ring/ids'
+import { listOf } from '../scenario/names'
+import { isUp } from './ring-plan'
+import { virtualNodeCount } from './virtual-nodes'
+
+/** A step, or what the scenario omits. `ids` are the nodes that `add` started, if it gives only their number. */
+export type Entry = (ScenarioStep & { ids?: readonly Id[] }) | { omitted: string }
+
+/** The state before a command, which it may refer to and then change, and the nodes after it. */
+export type Seen = Pick<LabState, 'faults' | 'held' | 'clock'> & { nodes?: ReadonlyMap<Id, NodeView> }
+
+type Writer<C extends CommandName> = (request: Accepted<C>, seen: Seen, reply: Responses[C]) => Entry | Entry[]
+
+/** How long a recorded scenario waits for the ring. */
+export const WITHIN_MS = 30_000
+
+const PROCESSES = { omitted: 'that some nodes ran in other processes' }
+const ROUTING = { omitted: 'the routing variant' }
+const BREAKPOINTS = { omitted: 'breakpoints' }
+const STEPPING = { omitted: 'stepping through messages' }
+const SETTINGS = { omitted: 'changes of the settings' }
+const VIRTUAL_IDS = { omitted: 'the ids of added virtual nodes' }
+const SAVED_KEYS = { omitted: 'the keys that restarted nodes read from disk' }
+
+/** Commands on keys are missing here, because the recorder keeps track of their values. */
+export const WRITERS: { [C in CommandName]?: Writer<C> } = {
+  'node.add': ({ process }, _, { node }) => [{ add: [node.id] }, ...(process ? [PROCESSES] : [])],
+  'node.addMany': (machines, seen, { nodes }) => addMany(machines, seen, nodes),
+  'lab.start': (machines, seen, { nodes }) => addMany(machines, seen, nodes),
+  'node.crash': ({ node }) => ({ crash: node }),
+  'node.leave': ({ node, abandonKeys }, _, { unfinished }) => {
+    if (unfinished !== undefined) return []
+    return abandonKeys
+      ? [{ crash: node }, { omitted: 'a leave that abandoned keys, which is a crash here' }]
+      : { leave: node }
+  },
+  'node.restart': ({ node }, _, reply) => [{ restart: node }, ...(reply.node.kept === undefined ? [] : [SAVED_KEYS])],
+  'node.hang': ({ node }) => ({ hang: node }),
+  'node.resume': ({ node }) => ({ resume: node }),
+  'node.order': ({ node, order }) => ({ order: { nodes: node, order } }),
+  'node.bulk': ({ act }, seen, { done: nodes }) => {
+    if (nodes.length === 0) return []
+    if (act === 'restart' && nodes.some((id) => seen.nodes?.get(id)?.kept !== undefined))
+      return [{ restart: nodes }, SAVED_KEYS]
+    return act === 'cut' ? { preset: { preset: 'split-brain', nodes } } : { [act]: nodes }
+  },
+  'node.declareGone': () => ({ omitted: 'that nodes were declared gone' }),
+  'node.forget': () => ({ omitted: 'that nodes were forgotten' }),
+  'node.forgetAll': () => ({ omitted: 'that nodes were forgotten' }),
+  // Delayed and conditional faults are recorded when they start.
+  'fault.set': ({ faults, forMs, flap, when, afterMs }) =>
+    when !== undefined || afterMs !== undefined ? [] : { faults, forMs, flap },
+  'fault.preset': ({ preset, nodes, others, forMs, flap, when, afterMs }) =>
+    when !== undefined || afterMs !== undefined ? [] : { preset: { preset, nodes, others }, forMs, flap },
+  'fault.clear': ({ faults, group }, seen) => {
+    if (faults === undefined && group === undefined) return { clear: true }
+    const meant = seen.faults.filter((one) => one.group === group || faults?.includes(one.fault))
+    const on = meant.flatMap(({ what, state }) => (state === 'on' ? [what] : []))
+    return on.length === 0 ? [] : { clear: on }
+  },
+  'fault.seed': () => ({ omitted: 'changes of the fault seed' }),
+  // A step clears faults by their kind and target, whatever their delay.
+  'latency.set': ({ from, to, ms }) =>
+    ms > 0 ? { faults: [steadyDelay(from, to, ms)] } : { clear: [steadyDelay(from, to, 1)] },
+  'load.start': (load) => [
+    { load },
+    ...(load.mix.put + load.mix.delete === 0 ? [] : [{ omitted: 'the exact keys and values that a load left' }])
+  ],
+  'held.decide': ({ decision, held, ms }, seen) => {
+    if (held === undefined) return { held: { decision, ms } }
+    // One step per message preserves their order.
+    return held.flatMap((name) => {
+      const { method, from, to, isAnswer } = seen.held.find((one) => one.held === name) ?? {}
+      return method === undefined ? [] : [{ held: { decision, ms, method, from, to, answers: isAnswer, count: 1 } }]
+    })
+  },
+  'held.stepThrough': () => STEPPING,
+  'break.set': () => BREAKPOINTS,
+  // Slow motion is not recorded, but its start ends a pause or a lower rate.
+  'clock.slow': (_, { clock }) => (clock.slow === undefined && (clock.paused || clock.rate !== 1) ? { clock: 1 } : []),
+  'clock.set': ({ rate }, { clock }, { paused }) => {
+    if (clock.slow !== undefined && !paused && (rate ?? 1) === 1) return []
+    // A step that sets the rate also ends a pause.
+    return paused ? [...(rate === undefined ? [] : [{ clock: rate }]), { clock: 'pause' }] : { clock: rate ?? 'run' }
+  },
+  'clock.step': () => ({ clock: 'step' }),
+  'clock.decide': ({ decision }) => (decision === 'drop' ? { omitted: 'messages dropped in slow motion' } : []),
+  'lab.routing': () => ROUTING,
+  'settings.set': ({ replicas, stabilizeIntervalMs, rpcTimeoutMs, writes }) =>
+    (replicas ?? stabilizeIntervalMs ?? rpcTimeoutMs ?? writes) === undefined ? [] : SETTINGS,
+  'settings.reset': () => SETTINGS
+}
+
+function addMany(machines: Accepted<'node.addMany'>, { clock, faults, nodes }: Seen, ids: Id[]): Entry[] {
+  if (ids.length === 0) return []
+  if (virtualNodeCount(machines) > 1) {
+    // With one step for each machine, the names of added nodes tell their machines.
+    const machineOf = (id: Id): string | undefined => nodes?.get(id)?.machine
+    const groups = [...new Set(ids.map(machineOf))].map((machine) => ids.filter((id) => machineOf(id) === machine))
+    return [...groups.map((group) => ({ add: 1, places: group.length, ids: group })), VIRTUAL_IDS]
+  }
+  // The command waits until its nodes have joined, but a step does not.
+  const canJoin = !clock.paused && clock.rate === 1 && faults.length === 0
+  return [{ add: ids, ...(canJoin ? { expect: { holds: { live: 1 }, withinMs: WITHIN_MS } } : {}) }]
+}
+
+/** The step that starts a fault, for the time that it has left after `atMs`. */
+export function faultStep({ what, flap, endsAtMs }: FaultView, atMs: number): ScenarioStep {
+  const forMs = endsAtMs === null ? undefined : Math.max(1, Math.round(endsAtMs - atMs))
+  return { faults: [what], forMs, flap: flap ?? undefined }
+}
+
+/** The steps that take down the nodes that are down, few enough at a time for the ring to repair itself. */
+export function downSteps({ nodes, settings }: LabState): ScenarioStep[] {
+  const atOnce = Math.max(1, settings.successors - 1)
+  return (['leave', 'crash'] as const).flatMap((act) => {
+    const ids = nodes.filter((node) => !isUp(node) && (node.state === 'left') === (act === 'leave')).map(({ id }) => id)
+    return Array.from({ length: Math.ceil(ids.length / atOnce) }, (_, i) => ({
+      [act]: ids.slice(i * atOnce, (i + 1) * atOnce),
+      expect: { ring: 'ideal', withinMs: WITHIN_MS }
+    }))
+  })
+}
+
+/** The steps that give a ring its faults and its clock, and what else it has that a scenario cannot start with. */
+export function conditionSteps({ atMs, nodes, faults, clock, settings, ...state }: LabState): Entry[] {
+  const some = (test: (node: NodeView) => boolean): boolean => nodes.some(test)
+  const entries: (Entry | false)[] = [
+    ...nodes.map(({ id, state: now }) => now === 'leaving' && { leave: id }),
+    ...faults.map((fault) => fault.state === 'on' && faultStep(fault, atMs)),
+    clock.rate !== 1 && { clock: clock.rate },
+    clock.paused && clock.slow === undefined && { clock: 'pause' },
+    clock.stepping === true && STEPPING,
+    (settings.fingersOnly === true || settings.periodicOnly === true) && ROUTING,
+    some(({ machine }) => machine !== undefined) && { omitted: 'which virtual nodes share a machine' },
+    some(({ process, outside }) => process !== undefined || outside === true) && PROCESSES,
+    some(({ services = {} }) => Object.keys(services).length > 0) && {
+      omitted: 'the Raft groups and other services that were already running'
+    },
+    state.workload?.state === 'running' && { omitted: 'the load that was already running' },
+    state.held.length > 0 && { omitted: 'the messages that were already held' },
+    state.breaks.length > 0 && BREAKPOINTS
+  ]
+  return entries.filter((entry) => entry !== false)
+}
+
+/** A step with every node name passed through `rename`. */
+export function renamedStep(step: ScenarioStep, rename: (name: string) => string): ScenarioStep {
+  const { from, order, load, faults, clear, preset, held } = step
+  const each = (names: string | string[]): string | string[] =>
+    typeof names === 'string' ? rename(names) : names.map(rename)
+  const optional = (name: string | undefined): string | undefined => (name === undefined ? name : rename(name))
+  const next = { ...step, from: optional(from), faults: faults?.map((fault) => renamedFault(fault, rename)) }
+  for (const act of ['crash', 'hang', 'resume', 'leave', 'restart'] as const)
+    if (step[act] !== undefined) next[act] = each(step[act])
+  if (order !== undefined) {
+    const { service, order: what } = partsOf(order.order)
+    next.order = { nodes: each(order.nodes), order: { [service]: placed(what, rename) } as Order }
+  }
+  if (load !== undefined) next.load = { ...load, from: load.from?.map(rename) }
+  if (Array.isArray(clear)) next.clear = clear.map((fault) => renamedFault(fault, rename))
+  if (preset !== undefined)
+    next.preset = { ...preset, nodes: each(preset.nodes), others: preset.others && listOf(preset.others).map(rename) }
+  if (typeof held === 'object') next.held = { ...held, from: optional(held.from), to: optional(held.to) }
+  return next
+}
