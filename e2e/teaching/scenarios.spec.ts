@@ -44,9 +44,11 @@ test(
     await tools.getByRole('button', { name: 'Record my actions' }).click()
     await expect(tools.getByRole('button', { name: 'Stop recording' })).toBeVisible()
     await lab.call('key.put', { key: 'by hand', value: { encoding: 'utf8', data: 'yes' } })
+    await lab.call('key.put', { key: 'photo', value: { encoding: 'base64', data: '/wD+' } })
     await tools.getByRole('button', { name: 'Stop recording' }).click()
     await page.getByRole('alertdialog').getByRole('button', { name: 'Replace' }).click()
     await expect(text).toHaveValue(/by hand/)
+    await expect(win.messages).toContainText('The scenario omits 1 key with a binary value ("photo").')
     await expect(side).toContainText('No errors found.')
   }
 )

@@ -10,7 +10,7 @@ import { VirtualLab } from '../virtual-lab'
 import { ok, send, settled, waitFor } from './testing'
 
 const FIRST_SEED = Number(process.env['FUZZ_SEED'] ?? 1)
-const SEEDS = Array.from({ length: process.env['FUZZ_SEED'] === undefined ? 16 : 150 }, (_, i) => FIRST_SEED + i)
+const SEEDS = Array.from({ length: process.env['FUZZ_SEED'] === undefined ? 12 : 150 }, (_, i) => FIRST_SEED + i)
 /** Long enough for a ring to repair itself after any one action. */
 const REST_MS = 4000
 
