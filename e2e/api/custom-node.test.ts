@@ -140,6 +140,8 @@ for (const [language, of] of Object.entries(LANGUAGES)) {
           strangers: [{ ...node, kind: 'own', flaws: [] }],
           sentence: expect.stringContaining('1 foreign node: no guarantees for its keys')
         })
+      const { warning } = await ok(lab, 'snapshot.export', {})
+      expect(warning).toBe('snapshot may lack keys of 1 node that the lab does not run')
       const ours = clientOf(contact)
       await custom.put('from outside', Buffer.from('1'))
       expect(Buffer.from((await ours.get('from outside')).value).toString()).toBe('1')

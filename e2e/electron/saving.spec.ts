@@ -3,25 +3,32 @@ import { execFile } from 'node:child_process'
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import type { Snapshot } from '../../src/shared/formats/snapshot'
 import { closeDesktop, type DesktopApp, expect, labState, launchDesktop, test } from '../harness/electron'
 import { ROOT } from '../harness/process'
 import { LabWindow } from '../window/lab-window'
 
 test.use({ nodes: 2, sampleKeys: 5 })
 
-/** Answers the app's native questions with a button from now on. Returns a function that lists those asked. */
-async function answerWith({ app }: DesktopApp, button: string): Promise<() => Promise<string[]>> {
-  const questions = await app.evaluateHandle(({ dialog }, label) => {
+/** Answers the app's native questions with one of these buttons from now on. Returns a function that lists those asked. */
+async function answerWith({ app }: DesktopApp, ...answers: string[]): Promise<() => Promise<string[]>> {
+  const questions = await app.evaluateHandle(({ dialog }, labels) => {
     const messages: string[] = []
     dialog.showMessageBox = (async (
       _window: unknown,
       { message, detail, buttons = [] }: Electron.MessageBoxOptions
     ) => {
       messages.push(`${message} ${detail}`)
-      return { response: Math.max(0, buttons.indexOf(label)), checkboxChecked: false }
+      return {
+        response: Math.max(
+          0,
+          buttons.findIndex((button) => labels.includes(button))
+        ),
+        checkboxChecked: false
+      }
     }) as typeof dialog.showMessageBox
     return messages
-  }, button)
+  }, answers)
   return () => questions.jsonValue()
 }
 
@@ -52,10 +59,10 @@ async function addNode({ page }: DesktopApp, nodes = 3): Promise<LabWindow> {
   return win
 }
 
-function savedNodes({ downloads }: DesktopApp): number[] {
-  const read = (name: string) => JSON.parse(readFileSync(join(downloads, name), 'utf8')) as { nodes: unknown[] }
-  return readdirSync(downloads).map((name) => read(name).nodes.length)
-}
+const savedSnapshots = ({ downloads }: DesktopApp): Snapshot[] =>
+  readdirSync(downloads).map((name) => JSON.parse(readFileSync(join(downloads, name), 'utf8')) as Snapshot)
+
+const savedNodes = (desktop: DesktopApp): number[] => savedSnapshots(desktop).map(({ nodes }) => nodes.length)
 
 test('closing asks after a cancelled or failed export, and can save the ring', { tag: '@ci' }, async ({ desktop }) => {
   const { page } = desktop
@@ -174,6 +181,42 @@ test('closing during a lesson saves the ring that the lesson set aside', async (
   await closeWindow(desktop)
   expect(await desktop.ended).toBe(0)
   expect(savedNodes(desktop)).toEqual([3])
+})
+
+test('closing while the ring returns from a lesson asks about all of it, and saves all of it', async ({ desktop }) => {
+  const { page } = desktop
+  await addNode(desktop)
+  const questions = await answerWith(desktop, 'Cancel')
+  await page.evaluate(() => window.torusLab?.call('key.generate', { count: 5000 }))
+  await expect.poll(async () => (await labState(page)).tasks.at(-1)).toMatchObject({ total: 5000, state: 'done' })
+  await page.evaluate(() => window.torusLab?.call('lab.reset', { confirm: true, aside: true }))
+  await page.evaluate(() => void window.torusLab?.call('lab.reopen', {}))
+  await closeWindow(desktop)
+  await expect.poll(questions).toEqual([expect.stringContaining('3 nodes and 5,005 keys')])
+  await answerWith(desktop, 'Save snapshot…')
+  await closeWindow(desktop)
+  expect(await desktop.ended).toBe(0)
+  expect(savedSnapshots(desktop).map(({ keys }) => keys.length)).toEqual([5005])
+})
+
+test('a snapshot that lacks keys keeps the app open until the user agrees', { tag: '@ci' }, async ({ desktop }) => {
+  const { page } = desktop
+  await addNode(desktop)
+  await page.evaluate(() => window.torusLab?.call('settings.set', { replicas: 1 }))
+  await expect
+    .poll(async () => (await labState(page)).nodes.reduce((sum, one) => sum + one.keys + (one.copies ?? 0), 0))
+    .toBe(5)
+  const node = (await labState(page)).nodes.find(({ keys }) => keys > 0)?.id ?? ''
+  await page.evaluate((id) => window.torusLab?.call('node.crash', { node: id, confirm: true }), node)
+  const questions = await answerWith(desktop, 'Save snapshot…', 'Stay')
+  await closeWindow(desktop)
+  await expect
+    .poll(questions)
+    .toEqual([expect.stringContaining('before quitting'), expect.stringMatching(/The snapshot lacks \d keys? that no/)])
+  expect(savedNodes(desktop)).toEqual([3])
+  await answerWith(desktop, 'Save snapshot…', 'Quit anyway')
+  await closeWindow(desktop)
+  expect(await desktop.ended).toBe(0)
 })
 
 // A question would be answered with Cancel, and the app would not end.

@@ -29,6 +29,19 @@ async function exported(win: LabWindow, format: string): Promise<Buffer> {
 }
 
 test(
+  'a span that ends now has the latest write, and says which keys it lacks',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    await win.expectIdeal(8)
+    const { keysLost } = await lab.call('node.crash', { node: RING_8.ids[2] ?? '' })
+    await lab.call('key.put', { key: 'latest', value: { encoding: 'utf8', data: '1' } })
+    const text = (await exported(win, 'Snapshot with recording')).toString()
+    expect(text.slice(0, text.indexOf('\n'))).toContain('{"key":"latest","id":')
+    await expect(win.messages).toContainText(`The snapshot lacks ${keysLost} keys that no running node holds`)
+  }
+)
+
+test(
   'a span opens as a file, with every moment in it, and is compared with the live recording',
   { tag: '@ci' },
   async ({ win, lab, calls }) => {

@@ -8,6 +8,8 @@ export interface LabApi {
   handle<C extends CommandName>(command: C, request: Accepted<C>, caller?: Caller): Promise<Reply<C>>
   /** Calls `listener` with a `state` first, then with batches, until the returned function is called. */
   subscribe(listener: (update: Update) => void): () => void
+  /** Resolves when an export would no longer wait for the ring to be filled. */
+  refilled?(): Promise<void>
   /** Calls `listener` with every finished RPC, including those that a busy stream dropped. */
   listenCalls?(listener: (calls: RpcColumns) => void): () => void
 }

@@ -1,17 +1,18 @@
 /** Asks before closing the app discards a ring that the user has changed, and offers to save it. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type BrowserWindow, dialog } from 'electron'
-import type { Accepted, CommandName, Responses } from '../../shared/api/contract'
 import { messageOf } from '../../shared/util/errors'
 import { fileName } from '../../shared/util/file-name'
 import { plural } from '../../shared/util/words'
 import type { LabApi } from '../api/lab-api'
+import { userSnapshot } from '../api/user-snapshot'
 import { writeNamed } from '../util/write-whole'
 import { chooseSavePath } from './file-dialogs'
 import { bringToFront } from './show-window'
 
 const BUTTONS = ['Save snapshot…', 'Cancel', 'Quit without saving']
 const [SAVE, CANCEL] = [0, 1]
+const STAY = 0
 /** An overloaded ring must not keep the window from closing. */
 const SYNC_BOUND_MS = 2000
 
@@ -83,20 +84,23 @@ export class CloseGuard {
     }
   }
 
-  /** Resolves to false if the user cancels. */
+  /** Resolves to false if the user cancels, or stays after a warning. */
   async #save(window: BrowserWindow): Promise<boolean> {
     const path = await chooseSavePath(window, fileName(new Date(), 'torus.json'))
     if (path === null) return false
-    // A lesson or scenario may have set the user's ring aside.
-    if ((await this.#call('lab.state', {})).scenario?.state === 'running') await this.#call('scenario.stop', {})
-    if ((await this.#call('lab.state', {})).aside !== undefined) await this.#call('lab.reopen', {})
-    writeNamed(path, `${JSON.stringify(await this.#call('snapshot.export', {}), null, 2)}\n`)
-    return true
-  }
-
-  async #call<C extends CommandName>(command: C, request: Accepted<C>): Promise<Responses[C]> {
-    const reply = await this.#lab.handle(command, request)
-    if (!reply.ok) throw new Error(reply.error.message)
-    return reply.value
+    const snapshot = await userSnapshot(this.#lab)
+    writeNamed(path, `${JSON.stringify(snapshot, null, 2)}\n`)
+    if (snapshot.warning === undefined) return true
+    const { response } = await dialog.showMessageBox(window, {
+      type: 'warning',
+      title: 'Torus Lab',
+      message: 'The snapshot was written, but may not bring your whole ring back.',
+      detail: `The ${snapshot.warning}.`,
+      buttons: ['Stay', 'Quit anyway'],
+      defaultId: STAY,
+      cancelId: STAY,
+      noLink: true
+    })
+    return response !== STAY
   }
 }

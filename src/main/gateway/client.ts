@@ -122,6 +122,8 @@ class Client {
     else {
       this.#calls++
       try {
+        // An export that waited with its permits would hold up the window's tables.
+        if (frame.command === 'snapshot.export') await this.#context.lab.refilled?.()
         if (frame.command === 'key.get') await this.#replyToGet(frame)
         else if (LARGE.has(frame.command)) await this.#replyLarge(frame.id, () => this.#dispatch(frame))
         else await this.#reply(frame)

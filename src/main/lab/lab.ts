@@ -36,9 +36,11 @@ export class Lab {
   /** Runs one command that the API has validated. Never rejects. A refused command changes nothing. */
   async handle<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller = 'window'): Promise<Reply<C>> {
     try {
-      if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
       const run = () => this.#run(command, request, caller)
-      const value = await (this.#context.actionWatcher?.during(command, request, run) ?? run())
+      const value = await this.#context.refills.during(command, request, () => {
+        if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
+        return this.#context.actionWatcher?.during(command, request, run) ?? run()
+      })
       // `LongText` and `WrittenJson` serialise to plain values, so the cast holds for API clients.
       return { ok: true, value } as unknown as Reply<C>
     } catch (cause) {
@@ -54,6 +56,11 @@ export class Lab {
     if (command.startsWith('key.')) await this.#flushAfterTick()
     else this.model.flush(true)
     return value
+  }
+
+  /** Resolves when no restore or returning ring is writing keys, or when one stalls. */
+  async refilled(): Promise<void> {
+    await this.#context.refills.ended()
   }
 
   /** Requests that finish in one event-loop tick share a batch, since the recording and every window process each batch. */

@@ -11,28 +11,46 @@ import { ringNow } from './history/moments'
 import { machinesOf } from './virtual-nodes'
 import { planOfLiving, type StoppedRing, type RingPlan } from './ring-plan'
 import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startSaved } from './ring-start'
+import type { RingContents } from './unsaved-work'
 
 /** `down` counts the listed nodes that were already down. */
 export type Reopened = Started & { down: number }
 
+/** How often the ring is read while writes keep changing it. */
+const MAX_READS = 3
+
 /** The user's ring as it is now, or as it was when it was parked. */
-const userRingOf = async (lab: LabContext): Promise<StoppedRing> => lab.model.parked ?? ringNow(lab)
+async function userRingOf(lab: LabContext): Promise<StoppedRing> {
+  if (lab.model.parked !== null) return lab.model.parked
+  for (let reads = 1; ; reads++) {
+    const ring = await ringNow(lab)
+    // A write that was already under way may have been acknowledged since.
+    await lab.unsavedWork.sync()
+    if (lab.host.keyDigest === ring.keyDigest || reads === MAX_READS) return ring
+  }
+}
 
 /** Stops the live ring and switches to an in-memory one. `unparkRing` brings the user's ring back. */
 export async function parkRing(lab: LabContext, settings: LabSettings): Promise<void> {
   const userRing = await userRingOf(lab)
-  await lab.host.call('reset', { settings, inMemory: true })
-  lab.restart(settings, userRing)
+  await lab.unsavedWork.whileFilling(userRing, true, async () => {
+    await lab.host.call('reset', { settings, inMemory: true })
+    lab.restart(settings, userRing)
+  })
 }
 
 /** Replaces the live ring with the user's ring: from disk first, and the rest from memory. */
-export async function unparkRing(lab: LabContext, userRing: StoppedRing): Promise<Reopened> {
+export const unparkRing = (lab: LabContext, userRing: StoppedRing): Promise<Reopened> =>
+  lab.unsavedWork.whileFilling(userRing, true, () => putBack(lab, userRing))
+
+async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened> {
   const { settings } = userRing.state
   try {
     await lab.host.call('reset', { settings })
     await lab.host.call('replace', { step: 'undo' })
     lab.restart(settings)
     const reopened = await reopen(lab)
+    lab.absentKeys.addLost(userRing.lost)
     const filled = await fillRing(lab, 'put back', planOfLiving(userRing.state, userRing.records, lab.timers.wall()))
     return { ...reopened, nodes: [...reopened.nodes, ...filled.nodes] }
   } catch (cause) {
@@ -99,7 +117,8 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
       await lab.host.call('replace', { step: 'begin' })
       lab.restart(settings)
     }
-    const { nodes } = await fillRing(lab, 'restore', plan)
+    const fill = () => fillRing(lab, 'restore', plan)
+    const { nodes } = await lab.unsavedWork.whileFilling(contentsOf(plan, userRing), false, fill)
     if (!park) await lab.host.call('replace', { step: 'end' })
     return { nodes }
   } catch (cause) {
@@ -113,6 +132,12 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
     lab.model.emit({ type: 'error', text: `restore ${sizeOf(plan)}: ${failure.message}`, nodes: [] })
     throw failure
   }
+}
+
+/** The ring that a plan will become. It is on disk if the ring that it replaces was. */
+function contentsOf({ nodes, entries }: RingPlan, replaced: StoppedRing): RingContents {
+  const kept = replaced.state.nodes.some((node) => node.kept !== undefined) ? 0 : undefined
+  return { state: { nodes: nodes.map(({ id, state }) => ({ id, state, kept })), keys: entries.length }, keyDigest: 0 }
 }
 
 /** Unlists the saved nodes that are not among `shown`. Their data stays, since the user has not agreed to lose it. */

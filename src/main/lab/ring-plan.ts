@@ -19,6 +19,8 @@ export interface StoppedRing {
   state: LabState
   records: SnapshotRecord[]
   keyDigest: number
+  /** The keys that it had lost. */
+  lost: string[]
 }
 
 /** The size of a parked ring, as windows show it. */
@@ -37,7 +39,7 @@ export interface RingPlan {
 }
 
 /** Whether a node was up, and so must be started. */
-export const isUp = (node: SnapshotNode): boolean => !DEAD_STATES.includes(node.state)
+export const isUp = (node: Pick<SnapshotNode, 'state'>): boolean => !DEAD_STATES.includes(node.state)
 
 /** Throws LabFailure for a ring of a student's program: the lab's own nodes would continue it by another protocol. */
 export function refuseProgram({ program }: LabSettings): void {
@@ -76,6 +78,7 @@ function entriesOf(keys: readonly SnapshotRecord[], nowMs: number): BulkEntry[] 
     encoding,
     data: value,
     ttlMs: 0,
+    ifAbsent: true,
     ...(expiresAt === null ? {} : { expiresAtMs: expiresAt })
   }))
 }

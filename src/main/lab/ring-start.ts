@@ -41,8 +41,10 @@ export async function startNodes(
   const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
   const messages = folderErrors.map(({ node, text, code, folder }) => {
     const what = `node ${nodeLabel(node)}${code === undefined ? '' : ' is left out'}: ${text}`
-    const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key)).length
-    const message = folder === undefined ? what : `${what}; ${missing(alone)}`
+    const alone = folder === undefined ? undefined : keysIn.get(folder)?.filter((key) => !held.has(key))
+    if (code === undefined) lab.absentKeys.addLost(alone ?? [])
+    else if (folder !== undefined) lab.absentKeys.onFolderRead(node, alone)
+    const message = folder === undefined ? what : `${what}; ${missing(alone?.length)}`
     lab.model.emit({ type: 'error', text: message, nodes: [node] })
     return message
   })
@@ -69,9 +71,10 @@ export async function reportOutOfReach(lab: LabContext, keysIn: ReadonlyMap<Id, 
   if ([...keysIn.values()].every((keys) => keys.length === 0)) return []
   const held = new Set((await lab.host.call('records', {})).records.map(({ key }) => key))
   return [...keysIn].flatMap(([node, keys]) => {
-    const alone = keys.filter((key) => !held.has(key)).length
-    if (alone === 0) return []
-    const text = `node ${nodeLabel(node)} is down: no running node has ${plural(alone, 'key')} of its folder; restart it`
+    const alone = keys.filter((key) => !held.has(key))
+    if (alone.length === 0) return []
+    lab.absentKeys.onFolderRead(node, alone)
+    const text = `node ${nodeLabel(node)} is down: no running node has ${plural(alone.length, 'key')} of its folder; restart it`
     lab.model.emit({ type: 'error', text, nodes: [node] })
     return [text]
   })

@@ -1,6 +1,7 @@
 /** The rule by which the HTML file and the desktop app decide whether closing would lose the user's work. */
 import type { NodeView } from '../../shared/model/types'
 import type { HostClient } from './host-client'
+import type { Refills } from './refills'
 import { isUp } from './ring-plan'
 import type { LabModel } from './state/model'
 
@@ -10,23 +11,35 @@ export interface RingSize {
   keys: number
 }
 
+/** The parts of a ring that tell whether it is saved. */
+export interface RingContents {
+  state: { nodes: readonly Pick<NodeView, 'id' | 'state' | 'kept'>[]; keys: number }
+  keyDigest: number
+}
+
 /** Compares the nodes and keys of the user's ring with those that were last started, saved or restored. */
 export class UnsavedWork {
   /** Whether the ring runs in other programs, and so outlives the lab. */
   isAttached = false
   readonly #model: LabModel
   readonly #host: HostClient
+  readonly #refills: Refills
   #baseline: string | null = null
   #isBuilding = false
+  /** The ring that is being filled, and whether it is the user's earlier one. */
+  #incoming: { ring: RingContents; isReturning: boolean } | null = null
 
-  constructor(model: LabModel, host: HostClient) {
+  constructor(model: LabModel, host: HostClient, refills: Refills) {
     this.#model = model
     this.#host = host
+    this.#refills = refills
   }
 
   /** What closing would discard; null if the ring is unchanged, is on disk, outlives the lab or cannot be restored. */
   atRisk(): RingSize | null {
-    if (this.isAttached || this.#isBuilding || this.#model.settings.program === true) return null
+    // If a restore fails, the earlier ring returns before the restore ends.
+    const isNew = this.#isBuilding && this.#incoming?.isReturning !== true
+    if (this.isAttached || isNew || this.#model.settings.program === true) return null
     const { nodes, keys, fingerprint } = this.#userRing()
     const inMemory = nodes.filter(({ kept }) => kept === undefined).length
     return inMemory === 0 || fingerprint === this.#baseline ? null : { nodes: inMemory, keys }
@@ -40,9 +53,10 @@ export class UnsavedWork {
 
   /** Call it before exporting a snapshot, and call the returned function once the snapshot is written. */
   async beginSave(): Promise<() => void> {
+    const isFilled = await this.#refills.ended()
     await this.sync()
-    // A snapshot of a temporary ring does not save the user's own.
-    if (this.#model.parked !== null) return () => undefined
+    // A snapshot of a temporary or half-filled ring does not save the user's own.
+    if (!isFilled || this.#model.parked !== null) return () => undefined
     const { fingerprint } = this.#userRing()
     return () => void (this.#baseline = fingerprint)
   }
@@ -63,12 +77,23 @@ export class UnsavedWork {
     }
   }
 
-  /** The live ring, or the parked one while a lesson or scenario runs. */
-  #userRing(): { nodes: NodeView[]; keys: number; fingerprint: string } {
+  /** Runs `work`, which fills the lab with `ring`. Meanwhile, all of that ring counts as the user's. */
+  async whileFilling<T>(ring: RingContents, isReturning: boolean, work: () => Promise<T>): Promise<T> {
+    this.#incoming = { ring, isReturning }
+    try {
+      return await work()
+    } finally {
+      this.#incoming = null
+    }
+  }
+
+  /** The live ring, the one that is being filled, or the parked one while a lesson or scenario runs. */
+  #userRing(): RingContents['state'] & { fingerprint: string } {
     const model = this.#model
-    const { keyDigest } = model.parked ?? this.#host
-    const { nodes: listed, keys } = model.parked?.state ?? { nodes: [...model.nodes.values()], keys: model.keys }
-    const nodes = listed.filter(isUp)
+    const live = { state: { nodes: [...model.nodes.values()], keys: model.keys }, keyDigest: this.#host.keyDigest }
+    const { state, keyDigest }: RingContents = model.parked ?? this.#incoming?.ring ?? live
+    const { keys } = state
+    const nodes = state.nodes.filter(isUp)
     return { nodes, keys, fingerprint: [keys, keyDigest, ...nodes.map(({ id }) => id).sort()].join(' ') }
   }
 }

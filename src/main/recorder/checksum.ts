@@ -9,10 +9,13 @@ import { paced } from '../util/pace'
 
 const CHANGED = 'document checksum does not match: the file was edited or is damaged'
 
-/** Adds the checksum to a document, yielding to the event loop while it hashes. */
-export async function withSum(document: Snapshot): Promise<Snapshot> {
+/** Adds the checksum to a document, yielding to the event loop while it hashes. `onPart` sees the hashed text. */
+export async function withSum(document: Snapshot, onPart?: (part: string) => void): Promise<Snapshot> {
   const hash = createSha256()
-  for await (const part of paced(jsonParts(document))) hash.update(part)
+  for await (const part of paced(jsonParts(document))) {
+    hash.update(part)
+    onPart?.(part)
+  }
   return { ...document, sum: hash.digest('hex') }
 }
 

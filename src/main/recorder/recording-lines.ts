@@ -4,14 +4,13 @@
  */
 import type { Timeline } from '../../shared/recording/types'
 import { BLOCK_START, KEYS_START } from '../../shared/recording/text'
+import { MAX_OPENED_RECORDING_BYTES } from '../../shared/ring/limits'
 import { quoted } from '../../shared/util/text'
 import { createSha256 } from '../util/bytes'
 import { Block, type Bounds, type Detail } from './block'
 import { type PackedKeys, packedKeysOf } from './key-lines'
 import { timelineOf } from './timeline'
 
-/** The maximum size of compressed blocks that a reader loads. The rest is skipped and reported. */
-const MAX_READ_BYTES = 128 * 1024 * 1024
 const DETAILS: readonly Detail[] = ['whole', 'quiet', 'coarse']
 const LINE_VERSION = 1
 /** How many errors are listed. Further ones are only counted. */
@@ -69,6 +68,9 @@ function sumOf({ block, body, calls }: Omit<Line, 'sum'>): string {
   return hash.update(calls ?? '').digest('hex')
 }
 
+/** An upper bound on the compressed bytes in lines of this length, which are base64-encoded. */
+export const packedBytesOf = (chars: number): number => Math.ceil((chars * 3) / 4)
+
 /** Splits a snapshot into its document and the lines of its recording (null if it has none). */
 export function splitRecord(text: string): { document: string; record: { lines: string; firstLine: number } | null } {
   const starts = [KEYS_START, BLOCK_START].map((start) => text.indexOf(`\n${start}`)).filter((start) => start !== -1)
@@ -96,7 +98,7 @@ export function readLines(
   return reader.read
 }
 
-/** Reads blocks from one or more texts, up to MAX_READ_BYTES. */
+/** Reads blocks from one or more texts, up to MAX_OPENED_RECORDING_BYTES. */
 export class LineReader {
   readonly read: ReadRecording = { blocks: [], keys: [], errors: [] }
   #bytes = 0
@@ -110,7 +112,7 @@ export class LineReader {
     let number = firstLine
     for (const line of eachLine(text)) {
       if (this.#isFull) return
-      if (line.startsWith(KEYS_START)) this.try(`${prefix}line ${number}`, () => this.#addKeys(packedKeysOf(line)))
+      if (line.startsWith(KEYS_START)) this.try(`${prefix}line ${number}`, () => this.#addKeys(line))
       else if (line.trim() !== '') this.try(`${prefix}line ${number}`, () => this.add(partsOf(line)))
       number++
     }
@@ -133,14 +135,17 @@ export class LineReader {
     errors.push(`and ${this.#unlisted} more`)
   }
 
-  #addKeys(packed: PackedKeys): void {
-    if (this.#reserve(packed.reduce((sum, { length }) => sum + length, 0))) this.read.keys.push(packed)
-    else this.reportError(`recording is larger than ${MAX_READ_BYTES} bytes: some of its keys are left out`)
+  #addKeys(line: string): void {
+    const packed = packedKeysOf(line)
+    const bytes = packed.reduce((sum, { length }) => sum + length, 0)
+    // A span that is recompressed in pieces can grow, and an export that did not warn must open whole.
+    if (this.#reserve(Math.min(bytes, packedBytesOf(line.length)))) this.read.keys.push(packed)
+    else this.reportError(`recording is larger than ${MAX_OPENED_RECORDING_BYTES} bytes: some of its keys are left out`)
   }
 
   #reserve(bytes: number): boolean {
     this.#bytes += bytes
-    this.#isFull = this.#bytes > MAX_READ_BYTES
+    this.#isFull = this.#bytes > MAX_OPENED_RECORDING_BYTES
     return !this.#isFull
   }
 
@@ -149,7 +154,9 @@ export class LineReader {
     const { fromMs, afterSeq, lastSeq } = parts.bounds
     const { blocks } = this.read
     if (!this.#reserve(parts.body.length + (parts.calls?.length ?? 0))) {
-      this.reportError(`recording is larger than ${MAX_READ_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`)
+      this.reportError(
+        `recording is larger than ${MAX_OPENED_RECORDING_BYTES} bytes: opened up to ${Math.floor(fromMs)} ms`
+      )
       return
     }
     if (afterSeq < this.#lastSeq) throw new Error(`block overlaps the previous one: event ${afterSeq}`)

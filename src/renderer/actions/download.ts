@@ -38,6 +38,11 @@ export async function download(name: string, content: Blob, summary?: string): P
   return state === 'saved'
 }
 
+/** Like `download`, followed by the lab's warning about the file, if it has one. */
+export async function downloadExport(name: string, content: Blob, summary: string, warning?: string): Promise<void> {
+  if ((await download(name, content, summary)) && warning !== undefined) toast('warn', `The ${warning}`)
+}
+
 function resultOf(url: string): Promise<DownloadResult> {
   return new Promise((resolve) => {
     const onResult = (event: Event): void => {

@@ -1,8 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { jsonParts, LongText, WrittenJson } from './json-parts'
+import { indentChars, jsonParts, LongText, WrittenJson } from './json-parts'
 
 const textOf = (value: unknown): string => [...jsonParts(value)].join('')
+
+test('indentChars is what indentation adds', () => {
+  const added = (value: unknown): number => JSON.stringify(value, null, 2).length - JSON.stringify(value).length
+  fc.assert(fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => indentChars(value) === added(value)))
+  expect(indentChars({ a: undefined, b: [undefined] })).toBe(added({ a: undefined, b: [undefined] }))
+})
 
 test('the parts are the text of JSON.stringify', () => {
   fc.assert(fc.property(fc.jsonValue({ maxDepth: 8 }), (value) => textOf(value) === JSON.stringify(value)))

@@ -81,3 +81,15 @@ function* slices(texts: readonly string[]): Generator<string> {
 }
 
 const isHighHalf = (code: number): boolean => code >= 0xd800 && code < 0xdc00
+
+/** How much longer `JSON.stringify(value, null, 2)` is than the compact form, for plain data. */
+export function indentChars(value: unknown, depth = 0): number {
+  if (typeof value !== 'object' || value === null) return 0
+  const isList = Array.isArray(value)
+  // A line break and the indentation, and in an object a space after the colon.
+  const lineChars = 1 + 2 * (depth + 1) + (isList ? 0 : 1)
+  let chars = 0
+  for (const one of isList ? value : Object.values(value))
+    if (isList || one !== undefined) chars += lineChars + indentChars(one, depth + 1)
+  return chars === 0 ? 0 : chars + 1 + 2 * depth
+}

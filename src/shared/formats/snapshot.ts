@@ -127,6 +127,8 @@ export const snapshotSchema = z.object({
   events: z.array(eventSchema).max(MAX_SNAPSHOT_EVENTS),
   /** Present in the recording of a failed level. A verdict that this version cannot read does not spoil the rest. */
   level: levelResult.optional().catch(undefined),
+  /** What the snapshot lacks, or why the lab cannot open it whole; absent if it is complete. */
+  warning: z.string().optional().catch(undefined),
   /** SHA-256 of the document without this field, as compact JSON; absent in older files. */
   sum: z.string().optional()
 })

@@ -115,6 +115,8 @@ export const MAX_SETTINGS_BYTES = 64 * 1024
 export const MAX_TRACE_BYTES = 64 * 1024 * 1024
 /** The memory of the live recording. */
 export const MAX_RECORDING_BYTES = 160 * 1024 * 1024
+/** The compressed size up to which a recording is opened. The rest is skipped and reported. */
+export const MAX_OPENED_RECORDING_BYTES = 128 * 1024 * 1024
 /** Recordings from files or from disk that can be open at once. */
 export const OPENED_RECORDS = 2
 /** All saved recordings together; the oldest are deleted first. */

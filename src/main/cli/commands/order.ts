@@ -36,7 +36,11 @@ function fieldOf(text: string): [name: string, value: string | number] {
 }
 
 async function send(node: string, order: Order, flags: TargetFlags): Promise<number> {
-  const { node: view, answer } = await onLab(flags, (lab) => lab.order(node, order))
+  const { node: view, answer } = await onLab(flags, async (lab) => {
+    // Reading the state prints the warning about a temporary ring.
+    await lab.call('lab.state', {})
+    return lab.order(node, order)
+  })
   const { warning, ...fields } = answer
   if (typeof warning === 'string') remark(`warning: ${warning}`)
   if (flags.json === true) printJson({ node: view.id, answer, services: view.services ?? {} })

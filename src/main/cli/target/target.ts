@@ -76,8 +76,8 @@ export interface Import {
 
 export interface ExportedSnapshot {
   readonly text: string
-  /** Which keys the snapshot lacks; null if it is complete. */
-  readonly warning: string | null
+  /** What the snapshot lacks; absent if it is complete. */
+  readonly warning?: string | undefined
 }
 
 /** Failed calls reject with a ChordError. */

@@ -6,17 +6,21 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { Snapshot } from '../../../shared/formats/snapshot'
 import { labRest } from '../../gateway/rest/lab-rest'
 import { InlineHost } from '../../host/inline-host'
+import { TestPeer } from '../../interop/torus/test/test-peer'
 import { createLab } from '../../lab/create-lab'
 import type { Lab } from '../../lab/lab'
 import { keysSettled, ok, PROTO_DIR, settled } from '../../lab/test/testing'
+import { Credentials } from '../../rpc/security/credentials'
+import { mintToken } from '../../rpc/security/ring-token'
 import { apiSettings } from '../../startup/api-options'
 import { cliRing } from './test-ring'
-import { type Ran, ran } from './testing'
+import { printed, type Ran, ran } from './testing'
 
 const KEYS = 60
 const NODES = ['0', '3', '6', '9', 'c'].map((digit) => digit.repeat(40))
 const ADJACENT = NODES.slice(0, 3)
 const ADVICE = '; restart the nodes that are down, and export again'
+const NOT_RUN = 'warning: snapshot may lack keys of 1 node that the lab does not run\n'
 
 let folder = ''
 let file = ''
@@ -37,8 +41,8 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-/** A lab with three copies of each key, which the commands reach. */
-async function servedLab(dataDir: string | undefined): Promise<Lab> {
+/** A lab that the commands reach. */
+async function servedLab(dataDir: string | undefined, replicas = 3): Promise<Lab> {
   const settings = { stabilizeIntervalMs: 200 }
   // Only a lab that can start processes attaches to a ring.
   const program = { command: process.execPath, args: [] }
@@ -46,7 +50,7 @@ async function servedLab(dataDir: string | undefined): Promise<Lab> {
     connect: (options) => new InlineHost(options),
     protoDir: PROTO_DIR,
     program,
-    replicas: 3,
+    replicas,
     settings,
     dataDir
   })
@@ -136,4 +140,72 @@ test('nodes that the lab sees only from outside cause a warning', async () => {
   expect((await exported()).err).toBe(
     'warning: snapshot may lack keys of 2 nodes that the lab sees only from outside\n'
   )
+})
+
+test('the warning about nodes that were down outlasts the events, and ends with one restart', async () => {
+  await crash(await filledLab(join(folder, 'data')), ADJACENT)
+  await closeAll()
+  const lab = await servedLab(join(folder, 'data'))
+  await ok(lab, 'lab.reopen', {})
+  for (let i = 0; i < 6000; i++) lab.model.emit({ type: 'error', text: 'a later error', nodes: [] })
+  expect((await exported()).err).toContain('may lack keys of 3 nodes that were down when the ring was opened')
+  await ok(lab, 'node.restart', { node: ADJACENT[0]! })
+  await keysSettled(lab, KEYS)
+  expect([(await exported()).err, keysInFile()]).toEqual(['', KEYS])
+})
+
+test.each([true, false])('lost keys are still counted after a lesson (data folder: %s)', async (hasFolder) => {
+  const lab = await filledLab(hasFolder ? join(folder, 'data') : undefined)
+  await crash(lab, ADJACENT)
+  await ok(lab, 'lab.reset', { confirm: true, aside: true })
+  await ok(lab, 'lab.reopen', {})
+  const { err } = await exported()
+  expect(err).toBe(
+    `warning: snapshot lacks ${KEYS - keysInFile()} keys that no running node holds${hasFolder ? ADVICE : ''}\n`
+  )
+})
+
+test('a Torus node causes a warning', async () => {
+  const lab = await servedLab(undefined, 1)
+  const { node } = await ok(lab, 'node.add', {})
+  const peer = await TestPeer.start()
+  closing.push(async () => peer.crash())
+  await peer.join(node.address)
+  await expect.poll(() => lab.model.health.strangers).toHaveLength(1)
+  expect((await exported()).err).toBe(NOT_RUN)
+})
+
+test('a node that joined from a terminal causes a warning, until it leaves', async () => {
+  const lab = await servedLab(undefined, 1)
+  const { node } = await ok(lab, 'node.add', {})
+  const running = ran('node', '--join', node.address)
+  try {
+    await expect.poll(() => printed(running)).toContain('has joined the ring')
+    await expect.poll(() => lab.model.nodes.get(node.id)?.predecessor).not.toBe(node.id)
+    expect((await exported()).err).toBe(NOT_RUN)
+  } finally {
+    process.emit('SIGTERM', 'SIGTERM')
+    await running
+  }
+  await expect.poll(async () => (await exported()).err).toBe('')
+})
+
+test('a node that has crashed and is forgotten is not taken for one that the lab does not run', async () => {
+  const lab = await filledLab(undefined)
+  await ok(lab, 'clock.set', { paused: true })
+  await crash(lab, ADJACENT.slice(0, 1))
+  await ok(lab, 'node.forget', { node: ADJACENT[0]! })
+  expect((await exported()).err).toBe('')
+})
+
+test('an attached node causes a warning once it has crashed, but not while the lab hangs it', async () => {
+  const secret = 'a-secret-that-nobody-guesses'
+  const ring = await cliRing(2, undefined, [Credentials.ofRing(secret), Credentials.ofRing(secret)])
+  closing.push(() => ring.close())
+  const lab = await servedLab(undefined)
+  await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: mintToken(secret, 'admin') })
+  await ok(lab, 'node.hang', { node: ring.ids[1]! })
+  expect((await exported()).err).toBe('')
+  await ok(lab, 'node.crash', { node: ring.ids[1]!, confirm: true })
+  expect((await exported()).err).toBe('warning: snapshot may lack keys of 1 node that does not answer\n')
 })

@@ -42,6 +42,7 @@ export function shareableLab(lab: ClosableLab, options: ShareOptions): ClosableL
   return {
     handle: handle as LabApi['handle'],
     subscribe: (listener) => lab.subscribe(listener),
+    refilled: async () => lab.refilled?.(),
     listenCalls: (listener) => lab.listenCalls?.(listener) ?? (() => {}),
     close: () => sharing.close().then(() => lab.close())
   }

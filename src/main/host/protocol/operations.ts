@@ -42,6 +42,8 @@ export interface BulkEntry extends Bytes {
   ttlMs: number
   /** For a restored key: its original expiry in ms since 1970, which replaces `ttlMs`. */
   expiresAtMs?: number
+  /** For a restored key: skip it if a client has written or deleted it meanwhile. */
+  ifAbsent?: true
 }
 
 export interface KeyQuery {

@@ -4,14 +4,14 @@ import { compareRecords } from '../../../shared/recording/compare'
 import type { Moment } from '../../../shared/recording/types'
 import { LabFailure } from '../../host/protocol/failure'
 import { turn } from '../../util/pace'
-import { withSum } from '../../recorder/checksum'
 import type { Recording } from '../../recorder/recording'
 import { lookupIn } from '../../recorder/find-lookup'
 import { historyIn, traceIn } from '../../recorder/traces'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { momentAt, type RecordingSource, sourceOf } from '../history/moments'
-import { documentAt, exportSpan } from '../history/export'
+import { completed, draftAt } from '../history/documents'
+import { exportSpan } from '../history/export'
 
 export function recordingCommands(lab: LabContext): Commands<'record'> {
   const { model } = lab
@@ -32,8 +32,8 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
       if (record === null)
         throw new LabFailure('invalid', `recording cannot be opened: ${read.errors[0] ?? 'it is empty'}`)
       await turn()
-      const { snapshot, state } = await documentAt(source(record.of), record.toMs)
-      return { snapshot: await withSum(snapshot), state, record }
+      const draft = await draftAt(lab, source(record.of), record.toMs)
+      return { snapshot: await completed(draft), state: draft.facts.state, record }
     },
     'record.moment': (request) => {
       const from = source(request.of)

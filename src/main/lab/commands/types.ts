@@ -4,7 +4,7 @@ import type { LongText, WrittenJson } from '../../../shared/formats/json-parts'
 
 /** Responses as the commands return them. The API serialises the chunked values as plain ones. */
 interface Answers extends Omit<Responses, 'record.export' | 'snapshot.read'> {
-  'record.export': { name: string; mime: string; text: LongText }
+  'record.export': Omit<Responses['record.export'], 'text'> & { text: LongText }
   'snapshot.read': Omit<Responses['snapshot.read'], 'snapshot' | 'state'> & {
     snapshot: WrittenJson
     state: WrittenJson

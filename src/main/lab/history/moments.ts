@@ -9,8 +9,9 @@ import { LabFailure } from '../../host/protocol/failure'
 import type { RecordedKeys } from '../../host/keys/recorded-keys'
 import type { KeyQuery, PastTime } from '../../host/protocol/operations'
 import type { Recording } from '../../recorder/recording'
+import type { AbsentKeys } from '../absent-keys'
 import type { HostClient } from '../host-client'
-import type { StoppedRing } from '../ring-plan'
+import { isUp, type StoppedRing } from '../ring-plan'
 import type { LabModel } from '../state/model'
 import type { Recordings } from './recordings'
 
@@ -114,20 +115,23 @@ export async function keyHistoryAt(
 }
 
 /** The live ring's state and all its records at the same moment. Fetching the records may be slow. */
-export async function ringNow(lab: LabHistory): Promise<StoppedRing> {
+export async function ringNow(lab: LabHistory & { readonly absentKeys: AbsentKeys }): Promise<StoppedRing> {
   // Once `sync` returns, the host has reported every earlier event.
   const { atMs } = await lab.host.call('sync', {})
   const state = lab.model.state()
   const { keyDigest } = lab.host
-  const { records } = await lab.host.call('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
-  return { state, records, keyDigest }
+  const [lost, { records }] = await Promise.all([
+    lab.absentKeys.lost(),
+    lab.host.call('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
+  ])
+  return { state, records, keyDigest, lost }
 }
 
 /** Every record that a node held at a lab time. Throws LabFailure if there are too many for a snapshot. */
 export async function recordsAt(source: RecordingSource, atMs: number): Promise<SnapshotRecord[]> {
-  const { past } = pastOf(source, atMs)
-  // Without live nodes, there may have been no host to track keys.
-  const records = past.live.length === 0 ? [] : await source.keys.records(past)
+  const { past, nodes } = pastOf(source, atMs)
+  // If no node was up, there may have been no host to track keys.
+  const records = [...nodes.values()].some(isUp) ? await source.keys.records(past) : []
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
   return records

@@ -2,7 +2,7 @@
 import type { Responses } from '../../../shared/api/contract'
 import type { ExportFormat } from '../../../shared/recording/types'
 import { sendRequest, type Answer } from '../../state/queries/session'
-import { download } from '../../actions/download'
+import { downloadExport } from '../../actions/download'
 import { failureMessage } from '../../actions/lab'
 import { labNowMs, recordShown, windowStore } from '../../state/window/lab'
 import { goTo } from '../../actions/rewind'
@@ -18,7 +18,7 @@ export type SpanMs = number | null
 export type SpanFormat = ExportFormat | 'film'
 
 /** The bounds of a span, ms of lab time. */
-export function spanNow(lengthMs: SpanMs): { fromMs?: number; toMs?: number } {
+function spanNow(lengthMs: SpanMs): { fromMs?: number; toMs?: number } {
   if (lengthMs === null) return {}
   const toMs = Math.ceil(labNowMs())
   return { fromMs: Math.max(0, toMs - lengthMs), toMs }
@@ -33,13 +33,16 @@ export async function exportSpan(format: SpanFormat, lengthMs: SpanMs, signal: A
     return typeof film === 'string' ? film : saveAs('webm', film)
   }
   signal.addEventListener('abort', cancelLatestExport)
-  const answer = await sendRequest('record.export', { format, ...span, ...recordShown() })
+  // The window's time lags behind the lab's, so a span that ends now would miss the latest writes.
+  const { rewound, snapshot } = windowStore.get()
+  const end = rewound === null && snapshot === null ? { toMs: undefined } : {}
+  const answer = await sendRequest('record.export', { format, ...span, ...end, ...recordShown() })
   signal.removeEventListener('abort', cancelLatestExport)
   if (signal.aborted) return null
   if (!answer.ok) return failureMessage(answer.error)
-  const { name, mime, text } = answer.value
+  const { name, mime, text, warning } = answer.value
   const ending = format === 'snapshot' ? 'torus.json' : name.slice(name.indexOf('.') + 1)
-  return saveAs(ending, new Blob([text], { type: mime }))
+  return saveAs(ending, new Blob([text], { type: mime }), warning)
 }
 
 /** The lab replies to an export only at its end, so the window knows its task only by the title. */
@@ -49,8 +52,8 @@ function cancelLatestExport(): void {
   if (latest !== undefined) void sendRequest('task.cancel', { task: latest.task })
 }
 
-function saveAs(ending: string, content: Blob): null {
-  void download(fileName(new Date(), ending), content, bytes(content.size))
+function saveAs(ending: string, content: Blob, warning?: string): null {
+  void downloadExport(fileName(new Date(), ending), content, bytes(content.size), warning)
   return null
 }
 

@@ -1,0 +1,81 @@
+/** Takes the snapshot of the live ring or of a recorded moment, and completes it with its warning and checksum. */
+import { indentChars } from '../../../shared/formats/json-parts'
+import type { Snapshot, SnapshotRecord } from '../../../shared/formats/snapshot'
+import type { LabState } from '../../../shared/model/types'
+import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
+import { withSum } from '../../recorder/checksum'
+import type { Recording } from '../../recorder/recording'
+import { buildSnapshot } from '../../recorder/snapshot'
+import { Pacer } from '../../util/pace'
+import type { LabContext } from '../lab-context'
+import { type ExportFacts, exportWarning } from './export-warning'
+import { type RecordingSource, recordsAt, ringNow } from './moments'
+
+/** How many events a snapshot includes. */
+const SNAPSHOT_EVENTS = 5000
+
+/** A snapshot without its warning and checksum. */
+export interface Draft {
+  snapshot: Snapshot
+  facts: ExportFacts
+}
+
+/** The recording that follows a document: the length of its lines, and its compressed size. */
+export interface RecordingSize {
+  chars: number
+  bytes: number
+}
+
+/** The live ring, once it is filled. */
+export async function draftNow(lab: LabContext): Promise<Draft> {
+  const isRefilling = !(await lab.refills.ended())
+  const { state, records, lost } = await ringNow(lab)
+  // Refuse to write a snapshot that could not be read back.
+  if (records.length > MAX_SNAPSHOT_KEYS)
+    throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
+  const lacking = new Set(lost)
+  if (lacking.size > 0) for (const { key, deleted } of records) if (!deleted) lacking.delete(key)
+  const unreadFolders = lab.absentKeys.unreadFolders(state, records, lost)
+  const { isAttached } = lab.unsavedWork
+  return {
+    snapshot: snapshotOf(lab.model.record, state, records, lab.timers.wall()),
+    facts: { state, isRefilling, lostKeys: lacking.size, unreadFolders, isAttached }
+  }
+}
+
+/** The ring at a recorded moment. It can still be shown if its keys are no longer known, or are too many. */
+export async function draftAt(lab: LabContext, source: RecordingSource, atMs: number): Promise<Draft> {
+  const { recording } = source
+  // Each step unpacks blocks, which is slow.
+  const pace = new Pacer()
+  const { state } = recording.at(atMs)
+  await pace.rest()
+  const isThisRun = recording === lab.model.record
+  const facts: ExportFacts = { state, isRefilling: isThisRun && lab.refills.wasRunningAt(atMs), unreadFolders: 0 }
+  const records = await recordsAt(source, state.atMs).catch((cause: unknown): SnapshotRecord[] => {
+    facts.keysError = failureOf(cause).message
+    return []
+  })
+  if (isThisRun) facts.unreadFolders = lab.absentKeys.unreadFolders(state, records)
+  await pace.rest()
+  return { snapshot: snapshotOf(recording, state, records, state.startedAt + state.atMs), facts }
+}
+
+function snapshotOf(recording: Recording, state: LabState, records: SnapshotRecord[], wallMs: number): Snapshot {
+  const events = recording.excerpt(state.seq + 1, SNAPSHOT_EVENTS)
+  return buildSnapshot(state, records, events, new Date(wallMs).toISOString(), `torus-lab ${state.version}`)
+}
+
+/** Adds the warning and the checksum. A document is saved on one line before a recording, and indented otherwise. */
+export async function completed({ snapshot, facts }: Draft, recording?: RecordingSize): Promise<Snapshot> {
+  const warningFor = (fileBytes: number) => exportWarning(facts, { fileBytes, recordingBytes: recording?.bytes ?? 0 })
+  const withWarning = (warning: string | undefined): Snapshot =>
+    warning === undefined ? snapshot : { ...snapshot, warning }
+  // Serializing is slow, so the checksum's pass also measures the document.
+  let bytes = 0
+  const document = await withSum(withWarning(warningFor(0)), (part) => (bytes += Buffer.byteLength(part)))
+  const rest = `,"sum":"${document.sum}"\n`.length + (recording?.chars ?? indentChars(document))
+  const warning = warningFor(bytes + rest)
+  return warning === document.warning ? document : withSum(withWarning(warning))
+}
