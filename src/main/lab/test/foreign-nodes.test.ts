@@ -57,3 +57,21 @@ it('a ring with several copies rejects a Torus node with the reason, and stays i
   expect(model.state().health.strangers).toBeUndefined()
   expect(model.state().keys).toBe(20)
 })
+
+it('a load avoids the keys of a Torus node, which the lab cannot list', async () => {
+  lab = inlineLab()
+  const { model } = lab
+  await ok(lab, 'lab.start', { count: 1, sampleKeys: 0 })
+  const { nodes } = await settled(lab, 1)
+  peer = await TestPeer.start()
+  await peer.join(nodes[0]?.address ?? '')
+  const { id } = peer.self
+  await expect.poll(() => model.state().nodes[0], WAIT).toMatchObject({ predecessor: id, servedFrom: id })
+  const keys = Array.from({ length: 100 }, (_, i) => `load:1:${i}`)
+  for (const key of keys) await ok(lab, 'key.put', { key, value: { encoding: 'utf8', data: 'old' } })
+  // Only the Torus node's keys remain.
+  for (const { key } of (await ok(lab, 'key.list', { limit: keys.length })).rows) await ok(lab, 'key.delete', { key })
+  await ok(lab, 'load.start', { mix: { get: 100, put: 0, delete: 0 }, forMs: 600_000 })
+  await expect.poll(() => model.workload?.answered, WAIT).toBeGreaterThan(100)
+  expect((await ok(lab, 'load.stop', {})).workload.verdict).toMatchObject({ wrongReads: 0 })
+})

@@ -194,6 +194,15 @@ describe('a load', () => {
     expect(await wrongReadsOf(lab, { keys: 2, consistency: 'one' })).toBeGreaterThan(0)
   })
 
+  test.each(['keys', 'group'] as const)('on the %s of a fresh ring is not delayed, so seeds repeat', async (target) => {
+    const lab = await started(inMemory())
+    await formGroup(lab, idsOf(lab.model.state()).slice(0, 3))
+    const beforeMs = lab.model.atMs()
+    const { atMs } = await ok(lab, 'lab.alive', {})
+    const { workload } = await ok(lab, 'load.start', { asks: target, forMs: 1 })
+    expect(workload.startedAtMs - atMs).toBeCloseTo(atMs - beforeMs, 1)
+  })
+
   test('starts only once when two requests arrive together', async () => {
     const lab = await started(inMemory())
     const results = await Promise.allSettled([startLoad(lab), startLoad(lab)])
