@@ -199,24 +199,29 @@ test('closing while the ring returns from a lesson asks about all of it, and sav
   expect(savedSnapshots(desktop).map(({ keys }) => keys.length)).toEqual([5005])
 })
 
-test('a snapshot that lacks keys keeps the app open until the user agrees', { tag: '@ci' }, async ({ desktop }) => {
+test('a snapshot that lacks keys keeps the app open until the user agrees', { tag: '@ci' }, async ({ nodes }) => {
+  const desktop = await launchDesktop({ nodes, sampleKeys: 5 }, ['--replicas=1'])
   const { page } = desktop
-  await addNode(desktop)
-  await page.evaluate(() => window.torusLab?.call('settings.set', { replicas: 1 }))
-  await expect
-    .poll(async () => (await labState(page)).nodes.reduce((sum, one) => sum + one.keys + (one.copies ?? 0), 0))
-    .toBe(5)
-  const node = (await labState(page)).nodes.find(({ keys }) => keys > 0)?.id ?? ''
-  await page.evaluate((id) => window.torusLab?.call('node.crash', { node: id, confirm: true }), node)
-  const questions = await answerWith(desktop, 'Save snapshot…', 'Stay')
-  await closeWindow(desktop)
-  await expect
-    .poll(questions)
-    .toEqual([expect.stringContaining('before quitting'), expect.stringMatching(/The snapshot lacks \d keys? that no/)])
-  expect(savedNodes(desktop)).toEqual([3])
-  await answerWith(desktop, 'Save snapshot…', 'Quit anyway')
-  await closeWindow(desktop)
-  expect(await desktop.ended).toBe(0)
+  try {
+    await expect.poll(async () => (await labState(page)).tasks.map(({ state }) => state)).toEqual(['done'])
+    await expect.poll(async () => (await labState(page)).nodes.reduce((sum, { keys }) => sum + keys, 0)).toBe(5)
+    const node = (await labState(page)).nodes.find(({ keys }) => keys > 0)?.id ?? ''
+    await page.evaluate((id) => window.torusLab?.call('node.crash', { node: id, confirm: true }), node)
+    const questions = await answerWith(desktop, 'Save snapshot…', 'Stay')
+    await closeWindow(desktop)
+    await expect
+      .poll(questions)
+      .toEqual([
+        expect.stringContaining('before quitting'),
+        expect.stringMatching(/The snapshot lacks \d keys? that no/)
+      ])
+    expect(savedNodes(desktop)).toEqual([2])
+    await answerWith(desktop, 'Save snapshot…', 'Quit anyway')
+    await closeWindow(desktop)
+    expect(await desktop.ended).toBe(0)
+  } finally {
+    await closeDesktop(desktop)
+  }
 })
 
 // A question would be answered with Cancel, and the app would not end.
