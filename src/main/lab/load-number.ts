@@ -29,7 +29,8 @@ export async function unusedNumber(
 /** Includes the keys in the folders of down nodes, which may restart during the load. */
 async function keyNames({ model, host }: LabContext): Promise<string[] | null> {
   const nodes = [...model.nodes.values()]
-  if (nodes.some(({ outside, strangers }) => outside === true || strangers !== undefined)) return null
+  const hasUnlisted = model.truth.live.some((id) => !model.nodes.has(id))
+  if (hasUnlisted || nodes.some(({ outside }) => outside === true)) return null
   const all = { node: null, offset: 0, limit: Number.MAX_SAFE_INTEGER, sort: 'key', descending: false } as const
   const { rows } = await host.call('keys', { ...all, search: KEY_PREFIX })
   const folders = nodes.filter(({ state, kept = 0 }) => DEAD_STATES.includes(state) && kept > 0).map(({ id }) => id)
