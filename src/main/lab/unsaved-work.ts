@@ -26,6 +26,8 @@ export class UnsavedWork {
   readonly #refills: Refills
   #baseline: string | null = null
   #isBuilding = false
+  /** Whether the last `sync` found the data folder deleted, which leaves the ring only in memory. */
+  #isFolderDeleted = false
   /** The ring that is being filled, and whether it is the user's earlier one. */
   #incoming: { ring: RingContents; isReturning: boolean } | null = null
 
@@ -41,7 +43,7 @@ export class UnsavedWork {
     const isNew = this.#isBuilding && this.#incoming?.isReturning !== true
     if (this.isAttached || isNew || this.#model.settings.program === true) return null
     const { nodes, keys, fingerprint } = this.#userRing()
-    const inMemory = nodes.filter(({ kept }) => kept === undefined).length
+    const inMemory = nodes.filter(({ kept }) => kept === undefined || this.#isFolderDeleted).length
     return inMemory === 0 || fingerprint === this.#baseline ? null : { nodes: inMemory, keys }
   }
 
@@ -49,6 +51,9 @@ export class UnsavedWork {
   async sync(): Promise<void> {
     // A host that has exited has nothing more to report.
     await this.#host.callIfUp('sync', {}).catch(() => undefined)
+    const isOnDisk = this.#model.live().some(({ kept }) => kept !== undefined)
+    const folder = isOnDisk ? await this.#host.callIfUp('session', {}).catch(() => undefined) : undefined
+    this.#isFolderDeleted = folder?.isDeleted === true
   }
 
   /** Call it before exporting a snapshot, and call the returned function once the snapshot is written. */

@@ -209,7 +209,10 @@ export interface ProcessFolderRequest {
 /** Operations on the data folder. */
 interface DiskOps {
   /** The saved nodes and ring settings of the previous run. `problem`: what was wrong with them. */
-  session: { request: Record<string, never>; response: { session: ManifestData | null; problem?: string | null } }
+  session: {
+    request: Record<string, never>
+    response: { session: ManifestData | null; problem?: string | null; isDeleted?: boolean }
+  }
   /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
   savedKeys: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
   /** Prepares the folder of a node that is about to start in its own process. */

@@ -49,6 +49,15 @@ describe.skipIf(process.platform === 'win32')('a deleted data folder', () => {
     expect(existsSync(folder)).toBe(false)
   })
 
+  test('leaves the ring unsaved, so that quitting asks', async () => {
+    const { lab, folder } = await opened(3)
+    await lab.unsavedWork.sync()
+    expect(lab.unsavedWork.atRisk()).toBeNull()
+    rmSync(folder, { recursive: true })
+    await lab.unsavedWork.sync()
+    expect(lab.unsavedWork.atRisk()).toEqual({ nodes: 4, keys: KEYS.length })
+  })
+
   test('takes writes again once it is moved back', async () => {
     const { lab, folder } = await opened(1)
     renameSync(folder, `${folder}.away`)
