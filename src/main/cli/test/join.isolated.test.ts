@@ -46,7 +46,7 @@ test("a lab's status reports a node that joins from a terminal, until it leaves"
   await withNode(['--join', node.address], async () => {
     await expect
       .poll(() => lab.model.health.sentence)
-      .toBe('2 nodes · ring ideal · keys unknown · 1 more node that this lab does not run')
+      .toBe('2 nodes · 1 more that this lab does not run · ring ideal · keys unknown')
     expect(lab.model.health).toMatchObject({ level: 'ideal', behind: [], broken: [] })
   })
   await expect.poll(() => lab.model.health.sentence).toBe('2 nodes · ring ideal · 0 keys')
@@ -65,6 +65,6 @@ test('a node that joins with a forgotten folder hands its keys to the lab when i
   await ok(lab, 'node.forget', { node })
   await settled(lab, 3)
   const args = ['--data', join(folder, 'nodes', `${node}.forgotten-1`), '--join', nodeOf(lab, other).address]
-  await withNode(args, () => expect.poll(() => lab.model.health.sentence).toContain('1 more node that this lab'))
+  await withNode(args, () => expect.poll(() => lab.model.health.sentence).toContain('1 more that this lab'))
   await expectAll(lab)
 })

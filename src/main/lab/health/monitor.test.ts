@@ -254,8 +254,8 @@ test('nodes that the lab does not run are members, even side by side; a forgotte
   expect(announcing(new HealthMonitor(), '3000').check(mixed)).toMatchObject({
     level: 'ideal',
     behind: [],
-    sentence: '7 nodes · ring ideal · at least 200 keys · 3 more nodes that this lab does not run',
-    short: '7 nodes · ideal · 3 external'
+    sentence: '7 nodes · 3 more that this lab does not run · ring ideal · at least 200 keys',
+    short: '7 nodes · 3 external · ideal'
   })
 
   const all = [...RING, '3000'].sort()

@@ -37,7 +37,6 @@ import {
   type Summary,
   partitionSummary,
   startingSummary,
-  withExternalNodes,
   withFaults,
   withForeignNodes
 } from './summary'
@@ -174,14 +173,13 @@ export class HealthMonitor {
     const isPadding = settings.program === true ? () => false : paddingAmong(this.#seen)
     const waits = unservedRanges(live)
     const silent = silentNodes(live, waits)
-    const summary = withWaits(condition(view, input, live, truth, isPadding, external.length > 0), waits)
+    const summary = withWaits(condition(view, input, live, truth, isPadding, external.length), waits)
     if (silent.length > 0) Object.assign(view, { silent })
     // A fault that is on explains the silence, and the summary already mentions it.
     if (!faults.some(({ state }) => state === 'on')) Object.assign(summary, withSilent(summary, silent))
     if (partition !== null) Object.assign(summary, partitionSummary(partition))
     const others = faults.filter(({ state, what }) => state === 'on' && (partition === null || what.kind !== 'cut'))
     Object.assign(summary, withFaults(summary, others.length))
-    Object.assign(summary, withExternalNodes(summary, external.length))
     const sides = partition === null ? {} : { sides: partition.map((nodes) => sideOf(nodes, writes)) }
     if (strangers.length === 0) return { ...view, ...summary, ...sides }
     return { ...view, ...summary, ...withForeignNodes(summary, strangers.length), ...sides, strangers }
@@ -253,7 +251,7 @@ function condition(
   live: NodeView[],
   truth: IdealRing,
   isPadding: IsPadding,
-  hasExternal: boolean
+  external: number
 ): Pick<HealthView, 'level' | 'ownerless'> & Summary {
   if (input.starting !== null) return { level: 'starting', ...startingSummary(input.starting.total, input.starting.up) }
   const joining = [...input.nodes].filter((node) => node.state === 'starting' || node.state === 'joining')
@@ -276,15 +274,15 @@ function condition(
   const leaving = live.filter((node) => node.state === 'leaving')
   if (leaving.length > 0) return { level: 'ideal', ...movingSummary(moving(leaving, 'leaving', input)) }
   if (input.losses.areRecent) return { level: 'lost', ...lossSummary(input.losses.by) }
-  const ownerless = hasExternal ? 0 : countOwnerless(live, input.epochs)
+  const ownerless = external > 0 ? 0 : countOwnerless(live, input.epochs)
   // The released level `ideal` is about the pointers alone.
   if (ownerless > 0) return { level: 'ideal', ownerless, ...ownerlessSummary(ownerless) }
   const fingersWrong = view.behind.reduce((sum, one) => sum + one.fingersWrong, 0)
   const { keys, replicaCounts } = input
-  const isPartial = hasExternal || hasUnknownCounts([...input.nodes])
+  const isPartial = external > 0 || hasUnknownCounts([...input.nodes])
   return {
     level: 'ideal',
-    ...idealSummary({ live: view.live, keys, isPartial, replicaCounts, fingersWrong, lost: view.lostKeys })
+    ...idealSummary({ live: view.live, external, keys, isPartial, replicaCounts, fingersWrong, lost: view.lostKeys })
   }
 }
 

@@ -44,6 +44,8 @@ export function startingSummary(total: number, up: number): Summary {
 /** An ideal ring. */
 export interface Ideal {
   live: number
+  /** Further members, which this lab does not run. */
+  external: number
   keys: number
   /** Whether `keys` and `replicaCounts` omit the keys of some nodes. */
   isPartial: boolean
@@ -55,18 +57,21 @@ export interface Ideal {
   lost: number
 }
 
-export function idealSummary({ live, keys, isPartial, replicaCounts, fingersWrong, lost }: Ideal): Summary {
+export function idealSummary({ live, external, keys, isPartial, replicaCounts, fingersWrong, lost }: Ideal): Summary {
   const nodes = plural(live, 'node')
+  // This comes first, because the top bar truncates a long summary.
+  const lead = external === 0 ? nodes : `${nodes} · ${external} more that this lab does not run`
+  const shortLead = external === 0 ? nodes : `${nodes} · ${external} external`
   const end = lost === 0 ? '' : ` · ${lost.toLocaleString('en-US')} lost`
   const replicas = isPartial ? '' : replicasClause(keys, replicaCounts)
   if (fingersWrong === 0)
     return {
-      sentence: `${nodes} · ring ideal · ${keyCountWords(keys, isPartial)}${replicas}${end}`,
-      short: `${nodes} · ideal`
+      sentence: `${lead} · ring ideal · ${keyCountWords(keys, isPartial)}${replicas}${end}`,
+      short: `${shortLead} · ideal`
     }
   const fingers = plural(fingersWrong, 'finger')
-  const short = `${nodes} · ${fingers} settling`
-  return { sentence: `${nodes} · ring ideal · ${fingers} still settling${end}`, short }
+  const short = `${shortLead} · ${fingers} settling`
+  return { sentence: `${lead} · ring ideal · ${fingers} still settling${end}`, short }
 }
 
 export function ownerlessSummary(ranges: number): Summary {
@@ -86,15 +91,6 @@ export function withForeignNodes({ sentence, short }: Summary, count: number): S
   return {
     sentence: `${sentence} · ${nodes}: no guarantees for ${count === 1 ? 'its' : 'their'} keys`,
     short: `${short} · ${nodes}`
-  }
-}
-
-/** Appends the number of members that report nothing to this lab, although they run its program. */
-export function withExternalNodes({ sentence, short }: Summary, count: number): Summary {
-  if (count === 0) return { sentence, short }
-  return {
-    sentence: `${sentence} · ${plural(count, 'more node')} that this lab does not run`,
-    short: `${short} · ${count} external`
   }
 }
 
