@@ -78,7 +78,6 @@ function entriesOf(keys: readonly SnapshotRecord[], nowMs: number): BulkEntry[] 
     encoding,
     data: value,
     ttlMs: 0,
-    ifAbsent: true,
     ...(expiresAt === null ? {} : { expiresAtMs: expiresAt })
   }))
 }

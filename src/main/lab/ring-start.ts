@@ -131,7 +131,9 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
       ids.length === 0 ? { nodes: [] } : await startNodes(lab, { count: ids.length, ids, machines: machinesOf(nodes) })
     if (entries.length > 0) {
       const title = `Restore ${plural(entries.length, 'key')}`
-      checkDone(await startBulk(lab, title, null, { kind: 'entries', entries }, entries.length).ended)
+      checkDone(
+        await startBulk(lab, title, null, { kind: 'entries', entries }, entries.length, { ifAbsent: true }).ended
+      )
     }
     if (hung.length > 0) await lab.faults.set({ faults: [{ kind: 'hang', nodes: hung }], title: 'hang' })
     if (latency.length > 0) await lab.faults.set({ faults: delaysOf(latency), title: 'latency' })

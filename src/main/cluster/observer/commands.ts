@@ -1,11 +1,13 @@
 /** The commands that observers may send to a node's process: the public host operations, and those on the process. */
 import type { ProcessUse } from '../../../shared/api/responses'
 import type { Role } from '../../rpc/security/roles'
-import type { HostOp, HostOps } from '../../host/protocol/operations'
+import type { BulkRequest, HostOp, HostOps } from '../../host/protocol/operations'
 import type { Enrolled, EnrollRequest } from '../../host/platform/enrollment'
 
 /** All operations that a process serves. */
-export interface ProcessOps extends Pick<HostOps, Passed> {
+export interface ProcessOps extends Pick<HostOps, Exclude<Passed, 'bulk'>> {
+  /** Only the lab's own threads restore a ring, so `ifAbsent` is not part of this interface. */
+  bulk: { request: Omit<BulkRequest, 'ifAbsent'>; response: HostOps['bulk']['response'] }
   use: { request: Record<string, never>; response: ProcessUse }
   /** Exits the process at once, losing its memory. */
   crash: HostOps['crash']

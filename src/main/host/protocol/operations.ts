@@ -42,8 +42,6 @@ export interface BulkEntry extends Bytes {
   ttlMs: number
   /** For a restored key: its original expiry in ms since 1970, which replaces `ttlMs`. */
   expiresAtMs?: number
-  /** For a restored key: skip it if a client has written or deleted it meanwhile. */
-  ifAbsent?: true
 }
 
 export interface KeyQuery {
@@ -319,6 +317,8 @@ export interface BulkRequest {
   source:
     | { kind: 'generate'; count: number; prefix: string; after?: number; width?: number }
     | { kind: 'entries'; entries: BulkEntry[] }
+  /** For a restore: skip the keys that a client has written or deleted meanwhile. */
+  ifAbsent?: true
 }
 
 export interface WorkloadRequest {
