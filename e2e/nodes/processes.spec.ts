@@ -96,7 +96,13 @@ test.describe('a ring of other processes', () => {
       }
       await win.showTab('Statistics')
       await expect.soft(win.page.getByRole('region', { name: 'Keys per node' })).toContainText('Unknown')
-      await expect.soft(win.page.getByRole('region', { name: 'Now', exact: true })).toContainText('calls/s?')
+      // The rate includes the previous test's ring until the window's time has moved on, which takes a batch.
+      await expect
+        .poll(async () => {
+          await lab.call('key.follow', { keys: [] })
+          return win.page.getByRole('region', { name: 'Now', exact: true }).textContent()
+        })
+        .toContain('calls/s?')
       await win.showTab('Timeline')
       await expect.soft(win.panel('Timeline')).toContainText(/Keys\?.*Calls\/s\?/)
       await win.barButton('Tables').click()
