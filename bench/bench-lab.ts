@@ -6,7 +6,7 @@ import { type FingerSpan, LIVE_STATES, type NodeView } from '../src/shared/model
 import { foldFingers, sameFingers } from '../src/main/chord/routing/fingers'
 import { sameList } from '../src/main/chord/ring/steps'
 import { Lab } from '../src/main/lab/lab'
-import { DEFAULT_SETTINGS } from '../src/main/lab/settings-store'
+import { DEFAULT_SETTINGS } from '../src/main/lab/settings/settings-store'
 import type { HostConnection } from '../src/main/host/protocol/connection'
 import { WorkerHost } from '../src/main/cluster/thread/worker-host'
 import { REAL_TIME } from '../src/main/util/timers'

@@ -16,7 +16,7 @@ const STAY = 0
 /** An overloaded ring must not keep the window from closing. */
 const SYNC_BOUND_MS = 2000
 
-/** A lab that knows whether its ring is saved (`lab/unsaved-work.ts`). */
+/** A lab that knows whether its ring is saved (`lab/ring/unsaved-work.ts`). */
 export interface GuardedLab extends LabApi {
   readonly unsavedWork: {
     atRisk(): { nodes: number; keys: number } | null

@@ -11,7 +11,7 @@ import { PartitionKeys } from './health/partition-keys'
 import { labClient } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
 import type { LabModel } from './state/model'
-import type { UnsavedWork } from './unsaved-work'
+import type { UnsavedWork } from './ring/unsaved-work'
 
 export class Lab {
   readonly model: LabModel

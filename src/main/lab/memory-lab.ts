@@ -7,7 +7,7 @@ import { PlatformHost } from '../host/platform-host'
 import type { HostConnection } from '../host/protocol/connection'
 import { Lab } from './lab'
 import type { LabOptions } from './lab-context'
-import { initialSettings, inMemorySettings } from './settings-store'
+import { initialSettings, inMemorySettings } from './settings/settings-store'
 
 export interface MemoryLabOptions extends Pick<LabOptions, 'settingsFile' | 'reader' | 'forker'> {
   /** Override the saved settings for the first ring. */

@@ -3,8 +3,8 @@ import { DEFAULT_SAVED_SETTINGS, type SavedSettings, settingsFields } from '../.
 import { MAX_TAB_NODES } from '../../shared/ring/limits'
 import { messageOf } from '../../shared/util/errors'
 import { LabFailure } from '../host/protocol/failure'
-import { readSettings } from '../lab/read-settings'
-import { type SettingsFile, SettingsStore } from '../lab/settings-store'
+import { readSettings } from '../lab/settings/read-settings'
+import { type SettingsFile, SettingsStore } from '../lab/settings/settings-store'
 
 const FIELDS = { ...settingsFields, nodes: settingsFields.nodes.max(MAX_TAB_NODES) }
 const PLACE = 'this browser'

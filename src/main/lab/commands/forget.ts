@@ -4,7 +4,7 @@ import { plural } from '../../../shared/util/words'
 import { DEAD_STATES } from '../../../shared/model/types'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
-import { unlist } from '../parked-ring'
+import { unlist } from '../ring/parked-ring'
 import { findNode, notIn } from '../node-lookup'
 
 export function forgetCommands(lab: LabContext): Pick<Commands<'node'>, 'node.forget' | 'node.forgetAll'> {

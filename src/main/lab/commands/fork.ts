@@ -14,8 +14,8 @@ import type { ForkKey } from '../fork/fork'
 import type { LabContext } from '../lab-context'
 import { findNode } from '../node-lookup'
 import { momentAt, recordsAt, sourceOf } from '../history/moments'
-import { refuseProgram, planOfLiving } from '../ring-plan'
-import { replaceRing } from '../parked-ring'
+import { refuseProgram, planOfLiving } from '../ring/ring-plan'
+import { replaceRing } from '../ring/parked-ring'
 
 export function forkCommands(lab: LabContext): Commands<'fork'> {
   return {

@@ -15,7 +15,7 @@ import type { LabContext } from '../lab-context'
 import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { findNode, notIn, readId } from '../node-lookup'
 import { warnOfLeave } from './order'
-import { startNodes } from '../ring-start'
+import { startNodes } from '../ring/ring-start'
 
 /** Throws LabFailure if `count` more nodes would exceed a limit. */
 export function checkCapacity(lab: LabContext, count: number): void {

@@ -8,10 +8,10 @@ import { Engine } from '../../scenario/engine'
 import { LabDriver, type LabClient } from '../../scenario/lab-driver'
 import { readScenario } from '../../scenario/read'
 import type { Commands } from './types'
-import { ActionWatcher } from '../action-watcher'
+import { ActionWatcher } from '../scenarios/action-watcher'
 import type { LabContext } from '../lab-context'
-import { outlineOf, ScenarioGuide, withLabels } from '../scenario-guide'
-import { shippedScenarios } from '../shipped-scenarios'
+import { outlineOf, ScenarioGuide, withLabels } from '../scenarios/scenario-guide'
+import { shippedScenarios } from '../scenarios/shipped-scenarios'
 
 /** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
 export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands<'scenario'> {

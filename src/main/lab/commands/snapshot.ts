@@ -4,8 +4,8 @@ import { LabFailure } from '../../host/protocol/failure'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { completed, draftNow } from '../history/documents'
-import { replaceRing } from '../parked-ring'
-import { isUp } from '../ring-plan'
+import { replaceRing } from '../ring/parked-ring'
+import { isUp } from '../ring/ring-plan'
 
 export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
   return {

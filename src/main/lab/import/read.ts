@@ -14,7 +14,7 @@ import { type ReadRecording, readLines, splitRecord } from '../../recorder/recor
 import { type SpanRequest, writeSpan, type WrittenPart } from '../../recorder/exports/formats'
 import { readSnapshot } from '../../recorder/snapshot'
 import { readSavedRun } from '../history/run-folder'
-import { type RingPlan, planOf } from '../ring-plan'
+import { type RingPlan, planOf } from '../ring/ring-plan'
 import { snapshotState } from '../state/snapshot-state'
 import { type KeyEntries, parseEntries } from './entries'
 

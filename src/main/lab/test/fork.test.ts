@@ -4,7 +4,7 @@ import { forkResult, type ForkRun } from '../../../shared/api/fork'
 import { foldBatch } from '../../../shared/model/lab-state'
 import type { LabState } from '../../../shared/model/types'
 import { actsIn } from '../fork/acts'
-import { inMemorySettings, withReplicas } from '../settings-store'
+import { inMemorySettings, withReplicas } from '../settings/settings-store'
 import { VirtualLab } from '../virtual-lab'
 import { ok, refusal, send } from './testing'
 

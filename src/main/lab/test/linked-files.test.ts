@@ -21,7 +21,7 @@ import { DEFAULT_SAVED_SETTINGS } from '../../../shared/api/settings'
 import { SavedLink } from '../../gateway/share/saved-link'
 import { DataFolder } from '../../host/data/data-folder'
 import { fileToken } from '../../startup/api-options'
-import { openSettings } from '../settings-file'
+import { openSettings } from '../settings/settings-file'
 
 let root = ''
 const at = (path: string): string => join(root, path)

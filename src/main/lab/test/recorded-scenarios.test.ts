@@ -5,7 +5,7 @@ import { isLiveRecord } from '../../../shared/formats/snapshot'
 import type { LabSettings, NodeState } from '../../../shared/model/types'
 import { readScenario } from '../../scenario/read'
 import { SimRandom } from '../../sim/random'
-import { inMemorySettings, withReplicas } from '../settings-store'
+import { inMemorySettings, withReplicas } from '../settings/settings-store'
 import { VirtualLab } from '../virtual-lab'
 import { ok, send, settled, waitFor } from './testing'
 

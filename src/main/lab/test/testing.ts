@@ -18,7 +18,7 @@ import { InlineHost } from '../../host/inline-host'
 import type { HostOp, HostRequest, HostResponse } from '../../host/protocol/operations'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
-import { inMemorySettings, withReplicas } from '../settings-store'
+import { inMemorySettings, withReplicas } from '../settings/settings-store'
 import { VirtualLab } from '../virtual-lab'
 
 export const PROTO_DIR = fileURLToPath(new URL('../../../../proto', import.meta.url))

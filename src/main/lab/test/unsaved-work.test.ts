@@ -5,7 +5,7 @@ import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { InlineHost } from '../../host/inline-host'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
-import type { RingSize } from '../unsaved-work'
+import type { RingSize } from '../ring/unsaved-work'
 import { inlineLab, ok, PROTO_DIR, refusal, settled, virtualLab } from './testing'
 
 let lab: Lab

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import type { FaultView } from '../../shared/model/fault'
-import type { HeldView } from '../../shared/model/held-messages'
-import { readScenario } from '../scenario/read'
+import type { FaultView } from '../../../shared/model/fault'
+import type { HeldView } from '../../../shared/model/held-messages'
+import { readScenario } from '../../scenario/read'
 import { ScenarioRecorder } from './scenario-recorder'
 
 const [A, B] = ['1'.repeat(40), '9'.repeat(40)]

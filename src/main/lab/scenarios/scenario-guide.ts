@@ -1,11 +1,11 @@
 /** Paces a guided scenario: it waits for the reader before each caption, and publishes the captions so far. */
-import type { Scenario, ScenarioOutline } from '../../shared/formats/scenario'
-import { nodeLabel } from '../../shared/ring/ids'
-import type { ScenarioView } from '../../shared/model/types'
-import { partsOf } from '../../shared/model/services/registry'
-import type { Engine, Guide } from '../scenario/engine'
-import type { NamedRing } from '../scenario/names'
-import type { LabModel } from './state/model'
+import type { Scenario, ScenarioOutline } from '../../../shared/formats/scenario'
+import { nodeLabel } from '../../../shared/ring/ids'
+import type { ScenarioView } from '../../../shared/model/types'
+import { partsOf } from '../../../shared/model/services/registry'
+import type { Engine, Guide } from '../../scenario/engine'
+import type { NamedRing } from '../../scenario/names'
+import type { LabModel } from '../state/model'
 
 type GuideView = NonNullable<ScenarioView['guide']>
 

@@ -1,10 +1,10 @@
 /** Reads saved settings from their text. A bad setting is reported and ignored; the others still apply. */
 import { z } from 'zod'
-import { DEFAULT_SAVED_SETTINGS, type SavedSettings } from '../../shared/api/settings'
-import { quoted } from '../../shared/util/text'
-import { plural } from '../../shared/util/words'
-import { parseInAnyCase } from '../util/any-case'
-import { readBySchema, readCommented } from '../util/commented-json'
+import { DEFAULT_SAVED_SETTINGS, type SavedSettings } from '../../../shared/api/settings'
+import { quoted } from '../../../shared/util/text'
+import { plural } from '../../../shared/util/words'
+import { parseInAnyCase } from '../../util/any-case'
+import { readBySchema, readCommented } from '../../util/commented-json'
 
 const MAX_LISTED = 5
 

@@ -2,9 +2,9 @@
  * Tracks the commands that replace the ring and write its keys again. Meanwhile, an export would be partial and a write
  * could be undone, so both wait.
  */
-import type { CommandName } from '../../shared/api/contract'
-import { LabFailure } from '../host/protocol/failure'
-import type { LabModel } from './state/model'
+import type { CommandName } from '../../../shared/api/contract'
+import { LabFailure } from '../../host/protocol/failure'
+import type { LabModel } from '../state/model'
 
 /** A refill that starts no node and stores no key for this long has stalled, and nothing waits for it. */
 const STALLED_MS = 10_000

@@ -1,15 +1,15 @@
 /** Starts nodes, reports errors in their data folders, and rebuilds a ring from a plan. */
-import { type Id, nodeLabel } from '../../shared/ring/ids'
-import { delaysOf } from '../../shared/formats/snapshot'
-import { plural } from '../../shared/util/words'
-import { failureOf, LabFailure } from '../host/protocol/failure'
-import type { ManifestNode } from '../host/protocol/manifest-data'
-import type { DeadNode, HostRequest } from '../host/protocol/operations'
-import { checkDone, startBulk } from './commands/key'
-import type { LabContext } from './lab-context'
-import { machinesOf } from './virtual-nodes'
+import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import { delaysOf } from '../../../shared/formats/snapshot'
+import { plural } from '../../../shared/util/words'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
+import type { ManifestNode } from '../../host/protocol/manifest-data'
+import type { DeadNode, HostRequest } from '../../host/protocol/operations'
+import { checkDone, startBulk } from '../commands/key'
+import type { LabContext } from '../lab-context'
+import { machinesOf } from '../virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
-import { portOf } from '../../shared/model/node-view'
+import { portOf } from '../../../shared/model/node-view'
 
 /** `folderErrors` has one message for each folder that could not be read. */
 export interface Started {

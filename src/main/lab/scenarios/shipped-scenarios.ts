@@ -1,8 +1,8 @@
 /// <reference types="vite/client" />
 /** The built-in scenarios from resources/scenarios. They are bundled, so that a lab without a disk has them too. */
-import { readScenario } from '../scenario/read'
+import { readScenario } from '../../scenario/read'
 
-const TEXTS = import.meta.glob<string>('../../../resources/scenarios/*.jsonc', {
+const TEXTS = import.meta.glob<string>('../../../../resources/scenarios/*.jsonc', {
   query: '?raw',
   import: 'default',
   eager: true

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from 'vitest'
-import { nodeLabel } from '../../shared/ring/ids'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { shippedScenarios } from './shipped-scenarios'
-import { ok, refusal } from './test/testing'
-import { VirtualLab } from './virtual-lab'
+import { ok, refusal } from '../test/testing'
+import { VirtualLab } from '../virtual-lab'
 
 /** Longer than any timeout of a request. */
 const READING_MS = 12_000

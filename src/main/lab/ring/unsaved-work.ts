@@ -1,9 +1,9 @@
 /** The rule by which the HTML file and the desktop app decide whether closing would lose the user's work. */
-import type { NodeView } from '../../shared/model/types'
-import type { HostClient } from './host-client'
+import type { NodeView } from '../../../shared/model/types'
+import type { HostClient } from '../host-client'
 import type { Refills } from './refills'
 import { isUp } from './ring-plan'
-import type { LabModel } from './state/model'
+import type { LabModel } from '../state/model'
 
 /** How many nodes are up, and how many keys they hold. */
 export interface RingSize {

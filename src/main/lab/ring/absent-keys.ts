@@ -2,11 +2,11 @@
  * The keys that belong to the ring but that no running node holds. The host lists only the losses that it has seen, so
  * the lab adds those from before the ring was reopened or parked.
  */
-import type { SnapshotRecord } from '../../shared/formats/snapshot'
-import { DEAD_STATES, type LabState } from '../../shared/model/types'
-import type { Id } from '../../shared/ring/ids'
-import type { HostClient } from './host-client'
-import type { LabModel } from './state/model'
+import type { SnapshotRecord } from '../../../shared/formats/snapshot'
+import { DEAD_STATES, type LabState } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
+import type { HostClient } from '../host-client'
+import type { LabModel } from '../state/model'
 
 export class AbsentKeys {
   readonly #model: LabModel

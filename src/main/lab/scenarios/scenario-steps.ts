@@ -1,13 +1,13 @@
 /** The scenario steps that repeat a command or rebuild a ring, and the words for what no step can express. */
-import type { Accepted, CommandName, Responses } from '../../shared/api/contract'
-import type { ScenarioStep } from '../../shared/formats/scenario'
-import { type FaultView, renamedFault, steadyDelay } from '../../shared/model/fault'
-import { type Order, partsOf, placed } from '../../shared/model/services/registry'
-import type { LabState, NodeView } from '../../shared/model/types'
-import type { Id } from '../../shared/ring/ids'
-import { listOf } from '../scenario/names'
-import { isUp } from './ring-plan'
-import { virtualNodeCount } from './virtual-nodes'
+import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
+import type { ScenarioStep } from '../../../shared/formats/scenario'
+import { type FaultView, renamedFault, steadyDelay } from '../../../shared/model/fault'
+import { type Order, partsOf, placed } from '../../../shared/model/services/registry'
+import type { LabState, NodeView } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
+import { listOf } from '../../scenario/names'
+import { isUp } from '../ring/ring-plan'
+import { virtualNodeCount } from '../virtual-nodes'
 
 /** A step, or what the scenario omits. `ids` are the nodes that `add` started, if it gives only their number. */
 export type Entry = (ScenarioStep & { ids?: readonly Id[] }) | { omitted: string }

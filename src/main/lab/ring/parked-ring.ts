@@ -2,13 +2,13 @@
  * Reopens, replaces and parks the user's ring. A ring is parked while a lesson or scenario uses the lab: its data on
  * disk stays untouched, and the lab holds what it had in memory.
  */
-import type { Id } from '../../shared/ring/ids'
-import type { LabSettings } from '../../shared/model/types'
-import { plural } from '../../shared/util/words'
-import { failureOf, LabFailure } from '../host/protocol/failure'
-import type { LabContext } from './lab-context'
-import { ringNow } from './history/moments'
-import { machinesOf } from './virtual-nodes'
+import type { Id } from '../../../shared/ring/ids'
+import type { LabSettings } from '../../../shared/model/types'
+import { plural } from '../../../shared/util/words'
+import { failureOf, LabFailure } from '../../host/protocol/failure'
+import type { LabContext } from '../lab-context'
+import { ringNow } from '../history/moments'
+import { machinesOf } from '../virtual-nodes'
 import { planOfLiving, type StoppedRing, type RingPlan } from './ring-plan'
 import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startSaved } from './ring-start'
 import type { RingContents } from './unsaved-work'

@@ -1,7 +1,7 @@
 /** The settings that outlast a ring. settings-file.ts saves them on disk. */
-import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../shared/api/settings'
-import type { LabSettings } from '../../shared/model/types'
-import { DEFAULT_SUCCESSORS } from '../../shared/ring/limits'
+import { DEFAULT_SAVED_SETTINGS, type SavedSettings, type SettingsView } from '../../../shared/api/settings'
+import type { LabSettings } from '../../../shared/model/types'
+import { DEFAULT_SUCCESSORS } from '../../../shared/ring/limits'
 
 export const DEFAULT_SETTINGS: LabSettings = { successors: DEFAULT_SUCCESSORS, stabilizeIntervalMs: 2000, bits: 160 }
 

@@ -1,18 +1,18 @@
 /** The plan of a ring to start, made from a snapshot to restore or from a stopped ring to bring back. */
-import { MAX_TTL_MS } from '../../shared/ring/limits'
-import type { LatencyRule } from '../../shared/model/fault'
-import { withoutSlowMotion } from '../../shared/model/slow-motion'
-import { type ClockView, DEAD_STATES, type LabSettings, type LabState } from '../../shared/model/types'
+import { MAX_TTL_MS } from '../../../shared/ring/limits'
+import type { LatencyRule } from '../../../shared/model/fault'
+import { withoutSlowMotion } from '../../../shared/model/slow-motion'
+import { type ClockView, DEAD_STATES, type LabSettings, type LabState } from '../../../shared/model/types'
 import {
   isLiveRecord,
   latencyOf,
   type Snapshot,
   type SnapshotNode,
   type SnapshotRecord
-} from '../../shared/formats/snapshot'
-import { quoted } from '../../shared/util/text'
-import { LabFailure } from '../host/protocol/failure'
-import type { BulkEntry } from '../host/protocol/operations'
+} from '../../../shared/formats/snapshot'
+import { quoted } from '../../../shared/util/text'
+import { LabFailure } from '../../host/protocol/failure'
+import type { BulkEntry } from '../../host/protocol/operations'
 
 /** A ring as it was when it stopped. */
 export interface StoppedRing {

@@ -1,5 +1,5 @@
 /** The lock for commands that must not overlap, such as starting or replacing the ring. It fails instead of waiting. */
-import { LabFailure } from '../host/protocol/failure'
+import { LabFailure } from '../../host/protocol/failure'
 
 /** A `reset` may preempt work that `yields`: the host aborts that work, which then fails. Nothing preempts `whole`. */
 type Role = 'whole' | 'yields' | 'reset'
