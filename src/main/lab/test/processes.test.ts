@@ -3,6 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { OpenedRecording } from '../../../shared/recording/types'
 import { ChordNode } from '../../chord/node'
@@ -51,6 +52,21 @@ const isAlive = (pid: number): boolean => {
     return false
   }
 }
+
+test('exports have every key while the first process is added', async () => {
+  lab = processLab()
+  await ok(lab, 'lab.start', { count: 3, sampleKeys: 30 })
+  await settled(lab, 3)
+  const adding = { isDone: false }
+  const added = ok(lab, 'node.add', { process: true }).finally(() => (adding.isDone = true))
+  const counts = new Set<number>()
+  while (!adding.isDone) {
+    counts.add((await ok(lab, 'snapshot.export', {})).keys.length)
+    await nextTurn()
+  }
+  await added
+  expect([...counts]).toEqual([30])
+})
 
 test('a process cannot be paused on Windows, and the refusal gives that reason', async () => {
   lab = processLab()
