@@ -1,17 +1,38 @@
+import { useEffect } from 'react'
 import type { TaskView } from '../../shared/model/types'
 import { count } from '../../shared/util/words'
-import { shallowEqual, useLab, useWindow } from '../state/window/lab'
+import { isCutOff, unfinishedWords } from '../state/text/tasks'
+import { toast } from '../actions/window'
+import { shallowEqual, useLab, useWindow, windowStore } from '../state/window/lab'
 import { cancelTask } from '../actions/lab'
 
 /** Long-running tasks, each with its progress and a Cancel button. */
 export function Tasks() {
   const tasks = useLab((lab) => lab.tasks)
   const running = tasks.filter((task) => task.state === 'running')
-  const last = tasks.at(-1)
-  if (running.length === 0 && last?.state !== 'failed') return null
-  if (running.length === 0 && last !== undefined)
-    return <p className="task-line tone-bad" role="alert">{`${last.title}: ${last.reason ?? 'failed'}`}</p>
-  return <TaskList running={running} className="task-line" />
+  if (running.length > 0) return <TaskList running={running} className="task-line" />
+  // A ring returns from a lesson by a task of its own, which must not hide what the lesson cut off.
+  const last = tasks.findLast(({ state, title }) => state !== 'done' || !title.startsWith('Restore '))
+  const words = last === undefined ? null : unfinishedWords(last)
+  return words === null ? null : (
+    <p className="task-line tone-bad" role="alert">
+      {words}
+    </p>
+  )
+}
+
+/** Shows a toast for each task that the end of its ring cuts off. */
+export function useCutOffWarning(): void {
+  useEffect(() => {
+    let before = windowStore.get().live.tasks
+    return windowStore.subscribe(() => {
+      const [old, { tasks }] = [before, windowStore.get().live]
+      before = tasks
+      if (tasks === old) return
+      for (const task of tasks.filter(isCutOff))
+        if (old.some((one) => one.task === task.task && !isCutOff(one))) toast('warn', `${unfinishedWords(task)}.`)
+    })
+  }, [])
 }
 
 /** The running tasks, for the corner of the window, unless the Keys table or a dialog already shows them. */
@@ -40,7 +61,7 @@ export function TaskList({ running, className }: { running: readonly TaskView[];
             <span style={{ width: `${task.total === 0 ? 0 : (task.done / task.total) * 100}%` }} />
           </span>
           <span className="hint">{`${count(task.done)} of ${count(task.total)}`}</span>
-          <button type="button" className="button small presenter-only" onClick={() => void cancelTask(task.task)}>
+          <button type="button" className="button small presenter-only" onClick={() => void cancelTask(task)}>
             Cancel
           </button>
         </li>

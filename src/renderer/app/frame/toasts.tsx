@@ -1,6 +1,6 @@
 import { Check, CircleAlert, Info, TriangleAlert, X } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
-import { TaskList, useUnseenTasks } from '../../widgets/tasks'
+import { TaskList, useCutOffWarning, useUnseenTasks } from '../../widgets/tasks'
 import { useBridgeWarning } from '../../features/faults/bridges'
 import { useHasOpenQuestion } from '../../features/lessons/lesson-store'
 import { useLab, useWindow } from '../../state/window/lab'
@@ -16,6 +16,7 @@ export function Toasts() {
   const toasts = useWindow((state) => state.toasts)
   const tasks = useUnseenTasks()
   useBridgeWarning()
+  useCutOffWarning()
   if (toasts.length + tasks.length === 0) return null
   return (
     <section className="toasts" aria-label="Messages">

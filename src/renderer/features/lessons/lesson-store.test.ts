@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { CommandName } from '../../../shared/api/contract'
 import type { Lesson } from '../../../shared/formats/lesson'
+import { returnToParkedRing } from '../../actions/parked-ring'
 import { connect } from '../../state/queries/session'
 import { windowStore } from '../../state/window/lab'
 import { initialWindow } from '../../state/window/window-state'
@@ -89,4 +90,14 @@ test('a lesson ends when a scenario replaces its ring', async () => {
   const scenario = { name: 'Mine', seed: 1, state: 'running' as const, ...progress }
   windowStore.update((state) => ({ ...state, live: { ...state.live, scenario } }))
   expect(currentRun()).toBeNull()
+})
+
+test('a lesson ends as soon as its window begins to bring the parked ring back', async () => {
+  await expect.poll(() => currentRun()?.phase).toBe('reading')
+  let isReady = (): void => undefined
+  const returning = returnToParkedRing(new Promise((resolve) => (isReady = resolve)))
+  expect(currentRun()).toBeNull()
+  isReady()
+  await returning
+  expectUserRing()
 })

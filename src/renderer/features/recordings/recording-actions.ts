@@ -1,6 +1,7 @@
 /** Actions that export and compare recordings. */
 import type { Responses } from '../../../shared/api/contract'
 import type { ExportFormat } from '../../../shared/recording/types'
+import { isExport } from '../../state/text/tasks'
 import { sendRequest, type Answer } from '../../state/queries/session'
 import { downloadExport } from '../../actions/download'
 import { failureMessage } from '../../actions/lab'
@@ -48,7 +49,7 @@ export async function exportSpan(format: SpanFormat, lengthMs: SpanMs, signal: A
 /** The lab replies to an export only at its end, so the window knows its task only by the title. */
 function cancelLatestExport(): void {
   const { tasks } = windowStore.get().live
-  const latest = tasks.findLast(({ title, state }) => state === 'running' && title.startsWith('Export '))
+  const latest = tasks.findLast((task) => task.state === 'running' && isExport(task))
   if (latest !== undefined) void sendRequest('task.cancel', { task: latest.task })
 }
 
