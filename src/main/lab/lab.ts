@@ -18,7 +18,10 @@ export class Lab {
   readonly unsavedWork: UnsavedWork
   readonly #context: LabContext
   readonly #monitors: readonly ({ close(): void } | undefined)[]
+  readonly #tableOf: (lab: LabContext) => CommandTable
+  /** The commands that outlive rings. */
   readonly #commands: CommandTable
+  readonly #commandsByRing = new WeakMap<AbortSignal, CommandTable>()
   #closing: Promise<void> | null = null
   #flushing: Promise<void> | null = null
 
@@ -29,16 +32,19 @@ export class Lab {
     this.model = model
     this.unsavedWork = this.#context.unsavedWork
     this.#monitors = [options.system?.monitorForeignNodes(model), new PartitionKeys(model, host)]
-    const table = commandTable(this.#context, labClient(this))
-    this.#commands = { ...table, ...overrides(table) }
+    this.#tableOf = (lab) => {
+      const table = commandTable(lab, labClient(this))
+      return { ...table, ...overrides(table) }
+    }
+    this.#commands = this.#tableOf(this.#context)
   }
 
   /** Runs one command that the API has validated. Never rejects. A refused command changes nothing. */
   async handle<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller = 'window'): Promise<Reply<C>> {
     try {
-      const run = () => this.#run(command, request, caller)
-      const value = await this.#context.refills.during(command, request, () => {
+      const value = await this.#context.ring.run(command, request, (ring) => {
         if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
+        const run = () => this.#run(this.#commandsOn(ring), command, request, caller)
         return this.#context.actionWatcher?.during(command, request, run) ?? run()
       })
       // `LongText` and `WrittenJson` serialise to plain values, so the cast holds for API clients.
@@ -48,10 +54,20 @@ export class Lab {
     }
   }
 
-  async #run<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller): Promise<unknown> {
-    const value = await this.#context.slowMotion.during(command, request, caller, () =>
-      this.#commands[command](request)
-    )
+  #commandsOn(ring: AbortSignal | null): CommandTable {
+    if (ring === null) return this.#commands
+    const table = this.#commandsByRing.get(ring) ?? this.#tableOf(this.#context.on(ring))
+    this.#commandsByRing.set(ring, table)
+    return table
+  }
+
+  async #run<C extends CommandName>(
+    table: CommandTable,
+    command: C,
+    request: Accepted<C>,
+    caller: Caller
+  ): Promise<unknown> {
+    const value = await this.#context.slowMotion.during(command, request, caller, () => table[command](request))
     // Publish a command's effects before replying. Key requests are too frequent to force a health check each time.
     if (command.startsWith('key.')) await this.#flushAfterTick()
     else this.model.flush(true)
@@ -60,7 +76,7 @@ export class Lab {
 
   /** Resolves when no restore or returning ring is writing keys, or when one stalls. */
   async refilled(): Promise<void> {
-    await this.#context.refills.ended()
+    await this.#context.ring.filled()
   }
 
   /** Requests that finish in one event-loop tick share a batch, since the recording and every window process each batch. */
@@ -89,7 +105,7 @@ export class Lab {
   /** Sets the RPC timeout of a temporary ring, without saving it. Does nothing to the user's ring. */
   async setTemporaryTimeout(rpcTimeoutMs: number): Promise<void> {
     const { model } = this
-    if (model.parked === null) return
+    if (!this.#context.ring.isTemporary) return
     model.setSettings({ ...model.settings, rpcTimeoutMs })
     await this.#context.host.callIfUp('settings', { settings: model.settings })
   }

@@ -46,9 +46,8 @@ export class LabDriver implements ScenarioDriver {
   readonly #rounds = new Map<Id, number>()
   #hasLoad = false
   #consistency: Consistency = 'quorum'
-  #hasRing = false
-  /** Whether the lab has replaced the scenario's ring; the steps must not run on the new one. */
-  #isReplaced = false
+  /** The steps must run on no other ring than the scenario's: neither while that is starting, nor once it is replaced. */
+  #ring: 'given' | 'starting' | 'own' | 'replaced' = 'given'
   #isClosed = false
 
   constructor(lab: LabClient, timers = REAL_TIME) {
@@ -56,7 +55,7 @@ export class LabDriver implements ScenarioDriver {
     this.#lab = lab
     this.#stop = lab.subscribe((update) => {
       this.#state = update.kind === 'state' ? update.state : foldBatch(this.#state, update)
-      if (update.kind === 'state') this.#isReplaced = this.#hasRing
+      if (update.kind === 'state' && this.#ring === 'own') this.#ring = 'replaced'
       for (const { name, level } of this.#state.health.predicates) if (level === 'broken') this.#violated.add(name)
       for (const service of this.#state.health.services ?? [])
         if (service.level === 'broken') this.#violated.add(service.predicate)
@@ -78,8 +77,9 @@ export class LabDriver implements ScenarioDriver {
   async start(scenario: Scenario, nodes: readonly VirtualNode[]): Promise<void> {
     const { rpcTimeoutMs, consistency = 'quorum' } = scenario.settings
     this.#consistency = consistency
+    this.#ring = 'starting'
     await this.#call('snapshot.restore', { text: JSON.stringify(ringOf(scenario, nodes)), confirm: true, aside: true })
-    this.#hasRing = true
+    this.#ring = 'own'
     if (rpcTimeoutMs !== undefined) await this.#lab.setTemporaryTimeout(rpcTimeoutMs)
     await this.#call('fault.seed', { seed: scenario.seed })
     this.#violated.clear()
@@ -121,7 +121,7 @@ export class LabDriver implements ScenarioDriver {
     while (seen === this.#state || !done()) {
       seen = this.#state
       const leftMs = endMs - this.#timers.now()
-      if (leftMs <= 0 || this.#isReplaced || this.#isClosed) return false
+      if (leftMs <= 0 || this.#ring === 'replaced' || this.#isClosed) return false
       await sleep(this.#timers, Math.min(POLL_MS, leftMs))
     }
     return true
@@ -201,7 +201,7 @@ export class LabDriver implements ScenarioDriver {
   }
 
   async endLoad(): Promise<WorkloadView | null> {
-    if (!this.#hasLoad) return null
+    if (!this.#hasLoad || this.#ring === 'replaced') return null
     const reply = await this.#lab.call('load.stop', {})
     if (reply.ok) return reply.value.workload
     // The load has already ended by itself.
@@ -227,6 +227,7 @@ export class LabDriver implements ScenarioDriver {
       if (matching.length > 0) await this.#call('fault.clear', { faults: matching.map(({ fault }) => fault) })
       return
     }
+    if (this.#ring === 'starting') return
     await this.#call('fault.clear', {})
     if (this.#state.held.length > 0) await this.#call('held.decide', { decision: 'deliver' })
   }
@@ -247,7 +248,7 @@ export class LabDriver implements ScenarioDriver {
   async #call<C extends CommandName>(command: C, request: Request<C>): Promise<Responses[C]> {
     // A step of a cancelled run may still be in progress.
     if (this.#isClosed) throw new Error(`${command}: the scenario is over`)
-    if (this.#isReplaced) throw new Error(`${command}: the scenario's ring was replaced`)
+    if (this.#ring === 'replaced') throw new Error(`${command}: the scenario's ring was replaced`)
     const reply = await this.#lab.call(command, request)
     if (!reply.ok) throw new Error(`${command}: ${reply.error.message}`)
     return reply.value as Responses[C]

@@ -8,5 +8,5 @@ export function inDoubtReason(puts: number): string | undefined {
 
 /** How many keys a cancelled task may have stored beyond its `done`. */
 export function putsInDoubt({ reason = '' }: TaskView): number {
-  return Number(/^(\d+) puts? in doubt$/.exec(reason)?.[1] ?? 0)
+  return Number(/(\d+) puts? in doubt$/.exec(reason)?.[1] ?? 0)
 }

@@ -43,7 +43,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
         return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }
       }
       const act = () => lab.act('ring.attach', `attach to the ring at ${address}`, [], work)
-      return lab.exclusive.run(`attaching to ${address}`, act, 'yields')
+      return lab.ring.enter(`attaching to ${address}`, act, 'yields')
     }
   }
 }

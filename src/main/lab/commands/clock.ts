@@ -11,7 +11,7 @@ export function clockCommands(lab: LabContext): Commands<'clock'> {
     'clock.set': async (request) => {
       const clock: ClockView = { rate: model.clock.rate, paused: model.clock.paused, ...defined(request) }
       if (model.clock.slow !== undefined && clock.rate === 1 && !clock.paused) await lab.slowMotion.end()
-      else await lab.act('clock.set', words(clock), [], () => lab.setClock(clock))
+      else await lab.act('clock.set', words(clock), [], () => lab.clock.set(clock))
       return clock
     },
     'clock.slow': (request) => lab.slowMotion.set(request),
@@ -29,7 +29,7 @@ export function clockCommands(lab: LabContext): Commands<'clock'> {
     'clock.step': () =>
       lab.act('clock.step', 'step one round', [], async () => {
         const { rate, paused, stepping, slow } = model.clock
-        if (!paused || stepping || slow !== undefined) await lab.setClock({ rate, paused: true })
+        if (!paused || stepping || slow !== undefined) await lab.clock.set({ rate, paused: true })
         return lab.host.call('step', {})
       })
   }

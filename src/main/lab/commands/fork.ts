@@ -29,7 +29,7 @@ export function forkCommands(lab: LabContext): Commands<'fork'> {
       const plan = planOfLiving(state, records, thenMs)
       const entries = plan.entries.map((entry) => withTtlLeft(entry, thenMs))
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
-      return lab.exclusive.run('starting from a moment', () => replaceRing(lab, { ...plan, entries, settings }))
+      return lab.ring.enter('starting from a moment', () => replaceRing(lab, { ...plan, entries, settings }))
     }
   }
 }

@@ -13,11 +13,9 @@ import { watchIncidents } from '../state/incidents'
 import { sleep } from '../../util/timers'
 
 export function loadCommandsOf(lab: LabContext): Commands<'load'> {
-  const { model } = lab
-  let running: LoadRun | null = null
-  let lastNumber = 0
+  const { model, load, signal } = lab
   const checkIdle = (): void => {
-    if (running !== null) throw new LabFailure('conflict', 'load is already running')
+    if (load.run !== null) throw new LabFailure('conflict', 'load is already running')
   }
 
   return {
@@ -31,10 +29,10 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
       const refusal = targetsGroup ? groupRefusal(model.live(), request) : null
       if (refusal !== null) throw new LabFailure('conflict', refusal)
       const text = `load on ${plural(request.keys, targetsGroup ? 'setting' : 'key')}, ${request.inFlight} in flight`
-      const unused = await unusedNumber(lab, lastNumber + 1, request.asks, from[0])
+      const unused = await unusedNumber(lab, load.lastNumber + 1, request.asks, from[0])
       // Another load may have started meanwhile.
       checkIdle()
-      lastNumber = unused ?? lastNumber
+      load.lastNumber = unused ?? load.lastNumber
       return lab.act('load.start', text, from, () => {
         // If the names in use are unknown, the time is a number that no earlier load had.
         const identity = { number: unused ?? Math.floor(lab.timers.wall()), startedAtMs: model.atMs() }
@@ -42,14 +40,12 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
         const incidents = watchIncidents(model)
         const world = { ...worldOf(lab, group, request.consistency), incidents: incidents.list }
         const run = new LoadRun(world, { ...request, from }, identity, (view) => model.setWorkload(view))
-        // Every state after the first is that of a new ring, which must not get this load's writes.
-        const unsubscribe = model.subscribe(({ kind }) => {
-          if (kind === 'state') running?.stop()
-        })
-        running = run
+        const stop = (): void => run.stop()
+        signal?.addEventListener('abort', stop)
+        load.run = run
         void run.ended.finally(() => {
-          running = null
-          unsubscribe()
+          load.run = null
+          signal?.removeEventListener('abort', stop)
           incidents.stop()
           // Best effort: delete the settings that the load wrote.
           group?.clear().catch(() => undefined)
@@ -59,7 +55,7 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
       })
     },
     'load.stop': () => {
-      const run = running
+      const { run } = load
       if (run === null) throw new LabFailure('not-found', 'no load is running')
       return lab.act('load.stop', 'stop the load', [], async () => {
         run.stop()

@@ -39,7 +39,7 @@ export function nodeCommands(
       checkCapacity(lab, nodesOf(machines))
       const start = async () => ({ nodes: (await startNodes(lab, startOf(lab, machines))).nodes })
       const work = () => lab.act('node.addMany', `add ${machineWords(machines)}`, [], start)
-      return lab.exclusive.run(`adding ${machineWords(machines)}`, work, 'yields')
+      return lab.ring.enter(`adding ${machineWords(machines)}`, work, 'yields')
     },
     'node.crash': ({ node: text, confirm }) => {
       const node = find(text)

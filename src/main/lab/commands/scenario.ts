@@ -71,7 +71,7 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
         if (watcher !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
         if (model.live().length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
         lab.actionWatcher = new ActionWatcher(lab)
-        await lab.actionWatcher.settled()
+        await lab.actionWatcher.started
         return { recording: true, text: null }
       }
       if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
@@ -93,6 +93,8 @@ async function play(lab: LabContext, engine: Engine, driver: LabDriver, guide: S
   }
   try {
     const { outcome, failures } = await engine.run(guide).finally(() => driver.close())
+    // A scenario that is stopped while its ring starts has not ended until the lab is free to bring the user's back.
+    if (outcome === 'cancelled') await lab.ring.filled()
     end(outcome, failures)
   } catch (cause) {
     end('failed', [failureOf(cause).message])

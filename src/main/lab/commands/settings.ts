@@ -14,7 +14,7 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     // Some rings have their own replication factor, period and timeout, which a change to another setting must not reset.
     if (change.replicas !== undefined) applier.replicas = next.replicas
     if (change.stabilizeIntervalMs !== undefined) applier.periodMs = lab.nextPeriodMs = next.stabilizeIntervalMs
-    if (change.rpcTimeoutMs !== undefined || lab.model.parked === null) applier.rpcTimeoutMs = next.rpcTimeoutMs
+    if (change.rpcTimeoutMs !== undefined || !lab.ring.isTemporary) applier.rpcTimeoutMs = next.rpcTimeoutMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()
   }
@@ -78,13 +78,16 @@ class SettingsApplier {
   /** The ring keeps its previous replication factor while it contains a foreign node. */
   async #send(settings: LabSettings, retryMs = RETRY_MS): Promise<void> {
     const lab = this.#lab
+    const { signal } = lab.ring
     const before = lab.model.settings
     const answer = await lab.host.callIfUp('settings', { settings })
     if (answer?.isKept !== false) return lab.model.setSettings(settings)
     const meanwhile = { ...settings, replicas: before.replicas ?? 1 }
     await lab.host.callIfUp('settings', { settings: meanwhile })
     lab.model.setSettings(meanwhile)
-    lab.later(retryMs, () => this.#tryAgain(settings.replicas ?? 1, Math.min(retryMs * RETRY_FACTOR, MAX_RETRY_MS)))
+    lab.timers.background(retryMs, () => {
+      if (!signal.aborted) this.#tryAgain(settings.replicas ?? 1, Math.min(retryMs * RETRY_FACTOR, MAX_RETRY_MS))
+    })
   }
 
   /** Retries unless the user has chosen another value since. */

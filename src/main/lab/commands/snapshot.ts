@@ -25,7 +25,7 @@ export function snapshotCommands(lab: LabContext): Commands<'snapshot'> {
       const settings = { ...plan.settings, rpcTimeoutMs: lab.settingsFile.view().kept.rpcTimeoutMs }
       const replace = () => replaceRing(lab, { ...plan, settings }, aside)
       const size = { nodes: plan.nodes.filter(isUp).length, keys: plan.entries.length }
-      return lab.exclusive.run('restoring a snapshot', aside ? replace : () => lab.unsavedWork.build(size, replace))
+      return lab.ring.enter('restoring a snapshot', aside ? replace : () => lab.unsavedWork.build(size, replace))
     }
   }
 }

@@ -31,12 +31,12 @@ export function steppingCommands(lab: LabContext): Pick<CommandTable, 'held.step
       if (remote !== undefined)
         throw new LabFailure('conflict', `cannot step through a node in another process: ${remote.id}`)
       return lab.act('held.stepThrough', 'step through', [], async () => {
-        await lab.setClock({ rate: model.clock.rate, paused: true, stepping: true })
+        await lab.clock.set({ rate: model.clock.rate, paused: true, stepping: true })
         return {}
       })
     },
     'held.next': async () => {
-      if (lab.clock.stepping !== true)
+      if (lab.clock.requested.stepping !== true)
         throw new LabFailure('conflict', 'not stepping through the ring: send held.stepThrough first')
       if (isInStep) throw new LabFailure('conflict', 'a step is already running')
       isInStep = true
@@ -58,7 +58,7 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
     await host.call('sync', {})
     model.flush()
   }
-  const isOn = (): boolean => !changed && lab.clock.stepping === true
+  const isOn = (): boolean => !changed && lab.clock.requested.stepping === true
   const waiting = (): HeldView[] => model.held.filter(({ caughtBy }) => caughtBy === STEPPING)
   const startedMs = timers.now()
   /** When a client's request last made progress. A delayed message of it is under way, but not waiting. */
@@ -84,7 +84,7 @@ async function step(lab: LabContext): Promise<Responses['held.next']> {
       while (isOn() && awaitsReply())
     }
   } finally {
-    await host.call('clock', lab.clock)
+    await host.call('clock', lab.clock.requested)
     model.flush()
     unsubscribe()
   }

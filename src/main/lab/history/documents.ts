@@ -29,7 +29,7 @@ export interface RecordingSize {
 
 /** The live ring, once it is filled. */
 export async function draftNow(lab: LabContext): Promise<Draft> {
-  const isRefilling = !(await lab.refills.ended())
+  const isRefilling = !(await lab.ring.filled())
   const { state, records, lost } = await ringNow(lab)
   // Refuse to write a snapshot that could not be read back.
   if (records.length > MAX_SNAPSHOT_KEYS)
@@ -52,7 +52,7 @@ export async function draftAt(lab: LabContext, source: RecordingSource, atMs: nu
   const { state } = recording.at(atMs)
   await pace.rest()
   const isThisRun = recording === lab.model.record
-  const facts: ExportFacts = { state, isRefilling: isThisRun && lab.refills.wasRunningAt(atMs), unreadFolders: 0 }
+  const facts: ExportFacts = { state, isRefilling: isThisRun && lab.ring.wasFillingAt(atMs), unreadFolders: 0 }
   const records = await recordsAt(source, state.atMs).catch((cause: unknown): SnapshotRecord[] => {
     facts.keysError = failureOf(cause).message
     return []

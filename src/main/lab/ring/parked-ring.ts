@@ -3,7 +3,7 @@
  * disk stays untouched, and the lab holds what it had in memory.
  */
 import type { Id } from '../../../shared/ring/ids'
-import type { LabSettings } from '../../../shared/model/types'
+import { type LabSettings, RING_ENDED } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { LabContext } from '../lab-context'
@@ -19,8 +19,16 @@ export type Reopened = Started & { down: number }
 /** How often the ring is read while writes keep changing it. */
 const MAX_READS = 3
 
-/** The user's ring as it is now, or as it was when it was parked. */
-async function userRingOf(lab: LabContext): Promise<StoppedRing> {
+/** Ends the work of the current ring, and cancels the host's tasks. The nodes still run. */
+export function endRing({ ring, model, host }: LabContext, how: 'set aside' | 'replaced' | 'reset'): void {
+  ring.end(`${RING_ENDED}${how}`)
+  // The host refuses to cancel an export, which outlives the ring.
+  for (const { task, state } of model.tasks) if (state === 'running') host.callIfUp('cancel', { task }).catch(() => {})
+}
+
+/** Ends the current ring. Returns the user's ring as it is then, or as it was when it was parked. */
+async function endAndRead(lab: LabContext, park: boolean): Promise<StoppedRing> {
+  endRing(lab, park && !lab.ring.isTemporary ? 'set aside' : 'replaced')
   if (lab.model.parked !== null) return lab.model.parked
   for (let reads = 1; ; reads++) {
     const ring = await ringNow(lab)
@@ -32,7 +40,7 @@ async function userRingOf(lab: LabContext): Promise<StoppedRing> {
 
 /** Stops the live ring and switches to an in-memory one. `unparkRing` brings the user's ring back. */
 export async function parkRing(lab: LabContext, settings: LabSettings): Promise<void> {
-  const userRing = await userRingOf(lab)
+  const userRing = await endAndRead(lab, true)
   await lab.unsavedWork.whileFilling(userRing, true, async () => {
     await lab.host.call('reset', { settings, inMemory: true })
     lab.restart(settings, userRing)
@@ -46,6 +54,7 @@ export const unparkRing = (lab: LabContext, userRing: StoppedRing): Promise<Reop
 async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened> {
   const { settings } = userRing.state
   try {
+    endRing(lab, 'replaced')
     await lab.host.call('reset', { settings })
     await lab.host.call('replace', { step: 'undo' })
     lab.restart(settings)
@@ -55,6 +64,7 @@ async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened
     return { ...reopened, nodes: [...reopened.nodes, ...filled.nodes] }
   } catch (cause) {
     // Whatever happened to the host, keep the ring parked so that the user can try again.
+    endRing(lab, 'replaced')
     await lab.host.call('reset', { settings, inMemory: true }).catch(() => undefined)
     lab.restart(settings, userRing)
     throw cause
@@ -62,13 +72,17 @@ async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened
 }
 
 /** Reopens the previous run's ring, with the same ids and, where they are free, the same ports. Refuses a ring of other than `bits` bits. */
-export async function reopen(lab: LabContext, bits?: number): Promise<Reopened> {
-  const { session, problem = null } = await lab.host.call('session', {})
+export async function reopen(whole: LabContext, bits?: number): Promise<Reopened> {
+  // A reset may preempt this, so each step belongs to a ring.
+  const empty = whole.on()
+  const { session, problem = null } = await empty.host.call('session', {})
   if (session === null || session.nodes.length === 0) return { nodes: [], down: 0 }
+  empty.checkRing('open the saved ring')
   const { nodes } = session
-  const settings = { ...lab.model.settings, ...session.settings }
+  const settings = { ...whole.model.settings, ...session.settings }
+  whole.restart(settings)
+  const lab = whole.on()
   await lab.host.call('reset', { settings })
-  lab.restart(settings)
   // The lab has taken the folder's width first, so that nodes added after a refusal fit the folder.
   if (bits !== undefined && bits !== settings.bits)
     throw new LabFailure('conflict', `data folder holds a ring of ${settings.bits} bits, not of ${bits}`)
@@ -105,7 +119,7 @@ export async function replaceRing(lab: LabContext, plan: RingPlan, park = false)
   // A file never names a command to run.
   if (settings.program === true)
     throw new LabFailure('conflict', "the ring of a student's program can be viewed, but not restored")
-  const userRing = await userRingOf(lab)
+  const userRing = await endAndRead(lab, park)
   try {
     if (park) await parkRing(lab, settings)
     else {

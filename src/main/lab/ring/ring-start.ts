@@ -11,6 +11,9 @@ import { machinesOf } from '../virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
 import { portOf } from '../../../shared/model/node-view'
 
+/** The start of the names of a new ring's sample keys. */
+export const SAMPLE_PREFIX = 'user:'
+
 /** `folderErrors` has one message for each folder that could not be read. */
 export interface Started {
   nodes: Id[]
@@ -137,7 +140,7 @@ export async function fillRing(lab: LabContext, verb: string, plan: RingPlan): P
     }
     if (hung.length > 0) await lab.faults.set({ faults: [{ kind: 'hang', nodes: hung }], title: 'hang' })
     if (latency.length > 0) await lab.faults.set({ faults: delaysOf(latency), title: 'latency' })
-    if (clock.rate !== 1 || clock.paused) await lab.setClock(clock)
+    if (clock.rate !== 1 || clock.paused) await lab.clock.set(clock)
     return started
   })
 }

@@ -1,7 +1,7 @@
 /** The rule by which the HTML file and the desktop app decide whether closing would lose the user's work. */
 import type { NodeView } from '../../../shared/model/types'
 import type { HostClient } from '../host-client'
-import type { Refills } from './refills'
+import type { CurrentRing } from './current-ring'
 import { isUp } from './ring-plan'
 import type { LabModel } from '../state/model'
 
@@ -23,7 +23,7 @@ export class UnsavedWork {
   isAttached = false
   readonly #model: LabModel
   readonly #host: HostClient
-  readonly #refills: Refills
+  readonly #ring: CurrentRing
   #baseline: string | null = null
   #isBuilding = false
   /** Whether the last `sync` found the data folder deleted, which leaves the ring only in memory. */
@@ -31,10 +31,10 @@ export class UnsavedWork {
   /** The ring that is being filled, and whether it is the user's earlier one. */
   #incoming: { ring: RingContents; isReturning: boolean } | null = null
 
-  constructor(model: LabModel, host: HostClient, refills: Refills) {
+  constructor(model: LabModel, host: HostClient, ring: CurrentRing) {
     this.#model = model
     this.#host = host
-    this.#refills = refills
+    this.#ring = ring
   }
 
   /** What closing would discard; null if the ring is unchanged, is on disk, outlives the lab or cannot be restored. */
@@ -58,10 +58,10 @@ export class UnsavedWork {
 
   /** Call it before exporting a snapshot, and call the returned function once the snapshot is written. */
   async beginSave(): Promise<() => void> {
-    const isFilled = await this.#refills.ended()
+    const isFilled = await this.#ring.filled()
     await this.sync()
     // A snapshot of a temporary or half-filled ring does not save the user's own.
-    if (!isFilled || this.#model.parked !== null) return () => undefined
+    if (!isFilled || this.#ring.isTemporary) return () => undefined
     const { fingerprint } = this.#userRing()
     return () => void (this.#baseline = fingerprint)
   }

@@ -6,12 +6,17 @@ import { isIdealLevel } from '../../../shared/model/settled'
 import type { NodeView } from '../../../shared/model/types'
 import type { Consistency } from '../../../shared/ring/consistency'
 import { nodeNamed } from '../../../shared/model/node-names'
+import { MAX_BULK_KEYS } from '../../../shared/ring/limits'
+import { plural } from '../../../shared/util/words'
 import { failureOf } from '../../host/protocol/failure'
 import type { Timers } from '../../util/timers'
 import type { FaultController } from '../fault-controller'
 import type { HostClient } from '../host-client'
 import { ScenarioRecorder } from './scenario-recorder'
-import { conditionSteps, downSteps, type Entry, renamedStep } from './scenario-steps'
+import { conditionSteps, downSteps, type Entry, renamedStep, type Seen } from './scenario-steps'
+import { type Records, TaskKeys } from './task-keys'
+import type { CurrentRing } from '../ring/current-ring'
+import { SAMPLE_PREFIX } from '../ring/ring-start'
 import type { SettingsFile } from '../settings/settings-store'
 import type { LabModel } from '../state/model'
 
@@ -19,18 +24,19 @@ import type { LabModel } from '../state/model'
 interface WatchedLab {
   readonly model: LabModel
   readonly host: HostClient
+  readonly ring: CurrentRing
   readonly faults: FaultController
   readonly settingsFile: SettingsFile
   readonly timers: Timers
 }
-
-type Records = ReadonlyMap<string, SnapshotRecord>
 
 /** Commands that write keys which their requests do not list. */
 const BULK: readonly CommandName[] = ['key.generate', 'key.import', 'lab.start']
 const LOAD_KEY = /^load:\d+:/
 
 export class ActionWatcher {
+  /** Resolves once the initial ring is recorded. */
+  readonly started: Promise<void>
   readonly #lab: WatchedLab
   readonly #recorder: ScenarioRecorder
   readonly #consistency: Consistency
@@ -39,11 +45,11 @@ export class ActionWatcher {
   #queue: Promise<void> = Promise.resolve()
   /** The last recorded value of each key that the scenario writes or names as omitted. */
   readonly #values = new Map<string, string>()
-  /** The records before the tasks whose keys are not recorded yet. */
-  #beforeTasks: Records | null = null
-  #bulkCommands = 0
+  /** The keys of the tasks that are running. */
+  #tasks: TaskKeys | null = null
+  /** Aborts when the recorded ring ends. */
+  readonly #ring: AbortSignal
   #hasLoad: boolean
-  #isReplaced = false
   /** Whether the ring would become ideal after the last step. */
   #endsIdeal = true
 
@@ -56,55 +62,72 @@ export class ActionWatcher {
     const recorder = new ScenarioRecorder(model.nodeTime.now(), { ...state.settings, consistency }, ids, more)
     this.#recorder = recorder
     this.#hasLoad = state.workload?.state === 'running'
-    const [fetched, hasTasks] = [this.#records(), this.#hasTasks]
+    const fetched = this.#records()
     this.#enqueue(async () => {
       const records = await fetched
       // The keys come after the crashes, which would lose them, and before the faults, which would refuse them.
       recorder.add(downSteps(state), null)
       this.#put([...records.values()], null)
       recorder.add(conditionSteps(state), null)
-      if (hasTasks) this.#beforeTasks = records
     })
-    let isFirst = true
-    this.#unsubscribe = model.subscribe(({ kind }) => {
-      if (kind === 'batch') this.#recordEndedTasks()
-      else if (!isFirst) this.#isReplaced = true
-      isFirst = false
-    })
-  }
-
-  /** Resolves once everything so far is recorded. */
-  settled(): Promise<void> {
-    return this.#queue
+    this.started = this.#queue
+    this.#ring = lab.ring.signal
+    if (this.#hasTasks && !this.#ring.aborted) this.#beginTasks(fetched)
+    const endTasks = (): void => this.#endTasks()
+    this.#ring.addEventListener('abort', endTasks)
+    const unsubscribe = model.subscribe(() => this.#checkTasks())
+    this.#unsubscribe = () => {
+      this.#ring.removeEventListener('abort', endTasks)
+      unsubscribe()
+    }
   }
 
   /** Runs a command, and records it if it succeeds. */
   async during<C extends CommandName, R>(command: C, request: Accepted<C>, run: () => Promise<R>): Promise<R> {
-    const { faults, held, clock, nodes } = this.#lab.model
-    const isBulk = BULK.includes(command) && !this.#isReplaced
+    if (this.#ring.aborted) return run()
+    if (BULK.includes(command)) return this.#duringBulk(command, request, run)
+    const [before, tasks] = [this.#seen(), this.#tasks]
+    const reply = await run()
+    if (this.#ring.aborted) return reply
+    const steps = this.#recorder.stepsOf(command, request, before, reply as Responses[C])
+    const isWrite = command === 'key.put' || command === 'key.delete'
+    this.#add(steps)
+    if (isWrite) this.#write(request as Accepted<'key.put' | 'key.delete'>, reply as Responses['key.put'])
+    if (isWrite || steps.length > 0) this.#noteOverlap(tasks ?? this.#tasks)
+    if (command === 'load.start') this.#hasLoad = true
+    if (command === 'load.stop') this.#enqueue((nowMs) => this.#recorder.endLoad(nowMs))
+    return reply
+  }
+
+  async #duringBulk<C extends CommandName, R>(command: C, request: Accepted<C>, run: () => Promise<R>): Promise<R> {
+    const [before, tasks] = [this.#seen(), this.#tasks ?? this.#beginTasks(this.#records())]
+    tasks.commands++
     try {
-      if (isBulk) {
-        this.#bulkCommands++
-        await this.#queue
-        this.#beforeTasks ??= await this.#records()
-      }
+      await tasks.before
       const reply = await run()
-      if (this.#isReplaced) return reply
-      this.#add(this.#recorder.stepsOf(command, request, { faults, held, clock, nodes }, reply as Responses[C]))
-      if (command === 'key.put' || command === 'key.delete')
-        this.#write(request as Accepted<'key.put' | 'key.delete'>, reply as Responses['key.put'])
-      if (command === 'load.start') this.#hasLoad = true
-      if (command === 'load.stop') this.#enqueue((nowMs) => this.#recorder.endLoad(nowMs))
+      tasks.steps.push(...this.#recorder.stepsOf(command, request, before, reply as Responses[C]))
+      if ('sampleKeys' in request) tasks.onGenerate(SAMPLE_PREFIX, request.sampleKeys as number)
+      if (command === 'key.generate') {
+        const { prefix, count } = request as Accepted<'key.generate'>
+        tasks.onGenerate(prefix, count, (reply as Responses['key.generate']).task.task)
+      }
       return reply
     } finally {
-      if (isBulk) this.#bulkCommands--
-      this.#recordEndedTasks()
+      tasks.commands--
+      this.#checkTasks()
     }
+  }
+
+  #seen(): Seen {
+    const { faults, held, clock, nodes } = this.#lab.model
+    return { faults, held, clock, nodes }
   }
 
   /** Records a delayed or conditional fault that has started. */
   began(fault: FaultView): void {
-    if (!this.#isReplaced) this.#enqueue((nowMs) => this.#recorder.began(fault, nowMs))
+    if (this.#ring.aborted) return
+    this.#enqueue((nowMs) => this.#recorder.began(fault, nowMs))
+    this.#noteOverlap(this.#tasks)
   }
 
   /** Stops watching, and returns the scenario. */
@@ -112,15 +135,16 @@ export class ActionWatcher {
     this.#unsubscribe()
     const recorder = this.#recorder
     const nowMs = this.#lab.model.nodeTime.now()
-    if (this.#isReplaced) recorder.omit('everything since the ring was replaced')
+    const isReplaced = this.#ring.aborted
+    if (isReplaced) recorder.omit('everything since the ring was replaced')
     else {
-      this.#recordTasks()
+      this.#endTasks()
       this.#enqueue(() => this.#nameTheRest())
     }
     await this.#queue
     recorder.endLoad(nowMs)
     const warning = recorder.warning()
-    const text = recorder.text(this.#isReplaced || recorder.isFull ? undefined : nowMs, this.#endsIdeal)
+    const text = recorder.text(isReplaced || recorder.isFull ? undefined : nowMs, this.#endsIdeal)
     return { text, ...(warning === undefined ? {} : { warning }) }
   }
 
@@ -168,20 +192,41 @@ export class ActionWatcher {
     return this.#lab.model.tasks.some(({ state }) => state === 'running')
   }
 
-  #recordEndedTasks(): void {
-    if (this.#beforeTasks !== null && this.#bulkCommands === 0 && !this.#hasTasks) this.#recordTasks()
+  /** Reserves the place of the tasks' keys among the steps: the moment at which the first task began. */
+  #beginTasks(before: Promise<Records>): TaskKeys {
+    const tasks = (this.#tasks = new TaskKeys(before))
+    const recorder = this.#recorder
+    this.#enqueue(async (nowMs) => {
+      const { listed, unlisted, count } = await tasks.written()
+      recorder.add(tasks.steps, nowMs)
+      this.#put(
+        listed.filter(({ key }) => !this.#isOfLoad(key)),
+        nowMs
+      )
+      if (count === 0) return
+      for (const { key, value } of unlisted) this.#values.set(key, value)
+      const omitted = `the names and values of ${plural(count, 'generated key')}, for which it generates others`
+      recorder.add([{ generate: Math.min(count, MAX_BULK_KEYS) }, { omitted }], nowMs)
+    })
+    return tasks
   }
 
-  /** Records what the tasks really wrote: only the host knows generated keys, and how far a cancelled task came. */
-  #recordTasks(): void {
-    const before = this.#beforeTasks
-    this.#beforeTasks = null
-    if (before === null || this.#isReplaced) return
-    const fetched = this.#records()
-    this.#enqueue(async (nowMs) => {
-      const isNew = ({ key, version }: SnapshotRecord): boolean =>
-        before.get(key)?.version !== version && !this.#isOfLoad(key)
-      this.#put([...(await fetched).values()].filter(isNew), nowMs)
+  #checkTasks(): void {
+    if (this.#tasks?.commands === 0 && !this.#hasTasks) this.#endTasks()
+  }
+
+  #endTasks(): void {
+    if (this.#tasks === null) return
+    this.#tasks.end(this.#records(), this.#lab.model.tasks)
+    this.#tasks = null
+    // The last step depends on the ring's health after the tasks.
+    this.#enqueue(() => {})
+  }
+
+  #noteOverlap(tasks: TaskKeys | null): void {
+    if (tasks === null) return
+    this.#enqueue(() => {
+      if (tasks.hasKeys) this.#recorder.omit('how actions overlapped the writing of keys, so the replay is not exact')
     })
   }
 

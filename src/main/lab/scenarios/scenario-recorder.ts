@@ -205,9 +205,9 @@ export class ScenarioRecorder {
     return true
   }
 
-  #noteTimes({ expect, places, forMs, ttlSeconds, load }: ScenarioStep, nowMs: number | null): void {
+  #noteTimes({ expect, places, generate, forMs, ttlSeconds, load }: ScenarioStep, nowMs: number | null): void {
     const atMs = (this.#lastStepMs = nowMs ?? this.#lastStepMs)
-    this.#isRelative ||= nowMs === null || expect !== undefined || places !== undefined
+    this.#isRelative ||= nowMs === null || (expect ?? places ?? generate) !== undefined
     if (forMs !== undefined) this.#endsMs.push(atMs + forMs)
     if (ttlSeconds !== undefined) this.#endsMs.push(atMs + ttlSeconds * 1000)
     if (load !== undefined) this.#load = { order: load, sinceMs: atMs }

@@ -19,6 +19,8 @@ type Writer<C extends CommandName> = (request: Accepted<C>, seen: Seen, reply: R
 
 /** How long a recorded scenario waits for the ring. */
 export const WITHIN_MS = 30_000
+/** Longer than a ring takes to replace a silent node. */
+const MAX_HEAL_MS = 10_000
 
 const PROCESSES = { omitted: 'that some nodes ran in other processes' }
 const ROUTING = { omitted: 'the routing variant' }
@@ -128,12 +130,26 @@ export function downSteps({ nodes, settings }: LabState): ScenarioStep[] {
   })
 }
 
+/**
+ * Hangs nodes in turn, because neighbours that go silent together can leave a range without a majority. After each, the
+ * ring gets the time to heal that it had. An expectation would not do: a ring is ideal before its views have changed.
+ */
+function hangSteps(hangs: readonly FaultView[], atMs: number): ScenarioStep[] {
+  return hangs.flatMap((fault, i) => {
+    const hadMs = Math.round((hangs[i + 1]?.sinceMs ?? atMs) - (fault.sinceMs ?? atMs))
+    return [faultStep(fault, atMs), { after: Math.max(0, Math.min(hadMs, MAX_HEAL_MS)) }]
+  })
+}
+
 /** The steps that give a ring its faults and its clock, and what else it has that a scenario cannot start with. */
 export function conditionSteps({ atMs, nodes, faults, clock, settings, ...state }: LabState): Entry[] {
   const some = (test: (node: NodeView) => boolean): boolean => nodes.some(test)
+  const on = faults.filter((fault) => fault.state === 'on')
+  const hangs = on.filter(({ what, endsAtMs }) => what.kind === 'hang' && endsAtMs === null)
   const entries: (Entry | false)[] = [
     ...nodes.map(({ id, state: now }) => now === 'leaving' && { leave: id }),
-    ...faults.map((fault) => fault.state === 'on' && faultStep(fault, atMs)),
+    ...hangSteps(hangs, atMs),
+    ...on.filter((fault) => !hangs.includes(fault)).map((fault) => faultStep(fault, atMs)),
     clock.rate !== 1 && { clock: clock.rate },
     clock.paused && clock.slow === undefined && { clock: 'pause' },
     clock.stepping === true && STEPPING,

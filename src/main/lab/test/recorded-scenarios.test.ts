@@ -118,6 +118,47 @@ describe('a recorded scenario', () => {
     expect([idsOf(other, 'crashed'), idsOf(other, 'left')]).toEqual([[crashed], [left]])
   })
 
+  test('has many generated keys as one step, before the crash that overlapped them', async () => {
+    const lab = await started(4, 0, { replicas: 1 })
+    await ok(lab, 'latency.set', { from: null, to: null, ms: 5 })
+    await record(lab)
+    await ok(lab, 'key.generate', { count: 1500 })
+    await lab.time.until(() => lab.model.keys > 700, 60_000)
+    await ok(lab, 'node.crash', { node: idsOf(lab, 'running')[0]! })
+    await lab.time.pass(REST_MS)
+    const { file, warning, other } = await replay(lab)
+    expect(readScenario(file).steps.slice(1, 3)).toMatchObject([{ generate: 1500 }, { crash: expect.any(String) }])
+    expect(other.model.losses.keys).toBeGreaterThan(0)
+    expect(warning?.split('; ')).toEqual([
+      'The scenario omits the names and values of 1,500 generated keys, for which it generates others',
+      'how actions overlapped the writing of keys, so the replay is not exact.'
+    ])
+  })
+
+  test('writes keys before the partition that began during their task', async () => {
+    const lab = await started(6)
+    await ok(lab, 'latency.set', { from: null, to: null, ms: 1 })
+    await record(lab)
+    await ok(lab, 'key.generate', { count: 1000 })
+    await lab.time.until(() => lab.model.keys > 200, 60_000)
+    await ok(lab, 'node.bulk', { act: 'cut', nodes: idsOf(lab, 'running').slice(0, 3), confirm: true })
+    await lab.time.pass(REST_MS)
+    expect((await replay(lab)).warning).toContain('the replay is not exact')
+  })
+
+  test.each(['healed', 'healing'])('starts with two hung neighbours in a ring that is %s', async (state) => {
+    const lab = await started(6, 20)
+    const [first = '', second = ''] = idsOf(lab, 'running')
+    await ok(lab, 'node.hang', { node: first })
+    await lab.time.pass(3 * REST_MS)
+    await ok(lab, 'node.hang', { node: second })
+    if (state === 'healed') await lab.time.pass(3 * REST_MS)
+    await record(lab)
+    await lab.time.pass(3 * REST_MS)
+    for (let i = 0; i < 20; i++) await ok(lab, 'key.put', { key: `k${i}`, value: text('x') })
+    await expectSame(lab)
+  })
+
   test('passes if it ends in a partition', async () => {
     const lab = await started(6, 5)
     await record(lab)

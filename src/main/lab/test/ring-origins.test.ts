@@ -10,6 +10,7 @@ import type { RaftOrder } from '../../../shared/model/services/raft'
 import { currentGroups } from '../../../shared/model/services/raft-members'
 import type { LabState } from '../../../shared/model/types'
 import { InlineHost } from '../../host/inline-host'
+import { REAL_TIME, sleep } from '../../util/timers'
 import { createLab, type CreateLabOptions } from '../create-lab'
 import type { Lab } from '../lab'
 import { nodeOf, ok, PROTO_DIR, refusal, settled, virtualLab, waitFor } from './testing'
@@ -174,7 +175,16 @@ describe('a load', () => {
     await ok(lab, 'node.crash', { node: owner!, confirm: true })
     await settled(lab, NODES - 1)
     await wrongReadsOf(lab, WRITES)
-    expect(await loadKeys(lab)).toEqual(['load:2:0'])
+    expect(await loadKeys(lab)).toEqual([expect.stringMatching(/^load:\d{13}:0$/)])
+  })
+
+  test.each([0, 1, 2, 5])('lets a node restart %i ms after it has started', async (delayMs) => {
+    const lab = await started(onDisk(newFolder()))
+    const [node = ''] = idsOf(lab.model.state())
+    await ok(lab, 'node.crash', { node })
+    await settled(lab, NODES - 1)
+    const restart = sleep(REAL_TIME, delayMs).then(() => ok(lab, 'node.restart', { node }))
+    await Promise.all([startLoad(lab), restart])
   })
 
   test.each([0, 20])('avoids a setting of its Raft group that is %i entries old', async (age) => {
