@@ -1,18 +1,19 @@
 /** What the window says about work that the end of its ring cuts off, and how it cancels a restore. */
-import type { SocketClient } from '../window/client'
+import type { LabWindow } from '../window/lab-window'
+import { RING_8, sampleKeys, snapshotOf } from '../window/ring'
 import { expect, test } from '../window/test'
-import { openFile, plainSnapshot } from './shown-ring'
+import { openFile } from './shown-ring'
 
 /** Enough keys that a task outlasts the test, on a ring whose every message takes `LATENCY`. */
 const KEYS = 20_000
-const LATENCY = { from: null, to: null, ms: 100 }
+const LATENCY = { from: null, to: null, ms: 50 }
 
-const tasksOf = async (lab: SocketClient) => (await lab.call('lab.state', {})).tasks
+const tasksIn = ({ page }: LabWindow) => page.getByRole('list', { name: 'Running tasks' })
 
 test('a lesson names the task that it cancels, and the task stays listed', { tag: '@ci' }, async ({ win, lab }) => {
   await lab.call('latency.set', LATENCY)
   await lab.call('key.generate', { count: KEYS })
-  await expect(win.messages).toContainText('Generate 20,000 keys')
+  await expect(tasksIn(win)).toContainText('Generate 20,000 keys')
   await win.command('Copies and quorums')
   const question = win.page.getByRole('alertdialog')
   await expect(question).toContainText('This cancels “Generate 20,000 keys”.')
@@ -27,16 +28,13 @@ test('a lesson names the task that it cancels, and the task stays listed', { tag
 })
 
 test('Cancel stops a restore while its file is open', { tag: ['@ci', '@served'] }, async ({ win, lab }) => {
-  const before = (await lab.call('lab.state', {})).keys
-  const small = await plainSnapshot(lab)
-  await lab.call('key.generate', { count: KEYS })
-  await expect.poll(async () => (await tasksOf(lab)).map(({ state }) => state)).not.toContain('running')
-  const large = await plainSnapshot(lab)
-  await lab.call('snapshot.restore', { text: small, confirm: true })
-  await openFile(win, large)
+  await openFile(win, JSON.stringify(snapshotOf({ ...RING_8, keys: sampleKeys(KEYS) })))
   await win.button('Restore as live ring').click()
   await win.page.getByRole('alertdialog').getByRole('button', { name: 'Restore', exact: true }).click()
-  await win.page.getByRole('list', { name: 'Running tasks' }).getByRole('button', { name: 'Cancel' }).click()
+  const isFilling = async () => (await lab.call('lab.state', {})).tasks.some(({ state }) => state === 'running')
+  await expect.poll(isFilling, { intervals: [10] }).toBe(true)
+  await lab.call('latency.set', LATENCY)
+  await tasksIn(win).getByRole('button', { name: 'Cancel' }).click()
   await expect(win.messages).toContainText('the previous ring is back')
-  expect((await lab.call('lab.state', {})).keys).toBe(before)
+  expect((await lab.call('lab.state', {})).keys).toBe(60)
 })

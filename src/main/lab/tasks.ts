@@ -16,7 +16,7 @@ export async function asTask<T>(
   const stop = new AbortController()
   const controllers = running.get(lab) ?? new Map<string, AbortController>()
   running.set(lab, controllers)
-  let view: TaskView = { task: model.newTask(), title, done: 0, total: 0, state: 'running', startedAtMs: model.atMs() }
+  let view: TaskView = { task: lab.newTask(), title, done: 0, total: 0, state: 'running', startedAtMs: model.atMs() }
   const show = (changes: Partial<TaskView>): void => model.setTask((view = { ...view, ...changes }))
   controllers.set(view.task, stop)
   show({})

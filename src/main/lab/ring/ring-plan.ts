@@ -14,6 +14,9 @@ import { quoted } from '../../../shared/util/text'
 import { LabFailure } from '../../host/protocol/failure'
 import type { BulkEntry } from '../../host/protocol/operations'
 
+/** The start of the names of a new ring's sample keys. */
+export const SAMPLE_PREFIX = 'user:'
+
 /** A ring as it was when it stopped. */
 export interface StoppedRing {
   state: LabState

@@ -11,9 +11,6 @@ import { machinesOf } from '../virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
 import { portOf } from '../../../shared/model/node-view'
 
-/** The start of the names of a new ring's sample keys. */
-export const SAMPLE_PREFIX = 'user:'
-
 /** `folderErrors` has one message for each folder that could not be read. */
 export interface Started {
   nodes: Id[]

@@ -16,7 +16,7 @@ import { ScenarioRecorder } from './scenario-recorder'
 import { conditionSteps, downSteps, type Entry, renamedStep, type Seen } from './scenario-steps'
 import { type Records, TaskKeys } from './task-keys'
 import type { CurrentRing } from '../ring/current-ring'
-import { SAMPLE_PREFIX } from '../ring/ring-start'
+import { SAMPLE_PREFIX } from '../ring/ring-plan'
 import type { SettingsFile } from '../settings/settings-store'
 import type { LabModel } from '../state/model'
 

@@ -42,6 +42,8 @@ interface Contents {
   isTemporary: boolean
 }
 
+const EMPTY: Contents = { nodes: [], keys: {}, faults: [], isTemporary: false }
+
 class World {
   readonly lab: VirtualLab
   /** The user's ring before either operation, and the file and the moment that hold it. */
@@ -273,7 +275,7 @@ test.each(seedsOf(PAIRS, ROUNDS))('%s, then %s, seed %i', async (firstName, seco
   ]
   // A reset is accepted at once, so it can overtake a restore that is still reading its file.
   const isOvertaken = first.ring === 'restores' && isFirstDone && replacer?.ring === 'empties' && nodes.length > 0
-  const base = replacer?.ring === 'empties' && !isOvertaken ? { nodes: [], keys: {}, faults: [] } : world.start
+  const base = replacer?.ring === 'empties' && !isOvertaken ? EMPTY : world.start
 
   const isExplained = (key: string): boolean =>
     mayAct.some(({ writes }) => writes !== undefined && key.startsWith(writes))

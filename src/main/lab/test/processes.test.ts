@@ -3,11 +3,11 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { OpenedRecording } from '../../../shared/recording/types'
 import { ChordNode } from '../../chord/node'
 import { InlineHost } from '../../host/inline-host'
+import { REAL_TIME, sleep } from '../../util/timers'
 import { createLab } from '../create-lab'
 import type { Lab } from '../lab'
 import { keysSettled, Listener, nodeOf, ok, PROTO_DIR, refusal, settled } from './testing'
@@ -57,13 +57,20 @@ test('exports have every key while the first process is added', async () => {
   lab = processLab()
   await ok(lab, 'lab.start', { count: 3, sampleKeys: 30 })
   await settled(lab, 3)
-  const adding = { isDone: false }
-  const added = ok(lab, 'node.add', { process: true }).finally(() => (adding.isDone = true))
+  // Maintenance would cause a batch, which would hide a missing one.
+  await ok(lab, 'clock.set', { paused: true })
+  await vi.waitFor(async () => {
+    const { seq } = lab.model.state()
+    await sleep(REAL_TIME, 300)
+    expect(lab.model.state().seq).toBe(seq)
+  })
+  const added = ok(lab, 'node.add', { process: true })
   const counts = new Set<number>()
-  while (!adding.isDone) {
+  while (lab.model.nodes.size === 3) {
     counts.add((await ok(lab, 'snapshot.export', {})).keys.length)
-    await nextTurn()
+    await sleep(REAL_TIME, 0)
   }
+  await ok(lab, 'clock.set', { paused: false })
   await added
   expect([...counts]).toEqual([30])
 })

@@ -184,7 +184,8 @@ describe('a load', () => {
     await ok(lab, 'node.crash', { node })
     await settled(lab, NODES - 1)
     const restart = sleep(REAL_TIME, delayMs).then(() => ok(lab, 'node.restart', { node }))
-    await Promise.all([startLoad(lab), restart])
+    const [, reply] = await Promise.all([startLoad(lab), restart])
+    expect(reply.node.state).toBe('running')
   })
 
   test.each([0, 20])('avoids a setting of its Raft group that is %i entries old', async (age) => {

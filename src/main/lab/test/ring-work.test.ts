@@ -11,7 +11,7 @@ let lab: VirtualLab
 afterEach(() => lab.close())
 
 const text = (data: string) => ({ encoding: 'utf8', data }) as const
-const ASIDE = { confirm: true, aside: true } as const
+const PARK = { confirm: true, aside: true } as const
 const valueOf = async (key: string, from?: string) => (await ok(lab, 'key.get', { key, from })).value?.data
 const runningTask = () => lab.model.tasks.find(({ state }) => state === 'running')
 const importOf = (keys: number): Request<'key.import'> => ({
@@ -42,7 +42,7 @@ test('a lesson cancels an import, which stays listed with the number of keys tha
   await started(4, 0)
   const { task } = await ok(lab, 'key.import', importOf(3000))
   await lab.time.until(() => lab.model.keys > 100, 60_000)
-  await ok(lab, 'lab.reset', ASIDE)
+  await ok(lab, 'lab.reset', PARK)
   await ok(lab, 'lab.start', { count: 2 })
   await ok(lab, 'lab.reopen', {})
   const view = lab.model.tasks.find((one) => one.task === task.task)
@@ -84,7 +84,7 @@ describe.each<[string, (file: string) => [CommandName, object]]>([
   test('refuses a put that was meant for the temporary ring', async () => {
     const file = await started()
     const before = await valueOf('user:0001')
-    await ok(lab, 'lab.reset', ASIDE)
+    await ok(lab, 'lab.reset', PARK)
     await ok(lab, 'lab.start', { count: 2 })
     const replacing = begin(file)
     expect(await refusal(lab, 'key.put', { key: 'user:0001', value: text('of the lesson') })).toEqual({
@@ -97,7 +97,7 @@ describe.each<[string, (file: string) => [CommandName, object]]>([
 
   test.each([0.01, 0.3, 0.6, 1, 2])('lets a node that is added after %d ms join the next ring', async (delayMs) => {
     const file = await started()
-    await ok(lab, 'lab.reset', ASIDE)
+    await ok(lab, 'lab.reset', PARK)
     const replacing = begin(file)
     await lab.time.until(() => lab.model.parked === null, 60_000)
     await lab.time.pass(delayMs)
@@ -117,8 +117,8 @@ test.each(['lab.start', 'node.addMany'] as const)('a node that is added during %
 
 test('the first node of an empty lab founds a ring', async () => {
   lab = virtualLab()
-  await ok(lab, 'node.add', {})
-  await settled(lab, 1)
+  const { node } = await ok(lab, 'node.add', {})
+  expect((await settled(lab, 1)).nodes).toMatchObject([{ id: node.id, state: 'running' }])
 })
 
 test('a node is added without waiting for the keys of a restore', async () => {
