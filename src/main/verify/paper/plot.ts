@@ -1,4 +1,4 @@
-/** Draws the SVG charts of docs/learn/paper.md, readable on light and dark backgrounds. */
+/** Draws the SVG charts of `paper` and `measure`, on a white background of their own. */
 import { scaleLinear, scaleLog } from 'd3-scale'
 import { line } from 'd3-shape'
 
@@ -28,6 +28,7 @@ const EDGE = { left: 56, right: 16, top: 40, bottom: 52 }
 const LEGEND_STEP = 18
 const LEGEND_WIDTH = 220
 
+/** One colour scheme, because LibreOffice applies most rules of a media query unconditionally. */
 const STYLE = `
   .ground { fill: #ffffff }
   .grid { stroke: #dde3ea }
@@ -37,16 +38,7 @@ const STYLE = `
   .paper { fill: none; stroke: #b4460f; stroke-width: 2 }
   .ours { stroke: #0b62c4 } .ours.mark { fill: #0b62c4 }
   .other { stroke: #1a7f4b } .other.mark { fill: #1a7f4b }
-  .formula { stroke: #66717e; stroke-dasharray: 5 4 }
-  @media (prefers-color-scheme: dark) {
-    .ground { fill: #12171e }
-    .grid { stroke: #2a323d }
-    text { fill: #dce3ea }
-    .paper { stroke: #ff9f6b }
-    .ours { stroke: #6cb2ff } .ours.mark { fill: #6cb2ff }
-    .other { stroke: #5fd49a } .other.mark { fill: #5fd49a }
-    .formula { stroke: #98a4b2 }
-  }`
+  .formula { stroke: #66717e; stroke-dasharray: 5 4 }`
 
 type Scale = (value: number) => number
 

@@ -62,7 +62,7 @@ describe('the page', () => {
     expect(pageOf(other)[0]?.text).not.toBe(pageOf(one)[0]?.text)
   })
 
-  test('shows every picture that it writes, as SVG for light and dark backgrounds', async () => {
+  test('shows every picture that it writes, as SVG with one colour scheme', async () => {
     const [page, ...pictures] = pageOf(await run(TINY, 7))
     expect(pictures.map((file) => file.path).sort()).toEqual([
       'paper/hops.svg',
@@ -74,7 +74,8 @@ describe('the page', () => {
     for (const { path, text } of pictures) {
       expect(page?.text).toContain(`](${path})`)
       expect(text).toMatch(/^<svg xmlns="http:\/\/www.w3.org\/2000\/svg" /)
-      expect(text).toContain('prefers-color-scheme: dark')
+      // LibreOffice ignores the condition of a media query.
+      expect(text + readFileSync(`docs/learn/${path}`, 'utf8')).not.toContain('@media')
       expect(text).not.toMatch(/NaN|undefined/)
     }
     expect(page?.text).not.toMatch(/NaN|undefined/)
