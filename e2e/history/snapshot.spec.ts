@@ -124,6 +124,28 @@ test('the picture is exported as SVG and PNG', { tag: '@ci' }, async ({ win, lab
   expect(size).toEqual({ width: 2 * 1440, height: 2 * (900 - 84 + 68) })
 })
 
+test(
+  'an exported picture has only the colours of SVG 1.1, and stays translucent',
+  { tag: '@ci' },
+  async ({ win, lab }) => {
+    const expectPlainColours = async (): Promise<void> => {
+      const svg = (await exported(win, 'Picture as SVG')).bytes.toString()
+      const colours = new Set(svg.match(/(?<= (fill|stroke)=")[^"]*/g))
+      expect([...colours].filter((one) => !/^(none|#[\da-f]{3}|#[\da-f]{6}|rgb\(\d+, \d+, \d+\))$/.test(one))).toEqual(
+        []
+      )
+      expect(svg).toMatch(/ fill-opacity="0\.\d+"/)
+    }
+    await win.select(RING_8.ids[0] ?? '')
+    await expectPlainColours()
+    await lab.call('node.crash', { node: RING_8.ids[2] ?? '' })
+    await win.expectIdeal(7)
+    await win.command('Replay the last')
+    await expect(win.page.getByTestId('close-up')).toBeVisible()
+    await expectPlainColours()
+  }
+)
+
 test('the picture of a lookup is well-formed and drawn, whatever its key is made of', async ({ win, lab }) => {
   const key = 'a&<\u0001\u001b[31m\0"'
   await lab.call('key.put', { key, value: { encoding: 'utf8', data: 'v' } })

@@ -4,6 +4,7 @@
  * the window's.
  */
 import { escaped } from '../figure/shape'
+import { paint } from './paint'
 
 /** Controls and hints are for the user of the window, not for the reader of a picture. */
 const SKIPPED = '[data-export="skip"], .button, .unseen, .first-steps'
@@ -55,7 +56,15 @@ const INHERITED = [
 /** Attributes that the computed style replaces, or that only the page uses. */
 const DROPPED = /^(class|style|transform|opacity|role|tabindex|data-.*|aria-.*)$/
 
-function copyOfSvg(element: SVGElement, parent: CSSStyleDeclaration | null): string {
+function inheritedOf(style: CSSStyleDeclaration): Record<string, string> {
+  return {
+    ...Object.fromEntries(INHERITED.map((name) => [name, style.getPropertyValue(name)])),
+    ...paint('fill', style.fill, Number(style.fillOpacity)),
+    ...paint('stroke', style.stroke, Number(style.strokeOpacity))
+  }
+}
+
+function copyOfSvg(element: SVGElement, parent: Record<string, string> | null): string {
   const style = getComputedStyle(element)
   if (!isShown(element, style)) return ''
   const isRoot = parent === null
@@ -63,16 +72,14 @@ function copyOfSvg(element: SVGElement, parent: CSSStyleDeclaration | null): str
   if (!isRoot)
     for (const { name, value } of element.attributes)
       if (!DROPPED.test(name) && !INHERITED.includes(name)) values[name] = value
-  for (const name of INHERITED) {
-    const value = style.getPropertyValue(name)
-    if (value !== parent?.getPropertyValue(name)) values[name] = value
-  }
+  const inherited = inheritedOf(style)
+  for (const [name, value] of Object.entries(inherited)) if (value !== parent?.[name]) values[name] = value
   if (style.opacity !== '1') values['opacity'] = style.opacity
   if (style.textDecorationLine !== 'none') values['text-decoration'] = style.textDecorationLine
   if (!isRoot && (element.hasAttribute('transform') || style.transform !== 'none'))
     values['transform'] = transformOf(element)
   const inner = [...element.childNodes].map((child) =>
-    child instanceof SVGElement ? copyOfSvg(child, style) : child instanceof Text ? escaped(child.data) : ''
+    child instanceof SVGElement ? copyOfSvg(child, inherited) : child instanceof Text ? escaped(child.data) : ''
   )
   const tag = isRoot ? 'g' : element.localName
   return `<${tag}${attributes(values)}>${inner.join('')}</${tag}>`
@@ -113,10 +120,10 @@ function copyOfBox(element: HTMLElement, style: CSSStyleDeclaration): string {
   if (style.backgroundColor === TRANSPARENT && border === 0) return ''
   const { x, y, width, height } = element.getBoundingClientRect()
   const scale = scaleOf(element)
-  const fill = style.backgroundColor === TRANSPARENT ? 'none' : style.backgroundColor
+  const fill = paint('fill', style.backgroundColor)
   const rx = Math.min(Number.parseFloat(style.borderTopLeftRadius) * scale, height / 2)
-  const stroke = { stroke: border === 0 ? 'none' : style.borderTopColor, 'stroke-width': border * scale }
-  return `<rect${attributes({ x, y, width, height, rx, fill, ...stroke })}/>`
+  const stroke = { ...paint('stroke', border === 0 ? 'none' : style.borderTopColor), 'stroke-width': border * scale }
+  return `<rect${attributes({ x, y, width, height, rx, ...fill, ...stroke })}/>`
 }
 
 interface Line {
@@ -149,7 +156,7 @@ const ASCENT = 0.79
 function copyOfText(node: Text, style: CSSStyleDeclaration, clipRight: number): string {
   if (node.parentElement === null) return ''
   const font = {
-    fill: style.color,
+    ...paint('fill', style.color),
     'font-family': style.fontFamily,
     'font-size': Number.parseFloat(style.fontSize) * scaleOf(node.parentElement),
     'font-weight': style.fontWeight,
