@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { csvLine, fromCell } from './csv'
 
@@ -14,6 +15,9 @@ const TEXTS = [
   '1-2',
   '3/4/2020',
   'MAR1',
+  'MARCH1',
+  '1 May',
+  'Sept-2',
   '(5)',
   '$5',
   '5 pm',
@@ -29,6 +33,22 @@ test.each([...TEXTS, "'=1", "''0012"])('%j is marked as text, and read back as i
 test.each(['', 'plain', '12', "'tis", 'a,b', '4f2ab', 'Berlin 2020'])('%j stays as it is', (text) => {
   expect(csvLine([text])).toBe(text.includes(',') ? `"${text}"\r\n` : `${text}\r\n`)
   expect(fromCell(text)).toBe(text)
+})
+
+test.each(['marcus', 'novak', 'janedoe', 'May'])(
+  'the name %s gets no mark, and loses that of an older file',
+  (name) => {
+    expect(csvLine([name])).toBe(`${name}\r\n`)
+    expect([`'${name}`, `''${name}`].map(fromCell)).toEqual([name, `'${name}`])
+  }
+)
+
+test('every text is read back as it was written', () => {
+  const part = fc.constantFrom("'", 'mar', 'cus', '1', '0', '-', ' ', '=', 'true')
+  fc.assert(
+    fc.property(fc.string({ unit: part, maxLength: 4 }), (text) => fromCell(csvLine([text]).slice(0, -2)) === text),
+    { numRuns: 2000, examples: [["'marcus"], ["''may"]] }
+  )
 })
 
 test('numbers stay numbers, except those that a spreadsheet would round', () => {

@@ -18,7 +18,8 @@ export function csvRow(cells: readonly CsvCell[]): string {
 
 /** The original text of a cell. */
 export function fromCell(cell: string): string {
-  return cell.startsWith("'") && isMisread(cell) ? cell.slice(1) : cell
+  // Files up to release 0.7.8 also mark a word that starts like a month and has no number.
+  return cell.startsWith("'") && (isMisread(cell) || MONTH.test(cell.replace(/^'+/, ''))) ? cell.slice(1) : cell
 }
 
 function csvCell(value: CsvCell): string {
@@ -32,7 +33,7 @@ function marked(value: CsvCell): string {
     if (!Number.isInteger(value)) return value.toFixed(3)
     return Math.abs(value) < 10 ** PRECISION_DIGITS ? String(value) : `'${value}`
   }
-  return typeof value === 'string' && isMisread(value) ? `'${value}` : String(value)
+  return typeof value === 'string' && (isMisread(value) || fromCell(value) !== value) ? `'${value}` : String(value)
 }
 
 /** The precision of spreadsheets, in digits. */
@@ -47,7 +48,9 @@ const MONTH = /^(\d{1,4}[ -]?)?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)
 /** Whether a spreadsheet would reinterpret the text. Leading apostrophes are ignored, since they are text markers. */
 function isMisread(text: string): boolean {
   const bare = text.replace(/^'+/, '')
-  if ([FORMULA, MONTH, TRUTH].some((kind) => kind.test(bare))) return true
+  if (FORMULA.test(bare) || TRUTH.test(bare)) return true
+  // A month is a date only beside a number.
+  if (MONTH.test(bare)) return /\d/.test(bare)
   // Short plain numbers look the same either way.
   return FIGURES.test(bare) && (String(Number(bare)) !== bare || bare.length > PRECISION_DIGITS)
 }
