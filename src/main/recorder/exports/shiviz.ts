@@ -1,9 +1,12 @@
 /**
  * Exports a span as a ShiViz log (Beschastnikh et al., CACM 2016). Each event takes two lines: the host with its vector
- * clock, and a description. docs/learn/time-travel.md has the parser expression.
+ * clock, and a description.
  */
 import type { Recorded } from '../../../shared/model/events'
 import { arrivedMs, type ReportEvidence, type Pieces, repliedMs, shortId, wasServed } from './evidence'
+
+/** ShiViz reads a file's first line as the parser expression, and the second as the delimiter between executions. */
+const HEADER = '(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\n'
 
 interface Step {
   host: string
@@ -18,6 +21,7 @@ interface Step {
 
 /** The log, ordered so that no message arrives before it was sent. */
 export function* shivizLog({ rpcs, events }: ReportEvidence): Pieces {
+  yield HEADER
   const steps: Step[] = []
   for (const rpc of rpcs) steps.push(...stepsOf(rpc))
   for (const event of events) steps.push(...stepOfEvent(event))

@@ -88,7 +88,7 @@ test('ShiViz: events match the documented expression, and a receiver’s vector 
   }))
   // Four for each call that was answered, two for one that was not, and the death.
   expect(events).toHaveLength(2 * 4 + 2 + 1)
-  expect(text.split('\n')).toHaveLength(2 * events.length + 1)
+  expect(text.split('\n')).toHaveLength(2 + 2 * events.length + 1)
   for (const host of ['aaaaaaaa', 'bbbbbbbb', 'cccccccc']) {
     const own = events.filter((event) => event.host === host).map(({ clock }) => clock[host])
     expect(own).toEqual(own.map((_, i) => i + 1))
@@ -98,6 +98,14 @@ test('ShiViz: events match the documented expression, and a receiver’s vector 
   expect(at('cccccccc', 'asked by bbbbbbbb')?.clock).toEqual({ aaaaaaaa: 1, bbbbbbbb: 2, cccccccc: 1 })
   expect(at('aaaaaaaa', 'answer of bbbbbbbb')?.clock['cccccccc']).toBe(2)
   expect(at('aaaaaaaa', 'failed: timeout')?.clock['cccccccc']).toBe(2)
+})
+
+test('ShiViz: a file starts with its parser expression and an empty delimiter', () => {
+  const [expression = '', delimiter, ...lines] = [...shivizLog(EVIDENCE)].join('').split('\n')
+  expect(readFileSync('docs/learn/time-travel.md', 'utf8')).toContain(`\`${expression}\``)
+  expect(delimiter).toBe('')
+  // ShiViz anchors the expression of a file.
+  expect(lines.join('\n').match(new RegExp(`^${expression}$`, 'gm'))).toHaveLength(2 * 4 + 2 + 1)
 })
 
 test('OTLP: calls are spans of their traces, each a child of its cause', () => {
