@@ -110,7 +110,8 @@ function hostName(text: string): string {
 function collector(text: string): string {
   const url = urlOf(text)
   if (url === null) throw new OptionError(`--otlp is not an http URL: ${text}`)
-  return text.replace(/\/+$/, '')
+  // The exporter appends this path.
+  return text.replace(/(\/v1\/traces)?\/*$/, '')
 }
 
 function urlOf(text: string): URL | null {

@@ -15,6 +15,14 @@ describe('command line of the installed program', () => {
     expect(read()).toEqual({ kind: 'window', ring: {}, file: null, link: null, profile: null, api: null })
   })
 
+  test.each([
+    ['http://127.0.0.1:4318/', 'http://127.0.0.1:4318'],
+    ['http://127.0.0.1:4318/v1/traces', 'http://127.0.0.1:4318'],
+    ['http://127.0.0.1:4318/otlp/v1/traces/', 'http://127.0.0.1:4318/otlp']
+  ])("reads the collector's base URL from %s", (given, otlp) => {
+    expect(read('--api-port', '0', '--otlp', given)).toMatchObject({ api: { settings: { otlp } } })
+  })
+
   test('reads the REST API options, which all need --api-port', () => {
     const api = { port: 8080, settings: { allowOrigins: ['http://localhost:3000'], nodePorts: true, otlp: null } }
     expect(read('--api-port', '8080', '--allow-origin=http://localhost:3000', '--node-ports')).toMatchObject({ api })

@@ -6,8 +6,10 @@ import { SpanExporter } from './exporter'
 import type { Span } from '../../recorder/exports/otlp-types'
 
 const cleanups: (() => unknown)[] = []
+const refusals: string[] = []
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup()
+  refusals.length = 0
 })
 
 async function exporterTo(answer: (response: ServerResponse, request: number) => void): Promise<SpanExporter> {
@@ -16,7 +18,7 @@ async function exporterTo(answer: (response: ServerResponse, request: number) =>
   await new Promise<void>((up) => server.listen(0, '127.0.0.1', up))
   cleanups.push(() => server.close())
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const exporter = new SpanExporter({ url, resource: {}, version: '0' })
+  const exporter = new SpanExporter({ url, resource: {}, version: '0', onRefusal: (text) => refusals.push(text) })
   cleanups.push(() => exporter.close())
   return exporter
 }
@@ -30,6 +32,15 @@ test.each([2, '2'])('spans rejected in a partial success are counted as dropped:
   exporter.add(spans(5))
   await exporter.close()
   expect([exporter.sent, exporter.dropped]).toEqual([3, 2])
+  expect(refusals).toEqual([expect.stringContaining('refused 2 spans')])
+})
+
+test('only the first refusal is reported, with its status and URL', async () => {
+  const exporter = await exporterTo((response, request) => response.writeHead(request === 1 ? 200 : 404).end('{}'))
+  exporter.add(spans(3 * 512))
+  await exporter.close()
+  expect([exporter.sent, exporter.dropped]).toEqual([512, 1024])
+  expect(refusals).toEqual([expect.stringMatching(/refused 512 spans \(HTTP 404\): http:\S+:\d+\/v1\/traces$/)])
 })
 
 test('Retry-After delays the next attempt', async () => {

@@ -1,4 +1,5 @@
 /** Sends spans to an OpenTelemetry collector as OTLP/HTTP JSON. Used only if the user names a collector. */
+import { plural } from '../../../shared/util/words'
 import type { Span } from '../../recorder/exports/otlp-types'
 import { exitSafeFetch } from '../../util/fetch'
 
@@ -19,6 +20,8 @@ export interface ExporterOptions {
   /** The resource attributes of the spans. */
   resource: Readonly<Record<string, string>>
   version: string
+  /** Receives a message about the first refusal. Later ones are only counted. */
+  onRefusal: (message: string) => void
 }
 
 export class SpanExporter {
@@ -29,6 +32,7 @@ export class SpanExporter {
   #pauseMs = PAUSE_MS
   /** The delay that the collector requested. */
   #retryAfterMs = 0
+  #hasReported = false
   /** Spans that the collector accepted, and spans that were rejected or discarded. */
   sent = 0
   dropped = 0
@@ -106,8 +110,16 @@ export class SpanExporter {
         redirect: 'error'
       })
       const answer = await response.text()
-      if (response.ok) return { refused: Math.min(spans.length, refusedIn(answer)) }
-      if (!RETRYABLE.has(response.status)) return { refused: spans.length }
+      if (!RETRYABLE.has(response.status)) {
+        const refused = response.ok ? Math.min(spans.length, refusedIn(answer)) : spans.length
+        if (refused > 0 && !this.#hasReported) {
+          this.#hasReported = true
+          this.#options.onRefusal(
+            `collector refused ${plural(refused, 'span')} (HTTP ${response.status}): ${url}/v1/traces`
+          )
+        }
+        return { refused }
+      }
       this.#retryAfterMs = Math.min(retryAfterMs(response.headers.get('retry-after')), MAX_RETRY_AFTER_MS)
       return 'later'
     } catch {

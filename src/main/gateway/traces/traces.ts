@@ -1,5 +1,6 @@
 /** Exports a source's requests and hand-offs to a trace collector. */
 import type { Metric } from 'prom-client'
+import { complain } from '../listen'
 import { counter } from '../metrics/tally'
 import type { RestSource } from '../rest/source'
 import { SpanExporter } from './exporter'
@@ -17,6 +18,7 @@ export function sendTraces(source: RestSource, url: string, version: string): Tr
   const exporter = new SpanExporter({
     url,
     version,
+    onRefusal: complain,
     resource: { 'service.name': 'torus-lab', 'service.version': version, 'service.instance.id': String(process.pid) }
   })
   const end = source.listen((events) => exporter.add(events.flatMap((event) => spansOf(event, source.startedAt))))
