@@ -1,9 +1,10 @@
 /** Torus's service, called by clients whose stubs the official Python and Go tools generate from torus.proto. */
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { messageOf } from '../../src/shared/util/errors'
 import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, settled } from '../../src/main/lab/test/testing'
@@ -103,6 +104,17 @@ describe.skipIf(missing !== null && !process.env['CI'])('clients of Torus', () =
     id = nodes[0]?.id ?? ''
   })
   afterAll(() => lab?.close())
+
+  it("in Go can also be generated from the lab's own files, without a mapping", async () => {
+    const stubs = mkdtempSync(join(tmpdir(), 'torus-stubs-'))
+    onTestFinished(() => rmSync(stubs, { recursive: true }))
+    const files = readdirSync(join(ROOT, 'proto')).filter((name) => name !== 'own-node.proto')
+    const plugin = `--plugin=protoc-gen-go=${join(CACHE, 'bin/protoc-gen-go')}`
+    await run(python, ['-m', 'grpc_tools.protoc', `-I${join(ROOT, 'proto')}`, plugin, `--go_out=${stubs}`, ...files])
+    expect(readdirSync(join(stubs, 'toruslab.test/toruslab'))).toEqual(
+      expect.arrayContaining(['ring.pb.go', 'storage.pb.go'])
+    )
+  })
 
   it('in Python call all 22 methods', async () => {
     const { stdout } = await run(python, ['script' in found ? found.script : '', address])
