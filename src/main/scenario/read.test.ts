@@ -106,7 +106,7 @@ test('reports show the outcome of each run', () => {
     'FAILED x <y> (simulator, seed 4, 1.5 s)',
     '       step 1: "k" is gone'
   ])
-  expect(junitOf(runs)).toMatch(/<testsuite name="a&amp;b.jsonc" tests="2" failures="1" time="\d+\.\d{3}">/)
+  expect(junitOf(runs)).toMatch(/<testsuite name="a&amp;b.jsonc" tests="2" failures="1" time="\d+\.\d{3}" errors="0">/)
   expect(junitOf(runs)).toContain('<failure message="step 1: &quot;k&quot; is gone">')
   expect(htmlOf(runs)).toContain('<h1>1 passed, 1 failed</h1>')
 })

@@ -55,7 +55,7 @@ export function junitOf(runs: readonly RunReport[]): string {
     })
     const failed = mine.filter(({ outcome }) => outcome !== 'passed').length
     const time = (mine.reduce((sum, { tookMs }) => sum + tookMs, 0) / 1000).toFixed(3)
-    return `  <testsuite name="${escaped(file)}" tests="${mine.length}" failures="${failed}" time="${time}">\n${cases.join('\n')}\n  </testsuite>`
+    return `  <testsuite name="${escaped(file)}" tests="${mine.length}" failures="${failed}" time="${time}" errors="0">\n${cases.join('\n')}\n  </testsuite>`
   })
   return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites>\n${suites.join('\n')}\n</testsuites>\n`
 }
