@@ -1,4 +1,4 @@
-/** The build's last step, on an imitated Windows whose virus scanner has the new files open. */
+/** The build's last step, which moves it into `out/`, on an imitated Windows. */
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -45,4 +45,15 @@ test.each(['first', 'second'])('the %s build survives a scanner that delays its 
   await ensureBuilt({ force: true })
   expect(existsSync(join(ROOT, 'out/renderer/python.html'))).toBe(true)
   expect(readdirSync(ROOT)).toEqual(['out'])
+})
+
+test("a rebuild replaces its bundles, and leaves the user's files in out/", async () => {
+  await ensureBuilt()
+  mkdirSync(join(ROOT, 'out/grades'))
+  for (const file of ['grades/grades.csv', 'notes.txt', 'renderer/stale.js'])
+    writeFileSync(join(ROOT, 'out', file), 'x')
+  await ensureBuilt({ force: true })
+  expect(readdirSync(join(ROOT, 'out')).sort()).toEqual(['.built-from', 'grades', 'notes.txt', 'renderer'])
+  expect(readdirSync(join(ROOT, 'out/grades'))).toEqual(['grades.csv'])
+  expect(readdirSync(join(ROOT, 'out/renderer')).sort()).toEqual(['licenses.json', 'python.html'])
 })

@@ -1,6 +1,6 @@
 /** Builds `out/` if the sources have changed since the last build. */
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { renameOver } from '../../src/main/util/rename-over.mjs'
 import { ROOT, complain, inRoot, requireUsablePath, runTool } from './project.mjs'
@@ -73,7 +73,7 @@ function isFresh(digest) {
 
 /**
  * Builds main, preload and renderer into `out/`; with `force`, even if nothing changed. The new build replaces the old
- * one only when complete, so a running app or another build never sees half of it.
+ * one only when complete, so a running app or another build never sees half of a bundle.
  */
 export async function ensureBuilt({ force = false, quiet = true } = {}) {
   const digest = sourceDigest()
@@ -93,7 +93,7 @@ export async function ensureBuilt({ force = false, quiet = true } = {}) {
     writeFileSync(join(next, STAMP), digest)
     replaceOut(next)
   } finally {
-    rmSync(next, { recursive: true, force: true })
+    rmSync(next, { recursive: true, force: true, maxRetries: 5 })
   }
 }
 
@@ -111,9 +111,13 @@ export async function buildVirtualLab() {
   if (code !== 0) throw new Error(`the tests' lab cannot be built:\n${output}`)
 }
 
+/** Replaces only what the build makes, because `out/` may also hold the user's files. The old parts end up in `next`. */
 function replaceOut(next) {
-  const old = inRoot(`out.old-${process.pid}`)
-  if (existsSync(inRoot('out'))) renameOver(inRoot('out'), old, RENAME_TRIES)
-  renameOver(next, inRoot('out'), RENAME_TRIES)
-  rmSync(old, { recursive: true, force: true, maxRetries: 5 })
+  mkdirSync(inRoot('out'), { recursive: true })
+  // Without a stamp, an interrupted replacement does not pass for a complete build.
+  rmSync(inRoot('out', STAMP), { force: true })
+  for (const name of [...readdirSync(next).filter((one) => one !== STAMP), STAMP]) {
+    if (existsSync(inRoot('out', name))) renameOver(inRoot('out', name), join(next, `${name}.old`), RENAME_TRIES)
+    renameOver(join(next, name), inRoot('out', name), RENAME_TRIES)
+  }
 }
