@@ -10,6 +10,7 @@ test.each([
   '.github/workflows/build.yml',
   'docs/run/install.md',
   'docs/run/kubernetes.md',
+  'docs/teach/grading.md',
   'resources/kubernetes/ring/kustomization.yaml',
   'resources/kubernetes/window/kustomization.yaml'
 ])('%s names the version of package.json', (path) => {

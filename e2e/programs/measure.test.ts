@@ -1,5 +1,5 @@
 /** `measure`, as a student runs it. */
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import { describe, expect, test } from 'vitest'
@@ -22,6 +22,20 @@ describe.skipIf(lacks('python3'))('measure', () => {
     }
     expect(read('hops.svg')).toContain('½ log₂ N')
     expect(read('joins.svg') + read('healing.svg')).not.toContain('NaN')
+  })
+
+  test("keeps an earlier run's table, and deletes the plots that it cannot draw", async () => {
+    const broken = folderWith('bob', 'node.py', 'import sys\nsys.stdin.readline()\nprint("oops")')
+    for (const file of ['measurements.csv', 'hops.svg', 'joins.svg', 'healing.svg'])
+      folderWith('bob/measurements', file, 'earlier')
+    const { code, output } = await shell('torus-lab measure --program "python3 node.py" --nodes 8', broken).ended
+    expect(code).toBe(1)
+    expect(output).toContain('Wrote measurements.csv, hops.svg to measurements')
+    expect(readdirSync(join(broken, 'measurements')).sort()).toEqual([
+      'hops.svg',
+      'measurements.csv',
+      'measurements.csv.old'
+    ])
   })
 
   test('refuses a mistyped command', async () => {

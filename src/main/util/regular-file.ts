@@ -82,6 +82,15 @@ export function readTextFileSync(path: string, maxBytes: number): string {
   }
 }
 
+/** The text of a page or a table, or null if the file is missing, unreadable, huge or not text. */
+export function readTextOrNull(path: string): string | null {
+  try {
+    return readTextFileSync(path, 64 * CHUNK_BYTES)
+  } catch {
+    return null
+  }
+}
+
 /** Throws if `readTextFile` would reject the file, without opening it. */
 export function checkRegular(path: string, maxBytes: number): void {
   check(

@@ -1,11 +1,17 @@
 /** `grade`: plays the levels on many submissions, and writes their grades. */
-import { chmodSync, existsSync, mkdtempSync, realpathSync } from 'node:fs'
+import { chmodSync, existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { availableParallelism, tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
-import { renameOver } from '../../util/rename-over.mjs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { plural } from '../../../shared/util/words'
 import { ClassReader } from '../../programs/grading/class-reader'
 import { PLATFORMS } from '../../programs/grading/download-names'
+import {
+  CLASS_FILES,
+  CLASS_PAGE,
+  earlierFolders,
+  isClassFile,
+  STUDENT_PAGE
+} from '../../programs/grading/earlier-output'
 import { diskEntry, type Entry, isLitter, reasonOf } from '../../programs/grading/entries'
 import { type Graded, scoreOf, statusOf } from '../../programs/grading/graded'
 import { Grader, type Plan, removeScratch } from '../../programs/grading/grader'
@@ -33,6 +39,7 @@ import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } fr
 import { BUNDLE } from '../../startup/paths'
 import { inParallel } from '../../util/parallel'
 import { writeNamed } from '../../util/write-whole'
+import { writeOutput } from '../output-file'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, ProgressLine, remark } from '../terminal'
 import { LEVEL_OPTIONS, levelArguments, recordingName, seedOf } from './levels'
@@ -101,11 +108,10 @@ async function run(values: Options, ...given: string[]): Promise<number> {
     const layout = layoutOf(items, programFiles, values.format)
     const submissions = submissionsOf(layout, folders)
     checkSubmissions(values, layout, submissions)
-    const notes = [formatLine(layout), ...copyRemarks(levels)]
+    const left = reader.skipped.map((name) => `Skipped ${name}, which holds the grades of an earlier run.`)
+    const notes = [formatLine(layout), ...left, ...copyRemarks(levels)]
     for (const note of notes) printLine(oneLine(note))
-    // Find out now, and not after all the work, if the folder cannot be written.
-    if (out !== undefined && !existsSync(join(out, 'grades.csv')))
-      writeNamed(join(out, 'grades.csv'), '', { makesFolder: true })
+    if (out !== undefined) checkWritable(join(out, 'grades.csv'))
     const writeResults = (one: Graded): void => {
       if (gradescope !== undefined) writeNamed(gradescope, gradescopeJson(one), { makesFolder: true })
     }
@@ -121,7 +127,10 @@ async function run(values: Options, ...given: string[]): Promise<number> {
       signal,
       onProgress: writeResults
     })
-    if (signal.aborted) return EXIT.interrupted
+    if (signal.aborted) {
+      if (out !== undefined) reportStop(out, graded.filter(Boolean).length, submissions.length)
+      return EXIT.interrupted
+    }
     graded.forEach(writeResults)
     printLine(`\n${summaryOf(graded)}.`)
     const files = out === undefined ? [] : writeClass(out, graded, { layout, notes }, values, points)
@@ -181,13 +190,22 @@ function checkSubmissions(values: Options, { doubt }: Layout, submissions: reado
     throw new OptionError(`--gradebook ${gradebook} needs its students' ids in the names: ${submissions[0]?.name}`)
 }
 
+/** Finds out now, and not after all the work, if the folder cannot be written. Throws FileError. */
+function checkWritable(file: string): void {
+  if (existsSync(file)) return
+  writeNamed(file, '', { makesFolder: true })
+  rmSync(realpathSync(file))
+}
+
 /** The output of an earlier run is no submission, although `*` matches it. Throws OptionError. */
 async function collect(
   values: Options,
   given: readonly string[],
   reader: ClassReader
 ): Promise<{ items: Entry[]; folders: string[] }> {
-  const isOutput = ({ path }: { path?: string }): boolean => values.out !== undefined && path === resolve(values.out)
+  const out = values.out === undefined ? null : resolve(values.out)
+  const isOutput = ({ path }: Entry): boolean =>
+    path !== undefined && (path === out || (dirname(path) === out && isClassFile(basename(path))))
   if (values.class !== undefined) {
     const items = await reader.open(diskEntry(resolve(values.class))).catch((cause: unknown) => {
       throw new OptionError(`--class cannot be read (${reasonOf(cause)}): ${values.class}`)
@@ -246,10 +264,16 @@ function lineOf(one: Graded): string {
 /** One page that cannot be written must not cost the grades of the class. */
 function writePage(out: string, one: Graded): void {
   try {
-    writeNamed(join(out, one.name, 'index.html'), studentPage(one), { makesFolder: true })
+    writeOutput(join(out, one.name, 'index.html'), studentPage(one), STUDENT_PAGE)
   } catch (cause) {
     remark(oneLine(`No page for ${one.name}: ${reasonOf(cause)}`))
   }
+}
+
+function reportStop(out: string, done: number, total: number): void {
+  remark(`Stopped. Wrote the pages of ${done} of ${plural(total, 'submission')}, and no tables.`)
+  const earlier = CLASS_FILES.map((name) => join(out, name)).filter((file) => existsSync(file))
+  if (earlier.length > 0) remark(oneLine(`Not from this run: ${earlier.join(', ')}`))
 }
 
 /** Returns the paths of the files. `start.notes` have been printed already. */
@@ -273,14 +297,14 @@ function writeClass(
     files.set(`${gradebook}.csv`, text)
     notes.push(...gradebookNotes(gradebook, graded, points))
   }
-  for (const name of PLATFORMS.map((platform) => `${platform}.csv`)) {
-    if (files.has(name) || !existsSync(join(out, name))) continue
-    // The teacher may have edited it, so it is not deleted.
-    renameOver(join(out, name), join(out, `${name}.old`))
-    notes.push(`${name} does not have these scores, and was renamed to ${name}.old.`)
-  }
+  const stale = earlierFolders(
+    out,
+    graded.map(({ name }) => name)
+  )
+  if (stale.length > 0) notes.push(`Folders from an earlier run, which are not in these tables: ${stale.join(', ')}`)
   for (const note of notes) printLine(oneLine(note))
   files.set('index.html', classPage(graded, [...files.keys()], [...start.notes, ...notes]))
-  for (const [name, text] of files) writeNamed(join(out, name), text)
+  for (const name of CLASS_FILES)
+    writeOutput(join(out, name), files.get(name) ?? null, name === 'index.html' ? CLASS_PAGE : undefined)
   return [...files.keys()].map((name) => join(out, name))
 }

@@ -6,8 +6,8 @@ import { STEP_LIMIT_MS } from '../../programs/node-process'
 import { EXIT } from '../../startup/exit-codes'
 import { checkedProgram } from '../../startup/lab-options'
 import { defineCommand, valued, type Values, wholeNumber } from '../../startup/options'
-import { writeNamed } from '../../util/write-whole'
 import { type Point, type Series, svgOf } from '../../verify/paper/plot'
+import { writeOutput } from '../output-file'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, ProgressLine } from '../terminal'
 import { LEVEL_OPTIONS, seedOf } from './levels'
@@ -69,13 +69,16 @@ function write(out: string, rows: readonly Measurement[], sizes: readonly number
     row.healRounds,
     oneLine(row.notes.join(' '))
   ])
-  writeNamed(join(out, 'measurements.csv'), [head, ...cells].map(csvLine).join(''), { makesFolder: true })
+  writeOutput(join(out, 'measurements.csv'), [head, ...cells].map(csvLine).join(''))
+  const written = ['measurements.csv']
   for (const { field, file, title } of PLOTS) {
     const points = rows.flatMap((row): Point[] => (row[field] === null ? [] : [[row.nodes, row[field]]]))
     const series: Series[] = points.length === 0 ? [] : [{ name: 'your program', kind: 'ours', points }]
     if (field === 'hops') series.push({ name: '½ log₂ N', kind: 'formula', points: sizes.map((n) => [n, halfLog(n)]) })
     const x = { label: 'nodes', ticks: sizes, log: true }
-    if (series.length > 0) writeNamed(join(out, file), svgOf({ title, x, yLabel: 'mean', legend: 'top left', series }))
+    const plot = series.length === 0 ? null : svgOf({ title, x, yLabel: 'mean', legend: 'top left', series })
+    writeOutput(join(out, file), plot)
+    if (plot !== null) written.push(file)
   }
-  printLine(`Wrote measurements.csv and the plots to ${out}`)
+  printLine(`Wrote ${written.join(', ')} to ${out}`)
 }

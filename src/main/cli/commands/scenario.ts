@@ -1,4 +1,5 @@
 /** `scenario` and `check` (one file, for graders): run scenario files without a window. */
+import { realpathSync } from 'node:fs'
 import { basename } from 'node:path'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { messageOf } from '../../../shared/util/errors'
@@ -7,7 +8,7 @@ import { labClient } from '../../lab/lab-client'
 import { playLevel } from '../../programs/levels'
 import { STEP_LIMIT_MS } from '../../programs/node-process'
 import { checkedProgram, PROGRAM_OPTION } from '../../startup/lab-options'
-import { defineCommand, flag, valued, type Values, wholeNumber } from '../../startup/options'
+import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 import { BUNDLE } from '../../startup/paths'
 import { writeNamed } from '../../util/write-whole'
 import { threadedHost } from '../../cluster/thread/worker-host'
@@ -40,6 +41,8 @@ async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<
   const seeds = wholeNumber('seeds', values.seeds, { least: 1, most: 100_000, fallback: 1 })
   const scenarios = readScenarios(files, program !== undefined)
   if (scenarios === null) return EXIT.badInput
+  checkReportPath('--junit', junit, files)
+  checkReportPath('--html', html, files)
   const seeded = scenarios.flatMap(({ file, scenario }) =>
     Array.from({ length: seeds }, (_, i) => ({ file, scenario: { ...scenario, seed: scenario.seed + i } }))
   )
@@ -52,6 +55,21 @@ async function run(values: Values<typeof OPTIONS>, ...files: string[]): Promise<
   const isReported = [writeReport(junit, () => junitOf(runs)), writeReport(html, () => htmlOf(runs))].every(Boolean)
   if (stopped > 0) return EXIT.interrupted
   return failed > 0 ? EXIT.failed : isReported ? EXIT.done : EXIT.badInput
+}
+
+/** In `--html *.jsonc`, the shell makes the first scenario the report's path. Throws OptionError. */
+function checkReportPath(option: string, report: string | undefined, inputs: readonly string[]): void {
+  const target = report === undefined ? null : existingPath(report)
+  if (target !== null && (/\.jsonc$/i.test(target) || inputs.some((file) => existingPath(file) === target)))
+    throw new OptionError(`${option} takes the report's file name, and would overwrite a scenario: ${report}`)
+}
+
+function existingPath(path: string): string | null {
+  try {
+    return realpathSync(path)
+  } catch {
+    return null
+  }
 }
 
 /** Runs the scenarios on virtual time. Ctrl+C simply ends the process. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -6,7 +6,12 @@ import { ran } from '../test/testing'
 
 // What the page is made of has tests of its own, and takes minutes.
 vi.mock('../../verify/paper/run', () => ({ runExperiments: async () => ({}), checksOf: () => [] }))
-vi.mock('../../verify/paper/page', () => ({ pageOf: () => [{ path: 'images/a.svg', text: 'a' }] }))
+vi.mock('../../verify/paper/page', () => ({
+  pageOf: () => [
+    { path: 'images/a.svg', text: 'a' },
+    { path: 'paper.md', text: 'new' }
+  ]
+}))
 
 test.each([
   [['--seed', 'abc'], 'seed is not a whole number from 0 to 4294967295: abc'],
@@ -25,6 +30,18 @@ test('a folder that cannot be written is bad input, as for every command', async
   writeFileSync(join(folder, 'file'), '')
   const { code, err } = await ran('paper', '--out', join(folder, 'file'))
   expect([code, err]).toEqual([2, `torus-lab: no such folder: ${join(folder, 'file', 'images', 'a.svg')}\n`])
+})
+
+test.each([
+  ['replaces the committed page', readFileSync('docs/learn/paper.md', 'utf8'), []],
+  ["keeps the user's own page", '# My paper\n', ['paper.md.old']]
+])('%s', async (_, before, copies) => {
+  const folder = mkdtempSync(join(tmpdir(), 'paper-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(join(folder, 'paper.md'), before)
+  await ran('paper', '--out', folder)
+  expect(readdirSync(folder).sort()).toEqual(['images', 'paper.md', ...copies])
+  expect(readFileSync(join(folder, 'paper.md'), 'utf8')).toBe('new')
 })
 
 test('--help lists the options', async () => {

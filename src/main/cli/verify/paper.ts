@@ -4,11 +4,11 @@ import { SPACE_160 } from '../../../shared/ring/ids'
 import { EXIT } from '../../startup/exit-codes'
 import { defineCommand, flag, valued, type Values, wholeNumber } from '../../startup/options'
 import { print } from '../../startup/pipes'
-import { writeNamed } from '../../util/write-whole'
 import { hashId } from '../../rpc/wire/hash'
 import { FULL, QUICK } from '../../verify/paper/figures'
 import { pageOf } from '../../verify/paper/page'
 import { checksOf, runExperiments } from '../../verify/paper/run'
+import { writeOutput } from '../output-file'
 
 const OPTIONS = {
   seed: valued('N', 'random seed (default: 1)'),
@@ -16,6 +16,8 @@ const OPTIONS = {
   quick: flag('run smaller experiments with wider bounds')
 }
 const MAX_SEED = 2 ** 32 - 1
+/** The page's title, in this and in earlier releases. */
+const OWN_PAGE = /^# The (Chord papers|paper's figures), reproduced\s/
 
 export const paperCommand = defineCommand({
   options: OPTIONS,
@@ -42,7 +44,8 @@ async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const bad = checks.filter((check) => !check.ok).length
   print(`${checks.length - bad} of ${checks.length} figures within bounds, in ${elapsed()}\n`)
   if (out !== null) {
-    for (const { path, text } of pageOf(results)) writeNamed(join(out, path), text, { makesFolder: true })
+    for (const { path, text } of pageOf(results))
+      writeOutput(join(out, path), text, path.endsWith('.md') ? OWN_PAGE : undefined)
     print(`written: ${join(out, 'paper.md')}\n`)
   }
   return bad === 0 ? EXIT.done : EXIT.failed

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import { extname, join } from 'node:path'
 import { isMost } from './canvas-download'
 import { canvasReadings, moodleName } from './download-names'
+import { isOutputFolder } from './earlier-output'
 import { type Entry, type FileEntry, isArchive, isDocument, isZip, listFolder } from './entries'
 import { layoutOf } from './layout'
 
@@ -17,6 +18,8 @@ const isWork = ({ kind, name }: Entry): boolean => kind === 'folder' || !isDocum
 export type ZipLister = (entry: FileEntry, copy: string) => Promise<Entry[]>
 
 export class ClassReader {
+  /** The names of the folders that `flatten` has left out, because an earlier run wrote them. */
+  readonly skipped: string[] = []
   readonly #scratch: string
   readonly #programFiles: readonly string[]
   readonly #listZip: ZipLister
@@ -36,7 +39,10 @@ export class ClassReader {
   }
 
   /** Replaces each download of Canvas or Moodle by its content. With `isClass`, also a lone folder around all items. */
-  async flatten(items: readonly Entry[], isClass: boolean, depth = 0): Promise<Entry[]> {
+  async flatten(all: readonly Entry[], isClass: boolean, depth = 0): Promise<Entry[]> {
+    const outputs = all.filter((item) => isOutputFolder(item))
+    this.skipped.push(...outputs.map(({ name }) => name))
+    const items = all.filter((item) => !outputs.includes(item))
     const flat: Entry[][] = []
     const hasOneItem = items.filter(isWork).length === 1
     for (const item of items) {

@@ -1,6 +1,7 @@
 /** Turns the groups of a class into named submissions. */
 import { basename, dirname, relative, sep } from 'node:path'
-import { PLATFORMS, type Student } from './download-names'
+import type { Student } from './download-names'
+import { isClassFile } from './earlier-output'
 import { listFolder, reasonOf, stemOf } from './entries'
 import type { Group, Item, Layout } from './layout'
 import type { Upload } from './restore-names'
@@ -17,20 +18,13 @@ export interface Submission {
   readonly remarks: readonly string[]
 }
 
-/** The files that `grade` writes beside the submissions' folders. */
-const RESERVED = [
-  'grades.csv',
-  'junit.xml',
-  'index.html',
-  ...PLATFORMS.flatMap((one) => [`${one}.csv`, `${one}.csv.old`])
-]
 /** A file name may have 255 bytes. */
 const MAX_NAME_BYTES = 240
 
 /** `folders` are the items that the command line names as folders. Their names are their paths below a common parent. */
 export function submissionsOf({ groups, doubt }: Layout, folders: readonly string[] = []): Submission[] {
   const folderNames = namesBelowParent(folders)
-  const taken = new Set(RESERVED)
+  const taken = new Set<string>()
   return groups.map((group) => {
     const { student, items, remark } = group
     const [{ entry }] = items
@@ -76,7 +70,7 @@ function uniqueName(wanted: string, taken: Set<string>): string {
   while (Buffer.byteLength(chars.join('')) > MAX_NAME_BYTES) chars.pop()
   const base = chars.join('')
   let name = base
-  for (let n = 2; taken.has(name.toLowerCase()); n++) name = `${base}-${n}`
+  for (let n = 2; taken.has(name.toLowerCase()) || isClassFile(name.toLowerCase()); n++) name = `${base}-${n}`
   taken.add(name.toLowerCase())
   return name
 }
