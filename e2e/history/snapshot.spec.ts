@@ -1,6 +1,7 @@
 /** Snapshots: exported, opened read-only, restored; and the picture as SVG and PNG. */
 import { steadyDelay } from '../../src/shared/model/fault'
 import { readFile } from 'node:fs/promises'
+import { gunzipSync } from 'node:zlib'
 import type { Download } from '@playwright/test'
 import { type Snapshot, snapshotSchema } from '../../src/shared/formats/snapshot'
 import type { LabWindow } from '../window/lab-window'
@@ -124,27 +125,21 @@ test('the picture is exported as SVG and PNG', { tag: '@ci' }, async ({ win, lab
   expect(size).toEqual({ width: 2 * 1440, height: 2 * (900 - 84 + 68) })
 })
 
-test(
-  'an exported picture has only the colours of SVG 1.1, and stays translucent',
-  { tag: '@ci' },
-  async ({ win, lab }) => {
-    const expectPlainColours = async (): Promise<void> => {
-      const svg = (await exported(win, 'Picture as SVG')).bytes.toString()
-      const colours = new Set(svg.match(/(?<= (fill|stroke)=")[^"]*/g))
-      expect([...colours].filter((one) => !/^(none|#[\da-f]{3}|#[\da-f]{6}|rgb\(\d+, \d+, \d+\))$/.test(one))).toEqual(
-        []
-      )
-      expect(svg).toMatch(/ fill-opacity="0\.\d+"/)
-    }
-    await win.select(RING_8.ids[0] ?? '')
-    await expectPlainColours()
-    await lab.call('node.crash', { node: RING_8.ids[2] ?? '' })
-    await win.expectIdeal(7)
-    await win.command('Replay the last')
-    await expect(win.page.getByTestId('close-up')).toBeVisible()
-    await expectPlainColours()
+test('an exported picture has only the colours of SVG 1.1', { tag: '@ci' }, async ({ win }) => {
+  const expectPlainColours = async (): Promise<void> => {
+    const svg = (await exported(win, 'Picture as SVG')).bytes.toString()
+    const colours = [...new Set(svg.match(/(?<= (fill|stroke)=")[^"]*/g))]
+    expect(colours.filter((one) => !/^(none|#[\da-f]{3}|#[\da-f]{6}|rgb\(\d+, \d+, \d+\))$/.test(one))).toEqual([])
+    expect(svg).toMatch(/ fill-opacity="0\.\d+"/)
   }
-)
+  const recording = await readFile(new URL('../walkthroughs/recordings/partition.torus.json.gz', import.meta.url))
+  await open(win, 'partition.torus.json', gunzipSync(recording).toString())
+  await expect(win.ring).toContainText('can write')
+  await expectPlainColours()
+  await win.command('Replay the last')
+  await expect(win.page.getByTestId('close-up')).toBeVisible()
+  await expectPlainColours()
+})
 
 test('the picture of a lookup is well-formed and drawn, whatever its key is made of', async ({ win, lab }) => {
   const key = 'a&<\u0001\u001b[31m\0"'

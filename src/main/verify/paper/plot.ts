@@ -32,7 +32,7 @@ const LEGEND_WIDTH = 220
 const STYLE = `
   .ground { fill: #ffffff }
   .grid { stroke: #dde3ea }
-  text { fill: #1f2933; font: 13px system-ui, sans-serif }
+  text { fill: #1f2933; font-size: 13px; font-family: system-ui, sans-serif }
   .title { font-size: 15px; font-weight: 600 }
   .line { fill: none; stroke-width: 2 }
   .paper { fill: none; stroke: #b4460f; stroke-width: 2 }
