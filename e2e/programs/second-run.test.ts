@@ -16,7 +16,7 @@ const LEVEL_FILE = join(folderWith('.', 'store.jsonc', LEVEL), 'store.jsonc')
 
 const read = (file: string): string => readFileSync(join(scratch, file), 'utf8')
 const namesIn = (table: string): string[] => (parse(read(table), { from: 2 }) as [string][]).map(([name]) => name)
-const copiesIn = (folder: string): string[] =>
+const backupsIn = (folder: string): string[] =>
   readdirSync(join(scratch, folder), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.old'))
     .sort()
@@ -39,7 +39,7 @@ describe.skipIf(lacks('python3'))('grade', () => {
     const options = '--out grades --gradebook canvas'
     await grade('late', `class/* ${options}`)
     expect(await grade('late', `class/* ${options}`)).not.toMatch(/Renamed|earlier run/)
-    expect(copiesIn('late')).toEqual([])
+    expect(backupsIn('late')).toEqual([])
 
     appendFileSync(join(scratch, 'late/grades/canvas.csv'), 'typed,7,,,,1\r\n')
     chmodSync(join(scratch, 'late/grades/canvas.csv'), 0o600)
@@ -65,7 +65,7 @@ describe.skipIf(lacks('python3'))('grade', () => {
       expect(namesIn('own/grades.csv')).toEqual(['ada', 'bob'])
       for (const file of files) expect(read(`own/${file}.old`)).toBe(`my ${file}`)
     }
-    expect(copiesIn('own').filter((name) => name.includes('index'))).toEqual(['ada/index.html.old', 'index.html.old'])
+    expect(backupsIn('own').filter((name) => name.includes('index'))).toEqual(['ada/index.html.old', 'index.html.old'])
   })
 
   test('recognizes the output of every release', async () => {
@@ -80,7 +80,7 @@ describe.skipIf(lacks('python3'))('grade', () => {
     const output = await grade('releases', '--class . --out 0.7.8')
     expect(output.match(/^Skipped /gm)).toHaveLength(earlier.length - 1)
     expect(namesIn('releases/0.7.8/grades.csv')).toEqual(['solved_71', 'starter_72'])
-    expect(copiesIn('releases')).toEqual(['0.7.8/grades.csv.old', '0.7.8/moodle.csv.old'])
+    expect(backupsIn('releases')).toEqual(['0.7.8/grades.csv.old', '0.7.8/moodle.csv.old'])
   })
 
   test("skips earlier output in the class's folder, but no student who hands in grades", async () => {
@@ -143,7 +143,7 @@ describe.skipIf(process.platform === 'win32')('a file that the user names', () =
       code: 0
     })
     expect(read(`named/${file}`)).not.toBe('mine')
-    expect(copiesIn('named')).toEqual([])
+    expect(backupsIn('named')).toEqual([])
   })
 })
 

@@ -12,9 +12,9 @@ import { oneLine, printLine } from './terminal'
  */
 export function writeOutput(file: string, text: string | null, ownPage?: RegExp): void {
   const before = existsSync(file) ? statSync(file) : null
-  const isKept = before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage)
+  const isRetained = before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage)
   try {
-    if (isKept) keep(file)
+    if (isRetained) keep(file)
     else if (text === null && before?.isFile() === true) rmSync(file)
   } catch (cause) {
     throw writeError(file, cause)
@@ -22,7 +22,7 @@ export function writeOutput(file: string, text: string | null, ownPage?: RegExp)
   if (text === null) return
   writeNamed(file, text, { makesFolder: true })
   // Grades that the user has made private stay private.
-  if (isKept && statSync(file).mode !== before.mode) chmodSync(file, before.mode)
+  if (isRetained && statSync(file).mode !== before.mode) chmodSync(file, before.mode)
 }
 
 function mustKeep(file: string, text: string | null, ownPage?: RegExp): boolean {

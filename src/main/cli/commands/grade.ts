@@ -297,10 +297,8 @@ function writeClass(
     files.set(`${gradebook}.csv`, text)
     notes.push(...gradebookNotes(gradebook, graded, points))
   }
-  const stale = earlierFolders(
-    out,
-    graded.map(({ name }) => name)
-  )
+  const names = graded.map(({ name }) => name)
+  const stale = earlierFolders(out, names)
   if (stale.length > 0) notes.push(`Folders from an earlier run, which are not in these tables: ${stale.join(', ')}`)
   for (const note of notes) printLine(oneLine(note))
   files.set('index.html', classPage(graded, [...files.keys()], [...start.notes, ...notes]))

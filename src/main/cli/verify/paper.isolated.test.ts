@@ -35,12 +35,12 @@ test('a folder that cannot be written is bad input, as for every command', async
 test.each([
   ['replaces the committed page', readFileSync('docs/learn/paper.md', 'utf8'), []],
   ["keeps the user's own page", '# My paper\n', ['paper.md.old']]
-])('%s', async (_, before, copies) => {
+])('%s', async (_, before, backups) => {
   const folder = mkdtempSync(join(tmpdir(), 'paper-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(join(folder, 'paper.md'), before)
   await ran('paper', '--out', folder)
-  expect(readdirSync(folder).sort()).toEqual(['images', 'paper.md', ...copies])
+  expect(readdirSync(folder).sort()).toEqual(['images', 'paper.md', ...backups])
   expect(readFileSync(join(folder, 'paper.md'), 'utf8')).toBe('new')
 })
 

@@ -7,13 +7,13 @@ import { diskEntry, type Entry, isDocument, listFolder } from './entries'
 /** The files that `grade` writes beside the submissions' folders. */
 export const CLASS_FILES = ['grades.csv', ...PLATFORMS.map((one) => `${one}.csv`), 'junit.xml', 'index.html']
 
-/** Matches a page by the head that every release has written, up to its title. */
-const pageTitled = (title: string): RegExp =>
-  new RegExp(
-    `^<!doctype html>\\s.*\\s+<meta http-equiv="content-security-policy".*\\s+.*<title>${title}</title><style>`
-  )
+/** The first lines of a page, as every release has written them. */
+const HEAD = ['^<!doctype html>', '<html .*', '<meta http-equiv="content-security-policy".*', '<meta [^>]*>'].join(
+  '\\r?\\n'
+)
+const pageTitled = (title: string): RegExp => new RegExp(`${HEAD}<title>${title}</title>`)
 export const CLASS_PAGE = pageTitled('Grades')
-export const STUDENT_PAGE = pageTitled('.*: (needs attention|[\\d.]+ of [\\d.]+ points)')
+export const STUDENT_PAGE = pageTitled('[^<]*: (needs attention|[\\d.]+ of [\\d.]+ points)')
 
 /** JUnit reports, recordings, kept files, and what a spreadsheet saves beside a table. */
 const REPORT = /\.(xml|json|old|ods|numbers|csv#)$/
