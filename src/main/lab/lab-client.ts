@@ -3,14 +3,19 @@ import { parseRequest, type Accepted, type Caller, type CommandName, type Reply 
 import type { LabClient } from '../scenario/lab-driver'
 
 interface Server extends Pick<LabClient, 'subscribe' | 'setTemporaryTimeout'> {
-  handle<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller): Promise<Reply<C>>
+  handle<C extends CommandName>(
+    command: C,
+    request: Accepted<C>,
+    caller: Caller,
+    meant?: AbortSignal
+  ): Promise<Reply<C>>
 }
 
 export function labClient(lab: Server): LabClient {
   return {
-    call(command, request) {
+    call(command, request, meant) {
       const parsed = parseRequest(command, request)
-      return parsed.ok ? lab.handle(command, parsed.request, 'program') : Promise.resolve(parsed)
+      return parsed.ok ? lab.handle(command, parsed.request, 'program', meant) : Promise.resolve(parsed)
     },
     subscribe: (listener) => lab.subscribe(listener),
     setTemporaryTimeout: (rpcTimeoutMs) => lab.setTemporaryTimeout(rpcTimeoutMs)

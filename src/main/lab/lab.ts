@@ -8,6 +8,7 @@ import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/proto
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
 import { PartitionKeys } from './health/partition-keys'
+import { ringEnded } from './host-client'
 import { labClient } from './lab-client'
 import { LabContext, type LabOptions } from './lab-context'
 import type { LabModel } from './state/model'
@@ -39,9 +40,18 @@ export class Lab {
     this.#commands = this.#tableOf(this.#context)
   }
 
-  /** Runs one command that the API has validated. Never rejects. A refused command changes nothing. */
-  async handle<C extends CommandName>(command: C, request: Accepted<C>, caller: Caller = 'window'): Promise<Reply<C>> {
+  /**
+   * Runs one command that the API has validated. Never rejects. A refused command changes nothing. A scenario passes the
+   * ring that the command is `meant` for.
+   */
+  async handle<C extends CommandName>(
+    command: C,
+    request: Accepted<C>,
+    caller: Caller = 'window',
+    meant?: AbortSignal
+  ): Promise<Reply<C>> {
     try {
+      if (meant?.aborted === true) throw ringEnded(meant)
       const value = await this.#context.ring.run(command, request, (ring) => {
         if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
         const run = () => this.#run(this.#commandsOn(ring), command, request, caller)

@@ -50,8 +50,13 @@ export class VirtualLab extends Lab {
     this.platform = platform
   }
 
-  override handle<C extends CommandName>(command: C, request: Accepted<C>, caller?: Caller): Promise<Reply<C>> {
-    return this.#run(() => super.handle(command, request, caller)).catch((cause: unknown) => ({
+  override handle<C extends CommandName>(
+    command: C,
+    request: Accepted<C>,
+    caller?: Caller,
+    meant?: AbortSignal
+  ): Promise<Reply<C>> {
+    return this.#run(() => super.handle(command, request, caller, meant)).catch((cause: unknown) => ({
       ok: false,
       error: failureOf(cause)
     }))

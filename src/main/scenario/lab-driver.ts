@@ -25,7 +25,8 @@ import { REAL_TIME, sleep, type Timers } from '../util/timers'
 
 /** What the driver needs from a lab. */
 export interface LabClient {
-  call<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>>
+  /** The lab refuses the command if `meant` has aborted when it arrives. */
+  call<C extends CommandName>(command: C, request: Request<C>, meant?: AbortSignal): Promise<Reply<C>>
   subscribe(listener: (update: Update) => void): () => void
   /** Sets the RPC timeout of the temporary ring. The command `settings.set` would save it as the user's own. */
   setTemporaryTimeout(rpcTimeoutMs: number): Promise<void>

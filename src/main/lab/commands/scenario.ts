@@ -16,7 +16,7 @@ import { shippedScenarios } from '../scenarios/shipped-scenarios'
 /** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
 export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands<'scenario'> {
   const { model } = lab
-  let running: { engine: Engine; guide: ScenarioGuide | null; ended: Promise<void> } | null = null
+  let running: { stop(): void; guide: ScenarioGuide | null; ended: Promise<void> } | null = null
 
   return {
     'scenario.list': () => ({ scenarios: shippedScenarios() }),
@@ -40,7 +40,8 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       const scenario = read(text)
       return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
         model.setScenario(viewOf(scenario, model.atMs()))
-        const driver = new LabDriver(client, lab.timers)
+        const start = new AbortController()
+        const driver = new LabDriver(onOwnRing(lab, client, start.signal), lab.timers)
         const engine: Engine = new Engine(scenario, driver, ({ step, caption }) =>
           model.setScenario({ ...model.scenario!, step, caption: withLabels(caption, engine.ring) })
         )
@@ -48,7 +49,11 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
         const ended = play(lab, engine, driver, guide).finally(() => {
           running = null
         })
-        running = { engine, guide, ended }
+        const stop = (): void => {
+          start.abort('the scenario was stopped')
+          engine.cancel()
+        }
+        running = { stop, guide, ended }
         return { scenario: model.scenario! }
       })
     },
@@ -60,7 +65,7 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       const now = running
       if (now === null) throw new LabFailure('not-found', 'no scenario is running')
       return lab.act('scenario.stop', `stop scenario ${model.scenario?.name ?? ''}`, [], async () => {
-        now.engine.cancel()
+        now.stop()
         await now.ended
         return {}
       })
@@ -77,6 +82,19 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
       lab.actionWatcher = null
       return { recording: false, ...(await watcher.finish()) }
+    }
+  }
+}
+
+/** Ties a scenario's commands to the ring that it starts. `start` aborts if it is stopped before that. */
+function onOwnRing(lab: LabContext, client: LabClient, start: AbortSignal): LabClient {
+  let ring = start
+  return {
+    ...client,
+    async call(command, request) {
+      const reply = await client.call(command, request, ring)
+      if (command === 'snapshot.restore' && reply.ok) ring = lab.ring.signal
+      return reply
     }
   }
 }

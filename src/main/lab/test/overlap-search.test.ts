@@ -53,6 +53,8 @@ class World {
   /** Every key whose put was acknowledged on the user's ring. */
   readonly acknowledged = new Map<string, string>()
   readonly pending = new Set<{ command: string }>()
+  /** How many returns and restores the user has asked for. */
+  replacements = 0
 
   constructor(seed: number) {
     this.lab = new VirtualLab({ seed, settingsFile: withReplicas(inMemorySettings(), 3) })
@@ -77,6 +79,7 @@ class World {
   async send<C extends CommandName>(command: C, request: Request<C>): Promise<Reply<C>> {
     const call = { command }
     this.pending.add(call)
+    if (command === 'lab.reopen' || command.endsWith('.restore')) this.replacements++
     return send(this.lab, command, request).finally(() => this.pending.delete(call))
   }
 
@@ -128,14 +131,16 @@ const command =
   async (world: World): Promise<boolean> =>
     (await world.send(name, request(world))).ok
 
-/** Like the window, the lesson sends nothing more once it sees that another ring has replaced its own. */
+/** As in the window, the lesson ends when the user asks for their ring or a file's, or when its ring is replaced. */
 async function lesson(world: World): Promise<boolean> {
   const { lab } = world
+  const { replacements } = world
   let [isOwn, isOver] = [false, false]
   const unsubscribe = lab.subscribe(({ kind }) => (isOver ||= isOwn && kind === 'state'))
   const io: LessonIo = {
     sleep: (ms) => sleep(lab.time, ms),
     call: async (name, request) => {
+      isOver ||= isOwn && world.replacements > replacements
       if (isOver) return { ok: false, error: { code: 'cancelled', message: 'lesson is over' } }
       const reply = await world.send(name, request)
       isOwn ||= reply.ok

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { CommandName } from '../../../shared/api/contract'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { returnToParkedRing } from '../../actions/parked-ring'
-import { connect } from '../../state/queries/session'
+import { connect, sendRequest } from '../../state/queries/session'
 import { windowStore } from '../../state/window/lab'
 import { initialWindow } from '../../state/window/window-state'
 import { FixtureConnection } from '../../test/fixture-connection'
@@ -100,4 +100,11 @@ test('a lesson ends as soon as its window begins to bring the parked ring back',
   isReady()
   await returning
   expectUserRing()
+})
+
+test('a lesson ends as soon as its window asks to restore another ring', async () => {
+  await expect.poll(() => currentRun()?.phase).toBe('reading')
+  connection.call = () => new Promise(() => {})
+  void sendRequest('fork.restore', { atMs: 0, confirm: true })
+  expect(currentRun()).toBeNull()
 })
