@@ -77,6 +77,8 @@ export class CurrentRing {
       return this.#refill(null, () => work(signal))
     const mustWait = (): boolean => (role === 'writes' ? this.#isReplacing : role === 'joins' && this.#hasNoContact)
     if (!mustWait()) return work(signal)
+    // A start without sample keys is no refill, so its progress is followed only from now on.
+    if (this.#refills.size === 0 && this.#waiters.size === 0) this.#progressMs = this.#model.atMs()
     // What was meant for a temporary ring must not reach the user's.
     const meant = this.isTemporary && this.#isEnding ? signal : null
     return this.#waitWhile(() => mustWait() && meant?.aborted !== true).then((isOver) => {
@@ -89,7 +91,6 @@ export class CurrentRing {
   async enter<T>(what: string, work: () => Promise<T>, rank: Phase['rank'] = 'whole'): Promise<T> {
     const other = this.#phase
     if (other !== null && !(rank === 'reset' && other.rank === 'yields')) throw busy(other.what)
-    if (this.#refills.size === 0) this.#progressMs = this.#model.atMs()
     const phase = (this.#phase = { what, rank })
     try {
       return await work()
@@ -143,7 +144,7 @@ export class CurrentRing {
   }
 
   #noteProgress(): void {
-    if (this.#refills.size === 0 && this.#phase === null) return
+    if (this.#refills.size === 0 && this.#waiters.size === 0) return
     const model = this.#model
     const progress = JSON.stringify([model.keys, model.nodes.size, model.live().length, model.starting.value])
     if (progress !== this.#progress) this.#progressMs = model.atMs()
