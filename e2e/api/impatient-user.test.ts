@@ -3,7 +3,13 @@
  * seed, and `TORUS_LAB_USERS` the number of runs.
  */
 import { afterAll, expect, test } from 'vitest'
-import { generateRun, playRun, shortestRun } from '../../src/main/lab/test/oracle/user'
+import {
+  generateRun,
+  generateRunAfterCrashes,
+  playRun,
+  type Run,
+  shortestRun
+} from '../../src/main/lab/test/oracle/user'
 import type { Watcher } from '../../src/main/lab/test/oracle/watcher'
 import { watchPanels } from './panel-models'
 import { watchRequests } from './request-captions'
@@ -30,15 +36,20 @@ afterAll(() => {
   if (process.env['TORUS_LAB_USERS'] !== undefined) process.stdout.write(`${JSON.stringify(totals)}\n`)
 })
 
-test.each(SEEDS)('the window stays true, seed %i', async (seed) => {
-  const run = generateRun(seed)
+async function expectTrue(run: Run): Promise<void> {
   const { errors, counts } = await playRun(run, watchWindow)
   for (const name of Object.keys(totals) as (keyof typeof totals)[]) totals[name] += counts[name]
   if (errors.length === 0) return
   const shortest = await shortestRun(run, watchWindow)
   const { errors: remaining, transcript } = await playRun(shortest, watchWindow)
   expect(errors, [`shortest run: ${JSON.stringify(shortest)}`, transcript, ...remaining, ''].join('\n')).toEqual([])
-})
+}
+
+test.each(SEEDS)('the window stays true, seed %i', (seed) => expectTrue(generateRun(seed)))
+
+test.each(SEEDS.slice(0, Math.ceil(RUNS / 2)))('the window stays true after earlier crashes, seed %i', (seed) =>
+  expectTrue(generateRunAfterCrashes(seed))
+)
 
 // Generated users seldom crash a node before it has a range.
 test.each([4000, 12_000])('the window stays true if a node crashes %i ms into its join', async (afterMs) => {

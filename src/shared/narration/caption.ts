@@ -4,12 +4,13 @@ import { type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import { listed, nodesListed, verb } from '../wording/lists'
 import { actorOf, areKeysLost, columnOf, isSpare, needsNewOwner, servingOwner, stalePointers } from './frame'
-import { keyCount, shortName, theKeys } from './keys'
+import { allKeys, keyCount, shortName, theKeys } from './keys'
 import { plainName } from './names'
 import { isLive } from './ring-state'
 
 export type NarrationCaption = readonly [headline: string, detail: string]
 
+const MAX_NAMED_NODES = 3
 const VOTE_ON_HOLDERS = 'The holders vote on which nodes hold the range from now on.'
 
 /** If actions overlap, a reason could belong to any of them. The caption then says what happens, and who holds the keys. */
@@ -110,7 +111,7 @@ const allListed = (nodes: readonly Id[]): string => listed(nodes.map(nodeLabel),
 function whereabouts(narration: Narration): string {
   const { keys, survivors } = narration
   if (keyCount(narration) === 0 || keys?.fate === 'scattered') return ''
-  if (areKeysLost(narration)) return `${theKeysAre(narration)} lost.`
+  if (areKeysLost(narration)) return `${theKeysAre(narration)} lost. ${lossInAll(narration)}`.trim()
   return survivors.length > 0
     ? `${theKeysAre(narration)} on ${allListed(survivors)}.`
     : `No node that answers has a copy of ${theKeys(narration)}.`
@@ -177,33 +178,36 @@ function voting(narration: Narration): NarrationCaption {
 }
 
 function beginning(narration: Narration): NarrationCaption {
-  const { kind, beat, survivors, members, subject } = narration
+  const { kind, beat, nodes, survivors, members, subject } = narration
   const state = columnOf(narration, beat.node)?.state
   const node = nodeLabel(beat.node)
   const owner = servingOwner(narration)
   const hasKeys = keyCount(narration) > 0
   if (state === 'crashed' || state === 'hung') {
-    const down = narration.nodes.filter((one) => one.state === state).map(({ id }) => id)
+    const down = beat.stopped ?? narration.nodes.filter((one) => one.state === state).map(({ id }) => id)
     const what = state === 'hung' ? verb(down.length, 'hang') : `${verb(down.length, 'have', 'has')} crashed`
     const detail =
       hasKeys && survivors.length > 0
         ? `${nodesListed(survivors)} still ${verb(survivors.length, 'have', 'has')} ${theKeys(narration)}.`
         : whereabouts(narration)
-    return [`${nodesListed(down)} ${what}.`, detail]
+    return [`${down.length > MAX_NAMED_NODES ? plural(down.length, 'node') : nodesListed(down)} ${what}.`, detail]
   }
   if (state === 'failed') return [`${node} could not join.`, whereabouts(narration)]
   if (state === 'left') return [`${node} has left.`, whereabouts(narration)]
-  const isOwn = hasKeys && beat.node === subject
+  const [all, note] = allKeys(narration)
+  const hasAny = hasKeys || note !== ''
   if (state === 'leaving') {
     const isHolder = survivors.includes(beat.node) && members.includes(beat.node)
-    const what = beat.node === owner ? theKeys(narration) : `its copy of ${theKeys(narration)}`
-    return [`${node} is about to leave.`, hasKeys && isHolder ? `It first hands over ${what}.` : '']
+    const what = beat.node === owner ? `${all}.${note}` : `its copy of ${theKeys(narration)}.`
+    return [`${node} is about to leave.`, hasAny && isHolder ? `It first hands over ${what}` : '']
   }
   if (state === 'starting' || state === 'joining') {
-    if (hasKeys && beat.node === narration.actor)
-      return [`${node} joins.`, `Its place is among the holders of ${theKeys(narration)}.`]
-    const isTaking = isOwn && owner !== null && owner !== subject
-    return [`${node} joins.`, isTaking ? `It will take over ${theKeys(narration)} from ${nodeLabel(owner)}.` : '']
+    const onward = nodes.slice(nodes.findIndex(({ id }) => id === subject))
+    const isNext = onward.find((one) => one.id === beat.node || isLive(one))?.id === beat.node
+    if (hasAny && isNext && owner !== null && owner !== beat.node)
+      return [`${node} joins.`, `It will take over ${all} from ${nodeLabel(owner)}.${note}`]
+    const isReplica = hasKeys && beat.node === narration.actor
+    return [`${node} joins.`, isReplica ? `Its place is among the holders of ${theKeys(narration)}.` : '']
   }
   const isFirst = beat.node === actorOf(narration)
   if (isFirst && kind === 'join') return [`${node} has joined.`, whereabouts(narration)]
@@ -317,11 +321,14 @@ function stayingWords({ keys }: Narration): string {
     : `${names} is outside the range, and stays with ${nodeLabel(only.owner)}.`
 }
 
-function lossWords({ holders, firstMembers, keys, lostKeys = 0 }: Narration): string {
-  const inAll = lostKeys > (keys?.total ?? 0) ? `With other ranges, ${plural(lostKeys, 'key')} were lost.` : ''
+const lossInAll = ({ keys, lostKeys = 0 }: Narration): string =>
+  lostKeys > (keys?.total ?? 0) ? `With other ranges, ${plural(lostKeys, 'key')} were lost.` : ''
+
+function lossWords(narration: Narration): string {
+  const { holders, firstMembers } = narration
   const all = `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.`
   const only = firstMembers.length === 1 && holders.length === 1 ? `The only copy was on ${nodesListed(holders)}.` : ''
-  return `${holders.length > 1 ? all : only} ${inAll}`.trim()
+  return `${holders.length > 1 ? all : only} ${lossInAll(narration)}`.trim()
 }
 
 /** Where the keys are at the end, and whether any was lost. The replay ends with the same words. */
@@ -329,7 +336,7 @@ export function result(narration: Narration): NarrationCaption {
   const { keys, members, survivors } = narration
   if (keys === null) return ['The pointers are right again.', '']
   if (narration.isOverlapping === true || keys.fate === 'scattered') return situation(narration)
-  if (areKeysLost(narration)) return [whereabouts(narration), lossWords(narration)]
+  if (areKeysLost(narration)) return [`${theKeysAre(narration)} lost.`, lossWords(narration)]
   const [owner, all] = [servingOwner(narration), theKeys(narration)]
   const holders = members.filter((id) => survivors.includes(id))
   if (owner === null && narration.servingSide !== null && survivors.length > 0)
@@ -339,7 +346,8 @@ export function result(narration: Narration): NarrationCaption {
     const why = survivors.length === 0 && keyCount(narration) > 0 ? 'No node that answers has a copy.' : ''
     return [`No node can serve ${all} for now.`, why || (members.length > 1 ? majority : '')]
   }
-  if (keyCount(narration) === 0) return [`${nodeLabel(owner)} owns the range, which has no keys.`, '']
+  if (keyCount(narration) === 0)
+    return [`${nodeLabel(owner)} owns ${all}${keys.whole === undefined ? ', which has no keys' : ''}.`, '']
   if (holders.length === 0) return situation(narration)
   return [`${theKeysAre(narration)} on ${allListed(holders)}.`, aftermath(narration, holders)]
 }

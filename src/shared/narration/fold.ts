@@ -97,7 +97,10 @@ function afterState(narration: Narration, event: EventOf<'node-state'>, world: W
 }
 
 /** A key that only a hung node has is out of reach, not lost. */
-function afterLoss(narration: Narration, { type, node, cause, keys }: EventOf<'keys-lost' | 'keys-found'>): Narration {
+export function afterLoss(
+  narration: Narration,
+  { type, node, cause, keys }: EventOf<'keys-lost' | 'keys-found'>
+): Narration {
   const isLoss = type === 'keys-lost'
   const lostWrites = narration.lostWrites + (isLoss && narration.holders.includes(node) ? keys : 0)
   if (cause === 'hung') return { ...narration, lostWrites }

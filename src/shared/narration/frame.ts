@@ -129,11 +129,19 @@ export function framed(earlier: Narration, world: World, only?: readonly Id[]): 
   return { ...narration, nodes, pointers: pointersOf(views, actorOf(narration), shown, world) }
 }
 
-/** A claim about the range's holders is true only within one view, so the range shrinks to the part that no newer view has taken. */
+/** The last of `bounds` between `start` and `end`, or else `start`. */
+export const lastBound = (start: Id, bounds: readonly Id[], end: Id): Id =>
+  bounds.reduce((last, bound) => (between(last, bound, end) ? bound : last), start)
+
+/** A claim about holders is true only within one view, so (start, end] shrinks to the part that the newest view of `end` has. */
+export function startInView(start: Id, end: Id, world: World): Id {
+  const view = viewAt(end, world)
+  const bounds = view ? [view.start, ...world.views.slice(0, world.views.indexOf(view)).map((one) => one.end)] : []
+  return lastBound(start, bounds, end)
+}
+
 function withKeys(before: Narration, placement: Placement, world: World): Narration {
-  const view = viewAt(before.subject, world)
-  const bounds = view ? [view.start, ...world.views.slice(0, world.views.indexOf(view)).map(({ end }) => end)] : []
-  const start = bounds.reduce((last, bound) => (between(last, bound, before.subject) ? bound : last), placement.start)
+  const start = startInView(placement.start, before.subject, world)
   // Lost keys have no holders, and their count must not fall.
   const staysLost = before.keys?.fate === 'lost' && keysIn(before, placement, world).keys.fate === 'lost'
   const narration = staysLost ? before : { ...before, start }

@@ -2,7 +2,7 @@
 import type { Narration } from '../model/schemas/narration'
 import { type Id, isDecimal, keyLabel } from '../ring/ids'
 import { keyText } from '../ring/key-text'
-import { plural } from '../util/words'
+import { count, plural } from '../util/words'
 import { listed } from '../wording/lists'
 
 /** The number of keys that a narration names, unless more are followed. */
@@ -22,12 +22,25 @@ export const keyCount = ({ keys }: Narration): number => keys?.total ?? 0
 export const shortName = (name: string): string =>
   [...name].length > MAX_NAME_LETTERS ? `${[...name].slice(0, MAX_NAME_LETTERS - 1).join('')}…` : name
 
-/** "the 13 keys", or "apple and 12 other keys". With `isFirst`, the words begin a sentence. */
+/**
+ * "the 13 keys", or "apple and 12 other keys". A part of a node's keys is "the keys shown (13 of 21)". With `isFirst`,
+ * the words begin a sentence.
+ */
 export function theKeys(narration: Narration, isFirst = false): string {
-  const { sample = [], followed = 0 } = narration.keys ?? {}
+  const { sample = [], followed = 0, whole } = narration.keys ?? {}
   const total = keyCount(narration)
   const names = sample.slice(0, Math.min(followed, NAMED_KEYS)).map(shortName)
   const others = total > names.length ? [plural(total - names.length, 'other key')] : []
-  if (names.length > 0) return listed([...names, ...others])
-  return `${isFirst ? 'The' : 'the'} ${total === 0 ? 'range' : total === 1 ? 'key' : plural(total, 'key')}`
+  const part = whole === undefined ? '' : ` (${count(total)} of ${total === 0 ? plural(whole, 'key') : count(whole)})`
+  if (names.length > 0) return listed([...names, ...others]) + part
+  const noun = total === 0 ? 'range' : total === 1 ? 'key' : part === '' ? plural(total, 'key') : 'keys'
+  return `${isFirst ? 'The' : 'the'} ${noun}${part && ` shown${part}`}`
+}
+
+/** The words for all keys of the node, and a sentence that says how many of them the close-up follows, if not all. */
+export function allKeys(narration: Narration): [words: string, note: string] {
+  if (narration.keys?.whole === undefined) return [theKeys(narration), '']
+  const { whole, ...keys } = narration.keys
+  const note = keys.total === 0 ? 'a part of the range that has no keys' : `${count(keys.total)} of them`
+  return [theKeys({ ...narration, keys: { ...keys, total: whole } }), ` The close-up follows ${note}.`]
 }

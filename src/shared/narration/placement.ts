@@ -27,6 +27,8 @@ export interface KeyListing {
   readonly total: number
   readonly keys: readonly ListedKey[]
   readonly followed?: readonly ListedKey[]
+  /** All keys of the range's node, if the range is only a part of them. */
+  readonly whole?: KeyListing | undefined
 }
 
 /** In a larger range, the listed keys stand for the others. */
@@ -46,12 +48,13 @@ export interface Placement {
   readonly end: Id
   readonly keys: ReadonlyMap<string, TrackedKey>
   readonly unlisted: number
+  readonly whole?: Placement | undefined
 }
 
 const NO_NODES = { holders: [], tombstones: [], crashed: [], expiries: {} }
 
 /** The placement at the time of a listing. */
-export function placementOf({ start, end, total, keys, followed = [] }: KeyListing): Placement {
+export function placementOf({ start, end, total, keys, followed = [], whole }: KeyListing): Placement {
   const trackedOf = (row: ListedKey): TrackedKey => ({
     ...NO_NODES,
     ...row,
@@ -65,7 +68,8 @@ export function placementOf({ start, end, total, keys, followed = [] }: KeyListi
     ({ key, id, holders, tombstones = [] }) =>
       holders.length > 0 && tombstones.length === 0 && inArc(start, id, end) && !keys.some((row) => row.key === key)
   )
-  return { start, end, keys: tracked, unlisted: Math.max(0, total - keys.length - further.length) }
+  const unlisted = Math.max(0, total - keys.length - further.length)
+  return { start, end, keys: tracked, unlisted, whole: whole && placementOf({ ...whole, followed }) }
 }
 
 const without = (ids: readonly Id[], id: Id): Id[] => ids.filter((one) => one !== id)
@@ -79,7 +83,9 @@ function expiryWithout(node: Id, { holders, expiries, expiresAt = null }: Tracke
 }
 
 /** The placement after an event. Applying an event that the listing already reflects does no harm. */
-export function placementAfter(placement: Placement, event: Recorded, { followed, hasGaps }: RingState): Placement {
+export function placementAfter(before: Placement, event: Recorded, world: RingState): Placement {
+  const { followed, hasGaps } = world
+  const placement = before.whole ? { ...before, whole: placementAfter(before.whole, event, world) } : before
   const changing = (keys: Iterable<TrackedKey>, change: (key: TrackedKey) => Partial<TrackedKey>): Placement => {
     const next = new Map(placement.keys)
     for (const key of keys) next.set(key.key, { ...key, ...change(key) })
@@ -161,9 +167,10 @@ export function keysIn(
   const { start, subject, members } = narration
   const isFollowed = ({ key }: TrackedKey): boolean => world.followed.some((one) => one.key === key)
   const isStored = ({ holders }: TrackedKey): boolean => holders.length > 0
-  const existing = [...placement.keys.values()].filter(
-    ({ tombstones, expiresAt }) => tombstones.length === 0 && (expiresAt ?? Infinity) > world.startedAt + world.atMs
-  )
+  const exists = ({ tombstones, expiresAt }: TrackedKey): boolean =>
+    tombstones.length === 0 && (expiresAt ?? Infinity) > world.startedAt + world.atMs
+  const existing = [...placement.keys.values()].filter(exists)
+  const all = placement.whole ?? placement
   const inside = existing.filter(({ id }) => inArc(start, id, subject))
   const [stored, lost] = [inside.filter(isStored), inside.filter(isLost)]
   const isOfLoss = lost.length > 0 && (lost.some(isFollowed) || !stored.some(isFollowed))
@@ -177,12 +184,16 @@ export function keysIn(
   const isScattered = holders?.some(answers) === false && group.some((key) => key.holders.some(answers))
   const staying = existing.flatMap((key) => {
     const [owner] = narration.kind === 'join' && isFollowed(key) && isStored(key) ? membersAt(key.id, world) : []
-    return owner === undefined || !answers(owner) || inArc(placement.start, key.id, placement.end)
+    return owner === undefined || !answers(owner) || inArc(all.start, key.id, all.end)
       ? []
       : [{ name: followedName(key), owner }]
   })
+  const total = group.length + placement.unlisted
+  const isCounted = (key: TrackedKey): boolean => exists(key) && isStored(key) && inArc(all.start, key.id, all.end)
+  const whole = [...all.keys.values()].filter(isCounted).length + all.unlisted
   const keys: NarrationKeys = {
-    total: group.length + placement.unlisted,
+    total,
+    ...(!isOfLoss && placement.whole !== undefined && whole > total && { whole }),
     sample: named.map((key) => (isFollowed(key) ? followedName(key) : keyName(key))),
     holders: named.map(nodesOf),
     fate: isOfLoss ? 'lost' : isScattered ? 'scattered' : 'stored',

@@ -1,8 +1,8 @@
 /** Chooses the range that the narration of an action follows. Pure. */
 import type { Narration } from '../model/schemas/narration'
-import { type Id, ownerOf } from '../ring/ids'
+import { type Id, inArc, ownerOf } from '../ring/ids'
 import type { NodeView } from '../model/types'
-import { idealHolders, nodesFrom, sideOf, type World } from './frame'
+import { idealHolders, lastBound, nodesFrom, sideOf, startInView, type World } from './frame'
 import { isLive, membersAt, type Sides, viewAt } from './ring-state'
 
 /** An action at the node `actor`, narrated for the range that ends at `subject`. */
@@ -17,6 +17,35 @@ export function rangeEnd(id: Id, actor: Id, world: World): Id {
   const { end = actor } = viewAt(id, world) ?? {}
   const ends = nodesFrom(actor, world, [end]).map((node) => node.id)
   return ownerOf(ends.sort(), id) ?? actor
+}
+
+/** The ids in (start, end]. */
+export interface Arc {
+  readonly start: Id
+  readonly end: Id
+}
+
+/**
+ * The range that a narration follows, which lies within one view. A node that has taken over from another has several
+ * views. `whole` then spans all that the node owns, or that a joining `actor` takes from it.
+ */
+export function rangeOf({ subject, actor }: Omit<Topic, 'kind'>, world: World): Arc & { whole?: Arc } {
+  const range = {
+    start: startInView(nodesFrom(subject, world, []).at(-1)?.id ?? subject, subject, world),
+    end: subject
+  }
+  const [owner] = membersAt(subject, world)
+  if (owner === undefined) return range
+  const owners = nodesFrom(subject, world, [actor, owner]).filter(
+    (node) => node.id === actor || node.id === owner || node.state === 'starting' || isLive(node)
+  )
+  const [end = subject, previous = subject] = [owners[0]?.id, owners.at(-1)?.id]
+  const foreign = world.views
+    .flatMap((view) => [view.start, view.end])
+    .filter((id) => membersAt(id, world)[0] !== owner)
+  const start = lastBound(previous, foreign, end)
+  const isPart = inArc(start, subject, end) && (start !== range.start || end !== subject)
+  return isPart ? { ...range, whole: { start, end } } : range
 }
 
 /** The nodes that hold the range that ends at `end`, or should, counting `actor` as live. Clockwise. */

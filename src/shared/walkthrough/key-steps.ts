@@ -182,7 +182,7 @@ export function takeOverStep(script: Script, subject: Id, view: ViewChange | und
   const { narration, what, why, scene } = ownerParts(script, view)
   if (servingOwner(narration) !== view.node) return
   const isEmpty = ![...narration.holders, ...narration.firstMembers].includes(view.node)
-  const total = narration.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
+  const total = narration.keys?.whole ?? narration.keys?.total ?? script.span.ring.get(subject)?.keys ?? 0
   script.add({
     id: 'take-over',
     title: areKeysLost(narration) ? 'Its keys are lost' : isEmpty ? 'The successor takes over' : 'A replica takes over',

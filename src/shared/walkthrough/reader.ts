@@ -5,9 +5,8 @@ import { idealNeighbours } from '../model/ideal-ring'
 import type { Id } from '../ring/ids'
 import { type FollowedKey, type LabState, LIVE_STATES } from '../model/types'
 import { type KeyListing, type ListedKey, MAX_LISTED_KEYS } from '../narration/placement'
-import { nodesFrom } from '../narration/frame'
 import { isAtRest } from '../narration/ring-state'
-import { cutTopic, nodeTopic } from '../narration/topic'
+import { type Arc, cutTopic, nodeTopic, rangeOf } from '../narration/topic'
 import { firstWorld } from './narrated'
 import { type Excerpt, type Span, spanOf } from './span'
 import { isNodeSubject, MAX_SPAN_MS } from './subjects'
@@ -99,8 +98,7 @@ export class WalkthroughReader {
     const world = firstWorld(span, subject.seq)
     const followed = await this.#followedKeys(span)
     const ids = followed.map(({ id }) => id)
-    const sampleOf = async (end: Id): Promise<KeyListing> => {
-      const start = nodesFrom(end, world, []).at(-1)?.id ?? end
+    const sampleOf = async ({ start, end, whole }: Arc & { whole?: Arc }): Promise<KeyListing> => {
       const query = { within: { after: start, upTo: end }, limit: MAX_LISTED_KEYS, sort: 'key', ...at } as const
       const { total, rows } = await this.#call('key.list', query)
       // A row names only live holders.
@@ -108,14 +106,15 @@ export class WalkthroughReader {
       const hidden = await Promise.all(hung.map((node) => this.#call('key.list', { ...query, node })))
       const hungWith = (key: string): Id[] => hung.filter((_, i) => hidden[i]?.rows.some((row) => row.key === key))
       const keys = rows.map((row) => ({ ...row, holders: [...row.holders, ...hungWith(row.key)] }))
-      return { start, end, total, followed, keys }
+      return { start, end, total, followed, keys, whole: whole && (await sampleOf(whole)) }
     }
     if ('sides' in subject) {
       const topic = cutTopic(subject.kind, subject.sides, ids, world)
-      return topic === undefined ? NO_SAMPLES : { keys: await sampleOf(topic.subject), replicated: null }
+      return topic === undefined ? NO_SAMPLES : { keys: await sampleOf(rangeOf(topic, world)), replicated: null }
     }
-    const { subject: end, actor } = nodeTopic(subject.kind, subject.node, ids, world)
-    return { keys: await sampleOf(actor), replicated: end === actor ? null : await sampleOf(end) }
+    const topic = nodeTopic(subject.kind, subject.node, ids, world)
+    const keys = await sampleOf(rangeOf({ ...topic, subject: topic.actor }, world))
+    return { keys, replicated: topic.subject === topic.actor ? null : await sampleOf(rangeOf(topic, world)) }
   }
 
   /** The keys that are followed now, and then those that were at the time. One that was not stored has no holders. */

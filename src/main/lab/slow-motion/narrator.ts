@@ -6,13 +6,13 @@ import type { Recorded } from '../../../shared/model/events'
 import { type Id, inArc } from '../../../shared/ring/ids'
 import type { KeyListing } from '../../../shared/narration/placement'
 import { beginNarration, narrationAfter } from '../../../shared/narration/fold'
-import { columnOf, framed, nodesFrom, type World } from '../../../shared/narration/frame'
+import { actorOf, columnOf, framed, nodesFrom, type World } from '../../../shared/narration/frame'
 import { actionOf, isAtRest, isLive, ringStateOf, type Sides } from '../../../shared/narration/ring-state'
-import { cutTopic, nodeTopic, type Topic } from '../../../shared/narration/topic'
+import { cutTopic, nodeTopic, rangeOf, type Topic } from '../../../shared/narration/topic'
 import { worldAfter } from '../../../shared/walkthrough/replay'
 import { afterDeparture, afterDrop, afterTimeout, type Calls, NO_CALLS, type Tracked } from './calls'
 import type { Facts } from './facts'
-import { placementAt, type History, historyAfter, narrationOfLoss, withOverlap } from './history'
+import { placementAt, type History, historyAfter, narrationOfLoss, withOverlap, withTotals } from './history'
 import type { KeyQuery } from './list-keys'
 
 /** The narration at one beat. Beats are numbered, since two of them can be equal. */
@@ -179,7 +179,10 @@ function afterEvent(before: Narrator, event: Recorded): Narrator {
   if (isOver(narrator) && isAction) return { ...narrator, narration: null, world: { ...world, placement: undefined } }
   const narration =
     topic === undefined || history === null ? narrator.narration : withOverlap(narrator.narration, history)
-  const [folded, beat] = narrationAfter(narration, event, world)
+  const [folded, ownBeat] = narrationAfter(narration, event, world)
+  // The first caption counts the action's nodes and losses, so it begins again with each.
+  const isCounted = topic?.kind === 'crash' || topic?.kind === 'hang' || event.type === 'keys-lost'
+  const beat = ownBeat ?? (isCounted && folded.beat.kind === 'began' ? folded.beat : undefined)
   const next = advanced(narrator, afterTimeout({ narration: folded, calls: narrator.calls, beat }, event))
   // The hold at a new owner shows the votes that chose it.
   const hasNewView = folded.members !== narration.members
@@ -205,8 +208,15 @@ function advanced(narrator: Narrator, { narration, calls, beat }: Tracked): Narr
 
 function withBeat(narrator: Narrator, narration: Narration, isFirst: boolean): Narrator {
   const number = narrator.beatNumber + 1
-  const { world, seq, unseen } = narrator
-  const moment = { narration: framed(narration, world), number, world, seq, isFirst }
+  const { world, seq, unseen, history } = narrator
+  const shown = framed(narration, world)
+  const moment = {
+    narration: history === null ? shown : withTotals(shown, history, world),
+    number,
+    world,
+    seq,
+    isFirst
+  }
   return { ...narrator, narration: moment.narration, beatNumber: number, unseen: [...(isFirst ? [] : unseen), moment] }
 }
 
@@ -216,7 +226,8 @@ function begun(before: Narrator, topic: Topic, event: Recorded, sides: Sides): N
   const atMs = Math.max(before.sinceMs, Math.min(before.lastBatchAtMs, justBefore(event.atMs)))
   const earlier = before.recent.filter((one) => one.atMs >= atMs && one.seq < event.seq)
   const first = { actor: topic.actor, world, atMs, earlier, sides: before.wasAtRest ? sides : null, events: [event] }
-  return opened({ ...before, history: { ...(before.history ?? first), losses: [] } }, beginNarration(topic, world))
+  const losses = before.hasUserActed ? [] : (before.history?.losses ?? [])
+  return opened({ ...before, history: { ...(before.history ?? first), losses } }, beginNarration(topic, world))
 }
 
 /** Replaces the narration, and asks for its keys as of the history's start. */
@@ -228,7 +239,7 @@ function opened(before: Narrator & { history: History }, narration: Narration): 
     withOverlap(narration, history),
     true
   )
-  const range = { start: narration.start, end: narration.subject }
+  const range = rangeOf({ subject: narration.subject, actor: actorOf(narration) }, world)
   const next = { number: (query?.number ?? 0) + 1, ...range, atMs: history.atMs, followed: world.followed }
   return isProgram ? narrator : { ...narrator, query: next, isListing: true }
 }

@@ -19,7 +19,9 @@ const beat = z.strictObject({
   dropped: id.optional(),
   list: ids.optional(),
   /** How many calls have timed out. */
-  count: count.optional()
+  count: count.optional(),
+  /** The nodes that have crashed, or hang, as `node` does, since the ring was at rest. Absent in older files. */
+  stopped: ids.optional()
 })
 export type Beat = z.output<typeof beat>
 
@@ -55,6 +57,8 @@ export type NarrationNode = z.output<typeof narrationNode>
 
 const narrationKeys = z.strictObject({
   total: count,
+  /** The number of keys of the node that owns the range or takes it over, if they are more than `total`. */
+  whole: count.optional(),
   sample: z.array(z.string()),
   /** How many of the first names in `sample` are followed keys. */
   followed: count.optional(),

@@ -12,6 +12,22 @@ export interface Context extends Range {
   readonly columns: readonly Id[]
   /** Whether the clock runs faster than the chosen speed, or is about to. */
   readonly isFast: boolean
+  /** The node that the narrated action happened to; null for a partition or its healing. */
+  readonly cause: Id | null
+}
+
+/** The "(7 of 21)" with which a sentence says that it counts a part of a node's keys. */
+const PART = / \((\d+) of (\d+)(?: keys?)?\)/
+/** These count all keys of the node, whichever of them the close-up follows. */
+const OF_WHOLE = /^It first hands over (?!its copy)|^It will take over /
+
+/** Whether a sentence that counts stored keys counts all those of their node, or says which part of them. */
+export function isWholeOrPart(statement: string, context: Context, truth: Truth): boolean {
+  const [, part, of] = PART.exec(statement) ?? []
+  if (part === undefined && !/\d other key|the (\d+ keys|key\b)|has no keys/i.test(statement)) return true
+  const { length } = truth.stored(context)
+  const whole = truth.keysOfNode(context.subject, context.cause)?.length ?? length
+  return part === undefined ? whole <= length : Number(part) === length && Number(of) === whole
 }
 
 /** Whether the keys that a sentence names and counts are exactly these. */
@@ -38,7 +54,10 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const losses = lossesIn(truth, context)
   if (/is outside the range|are outside the range/.test(statement)) return isOutside(statement, a, context, truth)
   const isOfLoss = /(are|is) lost\.$/.test(statement) && !statement.includes('“') && !statement.includes('message')
-  if (!(isOfLoss ? losses : [stored]).some((keys) => means(statement, keys, truth))) return false
+  const whole = () => truth.keysOfNode(subject, context.cause) ?? stored
+  const groups = isOfLoss ? losses : [OF_WHOLE.test(statement) ? whole() : stored]
+  if (!groups.some((keys) => means(statement, keys, truth))) return false
+  if (!isOfLoss && !OF_WHOLE.test(statement) && !isWholeOrPart(statement, context, truth)) return false
 
   const sent = (from: Id, to: Id | null, fits: (flight: FlightView) => boolean) =>
     truth.flights.some((one) => one.from === from && one.to === (to ?? one.to) && fits(one))
@@ -102,13 +121,24 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const lastList = () =>
     truth.all('successors-changed', (e) => e.node === actor && e.before[0] !== e.after[0]).at(-1)?.before ?? []
   const closerTo = (id: Id) => truth.live.filter((one) => one !== id && inArc(start, one, id) && id !== subject)
+  const isNext = (id: Id) => id === subject || (!isLive(subject) && closerTo(id).length === 0)
   const machinesBefore = (id: Id) =>
     new Set(truth.reachable(id, closerTo(id)).map((one) => truth.nodes.get(one)!.machine ?? one)).size
+
+  const areAllStopped = (state: 'crashed' | 'hung') => {
+    const { nodes } = truth.lastCommand(state)
+    if (named.length > 0) return named.every(is(state)) && nodes.every((id) => named.includes(id))
+    const countSince = (seq: number) =>
+      new Set(truth.all('node-state', (e) => e.seq >= seq && is(state)(e.node)).map(({ node }) => node)).size
+    return numbers[0]! >= nodes.length && truth.actions.some((seq) => countSince(seq) === numbers[0])
+  }
 
   const viewsSinceAction = views.filter((_, i) => (views[i + 1]?.seq ?? Infinity) > lastAction)
   if (statement.includes(' still owns ') && viewsSinceAction.some((view) => view.members[0] !== a)) return false
 
-  return holds(statement, [
+  return holds(statement.replace(PART, ''), [
+    [/^The close-up follows \d+ of them\.$/, () => numbers[0] === stored.length && stored.length < whole().length],
+    [/^The close-up follows a part of the range that has no keys\.$/, () => stored.length === 0 && whole().length > 0],
     [/^The holders vote on (who owns|which nodes hold) the range/, () => isVoting() && hasMajority(members)],
     [/^A majority must agree, so it never has two owners\.$/, () => isVoting() && hasMajority(members)],
     [/^The holders try to vote, but no side has a majority of them\.$/, () => isVoting() && !hasMajority(members)],
@@ -129,7 +159,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/^The risk is a write that only (it|they) had\.$/, () => waived.some(({ lossy }) => lossy)],
     [/^\w+ joins\.$/, () => is('starting', 'joining')(a)],
     [/^Its place is among the holders of/, () => machinesBefore(actor) < truth.replicas],
-    [/ ha(s|ve) crashed\.$/, () => named.every(is('crashed'))],
+    [/ ha(s|ve) crashed\.$/, () => areAllStopped('crashed')],
     [/^\w+ (has joined|is running)\.$/, () => is('running')(a)],
     [/^\w+ could not join\.$/, () => is('failed')(a)],
     [/^\w+ has left\.$/, () => is('left')(a)],
@@ -138,7 +168,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/ calls \w+, but the message is lost\.$/, () => lostCall(a, b)],
     [/^\w+ waits for a reply\.$/, () => !isDead(a) && lostCall(a, null)],
     [/^\w+ cannot know that, and waits for a reply\.$/, () => dropped([a])],
-    [/ hangs?\.$/, () => named.every(is('hung'))],
+    [/ hangs?\.$/, () => areAllStopped('hung')],
     [/^\w+ is about to leave\.$/, () => is('leaving')(a)],
     [
       /^\w+ stays until its copies of other ranges are replaced too\.$/,
@@ -185,7 +215,10 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
       /^It was a replica, so it already had a copy\.$/,
       () => views.some((view) => view.members.indexOf(actor) > 0) && hadCopyBefore(actor)
     ],
-    [/^It will take over .* from \w+\.$/, () => ownsAll(a) && isServed && actor === subject],
+    [
+      /^It will take over .* from \w+\.$/,
+      () => isServed && whole().every(({ id }) => truth.membersAt(id)[0] === a) && isNext(actor)
+    ],
     [/^\w+ owns the range, which has no keys\.$/, () => ownsAll(a) && isServed && stored.length === 0],
     [
       /^\w+ (still |now )?owns [^.]*\.$/,
@@ -267,6 +300,15 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     ],
     [/^The clock runs fast meanwhile\.$/, () => context.isFast]
   ])
+}
+
+/** The error of a caption that speaks of lost keys, but of fewer than the last command has lost. */
+export function lossErrors(caption: string, { range }: CloseUp, truth: Truth): string[] {
+  if (!/(are|is|was|were) (not )?lost[.,:]/.test(caption) || /“|message/.test(caption)) return []
+  const inAll = /(?:other ranges,|newest write of) (\d+) key/.exec(caption)?.[1]
+  const stated = Number(inAll ?? (range?.keys?.isLost === true ? range.keys.total : 0))
+  const lost = truth.lostWritesSince(truth.lastCommand('crashed').seq)
+  return stated < lost ? [`${lost} keys were lost, not ${stated}`] : []
 }
 
 const moreIn = (statement: string): number => Number(/and (\d+) more/.exec(statement)?.[1] ?? 0)

@@ -6,7 +6,7 @@ import { subjectAt, subjectsIn } from '../../../../shared/walkthrough/subjects'
 import type { Step, Subject, Walkthrough } from '../../../../shared/walkthrough/types'
 import { ok } from '../testing'
 import { stepErrors } from '../walkthrough-oracle'
-import { type Context, isTrueOfRange, means, rangeErrors } from './narration-rules'
+import { type Context, isTrueOfRange, isWholeOrPart, means, rangeErrors } from './narration-rules'
 import { requestErrors } from './request-rules'
 import { holds, statementsOf, type Truth } from './truth'
 import type { Watcher } from './watcher'
@@ -95,7 +95,8 @@ function contextsOf(step: Step, { steps }: Walkthrough, subject: Subject, truth:
       subject: end,
       actor,
       columns: columnsOf(step),
-      isFast: false
+      isFast: false,
+      cause: 'node' in subject ? subject.node : null
     }))
   })
 }
@@ -238,7 +239,10 @@ function isTrue(statement: string, { step, subject, since, context }: Scope, tru
     ],
     [
       /^\w+ copies .* to \w+\.$/,
-      () => sum(moved((e) => e.from === a && e.to === b)) > 0 && means(statement, truth.stored(context), truth)
+      () =>
+        sum(moved((e) => e.from === a && e.to === b)) > 0 &&
+        means(statement, truth.stored(context), truth) &&
+        isWholeOrPart(statement, context, truth)
     ],
     [
       /^Its successor is already a replica, so the new copies go to \w+\.$/,

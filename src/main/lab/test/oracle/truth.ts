@@ -38,6 +38,15 @@ export const holds = (statement: string, rules: readonly [RegExp, () => boolean]
 /** A command and the end of a request can be published before the nodes' earlier events. */
 export const isPublishedEarly = ({ type }: Recorded): boolean => type === 'lookup' || type === 'user'
 
+/** The ring at the moment of an action: the nodes that were on it or about to join, and the number of views so far. */
+interface Onset {
+  readonly seq: number
+  /** Null for a partition or its healing. */
+  readonly node: Id | null
+  readonly nodes: readonly Id[]
+  readonly views: number
+}
+
 const ACTIONS: readonly NodeState[] = ['starting', 'leaving', 'crashed', 'hung']
 
 export class Truth {
@@ -57,6 +66,7 @@ export class Truth {
   flights: FlightView[] = []
   atMs: number
   #seq = 0
+  readonly #onsets: Onset[] = []
   readonly #startedAt: number
   readonly #sampled: ReadonlySet<Recorded>
 
@@ -124,10 +134,36 @@ export class Truth {
       if (event.cause !== 'collected') this.#drop(key, event.node)
       if (event.cause === 'expired' && !isOlder) key.expiresAt = 0
     } else if (event.type === 'health-changed') {
-      if ((event.sides ?? []).length !== this.sides.length) this.actions.push(event.seq)
+      if ((event.sides ?? []).length !== this.sides.length) this.#begin(event.seq, null)
       this.sides = event.sides ?? []
     } else if (event.type === 'fault' && event.kind === 'cut')
       this.cuts[event.phase === 'began' ? 'add' : 'delete'](event.fault)
+  }
+
+  #begin(seq: number, node: Id | null): void {
+    this.actions.push(seq)
+    const nodes = [...this.nodes.keys()].filter((id) => id === node || this.isLive(id) || this.is('starting')(id))
+    this.#onsets.push({ seq, node, nodes: nodes.sort(), views: this.views.length })
+  }
+
+  /**
+   * The keys of the node that owned the position `subject` when `actor` last acted, or that was about to take it over.
+   * This takes no range from the narration, so it can tell whether a caption counts only some of them.
+   */
+  keysOfNode(subject: Id, actor: Id | null): Key[] | null {
+    const onset = this.#onsets.filter(({ node }) => node === actor).at(-1)
+    if (onset === undefined) return null
+    const views = this.views.slice(0, onset.views).reverse()
+    const ownerAt = (id: Id) => views.find(({ start, end }) => inArc(start, id, end))?.members[0]
+    const nodeAt = (id: Id) => onset.nodes.find((node) => node >= id) ?? onset.nodes[0]
+    return this.stored().filter(({ id }) => nodeAt(id) === nodeAt(subject) && ownerAt(id) === ownerAt(subject))
+  }
+
+  /** The last command of the user that acted on nodes, and the nodes that it has left in a state. */
+  lastCommand(state: NodeState): { seq: number; nodes: Id[] } {
+    const seq = this.all('user', (e) => e.action.startsWith('node.') && e.seq < (this.actions.at(-1) ?? 0)).at(-1)?.seq
+    const nodes = this.all('node-state', (e) => e.seq > (seq ?? 0) && e.after === state).map(({ node }) => node)
+    return { seq: seq ?? 0, nodes: nodes.filter(this.is(state)) }
   }
 
   #changeState({ node, before, after, seq }: EventOf<'node-state'>): void {
@@ -136,7 +172,7 @@ export class Truth {
       this.ownedAtChange.set(node, this.stored().filter(({ id }) => this.membersAt(id)[0] === node).length)
     const fresh = { successors: [node], predecessor: node, machine: old?.machine }
     this.nodes.set(node, { ...(old === undefined || after === 'starting' ? fresh : old), state: after })
-    if (ACTIONS.includes(after) || before === 'hung') this.actions.push(seq)
+    if (ACTIONS.includes(after) || before === 'hung') this.#begin(seq, node)
     if (after !== 'crashed' && after !== 'left' && after !== 'failed') return
     for (const key of this.keys.values()) {
       if (key.holders.has(node) && after === 'crashed') key.crashed.add(node)

@@ -16,7 +16,7 @@ const OTHERS = ['put', 'get', 'delete', 'ttl', 'other key', 'esc'] as const
 const UNDO = { crash: 'restart', leave: 'restart', hang: 'resume', partition: 'heal' } as const
 
 export interface Action {
-  readonly kind: (typeof CHANGES)[number] | (typeof OTHERS)[number] | (typeof UNDO)[keyof typeof UNDO]
+  readonly kind: 'crash many' | (typeof CHANGES)[number] | (typeof OTHERS)[number] | (typeof UNDO)[keyof typeof UNDO]
   /** The time since the previous action. */
   readonly afterMs: number
   /** Which of the eligible nodes it acts on, counted clockwise from the followed key. 0 is the key's owner. */
@@ -58,6 +58,20 @@ export function generateRun(seed: number): Run {
       node: random.pick([0, 0, 0, 1, 1, 2, 3, -1, 5, 8])
     }))
   }
+}
+
+/** A run on a ring that has repaired one or two crashes. Its first action is at the node that took over, or a mass crash. */
+export function generateRunAfterCrashes(seed: number): Run {
+  const random = new SimRandom(`${seed}/crashes`)
+  const run = generateRun(seed)
+  const repaired: Action[] = [
+    { kind: 'crash', afterMs: 5000, node: 0 },
+    { kind: 'esc', afterMs: 100, node: 0 }
+  ]
+  const kind = random.pick(['add', 'leave', 'crash', 'hang', 'crash many'] as const)
+  const first: Action = { kind, afterMs: 10_000, node: 0 }
+  const actions = [...repaired, ...random.pick([[], repaired]), first, ...run.actions.slice(0, random.pick([0, 1, 2]))]
+  return { ...run, machines: run.virtualNodes === 1 ? random.pick([8, 16]) : 5, keys: random.pick([60, 200]), actions }
 }
 
 const KEY = 'watermelon'
@@ -106,6 +120,10 @@ class User {
         return this.#send('node.add', index < 3 ? { mostKeys: true } : {})
       case 'crash':
         return on('node.crash', live.length > 1 ? this.#nodes('joining', 'running', 'leaving', 'hung') : [])
+      case 'crash many': {
+        const nodes = live.filter((_, i) => (i + this.#run.seed) % 5 < 3)
+        return this.#send('node.bulk', { act: 'crash', nodes, confirm: true })
+      }
       case 'leave':
       case 'hang':
         return on(`node.${kind}`, live.length > 1 ? this.#nodes('running') : [])

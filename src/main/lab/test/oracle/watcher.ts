@@ -14,7 +14,7 @@ import { summaryCaption } from '../../../../shared/summary/caption'
 import { NO_SUMMARIES, type Summaries, summariesAfter } from '../../../../shared/summary/fold'
 import { VirtualLab } from '../../virtual-lab'
 import { ok } from '../testing'
-import { arrowErrors, type Context, isTrueOfRange, rangeErrors } from './narration-rules'
+import { arrowErrors, type Context, isTrueOfRange, lossErrors, rangeErrors } from './narration-rules'
 import { statusErrors, summaryErrors } from './summary-rules'
 import { isPublishedEarly, statementsOf, Truth } from './truth'
 
@@ -198,17 +198,19 @@ export class Watcher {
   }
 }
 
-export const contextOf = ({ start, subject, beat, nodes }: Narration, isFast: boolean): Context => ({
+export const contextOf = ({ kind, start, subject, actor, beat, nodes }: Narration, isFast: boolean): Context => ({
   start,
   subject,
   actor: beat.node,
   columns: nodes.map(({ id }) => id),
-  isFast
+  isFast,
+  cause: kind === 'partition' || kind === 'heal' ? null : (actor ?? subject)
 })
 
 /** What is false in a caption and its close-up. */
 export const frameErrors = (caption: readonly string[], closeUp: CloseUp, context: Context, truth: Truth): string[] => [
   ...statementsOf(caption).filter((statement) => !isTrueOfRange(statement, context, truth)),
+  ...lossErrors(caption.join(' '), closeUp, truth),
   ...rangeErrors(closeUp, context, truth),
   ...arrowErrors(closeUp, truth)
 ]
