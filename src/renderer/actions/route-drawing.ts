@@ -82,7 +82,9 @@ async function readStored(lookup: LookupView): Promise<Stored | null> {
   const version = changes.find((change) => change.node === server && change.atMs >= atMs)?.version
   if (version === undefined || windowStore.get().shownLookup !== lookup) return null
   const nodes = new Set(changes.filter((change) => change.version === version).map(({ node }) => node))
-  const stored = { lookup, server, peers: [...nodes].filter((node) => node !== server).sort(clockwiseFrom(server)) }
+  // A node that becomes a holder afterwards gets the same version, but took no part in the write.
+  const peers = [...nodes].filter((node) => node !== server).slice(0, (lookup.copies?.of ?? 1) - 1)
+  const stored = { lookup, server, peers: peers.sort(clockwiseFrom(server)) }
   routeDrawing.update((drawing) => ({ ...drawing, stored }))
   return stored
 }

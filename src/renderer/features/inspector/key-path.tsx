@@ -14,7 +14,7 @@ import type { RawValue } from '../../state/text/value'
 import { isPast, labNowMs, useLab, useWindow, windowStore } from '../../state/window/lab'
 import { IS_VIEWER } from '../../state/window/viewer'
 import { WithTerms } from '../../ui/term'
-import { DEBOUNCE_MS } from './use-key-state'
+import { DEBOUNCE_MS } from '../../widgets/use-key-state'
 import { Waterfall } from './waterfall'
 
 /** The outcome of the get. A viewer cannot send one, and computes the route instead. */

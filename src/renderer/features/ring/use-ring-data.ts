@@ -23,6 +23,7 @@ import type { LabView } from '../../state/model/lab-view'
 import { useHasNarration } from '../../state/stage/slow-motion'
 import { type Stored, useRouteStep, useStored } from '../../state/stage/route-drawing'
 import type { RouteStep } from '../../state/stage/route-steps'
+import { useKeyHolders } from '../../widgets/use-key-state'
 import { useSummaryFact } from '../../state/stage/summaries'
 import type { Labels, Layers, Spacing } from '../../state/window/preferences'
 import { farthestPath } from '../../../shared/wording/lookups'
@@ -162,11 +163,11 @@ function useStillThere(nodes: readonly RingNode[], atMs: number): readonly RingN
 /** The nodes that hold replicas of the selected key. */
 function useHolders(): ReadonlySet<Id> {
   const selection = useSelection()
-  const ids = useLab((lab) => {
-    const view = selection?.kind === 'key' ? viewOf(membersOf(lab), selection.id) : undefined
-    return view?.members.map((one) => one.id) ?? []
-  }, shallowEqual)
-  return useMemo(() => new Set(ids), [ids])
+  const key = useLab((lab) =>
+    selection?.kind === 'key' && viewOf(membersOf(lab), selection.id) !== null ? selection.key : null
+  )
+  const ids = useKeyHolders(key)?.join(' ')
+  return useMemo(() => new Set(ids?.split(' ').filter((id) => id !== '')), [ids])
 }
 
 /**

@@ -1,11 +1,11 @@
 /** Reads a key from the lab's index or the open file, without a request into the ring. */
-import type { KeyHistoryView, KeyRow } from '../../../shared/api/responses'
-import { failureMessage } from '../../actions/lab'
-import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../../state/queries/sources'
-import { useKeyQuery } from '../../state/queries/use-key-query'
-import type { RawValue } from '../../state/text/value'
-import { labNowMs, shownLab, windowStore } from '../../state/window/lab'
-import { useHidesValues } from '../../state/window/viewer'
+import type { KeyHistoryView, KeyRow } from '../../shared/api/responses'
+import { failureMessage } from '../actions/lab'
+import { keyDocument, keyHistory, keyRow, snapshotRecord } from '../state/queries/sources'
+import { useKeyQuery } from '../state/queries/use-key-query'
+import type { RawValue } from '../state/text/value'
+import { labNowMs, shownLab, windowStore } from '../state/window/lab'
+import { useHidesValues } from '../state/window/viewer'
 
 /** A key at the displayed moment. */
 export interface KeyState {
@@ -27,6 +27,13 @@ const ABSENT: KeyState = { row: null, value: null, history: null, ended: null, e
 export function useKeyState(key: string): KeyState | null {
   const hidesValues = useHidesValues()
   return useKeyQuery({ key, hidesValues }, readKey, { debounceMs: DEBOUNCE_MS })?.result ?? null
+}
+
+/** The nodes that hold a key; undefined until it has been read, or if `key` is null. */
+export function useKeyHolders(key: string | null): KeyRow['holders'] | undefined {
+  const hidesValues = useHidesValues()
+  const latest = useKeyQuery(key === null ? null : { key, hidesValues }, readKey, { debounceMs: DEBOUNCE_MS })
+  return latest?.query.key === key ? latest.result.row?.holders : undefined
 }
 
 async function readKey({ key, hidesValues }: { key: string; hidesValues: boolean }): Promise<KeyState> {
