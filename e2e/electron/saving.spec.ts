@@ -224,6 +224,45 @@ test('a snapshot that lacks keys keeps the app open until the user agrees', { ta
   }
 })
 
+async function recordScenario({ page }: DesktopApp): Promise<LabWindow> {
+  const win = new LabWindow(page)
+  await win.expectIdeal(2)
+  await win.showTab('Scenarios')
+  await win.button('Record my actions').click()
+  await win.button('Stop recording').click()
+  await expect(page.getByRole('textbox', { name: 'Scenario text' })).toHaveValue(/Recorded by hand/)
+  return win
+}
+
+test('closing asks about a recorded scenario until it is saved', { tag: '@ci' }, async ({ desktop }) => {
+  const win = await recordScenario(desktop)
+  const questions = await answerWith(desktop, 'Cancel')
+  await closeWindow(desktop)
+  await expect.poll(questions).toEqual([expect.stringContaining('Discard your scenario')])
+  await win.button('Save…').click()
+  await expect(win.messages).toContainText('Exported')
+  await closeWindow(desktop)
+  expect(await desktop.ended).toBe(0)
+})
+
+test('after a scenario is discarded, closing still offers to save the ring', async ({ desktop }) => {
+  const win = await addNode(desktop)
+  await win.showTab('Scenarios')
+  await win.button('Edit JSON').click()
+  await desktop.page.getByRole('textbox', { name: 'Scenario text' }).fill('{ "name": "Mine" }')
+  await answerWith(desktop, 'Discard scenario', 'Save snapshot…')
+  await closeWindow(desktop)
+  expect(await desktop.ended).toBe(0)
+  expect(savedNodes(desktop)).toEqual([3])
+})
+
+test('a signal stops the app despite an unsaved scenario', async ({ desktop }) => {
+  await recordScenario(desktop)
+  await answerWith(desktop, 'Cancel')
+  desktop.child.kill('SIGTERM')
+  expect(await desktop.ended).toBe(0)
+})
+
 // A question would be answered with Cancel, and the app would not end.
 test('closing a ring that was only read asks nothing', async ({ desktop }) => {
   const win = new LabWindow(desktop.page)

@@ -134,3 +134,22 @@ test('nothing replaces a typed or recorded scenario without asking, until it is 
   await answer('Replace')
   await expect(text).not.toHaveValue(typed)
 })
+
+test('leaving the page asks only about a scenario that is not saved', async ({ win }) => {
+  const { page } = win
+  const text = page.getByRole('textbox', { name: 'Scenario text' })
+  const objects = () => page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
+  await win.showTab('Scenarios')
+  await page.getByRole('list', { name: 'Built-in scenarios' }).getByRole('button').first().click()
+  expect(await objects()).toBe(false)
+  await win.button('Record my actions').click()
+  await expect.poll(objects).toBe(true)
+  await win.button('Stop recording').click()
+  await expect(text).toHaveValue(/Recorded by hand/)
+  const question = page.waitForEvent('dialog')
+  await page.evaluate(() => void setTimeout(() => location.reload()))
+  expect((await question).type()).toBe('beforeunload')
+  await (await question).dismiss()
+  await win.button('Save…').click()
+  await expect.poll(objects).toBe(false)
+})

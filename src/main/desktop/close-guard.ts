@@ -1,6 +1,7 @@
-/** Asks before closing the app discards a ring that the user has changed, and offers to save it. */
+/** Asks before closing the app discards a scenario or a ring that the user has changed, and offers to save the ring. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type BrowserWindow, dialog } from 'electron'
+import { QUIT_EVENT } from '../../shared/api/quitting'
 import { messageOf } from '../../shared/util/errors'
 import { fileName } from '../../shared/util/file-name'
 import { plural } from '../../shared/util/words'
@@ -13,7 +14,7 @@ import { bringToFront } from './show-window'
 const BUTTONS = ['Save snapshot…', 'Cancel', 'Quit without saving']
 const [SAVE, CANCEL] = [0, 1]
 const STAY = 0
-/** An overloaded ring must not keep the window from closing. */
+/** An overloaded ring or page must not keep the window from closing. */
 const SYNC_BOUND_MS = 2000
 
 /** A lab that knows whether its ring is saved (`lab/ring/unsaved-work.ts`). */
@@ -23,6 +24,27 @@ export interface GuardedLab extends LabApi {
     sync(): Promise<void>
     beginSave(): Promise<() => void>
   }
+}
+
+/** Only the page knows whether its scenario is saved. */
+async function mayDiscardScenario(window: BrowserWindow): Promise<boolean> {
+  const script = `dispatchEvent(new Event(${JSON.stringify(QUIT_EVENT)}, { cancelable: true }))`
+  if (window.isDestroyed() || window.webContents.isCrashed()) return true
+  const request = window.webContents.executeJavaScript(script).catch(() => true)
+  if ((await Promise.race([request, sleep(SYNC_BOUND_MS)])) !== false || window.isDestroyed()) return true
+  bringToFront(window)
+  const { response } = await dialog.showMessageBox(window, {
+    type: 'question',
+    title: 'Torus Lab',
+    message: 'Discard your scenario and quit?',
+    detail:
+      'The scenario that you typed or recorded is not saved. To keep it, cancel and save it in the Scenarios tab.',
+    buttons: ['Cancel', 'Discard scenario'],
+    defaultId: STAY,
+    cancelId: STAY,
+    noLink: true
+  })
+  return response !== STAY
 }
 
 export class CloseGuard {
@@ -59,6 +81,7 @@ export class CloseGuard {
 
   /** Whether the app may quit. Asks the user if work would be lost. */
   async mayQuit(window: BrowserWindow): Promise<boolean> {
+    if (!(await mayDiscardScenario(window))) return false
     await Promise.race([this.#lab.unsavedWork.sync(), sleep(SYNC_BOUND_MS)])
     const ring = this.#lab.unsavedWork.atRisk()
     if (ring === null || window.isDestroyed()) return true

@@ -5,7 +5,7 @@ import { isFramed } from '../ui/embedding'
 import { toast } from './window'
 
 /** The editor's window has no bridge, and under `npm run dev` the lab's window has no `app:` address. */
-const isDesktop = (): boolean => location.protocol === 'app:' || 'torusLab' in window
+export const isDesktop = (): boolean => location.protocol === 'app:' || 'torusLab' in window
 
 /** The files whose save dialog is open, so that a repeated click or shortcut opens no second one. */
 const saving = new Set<string>()

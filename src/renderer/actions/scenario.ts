@@ -1,5 +1,6 @@
 /** Actions that edit a scenario, run it in the lab, or record one from what the user does. */
 import type { ScenarioIssue, ScenarioOutline, ShippedScenario } from '../../shared/formats/scenario'
+import { QUIT_EVENT } from '../../shared/api/quitting'
 import { decodeText } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import { parkedRingText } from '../state/text/parked-ring'
@@ -10,7 +11,7 @@ import { failureMessage, requestOrToast } from './lab'
 import { returnToParkedRing } from './parked-ring'
 import { createStore, useStore } from '../ui/store'
 import { confirmFirst, prefer, toast } from './window'
-import { download } from './download'
+import { download, isDesktop } from './download'
 import { fileName } from '../../shared/util/file-name'
 
 interface EditorState {
@@ -64,10 +65,25 @@ function load({ text, file }: ScenarioFile): Promise<void> {
   return check(text)
 }
 
-/** Runs `replace`, but asks first if the editor holds a scenario that exists nowhere else. */
-function confirmReplacing(replace: () => Promise<void>): void {
+/** Whether the editor holds a scenario that exists nowhere else. */
+function isUnsaved(): boolean {
   const { text, savedText } = editor.get()
-  if (text === savedText || text.trim() === '') return void replace()
+  return text !== savedText && text.trim() !== ''
+}
+
+/** Makes closing the window ask first if that would lose a scenario, until the returned function is called. */
+export function guardScenario(): () => void {
+  const type = isDesktop() ? QUIT_EVENT : 'beforeunload'
+  const object = (event: Event): void => {
+    if (isUnsaved() || editor.get().isRecording) event.preventDefault()
+  }
+  addEventListener(type, object)
+  return () => removeEventListener(type, object)
+}
+
+/** Runs `replace`, but asks first if that would lose a scenario. */
+function confirmReplacing(replace: () => Promise<void>): void {
+  if (!isUnsaved()) return void replace()
   confirmFirst({
     title: 'Replace your scenario?',
     text: 'The scenario that you typed or recorded is not saved, and will be lost.',

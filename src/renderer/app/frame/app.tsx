@@ -10,6 +10,7 @@ import { useWindow } from '../../state/window/lab'
 import { followAddress } from '../open-link'
 import { recallBookmarks } from '../../actions/rewind'
 import { watchRoutes } from '../../actions/route-drawing'
+import { guardScenario } from '../../actions/scenario'
 import { watchScenes } from '../../state/stage/scene'
 import { readSettings } from '../../actions/settings'
 import { dropRetargetedClicks } from '../../ui/clicks'
@@ -45,10 +46,9 @@ export function App() {
   useSlowMotionAtStart()
   useEffect(watchScenes, [])
   useEffect(watchRoutes, [])
+  useEffect(guardScenario, [])
   const open = useWindow((state) => state.connection.state === 'open')
-  useEffect(() => {
-    if (open) void readSettings()
-  }, [open])
+  useEffect(() => (open ? void readSettings() : undefined), [open])
   const loaded = useWindow((state) => state.live.loaded)
   useEffect(() => (loaded ? watchFollowedKey() : undefined), [loaded])
   useEffect(() => (loaded ? followAddress() : undefined), [loaded])
