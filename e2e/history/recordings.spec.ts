@@ -94,3 +94,20 @@ test('a span becomes a video that the browser plays', async ({ win }) => {
   expect(size).toEqual([960, 760])
   await blank.close()
 })
+
+test('in the smallest desktop window, the dialog does not cover the message about its export', async ({ win }) => {
+  await win.page.setViewportSize({ width: 880, height: 600 })
+  await win.chooseFromMenu('More', 'Recordings…')
+  const dialog = win.dialog('Recordings')
+  await dialog.getByRole('button', { name: 'Export' }).click()
+  const toast = win.messages.getByRole('listitem').filter({ hasText: 'Started the download' })
+  const isOnTop = () =>
+    toast.evaluate((element) => {
+      const { left, top } = element.getBoundingClientRect()
+      return element.contains(document.elementFromPoint(left + 10, top + 10))
+    })
+  await expect(toast).toBeVisible()
+  expect(await isOnTop()).toBe(true)
+  await toast.getByRole('button', { name: 'Dismiss' }).click()
+  await expect(dialog).toBeVisible()
+})

@@ -1,6 +1,6 @@
-/** Keeps the notices off Skip and Replay, whose place depends on the caption's text and on the open panels. */
+/** Keeps the notices off Skip, Replay and a dialog's last row of buttons, whose place depends on the caption's text and on the open panels. */
 
-const BUTTONS = '.caption > .button, .button.replay, .walkthrough-stage .button.close'
+const BUTTONS = '.caption > .button, .button.replay, .walkthrough-stage .button.close, .dialog-foot .button'
 const GAP_PX = 8
 /** No observer reports that an element has moved, so the positions are polled while there is a notice. */
 const POLL_MS = 100
