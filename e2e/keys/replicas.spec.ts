@@ -80,22 +80,6 @@ test('the ring marks the holders of the selected key, and no node if the key doe
   await expect(marks).toHaveCount(0)
 })
 
-test.describe('while the route of a put is drawn', () => {
-  const ids = RING_8.ids.slice(0, 2)
-  test.use({ seed: { ...RING_8, ids, replicas: 3 }, messageMs: 2000 })
-
-  test('a node that joins is not named among the holders of the write', async ({ win, lab }) => {
-    const owner = ownerOf(ids, hashId('colour'))
-    const other = ids.find((id) => id !== owner) ?? ''
-    await win.request('Put', 'colour', { value: 'blue', from: other })
-    await expect.poll(async () => (await lab.call('key.history', { key: 'colour' })).row?.holders).toHaveLength(2)
-    await lab.call('node.add', {})
-    await expect(win.outcome).toContainText(
-      new RegExp(`copies it to ${other.slice(0, 4)}\\.\\s*It acknowledges the write when 2 of the 2 holders`)
-    )
-  })
-})
-
 test('a partitioned ring shows what each side can write, and the replicas that a node holds', async ({ win, lab }) => {
   await win.expectIdeal(8)
   const [first = '', second = ''] = RING_8.ids

@@ -4,7 +4,7 @@ import { type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import { listed, nodesListed, verb } from '../wording/lists'
 import { actorOf, areKeysLost, columnOf, isSpare, needsNewOwner, servingOwner, stalePointers } from './frame'
-import { allKeys, keyCount, shortName, theKeys } from './keys'
+import { allKeys, keyCount, keysAreLost, shortName, theKeys } from './keys'
 import { plainName } from './names'
 import { isLive } from './ring-state'
 
@@ -111,7 +111,7 @@ const allListed = (nodes: readonly Id[]): string => listed(nodes.map(nodeLabel),
 function whereabouts(narration: Narration): string {
   const { keys, survivors } = narration
   if (keyCount(narration) === 0 || keys?.fate === 'scattered') return ''
-  if (areKeysLost(narration)) return `${theKeysAre(narration)} lost. ${lossInAll(narration)}`.trim()
+  if (areKeysLost(narration)) return `${keysAreLost(narration, true)}.`
   return survivors.length > 0
     ? `${theKeysAre(narration)} on ${allListed(survivors)}.`
     : `No node that answers has a copy of ${theKeys(narration)}.`
@@ -194,18 +194,17 @@ function beginning(narration: Narration): NarrationCaption {
   }
   if (state === 'failed') return [`${node} could not join.`, whereabouts(narration)]
   if (state === 'left') return [`${node} has left.`, whereabouts(narration)]
-  const [all, note] = allKeys(narration)
-  const hasAny = hasKeys || note !== ''
+  const hasAny = hasKeys || narration.keys?.whole !== undefined
   if (state === 'leaving') {
     const isHolder = survivors.includes(beat.node) && members.includes(beat.node)
-    const what = beat.node === owner ? `${all}.${note}` : `its copy of ${theKeys(narration)}.`
-    return [`${node} is about to leave.`, hasAny && isHolder ? `It first hands over ${what}` : '']
+    const what = beat.node === owner ? allKeys(narration) : `its copy of ${theKeys(narration)}`
+    return [`${node} is about to leave.`, hasAny && isHolder ? `It first hands over ${what}.` : '']
   }
   if (state === 'starting' || state === 'joining') {
     const onward = nodes.slice(nodes.findIndex(({ id }) => id === subject))
     const isNext = onward.find((one) => one.id === beat.node || isLive(one))?.id === beat.node
     if (hasAny && isNext && owner !== null && owner !== beat.node)
-      return [`${node} joins.`, `It will take over ${all} from ${nodeLabel(owner)}.${note}`]
+      return [`${node} joins.`, `It will take over ${allKeys(narration)} from ${nodeLabel(owner)}.`]
     const isReplica = hasKeys && beat.node === narration.actor
     return [`${node} joins.`, isReplica ? `Its place is among the holders of ${theKeys(narration)}.` : '']
   }
@@ -290,10 +289,7 @@ function newOwner(narration: Narration): NarrationCaption {
   const { beat, firstMembers, holders, waived = [] } = narration
   const node = nodeLabel(beat.node)
   if (areKeysLost(narration))
-    return [
-      `${node} takes over the range, but ${theKeys(narration)} ${verb(keyCount(narration), 'are', 'is')} lost.`,
-      lossWords(narration)
-    ]
+    return [`${node} takes over the range, but ${keysAreLost(narration)}.`, lossWords(narration)]
   const owns = beat.node === firstMembers[0] ? 'still owns' : 'now owns'
   const headline = `${node} ${owns} ${holders.includes(beat.node) ? theKeys(narration) : 'the range'}`
   if (waived.length > 0) return [`${headline}, without a majority.`, waiverWords(narration, waived)]
@@ -321,14 +317,10 @@ function stayingWords({ keys }: Narration): string {
     : `${names} is outside the range, and stays with ${nodeLabel(only.owner)}.`
 }
 
-const lossInAll = ({ keys, lostKeys = 0 }: Narration): string =>
-  lostKeys > (keys?.total ?? 0) ? `With other ranges, ${plural(lostKeys, 'key')} were lost.` : ''
-
-function lossWords(narration: Narration): string {
-  const { holders, firstMembers } = narration
+function lossWords({ holders, firstMembers }: Narration): string {
   const all = `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.`
   const only = firstMembers.length === 1 && holders.length === 1 ? `The only copy was on ${nodesListed(holders)}.` : ''
-  return `${holders.length > 1 ? all : only} ${lossInAll(narration)}`.trim()
+  return holders.length > 1 ? all : only
 }
 
 /** Where the keys are at the end, and whether any was lost. The replay ends with the same words. */
@@ -336,7 +328,7 @@ export function result(narration: Narration): NarrationCaption {
   const { keys, members, survivors } = narration
   if (keys === null) return ['The pointers are right again.', '']
   if (narration.isOverlapping === true || keys.fate === 'scattered') return situation(narration)
-  if (areKeysLost(narration)) return [`${theKeysAre(narration)} lost.`, lossWords(narration)]
+  if (areKeysLost(narration)) return [whereabouts(narration), lossWords(narration)]
   const [owner, all] = [servingOwner(narration), theKeys(narration)]
   const holders = members.filter((id) => survivors.includes(id))
   if (owner === null && narration.servingSide !== null && survivors.length > 0)

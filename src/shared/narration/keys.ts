@@ -3,7 +3,7 @@ import type { Narration } from '../model/schemas/narration'
 import { type Id, isDecimal, keyLabel } from '../ring/ids'
 import { keyText } from '../ring/key-text'
 import { count, plural } from '../util/words'
-import { listed } from '../wording/lists'
+import { listed, verb } from '../wording/lists'
 
 /** The number of keys that a narration names, unless more are followed. */
 export const NAMED_KEYS = 3
@@ -37,10 +37,17 @@ export function theKeys(narration: Narration, isFirst = false): string {
   return `${isFirst ? 'The' : 'the'} ${noun}${part && ` shown${part}`}`
 }
 
-/** The words for all keys of the node, and a sentence that says how many of them the close-up follows, if not all. */
-export function allKeys(narration: Narration): [words: string, note: string] {
-  if (narration.keys?.whole === undefined) return [theKeys(narration), '']
+/** The words for all keys of the node: "the 21 keys (13 shown)" if the close-up follows only a part of them. */
+export function allKeys(narration: Narration): string {
+  if (narration.keys?.whole === undefined) return theKeys(narration)
   const { whole, ...keys } = narration.keys
-  const note = keys.total === 0 ? 'a part of the range that has no keys' : `${count(keys.total)} of them`
-  return [theKeys({ ...narration, keys: { ...keys, total: whole } }), ` The close-up follows ${note}.`]
+  return `${theKeys({ ...narration, keys: { ...keys, total: whole } })} (${count(keys.total)} shown)`
+}
+
+/** "the 13 keys are lost". The count of a wider loss is in the same sentence, because a small window omits the next. */
+export function keysAreLost(narration: Narration, isFirst = false): string {
+  const { keys, lostKeys = 0 } = narration
+  const total = keyCount(narration)
+  if (lostKeys <= total) return `${theKeys(narration, isFirst)} ${verb(total, 'are', 'is')} lost`
+  return `${plural(lostKeys, 'key')} are lost, including ${theKeys(narration)}${keys?.followed ? '' : ' shown'}`
 }

@@ -193,7 +193,7 @@ export function keysIn(
   const whole = [...all.keys.values()].filter(isCounted).length + all.unlisted
   const keys: NarrationKeys = {
     total,
-    ...(!isOfLoss && placement.whole !== undefined && whole > total && { whole }),
+    ...(!isOfLoss && whole > total && { whole }),
     sample: named.map((key) => (isFollowed(key) ? followedName(key) : keyName(key))),
     holders: named.map(nodesOf),
     fate: isOfLoss ? 'lost' : isScattered ? 'scattered' : 'stored',

@@ -29,7 +29,7 @@ test('a leave on a fresh ring has the short sentences', async () => {
 test('a leave after a crash counts all keys of the node, and claims holders only for one view', async () => {
   const { watcher, lab, owner, own, all } = await afterCrash()
   await watcher.play(() => ok(lab, 'node.leave', { node: owner }))
-  expect(watcher.frames[0]!.caption).toContain(`hands over the ${all} keys. The close-up follows ${own} of them.`)
+  expect(watcher.frames[0]!.caption).toContain(`hands over the ${all} keys (${own} shown).`)
   expect(watcher.frames.at(-1)!.caption).toContain(`The keys shown (${own} of ${all}) are on`)
 })
 
@@ -37,7 +37,9 @@ test('the count is whole if the followed key is one of the crashed node', async 
   const { watcher, lab, owner, own, all, inherited } = await afterCrash()
   await ok(lab, 'key.follow', { keys: [inherited] })
   await watcher.play(() => ok(lab, 'node.leave', { node: owner }))
-  expect(watcher.frames[0]!.caption).toContain(`hands over ${inherited} and ${all - 1} other keys.`)
+  expect(watcher.frames[0]!.caption).toContain(
+    `hands over ${inherited} and ${all - 1} other keys (${all - own} shown).`
+  )
   expect(watcher.frames.at(-1)!.caption).toContain(`${all - own - 1} other keys (${all - own} of ${all}) are on`)
 })
 
@@ -47,9 +49,7 @@ test.each([false, true])('a join after a crash counts the keys that the node get
   if (follows) await ok(lab, 'key.follow', { keys: [inherited] })
   await watcher.play(() => ok(lab, 'node.add', { id }))
   const all = follows ? `${inherited} and ${keysOf(watcher, id) - 1} other keys` : `the ${keysOf(watcher, id)} keys`
-  expect(watcher.frames[0]!.caption).toContain(
-    `It will take over ${all} from ${nodeLabel(owner)}. The close-up follows`
-  )
+  expect(watcher.frames[0]!.caption).toMatch(new RegExp(`take over ${all} \\(\\d+ shown\\) from ${nodeLabel(owner)}`))
 })
 
 test('both counts are exact if the node has more keys than a narration lists', async () => {
@@ -67,9 +67,9 @@ test.each([false, true])('a mass crash counts all its nodes and lost keys (follo
   if (follows)
     await ok(lab, 'key.follow', { keys: [watcher.present.stored({ start: ids[1]!, subject: ids[2]! })[0]!.key] })
   await watcher.play(() => ok(lab, 'node.bulk', { act: 'crash', nodes: ids.slice(2, 13), confirm: true }))
-  const loss = `With other ranges, ${lab.model.health.lostKeys} keys were lost.`
-  expect(watcher.frames[0]!.caption).toMatch(new RegExp(`^11 nodes have crashed\\. .* are lost\\. ${loss}$`))
-  expect(watcher.frames.at(-1)!.caption).toContain(loss)
+  const loss = `${lab.model.health.lostKeys} keys are lost, including `
+  expect(watcher.frames[0]!.caption).toContain(`11 nodes have crashed. ${loss}`)
+  expect(watcher.frames.at(-1)!.caption).toMatch(new RegExp(`^${loss}`))
 })
 
 test('a mass crash ends with its loss, even if the range of its last node has lost nothing', async () => {

@@ -52,11 +52,20 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   const { isLive, is, hasMajority, sideOf } = truth
   const stored = truth.stored(context)
   const losses = lossesIn(truth, context)
+  const [, lead, inAll, included] = /^(.*?)(\d+) keys are lost, including (.*?)(?: shown)?\.$/.exec(statement) ?? []
+  if (inAll !== undefined)
+    return (
+      truth.actions.some((seq) => truth.lostWritesSince(seq) === Number(inAll)) &&
+      losses.some(({ length }) => length < Number(inAll)) &&
+      isTrueOfRange(`${lead}${included} are lost.`, context, truth)
+    )
   if (/is outside the range|are outside the range/.test(statement)) return isOutside(statement, a, context, truth)
   const isOfLoss = /(are|is) lost\.$/.test(statement) && !statement.includes('“') && !statement.includes('message')
   const whole = () => truth.keysOfNode(subject, context.cause) ?? stored
   const groups = isOfLoss ? losses : [OF_WHOLE.test(statement) ? whole() : stored]
   if (!groups.some((keys) => means(statement, keys, truth))) return false
+  const shown = / \((\d+) shown\)/.exec(statement)?.[1]
+  if (shown !== undefined && Number(shown) !== stored.length) return false
   if (!isOfLoss && !OF_WHOLE.test(statement) && !isWholeOrPart(statement, context, truth)) return false
 
   const sent = (from: Id, to: Id | null, fits: (flight: FlightView) => boolean) =>
@@ -137,8 +146,6 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
   if (statement.includes(' still owns ') && viewsSinceAction.some((view) => view.members[0] !== a)) return false
 
   return holds(statement.replace(PART, ''), [
-    [/^The close-up follows \d+ of them\.$/, () => numbers[0] === stored.length && stored.length < whole().length],
-    [/^The close-up follows a part of the range that has no keys\.$/, () => stored.length === 0 && whole().length > 0],
     [/^The holders vote on (who owns|which nodes hold) the range/, () => isVoting() && hasMajority(members)],
     [/^A majority must agree, so it never has two owners\.$/, () => isVoting() && hasMajority(members)],
     [/^The holders try to vote, but no side has a majority of them\.$/, () => isVoting() && !hasMajority(members)],
@@ -259,10 +266,6 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     [/^The \w+ of \w+ is still \w+\.$/, () => points(a, b) && !truth.isRight(a, kind)],
     [/^The pointers are right/, () => context.columns.every((id) => isDead(id) || truth.hasRightPointers(id))],
     [
-      /^With other ranges, \d+ keys (are|were) lost\.$/,
-      () => lostWrites().includes(numbers[0]!) && losses.some(({ length }) => length < numbers[0]!)
-    ],
-    [
       /^But the newest write of \d+ keys? (is|was) lost: only nodes that stopped had it\.$/,
       () => lostWrites().includes(numbers[0]!)
     ],
@@ -305,7 +308,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
 /** The error of a caption that speaks of lost keys, but of fewer than the last command has lost. */
 export function lossErrors(caption: string, { range }: CloseUp, truth: Truth): string[] {
   if (!/(are|is|was|were) (not )?lost[.,:]/.test(caption) || /“|message/.test(caption)) return []
-  const inAll = /(?:other ranges,|newest write of) (\d+) key/.exec(caption)?.[1]
+  const inAll = /(?<=newest write of )\d+|\d+(?= keys are lost, including)/.exec(caption)?.[0]
   const stated = Number(inAll ?? (range?.keys?.isLost === true ? range.keys.total : 0))
   const lost = truth.lostWritesSince(truth.lastCommand('crashed').seq)
   return stated < lost ? [`${lost} keys were lost, not ${stated}`] : []
