@@ -97,14 +97,18 @@ function afterState(narration: Narration, event: EventOf<'node-state'>, world: W
 }
 
 /** A key that only a hung node has is out of reach, not lost. */
-export function afterLoss(
-  narration: Narration,
-  { type, node, cause, keys }: EventOf<'keys-lost' | 'keys-found'>
-): Narration {
+function afterLoss(narration: Narration, { type, node, cause, keys }: EventOf<'keys-lost' | 'keys-found'>): Narration {
   const isLoss = type === 'keys-lost'
   const lostWrites = narration.lostWrites + (isLoss && narration.holders.includes(node) ? keys : 0)
   if (cause === 'hung') return { ...narration, lostWrites }
   return { ...narration, lostWrites, lostKeys: Math.max(0, (narration.lostKeys ?? 0) + (isLoss ? keys : -keys)) }
+}
+
+/** Counts the losses among `events` in place of those that the narration has seen. */
+export function withLosses(narration: Narration, events: readonly Recorded[]): Narration {
+  const losses = events.filter((event) => event.type === 'keys-lost' || event.type === 'keys-found')
+  if (losses.length === 0) return narration
+  return { ...narration, lostKeys: losses.reduce<Narration>(afterLoss, { ...narration, lostKeys: 0 }).lostKeys ?? 0 }
 }
 
 /** The change of a successor or predecessor that an event reports; null if there is none. */

@@ -2,7 +2,7 @@
 import type { Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
 import { afterPush, afterVote, afterVoteRequest, isVote } from '../narration/exchanges'
-import { beginNarration, covers, narrationAfter } from '../narration/fold'
+import { beginNarration, covers, narrationAfter, withLosses } from '../narration/fold'
 import { framed, type World } from '../narration/frame'
 import { ringStateOf } from '../narration/ring-state'
 import type { Topic } from '../narration/topic'
@@ -36,10 +36,10 @@ export function narrated(
   topic: Topic,
   first: World,
   events: readonly Recorded[],
-  { calls, events: all }: Span
+  { calls, earlier, events: all }: Span
 ): { last: Narration; world: World } {
   let world = first
-  let last = beginNarration(topic, world)
+  let last = withLosses(beginNarration(topic, world), earlier)
   for (const event of events) {
     if (event.type === 'transfer' && event.phase === 'started' && covers(last, event)) {
       const end = all.find(

@@ -6,7 +6,7 @@ import type { Narration } from '../../../shared/model/schemas/narration'
 import type { Recorded } from '../../../shared/model/events'
 import { clockwiseFrom, type Id, idSpace, inArc } from '../../../shared/ring/ids'
 import { type Placement, placementAfter, placementOf, type KeyListing } from '../../../shared/narration/placement'
-import { afterLoss, beginNarration, narrationAfter } from '../../../shared/narration/fold'
+import { beginNarration, narrationAfter, withLosses } from '../../../shared/narration/fold'
 import { areKeysLost, type World } from '../../../shared/narration/frame'
 import { isLive, isSimple, type Sides } from '../../../shared/narration/ring-state'
 import { rangeEnd } from '../../../shared/narration/topic'
@@ -47,14 +47,12 @@ export const withOverlap = (narration: Narration, { events, sides }: History): N
 
 /** Adds the losses and the stopped nodes of the whole history. One action can stop nodes far outside the close-up. */
 export function withTotals(narration: Narration, { events }: History, { ring }: World): Narration {
-  const losses = events.filter((event) => event.type === 'keys-lost' || event.type === 'keys-found')
-  const { lostKeys = 0 } = losses.reduce<Narration>(afterLoss, { ...narration, lostKeys: 0 })
   const { beat, nodes, start } = narration
   const state = beat.kind === 'began' ? ring.get(beat.node)?.state : undefined
   const changed = new Set(events.flatMap((event) => (event.type === 'node-state' ? [event.node] : [])))
   const stopped = [...changed].filter((id) => ring.get(id)?.state === state).sort(clockwiseFrom(nodes[0]?.id ?? start))
   const hasStopped = (state === 'crashed' || state === 'hung') && stopped.includes(beat.node)
-  return { ...narration, ...(losses.length > 0 && { lostKeys }), ...(hasStopped && { beat: { ...beat, stopped } }) }
+  return { ...withLosses(narration, events), ...(hasStopped && { beat: { ...beat, stopped } }) }
 }
 
 /** The placement in `world`, which is the ring after the event `seq`. `listing` is from the history's start. */

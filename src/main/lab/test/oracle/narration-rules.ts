@@ -14,6 +14,8 @@ export interface Context extends Range {
   readonly isFast: boolean
   /** The node that the narrated action happened to; null for a partition or its healing. */
   readonly cause: Id | null
+  /** In a replay, the event of the action. The node may have acted again since. */
+  readonly causeSeq?: number
 }
 
 /** The "(7 of 21)" with which a sentence says that it counts a part of a node's keys. */
@@ -26,7 +28,7 @@ export function isWholeOrPart(statement: string, context: Context, truth: Truth)
   const [, part, of] = PART.exec(statement) ?? []
   if (part === undefined && !/\d other key|the (\d+ keys|key\b)|has no keys/i.test(statement)) return true
   const { length } = truth.stored(context)
-  const whole = truth.keysOfNode(context.subject, context.cause)?.length ?? length
+  const whole = truth.keysOfNode(context.subject, context.cause, context.causeSeq)?.length ?? length
   return part === undefined ? whole <= length : Number(part) === length && Number(of) === whole
 }
 
@@ -61,7 +63,7 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
     )
   if (/is outside the range|are outside the range/.test(statement)) return isOutside(statement, a, context, truth)
   const isOfLoss = /(are|is) lost\.$/.test(statement) && !statement.includes('“') && !statement.includes('message')
-  const whole = () => truth.keysOfNode(subject, context.cause) ?? stored
+  const whole = () => truth.keysOfNode(subject, context.cause, context.causeSeq) ?? stored
   const groups = isOfLoss ? losses : [OF_WHOLE.test(statement) ? whole() : stored]
   if (!groups.some((keys) => means(statement, keys, truth))) return false
   const shown = / \((\d+) shown\)/.exec(statement)?.[1]

@@ -96,7 +96,8 @@ function contextsOf(step: Step, { steps }: Walkthrough, subject: Subject, truth:
       actor,
       columns: columnsOf(step),
       isFast: false,
-      cause: 'node' in subject ? subject.node : null
+      cause: 'node' in subject ? subject.node : null,
+      causeSeq: subject.seq
     }))
   })
 }

@@ -150,8 +150,8 @@ export class Truth {
    * The keys of the node that owned the position `subject` when `actor` last acted, or that was about to take it over.
    * This takes no range from the narration, so it can tell whether a caption counts only some of them.
    */
-  keysOfNode(subject: Id, actor: Id | null): Key[] | null {
-    const onset = this.#onsets.filter(({ node }) => node === actor).at(-1)
+  keysOfNode(subject: Id, actor: Id | null, untilSeq = Infinity): Key[] | null {
+    const onset = this.#onsets.filter(({ node, seq }) => node === actor && seq <= untilSeq).at(-1)
     if (onset === undefined) return null
     const views = this.views.slice(0, onset.views).reverse()
     const ownerAt = (id: Id) => views.find(({ start, end }) => inArc(start, id, end))?.members[0]
