@@ -88,7 +88,6 @@ test.describe('a ring of other processes', () => {
       await expect.soft(win.health).toHaveText('1 node · ring ideal · keys unknown')
       await win.request('Get', 'colour')
       await expect.soft(win.page.getByText('seen only from outside: attach with a token').first()).toBeVisible()
-      await expect.soft(lab.call('load.start', { keys: 1 })).rejects.toThrow('seen only from outside')
       await win.click(id)
       for (const [tab, noun] of [
         ['Keys ?', 'keys'],

@@ -30,14 +30,6 @@ export function findServingNode(nodes: ReadonlyMap<string, NodeView>, text: stri
   return node
 }
 
-/** Throws LabFailure if no node can send a request for the lab. */
-export function checkHasOrigin(nodes: ReadonlyMap<string, NodeView>): void {
-  const running = [...nodes.values()].filter(({ state }) => state === 'running')
-  if (running.length === 0) throw new LabFailure('conflict', 'no node is running')
-  if (running.every(({ outside }) => outside === true))
-    throw new LabFailure('conflict', 'the nodes are seen only from outside: attach with a token to send requests')
-}
-
 /** `node is crashed: 4f2a`, for a command that the node's state does not allow. */
 export function notIn(node: NodeView, text: string): LabFailure {
   return new LabFailure('conflict', `node is ${node.state}: ${isDecimal(node.id) ? nodeLabel(node.id) : text}`)

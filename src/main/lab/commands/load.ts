@@ -8,7 +8,7 @@ import { LoadRun, type LoadWorld } from '../../scenario/load/load-run'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { unusedNumber } from '../load-number'
-import { checkHasOrigin, findServingNode } from '../node-lookup'
+import { findServingNode } from '../node-lookup'
 import { watchIncidents } from '../state/incidents'
 import { sleep } from '../../util/timers'
 
@@ -24,7 +24,7 @@ export function loadCommandsOf(lab: LabContext): Commands<'load'> {
       const { get, put, delete: remove } = request.mix
       if (get + put + remove === 0) throw new LabFailure('invalid', 'request mix is empty: 0')
       const from = (request.from ?? []).map((text) => findServingNode(model.nodes, text).id)
-      checkHasOrigin(model.nodes)
+      if (!model.live().some(({ state }) => state === 'running')) throw new LabFailure('conflict', 'no node is running')
       const targetsGroup = request.asks === 'group'
       const refusal = targetsGroup ? groupRefusal(model.live(), request) : null
       if (refusal !== null) throw new LabFailure('conflict', refusal)
