@@ -159,9 +159,11 @@ export class Truth {
     return this.stored().filter(({ id }) => nodeAt(id) === nodeAt(subject) && ownerAt(id) === ownerAt(subject))
   }
 
-  /** The last command of the user that acted on nodes, and the nodes that it has left in a state. */
+  /** The last command of the user that acted on nodes or the network, and the nodes that it has left in a state. */
   lastCommand(state: NodeState): { seq: number; nodes: Id[] } {
-    const seq = this.all('user', (e) => e.action.startsWith('node.') && e.seq < (this.actions.at(-1) ?? 0)).at(-1)?.seq
+    const seq = this.all('user', (e) => /^(node|fault)\./.test(e.action) && e.seq < (this.actions.at(-1) ?? 0)).at(
+      -1
+    )?.seq
     const nodes = this.all('node-state', (e) => e.seq > (seq ?? 0) && e.after === state).map(({ node }) => node)
     return { seq: seq ?? 0, nodes: nodes.filter(this.is(state)) }
   }
