@@ -68,6 +68,14 @@ describe('the successor list is authoritative for its arc', () => {
   })
 })
 
+test.each(['18', '19'])('the finger %s, at or after its start, is dropped when a lookup skips it', async (dead) => {
+  const fingers = table(['15'])
+  fingers.setSuccessors(['0e', '15'])
+  fingers.consider(dead)
+  await fingers.fixNext()
+  expect(named(fingers)).toEqual(['0e', '15', '33'])
+})
+
 describe('a finger is checked with as few new links as possible', () => {
   const check = async (...linked: Id[]): Promise<string[]> => {
     const queries: string[] = []

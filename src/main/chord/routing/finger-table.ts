@@ -163,7 +163,7 @@ export class FingerTable {
     const owner = await this.#within(() => this.#owner(start))
     this.#within(() => {
       // The lookup skipped the finger, so its neighbours have dropped it: it is gone.
-      if (owner !== node && inArc(start, node, owner)) this.drop(node)
+      if (owner !== node && (node === start || inArc(start, node, owner))) this.drop(node)
       if (owner !== this.#self && !this.#peers.isDown(owner)) this.consider(owner)
     })
     return owner === node
