@@ -38,7 +38,7 @@ async function block(setting: Setting): Promise<void> {
   await expect.poll(() => first?.output()).toMatch(waits)
 }
 
-async function expectRecovery({ operator }: Setting): Promise<void> {
+async function expectRecovery({ operator }: Pick<Setting, 'operator'>): Promise<void> {
   await operator.expectReadable(AT)
   await operator.expectStatus(AT, 0, ALL_WELL)
 }
@@ -79,6 +79,20 @@ describe.runIf(CAN_RUN)('the advice on a silent node', TEST_OPTIONS, () => {
     await expectRecovery(setting)
     await lab.untilListed({ id, address: addressOf(6), state: 'running' })
     await lab.untilReplicated(6)
+  })
+
+  test('a new node with its id ends the wait in a ring of two', async () => {
+    const machines = new Machines(3)
+    const ring = new Ring(machines)
+    const { operator } = ring
+    for (const i of [0, 1]) await ring.startNode(i).prints(/Press Ctrl\+C/)
+    await operator.expectStatus(AT, 0, /^2 nodes/)
+    await operator.write(AT)
+    machines.cutOff('m1')
+    await machines.kill('m1')
+    const [, id = ''] = await operator.expectStatus(AT, 1, /start a new node with --id (\w+)/)
+    await ring.startNode(2, { id }).prints(/has joined the ring/)
+    await expectRecovery(ring)
   })
 
   test.each(['reconnecting', 'stopping'])('%s the node ends the wait', async (how) => {

@@ -9,7 +9,7 @@ import { ChordError } from '../errors'
 import { find, type Found, type LookupDeps } from '../routing/lookup'
 import type { Neighbours, RequestOf } from '../messages'
 import type { Peers } from '../peers'
-import type { Clock } from '../ports'
+import type { Clock, ProbeOutcome } from '../ports'
 import type { Prober } from '../prober'
 import { type MemberInput, type MembershipState, nextState } from './membership-steps'
 import type { Activity } from '../tracing'
@@ -78,8 +78,8 @@ export class Membership {
     const { clock } = this.#deps
     this.#begin()
     const deadlineMs = clock.now() + JOIN_TIMEOUT_MS
-    let last = new ChordError('unavailable', 'no contact given')
     const others = contacts.filter((ref) => ref.id !== this.#deps.self.id)
+    let last = new ChordError('unavailable', others.length === 0 ? 'no contact given' : 'no position found on the ring')
     if (others.length === 0) for (const contact of contacts) await this.#rejectDuplicate(contact)
     for (let retryMs = FIRST_RETRY_MS; clock.now() < deadlineMs; retryMs = Math.min(retryMs * 2, LAST_RETRY_MS)) {
       for (const contact of others) {
@@ -102,7 +102,8 @@ export class Membership {
     const { self, lookup, peers, ring, policy } = this.#deps
     const search = (): Promise<Found> => find(lookup, self.id, [], contact, JOIN_TIMEOUT_MS, { near: true })
     const found = await this.unlessStopped(this.#within(search))
-    if (found.owner.id === self.id) await this.#rejectDuplicate(found.owner)
+    const isReplacing = found.owner.id === self.id && (await this.#rejectDuplicate(found.owner)) === 'silent'
+    if (isReplacing && (await this.#joinIsolated(found.from))) return true
     const member = found.predecessor
     if (member === self.id) return false
     const answer: Neighbours | null = await this.unlessStopped(this.#queryPredecessor(found))
@@ -116,12 +117,27 @@ export class Membership {
     })
   }
 
-  /** Throws if `peer`, which has this node's id, is alive at another address. */
-  async #rejectDuplicate(peer: NodeRef): Promise<void> {
+  /**
+   * Joins `member` as if it were a ring of one, unless one of its neighbours is alive. An isolated node keeps its silent
+   * successors, so it would never make room for a node that replaces one of them.
+   */
+  async #joinIsolated(member: Id): Promise<boolean> {
+    const { peers, prober, ring } = this.#deps
+    const answer = await this.unlessStopped(this.#queryNeighbours(member))
+    if (answer === null) return false
+    const neighbours = [answer.predecessor, ...answer.successors].filter(({ address }) => address !== '')
+    const probes = Promise.all(neighbours.map((ref) => prober.probe(ref, peers.timeoutMs)))
+    if ((await this.unlessStopped(probes)).includes('alive')) return false
+    return this.#within(() => ring.joinAfter(member, { ...answer, successors: [answer.node] }))
+  }
+
+  /** Probes `peer`, which has this node's id, and throws if it is alive. Null if it has this node's address too. */
+  async #rejectDuplicate(peer: NodeRef): Promise<ProbeOutcome | null> {
     const { self, peers, prober } = this.#deps
-    if (peer.address === self.address) return
-    if ((await this.unlessStopped(prober.probe(peer, peers.timeoutMs))) === 'alive')
-      throw new ChordError('invalid', `id already on the ring: ${exactLabel(self.id)} at ${peer.address}`)
+    if (peer.address === self.address) return null
+    const outcome = await this.unlessStopped(prober.probe(peer, peers.timeoutMs))
+    if (outcome !== 'alive') return outcome
+    throw new ChordError('invalid', `id already on the ring: ${exactLabel(self.id)} at ${peer.address}`)
   }
 
   /** Queries the future predecessor. If its address is unknown, gets it from `from` or from the owner. */
