@@ -175,7 +175,7 @@ test("a TLS ring is shown to a certificate holder, within the certificate's role
   const certificate = async (role: 'admin' | 'observer'): Promise<string> => {
     const authority = (await authorityIn(tls))!
     const own = await issue(authority, { role, address: null }, 3_600_000)
-    writeCertificate(join(folder, role), authority.certificate, own)
+    writeCertificate(join(folder, role), authority.certificate, own, tls)
     return join(folder, role)
   }
   const address = ring.addresses[0]!

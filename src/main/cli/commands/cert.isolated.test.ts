@@ -1,8 +1,9 @@
 /** A ring with certificates, started and used from the command line. */
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
+import { revokedIn } from '../../rpc/security/certificate-folder'
 import { printed, ran, type Ran } from '../test/testing'
 
 const folder = mkdtempSync(join(tmpdir(), 'cert-'))
@@ -55,6 +56,10 @@ test('nodes issue their own certificates, clients are issued one, and all others
   await vi.waitFor(async () =>
     expect(await statusError('--tls', client)).toContain(`certificate is not accepted: ${serial}`)
   )
+
+  const later = join(folder, 'later')
+  await ran('cert', '--tls', ring, '--out', later, '--role', 'peer', '--for', '127.0.0.1:1')
+  expect(revokedIn(later)).toEqual(new Set([serial]))
 }, 120_000)
 
 test('bad input is named, and nothing is written', async () => {
@@ -76,4 +81,54 @@ test('bad input is named, and nothing is written', async () => {
   expect((await ran('get', 'k', '--at', '127.0.0.1:1', '--tls', missing)).err).toContain(
     `certificates cannot be used: ${missing}`
   )
+})
+
+/** A folder with a new authority. */
+async function newRing(name: string): Promise<string> {
+  const tls = join(folder, name)
+  expect((await ran('cert', '--tls', tls, '--out', `${tls}-client`)).code).toBe(0)
+  return tls
+}
+
+const filesOf = (path: string): string[] =>
+  readdirSync(path).map((name) => name + readFileSync(join(path, name), 'utf8'))
+
+test('--revoke creates no authority in a mistyped folder', async () => {
+  const typo = join(folder, 'rnig')
+  const { code, err } = await ran('cert', '--tls', typo, '--revoke', 'AB')
+  expect([code, err]).toEqual([2, expect.stringContaining(`has no certificate authority: ${typo}`)])
+  expect(existsSync(typo)).toBe(false)
+})
+
+test('--revoke appends a whole line, so that a concurrent command loses none', async () => {
+  const tls = await newRing('edited')
+  const file = join(tls, 'revoked.txt')
+  writeFileSync(file, 'AA')
+  const { ino } = statSync(file)
+  await ran('cert', '--tls', tls, '--revoke', 'bb')
+  expect([readFileSync(file, 'utf8'), statSync(file).ino]).toEqual(['AA\nBB\n', ino])
+})
+
+test('--out adds to the revocations of a folder whose certificate is renewed', async () => {
+  const tls = await newRing('renewed')
+  const out = `${tls}-client`
+  for (const name of ['certificate.pem', 'key.pem']) rmSync(join(out, name))
+  writeFileSync(join(out, 'revoked.txt'), 'AA\n')
+  await ran('cert', '--tls', tls, '--revoke', 'BB')
+  expect((await ran('cert', '--tls', tls, '--out', out)).code).toBe(0)
+  expect(revokedIn(out)).toEqual(new Set(['AA', 'BB']))
+})
+
+test('no command replaces the authority of a ring', async () => {
+  const [tls, foreign, fresh] = [await newRing('kept'), await newRing('unrelated'), join(folder, 'fresh')]
+  const expectRefused = async (args: string[], why: string): Promise<void> => {
+    const before = filesOf(tls)
+    expect(await ran(...args)).toMatchObject({ code: 2, err: expect.stringContaining(why) })
+    expect([filesOf(tls), existsSync(fresh)]).toEqual([before, false])
+  }
+  await expectRefused(['cert', '--tls', fresh, '--out', tls], `has no certificate authority: ${fresh}`)
+  await expectRefused(['cert', '--tls', foreign, '--out', tls], 'is of another authority')
+  rmSync(join(tls, 'authority-key.pem'))
+  await expectRefused(['cert', '--tls', tls, '--out', fresh], 'its key is missing: authority-key.pem')
+  await expectRefused(['node', '--tls', tls], 'its key is missing: authority-key.pem')
 })

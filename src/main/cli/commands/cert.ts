@@ -9,7 +9,9 @@ import { printLine, printJson } from '../terminal'
 const MAX_CERTIFICATE_MS = 3650 * 86_400_000
 
 const OPTIONS = {
-  tls: valued('DIR', "folder with the ring's certificate authority, created if missing", { required: true }),
+  tls: valued('DIR', "folder with the ring's certificate authority; with --out, created if missing", {
+    required: true
+  }),
   out: valued('DIR', "write the certificate, its key and the authority's certificate to DIR"),
   role: valued('ROLE', `what the holder may do: ${ROLES.join(', ')}`, { default: 'client' }),
   for: valued('ADDRESS', 'host:port of the node that the certificate is for'),
@@ -28,10 +30,11 @@ async function cert(flags: Values<typeof OPTIONS>): Promise<number> {
   if (role === 'peer' && address === null) throw new OptionError('--role peer needs the address of its node: --for')
   const forMs = parseDuration('--expires', flags.expires, MAX_CERTIFICATE_MS)
   // Loaded on demand: the certificate library is slow to load.
-  const { authorityIn, revoke, writeCertificate } = await import('./certificates')
+  const { authorityIn, hasAuthorityFile, revoke, writeCertificate } = await import('./certificates')
   const { issue } = await import('../../rpc/security/authority')
   const { serialOf } = await import('../../rpc/security/ring-tls')
-  const authority = await authorityIn(tls)
+  // A new authority has nothing to revoke, and cannot be the one that an --out folder already trusts.
+  const authority = await authorityIn(tls, out !== undefined && !hasAuthorityFile(out))
   if (authority === null) throw new OptionError(`folder has a certificate but no authority: ${tls}`)
   if (revoked !== undefined) {
     revoke(tls, revoked)
@@ -40,7 +43,7 @@ async function cert(flags: Values<typeof OPTIONS>): Promise<number> {
     return EXIT.done
   }
   const issued = await issue(authority, { role, address }, forMs)
-  writeCertificate(out as string, authority.certificate, issued)
+  writeCertificate(out as string, authority.certificate, issued, tls)
   const serial = serialOf(issued.certificate)
   if (flags.json === true) printJson({ serial, role, address, folder: out, expiresAt: Date.now() + forMs })
   else printLine(`certificate ${serial} (${role}) is in ${out}`)

@@ -1,5 +1,5 @@
 /** A ring's certificate folder: creates it, reads it, and reloads it when it changes. */
-import { existsSync, rmSync } from 'node:fs'
+import { appendFileSync, existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { MAX_SETTINGS_BYTES } from '../../../shared/ring/limits'
 import { messageOf } from '../../../shared/util/errors'
@@ -13,7 +13,7 @@ import {
 } from '../../rpc/security/certificate-folder'
 import { makeFolders } from '../../util/make-folders'
 import { readTextFileSync } from '../../util/regular-file'
-import { writeNamed, writeNew } from '../../util/write-whole'
+import { writeError, writeNamed, writeNew } from '../../util/write-whole'
 import { issue, newAuthority, type Pair } from '../../rpc/security/authority'
 import { RingTls, type TlsMaterial } from '../../rpc/security/ring-tls'
 import { remark } from '../terminal'
@@ -26,13 +26,15 @@ const OWN_MS = 24 * 3_600_000
 const POLL_MS = 10_000
 
 /**
- * The folder's certificate authority, created if missing; null if the folder holds only a certificate. Throws
- * OptionError.
+ * The folder's certificate authority; null if the folder holds only a certificate. With `mayCreate`, a folder that has
+ * neither gets a new authority. Throws OptionError.
  */
-export async function authorityIn(folder: string): Promise<Pair | null> {
+export async function authorityIn(folder: string, mayCreate = true): Promise<Pair | null> {
   try {
     if (existsSync(join(folder, AUTHORITY[1]))) return readPair(folder, AUTHORITY)
     if (existsSync(join(folder, OWN[0]))) return null
+    if (hasAuthorityFile(folder)) throw new Error(`${AUTHORITY[0]} is there, but its key is missing: ${AUTHORITY[1]}`)
+    if (!mayCreate) throw new OptionError(`--tls folder has no certificate authority: ${folder}`)
     const authority = await newAuthority()
     writePair(folder, AUTHORITY, authority)
     return authority
@@ -41,10 +43,20 @@ export async function authorityIn(folder: string): Promise<Pair | null> {
   }
 }
 
-/** Writes the files that a client, or a node without the authority, needs to connect. Throws OptionError. */
-export function writeCertificate(folder: string, authority: string, own: Pair): void {
+/** Whether the folder already belongs to a ring. */
+export const hasAuthorityFile = (folder: string): boolean => existsSync(join(folder, AUTHORITY_FILE))
+
+/**
+ * Writes the files that a client, or a node without the authority, needs to connect, and copies the revocations in the
+ * authority's folder `from`. Throws OptionError.
+ */
+export function writeCertificate(folder: string, authority: string, own: Pair, from: string): void {
   try {
     if (existsSync(join(folder, OWN[0]))) throw new Error(`a certificate already exists: ${join(folder, OWN[0])}`)
+    if (hasAuthorityFile(folder) && read(folder, AUTHORITY_FILE).replace(/\s/g, '') !== authority.replace(/\s/g, ''))
+      throw new Error(`${AUTHORITY_FILE} is of another authority than the one in ${from}`)
+    makeFolders(folder, 0o700)
+    addRevoked(folder, [...revokedIn(from)])
     writePair(folder, OWN, own)
     writeNamed(join(folder, AUTHORITY[0]), authority)
   } catch (cause) {
@@ -55,12 +67,25 @@ export function writeCertificate(folder: string, authority: string, own: Pair): 
 /** Adds a serial number to the revocation list. Throws OptionError. */
 export function revoke(folder: string, serial: string): void {
   if (!/^[0-9A-F]{2,40}$/i.test(serial)) throw new OptionError(`--revoke is not a serial number: ${serial}`)
-  const file = join(folder, REVOKED)
   try {
-    const before = existsSync(file) ? read(folder, REVOKED) : ''
-    writeNamed(file, `${before}${serial.toUpperCase()}\n`)
+    addRevoked(folder, [serial.toUpperCase()])
   } catch (cause) {
     throw new OptionError(`certificate was not revoked: ${messageOf(cause)}`)
+  }
+}
+
+/** Appends whole lines in one write, so that concurrent commands do not overwrite each other. */
+function addRevoked(folder: string, serials: readonly string[]): void {
+  const file = join(folder, REVOKED)
+  const before = existsSync(file) ? read(folder, REVOKED) : ''
+  const listed = new Set(before.split(/\s+/))
+  const lines = serials.filter((serial) => !listed.has(serial)).map((serial) => `${serial}\n`)
+  if (lines.length === 0) return
+  try {
+    // An editor or a full disk may have left the last line unfinished. `as` waits for the disk.
+    appendFileSync(file, (/[^\n]$/.test(before) ? '\n' : '') + lines.join(''), { flag: 'as' })
+  } catch (cause) {
+    throw writeError(file, cause)
   }
 }
 
