@@ -45,6 +45,8 @@ const shareStatus = z.strictObject({
   addresses: z.array(z.strictObject({ address: z.string(), name: z.string() })),
   /** Whether a file holds the link's secret. */
   isLinkSaved: z.boolean(),
+  /** Present if the secret of every link comes from the file of `--share-secret`, whatever `saveLink` says. */
+  isSecretFixed: z.literal(true).optional(),
   /** The address of the saved link, to start with again. */
   savedAddress: z.strictObject(linkAddress.shape).optional(),
   /** Null while the ring is not shared. */

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import type { ShareStatus } from '../../../shared/api/share'
@@ -88,6 +88,17 @@ it("takes the secret from the user's file, and the link from a proxy's address",
   const secretFile = join(folder, 'secret')
   const link = await labIn(folder, { secretFile }).start({ url: 'https://ring.example/class/' })
   expect(link).toBe(`https://ring.example/class/${readFileSync(secretFile, 'utf8').trim()}/`)
+})
+
+it("says whether the user's file fixes the secret, and makes a new link once that file is deleted", async () => {
+  const folder = rendererFolder()
+  expect(await labIn(folder).call('share.status')).not.toHaveProperty('isSecretFixed')
+  const secretFile = join(folder, 'secret')
+  const { call, start } = labIn(folder, { secretFile })
+  const secret = secretOf(await start())
+  expect((await call('share.stop')).isSecretFixed).toBe(true)
+  rmSync(secretFile)
+  expect(secretOf(await start())).not.toBe(secret)
 })
 
 it('names what is wrong with a start, and can start afterwards', async () => {

@@ -151,6 +151,7 @@ class Sharing {
       revision: this.#revision,
       addresses: addresses.map(({ address, name }) => ({ address, name })),
       isLinkSaved: this.#saved.hasSecret,
+      ...(this.#options.secretFile !== undefined && { isSecretFixed: true }),
       ...(savedAddress && { savedAddress }),
       sharing: open && {
         port: open.listener.port,
