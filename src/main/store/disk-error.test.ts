@@ -26,3 +26,12 @@ test.each([
 ])('Windows’ error “%s” gets advice', (message, advice) => {
   expect(reasonOf(new Error(message))).toContain(advice)
 })
+
+test.each([
+  ['lock /data/LOCK: Resource temporarily unavailable', /^data folder is in use: \/data$/],
+  ['lock /data/LOCK: Operation not supported', /cannot be locked: \/data: .*Operation not supported$/],
+  ['LockFile /data/LOCK: Access is denied.', /cannot be locked: \/data: .*denied.*write permission/]
+])('the lock failure “%s” names its cause, unless another program holds the lock', (message, expected) => {
+  const error = Object.assign(new Error(`IO error: ${message}`), { code: 'LEVEL_LOCKED' })
+  expect(diskError('/data', error).message).toMatch(expected)
+})

@@ -55,6 +55,9 @@ export function reasonOf(error: unknown): string {
 /** Unwraps LevelDB's original error. */
 const causeOf = (error: unknown): unknown => (error instanceof Error && error.cause !== undefined ? error.cause : error)
 
+/** How POSIX, LevelDB and an English Windows say that someone else holds a lock. */
+const HELD = /temporarily unavailable|already held|used by another process|sharing violation/i
+
 /** A missing file is corruption: neither waiting nor free space will fix it. */
 const GONE = /no such file|ENOENT/i
 
@@ -68,8 +71,12 @@ export function diskError(folder: string, error: unknown, lacksFile = false): Di
   const { code } = cause as { code?: string }
   const message = messageOf(cause)
   // LevelDB reports every lock failure this way, even on a file system that has no locks.
-  if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(message))
-    return new DiskError('in-use', `data folder is in use: ${folder}`, { cause })
+  if (code === 'LEVEL_LOCKED' && !/no locks available/i.test(message)) {
+    const text = HELD.test(message)
+      ? `is in use: ${folder}`
+      : `is in use or cannot be locked: ${folder}: ${reasonOf(cause)}`
+    return new DiskError('in-use', `data folder ${text}`, { cause })
+  }
   if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksFile)
     return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
   return new DiskError('io', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
