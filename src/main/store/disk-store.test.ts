@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
@@ -75,6 +75,36 @@ describe.skipIf(process.platform === 'win32')('a folder that changes while it is
     store.set(recordOf('2'))
     await expect(store.flushed()).rejects.toThrow('deleted or moved')
     renameSync(other, folder)
+    await expect(store.flushed()).rejects.toThrow('deleted or moved')
+  })
+
+  /** Puts a copy of the folder in its place, as a move to another file system and back does. */
+  function replace(folder: string, copy: string): void {
+    rmSync(folder, { recursive: true })
+    renameSync(copy, folder)
+  }
+
+  test('continues in a copy that takes its place between two writes', async () => {
+    const [folder, copy] = [newFolder(), newFolder()]
+    const store = await written(folder)
+    cpSync(folder, copy, { recursive: true })
+    replace(folder, copy)
+    store.set(recordOf('2'))
+    await store.flushed()
+    await store.end()
+    const errors: string[] = []
+    expect([(await opened(folder, errors)).size, errors]).toEqual([2, []])
+  })
+
+  test.each(['an older', 'the newest'])('refuses a copy that lacks a write and has %s summary file', async (which) => {
+    const [folder, copy] = [newFolder(), newFolder()]
+    const store = await written(folder)
+    cpSync(folder, copy, { recursive: true })
+    store.set(recordOf('2'))
+    await store.flushed()
+    if (which === 'the newest') cpSync(join(folder, 'SUM'), join(copy, 'SUM'))
+    replace(folder, copy)
+    store.set(recordOf('3'))
     await expect(store.flushed()).rejects.toThrow('deleted or moved')
   })
 

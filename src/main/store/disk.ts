@@ -2,7 +2,7 @@
  * A LevelDB data folder, opened by one process at a time and tagged with its kind and version. Problems that the user
  * has to fix (in use, full, wrong version, damaged, not a data folder) are reported before anything is changed.
  */
-import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
+import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { crcOf } from './crc32c'
@@ -89,16 +89,19 @@ class LevelDisk implements Disk {
   #last: Sum
   /** After a failure LevelDB refuses writes until it is reopened. */
   #hasFailed = false
-  /** Whether a write has found the folder missing. */
+  /** Whether a write has found the folder missing, or other files in it. */
   #wasDeleted = false
   /** What the summary file holds. It tells this folder from another one at the same path. */
   #filed: Sum
+  /** Identifies the files that LevelDB has open. */
+  #lock: string | null
 
   constructor(level: Level, folder: string, last: Sum) {
     this.#level = level
     this.#folder = folder
     this.#last = last
     this.#filed = readSumFile(folder)
+    this.#lock = lockOf(folder)
   }
 
   get sum(): string | null {
@@ -106,6 +109,8 @@ class LevelDisk implements Disk {
   }
 
   async write(batch: readonly DiskWrite[], sum?: string): Promise<void> {
+    // A move to another file system and back leaves copies at the path, while LevelDB writes to the deleted originals.
+    if (lockOf(this.#folder) !== this.#lock) this.#hasFailed = this.#wasDeleted = true
     if (this.#hasFailed) await this.#reopen()
     const next = sum === undefined ? null : { number: this.#last.number + 1, text: sum }
     const text = next === null ? '' : textOf(next)
@@ -134,6 +139,9 @@ class LevelDisk implements Disk {
     await this.#level.close()
     await repairFiles(folder, 'logs')
     await this.#level.open()
+    // A copy that was taken during writes can have the newest summary file, but an older log.
+    if (this.#wasDeleted && sumIn(await this.#level.get(SUM)).number < this.#filed.number) throw this.#deleted()
+    this.#lock = lockOf(folder)
     this.#hasFailed = this.#wasDeleted = false
   }
 
@@ -155,6 +163,17 @@ class LevelDisk implements Disk {
 
   close(): Promise<void> {
     return this.#level.close()
+  }
+}
+
+/** The device and inode of LevelDB's lock file; null if it is missing, and on Windows, which cannot move open files. */
+function lockOf(folder: string): string | null {
+  if (process.platform === 'win32') return null
+  try {
+    const { dev, ino } = statSync(join(folder, 'LOCK'), { bigint: true })
+    return `${dev}:${ino}`
+  } catch {
+    return null
   }
 }
 
@@ -217,10 +236,12 @@ function textOf({ number, text }: Sum): string {
 
 /** The newer of the summaries in the database and in the file. */
 function newest(among: Uint8Array | undefined, folder: string): Sum {
-  const inside = parsed(among === undefined ? '' : Buffer.from(among).toString())
+  const inside = sumIn(among)
   const beside = readSumFile(folder)
   return beside.number > inside.number ? beside : inside
 }
+
+const sumIn = (bytes: Uint8Array | undefined): Sum => parsed(Buffer.from(bytes ?? []).toString())
 
 function readSumFile(folder: string): Sum {
   try {

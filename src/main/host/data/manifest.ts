@@ -181,7 +181,8 @@ export class Manifest {
     this.#nextSave ??= this.#saving = this.#saving.then(() => {
       this.#nextSave = null
       clearTimeout(this.#retry)
-      return this.#disk.write([{ type: 'put', key: SESSION, value: bytesOf(this.session) }]).catch(() => {
+      // By this summary the disk tells the folder from another ring's at the same path.
+      return this.#disk.write([{ type: 'put', key: SESSION, value: bytesOf(this.session) }], this.#ringId).catch(() => {
         this.#retry = setTimeout(() => void this.#save(), RETRY_MS)
         this.#retry.unref()
       })
