@@ -48,6 +48,7 @@ describe.skipIf(process.platform === 'win32')('three processes', () => {
     await second.stop('SIGKILL')
     await second.start()
     await expect.poll(() => second.log).toContain('this node moves to that ring and brings 12 keys along')
+    expect(second.log).toContain('Stopping it hands its keys to that ring')
     const fix = `torus-lab node --listen ${first.address} --data ${first.folder}-other --join ${third.address}`
     await expect.poll(() => statusAt(first)).toEqual({ code: 1, output: expect.stringContaining(fix) })
     expect(first.log).toContain(fix)

@@ -59,7 +59,9 @@ export class RestartMessages {
     const problem = `the data folder belongs to another ring than ${contact.address}`
     const effect = `this node moves to that ring and brings ${plural(keys, 'key')} along`
     const former = formerPeers.find(({ address }) => address !== contact.address)
-    return this.#withJoin(`${problem}: ${effect}. To move back, stop this node and run`, former?.address ?? ANY_NODE)
+    const back =
+      'Stopping it hands its keys to that ring, where they stay. To move back without them, stop this node and run'
+    return this.#withJoin(`${problem}: ${effect}. ${back}`, former?.address ?? ANY_NODE)
   }
 
   /** Neither a `--join` address nor a former peer answers. */
