@@ -16,7 +16,7 @@ import type { NodeView } from '../../src/shared/model/types'
 import { ROOT, type Running, startProgram } from '../harness/process'
 
 export const CLI = join(ROOT, 'out/main/cli.cjs')
-const SECRET = 'the-secret-of-the-observers-of-this-test'
+export const SECRET = 'the-secret-of-the-observers-of-this-test'
 const POLL = { interval: 100 }
 
 export type Signal = 'SIGTERM' | 'SIGKILL'
@@ -67,6 +67,10 @@ export class Member {
   async stop(signal: Signal): Promise<void> {
     this.#running?.child.kill(signal)
     await this.#running?.ended
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#running?.child.kill(signal)
   }
 
   loseFolder(): void {

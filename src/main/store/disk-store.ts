@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Id } from '../../shared/ring/ids'
 import type { NodeRef } from '../../shared/model/types'
+import { DISK_REFUSAL } from '../../shared/wording/node-problems'
 import { ChordError } from '../chord/errors'
 import type { Forgotten, StoredRecord } from '../chord/messages'
 import type { Cancel, DurableState, Clock } from '../chord/ports'
@@ -159,8 +160,6 @@ export class DiskStore extends MemoryStore {
   /** The batch being written, and the next one. */
   #writing: Promise<void> | null = null
   #next: Promise<void> | null = null
-  /** Why the disk refuses writes, or null. */
-  #refusal: string | null = null
   #cancelRetry: Cancel = () => {}
   #ended: Promise<void> | null = null
   #isReleased = false
@@ -242,7 +241,7 @@ export class DiskStore extends MemoryStore {
   }
 
   override check(bytes: number): void {
-    if (this.#refusal !== null) throw new ChordError('full', this.#refusal)
+    if (this.refusal !== null) throw new ChordError('full', this.refusal)
     super.check(bytes)
   }
 
@@ -326,19 +325,22 @@ export class DiskStore extends MemoryStore {
   async #write(batch: ReadonlyMap<string, DiskWrite>, sum: string): Promise<void> {
     try {
       await this.#disk.write([...batch.values()], sum)
-      this.#refusal = null
+      if (this.refusal === null) return
+      this.refusal = null
+      this.onRefusal()
     } catch (cause) {
       // Requeue the batch for when the disk recovers, except for keys that have a newer write.
       for (const [key, write] of batch) if (!this.#waiting.has(key)) this.#waiting.set(key, write)
       this.#refused(reasonOf(cause))
-      throw new ChordError('full', this.#refusal ?? '', { cause })
+      throw new ChordError('full', this.refusal ?? '', { cause })
     }
   }
 
   #refused(reason: string): void {
-    const isNew = this.#refusal === null
-    this.#refusal = `disk is refusing writes: ${reason}`
-    if (isNew) this.#onError(this.#refusal)
+    const isNew = this.refusal === null
+    this.refusal = `${DISK_REFUSAL}: ${reason}`
+    if (isNew) this.#onError(this.refusal)
+    this.onRefusal()
     this.#cancelRetry()
     this.#cancelRetry = this.#later(RETRY_MS, () => void this.#flush().catch(() => undefined))
   }

@@ -14,6 +14,10 @@ export interface UnnamedValues {
 export interface ManagedStore extends Store {
   /** Called for every record that is added, replaced or removed. */
   onChange: (before: StoredRecord | undefined, record: StoredRecord | undefined) => void
+  /** Why the store's disk refuses writes, or null. */
+  readonly refusal: string | null
+  /** Called whenever the disk refuses a write, and when it accepts one again. */
+  onRefusal: () => void
   /** A size limit shared with other stores; null for no limit. */
   budget: Pick<Store, 'check'> | null
   /** Unnamed values held in addition to the records; null if there are none. */

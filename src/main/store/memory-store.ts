@@ -12,6 +12,8 @@ import { type RecordSlot, LazyMerkleTree } from './lazy-merkle-tree'
  */
 export class MemoryStore implements ManagedStore {
   onChange: ManagedStore['onChange'] = () => {}
+  refusal: string | null = null
+  onRefusal: ManagedStore['onRefusal'] = () => {}
   budget: ManagedStore['budget'] = null
   beside: ManagedStore['beside'] = null
   readonly tree = new LazyMerkleTree()

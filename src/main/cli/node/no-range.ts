@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { IdSpace } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
+import { DISK_REFUSAL, headlineOf } from '../../../shared/wording/node-problems'
 import type { ChordNode } from '../../chord/node'
 import { RingClient } from '../../rpc/client/client'
 import type { Credentials } from '../../rpc/security/credentials'
@@ -55,7 +56,8 @@ async function firstReport(
     neighbours.map(async ({ address }) => {
       const client = new RingClient(address, { space, credentials, timeoutMs: POLL_MS })
       const { unserved } = await client.ping().finally(() => client.close())
-      return unserved === undefined ? [] : [`${address} reports: ${unserved}`]
+      // A neighbour's disk is no wait for a silent node, and must not make this node ready.
+      return unserved === undefined || headlineOf(unserved) === DISK_REFUSAL ? [] : [`${address} reports: ${unserved}`]
     })
   )
   return reports.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))[0]

@@ -5,6 +5,7 @@ import { type Id, type IdSpace, parseId, widthsOfBytes } from '../../../shared/r
 import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
 import type { NodeRef, TaskView } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
+import { headlineOf, reportedProblem } from '../../../shared/wording/node-problems'
 import type { Neighbours, ResponseOf, SilentPeer } from '../../chord/messages'
 import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
@@ -154,10 +155,12 @@ export class NodeTarget implements Target {
     const unlisted = silent.filter(({ id }) => !seen.has(id)).length
     const torusNodes = live.filter((node) => node.state === 'torus').length
     const warned = live.filter((node) => node.warning !== undefined).length
-    const isWaiting = live.some((node) => node.unserved !== undefined)
+    const problems = new Set(
+      live.flatMap(({ unserved }) => (unserved === undefined ? [] : headlineOf(reportedProblem(unserved))))
+    )
     const parts = [
       plural(live.length, 'node'),
-      ...(isWaiting ? ['not all ranges are served'] : []),
+      ...problems,
       wrong.length === 0 ? 'each names the next as its successor' : `${wrong.length} with a wrong successor`,
       ...(unanswered > 0 ? [`${unanswered} named by others ${unanswered === 1 ? 'does' : 'do'} not answer`] : []),
       ...(unlisted > 0 ? [`${unlisted} still silent`] : []),
@@ -167,7 +170,7 @@ export class NodeTarget implements Target {
         ? [`${torusNodes} of Torus: no guarantee holds for the keys that ${torusNodes === 1 ? 'it owns' : 'they own'}`]
         : [])
     ]
-    const ok = wrong.length === 0 && unanswered === 0 && warned === 0 && !isWaiting
+    const ok = wrong.length === 0 && unanswered === 0 && warned === 0 && problems.size === 0
     return { summary: parts.join(' · '), ok, silent, nodes }
   }
 

@@ -34,7 +34,7 @@ export interface NodeStatusRow {
   readonly keys: number | null
   /** Why the node may be apart from its ring, and what to do about it. Absent if there is no such reason. */
   readonly warning?: string
-  /** Which of the node's ranges wait for silent nodes, and what to do about it. Absent if none does. */
+  /** Which of the node's ranges wait for silent nodes, or why its disk refuses writes, and what to do about it. */
   readonly unserved?: string
 }
 

@@ -1,11 +1,12 @@
 /** The commands that observers may send to a node's process: the public host operations, and those on the process. */
 import type { ProcessUse } from '../../../shared/api/responses'
 import type { Role } from '../../rpc/security/roles'
-import type { BulkRequest, HostOp, HostOps } from '../../host/protocol/operations'
+import type { BulkRequest, HostOp, HostOps, RingRecords } from '../../host/protocol/operations'
 import type { Enrolled, EnrollRequest } from '../../host/platform/enrollment'
 
 /** All operations that a process serves. */
-export interface ProcessOps extends Pick<HostOps, Exclude<Passed, 'bulk'>> {
+export interface ProcessOps extends Pick<HostOps, Exclude<Passed, 'bulk' | 'records'>> {
+  records: { request: HostOps['records']['request']; response: Omit<RingRecords, 'unread'> }
   /** Only the lab's own threads restore a ring, so `ifAbsent` is not part of this interface. */
   bulk: { request: Omit<BulkRequest, 'ifAbsent'>; response: HostOps['bulk']['response'] }
   use: { request: Record<string, never>; response: ProcessUse }

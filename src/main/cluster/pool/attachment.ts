@@ -2,6 +2,7 @@
 import type { Id, IdSpace } from '../../../shared/ring/ids'
 import { MAX_NODES } from '../../../shared/ring/limits'
 import type { LabSettings, NodeRef, NodeView } from '../../../shared/model/types'
+import { reportedProblem } from '../../../shared/wording/node-problems'
 import { awaitedNodes } from '../../../shared/wording/range-waits'
 import type { Neighbours } from '../../chord/messages'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
@@ -71,14 +72,15 @@ export class Attachment {
     await this.#listSilent()
     const isKnown = (id: Id): boolean => this.nodes.get(id)?.isUnreachable === false || this.#options.isOurs(id)
     const polled = [...this.nodes.values()].filter(
-      ({ view, answers }) => !answers || ![view.predecessor, ...view.successors].every(isKnown)
+      ({ view, answers, refusesPolls }) =>
+        !refusesPolls && (!answers || ![view.predecessor, ...view.successors].every(isKnown))
     )
     const named: Found[] = []
     await inParallel(polled, AT_ONCE, async (node) => {
       try {
         const answer = await this.#neighboursOf(node.ref.address)
         if (answer.node.id !== node.ref.id) return node.silent(`another node has this address: ${answer.node.id}`)
-        await node.see(node.ref.address, answer)
+        await node.see(node.ref.address, answer, node.view.outside && (await this.#problemAt(node.ref.address)))
         named.push({ ref: node.ref, answer })
       } catch (cause) {
         if (!node.answers) node.silent(failureOf(cause).message)
@@ -148,11 +150,21 @@ export class Attachment {
     await node.open()
   }
 
-  async #neighboursOf(address: string): Promise<Neighbours> {
+  #neighboursOf(address: string): Promise<Neighbours> {
+    return this.#call(address, (client) => client.neighbours())
+  }
+
+  /** A node that sends no batches reports its problems only in the reply to a ping. */
+  async #problemAt(address: string): Promise<string | undefined> {
+    const pong = await this.#call(address, (client) => client.ping()).catch(() => null)
+    return pong?.unserved && reportedProblem(pong.unserved)
+  }
+
+  async #call<T>(address: string, send: (client: RingClient) => Promise<T>): Promise<T> {
     const { space, credentials } = this.#options
     const client = new RingClient(address, { space, timeoutMs: ANSWER_MS, credentials })
     try {
-      return await client.neighbours()
+      return await send(client)
     } finally {
       client.close()
     }

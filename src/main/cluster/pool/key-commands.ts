@@ -77,12 +77,16 @@ export function keyCommands(deps: KeyCommandDeps): Handlers {
       return ofAll('keys', query, merge, { ...fromStart(query), owned: true })
     },
     losses: (query) => ofAll('losses', query, (pages) => mergeLosses(query, pages), fromStart(query)),
-    records: (request) =>
-      ofAll('records', request, async (parts) => {
-        const records = await mergeRecords(parts.map((part) => part.records))
-        // A query for the present lists no live nodes.
-        return { records: request.past?.live.length ? records : records.filter(counts()) }
-      }),
+    records: async (request) => {
+      const { attached } = processes
+      if (attached.length === 0) return queryLab('records', request)
+      const calls = attached.map((host) => processes.call('records', request, [host]))
+      const [own, ...others] = await Promise.all([queryLab('records', request), ...calls])
+      const unread = attached.flatMap(({ view }, i) => (others[i]?.length === 0 ? (view?.id ?? []) : []))
+      const records = await mergeRecords([own, ...others.flat()].map((part) => part.records))
+      // A query for the present lists no live nodes.
+      return { records: request.past?.live.length ? records : records.filter(counts()), unread }
+    },
     keyHistory: (request) => ofAll('keyHistory', request, (parts) => mergeHistories(request.limit, parts)),
     keyStretch: (request) =>
       ofAll('keyStretch', request, async (parts) => {

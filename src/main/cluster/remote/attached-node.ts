@@ -2,12 +2,14 @@
  * A node in a process that this lab did not start. If it accepts our token, the lab observes and controls it like its
  * own nodes. Otherwise the lab sees it only from outside: it knows the node's neighbours and guesses nothing else.
  */
+import { isDeepStrictEqual } from 'node:util'
 import { exactLabel, widthsOfBytes } from '../../../shared/ring/ids'
 import type { ClockOffset } from '../../../shared/api/responses'
 import { DEAD_STATES, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
 import type { Neighbours } from '../../chord/messages'
 import type { Credentials } from '../../rpc/security/credentials'
+import { isExpiry } from '../../rpc/security/ring-token'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
 import type { ProcessOps } from '../observer/commands'
 import type { HostResponse } from '../../host/protocol/operations'
@@ -21,7 +23,11 @@ export interface AttachedNodeOptions extends RemoteHostOptions {
 export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   ref: NodeRef
   view: NodeView
+  /** Whether it refuses even polls, because the token has expired. Each further one would only add a line to its log. */
+  refusesPolls = false
   #hasAnswered: boolean
+  /** The problem of a node that has found the lab's token expired. It lasts until the lab attaches again. */
+  #expiry: string | undefined
 
   /** `first`: its reply to the `neighbours` call that discovered it; null if other nodes report it as silent. */
   constructor(ref: NodeRef, first: Neighbours | null, options: AttachedNodeOptions) {
@@ -54,7 +60,8 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
         this.onBatch(batch, missed, { address: this.ref.address, port: this.view.port })
       },
       cut: (why) => this.silent(why.message),
-      silence: (isSilent) => this.silence(isSilent)
+      silence: (isSilent) => this.silence(isSilent),
+      expired: (why) => this.#onExpired(why)
     })
     this.connection = connection
     try {
@@ -66,8 +73,11 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
     }
   }
 
-  /** Applies its reply to a `neighbours` poll at `address`, which is new if the node has restarted elsewhere. */
-  async see(address: string, answer: Neighbours): Promise<void> {
+  /**
+   * Applies its reply to a `neighbours` poll at `address`, which is new if the node has restarted elsewhere. `problem` is
+   * what it reports in the reply to a ping.
+   */
+  async see(address: string, answer: Neighbours, problem?: string): Promise<void> {
     if (this.isClosed) return
     if (address !== this.ref.address) {
       this.ref = { id: this.ref.id, address }
@@ -77,24 +87,37 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
       if (!this.answers) this.connection.reconnect(address)
       return
     }
-    this.#seeFromOutside(answer)
+    this.#seeFromOutside(beliefsOf(answer), problem ?? this.#expiry)
     if (this.#hasAnswered) return
     this.#hasAnswered = true
     await this.open()
   }
 
-  #seeFromOutside(answer: Neighbours): void {
-    const seen = beliefsOf(answer)
-    const { state, predecessor, successors, servedFrom } = this.view
-    const isSame = JSON.stringify(seen) === JSON.stringify({ predecessor, successors, servedFrom })
-    if (isSame && state === 'running') return
-    this.view = { ...this.view, ...seen }
+  /** Replaces the view with what can be known from outside, and reports any change. */
+  #seeFromOutside({ predecessor, successors, servedFrom }: Beliefs, reason: string | undefined): void {
+    const { state, sinceMs, startedAtMs } = this.view
+    const seen = { startedAtMs, predecessor, successors, servedFrom }
+    const view: NodeView = { ...blankView(this.ref, state, sinceMs), ...seen, outside: true }
+    if (reason !== undefined) view.reason = reason
+    if (state === 'running' && isDeepStrictEqual(view, this.view)) return
+    this.view = view
     if (state === 'running') this.emit([])
-    else this.enter('running')
+    else this.enter('running', reason)
+  }
+
+  /** The node is alive, but from now on the lab sees it at most from outside. */
+  #onExpired(why: string): void {
+    if (this.isClosed) return
+    this.connection?.close()
+    this.connection = null
+    this.#expiry ??= `${why} (attach again with a new token)`
+    this.#seeFromOutside(this.view, this.#expiry)
   }
 
   /** Marks the node as unresponsive. A refused connection proves that it is gone; any other error is inconclusive. */
   silent(why: string): void {
+    this.refusesPolls = isExpiry(why)
+    if (this.refusesPolls) return this.#onExpired(why)
     const { state } = this.view
     if (this.isClosed || DEAD_STATES.includes(state)) return
     this.isSilent = true
@@ -146,11 +169,9 @@ export class AttachedNode extends RemoteHost<AttachedNodeOptions> {
   }
 }
 
-function beliefsOf({
-  predecessor,
-  successors,
-  servedFrom
-}: Neighbours): Pick<NodeView, 'predecessor' | 'successors' | 'servedFrom'> {
+type Beliefs = Pick<NodeView, 'predecessor' | 'successors' | 'servedFrom'>
+
+function beliefsOf({ predecessor, successors, servedFrom }: Neighbours): Beliefs {
   const named = successors.filter(({ address }) => address !== '')
   return { predecessor: predecessor.id, successors: named.map(({ id }) => id), servedFrom }
 }

@@ -116,7 +116,7 @@ export abstract class RemoteHost<Options extends RemoteHostOptions = RemoteHostO
   protected emit(events: Timed[], losses: LossCounts = {}): void {
     if (this.view === null) return
     const none = { removed: [], tasks: [], droppedPulses: 0, rpcs: 0, starting: null, losses }
-    const counts = DEAD_STATES.includes(this.view.state) ? { keys: 0, density: [] } : {}
+    const counts = DEAD_STATES.includes(this.view.state) || this.view.outside === true ? { keys: 0, density: [] } : {}
     this.options.send({ ...none, atMs: this.options.atMs(), nodes: [this.view], events, ...counts })
   }
 

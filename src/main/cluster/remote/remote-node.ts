@@ -45,6 +45,8 @@ export interface RemoteNodeOptions {
   cut?(why: ChordError): void
   /** The connection is open, but the process has stopped answering, or answers again. */
   silence?(isSilent: boolean): void
+  /** The process refuses our token, which it accepted earlier, as expired. */
+  expired?(why: string): void
 }
 
 export class RemoteNode {
@@ -70,13 +72,19 @@ export class RemoteNode {
 
   constructor(options: RemoteNodeOptions) {
     this.#options = options
-    this.#client = new ObserverClient(options.address, options.credentials)
+    this.#client = this.#clientTo(options.address)
     this.#firstBatch = new Promise((resolve, reject) => (this.#settleFirst = { resolve, reject }))
     this.#firstBatch.catch(() => undefined)
     // If the process refuses us, `#listen` reports it.
     void this.#compareClocks()
       .catch(() => undefined)
       .finally(() => this.#listen())
+  }
+
+  #clientTo(address: string): ObserverClient {
+    return new ObserverClient(address, this.#options.credentials, (why) => {
+      if (this.#run !== '') this.#options.expired?.(why)
+    })
   }
 
   /** The maximum error of its timestamps after correction. */
@@ -137,7 +145,7 @@ export class RemoteNode {
     clearTimeout(this.#timer)
     this.#stop()
     this.#client.close()
-    this.#client = new ObserverClient(address, this.#options.credentials)
+    this.#client = this.#clientTo(address)
     this.#listen()
     // The process may have no new batch to send.
     this.#client.call('use', '{}', CLOCK_ANSWER_MS).then(

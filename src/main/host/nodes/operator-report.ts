@@ -2,6 +2,7 @@
 import { type NodeSetup, silentText, waitsText } from '../../../shared/wording/range-waits'
 import type { OperatorReport } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
+import { clip } from '../../rpc/wire/frames'
 
 /** Keeps the reply small, since peers ping too. */
 const MAX_SILENT = 8
@@ -10,13 +11,18 @@ export interface OperatorReportOptions extends NodeSetup {
   readonly warning?: (() => string | undefined) | undefined
 }
 
-/** Omits every part that has nothing to say. */
-export function operatorReportOf({ waits, silentPeers }: ChordNode, options: OperatorReportOptions): OperatorReport {
+/** Omits every part that has nothing to say. `diskRefusal` is the store's. */
+export function operatorReportOf(
+  { waits, silentPeers }: ChordNode,
+  diskRefusal: string | null,
+  options: OperatorReportOptions
+): OperatorReport {
   const warning = options.warning?.()
   const silent = silentPeers.slice(0, MAX_SILENT).map((node) => ({ node, notice: silentText([node], options) }))
+  const unserved = waits.length > 0 ? waitsText(waits, options) : diskRefusal && clip(diskRefusal)
   return {
     ...(warning !== undefined && { warning }),
-    ...(waits.length > 0 && { unserved: waitsText(waits, options) }),
+    ...(unserved !== null && { unserved }),
     ...(silent.length > 0 && { silent })
   }
 }

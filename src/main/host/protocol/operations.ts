@@ -176,7 +176,7 @@ interface KeyOps {
   /** Public. */
   losses: { request: { offset: number; limit: number }; response: { total: number; rows: LossRow[] } }
   /** Public. */
-  records: { request: { past?: PastTime }; response: { records: SnapshotRecord[] } }
+  records: { request: { past?: PastTime }; response: RingRecords }
   /** Public. Which node held which replica during a span of time. */
   keyStretch: { request: SpanQuery; response: KeySpan }
   /** Public. One key: its newest record, its holders, and the last changes to its replicas up to that time. */
@@ -366,4 +366,11 @@ export interface RequestResult {
   lookup: LookupView
   value: ValueView | null
   failure: Failure | null
+}
+
+/** The records of a ring. */
+export interface RingRecords {
+  records: SnapshotRecord[]
+  /** The attached nodes whose records could not be read. Only a pool has any. */
+  unread?: Id[]
 }

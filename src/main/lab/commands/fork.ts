@@ -24,7 +24,7 @@ export function forkCommands(lab: LabContext): Commands<'fork'> {
       const source = sourceOf(lab, of)
       const { state } = momentAt(source, atMs)
       refuseProgram(state.settings)
-      const records = await recordsAt(source, atMs)
+      const { records } = await recordsAt(source, atMs)
       const thenMs = state.startedAt + atMs
       const plan = planOfLiving(state, records, thenMs)
       const entries = plan.entries.map((entry) => withTtlLeft(entry, thenMs))
@@ -64,7 +64,7 @@ async function runFork(
   const joins = [...happened, ...acts].filter((act) => act.do === 'join').length
   if (known.size + joins > MAX_NODES)
     throw new LabFailure('invalid', `too many nodes: ${known.size + joins} (limit ${MAX_NODES})`)
-  const keys = (await recordsAt(source, atMs)).map(keyOf)
+  const keys = (await recordsAt(source, atMs)).records.map(keyOf)
   const leftOut = SERVICES.filter((service) => state.nodes.some(({ services }) => services?.[service] !== undefined))
   const nodes = state.nodes.map((node) => {
     const bare = { ...node }

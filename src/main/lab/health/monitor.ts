@@ -40,7 +40,7 @@ import {
   withFaults,
   withForeignNodes
 } from './summary'
-import { silentNodes, unservedRanges, withSilent, withWaits } from './unserved'
+import { silentNodes, unservedRanges, withProblems, withSilent, withWaits } from './unserved'
 import { countOwnerless } from './ownerless'
 import { IdealRing } from '../../invariants/ideal-ring'
 import { hasUnknownCounts } from '../../../shared/model/key-counts'
@@ -173,7 +173,10 @@ export class HealthMonitor {
     const isPadding = settings.program === true ? () => false : paddingAmong(this.#seen)
     const waits = unservedRanges(live)
     const silent = silentNodes(live, waits)
-    const summary = withWaits(condition(view, input, live, truth, isPadding, external.length), waits)
+    const summary = withProblems(
+      withWaits(condition(view, input, live, truth, isPadding, external.length), waits),
+      live
+    )
     if (silent.length > 0) Object.assign(view, { silent })
     // A fault that is on explains the silence, and the summary already mentions it.
     if (!faults.some(({ state }) => state === 'on')) Object.assign(summary, withSilent(summary, silent))

@@ -1,6 +1,7 @@
-/** The silent nodes of a lab's ring, and the ranges that no node serves because they wait for them. */
+/** Why requests keep failing in a lab's ring: ranges that wait for silent nodes, and live nodes with a problem. */
 import { inArc, nodeLabel } from '../../../shared/ring/ids'
 import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
+import { headlineOf } from '../../../shared/wording/node-problems'
 import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
 import { plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
@@ -42,4 +43,25 @@ export function withWaits(condition: Condition, waits: readonly RangeWait[]): Co
   const awaited = nodes.length === 1 ? nodes.map(({ id }) => nodeLabel(id)).join() : plural(nodes.length, 'node')
   const short = `${plural(waitingRanges(waits).length, 'range')} not served`
   return { ...condition, sentence: `${short} · waiting for ${awaited}`, short, unserved }
+}
+
+/** Adds the first problem of a live node to a summary, in the same way as the waits. */
+export function withProblems(condition: Condition, live: readonly NodeView[]): Condition {
+  const problems = live.flatMap(({ id, reason }) =>
+    reason === undefined ? [] : { id, reason, headline: headlineOf(reason) }
+  )
+  const [first] = problems
+  if (first === undefined) return condition
+  const text = `At ${nodeLabel(first.id)}, ${first.reason}`
+  const unserved = condition.unserved === undefined ? text : `${condition.unserved} ${text}`
+  if (condition.unserved !== undefined || condition.level === 'healing' || condition.level === 'lost')
+    return { ...condition, unserved }
+  const short = first.headline.charAt(0).toUpperCase() + first.headline.slice(1)
+  const reporters = problems.filter(({ headline }) => headline === first.headline).length
+  return {
+    ...condition,
+    sentence: `${short} · reported by ${reporters} of ${plural(live.length, 'node')}`,
+    short,
+    unserved
+  }
 }

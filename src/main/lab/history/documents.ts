@@ -4,6 +4,7 @@ import type { Snapshot, SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { LabState } from '../../../shared/model/types'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
+import type { RingRecords } from '../../host/protocol/operations'
 import { withSum } from '../../recorder/checksum'
 import type { Recording } from '../../recorder/recording'
 import { buildSnapshot } from '../../recorder/snapshot'
@@ -30,7 +31,7 @@ export interface RecordingSize {
 /** The live ring, once it is filled. */
 export async function draftNow(lab: LabContext): Promise<Draft> {
   const isRefilling = !(await lab.ring.filled())
-  const { state, records, lost } = await ringNow(lab)
+  const { state, records, unread, lost } = await ringNow(lab)
   // Refuse to write a snapshot that could not be read back.
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys for a snapshot: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
@@ -40,7 +41,7 @@ export async function draftNow(lab: LabContext): Promise<Draft> {
   const { isAttached } = lab.unsavedWork
   return {
     snapshot: snapshotOf(lab.model.record, state, records, lab.timers.wall()),
-    facts: { state, isRefilling, lostKeys: lacking.size, unreadFolders, isAttached }
+    facts: { state, isRefilling, lostKeys: lacking.size, unreadFolders, isAttached, unread }
   }
 }
 
@@ -53,10 +54,11 @@ export async function draftAt(lab: LabContext, source: RecordingSource, atMs: nu
   await pace.rest()
   const isThisRun = recording === lab.model.record
   const facts: ExportFacts = { state, isRefilling: isThisRun && lab.ring.wasFillingAt(atMs), unreadFolders: 0 }
-  const records = await recordsAt(source, state.atMs).catch((cause: unknown): SnapshotRecord[] => {
+  const { records, unread } = await recordsAt(source, state.atMs).catch((cause: unknown): RingRecords => {
     facts.keysError = failureOf(cause).message
-    return []
+    return { records: [] }
   })
+  facts.unread = unread
   if (isThisRun) facts.unreadFolders = lab.absentKeys.unreadFolders(state, records)
   await pace.rest()
   return { snapshot: snapshotOf(recording, state, records, state.startedAt + state.atMs), facts }

@@ -1,6 +1,7 @@
 /** Decides the warning of every exported snapshot: what it lacks, and whether the lab can open it whole. Pure. */
 import { paddingAmong } from '../../../shared/model/padding'
-import { DEAD_STATES, type LabState, LIVE_STATES } from '../../../shared/model/types'
+import { DEAD_STATES, type LabState, LIVE_STATES, type NodeView } from '../../../shared/model/types'
+import type { Id } from '../../../shared/ring/ids'
 import { MAX_OPENED_RECORDING_BYTES, MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { count, plural } from '../../../shared/util/words'
 
@@ -18,6 +19,8 @@ export interface ExportFacts {
   unreadFolders: number
   /** Whether other programs run the ring. The lab then has no keys of nodes that do not answer. */
   isAttached?: boolean
+  /** The attached nodes whose records could not be read, whatever `state` says about them. */
+  unread?: readonly Id[] | undefined
 }
 
 /** The size of the file, and of the compressed recording in it. */
@@ -70,16 +73,16 @@ function downProblems({ state: { nodes, health }, lostKeys, unreadFolders }: Exp
   return problemsOf(texts, canRestart ? 'restart the nodes that are down, and export again' : undefined)
 }
 
-function unreadableNodes({ state, isAttached = false }: ExportFacts): (string | false)[] {
+function unreadableNodes({ state, isAttached = false, unread = [] }: ExportFacts): (string | false)[] {
   const outside = state.nodes.filter((node) => node.outside === true)
   // A node that the lab itself has hung has no `reason`, and still reports its keys.
-  const silent = state.nodes.filter(
-    (node) =>
-      node.outside !== true && (node.state === 'crashed' || (node.state === 'hung' && node.reason !== undefined))
-  )
+  const isDown = (node: NodeView): boolean =>
+    node.state === 'crashed' || (node.state === 'hung' && node.reason !== undefined)
+  const isUnread = (node: NodeView): boolean => node.state !== 'left' && unread.includes(node.id)
+  const silent = state.nodes.filter((node) => node.outside !== true && (isUnread(node) || (isAttached && isDown(node))))
   return [
     mayLack(outside.length, 'that the lab sees only from outside'),
-    isAttached && mayLack(silent.length, 'that does not answer', 'that do not answer'),
+    mayLack(silent.length, 'that does not answer', 'that do not answer'),
     mayLack(unlistedMembers(state), 'that the lab does not run')
   ]
 }

@@ -4,10 +4,9 @@ import type { KeySpan } from '../../../shared/recording/key-span'
 import { MAX_SNAPSHOT_KEYS } from '../../../shared/ring/limits'
 import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import type { Moment } from '../../../shared/recording/types'
-import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import { LabFailure } from '../../host/protocol/failure'
 import type { RecordedKeys } from '../../host/keys/recorded-keys'
-import type { KeyQuery, PastTime } from '../../host/protocol/operations'
+import type { KeyQuery, PastTime, RingRecords } from '../../host/protocol/operations'
 import type { Recording } from '../../recorder/recording'
 import type { AbsentKeys } from '../ring/absent-keys'
 import type { HostClient } from '../host-client'
@@ -31,7 +30,7 @@ export interface RecordingSource {
     page(query: Omit<KeyQuery, 'past'>, past: PastTime): Promise<{ total: number; rows: KeyRow[] }>
     historyOf(key: string, past: PastTime, limit: number): Promise<KeyHistoryView>
     /** Every record at that time, including tombstones. */
-    records(past: PastTime): Promise<SnapshotRecord[]>
+    records(past: PastTime): Promise<RingRecords>
     /** Which node held which replica between two moments. Each span includes the replicas at its start. */
     spans(fromMs: number, toMs: number): Promise<KeySpan[]>
   }
@@ -47,7 +46,7 @@ export function sourceOf(lab: LabHistory, of: string | undefined): RecordingSour
       keys: {
         page: (query, past) => lab.host.call('keys', { ...query, past }),
         historyOf: (key, past, limit) => lab.host.call('keyHistory', { key, past, limit }),
-        records: async (past) => (await lab.host.call('records', { past })).records,
+        records: (past) => lab.host.call('records', { past }),
         spans: async (fromMs, toMs) => [await lab.host.call('keyStretch', { fromMs, toMs: finite(toMs), held: true })]
       }
     }
@@ -66,7 +65,7 @@ export function sourceOf(lab: LabHistory, of: string | undefined): RecordingSour
     keys: {
       page: async (query, past) => (await known()).at(past.atMs).page(query, past),
       historyOf: async (key, past, limit) => (await known()).at(past.atMs).historyOf(key, past, limit),
-      records: async (past) => (await known()).at(past.atMs).records(past),
+      records: async (past) => ({ records: await (await known()).at(past.atMs).records(past) }),
       spans: async (fromMs, toMs) => (await known()).spans(fromMs, toMs)
     }
   }
@@ -115,24 +114,27 @@ export async function keyHistoryAt(
 }
 
 /** The live ring's state and all its records at the same moment. Fetching the records may be slow. */
-export async function ringNow(lab: LabHistory & { readonly absentKeys: AbsentKeys }): Promise<StoppedRing> {
+export async function ringNow(
+  lab: LabHistory & { readonly absentKeys: AbsentKeys }
+): Promise<StoppedRing & RingRecords> {
   // Once `sync` returns, the host has reported every earlier event.
   const { atMs } = await lab.host.call('sync', {})
   const state = lab.model.state()
   const { keyDigest } = lab.host
-  const [lost, { records }] = await Promise.all([
+  const [lost, read] = await Promise.all([
     lab.absentKeys.lost(),
     lab.host.call('records', { past: { atMs, wallMs: state.startedAt + atMs, live: [] } })
   ])
-  return { state, records, keyDigest, lost }
+  return { state, ...read, keyDigest, lost }
 }
 
 /** Every record that a node held at a lab time. Throws LabFailure if there are too many for a snapshot. */
-export async function recordsAt(source: RecordingSource, atMs: number): Promise<SnapshotRecord[]> {
+export async function recordsAt(source: RecordingSource, atMs: number): Promise<RingRecords> {
   const { past, nodes } = pastOf(source, atMs)
   // If no node was up, there may have been no host to track keys.
-  const records = [...nodes.values()].some(isUp) ? await source.keys.records(past) : []
+  const read = [...nodes.values()].some(isUp) ? await source.keys.records(past) : { records: [] }
+  const { records } = read
   if (records.length > MAX_SNAPSHOT_KEYS)
     throw new LabFailure('invalid', `too many keys: ${records.length} (limit ${MAX_SNAPSHOT_KEYS})`)
-  return records
+  return read
 }

@@ -1,5 +1,5 @@
 /** A lab whose data folder is deleted while it runs treats that as a failing disk. */
-import { existsSync, renameSync, rmSync } from 'node:fs'
+import { cpSync, existsSync, renameSync, rmSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { startRing } from '../../api/start-ring'
 import type { Lab } from '../lab'
@@ -62,9 +62,38 @@ describe.skipIf(process.platform === 'win32')('a deleted data folder', () => {
     const { lab, folder } = await opened(1)
     renameSync(folder, `${folder}.away`)
     await refusal(lab, 'key.put', PUT)
+    await expect.poll(() => lab.model.health.sentence).toMatch(/^Disk is refusing writes · reported by \d of 4 nodes$/)
+    expect(lab.model.health).toMatchObject({ level: 'ideal', unserved: expect.stringContaining(folder) })
     renameSync(`${folder}.away`, folder)
+    await expect.poll(() => lab.model.health.unserved).toBeUndefined()
     await vi.waitFor(() => ok(lab, 'key.put', PUT), { interval: 100 })
     await expectSaved(rings, folder, 1)
+  })
+
+  test('saves new keys and nodes after a move to another file system and back', async () => {
+    const { lab, folder } = await opened(1)
+    cpSync(folder, `${folder}.away`, { recursive: true })
+    rmSync(folder, { recursive: true })
+    renameSync(`${folder}.away`, folder)
+    await vi.waitFor(() => ok(lab, 'key.put', PUT), { interval: 100 })
+    await ok(lab, 'node.add', {})
+    await rings.close()
+    const next = rings.lab(folder, 1)
+    expect(await rings.open(next)).toBe('5 nodes are back with their saved data.')
+    await expectAll(next)
+    expect((await ok(next, 'key.get', { key: PUT.key })).value).toMatchObject(PUT.value)
+  })
+
+  test('does not write its list of nodes into the folder of another ring that takes its place', async () => {
+    const { lab, folder } = await opened(3)
+    const other = rings.lab(`${folder}.other`, 1)
+    await ok(other, 'lab.start', { count: 2, sampleKeys: 0 })
+    await other.close()
+    rmSync(folder, { recursive: true })
+    renameSync(`${folder}.other`, folder)
+    await ok(lab, 'node.crash', { node: '4'.repeat(40) })
+    await rings.close()
+    expect(await rings.open(rings.lab(folder, 1))).toBe('2 nodes are back with their saved data.')
   })
 
   test.each(['restored', 'brought back'])('is replaced by a whole one when the ring is %s', async (how) => {

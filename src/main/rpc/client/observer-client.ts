@@ -3,6 +3,7 @@ import type { Client, ClientReadableStream, ServiceError } from '@grpc/grpc-js'
 import { ChordError } from '../../chord/errors'
 import { clientTo } from './channel'
 import type { Credentials } from '../security/credentials'
+import { isExpiry } from '../security/ring-token'
 import type { Answer__Output } from '../generated/toruslab/Answer'
 import type { Told__Output } from '../generated/toruslab/Told'
 import { observerDefinition } from '../server/observer-service'
@@ -17,8 +18,11 @@ export interface ObserverListener {
 export class ObserverClient {
   readonly address: string
   readonly #client: Client
+  readonly #onExpired: (why: string) => void
 
-  constructor(address: string, credentials: Credentials) {
+  /** `onExpired` is called whenever the node refuses the stream or a command because the token has expired. */
+  constructor(address: string, credentials: Credentials, onExpired: (why: string) => void = () => undefined) {
+    this.#onExpired = onExpired
     this.address = address
     this.#client = clientTo(address, credentials)
   }
@@ -72,6 +76,7 @@ export class ObserverClient {
 
   #failure({ code, details }: ServiceError): ChordError {
     const { code: ours, message } = errorOf(code, details)
+    if (isExpiry(message)) this.#onExpired(message)
     return new ChordError(ours, `${message}: ${this.address}`)
   }
 }

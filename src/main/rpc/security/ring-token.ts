@@ -35,6 +35,9 @@ export function readToken(secret: string, name: string, token: string, nowMs: nu
   return known === undefined ? { refused: `token has an unknown role: ${shown(role)}` } : { role: known }
 }
 
+/** Whether a refusal says that a token of the node's own ring has expired. */
+export const isExpiry = (refusal: string): boolean => refusal.startsWith('token expired: ')
+
 /** The name of the ring that a token belongs to. */
 export function ringOf(token: string): string {
   return shown(token.split('.')[1])

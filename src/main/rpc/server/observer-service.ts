@@ -12,6 +12,9 @@ import { protos } from '../wire/protos'
 import type { Named } from '../security/ring-tls'
 import type { Role } from '../security/roles'
 
+/** How often the token of an open stream is checked again. Tokens expire on whole seconds. */
+const RECHECK_MS = 1000
+
 /** The source of the observers' stream and the target of their commands. */
 export interface Watched {
   /** What callers must present. */
@@ -63,11 +66,26 @@ export function observerImplementation(
             isWritable = call.write(message)
           }
         }
-        call.on('drain', () => {
+        const onDrain = (): void => {
           isWritable = true
           pump()
-        })
-        call.on('cancelled', () => watching.end())
+        }
+        call.on('drain', onDrain)
+        // A stream must not outlive its token.
+        const recheck = setInterval(() => {
+          try {
+            admit(call)
+          } catch (cause) {
+            end()
+            call.emit('error', refusal(cause))
+          }
+        }, RECHECK_MS).unref()
+        const end = (): void => {
+          clearInterval(recheck)
+          call.off('drain', onDrain)
+          watching.end()
+        }
+        call.on('cancelled', end)
         pump()
       } catch (cause) {
         call.emit('error', refusal(cause))

@@ -271,7 +271,7 @@ function resetHead(head: FrameHead, position: number): void {
 }
 
 /** Truncates a message to MAX_TEXT_BYTES. A UTF-16 unit takes at most three bytes of UTF-8. */
-function clip(message: string): string {
+export function clip(message: string): string {
   const most = Math.floor(MAX_TEXT_BYTES / 3)
   return message.length <= most ? message : `${message.slice(0, most - 1)}…`
 }

@@ -77,7 +77,7 @@ export const healthView = z.strictObject({
   /** The summary at the top of the window, and its short form. */
   sentence: z.string(),
   short: z.string(),
-  /** Which ranges wait for which silent nodes, and what to do about it; absent if none waits. */
+  /** Why requests keep failing, and what to do about it: ranges wait for silent nodes, or live nodes have a `reason`. */
   unserved: z.string().optional(),
   /** The silent nodes that a range waits for, or may wait for later; absent if there are none. */
   silent: z.array(silentNode).optional(),

@@ -1,0 +1,11 @@
+/** The wording of the problems for which a live node fails requests. Each text is a headline, a colon and details. */
+
+/** The headline of a disk that is full, failing or gone. */
+export const DISK_REFUSAL = 'disk is refusing writes'
+
+/** A problem without its details, which may name a path. */
+export const headlineOf = (problem: string): string => problem.replace(/: .*/s, '')
+
+/** The problem that a node reports as `unserved` in its reply to a ping. */
+export const reportedProblem = (unserved: string): string =>
+  headlineOf(unserved) === DISK_REFUSAL ? unserved : `not all ranges are served: ${unserved}`
