@@ -61,7 +61,7 @@ jobs:
         working-directory: dist
         run: |
           sudo apt-get update
-          yes | sudo apt install ./torus-lab-0.7.8-amd64.deb
+          yes | sudo apt install ./torus-lab-0.7.9-amd64.deb
           torus-lab --version
       - if: failure()
         uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
