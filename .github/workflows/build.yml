@@ -1,4 +1,4 @@
-# Tests each push, each suite on the systems that it fits; a tag such as v0.7.8 also builds the installers and puts them into a draft release.
+# Tests each push, each suite on the systems that it fits; a tag such as v0.7.9 also builds the installers and puts them into a draft release.
 name: build
 
 on:
