@@ -2,7 +2,7 @@
 import type { Beat, PointerChange, Narration } from '../model/schemas/narration'
 import type { Recorded } from '../model/events'
 import { between, type Id, inArc } from '../ring/ids'
-import { columnOf, framed, nodesFrom, type World } from './frame'
+import { areKeysLost, columnOf, framed, nodesFrom, type World } from './frame'
 import { actionOf, isLive, membersAt } from './ring-state'
 import type { Topic } from './topic'
 
@@ -104,11 +104,18 @@ function afterLoss(narration: Narration, { type, node, cause, keys }: EventOf<'k
   return { ...narration, lostWrites, lostKeys: Math.max(0, (narration.lostKeys ?? 0) + (isLoss ? keys : -keys)) }
 }
 
-/** Counts the losses among `events` in place of those that the narration has seen. */
+/** The events since the last command that changed a node. */
+export function ofLastAction(events: readonly Recorded[]): readonly Recorded[] {
+  const types = events.map(({ type }) => type)
+  return events.slice(types.lastIndexOf('user', types.lastIndexOf('node-state')) + 1)
+}
+
+/** Counts the losses among `events` too. A range that survives is not blamed for those of earlier actions. */
 export function withLosses(narration: Narration, events: readonly Recorded[]): Narration {
-  const losses = events.filter((event) => event.type === 'keys-lost' || event.type === 'keys-found')
-  if (losses.length === 0) return narration
-  return { ...narration, lostKeys: losses.reduce<Narration>(afterLoss, { ...narration, lostKeys: 0 }).lostKeys ?? 0 }
+  const counted = areKeysLost(narration) ? events : ofLastAction(events)
+  const losses = counted.filter((event) => event.type === 'keys-lost' || event.type === 'keys-found')
+  const { lostKeys = 0 } = losses.reduce<Narration>(afterLoss, { ...narration, lostKeys: 0 })
+  return lostKeys > (narration.lostKeys ?? 0) ? { ...narration, lostKeys } : narration
 }
 
 /** The change of a successor or predecessor that an event reports; null if there is none. */

@@ -39,7 +39,7 @@ export function narrated(
   { calls, earlier, events: all }: Span
 ): { last: Narration; world: World } {
   let world = first
-  let last = withLosses(beginNarration(topic, world), earlier)
+  let last = beginNarration(topic, world)
   for (const event of events) {
     if (event.type === 'transfer' && event.phase === 'started' && covers(last, event)) {
       const end = all.find(
@@ -51,7 +51,7 @@ export function narrated(
     world = worldAfter(world, event)
     last = narrationAfter(last, event, world)[0]
   }
-  return { last: framed(last, world), world }
+  return { last: withLosses(framed(last, world), [...earlier, ...events]), world }
 }
 
 function afterVotes(before: Narration, calls: readonly Call[]): Narration {

@@ -6,7 +6,7 @@ import type { Narration } from '../../../shared/model/schemas/narration'
 import type { Recorded } from '../../../shared/model/events'
 import { clockwiseFrom, type Id, idSpace, inArc } from '../../../shared/ring/ids'
 import { type Placement, placementAfter, placementOf, type KeyListing } from '../../../shared/narration/placement'
-import { beginNarration, narrationAfter, withLosses } from '../../../shared/narration/fold'
+import { beginNarration, narrationAfter, ofLastAction, withLosses } from '../../../shared/narration/fold'
 import { areKeysLost, type World } from '../../../shared/narration/frame'
 import { isLive, isSimple, type Sides } from '../../../shared/narration/ring-state'
 import { rangeEnd } from '../../../shared/narration/topic'
@@ -45,11 +45,12 @@ export function historyAfter(history: History, event: Recorded): History {
 export const withOverlap = (narration: Narration, { events, sides }: History): Narration =>
   sides !== null && isSimple(events, sides) ? narration : { ...narration, isOverlapping: true }
 
-/** Adds the losses and the stopped nodes of the whole history. One action can stop nodes far outside the close-up. */
+/** Adds the action's losses and stopped nodes, which can be far outside the close-up. */
 export function withTotals(narration: Narration, { events }: History, { ring }: World): Narration {
   const { beat, nodes, start } = narration
   const state = beat.kind === 'began' ? ring.get(beat.node)?.state : undefined
-  const changed = new Set(events.flatMap((event) => (event.type === 'node-state' ? [event.node] : [])))
+  const acted = ofLastAction(events).flatMap((event) => (event.type === 'node-state' ? [event.node] : []))
+  const changed = new Set([...acted, ...nodes.map(({ id }) => id)])
   const stopped = [...changed].filter((id) => ring.get(id)?.state === state).sort(clockwiseFrom(nodes[0]?.id ?? start))
   const hasStopped = (state === 'crashed' || state === 'hung') && stopped.includes(beat.node)
   return { ...withLosses(narration, events), ...(hasStopped && { beat: { ...beat, stopped } }) }

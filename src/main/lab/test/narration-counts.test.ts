@@ -78,3 +78,16 @@ test('a mass crash ends with its loss, even if the range of its last node has lo
   await watcher.play(() => ok(lab, 'node.bulk', { act: 'crash', nodes: [...ids.slice(2, 5), ids[11]!], confirm: true }))
   expect(watcher.frames[0]!.caption).toBe(`4 nodes have crashed. The ${lab.model.health.lostKeys} keys are lost.`)
 })
+
+test('a crash that loses nothing is not blamed for the loss of an earlier one', async () => {
+  const watcher = await Watcher.start(16, 200)
+  const { lab, ids } = watcher
+  await ok(lab, 'clock.slow', { automatic: true, paced: true })
+  await ok(lab, 'node.bulk', { act: 'crash', nodes: ids.slice(2, 5), confirm: true })
+  await lab.time.pass(3000)
+  await ok(lab, 'node.crash', { node: ids[11]! })
+  await watcher.until(() => lab.model.clock.slow === undefined)
+  expect([...watcher.errors]).toEqual([])
+  expect(watcher.transcript).toContain(`${nodeLabel(ids[11]!)} has crashed.`)
+  expect(watcher.transcript).not.toContain('newest write')
+})
