@@ -14,7 +14,7 @@ import type { FaultController } from '../fault-controller'
 import type { HostClient } from '../host-client'
 import { ScenarioRecorder } from './scenario-recorder'
 import { conditionSteps, downSteps, type Entry, renamedStep, type Seen } from './scenario-steps'
-import { type Records, TaskKeys } from './task-keys'
+import { type Records, TaskKeys, type Written } from './task-keys'
 import type { CurrentRing } from '../ring/current-ring'
 import { SAMPLE_PREFIX } from '../ring/ring-plan'
 import type { SettingsFile } from '../settings/settings-store'
@@ -194,21 +194,24 @@ export class ActionWatcher {
 
   /** Reserves the place of the tasks' keys among the steps: the moment at which the first task began. */
   #beginTasks(before: Promise<Records>): TaskKeys {
-    const tasks = (this.#tasks = new TaskKeys(before))
-    const recorder = this.#recorder
+    const tasks = (this.#tasks = new TaskKeys(before, this.#lab.model.faults))
     this.#enqueue(async (nowMs) => {
-      const { listed, unlisted, count } = await tasks.written()
-      recorder.add(tasks.steps, nowMs)
-      this.#put(
-        listed.filter(({ key }) => !this.#isOfLoad(key)),
-        nowMs
-      )
-      if (count === 0) return
-      for (const { key, value } of unlisted) this.#values.set(key, value)
-      const omitted = `the names and values of ${plural(count, 'generated key')}, for which it generates others`
-      recorder.add([{ generate: Math.min(count, MAX_BULK_KEYS) }, { omitted }], nowMs)
+      const written = await tasks.written()
+      this.#recorder.add(tasks.steps, nowMs)
+      if (!tasks.outlastedFault) this.#putWritten(written, nowMs)
     })
     return tasks
+  }
+
+  #putWritten({ listed, unlisted, count }: Written, nowMs: number): void {
+    this.#put(
+      listed.filter(({ key }) => !this.#isOfLoad(key)),
+      nowMs
+    )
+    if (count === 0) return
+    for (const { key, value } of unlisted) this.#values.set(key, value)
+    const omitted = `the names and values of ${plural(count, 'generated key')}, for which it generates others`
+    this.#recorder.add([{ generate: Math.min(count, MAX_BULK_KEYS) }, { omitted }], nowMs)
   }
 
   #checkTasks(): void {
@@ -216,11 +219,13 @@ export class ActionWatcher {
   }
 
   #endTasks(): void {
-    if (this.#tasks === null) return
-    this.#tasks.end(this.#records(), this.#lab.model.tasks)
+    const tasks = this.#tasks
+    if (tasks === null) return
     this.#tasks = null
-    // The last step depends on the ring's health after the tasks.
-    this.#enqueue(() => {})
+    tasks.end(this.#records(), this.#lab.model)
+    this.#enqueue(async (nowMs) => {
+      if (tasks.outlastedFault) this.#putWritten(await tasks.written(), nowMs)
+    })
   }
 
   #noteOverlap(tasks: TaskKeys | null): void {

@@ -1,8 +1,9 @@
 /** The scenario steps that repeat a command or rebuild a ring, and the words for what no step can express. */
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import type { ScenarioStep } from '../../../shared/formats/scenario'
-import { type FaultView, renamedFault, steadyDelay } from '../../../shared/model/fault'
+import { type FaultView, namesOf, renamedFault, steadyDelay } from '../../../shared/model/fault'
 import { type Order, partsOf, placed } from '../../../shared/model/services/registry'
+import { isIdealLevel } from '../../../shared/model/settled'
 import type { LabState, NodeView } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
 import { listOf } from '../../scenario/names'
@@ -131,25 +132,37 @@ export function downSteps({ nodes, settings }: LabState): ScenarioStep[] {
 }
 
 /**
- * Hangs nodes in turn, because neighbours that go silent together can leave a range without a majority. After each, the
- * ring gets the time to heal that it had. An expectation would not do: a ring is ideal before its views have changed.
+ * The steps that start the faults that are on. Neighbours that go silent together can leave a range without a majority,
+ * so after each the ring gets the time to heal that it had. An expectation would not do: a ring is ideal before its views
+ * have changed.
  */
-function hangSteps(hangs: readonly FaultView[], atMs: number): ScenarioStep[] {
-  return hangs.flatMap((fault, i) => {
-    const hadMs = Math.round((hangs[i + 1]?.sinceMs ?? atMs) - (fault.sinceMs ?? atMs))
+function faultSteps({ atMs, nodes, faults, settings: { replicas = 1 }, clock, health }: LabState): ScenarioStep[] {
+  const on = faults.filter(({ state }) => state === 'on')
+  const ring = nodes.filter(isUp)
+  const hasHungNeighbour = (id: Id): boolean => {
+    const at = ring.findIndex((node) => node.id === id)
+    const distance = (i: number): number => Math.min(Math.abs(i - at), ring.length - Math.abs(i - at))
+    return ring.some(({ state }, i) => state === 'hung' && i !== at && distance(i) <= replicas)
+  }
+  const cannotHeal = clock.paused && !isIdealLevel(health.level)
+  const inTurn = on.filter(
+    ({ what, endsAtMs }) =>
+      !cannotHeal && what.kind === 'hang' && endsAtMs === null && namesOf(what.nodes).some(hasHungNeighbour)
+  )
+  const hangs = inTurn.flatMap((fault, i) => {
+    const hadMs = Math.round((inTurn[i + 1]?.sinceMs ?? atMs) - (fault.sinceMs ?? atMs))
     return [faultStep(fault, atMs), { after: Math.max(0, Math.min(hadMs, MAX_HEAL_MS)) }]
   })
+  return [...hangs, ...on.filter((fault) => !inTurn.includes(fault)).map((fault) => faultStep(fault, atMs))]
 }
 
 /** The steps that give a ring its faults and its clock, and what else it has that a scenario cannot start with. */
-export function conditionSteps({ atMs, nodes, faults, clock, settings, ...state }: LabState): Entry[] {
+export function conditionSteps(state: LabState): Entry[] {
+  const { nodes, clock, settings } = state
   const some = (test: (node: NodeView) => boolean): boolean => nodes.some(test)
-  const on = faults.filter((fault) => fault.state === 'on')
-  const hangs = on.filter(({ what, endsAtMs }) => what.kind === 'hang' && endsAtMs === null)
   const entries: (Entry | false)[] = [
     ...nodes.map(({ id, state: now }) => now === 'leaving' && { leave: id }),
-    ...hangSteps(hangs, atMs),
-    ...on.filter((fault) => !hangs.includes(fault)).map((fault) => faultStep(fault, atMs)),
+    ...faultSteps(state),
     clock.rate !== 1 && { clock: clock.rate },
     clock.paused && clock.slow === undefined && { clock: 'pause' },
     clock.stepping === true && STEPPING,

@@ -3,13 +3,21 @@
  * far a cancelled task came. Tasks that overlap count as one.
  */
 import type { SnapshotRecord } from '../../../shared/formats/snapshot'
-import type { TaskView } from '../../../shared/model/types'
+import type { FaultView } from '../../../shared/model/fault'
+import type { LabState } from '../../../shared/model/types'
 import type { Entry } from './scenario-steps'
 
 export type Records = ReadonlyMap<string, SnapshotRecord>
 
 /** More generated keys than this become a `generate` step, which takes one line. */
 const MAX_LISTED = 1000
+
+/** A `generate` step of `count` keys stands in for the records that are `unlisted`. */
+export interface Written {
+  listed: SnapshotRecord[]
+  unlisted: SnapshotRecord[]
+  count: number
+}
 
 export class TaskKeys {
   /** The records before the first task. */
@@ -23,8 +31,12 @@ export class TaskKeys {
   readonly #after = new Promise<Records>((resolve) => (this.#end = resolve))
   /** Whether the tasks wrote any key. It is known once `written` has resolved. */
   hasKeys = false
+  /** Whether a fault ended during the tasks. They may have waited for that, and a scenario's puts would fail instead. */
+  outlastedFault = false
+  readonly #faults: readonly FaultView[]
 
-  constructor(before: Promise<Records>) {
+  constructor(before: Promise<Records>, faults: readonly FaultView[]) {
+    this.#faults = faults.filter(({ state }) => state === 'on')
     this.before = before
   }
 
@@ -33,13 +45,14 @@ export class TaskKeys {
   }
 
   /** The tasks have ended, or the recording has. */
-  end(after: Promise<Records>, tasks: readonly TaskView[]): void {
+  end(after: Promise<Records>, { tasks, faults }: Pick<LabState, 'tasks' | 'faults'>): void {
+    this.outlastedFault = this.#faults.some(({ fault }) => !faults.some((one) => one.fault === fault))
     for (const one of this.#generated) one.count = tasks.find(({ task }) => task === one.task)?.done ?? one.count
     this.#end(after)
   }
 
-  /** Resolves after `end`. A `generate` step of `count` keys stands in for the records that are `unlisted`. */
-  async written(): Promise<{ listed: SnapshotRecord[]; unlisted: SnapshotRecord[]; count: number }> {
+  /** Resolves after `end`. */
+  async written(): Promise<Written> {
     const [before, after] = [await this.before, await this.#after]
     const written = [...after.values()].filter(({ key, version }) => before.get(key)?.version !== version)
     const large = this.#generated.filter(({ count }) => count > MAX_LISTED)

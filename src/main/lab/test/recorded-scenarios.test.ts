@@ -159,6 +159,30 @@ describe('a recorded scenario', () => {
     await expectSame(lab)
   })
 
+  test('writes keys after the end of a partition that held them up', async () => {
+    const lab = await started(8)
+    await record(lab)
+    await ok(lab, 'node.bulk', { act: 'cut', nodes: idsOf(lab, 'running').slice(0, 4), confirm: true })
+    await ok(lab, 'key.generate', { count: 100 })
+    await lab.time.pass(1500)
+    await ok(lab, 'fault.clear', {})
+    await lab.time.pass(REST_MS)
+    expect(Object.keys((await replay(lab)).replayed.keys)).toHaveLength(100)
+  })
+
+  test.each([
+    ['are far apart', [0, 5], false],
+    ['hung while the clock was paused', [0, 1], true]
+  ])('does not wait for hung nodes that %s', async (_, positions, paused) => {
+    const lab = await started(10)
+    const ids = idsOf(lab, 'running')
+    await ok(lab, 'clock.set', { paused })
+    for (const at of positions) await ok(lab, 'node.hang', { node: ids[at]! })
+    await lab.time.pass(3 * REST_MS)
+    await record(lab)
+    expect(readScenario((await replay(lab)).file).steps.filter(({ after = 0 }) => after > 100)).toEqual([])
+  })
+
   test('passes if it ends in a partition', async () => {
     const lab = await started(6, 5)
     await record(lab)
