@@ -38,14 +38,14 @@ describe.skipIf(lacks('python3'))('grade', () => {
     addStudents('late', 'cy', 'dee')
     const options = '--out grades --gradebook canvas'
     await grade('late', `class/* ${options}`)
-    expect(await grade('late', `class/* ${options}`)).not.toMatch(/Renamed|earlier run/)
+    expect(await grade('late', `class/* ${options}`)).not.toMatch(/Kept|earlier run/)
     expect(backupsIn('late')).toEqual([])
 
     appendFileSync(join(scratch, 'late/grades/canvas.csv'), 'typed,7,,,,1\r\n')
     chmodSync(join(scratch, 'late/grades/canvas.csv'), 0o600)
     const edited = read('late/grades/canvas.csv')
     const output = await grade('late', `cy ${options}`)
-    expect(output).toContain('Renamed the existing grades/canvas.csv to canvas.csv.old.')
+    expect(output).toContain('Kept the existing grades/canvas.csv as canvas.csv.old.')
     for (const text of [output, read('late/grades/index.html')]) expect(text).toMatch(/earlier run.*: ada, marcus\b/)
     expect(statSync(join(scratch, 'late/grades/canvas.csv')).mode & 0o777).toBe(0o600)
 

@@ -1,5 +1,5 @@
 /** Writes the files that a command names itself, in a folder that may hold the user's own files or an earlier run's. */
-import { chmodSync, existsSync, rmSync, statSync } from 'node:fs'
+import { chownSync, copyFileSync, existsSync, rmSync, type Stats, statSync } from 'node:fs'
 import { basename } from 'node:path'
 import { readTextOrNull } from '../util/regular-file'
 import { renameOver } from '../util/rename-over.mjs'
@@ -12,17 +12,14 @@ import { oneLine, printLine } from './terminal'
  */
 export function writeOutput(file: string, text: string | null, ownPage?: RegExp): void {
   const before = existsSync(file) ? statSync(file) : null
-  const isRetained = before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage)
   try {
-    if (isRetained) keep(file)
+    if (before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage))
+      keep(file, text !== null && ownPage === undefined ? before : null)
     else if (text === null && before?.isFile() === true) rmSync(file)
   } catch (cause) {
     throw writeError(file, cause)
   }
-  if (text === null) return
-  writeNamed(file, text, { makesFolder: true })
-  // Grades that the user has made private stay private.
-  if (isRetained && statSync(file).mode !== before.mode) chmodSync(file, before.mode)
+  if (text !== null) writeNamed(file, text, { makesFolder: true })
 }
 
 function mustKeep(file: string, text: string | null, ownPage?: RegExp): boolean {
@@ -31,9 +28,15 @@ function mustKeep(file: string, text: string | null, ownPage?: RegExp): boolean 
   return file.endsWith('.csv') && readTextOrNull(file) !== text?.replace(/^\ufeff/, '')
 }
 
-function keep(file: string): void {
+/** A table that is about to be replaced is copied, so that it keeps its links, its owner and its permissions. */
+function keep(file: string, table: Stats | null): void {
   let old = `${file}.old`
   for (let n = 2; existsSync(old); n++) old = `${file}.${n}.old`
-  renameOver(file, old)
-  printLine(oneLine(`Renamed the existing ${file} to ${basename(old)}.`))
+  if (table === null) renameOver(file, old)
+  else {
+    copyFileSync(file, old)
+    // `grade --isolate` runs as root.
+    if (process.getuid?.() === 0 && statSync(old).uid !== table.uid) chownSync(old, table.uid, table.gid)
+  }
+  printLine(oneLine(`Kept the existing ${file} as ${basename(old)}.`))
 }
