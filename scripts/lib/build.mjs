@@ -111,13 +111,17 @@ export async function buildVirtualLab() {
   if (code !== 0) throw new Error(`the tests' lab cannot be built:\n${output}`)
 }
 
-/** Replaces only what the build makes, because `out/` may also hold the user's files. The old parts end up in `next`. */
+/** Replaces only what the build makes, because `out/` may also hold the user's files. */
 function replaceOut(next) {
   mkdirSync(inRoot('out'), { recursive: true })
   // Without a stamp, an interrupted replacement does not pass for a complete build.
   rmSync(inRoot('out', STAMP), { force: true })
-  for (const name of [...readdirSync(next).filter((one) => one !== STAMP), STAMP]) {
-    if (existsSync(inRoot('out', name))) renameOver(inRoot('out', name), join(next, `${name}.old`), RENAME_TRIES)
+  const names = [...readdirSync(next).filter((one) => one !== STAMP), STAMP]
+  // A folder that root has built can be renamed only within its parent.
+  const oldOf = (name) => inRoot('out', `.${name}.old-${process.pid}`)
+  for (const name of names) {
+    if (existsSync(inRoot('out', name))) renameOver(inRoot('out', name), oldOf(name), RENAME_TRIES)
     renameOver(join(next, name), inRoot('out', name), RENAME_TRIES)
   }
+  for (const name of names) rmSync(oldOf(name), { recursive: true, force: true, maxRetries: 5 })
 }
