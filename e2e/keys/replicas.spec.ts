@@ -69,11 +69,20 @@ test(
   }
 )
 
-test('the ring marks the holders of the selected key, and no node if the key does not exist', async ({ win }) => {
+test('the ring marks the holders of the selected key, and no node if the key does not exist', async ({ win, lab }) => {
   const marks = win.ring.locator('[data-node] [stroke-dasharray="3 3"]')
   await win.request('Get', 'user:0007')
   await win.button('Show the key').click()
   await expect(marks).toHaveCount(3)
+  const { owner } = await lab.call('key.lookup', { key: 'user:0007' })
+  await lab.call('clock.set', { paused: true })
+  await lab.call('node.hang', { node: owner! })
+  await win.expectState(owner!, 'hung')
+  await win.select(owner!)
+  await win.command('user:0007')
+  await expect(marks).toHaveCount(3)
+  await lab.call('node.resume', { node: owner! })
+  await lab.call('clock.set', { paused: false })
   await win.request('Get', 'never put')
   await win.button('Show the key').click()
   await expect(win.inspector).toContainText('no node holds this key')

@@ -33,7 +33,10 @@ export function useKeyState(key: string): KeyState | null {
 export function useKeyHolders(key: string | null): KeyRow['holders'] | undefined {
   const hidesValues = useHidesValues()
   const latest = useKeyQuery(key === null ? null : { key, hidesValues }, readKey, { debounceMs: DEBOUNCE_MS })
-  return latest?.query.key === key ? latest.result.row?.holders : undefined
+  if (latest?.query.key !== key) return undefined
+  const { row, history } = latest.result
+  // A row names only live holders, but a hung node has its copy too.
+  return row === null ? [] : (history?.copies?.map(({ node }) => node) ?? row.holders)
 }
 
 async function readKey({ key, hidesValues }: { key: string; hidesValues: boolean }): Promise<KeyState> {

@@ -3,6 +3,9 @@
 /** The headline of a disk that is full, failing or gone. */
 export const DISK_REFUSAL = 'disk is refusing writes'
 
+/** The headline of a node that no longer accepts the lab's token. */
+export const TOKEN_EXPIRED = 'token expired'
+
 /** A problem without its details, which may name a path. */
 export const headlineOf = (problem: string): string => problem.replace(/: .*/s, '')
 

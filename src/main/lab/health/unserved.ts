@@ -1,7 +1,7 @@
 /** Why requests keep failing in a lab's ring: ranges that wait for silent nodes, and live nodes with a problem. */
 import { inArc, nodeLabel } from '../../../shared/ring/ids'
 import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
-import { headlineOf } from '../../../shared/wording/node-problems'
+import { headlineOf, TOKEN_EXPIRED } from '../../../shared/wording/node-problems'
 import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
 import { plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
@@ -54,8 +54,9 @@ export function withProblems(condition: Condition, live: readonly NodeView[]): C
   if (first === undefined) return condition
   const text = `At ${nodeLabel(first.id)}, ${first.reason}`
   const unserved = condition.unserved === undefined ? text : `${condition.unserved} ${text}`
-  if (condition.unserved !== undefined || condition.level === 'healing' || condition.level === 'lost')
-    return { ...condition, unserved }
+  const isUnsettled = condition.unserved !== undefined || condition.level === 'healing' || condition.level === 'lost'
+  // After an expiry the lab's views no longer change, so it cannot tell whether the ring is healing.
+  if (isUnsettled && first.headline !== TOKEN_EXPIRED) return { ...condition, unserved }
   const short = first.headline.charAt(0).toUpperCase() + first.headline.slice(1)
   const reporters = problems.filter(({ headline }) => headline === first.headline).length
   return {

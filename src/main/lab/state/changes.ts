@@ -1,7 +1,7 @@
 /** The changes to the lab's state since the last batch. */
 import type { LabEvent } from '../../../shared/model/events'
 import type { Id } from '../../../shared/ring/ids'
-import { DENSITY_BINS, type NodeView } from '../../../shared/model/types'
+import { DENSITY_BINS, type NodeView, type TaskView } from '../../../shared/model/types'
 import type { StabilizeTimes } from '../../../shared/model/schemas/slow-motion'
 import type { Batch } from '../../../shared/model/schemas/stream'
 import type { HostBatch, SlowChanges } from '../../host/protocol/batch'
@@ -57,4 +57,16 @@ export function addKeyCounts(events: readonly LabEvent[], nodes: ReadonlyMap<Id,
     if (event.type === 'node-state' && keys !== undefined) event.keys = keys
     if (event.type === 'transfer') event.ringKeys = ringKeys
   }
+}
+
+/**
+ * The tasks that stay listed when the ring that began at `sinceMs` ends. Exports go on, and the user must learn what was
+ * cut off. A cancelled task of an earlier ring is dropped once a later task has finished.
+ */
+export function tasksAfterRing(tasks: readonly TaskView[], sinceMs: number): TaskView[] {
+  const lastDone = tasks.map(({ state }) => state).lastIndexOf('done')
+  return tasks.filter(
+    ({ state, startedAtMs }, i) =>
+      state === 'running' || (state === 'cancelled' && (startedAtMs >= sinceMs || i > lastDone))
+  )
 }

@@ -49,6 +49,8 @@ test('a lesson cancels an import, which stays listed with the number of keys tha
   expect(view).toMatchObject({ state: 'cancelled', reason: expect.stringMatching(/^the ring was set aside/) })
   expect(view?.done).toBeLessThan(3000)
   expect(lab.model.keys).toBeGreaterThanOrEqual(view!.done)
+  await ok(lab, 'lab.reset', PARK)
+  expect(lab.model.tasks).toEqual([])
 })
 
 test('an import that is still being parsed fails with its ring', async () => {

@@ -102,9 +102,15 @@ test('a lesson ends as soon as its window begins to bring the parked ring back',
   expectUserRing()
 })
 
-test('a lesson ends as soon as its window asks to restore another ring', async () => {
-  await expect.poll(() => currentRun()?.phase).toBe('reading')
+test.each([
+  ['preparing', false],
+  ['reading', true]
+])('a lesson that is %s goes on while its window asks to restore another ring: %s', async (phase, goesOn) => {
+  if (phase === 'reading') await expect.poll(() => currentRun()?.phase).toBe(phase)
+  expect(currentRun()?.phase).toBe(phase)
+  const { call } = connection
   connection.call = () => new Promise(() => {})
   void sendRequest('fork.restore', { atMs: 0, confirm: true })
-  expect(currentRun()).toBeNull()
+  connection.call = call
+  expect(currentRun() !== null).toBe(goesOn)
 })
