@@ -1,5 +1,5 @@
 /** Builds `out/` if the sources have changed since the last build. */
-import { createHash } from 'node:crypto'
+import { createHash, randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { renameOver } from '../../src/main/util/rename-over.mjs'
@@ -117,8 +117,9 @@ function replaceOut(next) {
   // Without a stamp, an interrupted replacement does not pass for a complete build.
   rmSync(inRoot('out', STAMP), { force: true })
   const names = [...readdirSync(next).filter((one) => one !== STAMP), STAMP]
+  const suffix = randomUUID().slice(0, 8)
   // A folder that root has built can be renamed only within its parent.
-  const oldOf = (name) => inRoot('out', `.${name}.old-${process.pid}`)
+  const oldOf = (name) => inRoot('out', `.${name}.old-${suffix}`)
   for (const name of names) {
     if (existsSync(inRoot('out', name))) renameOver(inRoot('out', name), oldOf(name), RENAME_TRIES)
     renameOver(join(next, name), inRoot('out', name), RENAME_TRIES)

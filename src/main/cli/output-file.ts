@@ -35,8 +35,11 @@ function keep(file: string, table: Stats | null): void {
   if (table === null) renameOver(file, old)
   else {
     copyFileSync(file, old)
-    // `grade --isolate` runs as root.
-    if (process.getuid?.() === 0 && statSync(old).uid !== table.uid) chownSync(old, table.uid, table.gid)
+    try {
+      chownSync(old, table.uid, table.gid)
+    } catch {
+      // Only root may give a file away, as `grade --isolate` must. The copy is whole without that.
+    }
   }
   printLine(oneLine(`Kept the existing ${file} as ${basename(old)}.`))
 }

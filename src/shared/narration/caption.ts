@@ -317,10 +317,12 @@ function stayingWords({ keys }: Narration): string {
     : `${names} is outside the range, and stays with ${nodeLabel(only.owner)}.`
 }
 
-function lossWords({ holders, firstMembers }: Narration): string {
+function lossWords({ holders, firstMembers, keys, lostKeys = 0 }: Narration): string {
   const all = `${holders.length === 2 ? 'Both' : `All ${holders.length}`} copies were on nodes that crashed.`
   const only = firstMembers.length === 1 && holders.length === 1 ? `The only copy was on ${nodesListed(holders)}.` : ''
-  return holders.length > 1 ? all : only
+  if (holders.length > 1) return all
+  // The keys of other ranges had other holders.
+  return lostKeys > (keys?.total ?? 0) ? '' : only
 }
 
 /** Where the keys are at the end, and whether any was lost. The replay ends with the same words. */

@@ -50,7 +50,7 @@ export function withProblems(condition: Condition, live: readonly NodeView[]): C
   const problems = live.flatMap(({ id, reason }) =>
     reason === undefined ? [] : { id, reason, headline: headlineOf(reason) }
   )
-  const [first] = problems
+  const first = problems.find(({ headline }) => headline === TOKEN_EXPIRED) ?? problems[0]
   if (first === undefined) return condition
   const text = `At ${nodeLabel(first.id)}, ${first.reason}`
   const unserved = condition.unserved === undefined ? text : `${condition.unserved} ${text}`

@@ -91,3 +91,11 @@ test('a crash that loses nothing is not blamed for the loss of an earlier one', 
   expect(watcher.transcript).toContain(`${nodeLabel(ids[11]!)} has crashed.`)
   expect(watcher.transcript).not.toContain('newest write')
 })
+
+test('a loss on several nodes names no node as the holder of the only copy', async () => {
+  const watcher = await Watcher.start(12, 120, { replicas: 1 })
+  const { lab, ids } = watcher
+  await watcher.play(() => ok(lab, 'node.bulk', { act: 'crash', nodes: [ids[1]!, ids[8]!], confirm: true }))
+  expect(watcher.frames.at(-1)!.caption).toContain(`${lab.model.health.lostKeys} keys are lost, including `)
+  expect(watcher.transcript).not.toMatch(/including .*The only copy/)
+})
