@@ -7,6 +7,7 @@ import type * as Of3b1e3f6 from './3b1e3f6/json-fields'
 import type * as Of181e790 from './181e790/json-fields'
 import type * as Of16dbc92 from './16dbc92/json-fields'
 import type * as Ofc2ab4d6 from './c2ab4d6/json-fields'
+import type * as Of156e042 from './156e042/json-fields'
 
 export interface AddedIn {
   '0.2.0': Ofd537b15.Added
@@ -17,4 +18,5 @@ export interface AddedIn {
   '0.7.0': Of181e790.Added
   '0.7.1': Of16dbc92.Added
   '0.7.3': Ofc2ab4d6.Added
+  '0.7.9': Of156e042.Added
 }
