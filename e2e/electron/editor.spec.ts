@@ -92,7 +92,10 @@ for (const [name, isEditor] of [
       // Playwright cannot use a page again after its crash.
       const [lab, victim] = [await desktop.app.browserWindow(desktop.page), await desktop.app.browserWindow(page)]
       await victim.evaluate(({ webContents }) => {
-        const reloaded = new Promise((resolve) => webContents.once('did-finish-load', () => resolve(null)))
+        // The main process may report the first load after Playwright does. A script for the dead page never returns.
+        const reloaded = new Promise((resolve) =>
+          webContents.once('render-process-gone', () => webContents.once('did-finish-load', () => resolve(null)))
+        )
         process.kill(webContents.getOSProcessId(), 'SIGKILL')
         return reloaded
       })
