@@ -36,6 +36,12 @@ const ON_WEB = ['history/fork', 'keys/keys', 'nodes/faults', 'services/raft', 't
 const SERVED = /@served/
 const ONLY_ON_WEB = new RegExp(`^(?!.*@(served|first)).*(${ON_WEB.join('|').replaceAll('/', '.')})`)
 
+/**
+ * Tests of the desktop app share a display, so they run one at a time. If another window opens or closes over a test's
+ * window between the press and the release of a click, the page loses that click.
+ */
+const ON_DISPLAY = { workers: 1 }
+
 export default defineConfig<HarnessOptions, Target>({
   testDir: 'e2e',
   testMatch: '**/*.spec.ts',
@@ -80,9 +86,9 @@ export default defineConfig<HarnessOptions, Target>({
     },
     { name: 'firefox', testMatch: '**/e2e/web/firefox.spec.ts' },
     { name: 'shots', testMatch: '**/e2e/shots/**/*.spec.ts', use: chromium },
-    { name: 'electron', testMatch: '**/e2e/electron/**/*.spec.ts' },
+    { name: 'electron', testMatch: '**/e2e/electron/**/*.spec.ts', ...ON_DISPLAY },
     ...['webkit', 'wayland', 'kubernetes', 'wine'].map((name) => ({ name, testMatch: `**/platforms/${name}.spec.ts` })),
     // What `npm run package -- --dir` made.
-    { name: 'packaged', testMatch: '**/e2e/packaged/**/*.spec.ts' }
+    { name: 'packaged', testMatch: '**/e2e/packaged/**/*.spec.ts', ...ON_DISPLAY }
   ]
 })
