@@ -62,3 +62,14 @@ test.each([4000, 12_000])('the window stays true if a node crashes %i ms into it
   expect(transcript).toMatch(/(\w+) joins\..*\1 has crashed\./s)
   expect(errors, transcript).toEqual([])
 })
+
+test('a node that leaves while a joining node takes a part of its range does not hand all its keys to one node', async () => {
+  const ring = { seed: 1, machines: 6, virtualNodes: 1, replicas: 3, keys: 60 }
+  const actions = [
+    { kind: 'add', afterMs: 20_000, node: 0 },
+    { kind: 'leave', afterMs: 14_500, node: 0 }
+  ] as const
+  const { errors, transcript } = await playRun({ ...ring, followsKey: true, slowMotion: 'actions', actions })
+  expect(transcript).toMatch(/ joins\..* is about to leave\./s)
+  expect(errors, transcript).toEqual([])
+})

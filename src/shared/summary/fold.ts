@@ -154,7 +154,7 @@ function changed(all: All, event: Recorded, ring: Omit<Summaries, 'all'>): All {
     case 'transfer':
       return withTransfer(all, event)
     case 'view-changed':
-      return withView(all, event)
+      return withView(withoutKeyCount(all, event), event)
     case 'keys-found':
       return newcomer(all, event.node, ({ recovered }) => ({ recovered: recovered + event.keys }))
     case 'health-changed':
@@ -207,10 +207,13 @@ const REACTIONS: ReadonlySet<LabEvent['type']> = new Set([
 
 /** Applies an event to every departure that it concerns. */
 function withReactions(all: All, event: Recorded): All {
-  if (!REACTIONS.has(event.type)) return all
+  return REACTIONS.has(event.type) ? mapDepartures(all, (departure) => afterEvent(departure, event)) : all
+}
+
+function mapDepartures(all: All, change: (departure: Departure) => Departure): All {
   return mapped(all, (one) => {
     if (!('departures' in one)) return one
-    const departures = mapped(one.departures, (departure) => afterEvent(departure, event))
+    const departures = mapped(one.departures, change)
     return departures === one.departures ? one : { ...one, departures }
   })
 }
@@ -286,6 +289,15 @@ function withJoined(all: All, event: EventOf<'node-state'>, episodes: Episodes):
   const wasDown = latest?.newcomers.some(({ node, state }) => node === event.node && state === 'down') === true
   const joining = wasDown && event.before === 'joining' ? withNewcomer(all, event, episodes) : all
   return newcomer(joining, event.node, ({ state }) => (state === 'joining' ? { state: 'in' } : {}))
+}
+
+/** A departing node that gives a range to a joining node has two heirs, and neither of them gets all its keys. */
+function withoutKeyCount(all: All, { node, end }: EventOf<'view-changed'>): All {
+  const isIt = (one: Newcomer): boolean => one.node === node
+  const taker = newest(all, 'join', ({ newcomers }) => newcomers.some(isIt))?.newcomers.find(isIt)
+  const range = taker?.ranges.find((one) => one.end === end && one.isOwned)
+  if (range === undefined || (!range.isPending && taker?.state !== 'joining')) return all
+  return mapDepartures(all, (one) => (one.node === range.from && one.end === null ? { ...one, keys: null } : one))
 }
 
 function withView(all: All, { node, end }: EventOf<'view-changed'>): All {

@@ -177,9 +177,13 @@ function isTrueOfChange(clause: string, summary: Exclude<Summary, { kind: 'reque
       /^\w+ took over its range( meanwhile)?$|^It handed its range to /,
       () => hasOwned(a, actor) && hasOwned(actor, actor)
     ],
+    [/^\w+ took over its (\d+ keys|key)$/, () => hasOwned(a, actor) && hadKeys(actor)],
     [
-      /^\w+ took over its (\d+ keys|key)$|^It handed its (\d+ keys|key) to /,
-      () => hasOwned(a, actor) && hadKeys(actor)
+      /^It handed its (\d+ keys|key) to /,
+      () =>
+        hasOwned(a, actor) &&
+        hadKeys(actor) &&
+        n <= [...truth.keys.values()].filter(({ id }) => hasOwned(actor, id) && hasOwned(a, id)).length
     ],
     [/^It hands over its range first$/, () => is('leaving')(actor)],
     [/^It hands over its (\d+ keys|key) first$/, () => hadKeys(actor)],
