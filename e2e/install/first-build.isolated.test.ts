@@ -1,13 +1,17 @@
 /** The build's last step, which moves it into `out/`, on an imitated Windows. */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { accessSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { ensureBuilt } from '../../scripts/lib/build.mjs'
 import { ROOT } from '../../scripts/lib/project.mjs'
 
 vi.mock('node:fs', async (original) => {
-  const fs = await original<{ renameSync: typeof renameSync }>()
-  return { ...fs, renameSync: vi.fn<typeof renameSync>(fs.renameSync) }
+  const fs = await original<{ accessSync: typeof accessSync; renameSync: typeof renameSync }>()
+  return {
+    ...fs,
+    accessSync: vi.fn<typeof accessSync>(fs.accessSync),
+    renameSync: vi.fn<typeof renameSync>(fs.renameSync)
+  }
 })
 vi.mock('../../scripts/lib/web.mjs', () => ({ editorPage: async () => ({ html: '', licenses: [] }) }))
 vi.mock('../../scripts/lib/project.mjs', async (original) => {
@@ -56,4 +60,16 @@ test("a rebuild replaces its bundles, and leaves the user's files in out/", asyn
   expect(readdirSync(join(ROOT, 'out')).sort()).toEqual(['.built-from', 'grades', 'notes.txt', 'renderer'])
   expect(readdirSync(join(ROOT, 'out/grades'))).toEqual(['grades.csv'])
   expect(readdirSync(join(ROOT, 'out/renderer')).sort()).toEqual(['licenses.json', 'python.html'])
+})
+
+test('a rebuild renames an out/ that it may not write, and deletes nothing in it', async () => {
+  await ensureBuilt()
+  writeFileSync(join(ROOT, 'out/notes.txt'), 'x')
+  vi.mocked(accessSync).mockImplementationOnce(() => {
+    throw Object.assign(new Error('permission denied'), { code: 'EACCES' })
+  })
+  await ensureBuilt({ force: true })
+  const [out = '', old = ''] = readdirSync(ROOT).sort()
+  expect(readdirSync(join(ROOT, out)).sort()).toEqual(['.built-from', 'renderer'])
+  expect(readdirSync(join(ROOT, old)).sort()).toEqual(['.built-from', 'notes.txt', 'renderer'])
 })

@@ -1,6 +1,6 @@
 /** Builds `out/` if the sources have changed since the last build. */
 import { createHash, randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { renameOver } from '../../src/main/util/rename-over.mjs'
 import { ROOT, complain, inRoot, requireUsablePath, runTool } from './project.mjs'
@@ -111,13 +111,27 @@ export async function buildVirtualLab() {
   if (code !== 0) throw new Error(`the tests' lab cannot be built:\n${output}`)
 }
 
+/** After a first build with `sudo`, `out/` belongs to root. */
+function isReadOnly(folder) {
+  try {
+    accessSync(folder, constants.W_OK)
+    return false
+  } catch ({ code }) {
+    return code === 'EACCES'
+  }
+}
+
 /** Replaces only what the build makes, because `out/` may also hold the user's files. */
 function replaceOut(next) {
+  const suffix = randomUUID().slice(0, 8)
+  if (isReadOnly(inRoot('out'))) {
+    renameOver(inRoot('out'), inRoot(`out.old-${suffix}`), RENAME_TRIES)
+    complain(`Renamed out to out.old-${suffix}, because you may not write to it.`)
+  }
   mkdirSync(inRoot('out'), { recursive: true })
   // Without a stamp, an interrupted replacement does not pass for a complete build.
   rmSync(inRoot('out', STAMP), { force: true })
   const names = [...readdirSync(next).filter((one) => one !== STAMP), STAMP]
-  const suffix = randomUUID().slice(0, 8)
   // A folder that root has built can be renamed only within its parent.
   const oldOf = (name) => inRoot('out', `.${name}.old-${suffix}`)
   for (const name of names) {
