@@ -15,3 +15,13 @@ test.skipIf(process.platform === 'win32')('a linked table stays linked, and its 
   expect([readFileSync(target, 'utf8'), readFileSync(`${link}.old`, 'utf8')]).toEqual(['new', 'old'])
   expect(statSync(`${link}.old`).mode & 0o777).toBe(0o600)
 })
+
+test.skipIf(process.platform === 'win32')('if the copy of a table cannot be made, the error names the copy', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'torus-lab-output-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  // The copy's name is too long. Permissions would not stop root.
+  const table = join(folder, `${'a'.repeat(250)}.csv`)
+  writeFileSync(table, 'old')
+  expect(() => writeOutput(table, 'new')).toThrow(/\.csv\.old$/)
+  expect(readFileSync(table, 'utf8')).toBe('old')
+})

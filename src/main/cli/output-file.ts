@@ -12,12 +12,15 @@ import { oneLine, printLine } from './terminal'
  */
 export function writeOutput(file: string, text: string | null, ownPage?: RegExp): void {
   const before = existsSync(file) ? statSync(file) : null
+  const needsBackup = before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage)
+  const old = needsBackup ? freeOldName(file) : null
+  const table = text !== null && ownPage === undefined ? before : null
   try {
-    if (before?.isFile() === true && before.size > 0 && mustKeep(file, text, ownPage))
-      keep(file, text !== null && ownPage === undefined ? before : null)
+    if (old !== null) keep(file, old, table)
     else if (text === null && before?.isFile() === true) rmSync(file)
   } catch (cause) {
-    throw writeError(file, cause)
+    // Copying a table writes only the copy.
+    throw writeError(table === null ? file : (old ?? file), cause)
   }
   if (text !== null) writeNamed(file, text, { makesFolder: true })
 }
@@ -28,10 +31,14 @@ function mustKeep(file: string, text: string | null, ownPage?: RegExp): boolean 
   return file.endsWith('.csv') && readTextOrNull(file) !== text?.replace(/^\ufeff/, '')
 }
 
-/** A table that is about to be replaced is copied, so that it keeps its links, its owner and its permissions. */
-function keep(file: string, table: Stats | null): void {
+function freeOldName(file: string): string {
   let old = `${file}.old`
   for (let n = 2; existsSync(old); n++) old = `${file}.${n}.old`
+  return old
+}
+
+/** A table that is about to be replaced is copied, so that it keeps its links, its owner and its permissions. */
+function keep(file: string, old: string, table: Stats | null): void {
   if (table === null) renameOver(file, old)
   else {
     copyFileSync(file, old)
