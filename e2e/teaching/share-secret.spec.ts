@@ -17,7 +17,8 @@ for (const hasFile of [false, true])
       await win.chooseFromMenu('More', 'Share this ring…')
       const form = win.dialog('Share this ring')
       await expect(form).toContainText(hasFile ? 'To revoke the link, delete that file' : 'Use the same link next time')
-      await expect(form.getByRole('checkbox')).toHaveCount(hasFile ? 1 : 2)
+      await expect(form.getByRole('checkbox', { name: 'Use the same link next time' })).toHaveCount(hasFile ? 0 : 1)
+      await expect(form.getByRole('checkbox', { name: 'Use the same address next time' })).toHaveCount(hasFile ? 1 : 0)
     } finally {
       await lab.stop()
     }
