@@ -112,3 +112,19 @@ test('in the smallest desktop window, the dialog does not cover the message abou
   await toast.getByRole('button', { name: 'Dismiss' }).click()
   await expect(dialog).toBeVisible()
 })
+
+test('in the smallest desktop window, a running task does not cover a dialog', async ({ win, lab }) => {
+  await win.page.setViewportSize({ width: 880, height: 600 })
+  await lab.call('latency.set', { from: null, to: null, ms: 50 })
+  await lab.call('key.generate', { count: 20_000 })
+  const card = win.page.getByRole('list', { name: 'Running tasks' })
+  await expect(card).toBeVisible()
+  await win.command('Keyboard shortcuts')
+  await expect(win.dialog('Keyboard shortcuts')).toBeVisible()
+  const isUnderDialog = () =>
+    card.evaluate((element) => {
+      const { left, top } = element.getBoundingClientRect()
+      return document.elementFromPoint(left + 10, top + 10)?.closest('[role=dialog]') != null
+    })
+  await expect.poll(isUnderDialog).toBe(true)
+})
