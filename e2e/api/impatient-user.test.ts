@@ -11,6 +11,7 @@ import {
   shortestRun
 } from '../../src/main/lab/test/oracle/user'
 import type { Watcher } from '../../src/main/lab/test/oracle/watcher'
+import { NO_SUMMARIES, summariesAfter } from '../../src/shared/summary/fold'
 import { watchPanels } from './panel-models'
 import { watchRequests } from './request-captions'
 
@@ -72,4 +73,17 @@ test('a node that leaves while a joining node takes a part of its range does not
   const { errors, transcript } = await playRun({ ...ring, followsKey: true, slowMotion: 'actions', actions })
   expect(transcript).toMatch(/ joins\..* is about to leave\./s)
   expect(errors, transcript).toEqual([])
+})
+
+test('a node that hands all its keys to a joining node keeps their count', async () => {
+  const ring = { seed: 9, machines: 4, virtualNodes: 3, replicas: 3, keys: 60 }
+  const actions = [
+    { kind: 'leave', afterMs: 5000, node: 0 },
+    { kind: 'add', afterMs: 2000, node: 0 },
+    { kind: 'esc', afterMs: 100, node: 0 }
+  ] as const
+  const watchers: Watcher[] = []
+  await playRun({ ...ring, followsKey: true, slowMotion: 'actions', actions }, (one) => watchers.push(one))
+  const leave = summariesAfter(NO_SUMMARIES, watchers[0]!.events).all.find(({ kind }) => kind === 'leaving')
+  expect(leave).toMatchObject({ departures: [{ keys: 11, end: 'left' }] })
 })

@@ -296,7 +296,7 @@ function withoutKeyCount(all: All, { node, end }: EventOf<'view-changed'>): All 
   const isIt = (one: Newcomer): boolean => one.node === node
   const taker = newest(all, 'join', ({ newcomers }) => newcomers.some(isIt))?.newcomers.find(isIt)
   const range = taker?.ranges.find((one) => one.end === end && one.isOwned)
-  if (range === undefined || (!range.isPending && taker?.state !== 'joining')) return all
+  if (range === undefined || range.from === end || (!range.isPending && taker?.state !== 'joining')) return all
   return mapDepartures(all, (one) => (one.node === range.from && one.end === null ? { ...one, keys: null } : one))
 }
 
