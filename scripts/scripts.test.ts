@@ -9,7 +9,7 @@ import { makeWhole } from './lib/make-whole.mjs'
 import { parseOnce } from './lib/options.mjs'
 import { run } from './lib/project.mjs'
 import { playwrightResults, searchFailure, unhandledResults, vitestResults } from './lib/results.mjs'
-import { setUpElectron, setUpOldestElectron } from './lib/setup.mjs'
+import { setUpElectron } from './lib/setup.mjs'
 
 const lock = {
   '': { version: '1.0.0' },
@@ -64,17 +64,6 @@ describe.skipIf(process.platform === 'win32')('the Electron of the tests', () =>
     vi.stubEnv('TORUS_LAB_ELECTRON_RUNTIME', join(folder, 'script'))
     onTestFinished(() => void vi.unstubAllEnvs())
     expect(await setUpElectron()).toEqual({ folder })
-  })
-
-  it('has an oldest version only if its script is beside the named one', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'runtime-'))
-    onTestFinished(() => void vi.unstubAllEnvs())
-    vi.stubEnv('TORUS_LAB_ELECTRON_RUNTIME', join(folder, 'script'))
-    expect(await setUpOldestElectron()).toBeNull()
-    writeFileSync(join(folder, 'electron-runtime'), `#!/bin/sh\necho '${folder}'\n`, { mode: 0o755 })
-    expect(await setUpOldestElectron()).toEqual({ folder })
-    vi.stubEnv('TORUS_LAB_ELECTRON_RUNTIME', '')
-    expect(await setUpOldestElectron()).toBeNull()
   })
 })
 

@@ -32,7 +32,6 @@ import {
   setUpElectron,
   setUpFirefox,
   setUpNode,
-  setUpOldestElectron,
   setUpTools
 } from './lib/setup.mjs'
 
@@ -41,7 +40,7 @@ requireNode(20, 19)
 const REPORTS = inRoot('test-results')
 const INSTALLED_ELECTRON = inRoot('node_modules/electron/dist')
 const ALL = ['unit', 'electron-node', 'simulator', 'browser', 'firefox', 'electron', 'packaged']
-const FULL = [...ALL, 'electron-25', ...Object.keys(PLATFORMS)]
+const FULL = [...ALL, ...Object.keys(PLATFORMS)]
 const GROUPS = {
   ...Object.fromEntries(FULL.map((suite) => [suite, [suite]])),
   web: ['web'],
@@ -124,7 +123,8 @@ async function simulatorSuite({ node, seeds = 100 }, more) {
   return results.reduce(addResults)
 }
 
-async function playwright(projects, { wrap = [], env = {}, suite = projects[0] }, { node, tag }, more) {
+async function playwright(projects, { wrap = [], env = {} }, { node, tag }, more) {
+  const [suite] = projects
   const report = inRoot(`test-results/${suite}.json`)
   const command = [...wrap, node, inRoot('node_modules/@playwright/test/cli.js'), 'test']
   const args = [
@@ -209,19 +209,6 @@ const SUITES = {
     if (path !== undefined) env.CHROMIUM_PATH = path
     if (part.tag.length === 0) await setUpTools(DIALOG_TOOLS)
     return playwright(['electron'], { wrap: display.wrap, env }, part, more)
-  },
-  /** The main workflow in the oldest Electron, which keeps `src/main` running on Node 18.15. */
-  async 'electron-25'(part, more) {
-    const electron = await setUpOldestElectron()
-    if (electron === null) {
-      print('The electron-25 suite was skipped: TORUS_LAB_ELECTRON_RUNTIME names no script beside an electron-runtime.')
-      return { ...noResults(), skipped: 1 }
-    }
-    const display = await setUpDisplay()
-    const missing = electron.missing ?? display.missing
-    if (missing !== undefined) return withoutTools('electron-25', missing)
-    const options = { suite: 'electron-25', wrap: display.wrap, env: { ELECTRON_OVERRIDE_DIST_PATH: electron.folder } }
-    return playwright(['electron'], options, { ...part, tag: PARTS.first.tag }, more)
   },
   async packaged(part, more) {
     const electron = await setUpElectron()

@@ -10,7 +10,7 @@ const SOCKET = 'wayland-test'
 
 test('the main job on Wayland', async () => {
   const runtime = mkdtempSync(join(tmpdir(), 'torus-lab-wayland-'))
-  // Weston draws into X, because its headless backend has no input seat, without which Electron 25 crashes.
+  // Weston draws into X, because its headless backend has no input seat.
   const weston = startProgram(
     'weston',
     ['--backend=x11-backend.so', '--use-pixman', '--width=1600', '--height=1050', `--socket=${SOCKET}`, '--no-config'],

@@ -2,7 +2,7 @@
  * Finds or installs what the tests need: Chromium, a display, Electron and system tools. Reports why if one is missing.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { findElectron } from '../../src/main/cli/launch/electron.mjs'
 import { ROOT, inRoot, run, runNpm, print } from './project.mjs'
 
@@ -143,14 +143,4 @@ export async function setUpElectron() {
   const { missing, advice } = await findElectron(ROOT)
   if (advice !== undefined) print(advice)
   return missing === undefined ? { folder: override ?? null } : { missing }
-}
-
-/**
- * Electron 25, from the script `electron-runtime` beside the one that TORUS_LAB_ELECTRON_RUNTIME names; null if there is
- * no such script. The tests look nowhere else, so that they run nothing outside the checkout unasked.
- */
-export async function setUpOldestElectron() {
-  const named = process.env.TORUS_LAB_ELECTRON_RUNTIME
-  const script = named && resolve(ROOT, dirname(named), 'electron-runtime')
-  return script && existsSync(script) ? electronFrom(script) : null
 }

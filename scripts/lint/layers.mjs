@@ -3,7 +3,7 @@ import { dirname, relative, resolve, sep } from 'node:path'
 
 /** Packages that a module may not import, and what to do instead. */
 const ELECTRON = [/^electron(\/|$)/, 'Electron belongs to src/main/desktop and the preload: pass in what is needed.']
-const NEW_NODE = [/^node:(sqlite|sea|test)/, 'main and host run on Node 18.15 too: use a library from package.json.']
+const NEW_NODE = [/^node:(sqlite|sea|test)/, 'main and host run on Node 20.19 too: use a library from package.json.']
 const ALL = [/./, 'the protocol core takes a Transport, Clock, Random or Store (chord/ports.ts) and no package.']
 const SYSTEM = [/^(node:|electron|@grpc|ws$)/, 'take a Transport, Clock, Random or Handler (chord/ports.ts).']
 const NOT_ANYWHERE = [/^(node:|electron|@grpc|ws$|react)/, 'src/shared runs anywhere: plain data and zod only.']

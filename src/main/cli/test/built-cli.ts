@@ -16,7 +16,7 @@ export async function buildCli(): Promise<string> {
     build: {
       ssr: true,
       outDir,
-      target: 'node18',
+      target: 'node20.19',
       minify: false,
       rollupOptions: {
         input: {

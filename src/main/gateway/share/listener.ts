@@ -136,11 +136,7 @@ export class ShareListener {
     }, MAX_HEADER_BYTES)
     server.maxConnections = CONNECTIONS_PER_VIEWER * limits.viewers
     server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head))
-    const bound = await listen(server, port, host).catch((cause: unknown) => {
-      // Node 18 starts the server's timer when it is created.
-      server.close()
-      throw cause
-    })
+    const bound = await listen(server, port, host)
     this.#servers.set(host, server)
     return bound
   }
