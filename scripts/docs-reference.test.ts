@@ -23,8 +23,7 @@ type Spec = Partial<CommandSpec & CommandGroup>
 const flagsOf = (options: Options): string[] =>
   Object.entries(options)
     .filter(([name, { hidden }]) => hidden !== true && name !== 'help')
-    .flatMap(([name, { alias }]) => (alias === undefined ? [name] : [name, alias]))
-    .map((name) => `\`--${name}\``)
+    .map(([name]) => `\`--${name}\``)
 
 /** Options that several commands share, which the page lists once. */
 const SHARED_FLAGS = {

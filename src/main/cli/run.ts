@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { CommanderError } from 'commander'
 import { messageOf } from '../../shared/util/errors'
 import { isCommand, isLink, mainHelp } from '../startup/command-line'
-import { buildCommand, isBadInput, type Options } from '../startup/options'
+import { buildCommand, isBadInput } from '../startup/options'
 import { checkedExitCode, onOutputLost, OutputLost } from '../startup/pipes'
 import { EXIT } from '../startup/exit-codes'
 import { COMMANDS } from './program'
@@ -39,14 +39,8 @@ function reportError(cause: unknown): number {
 }
 
 /** Loads only the command that is named, and runs it. */
-async function runCommand([name = '', ...given]: readonly string[]): Promise<number> {
+async function runCommand([name = '', ...rest]: readonly string[]): Promise<number> {
   const spec = Object.hasOwn(COMMANDS, name) ? await COMMANDS[name]?.load() : undefined
-  let rest = given
-  if (spec !== undefined && 'strict' in spec) {
-    // As released, these commands ignore a leading `--` if options follow it, and print help whatever else is given.
-    if (rest[0] === '--' && rest.slice(1).some((arg) => isOptionOf(spec.options, arg))) rest = rest.slice(1)
-    if (rest.includes('--help') || rest.includes('-h')) rest = ['--help']
-  }
   // The other commands are listed so that commander can suggest one for a typo.
   const commands = Object.fromEntries(
     Object.entries(COMMANDS).map(([one, { description }]) => [one, { description, ...(one === name ? spec : {}) }])
@@ -56,12 +50,6 @@ async function runCommand([name = '', ...given]: readonly string[]): Promise<num
   program.helpInformation = () => mainHelp(COMMANDS)
   await program.parseAsync([name, ...rest], { from: 'user' })
   return code
-}
-
-/** Whether an argument is `--` or names an option of the table. */
-function isOptionOf(options: Options, arg: string): boolean {
-  const names = Object.entries(options).flatMap(([name, { alias = name }]) => [`--${name}`, `--${alias}`])
-  return arg === '--' || names.includes(arg.replace(/=.*/s, ''))
 }
 
 /** Whether the command line starts with a window option, a file or a link rather than a command. */

@@ -122,7 +122,9 @@ describe('command line of the installed program', () => {
 
   test('names unknown options and missing values', () => {
     expect(() => read('--nodez=3')).toThrow(new OptionError('unknown option: --nodez'))
-    expect(() => read('-x')).toThrow(new OptionError('unknown option: -x'))
+    expect(() => read('-x')).toThrow(
+      new OptionError('unknown option: -x (put -- before an argument that starts with a dash)')
+    )
     expect(() => read('--open')).toThrow(new OptionError('--open is missing its value'))
     expect(() => read('--user-data-dir=')).toThrow(new OptionError('--user-data-dir is missing its value'))
     expect(() => read('--open=')).toThrow('--open is missing its value')

@@ -24,7 +24,7 @@ export interface Option {
   /** Placeholder for the value in the help. */
   readonly value?: string
   readonly short?: string
-  /** A former name that still works. */
+  /** A former name, which works but is left out of help and completion. */
   readonly alias?: string
   readonly default?: string | boolean
   readonly choices?: readonly string[]
@@ -71,8 +71,6 @@ export interface CommandSpec<T extends Options = Options> {
   readonly options: T
   /** Printed at the end of the help. */
   readonly notes?: string
-  /** Refuses an option value that is empty or looks like an option. Off for commands released without the check. */
-  readonly strict?: boolean
   /** Returns the exit code. Throws OptionError. */
   run(values: Values<T>, ...args: string[]): Promise<number> | number
 }
@@ -99,7 +97,7 @@ const argumentsOf = (command: Command): string[] =>
   })
 
 /** Rewrites an error of commander in our form: lower case, noun first, value last. */
-function rephrase(text: string, { options = {}, strict }: Partial<CommandSpec>): string {
+function rephrase(text: string, { options = {}, arguments: operands }: Partial<CommandSpec>): string {
   const [, name, value] = /^error: unknown option '--([^=]+)=([^]*)'/.exec(text) ?? []
   if (name !== undefined)
     return name === 'help' || Object.hasOwn(options, name)
@@ -111,11 +109,14 @@ function rephrase(text: string, { options = {}, strict }: Partial<CommandSpec>):
     .replace(/^(unknown command|unknown option|missing required argument) '([^']+)'/, '$1: $2')
     .replace(/^option '(\S+) .*' argument missing$/, '$1 is missing its value')
     .replace(/^required option '(\S+) .*/, 'missing required option: $1')
-    .replace(/^unknown option: -[^-].*$/, strict ? '$&' : '$& (put -- before an argument that starts with a dash)')
+    .replace(
+      /^unknown option: -[^-].*$/,
+      operands === undefined ? '$&' : '$& (put -- before an argument that starts with a dash)'
+    )
 }
 
 /** Registers the options of a table. Returns the object that parsing `args` fills in. */
-function addOptions(command: Command, { options = {}, strict }: Partial<CommandSpec>, args: readonly string[]) {
+function addOptions(command: Command, { options = {} }: Partial<CommandSpec>, args: readonly string[]) {
   const values: Record<string, string | string[] | boolean> = {}
   const given = new Set<string>()
   for (const [key, option] of Object.entries(options)) {
@@ -124,8 +125,7 @@ function addOptions(command: Command, { options = {}, strict }: Partial<CommandS
     const help = [
       description,
       choices === undefined ? '' : `: ${choices.join(', ')}`,
-      typeof option.default === 'string' ? ` (default: ${option.default})` : '',
-      alias === undefined ? '' : `\n(also --${alias})`
+      typeof option.default === 'string' ? ` (default: ${option.default})` : ''
     ].join('')
     for (const name of alias === undefined ? [key] : [key, alias]) {
       const operand = type === 'string' ? ` <${value}${variadic ? '...' : ''}>` : ''
@@ -137,7 +137,7 @@ function addOptions(command: Command, { options = {}, strict }: Partial<CommandS
       command.on(`option:${name}`, (text?: string) => {
         // A negative number is a value, so that the range check can name it.
         const isOption = /^-[^\d]/.test(text ?? '') && !args.includes(`--${name}=${text}`)
-        if (strict && (text === '' || isOption)) throw new OptionError(`--${name} is missing its value`)
+        if (text === '' || isOption) throw new OptionError(`--${name} is missing its value`)
         if (multiple || variadic) return void (values[key] = [...((values[key] ?? []) as string[]), text as string])
         // Commander would silently take the last value.
         if (given.has(key)) throw new OptionError(`option given twice: --${name}`)
@@ -193,7 +193,7 @@ export function buildCommand(
   })
 }
 
-/** Parses `args` strictly against a table, without running a command. Throws OptionError. */
+/** Parses `args` against a table, without running a command. Throws OptionError. */
 export function parseArguments<T extends Options>(
   args: readonly string[],
   options: T
@@ -203,7 +203,7 @@ export function parseArguments<T extends Options>(
     parsed = { values: values as Values<T>, rest }
     return 0
   }
-  buildCommand('', { options, arguments: { '[ARG...]': '' }, strict: true, run }, args).parse(args, { from: 'user' })
+  buildCommand('', { options, arguments: { '[ARG...]': '' }, run }, args).parse(args, { from: 'user' })
   return parsed
 }
 

@@ -26,7 +26,6 @@ export const attachCommand = defineCommand({
   options: OPTIONS,
   notes: `Set TORUS_LAB_RING_TOKEN to the token that the nodes require of observers. Nodes
 that refuse it are seen from outside only. The ring outlives the lab.`,
-  strict: true,
   run: attach
 })
 

@@ -45,10 +45,24 @@ describe('help and completion', () => {
   })
 
   test('help is printed on request, and for a missing subcommand', async () => {
-    expect((await ran('sim', '--seeds', '--help')).out).toContain('(also --places)')
+    expect((await ran('sim', '--seeds', '1', '--help')).out).toContain('usage: torus-lab sim')
     expect((await ran('help', 'put')).out).toContain('usage: torus-lab put')
     expect((await ran('--help')).out).toContain('--user-data-dir DIR')
     expect((await ran('snapshot')).code).toBe(2)
+  })
+
+  test.each([
+    ['sim', '--seeds'],
+    ['node', '--data'],
+    ['ring', '--observers'],
+    ['token', '--ring-secret'],
+    ['status', '--at']
+  ])('%s refuses a value of %s that is empty or looks like an option', async (name, option) => {
+    for (const value of ['', '--json'])
+      expect(await ran(name, option, value, '--unknown')).toMatchObject({
+        code: 2,
+        err: `torus-lab: ${option} is missing its value\n`
+      })
   })
 
   test('the scripts offer commands and options', async () => {

@@ -70,7 +70,6 @@ export const gradeCommand = defineCommand({
   options: OPTIONS,
   notes: `The programs run with your rights: docs/teach/grading.md shows how to use a container.
 Exit codes: 0 the grades are written, whatever they are; 2 bad input.`,
-  strict: true,
   run
 })
 

@@ -58,7 +58,6 @@ export const levelsCommand = defineCommand({
   options: OPTIONS,
   notes: `docs/reference/program-protocol.md describes the messages and the levels.
 Exit codes: 0 all levels pass, bonus levels aside; 1 one fails; 2 bad input.`,
-  strict: true,
   run
 })
 

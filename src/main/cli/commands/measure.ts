@@ -28,7 +28,6 @@ const PLOTS = [
 export const measureCommand = defineCommand({
   options: OPTIONS,
   notes: 'Exit codes: 0 everything was measured; 1 the program failed, and values are blank; 2 bad input.',
-  strict: true,
   run
 })
 

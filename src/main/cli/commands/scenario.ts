@@ -30,7 +30,7 @@ const OPTIONS = {
 const notes = `docs/teach/scenarios.md describes the file format.
 Exit codes: 0 all expectations met, 1 some not met, 2 a file is invalid (errors
 give line and column) or a report cannot be written.`
-const SHARED = { options: OPTIONS, notes, strict: true, run }
+const SHARED = { options: OPTIONS, notes, run }
 
 export const scenarioCommand = defineCommand({ ...SHARED, arguments: { '<FILE...>': 'scenario files' } })
 export const checkCommand = defineCommand({ ...SHARED, arguments: { '<FILE>': 'a scenario file' } })

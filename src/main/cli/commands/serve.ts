@@ -29,7 +29,6 @@ import { printLine } from '../terminal'
 
 export const serveCommand = defineCommand({
   options: SERVE_OPTIONS,
-  strict: true,
   run(values) {
     if (values.version !== true) return serveLab(serveOptionsOf(values))
     printLine(`torus-lab ${version}`)

@@ -20,7 +20,6 @@ export const starterCommand = defineCommand({
   completions: LANGUAGES,
   options: {},
   notes: 'docs/reference/program-protocol.md describes the messages and the levels.',
-  strict: true,
   run(_values, language = '', folder = '.') {
     const known = LANGUAGES.find((one) => one === language)
     if (known === undefined) throw new OptionError(`unknown language: ${language} (use ${LANGUAGES.join(', ')})`)

@@ -73,10 +73,10 @@ test('serve runs without a home folder', async () => {
   expect(await lab.ended).toEqual({ code: 0, output })
 })
 
-test('scenario takes a file that starts with a dash after --, and still takes options there', async () => {
+test('scenario takes a file that starts with a dash after --', async () => {
   const missing = await start('', ['scenario', '--', '-missing']).ended
   expect(missing).toEqual({ code: 2, output: 'no such file: -missing\n' })
   copyFileSync(join(import.meta.dirname, '../../../../resources/scenarios/hung-owner.jsonc'), join(folder, '-file'))
-  const played = await start('', ['scenario', '--', '--sim', '--', '-file']).ended
+  const played = await start('', ['scenario', '--sim', '--', '-file']).ended
   expect(played).toMatchObject({ code: 0, output: expect.stringContaining('1 passed') })
 })

@@ -41,7 +41,6 @@ lost, and the ring must be ideal within 60 s of each step. Needs Linux, iproute2
 and permission to create namespaces.
 Exit codes: 0 passed, 1 failed, 2 bad option, 4 this system cannot create the
 hosts (the reason is printed).`,
-  strict: true,
   run
 })
 

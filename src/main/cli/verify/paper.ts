@@ -23,7 +23,6 @@ export const paperCommand = defineCommand({
   options: OPTIONS,
   notes: `Exit codes: 0 all figures within bounds, 1 a figure out of bounds, 2 bad option
 or a folder that cannot be written.`,
-  strict: true,
   run
 })
 

@@ -27,7 +27,6 @@ export const simCommand = defineCommand({
 the command that replays it, and the fewest faults found that reproduce it.
 Exit codes: 0 clean, 1 safety violation, 2 bad option or fewer than --min-seeds
 run, 3 the ring did not heal, 4 the code under test crashed.`,
-  strict: true,
   run(values) {
     const options = readOptions(values)
     if (options.group) return runGroups(options)

@@ -28,7 +28,6 @@ const READ_LIMIT_MS = 15_000
 export const tortureCommand = defineCommand({
   options: TORTURE_OPTIONS,
   notes: TORTURE_NOTES,
-  strict: true,
   run: (values) => run(readTorture(values))
 })
 

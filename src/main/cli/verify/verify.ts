@@ -32,7 +32,6 @@ export const verifyCommand = defineCommand({
   notes: `Without options: ids mod 5, r = 2, both guards, and a ring growing from one node.
 Exit codes: 0 clean, 1 safety violation, 2 bad option or search not finished,
 3 the ideal ring is unreachable, 4 the code under test crashed.`,
-  strict: true,
   run: verify
 })
 
