@@ -112,7 +112,7 @@ export class CloseGuard {
     const path = await chooseSavePath(window, fileName(new Date(), 'torus.json'))
     if (path === null) return false
     const snapshot = await userSnapshot(this.#lab)
-    writeNamed(path, `${JSON.stringify(snapshot, null, 2)}\n`)
+    writeNamed(path, `${JSON.stringify(snapshot, null, 2)}\n`, { isPrivate: true })
     if (snapshot.warning === undefined) return true
     const { response } = await dialog.showMessageBox(window, {
       type: 'warning',

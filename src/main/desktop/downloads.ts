@@ -30,7 +30,7 @@ async function save(item: DownloadItem, contents: WebContents): Promise<Download
     const window = BrowserWindow.fromWebContents(contents)
     if (window !== null) path = await chooseSavePath(window, name)
     if (path === null) return { url, path: '', state: 'cancelled' }
-    writeNamed(path, bytes, { makesFolder: true })
+    writeNamed(path, bytes, { makesFolder: true, isPrivate: true })
     return { url, path, state: 'saved' }
   } catch {
     return { url, path: path ?? '', state: 'failed' }

@@ -2,14 +2,14 @@ import { rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { messageOf } from '../../shared/util/errors'
-import { makeFolders } from '../util/make-folders'
+import { makePrivateFolders } from '../util/make-folders'
 
 /**
  * Creates the profile folder, and checks that it and the temporary folder are writable. Throws an error with the
  * reason.
  */
 export function prepareProfile(folder: string, temporary = tmpdir()): void {
-  writable('profile folder', folder, () => makeFolders(folder))
+  writable('profile folder', folder, () => makePrivateFolders(folder))
   // It holds the socket through which a second instance reaches the first.
   writable('temporary folder', temporary)
 }

@@ -140,7 +140,7 @@ export class RunWriter implements RecordingSink {
 
   async #append(name: string, text: string | readonly string[]): Promise<void> {
     // Another lab may have deleted the folder to free space.
-    await mkdir(this.#folder, { recursive: true })
+    await mkdir(this.#folder, { recursive: true, mode: 0o700 })
     await writeFile(join(this.#folder, name), text, { flag: 'a', mode: 0o600 })
   }
 

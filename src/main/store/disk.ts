@@ -2,9 +2,10 @@
  * A LevelDB data folder, opened by one process at a time and tagged with its kind and version. Problems that the user
  * has to fix (in use, full, wrong version, damaged, not a data folder) are reported before anything is changed.
  */
-import { closeSync, constants, existsSync, mkdirSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { closeSync, constants, openSync, readFileSync, statSync, writeSync } from 'node:fs'
+import { join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
+import { makePrivateFolders } from '../util/make-folders'
 import { crcOf } from './crc32c'
 import { deletedError, DiskError, diskError, reasonOf } from './disk-error'
 import { contentOf, hasDatabase, lacksManifest, repairFiles } from './leveldb-repair'
@@ -181,7 +182,7 @@ function lockOf(folder: string): string | null {
 function checkFolder(folder: string): ReturnType<typeof contentOf> {
   let content: ReturnType<typeof contentOf>
   try {
-    make(folder)
+    makePrivateFolders(folder)
     content = contentOf(folder, SUM_FILE)
   } catch (cause) {
     throw new DiskError('io', `data folder cannot be used: ${folder}: ${reasonOf(cause)}`, { cause })
@@ -189,18 +190,6 @@ function checkFolder(folder: string): ReturnType<typeof contentOf> {
   if (content === 'other') throw new DiskError('foreign', `not a data folder, and not empty: ${folder}`)
   if (content === 'headless') throw new DiskError('damaged', `data folder is damaged: ${folder}: CURRENT is missing`)
   return content
-}
-
-/** Creates one level at a time: a recursive mkdir reports the wrong error on a read-only disk. */
-function make(folder: string): void {
-  if (existsSync(folder)) return
-  make(dirname(folder))
-  try {
-    mkdirSync(folder)
-  } catch (cause) {
-    // Another node may have just created it.
-    if (!existsSync(folder)) throw cause
-  }
 }
 
 async function identityOf(level: Level, folder: string, kind: string): Promise<DiskIdentity | null> {

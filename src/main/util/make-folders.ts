@@ -17,3 +17,8 @@ export function makeFolders(folder: string, mode?: number): void {
     if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) throw cause
   }
 }
+
+/** Like `makeFolders`, but only the user can enter a new folder. A folder that exists keeps its mode. */
+export function makePrivateFolders(folder: string): void {
+  makeFolders(folder, 0o700)
+}

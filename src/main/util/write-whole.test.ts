@@ -105,3 +105,17 @@ test('writeNew leaves an existing file alone', () => {
   expect(readFileSync(file, 'utf8')).toBe('first')
   if (process.platform !== 'win32') expect(statSync(file).mode & 0o777).toBe(0o600)
 })
+
+test.skipIf(process.platform === 'win32')(
+  'only the user can read a new private file, and an old one keeps its mode',
+  () => {
+    const file = join(folder, 'exports', 'ring.json')
+    const modes = () => [join(folder, 'exports'), file].map((path) => statSync(path).mode & 0o777)
+    writeNamed(file, 'first', { makesFolder: true, isPrivate: true })
+    expect(modes()).toEqual([0o700, 0o600])
+    chmodSync(join(folder, 'exports'), 0o755)
+    chmodSync(file, 0o644)
+    writeNamed(file, 'second', { makesFolder: true, isPrivate: true })
+    expect(modes()).toEqual([0o755, 0o644])
+  }
+)

@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { randomBytes } from 'node:crypto'
 import { dirname, join, resolve } from 'node:path'
-import { makeFolders } from './make-folders'
+import { makeFolders, makePrivateFolders } from './make-folders'
 import { FileError } from './regular-file'
 import { renameOver } from './rename-over.mjs'
 
@@ -43,21 +43,26 @@ const REFUSALS: Readonly<Record<string, string>> = {
  */
 export function writeWhole(file: string, text: string): void {
   withFileError(file, () => {
-    makeFolders(dirname(file))
-    replace(file, Buffer.from(text), (handle) => fchmodSync(handle, 0o600))
+    makePrivateFolders(dirname(file))
+    replace(file, Buffer.from(text), 0o600)
   })
 }
 
 /**
  * Writes a file that the user named, in the same way, but follows symbolic links, preserves the permissions, and writes
- * directly to a pipe or device. Throws FileError.
+ * directly to a pipe or device. With `isPrivate`, only the user can read a new file or folder. Throws FileError.
  */
-export function writeNamed(file: string, content: string | Buffer, { makesFolder = false } = {}): void {
+export function writeNamed(
+  file: string,
+  content: string | Buffer,
+  { makesFolder = false, isPrivate = false } = {}
+): void {
   withFileError(file, () => {
-    if (makesFolder) makeFolders(dirname(file))
+    const make = isPrivate ? makePrivateFolders : makeFolders
+    if (makesFolder) make(dirname(file))
     const bytes = typeof content === 'string' ? Buffer.from(content) : content
     const before = statSync(file, { throwIfNoEntry: false })
-    if (before === undefined) replace(missingTarget(file), bytes)
+    if (before === undefined) replace(missingTarget(file), bytes, isPrivate ? 0o600 : 0o666)
     else if (before.isFile()) replaceExisting(realpathSync(file), bytes, before)
     else writeFileSync(file, bytes)
   })
@@ -86,10 +91,10 @@ export function writeNew(file: string, text: string, isSecret = false): void {
 }
 
 /** Writes a temporary file in the same folder, syncs it, and renames it over `file`. */
-function replace(file: string, bytes: Buffer, prepare: (handle: number) => void = () => undefined): void {
+function replace(file: string, bytes: Buffer, mode: number, prepare?: (handle: number) => void): void {
   const fresh = join(dirname(file), `.${randomBytes(6).toString('hex')}.new`)
   try {
-    const handle = openSync(fresh, 'wx')
+    const handle = openSync(fresh, 'wx', mode)
     fill(handle, bytes, prepare)
     renameOver(fresh, file)
   } catch (cause) {
@@ -107,7 +112,7 @@ const IN_PLACE: ReadonlySet<string> = new Set(['EACCES', 'EPERM', 'EBUSY', 'EXDE
 
 function replaceExisting(file: string, bytes: Buffer, { uid, gid, mode }: Stats): void {
   try {
-    replace(file, bytes, (handle) => {
+    replace(file, bytes, 0o600, (handle) => {
       const { uid: ours, gid: group } = fstatSync(handle)
       if (ours !== uid || group !== gid) fchownSync(handle, uid, gid)
       fchmodSync(handle, mode & 0o777)

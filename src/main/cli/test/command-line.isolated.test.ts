@@ -1,5 +1,5 @@
 /** The command line against a ring of real nodes: text and JSON output, exit codes, and bad input. */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -214,6 +214,7 @@ describe('a lab', () => {
   test('exports its ring, and the file is checked', async () => {
     const file = join(mkdtempSync(join(tmpdir(), 'cli-')), 'ring.torus.json')
     expect((await ran('snapshot', 'export', file, ...atLab)).out).toBe(`written: ${file}\n`)
+    if (process.platform !== 'win32') expect(statSync(file).mode & 0o777).toBe(0o600)
     expect((await ran('snapshot', 'check', file)).out).toContain('3 nodes, 9 keys')
     const plain = await ran('snapshot', 'compare', file, file)
     expect(plain).toMatchObject({ code: 2, err: expect.stringContaining(`${file}: it has no record`) })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { type LinkAddress, linkAddress } from '../../../shared/api/share'
 import { MAX_SETTINGS_BYTES } from '../../../shared/ring/limits'
 import { fileToken } from '../../startup/api-options'
-import { makeFolders } from '../../util/make-folders'
+import { makePrivateFolders } from '../../util/make-folders'
 import { readTextFileSync } from '../../util/regular-file'
 import { writeWhole } from '../../util/write-whole'
 
@@ -43,7 +43,7 @@ export class SavedLink {
     if (this.#usersFile !== undefined) return secretIn(this.#usersFile)
     if (!isSaved) return randomBytes(SECRET_BYTES).toString('base64url')
     if (this.#folder === undefined) throw new Error('link cannot be saved: there is no settings folder')
-    makeFolders(this.#folder)
+    makePrivateFolders(this.#folder)
     return secretIn(join(this.#folder, SECRET_FILE))
   }
 

@@ -3,8 +3,9 @@
  * only one lab can open it at a time. Folders with records are deleted in two cases only: the user asked for it
  * (`forget`), or a replacement ring has been saved (`endReplacing`). Anything else that is in the way is quarantined.
  */
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
+import { makePrivateFolders } from '../../util/make-folders'
 import { renameOver } from '../../util/rename-over.mjs'
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import type { LabSettings } from '../../../shared/model/types'
@@ -229,7 +230,7 @@ export class DataFolder {
     if (existsSync(this.#before)) throw new LabFailure('conflict', `folder is in the way: ${this.#before}`)
     await this.#manifest?.beginReplacing()
     // Create it even for an empty ring: an undo uses the parked folder to tell which nodes are new.
-    mkdirSync(this.#nodes, { recursive: true })
+    makePrivateFolders(this.#nodes)
     renameOver(this.#nodes, this.#before)
   }
 
@@ -276,7 +277,7 @@ export class DataFolder {
   async #clearReplaced(manifest: Manifest): Promise<void> {
     if (manifest.replaced === null) return
     try {
-      mkdirSync(this.#nodes, { recursive: true })
+      makePrivateFolders(this.#nodes)
       for (const node of manifest.replaced) rmSync(join(this.#before, node), { recursive: true, force: true })
       const others = existsSync(this.#before) ? readdirSync(this.#before) : []
       for (const name of others) renameOver(join(this.#before, name), free(join(this.#nodes, name)))
