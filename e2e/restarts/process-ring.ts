@@ -42,15 +42,12 @@ export class Member {
   readonly folder: string
   /** The arguments of its original command. */
   readonly args: string[]
-  /** The build that it runs. */
-  cli: string
   #running: Running | null = null
 
-  constructor(address: string, folder: string, args: string[], cli: string) {
+  constructor(address: string, folder: string, args: string[]) {
     this.address = address
     this.folder = folder
     this.args = args
-    this.cli = cli
   }
 
   /** What its latest process has printed. */
@@ -60,7 +57,7 @@ export class Member {
 
   /** Runs its command, and resolves when it serves. Rejects with its output if it exits. */
   async start(args = this.args): Promise<void> {
-    this.#running = startProgram(process.execPath, [this.cli, 'node', ...args])
+    this.#running = startProgram(process.execPath, [CLI, 'node', ...args])
     await this.#running.prints(/Press Ctrl\+C/)
   }
 
@@ -110,7 +107,7 @@ export class ProcessRing {
   #rounds = 0
 
   /** Starts `size` nodes with three copies. All but the first have `--join` with the first one's address. */
-  static async start(size: number, hasFolders: boolean, cli = CLI): Promise<ProcessRing> {
+  static async start(size: number, hasFolders: boolean): Promise<ProcessRing> {
     const ring = new ProcessRing()
     const { members } = ring
     const parent = mkdtempSync(join(tmpdir(), 'torus-lab-restarts-'))
@@ -125,7 +122,7 @@ export class ProcessRing {
       const data = hasFolders ? ['--data', folder] : []
       const contact = i === 0 ? [] : ['--join', ring.first.address]
       const args = ['--listen', address, '--observers', join(parent, 'secret'), ...data, ...contact]
-      members.push(new Member(address, folder, args, cli))
+      members.push(new Member(address, folder, args))
     }
     for (const member of members) await member.start()
     await ring.settled()

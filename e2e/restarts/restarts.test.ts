@@ -36,6 +36,14 @@ describe.skipIf(process.platform === 'win32')('three processes', () => {
     await ring.expectWhole()
   })
 
+  test('a node that restarts after a crash without its --join warns', async () => {
+    const ring = await ProcessRing.start(2, false)
+    const second = ring.members[1] as Member
+    await second.stop('SIGKILL')
+    await second.start(['--listen', second.address])
+    await expect.poll(() => second.log).toMatch(/this node is on another ring.*--join 127/)
+  })
+
   test('a new ring at the first node’s address does not merge, and prints the command that rejoins the old one', async () => {
     const ring = await ProcessRing.start(3, true)
     const [first, second, third] = ring.members as [Member, Member, Member]

@@ -150,15 +150,14 @@ class Search {
       const isRefused = (await probeLiveness(prober, node, peers.timeoutMs)) === 'refused'
       return isRefused ? { state: 'ended' } : { state: 'silent', mayBeLost: true }
     }
-    const { views, ceilingMs, hasSilent, silent } = known.value
+    const { views, ceilingMs, silent } = known.value
     replica.install(views)
     replica.noteCeiling(ceilingMs)
     // A node that is joining or leaving has no pointers.
     if (around.status === 'rejected' && !isOffRing(around))
       return { state: 'silent', mayBeLost: true, suspects: silent }
     const pointers = around.status === 'fulfilled' ? [around.value.predecessor, ...around.value.successors] : []
-    // Nodes up to 0.5.0 do not name their suspects.
-    return { state: hasSilent && silent.length === 0 ? 'silent' : 'answered', suspects: silent, pointers }
+    return { state: 'answered', suspects: silent, pointers }
   }
 
   /** Whether the node is declared gone, or was proven dead and has not been heard from since. */

@@ -103,7 +103,7 @@ export class Rejoin {
 
   onEvent(event: NodeEvent): void {
     if (event.type === 'successors-changed' || event.type === 'predecessor-changed') this.#update()
-    // Nodes of 0.4.0 do not look for a missing node, but they probe one that has crashed.
+    // A ring looks only for its seeds and former peers, but it also probes any node that has crashed.
     else if (event.type === 'other-ring' && !event.isDialled) this.#onCaller({ id: event.peer, address: event.address })
   }
 
@@ -130,7 +130,7 @@ export class Rejoin {
     return !isTaken && isSkipped(node, peer.id)
   }
 
-  /** Tells a missing peer about this ring. One that already serves, or runs 0.4.0, needs a merge from this side. */
+  /** Tells a missing peer about this ring. One that already serves needs a merge from this side. */
   async #visit(peer: NodeRef): Promise<void> {
     const { caller, ring } = this.#options
     const membership = await membershipOf(caller, ring.id, peer, true)

@@ -1,4 +1,4 @@
-/** The ring identity of `torus-lab node`: new, saved, adopted, or absent as in release 0.3.0. */
+/** The ring identity of `torus-lab node`: new, saved, adopted, or absent from an old folder. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -19,19 +19,14 @@ const members: NodeProcess[] = []
 afterEach(() => Promise.all(members.splice(0).map((member) => member.abandon())))
 afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
-/** Like a node of release 0.3.0, neither sends an identity nor reads one. */
-class NoIdentity extends RingIdentity {
-  override learn(): void {}
-}
-
 interface Member extends NodeRef {
   process: NodeProcess
   ring: RingIdentity
 }
 
 /** A node that outlives the commands. By default it gets its identity as the command's node does. */
-async function member(through: readonly NodeRef[] = [], own?: RingIdentity, port = 0): Promise<Member> {
-  const server = await RingServer.bind({ space: SPACE_160, port })
+async function member(through: readonly NodeRef[] = [], own?: RingIdentity): Promise<Member> {
+  const server = await RingServer.bind({ space: SPACE_160, port: 0 })
   // The released folder's id is the hash of a loopback address, whose port the system may assign to this server.
   const self = { id: hashId(SPACE_160, `member at ${server.address}`), address: server.address }
   const addresses = through.map(({ address }) => address)
@@ -103,10 +98,11 @@ test('the folder of a 0.3.0 node opens, and gets an identity when a node joins t
   const folder = join(parent, 'released')
   cpSync(join(import.meta.dirname, '../../lab/test/released/node-31e42405'), folder, { recursive: true })
   let joined = ''
-  await withNode(['--data', folder], async (node) => {
+  const { err } = await withNode(['--data', folder], async (node) => {
     expect([await valueAt(node, 'colour'), await valueAt(node, 'size')]).toEqual(['blue', '7'])
     joined = (await member([node])).ring.id
   })
+  expect(err).toMatch(/name no peers.*--join HOST:PORT/)
   expect(joined).not.toBe('')
   await withNode(['--data', folder], async (node) => expect(await ringIdAt(node)).toBe(joined))
 })
@@ -118,18 +114,4 @@ test('the folder of a 0.3.0 node takes the identity of a ring that finds it', as
     await member([node], new RingIdentity({ id: 'upgraded first' }))
     expect(await ringIdAt(node)).toBe('upgraded first')
   })
-})
-
-test('a ring without an identity stays one ring while its nodes are upgraded', async () => {
-  const nodes = [await member([], new NoIdentity())]
-  for (let i = 0; i < 3; i++) nodes.push(await member(nodes.slice(0, 1), new NoIdentity()))
-  await ran('put', 'colour', 'blue', '--at', nodes[0]!.address)
-  // Nodes 0 and 2 join through old nodes, and so must not each create an identity.
-  for (const i of [0, 2, 1, 3]) {
-    const { process, address } = nodes[i]!
-    await process.stop(10_000)
-    nodes[i] = await member([nodes[(i + 1) % 4]!], undefined, Number(address.split(':')[1]))
-    await expectRing(nodes[i], 4)
-  }
-  for (const node of nodes) expect(await valueAt(node, 'colour')).toBe('blue')
 })

@@ -1,4 +1,4 @@
-/** Nodes of releases before 0.2.0, whose hello has no release number. Neither side admits the other. */
+/** Nodes with another protocol version. Neither side admits the other. */
 import { Client, credentials, Server, ServerCredentials, status } from '@grpc/grpc-js'
 import type { sendUnaryData, ServerDuplexStream, ServerUnaryCall, StatusObject } from '@grpc/grpc-js'
 import { afterEach, expect, test } from 'vitest'
@@ -12,6 +12,8 @@ import { deadNode, pingHandler, testNode } from '../../rpc/test/test-nodes'
 import { idWidth } from '../../rpc/wire/protobuf'
 import { findContacts } from '../node/contacts'
 
+/** The protocol version of release 0.7.9. */
+const OLD_VERSION = '0.2.0'
 const OLD = '1'.repeat(40)
 const NEW = '9'.repeat(40)
 const WIDTH = idWidth(SPACE_160)
@@ -21,9 +23,9 @@ afterEach(async () => {
 })
 
 const mismatch = (old: NodeRef, own: NodeRef): string =>
-  `nodes of two releases: ${old.address} runs Torus Lab 0.1.0, ${own.address} runs 0.2.0 or later: install one release for all nodes of a ring`
+  `nodes of two releases: ${old.address} has protocol version "0.2.0", ${own.address} has "0.8.0": stop all nodes of the ring, and start them with one release`
 
-/** Identifies itself and answers a hello, as those releases do. */
+/** Identifies itself and answers a hello with the old version. */
 async function releasedNode(): Promise<NodeRef> {
   const server = new Server()
   server.addService(rawService('Ring'), {
@@ -35,7 +37,7 @@ async function releasedNode(): Promise<NodeRef> {
       stream.once('data', (message: Buffer) =>
         new FrameReader(WIDTH).each(message, ({ hello }) => {
           if (hello === null) return
-          frames.hello(self, hello.node.id, { release: '' })
+          frames.hello(self, hello.node.id, { release: OLD_VERSION })
           stream.write(frames.take())
         })
       )
@@ -51,7 +53,7 @@ async function releasedNode(): Promise<NodeRef> {
   return self
 }
 
-test('joining through one fails with a message that names both releases', async () => {
+test('joining through one fails with a message that names both versions', async () => {
   const old = await releasedNode()
   const self = await deadNode(NEW)
   await expect(findContacts([old.address], self, SPACE_160)).rejects.toThrow(mismatch(old, self))
@@ -86,8 +88,8 @@ test('one that joins is refused with a message that its program prints, and the 
   stream.on('error', () => undefined)
   const end = new Promise<StatusObject>((resolve) => stream.on('status', resolve))
   const frames = new FrameWriter(WIDTH)
-  // Those releases send this request before they join.
-  frames.hello(old, NEW, { vouch: 'nonce', release: '' })
+  // A node sends this request before it joins.
+  frames.hello(old, NEW, { vouch: 'nonce', release: OLD_VERSION })
   stream.write(frames.take())
   expect(await end).toMatchObject({ code: status.FAILED_PRECONDITION, details: mismatch(old, node.ref) })
   expect(messages).toEqual([mismatch(old, node.ref)])

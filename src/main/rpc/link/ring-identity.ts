@@ -6,7 +6,7 @@ import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 
 export interface RingIdentityOptions {
-  /** Empty if the ring has none, like a ring that release 0.3.0 started. */
+  /** Empty if the ring has none, like that of a Torus node or of a folder that stores none. */
   readonly id: string
   /** For a node without an identity: the one that it gives to joining nodes, and then adopts from their first link. */
   readonly offer?: string | undefined

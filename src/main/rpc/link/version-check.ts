@@ -4,10 +4,7 @@ import { ChordError } from '../../chord/errors'
 import type { Hello } from '../wire/messages'
 
 /** The last release that changed the RPCs between nodes incompatibly (docs/internals/releasing.md). */
-export const PROTOCOL_VERSION = '0.2.0'
-
-/** The version assumed for a node that sends none: the last release without the field. */
-const UNVERSIONED = '0.1.0'
+export const PROTOCOL_VERSION = '0.8.0'
 
 const PREFIX = 'nodes of two releases: '
 
@@ -22,9 +19,9 @@ export class VersionMismatch extends ChordError {
   readonly address: string
 
   constructor(self: NodeRef, { node, release }: Hello, isDialled: boolean) {
-    const theirs = `${node.address} runs Torus Lab ${release === '' ? UNVERSIONED : release}`
-    const message = `${PREFIX}${theirs}, ${self.address} runs ${PROTOCOL_VERSION} or later: install one release for all nodes of a ring`
-    // The dialler treats the peer as off the ring. The listener answers `refused`, which older releases treat the same.
+    const versions = `${node.address} has protocol version "${release}", ${self.address} has "${PROTOCOL_VERSION}"`
+    const message = `${PREFIX}${versions}: stop all nodes of the ring, and start them with one release`
+    // The dialler treats the peer as off the ring. The listener refuses the link.
     super(isDialled ? 'off-ring' : 'refused', message)
     this.name = 'VersionMismatch'
     this.address = node.address
