@@ -1,7 +1,6 @@
 /** A readable, serialisable preview of a message for the UI. */
 import type { HeldView } from '../../shared/model/held-messages'
 import { traceKindOf } from '../../shared/model/trace'
-import { wireNameOf } from '../chord/wire-names'
 import type { FaultableMessage } from './message'
 
 const MAX_TEXT = 120
@@ -33,7 +32,7 @@ function show(value: unknown, depth: number): unknown {
     const first = value.slice(0, MAX_LISTED).map((one) => show(one, depth + 1))
     return value.length > MAX_LISTED ? [...first, `… ${value.length - MAX_LISTED} more`] : first
   }
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [wireNameOf(name), show(one, depth + 1)]))
+  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, show(one, depth + 1)]))
 }
 
 function showBytes(bytes: Uint8Array): string {
