@@ -15,13 +15,8 @@ export interface Sha256 {
 /** Starts an incremental SHA-256. */
 export const createSha256 = (): Sha256 => crypto.createHash('sha256')
 
-/** The one-shot API, if this version of Node has it. It takes a third of the time. */
-const { hash } = crypto as { hash?: (algorithm: string, data: string | Uint8Array, encoding: 'hex') => string }
-
 /** The SHA-256 of a text or of bytes, in hex. */
-export function sha256(data: string | Uint8Array): string {
-  return hash?.('sha256', data, 'hex') ?? createSha256().update(data).digest('hex')
-}
+export const sha256 = (data: string | Uint8Array): string => crypto.hash('sha256', data, 'hex')
 
 /** Speed matters more than the last tenth of size, because blocks are written while the ring runs. */
 const level = zlib.constants.Z_BEST_SPEED

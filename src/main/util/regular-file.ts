@@ -60,8 +60,7 @@ export async function readFileBytes(path: string, maxBytes: number): Promise<Buf
   try {
     check(path, await handle.stat(), maxBytes)
     const content = new Content(maxBytes)
-    // Node 18.15 reads nothing without an explicit length.
-    while (content.take((await handle.read(content.buffer, 0, CHUNK_BYTES, null)).bytesRead));
+    while (content.take((await handle.read(content.buffer)).bytesRead));
     return content.bytes()
   } finally {
     await handle.close()
@@ -75,7 +74,7 @@ export function readTextFileSync(path: string, maxBytes: number): string {
   try {
     check(path, fstatSync(handle), maxBytes)
     const content = new Content(maxBytes)
-    while (content.take(readSync(handle, content.buffer, 0, CHUNK_BYTES, null)));
+    while (content.take(readSync(handle, content.buffer)));
     return decodeText(content.bytes())
   } finally {
     closeSync(handle)
