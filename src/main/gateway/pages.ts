@@ -1,4 +1,5 @@
 import { type IncomingMessage, STATUS_CODES, type ServerResponse } from 'node:http'
+import { escape } from 'html-escaper'
 import { secretFragment } from '../../shared/api/connection'
 import { EDITOR_PATH } from '../../shared/programs/editor-page'
 import { readAsset, securityHeaders } from '../api/assets'
@@ -92,11 +93,7 @@ function refusalPage(status: number, message: string): string {
   return `<!doctype html>
 <html lang="en">
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><meta name="color-scheme" content="dark light"><title>Torus Lab: ${title}</title></head>
-<body><h1>${title}</h1><p>${escapeHtml(message)}</p></body>
+<body><h1>${title}</h1><p>${escape(message)}</p></body>
 </html>
 `
-}
-
-function escapeHtml(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
 }

@@ -1,6 +1,7 @@
 /** bytes.ts for a browser, whose own hash and compression APIs are asynchronous only. */
 import { sha256 as nobleSha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
+import crc32 from 'crc-32'
 import * as fflate from 'fflate'
 import type * as Bytes from './bytes'
 import { Pacer } from './pace'
@@ -69,20 +70,9 @@ export const gunzipSync: typeof Bytes.gunzipSync = (bytes, maxBytes) => {
   const length = trailer.readUInt32LE(4)
   if (length > maxBytes) throw new RangeError(`content is larger than ${maxBytes} bytes: ${length}`)
   const content = fflate.gunzipSync(bytes)
-  if (content.length !== length || crc32(content) !== trailer.readUInt32LE(0)) throw new Error('incorrect data check')
+  if (content.length !== length || crc32.buf(content) !== trailer.readInt32LE(0))
+    throw new Error('incorrect data check')
   return bufferOf(content)
 }
 
 export const gunzip: typeof Bytes.gunzip = async (bytes, maxBytes) => gunzipSync(bytes, maxBytes)
-
-const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
-  let entry = byte
-  for (let bit = 0; bit < 8; bit++) entry = entry & 1 ? (entry >>> 1) ^ 0xedb88320 : entry >>> 1
-  return entry
-})
-
-function crc32(bytes: Uint8Array): number {
-  let crc = -1
-  for (let i = 0; i < bytes.length; i++) crc = CRC_TABLE[(crc ^ bytes[i]!) & 0xff]! ^ (crc >>> 8)
-  return ~crc >>> 0
-}

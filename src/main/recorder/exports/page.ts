@@ -1,4 +1,5 @@
 /** Building blocks for self-contained HTML pages: the style sheet, a picture of the ring, and tables. */
+import { escape } from 'html-escaper'
 import { type IdSpace, turnOf, nodeLabel } from '../../../shared/ring/ids'
 import { type IsPadding, paddingAmong } from '../../../shared/model/padding'
 import type { NodeView } from '../../../shared/model/types'
@@ -85,14 +86,10 @@ export function table(head: string[], rows: (string | number)[][]): string {
   return `<table><thead>${line('th', head)}</thead><tbody>${rows.map((row) => line('td', row)).join('')}</tbody></table>`
 }
 
-const ENTITIES: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;', "'": '&#39;' }
-
 /** Characters that XML forbids even as entities: controls other than tabs and line ends, and lone surrogates. */
 const UNWRITABLE = /(?![\t\n\r])\p{Cc}|\p{Cs}|[\ufffe\uffff]/gu
 
 /** Escapes text for HTML or XML. Control characters become `\u` escapes. */
 export function escaped(text: string): string {
-  return text
-    .replace(UNWRITABLE, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)
-    .replace(/[&<>"']/g, (one) => ENTITIES[one] as string)
+  return escape(text).replace(UNWRITABLE, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }

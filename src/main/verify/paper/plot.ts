@@ -1,6 +1,7 @@
 /** Draws the SVG charts of `paper` and `measure`, on a white background of their own. */
 import { scaleLinear, scaleLog } from 'd3-scale'
 import { line } from 'd3-shape'
+import { escape } from 'html-escaper'
 
 export type Point = readonly [x: number, y: number]
 
@@ -56,14 +57,14 @@ export function svgOf({ title, x, yLabel, legend, series }: Plot): string {
     .nice()
     .range([HEIGHT - EDGE.bottom, EDGE.top])
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${escaped(title)}">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${escape(title)}">`,
     `<style>${STYLE}\n</style>`,
     `<rect class="ground" width="${WIDTH}" height="${HEIGHT}" rx="6"/>`,
-    `<text class="title" x="${EDGE.left}" y="24">${escaped(title)}</text>`,
+    `<text class="title" x="${EDGE.left}" y="24">${escape(title)}</text>`,
     ...scaleY.ticks(6).flatMap((tick) => horizontal(tick, scaleY(tick))),
     ...x.ticks.map((tick) => text(scaleX(tick), HEIGHT - EDGE.bottom + 20, String(tick), 'middle')),
     text((EDGE.left + plotRight) / 2, HEIGHT - 12, x.label, 'middle'),
-    `<text transform="rotate(-90)" x="${-(HEIGHT - EDGE.bottom + EDGE.top) / 2}" y="16" text-anchor="middle">${escaped(yLabel)}</text>`,
+    `<text transform="rotate(-90)" x="${-(HEIGHT - EDGE.bottom + EDGE.top) / 2}" y="16" text-anchor="middle">${escape(yLabel)}</text>`,
     ...series.flatMap((one) => drawn(one, scaleX, scaleY)),
     ...legendOf(series, legend),
     '</svg>',
@@ -106,13 +107,9 @@ function entry({ name, kind }: Series, x: number, y: number): string[] {
 }
 
 function text(x: number, y: number, content: string, anchor: 'start' | 'middle' | 'end'): string {
-  return `<text x="${round(x)}" y="${round(y)}" text-anchor="${anchor}">${escaped(content)}</text>`
+  return `<text x="${round(x)}" y="${round(y)}" text-anchor="${anchor}">${escape(content)}</text>`
 }
 
 function round(value: number): number {
   return Math.round(value * 10) / 10
-}
-
-function escaped(content: string): string {
-  return content.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
 }
