@@ -19,6 +19,15 @@ test(
   }
 )
 
+test('a file in UTF-16 or Latin-1 is recognized by its content', async ({ win }) => {
+  const frame = win.page.locator('.frame')
+  const scenario = readFileSync('resources/scenarios/hung-owner.jsonc', 'utf8')
+  await dropFile(frame, 'wide.json', Buffer.from(`\ufeff${scenario}`, 'utf16le'))
+  await expect(win.panel('Scenarios')).toContainText('The owner of apple hangs.')
+  await dropFile(frame, 'users.json', Buffer.from('{"ada": {"town": "Genève"}}', 'latin1'))
+  await expect(win.messages).toContainText('users.json looks like a key file')
+})
+
 test('a scenario, a recording and a lesson open, and other files are explained', async ({ win, lab }) => {
   const frame = win.page.locator('.frame')
   await dropFile(frame, 'mine.json', readFileSync('resources/scenarios/hung-owner.jsonc', 'utf8'))

@@ -1,13 +1,15 @@
 import type { Locator } from '@playwright/test'
 
-/** Drops a file with this name and text on an element. */
-export function dropFile(target: Locator, name: string, text: string): Promise<void> {
+/** Drops a file with this name and content on an element. */
+export function dropFile(target: Locator, name: string, content: string | Buffer): Promise<void> {
   return target.evaluate(
     (element, file) => {
       const dataTransfer = new DataTransfer()
-      dataTransfer.items.add(new File([file.text], file.name))
+      dataTransfer.items.add(
+        new File([typeof file.content === 'string' ? file.content : new Uint8Array(file.content)], file.name)
+      )
       element.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
     },
-    { name, text }
+    { name, content: typeof content === 'string' ? content : [...content] }
   )
 }

@@ -1,7 +1,7 @@
 /** Names the reason why a program's process ended, including reasons that its error output hides. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { basename, isAbsolute, resolve } from 'node:path'
-import { quoted, utf16Of } from '../../shared/util/text'
+import { encodingOf, quoted } from '../../shared/util/text'
 import { type Program, tidyOutput, wordsOf } from './launch'
 import { ProgramFault } from './protocol'
 import { causeIn, endFault, type Exit } from './step-rules'
@@ -44,7 +44,7 @@ export function hiddenCause({ command, folder }: Omit<Program, 'stepMs'>): strin
     if (file === null) continue
     const { bytes, mode } = file
     const [name, text] = [basename(word), bytes.toString()]
-    if (utf16Of(bytes) !== null) return `${name} is saved as UTF-16. Save it as UTF-8`
+    if (encodingOf(bytes) !== 'utf-8') return `${name} is saved as UTF-16. Save it as UTF-8`
     if (text.startsWith('{\\rtf')) return `${name} is saved as rich text. Save it as plain text`
     if (process.platform === 'win32') continue
     const isDirect = word.startsWith('./') && (i === 0 || words[i - 1] === 'exec')

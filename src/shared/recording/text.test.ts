@@ -15,3 +15,8 @@ test('invalid UTF-8 corrupts only its line of the recording, and is refused in t
   expect(() => decodeSnapshot(spoilt(text, 'x'))).toThrow(/^line 1: not UTF-8: /)
   expect(() => decodeSnapshot(spoilt('{\n"format":\n"x"}', 'x'))).toThrow(/^line 3: not UTF-8: /)
 })
+
+test('a recording in UTF-16 that is cut off within a character keeps its other lines', () => {
+  const bytes = Buffer.from('\ufeff{"format":"x"}\n{"keys":{}}\n{"block"', 'utf16le')
+  expect(decodeSnapshot(bytes.subarray(0, -1))).toBe('{"format":"x"}\n{"keys":{}}\n{"block\ufffd')
+})

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { decodeText, lineAt, quoted, TextError, utf16Of, wholeText } from './text'
+import { decodeLeniently, decodeText, encodingOf, lineAt, quoted, TextError, wholeText } from './text'
 
 describe('decoding', () => {
   test('gives back what was encoded, byte order mark or not', () => {
@@ -18,7 +18,7 @@ describe('decoding', () => {
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         const lenient = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes)
         const same = Buffer.from(lenient).equals(Buffer.from(bytes))
-        if (utf16Of(bytes) !== null) return
+        if (encodingOf(bytes) !== 'utf-8') return
         if (same) expect(() => decodeText(bytes)).not.toThrow()
         else expect(() => decodeText(bytes)).toThrow(/^line \d+: not UTF-8: "/)
       })
@@ -29,6 +29,27 @@ describe('decoding', () => {
     const little = Buffer.from('\ufeffkey;größe\r\n🙂', 'utf16le')
     expect(decodeText(little)).toBe('key;größe\r\n🙂')
     expect(decodeText(Buffer.from(little).swap16())).toBe('key;größe\r\n🙂')
+  })
+
+  test.each([
+    ['Latin-1', Buffer.from('a\r\nM\xfcller\r\n', 'latin1'), 2],
+    ['UTF-16 with a lone surrogate', Buffer.from('\ufeffa\r\nb\udc00', 'utf16le'), 2],
+    ['UTF-16 that is cut off', Buffer.from('\ufeffa\r\nbc', 'utf16le').subarray(0, -1), 2],
+    ['UTF-16 without its mark', Buffer.from('я,1', 'utf16le'), 1],
+    ['big-endian UTF-16 without its mark', Buffer.from('{}', 'utf16le').swap16(), 1],
+    ['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 1]
+  ])('%s gets the message that says how to save the file', (_, bytes, line) => {
+    const message = new RegExp(`^line ${line}: not UTF-8: ".*" \\(save the file as UTF-8\\)$`)
+    expect(() => wholeText(decodeText(bytes))).toThrow(message)
+  })
+
+  test('a value below the first line may hold a NUL', () => {
+    expect(wholeText('key,value\na,\0')).toBe('key,value\na,\0')
+  })
+
+  test('damaged or partial text keeps all that is intact', () => {
+    expect(decodeLeniently(Buffer.from('# caf\xe9\nx', 'latin1'))).toBe('# caf\ufffd\nx')
+    expect(decodeLeniently(Buffer.from('\ufeff{"steps', 'utf16le').subarray(0, -1))).toBe('{"step\ufffd')
   })
 
   test('a lone surrogate is reported with its line', () => {

@@ -1,4 +1,5 @@
-/** Strict decoding of input text, and short quotations of it for error messages. */
+/** Decodes the bytes of files, and quotes text briefly for error messages. */
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js'
 
 /** How much of a value an error message quotes. */
 export const MAX_QUOTED_CHARS = 80
@@ -22,31 +23,29 @@ export function textHash(text: string): number {
   return hash >>> 2
 }
 
-/**
- * Decodes UTF-8, or UTF-16 as spreadsheets and Windows save it, and strips the byte order mark. Throws a TextError that
- * names the first invalid line.
- */
+/** UTF-8, unless a byte order mark announces UTF-16, as spreadsheets and Windows save it. */
+export const encodingOf = (bytes: Uint8Array): string => getBOMEncoding(bytes) ?? 'utf-8'
+
+/** Decodes input, without its byte order mark. Throws a TextError that names the first invalid line. */
 export function decodeText(bytes: Uint8Array): string {
-  const wide = utf16Of(bytes)
-  if (wide !== null) return wholeText(new TextDecoder(wide, { ignoreBOM: true }).decode(bytes))
   try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes)
   } catch {
-    throw new TextError(undecodable(bytes))
+    const text = decodeLeniently(bytes)
+    throw notUtf8(text, text.indexOf('\ufffd'))
   }
 }
 
-/** Detects UTF-16 by its byte order mark, which cannot begin valid UTF-8. */
-export function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null {
-  if (bytes.length % 2 !== 0) return null
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le'
-  return bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : null
-}
+/** Decodes text that may be damaged or cut off. Invalid bytes become U+FFFD. */
+export const decodeLeniently = (bytes: Uint8Array): string => new TextDecoder(encodingOf(bytes)).decode(bytes)
 
-/** Strips the byte order mark. Throws a TextError that names the line of a lone surrogate. */
+/** Checks a text before it is parsed, and strips the byte order mark. Throws a TextError that names the line. */
 export function wholeText(text: string): string {
   const at = text.search(LONE_SURROGATE)
   if (at >= 0) throw new TextError(`line ${lineAt(text, at)}: not valid Unicode: ${quoted(text.slice(at, at + 20))}`)
+  // UTF-16 without its mark passes for UTF-8 with a NUL beside each character. Later lines may hold a NUL in a value.
+  const nul = text.indexOf('\0')
+  if (nul >= 0 && !LINE_END.test(text.slice(0, nul).trimStart())) throw notUtf8(text, nul)
   return text.startsWith('\ufeff') ? text.slice(1) : text
 }
 
@@ -62,22 +61,12 @@ export function lineAt(text: string, offset: number): number {
 
 const LF = 10
 const CR = 13
+const LINE_END = /[\r\n]/
 
-function undecodable(bytes: Uint8Array): string {
-  const decoder = new TextDecoder('utf-8', { fatal: true })
-  let line = 1
-  for (let from = 0; from < bytes.length; line++) {
-    let to = from
-    while (to < bytes.length && bytes[to] !== LF && bytes[to] !== CR) to++
-    const part = bytes.subarray(from, to)
-    try {
-      decoder.decode(part)
-    } catch {
-      return `line ${line}: not UTF-8: ${quoted(new TextDecoder().decode(part.subarray(0, 4 * MAX_QUOTED_CHARS)))} (save the file as UTF-8)`
-    }
-    from = to + (bytes[to] === CR && bytes[to + 1] === LF ? 2 : 1)
-  }
-  return `line ${line}: not UTF-8`
+function notUtf8(text: string, at: number): TextError {
+  const start = Math.max(text.lastIndexOf('\n', at), text.lastIndexOf('\r', at)) + 1
+  const [line] = text.slice(start, start + MAX_QUOTED_CHARS).split(LINE_END, 1)
+  return new TextError(`line ${lineAt(text, at)}: not UTF-8: ${quoted(line)} (save the file as UTF-8)`)
 }
 
 /** The start of a value as JSON, for a message. It reads only as much of the value as it shows. */

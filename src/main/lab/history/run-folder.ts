@@ -1,7 +1,7 @@
 /** The folder of saved runs: all that recordings need from a disk. The web build takes run-folder.web.ts instead. */
 import { join } from 'node:path'
 import { MAX_SAVED_RECORDING_BYTES, MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
-import { decodeLines } from '../../../shared/recording/text'
+import { decodeLeniently } from '../../../shared/util/text'
 import type { SavedRunInfo } from '../../../shared/recording/types'
 import type { ReadRecording } from '../../recorder/recording-lines'
 import { readRun, runName, RunWriter, savedRuns } from '../../recorder/run-writer'
@@ -33,5 +33,5 @@ export function runFolder(path: string, startedAt: number): RunFolder {
 
 /** Reads the intact parts of the run at `path`. */
 export function readSavedRun(path: string): Promise<ReadRecording> {
-  return readRun(path, (file) => readTextFile(file, MAX_SNAPSHOT_CHARS, decodeLines))
+  return readRun(path, (file) => readTextFile(file, MAX_SNAPSHOT_CHARS, decodeLeniently))
 }

@@ -54,7 +54,7 @@ test.each([
 
 test.each([
   ['a;1,5\n', 'line 1: separator is ambiguous; add a key,value header: "a;1,5"'],
-  [Buffer.from('key,value\na,1\n', 'utf16le').toString(), 'line 1: not UTF-8, but UTF-16 without its byte order mark?'],
+  [Buffer.from('key,value\na,1\n', 'utf16le').toString(), /^line 1: not UTF-8: .* \(save the file as UTF-8\)$/],
   ['a,1,2\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "a,1,2"'],
   ['Keys\n\na,1\n', 'line 1: header is not key,value[,encoding][,ttl_seconds]: "keys"'],
   ['Keys,\na,1\n', 'line 1: a title, or a key without a value; add a key,value header: "Keys,"'],

@@ -1,7 +1,7 @@
 /** Finds the files of a submission that could be its program, and tells them from modules, tests and tools. */
 import { readFileSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
-import { utf16Of } from '../../../shared/util/text'
+import { decodeLeniently } from '../../../shared/util/text'
 import { wordsOf } from '../launch'
 import { isStarter, withoutComments } from './starters'
 import { pathBelow } from './unpack'
@@ -138,9 +138,7 @@ export class Sources {
 
 function readSource(path: string): string {
   try {
-    if (statSync(path).size > MAX_SOURCE_BYTES) return ''
-    const bytes = readFileSync(path)
-    return new TextDecoder(utf16Of(bytes) ?? 'utf-8').decode(bytes)
+    return statSync(path).size > MAX_SOURCE_BYTES ? '' : decodeLeniently(readFileSync(path))
   } catch {
     // Running the program reports the error, if the file matters.
     return ''

@@ -1,6 +1,6 @@
 /** Sends a file that the user dropped or opened to the part of the window that can read it. */
 import type { OpenedFile } from '../../../shared/api/contract'
-import { shortened, utf16Of } from '../../../shared/util/text'
+import { decodeLeniently, shortened } from '../../../shared/util/text'
 import { type Command, runCommand } from '../../actions/commands/command'
 import { command } from '../../actions/commands/commands'
 import { chooseFile, chooseJsonFile, openSnapshotFile } from '../../actions/file'
@@ -27,8 +27,7 @@ const READERS: Record<FileKind, string> = {
 }
 
 async function headOf(file: File): Promise<string> {
-  const bytes = new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer())
-  return new TextDecoder(utf16Of(bytes) ?? 'utf-8').decode(bytes)
+  return decodeLeniently(new Uint8Array(await file.slice(0, HEAD_BYTES).arrayBuffer()))
 }
 
 function kindOf(file: File, head: string): FileKind {

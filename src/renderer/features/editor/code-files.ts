@@ -1,6 +1,6 @@
 /** Exchanges node.py with the user's disk, and replaces the code in ways that can be undone. */
 import { messageOf } from '../../../shared/util/errors'
-import { decodeText, utf16Of } from '../../../shared/util/text'
+import { decodeLeniently, decodeText } from '../../../shared/util/text'
 import { download } from '../../actions/download'
 import { toast } from '../../actions/window'
 import { codeStore, setCode, STARTER } from './code-view'
@@ -41,20 +41,12 @@ export const restoreCode = (source: string): void => replaceCode(source, 'Restor
 export async function openCodeFile(file: File): Promise<void> {
   try {
     if (file.size > MAX_FILE_BYTES) throw new Error(`file is too large: ${file.size} bytes (limit ${MAX_FILE_BYTES})`)
-    const { source, note } = decode(new Uint8Array(await file.arrayBuffer()))
-    if (source.includes('\0') || source.startsWith('{\\rtf')) throw new Error('file is not plain text')
-    replaceCode(source, `Opened ${file.name}${note}`)
+    const bytes = new Uint8Array(await file.arrayBuffer())
+    const text = decodeLeniently(bytes)
+    if (text.includes('\0') || text.startsWith('{\\rtf'))
+      throw new Error('file is not plain text (save the file as UTF-8)')
+    replaceCode(decodeText(bytes), `Opened ${file.name}`)
   } catch (cause) {
     toast('bad', `${file.name}: ${messageOf(cause)}`)
-  }
-}
-
-function decode(bytes: Uint8Array): { source: string; note: string } {
-  try {
-    return { source: decodeText(bytes), note: '' }
-  } catch (cause) {
-    if (utf16Of(bytes) !== null) throw cause
-    // Notepad's "ANSI". Another code page garbles only strings and comments, which the user then sees.
-    return { source: new TextDecoder('windows-1252').decode(bytes), note: ' as Windows-1252, because it is not UTF-8' }
   }
 }
