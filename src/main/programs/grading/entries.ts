@@ -3,7 +3,7 @@ import { accessSync, constants, createReadStream, readdirSync, realpathSync, sta
 import { open } from 'node:fs/promises'
 import { basename, dirname, join, sep } from 'node:path'
 import { pipeline } from 'node:stream'
-import * as zlib from 'node:zlib'
+import { crc32, createInflateRaw } from 'node:zlib'
 import { type Entry as ZipEntry, fromRandomAccessReaderPromise, getFileNameLowLevel } from 'yauzl'
 import { count } from '../../../shared/util/words'
 import { BlockReader } from './block-reader'
@@ -185,29 +185,33 @@ function nameOf({ generalPurposeBitFlag, fileNameRaw, extraFields }: ZipEntry): 
 }
 
 function fileOf(archive: string, entry: ZipEntry, name: string): Entry {
-  const { compressionMethod: method, relativeOffsetOfLocalHeader: headerOffset, compressedSize, crc32 } = entry
+  const { compressionMethod: method, relativeOffsetOfLocalHeader: headerOffset, compressedSize } = entry
   const isLink = ((entry.externalFileAttributes >>> 16) & 0o170000) === 0o120000
   if (isLink) return { name, kind: 'refused', reason: 'it is a symbolic link' }
   if (entry.isEncrypted()) return { name, kind: 'refused', reason: 'it is protected by a password' }
   if (method !== METHODS.stored && method !== METHODS.deflated)
     return { name, kind: 'refused', reason: `compression method ${method} is not supported` }
-  const source = { archive, headerOffset, storedBytes: compressedSize, isDeflated: method === METHODS.deflated, crc32 }
+  const source = {
+    archive,
+    headerOffset,
+    storedBytes: compressedSize,
+    isDeflated: method === METHODS.deflated,
+    crc32: entry.crc32
+  }
   return { name, kind: 'file', bytes: entry.uncompressedSize, source }
 }
 
 /** The content of a file, of at most its stated size. Throws if it is damaged, which may show only at the end. */
 export async function* readEntry({ source, bytes }: FileEntry): AsyncIterable<Buffer> {
   if (typeof source === 'string') return yield* createReadStream(source)
-  // Checksums need Node 20.15.
-  const crc32 = zlib.crc32 as typeof zlib.crc32 | undefined
   let [crc, length] = [0, 0]
   for await (const chunk of source.storedBytes === 0 ? [] : await openZipped(source)) {
     if ((length += chunk.length) > bytes) throw new Error('it is larger than its archive says')
-    crc = crc32?.(chunk, crc) ?? 0
+    crc = crc32(chunk, crc)
     yield chunk
   }
   if (length < bytes) throw new Error('it is cut short')
-  if (crc32 !== undefined && crc !== source.crc32) throw new Error('its checksum is wrong')
+  if (crc !== source.crc32) throw new Error('its checksum is wrong')
 }
 
 /** yauzl's own streams throw an uncaught TypeError if they are destroyed during a read. */
@@ -220,5 +224,5 @@ async function openZipped({ archive, headerOffset, storedBytes, isDeflated }: Zi
   const start = headerOffset + bytes + header.readUInt16LE(nameLengthAt) + header.readUInt16LE(extraLengthAt)
   const stored = createReadStream(archive, { start, end: start + storedBytes - 1 })
   // The reader of the last stream receives any error.
-  return isDeflated ? pipeline(stored, zlib.createInflateRaw(), () => undefined) : stored
+  return isDeflated ? pipeline(stored, createInflateRaw(), () => undefined) : stored
 }
