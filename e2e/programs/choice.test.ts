@@ -1,11 +1,12 @@
 /** Which of a submission's programs is graded, and which others are reported. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { inspect } from '../../src/main/programs/grading/prepare'
 import { fingerprintOf, isStarter } from '../../src/main/programs/grading/starters'
 import { starterOf } from '../../src/shared/programs/starters'
-import { type Files, folderOf, prepareClass, zip } from './classes'
+import { type Files, folderOf, prepareClass, tgz, zip } from './classes'
 
 const textsIn = (folder: string): [string, string][] =>
   readdirSync(join(import.meta.dirname, folder))
@@ -102,6 +103,13 @@ test.each<[string, Files, string[]]>([
     ['run.sh', 'v2.py']
   ]
 ])('does not report %s', async (_, files, choice) => expect(await choiceIn(files)).toEqual(choice))
+
+test.each([
+  ['a.zip', async (text: string) => zip({ 'node.py': text }, 0)],
+  ['a.tar', async (text: string) => gunzipSync(await tgz([{ name: 'node.py' }, text]))]
+])('the uncompressed archive %s is no second program', async (name, pack) =>
+  expect(await choiceOf({ [`ada_1_1_${name}`]: await pack(`${STARTER}node.x = 1\n`) })).toEqual([`${name}/node.py`])
+)
 
 test.each([starterOf('go', false), starterOf('go', true), { build: 'go build -o ./out node.go', command: './out' }])(
   'grades a source of another name, not the output of $build',

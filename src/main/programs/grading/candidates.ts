@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { posix } from 'node:path'
 import { decodeLeniently } from '../../../shared/util/text'
 import { wordsOf } from '../launch'
+import { isArchive } from './entries'
 import { isStarter, withoutComments } from './starters'
 import { pathBelow } from './unpack'
 
@@ -43,7 +44,8 @@ export class Sources {
   constructor(root: string, files: readonly string[], programFiles: readonly string[]) {
     const types = new Set([...INTERPRETED, '.go', '.sh', ...programFiles.map(typeOf).filter(Boolean)])
     this.#root = root
-    const byDepth = [...files].sort((a, b) => depthOf(a) - depthOf(b))
+    // An uncompressed archive holds the text of its files, which are listed themselves.
+    const byDepth = files.filter((file) => !isArchive(file)).sort((a, b) => depthOf(a) - depthOf(b))
     this.#sources = byDepth.filter((file) => types.has(typeOf(file))).slice(0, MAX_SOURCES)
     this.#otherFiles = byDepth.filter((file) => !types.has(typeOf(file))).slice(0, MAX_SOURCES)
   }
