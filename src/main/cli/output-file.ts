@@ -1,6 +1,7 @@
 /** Writes the files that a command names itself, in a folder that may hold the user's own files or an earlier run's. */
-import { chownSync, copyFileSync, existsSync, rmSync, type Stats, statSync } from 'node:fs'
+import { chownSync, existsSync, rmSync, type Stats, statSync } from 'node:fs'
 import { basename } from 'node:path'
+import { copyFileContent } from '../util/copy-files'
 import { readTextOrNull } from '../util/regular-file'
 import { renameOver } from '../util/rename-over.mjs'
 import { writeError, writeNamed } from '../util/write-whole'
@@ -41,7 +42,7 @@ function freeOldName(file: string): string {
 function keep(file: string, old: string, table: Stats | null): void {
   if (table === null) renameOver(file, old)
   else {
-    copyFileSync(file, old)
+    copyFileContent(file, old)
     try {
       chownSync(old, table.uid, table.gid)
     } catch {

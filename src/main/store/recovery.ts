@@ -1,10 +1,11 @@
 /** Inspects the folders of stopped nodes without changing them, and recovers damaged folders in a copy. */
 import { existsSync, realpathSync } from 'node:fs'
-import { cp, mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { basename, join, resolve } from 'node:path'
 import type { Id } from '../../shared/ring/ids'
 import { isVisible } from '../chord/records/records'
+import { copyTree } from '../util/copy-files'
 import { renameOver } from '../util/rename-over.mjs'
 import { type Disk, openDisk } from './disk'
 import { DiskError, reasonOf } from './disk-error'
@@ -55,7 +56,7 @@ export async function openOrRecover(
 async function repairCopy(folder: string, copy: string, node: Id | undefined): Promise<boolean> {
   const discard = (): Promise<void> => rm(copy, { recursive: true, force: true })
   await discard()
-  await cp(folder, copy, { recursive: true, dereference: true }).catch(async (cause: unknown) => {
+  await copyTree(folder, copy).catch(async (cause: unknown) => {
     await discard()
     throw cause
   })

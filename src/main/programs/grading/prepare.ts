@@ -1,7 +1,8 @@
 /** Makes the working copy of a submission: unpacks it, finds its program, and repairs the line endings of its scripts. */
-import { copyFileSync, type Dirent, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { type Dirent, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { copyFileContent } from '../../util/copy-files'
 import { type Entry, type FileEntry, isLitter, listZip, MAX_SUBMISSION_ENTRIES, readEntry } from './entries'
 import { CannotRun, isForeignFolder, locate, type Located, locateInPlace, NoProgram, type Recipe } from './locate'
 import { restoreNames, type Upload } from './restore-names'
@@ -110,7 +111,7 @@ const firstFew = (remarks: readonly string[], what: string): readonly string[] =
 
 function addAlias(path: string, alias: string): void {
   try {
-    if (!existsSync(alias)) copyFileSync(path, alias)
+    if (!existsSync(alias)) copyFileContent(path, alias)
   } catch {
     // The name is too long for this system, so the program cannot use it either.
   }
