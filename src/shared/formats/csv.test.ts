@@ -18,6 +18,9 @@ const TEXTS = [
   'MARCH1',
   '1 May',
   'Sept-2',
+  'mar3',
+  'sept2',
+  '3 December 2026',
   '(5)',
   '$5',
   '5 pm',
@@ -35,7 +38,7 @@ test.each(['', 'plain', '12', "'tis", 'a,b', '4f2ab', 'Berlin 2020'])('%j stays 
   expect(fromCell(text)).toBe(text)
 })
 
-test.each(['marcus', 'novak', 'janedoe', 'May'])(
+test.each(['marcus', 'novak', 'janedoe', 'May', 'marmot42', 'Decentralized 2', '2 octopuses'])(
   'the name %s gets no mark, and loses that of an older file',
   (name) => {
     expect(csvLine([name])).toBe(`${name}\r\n`)

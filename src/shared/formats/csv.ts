@@ -6,6 +6,9 @@
 /** Fractions get three decimals. An integer too long for a spreadsheet is an identifier, and is written as text. */
 export type CsvCell = string | number | boolean | null | undefined
 
+/** Starts a file that may hold people's names. Without it, Excel does not read the file as UTF-8. */
+export const BOM = '\ufeff'
+
 /** A row with its line ending. */
 export function csvLine(cells: readonly CsvCell[]): string {
   return `${csvRow(cells)}\r\n`
@@ -18,8 +21,7 @@ export function csvRow(cells: readonly CsvCell[]): string {
 
 /** The original text of a cell. */
 export function fromCell(cell: string): string {
-  // Files up to release 0.7.8 also mark a word that starts like a month and has no number.
-  return cell.startsWith("'") && (isMisread(cell) || MONTH.test(cell.replace(/^'+/, ''))) ? cell.slice(1) : cell
+  return cell.startsWith("'") && (isMisread(cell) || LIKE_MONTH.test(cell.replace(/^'+/, ''))) ? cell.slice(1) : cell
 }
 
 function csvCell(value: CsvCell): string {
@@ -43,7 +45,10 @@ const FORMULA = /^[=+\-@\t\r]/
 /** Anything that looks like a number, an amount of money, a date, a time or a percentage. */
 const FIGURES = /^[\s($€£¥]*[\d.,:/ -]*\d[\d.,:/ -]*(e[+-]?\d+)?[\s)%$€£¥]*([ap]m?)?$/i
 const TRUTH = /^(true|false)$/i
-const MONTH = /^(\d{1,4}[ -]?)?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ -]?(\d{1,4})?$/i
+const MONTH =
+  /^(\d{1,4}[ -]?)?(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|(nov|dec)(ember)?)[ -]?(\d{1,4})?$/i
+/** Files up to release 0.7.9 mark words that only start like a month. */
+const LIKE_MONTH = /^(\d{1,4}[ -]?)?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ -]?(\d{1,4})?$/i
 
 /** Whether a spreadsheet would reinterpret the text. Leading apostrophes are ignored, since they are text markers. */
 function isMisread(text: string): boolean {

@@ -37,7 +37,7 @@ describe('progress', () => {
 
   it('is exported as CSV that a spreadsheet reads as text', () => {
     expect(resultsCsv(withAnswer({ ...NO_PROGRESS, learner: 'Ada' }, row('one', false)))).toBe(
-      'learner,lesson,question,answer,truth,right,at\nAda,hashing,one,\'=1+1,"b, ""c""",no,2026-01-31T14:25:01.000Z\n'
+      '\ufefflearner,lesson,question,answer,truth,right,at\nAda,hashing,one,\'=1+1,"b, ""c""",no,2026-01-31T14:25:01.000Z\n'
     )
   })
 
@@ -96,7 +96,7 @@ describe('progress', () => {
     const stored = readProgress(storage)
     expect(stored).toEqual(JSON.parse(released('lessons.txt')))
     expect(standing(stored, 'hashing')).toMatchObject({ isDone: true, of: 5 })
-    expect(resultsCsv(stored)).toBe(released('results.csv'))
+    expect(resultsCsv(stored)).toBe(`\ufeff${released('results.csv')}`)
     expect(saveProgress(ada, storage).rows).toEqual([...stored.rows, ...ada.rows])
   })
 })

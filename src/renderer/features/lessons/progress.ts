@@ -1,5 +1,6 @@
 /** Saves the learners' answers in the window's storage and exports them as CSV. Pure, apart from that storage. */
 import type { Lesson } from '../../../shared/formats/lesson'
+import { BOM } from '../../../shared/formats/csv'
 import { toCsv } from '../../ui/clipboard'
 
 /** One answer of one learner. */
@@ -131,7 +132,7 @@ export function standing(
 
 /** The answers of all learners in this window, oldest first. */
 export const resultsCsv = ({ rows }: Progress): string =>
-  `${toCsv(
+  `${BOM}${toCsv(
     ['learner', 'lesson', 'question', 'answer', 'truth', 'right', 'at'],
     rows.map(({ learner, lesson, question, answer, truth, right, at }) => [
       learner,
