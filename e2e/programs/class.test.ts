@@ -15,7 +15,7 @@ const LEVELS = '--levels store.jsonc bonus.jsonc'
 const level = (name: string, more: object): string =>
   JSON.stringify({ name, nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }], ...more })
 const read = (file: string): string => readFileSync(join(scratch, file), 'utf8')
-const rowsOf = (file: string) => parse(read(file), { columns: true }) as Record<string, string>[]
+const rowsOf = (file: string) => parse(read(file), { columns: true, bom: true }) as Record<string, string>[]
 
 folderWith('.', 'store.jsonc', level('Store', { points: 10 }))
 folderWith('.', 'bonus.jsonc', level('Two nodes', { points: 2, bonus: true, nodes: 2 }))
@@ -33,23 +33,23 @@ describe.skipIf(lacks('python3'))('a class', () => {
     })
     writeFileSync(join(scratch, 'submissions.zip'), download)
     const { code, output } = await shell(
-      `torus-lab grade --class submissions.zip --out canvas --gradebook canvas ${LEVELS}`
+      `torus-lab grade --class submissions.zip --no-isolate --out canvas --gradebook canvas ${LEVELS}`
     ).ended
     expect(output).toContain('Format: Canvas, 5 students, and 1 other item.')
     expect(output).toContain('6 submissions: 2 graded, 4 need attention.')
     expect(output).toContain('turingalan_1011: 0 of 10, needs attention. node.zip was not unpacked: not a zip archive')
-    expect(output).toContain("Not in canvas.csv, for lack of a student's id: notes.txt")
+    expect(output).toContain(
+      'Not in canvas.csv, for lack of a score: hoppergrace_1010, knuthdon_1012, notes.txt, turingalan_1011'
+    )
     expect(code).toBe(0)
     expect(read('canvas/canvas.csv').split('\r\n')).toEqual([
       '\ufeffStudent,ID,SIS User ID,SIS Login ID,Section,Chord',
       'Points Possible,,,,,10',
-      'hoppergrace,1010,,,,',
-      'knuthdon,1012,,,,',
       'lovelaceada,1008,,,,12',
       'müllerzoë,1009,,,,12',
-      'turingalan,1011,,,,',
       ''
     ])
+    expect(read('canvas/grades.csv')).toMatch(/^\ufeffsubmission,/)
     const rows = rowsOf('canvas/grades.csv')
     expect(rows).toMatchObject([
       { submission: 'hoppergrace_1010', score: '0', remarks: expect.stringContaining('JSONDecodeError') },
@@ -73,8 +73,9 @@ describe.skipIf(lacks('python3'))('a class', () => {
     folderWith('moodle/Ada Lovelace_71_assignsubmission_onlinetext_', 'onlinetext.html', '')
     folderWith('moodle/Alan Turing_72_assignsubmission_file', 'report.pdf', '')
     const recipe = '--build "cp source.py built.py" --program "python3 built.py"'
-    const { output } = await shell(`torus-lab grade --class moodle --out sheet --gradebook moodle ${recipe} ${LEVELS}`)
-      .ended
+    const { output } = await shell(
+      `torus-lab grade --class moodle --no-isolate --out sheet --gradebook moodle ${recipe} ${LEVELS}`
+    ).ended
     expect(output).toContain('Not in moodle.csv, for lack of a score: Alan Turing_72')
     expect(read('sheet/moodle.csv').split('\r\n')).toEqual([
       '\ufeffIdentifier,Full name,Grade,Maximum Grade,Last modified (grade),Feedback comments',
@@ -98,13 +99,15 @@ describe.skipIf(lacks('python3'))('a class', () => {
       'cy_3_5_old.py': broken
     })
     writeFileSync(join(scratch, 'several.zip'), download)
-    await shell('torus-lab grade --class several.zip --out several --gradebook canvas --levels store.jsonc').ended
+    await shell(
+      'torus-lab grade --class several.zip --no-isolate --out several --gradebook canvas --levels store.jsonc'
+    ).ended
     expect(rowsOf('several/grades.csv')).toMatchObject([
       { status: 'graded', remarks: expect.stringContaining('not the unchanged starter a.zip/starter/node.py') },
       { status: 'needs attention', remarks: expect.stringMatching(/^node\.py lost points, .* node_fixed\.py\./) },
       { status: 'graded', remarks: 'node.py was graded, not old.py.' }
     ])
-    expect(read('several/canvas.csv')).toContain('ada,1,,,,10\r\nbob,2,,,,\r\ncy,3,,,,10\r\n')
+    expect(read('several/canvas.csv')).toContain('ada,1,,,,10\r\ncy,3,,,,10\r\n')
     expect(read('several/ada_1/index.html')).toContain('Graded file: <code>a.zip/solution/my-chord/node.py</code>')
   })
 
@@ -117,7 +120,9 @@ describe.skipIf(lacks('python3'))('a class', () => {
     folderWith('syntax/bob', 'node.py', NODE.replace('def put(src, body):\n', '$&    import late\n'))
     folderWith('syntax/bob', 'late.py', 'def f(:\n')
     folderWith('syntax/cy', 'node.py', `import no_such_package\n${NODE}`)
-    await shell(`torus-lab grade syntax/* --program "${python} node.py" --out versions --levels store.jsonc`).ended
+    await shell(
+      `torus-lab grade syntax/* --program "${python} node.py" --no-isolate --out versions --levels store.jsonc`
+    ).ended
     const remarks = expect.stringContaining(`with Python 3.9, and may work with the editor's Python ${EDITOR_PYTHON}.`)
     expect(rowsOf('versions/grades.csv')).toMatchObject([
       ...Array(2).fill({ status: 'needs attention', remarks }),
@@ -146,7 +151,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
     folderWith('odd/bob', 'node.py', NODE)
     const files = { 'run.sh': script, 'node.py': NODE, [`${'a'.repeat(260)}.dat`]: randomBytes(300_000) }
     writeFileSync(join(scratch, 'odd/ada.zip'), zip(files))
-    await shell('torus-lab grade odd/* --program "sh run.sh" --out repaired --levels store.jsonc').ended
+    await shell('torus-lab grade odd/* --program "sh run.sh" --no-isolate --out repaired --levels store.jsonc').ended
     expect(rowsOf('repaired/grades.csv')).toMatchObject([
       {
         score: '10',
@@ -161,7 +166,7 @@ describe.skipIf(lacks('python3'))('a class', () => {
   test('given as arguments is graded, and a loose file and a missing folder are marked “needs attention”', async () => {
     folderWith('loose/ada', 'node.py', NODE)
     folderWith('loose', 'notes.txt', '')
-    const command = `torus-lab grade loose/* loose/gone --program "python3 node.py" --out loose/out ${LEVELS}`
+    const command = `torus-lab grade loose/* loose/gone --program "python3 node.py" --no-isolate --out loose/out ${LEVELS}`
     expect(await shell(command).ended).toMatchObject({ code: 0 })
     expect(rowsOf('loose/out/grades.csv').map(({ submission, status }) => [submission, status])).toEqual([
       ['ada', 'graded'],

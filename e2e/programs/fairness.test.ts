@@ -169,10 +169,11 @@ def main():
     )
     const steps = [{ add: ['a000'], expect: { ring: 'ideal' } }, { expect: { writes: 'kept' } }]
     folderWith('.', 'join.jsonc', level({ nodes: ['c000'], keys: 5, steps }))
-    await shell('torus-lab grade class/* --program "python3 node.py" --out grades --levels join.jsonc').ended
+    await shell('torus-lab grade class/* --program "python3 node.py" --no-isolate --out grades --levels join.jsonc')
+      .ended
     const read = (file: string): string => readFileSync(join(scratch, 'grades', file), 'utf8')
     const evidence = 'which no message could have supplied'
-    expect(parse(read('grades.csv'), { columns: true })).toMatchObject([
+    expect(parse(read('grades.csv'), { columns: true, bom: true })).toMatchObject([
       { submission: 'files', score: '10', status: 'needs review', remarks: expect.stringContaining(evidence) },
       { submission: 'right', score: '10', status: 'graded', remarks: '' }
     ])

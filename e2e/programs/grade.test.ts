@@ -22,10 +22,10 @@ folderWith('class/empty', 'notes.txt', '')
 
 describe.skipIf(lacks('python3'))('grading', () => {
   test('writes a CSV, JUnit, pages and recordings, and keeps what programs say as text', async () => {
-    const { code, output } = await shell(`torus-lab grade class/* ${PROGRAM} --out grades ${LEVELS}`).ended
+    const { code, output } = await shell(`torus-lab grade class/* ${PROGRAM} --no-isolate --out grades ${LEVELS}`).ended
     expect(output).toContain('ada: 12 of 10')
     expect(code).toBe(0)
-    const rows = parse(read('grades/grades.csv')) as string[][]
+    const rows = parse(read('grades/grades.csv'), { bom: true }) as string[][]
     expect(rows[0]).toEqual([
       'submission',
       'score',

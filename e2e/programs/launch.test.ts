@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
 import { hiddenCause, isWindowsCommand } from '../../src/main/programs/exit-cause'
 import { environmentOf, tidyOutput } from '../../src/main/programs/launch'
+import { isPassedOn } from '../../src/main/programs/toolchain-variables'
 
 const folder = mkdtempSync(join(tmpdir(), 'torus launch-'))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -19,6 +20,37 @@ test("the teacher's settings of Python do not reach a program", () => {
   const own = { PYTHONUNBUFFERED: '1', PYTHONOPTIMIZE: '2', PYTHONWARNINGS: 'error', PYTHONHASHSEED: 'random' }
   expect(environmentOf('python3 node.py', own)).toEqual(environmentOf('python3 node.py', {}))
   expect(environmentOf('python3 node.py', { PYTHONPATH: 'lib' })).toMatchObject({ PYTHONPATH: 'lib' })
+})
+
+test.each([
+  ['Python', 'PATH HOME PYENV_ROOT PYENV_VERSION CONDA_PREFIX VIRTUAL_ENV PYTHONPATH', 'CONDA_TOKEN PYPI_TOKEN'],
+  ['Node', 'NVM_DIR NVM_BIN NODE_PATH', 'NODE_AUTH_TOKEN NPM_TOKEN NVM_AUTH_HEADER'],
+  ['Go', 'GOROOT GOPATH GOCACHE GOMODCACHE GOFLAGS XDG_CACHE_HOME', 'GOOGLE_API_KEY GOAUTH'],
+  ['Java', 'JAVA_HOME CLASSPATH', 'JAVA_KEYSTORE_PASSWORD JAVA_TOOL_OPTIONS'],
+  ['Rust', 'CARGO_HOME RUSTUP_HOME RUSTUP_TOOLCHAIN', 'CARGO_REGISTRY_TOKEN'],
+  ['.NET', 'DOTNET_ROOT NUGET_PACKAGES', 'NUGET_API_KEY'],
+  ['C', 'CC CPATH LIBRARY_PATH LD_LIBRARY_PATH PKG_CONFIG_PATH SDKROOT', 'SSH_AUTH_SOCK'],
+  ['a proxy', 'HTTPS_PROXY https_proxy no_proxy SSL_CERT_FILE', 'GITHUB_TOKEN']
+])('a graded program gets the variables for %s, and no secret', (_, needed, secret) => {
+  const valued = (names: string, value: string) => Object.fromEntries(names.split(' ').map((name) => [name, value]))
+  const environment = environmentOf('./node', { ...valued(needed, 'needed'), ...valued(secret, 'secret') }, [])
+  expect(environment).toMatchObject(valued(needed, 'needed'))
+  expect(JSON.stringify(environment)).not.toContain('secret')
+})
+
+test("a graded program gets Windows' own variables, in any case", () => {
+  const names = [
+    'Path',
+    'SYSTEMROOT',
+    'ComSpec',
+    'PATHEXT',
+    'LocalAppData',
+    'USERPROFILE',
+    'ProgramFiles(x86)',
+    'course'
+  ]
+  expect(names.filter((name) => !isPassedOn(name, ['COURSE'], 'win32'))).toEqual([])
+  expect(isPassedOn('course', ['COURSE'], 'linux')).toBe(false)
 })
 
 test('a mistyped command is recognized without the message of cmd.exe', () => {

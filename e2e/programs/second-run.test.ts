@@ -23,7 +23,7 @@ const backupsIn = (folder: string): string[] =>
 const addStudents = (folder: string, ...names: string[]): void =>
   names.forEach((name) => folderWith(`${folder}/${name}`, 'node.py', NODE))
 const start = (folder: string, args: string): Running =>
-  shell(`torus-lab grade ${args} --levels "${LEVEL_FILE}"`, join(scratch, folder))
+  shell(`torus-lab grade ${args} --no-isolate --levels "${LEVEL_FILE}"`, join(scratch, folder))
 
 /** Runs `grade` in a folder, and returns its output. */
 async function grade(folder: string, args: string): Promise<string> {
@@ -38,8 +38,11 @@ describe.skipIf(lacks('python3'))('grade', () => {
     addStudents('late', 'cy', 'dee')
     const options = '--out grades --gradebook canvas'
     await grade('late', `class/* ${options}`)
+    // Older releases wrote no byte order mark, which is no change of the grades.
+    folderWith('late/grades', 'grades.csv', read('late/grades/grades.csv').replace('\ufeff', ''))
     expect(await grade('late', `class/* ${options}`)).not.toMatch(/Kept|earlier run/)
     expect(backupsIn('late')).toEqual([])
+    expect(read('late/grades/grades.csv')).toMatch(/^\ufeff/)
 
     appendFileSync(join(scratch, 'late/grades/canvas.csv'), 'typed,7,,,,1\r\n')
     chmodSync(join(scratch, 'late/grades/canvas.csv'), 0o600)
@@ -93,6 +96,20 @@ describe.skipIf(lacks('python3'))('grade', () => {
     expect(output).toMatch(/Skipped first, .*\nSkipped results, /)
     expect(output.match(/: 1 of 1$/gm)).toHaveLength(3)
     expect(namesIn('inside/third/grades.csv')).toEqual(['ada', 'bob', 'cy'])
+  })
+
+  test('gives a row to a student who hands in the output of a trial run, and no program', async () => {
+    addStudents('trial/class', 'ada')
+    await grade('trial', 'class/ada --out output')
+    for (const file of ['grades.xlsx', '.~lock.grades.csv#', 'grades.csv.old'])
+      folderWith('trial/output', file, 'saved')
+    const reports = { bob: 'report.pdf', cy: 'grades/report.md', dee: 'ada/report.html' }
+    for (const folder of ['bob', 'cy/grades', 'dee', 'Eve_7_assignsubmission_file', 'earlier'])
+      cpSync(join(scratch, 'trial/output'), join(scratch, 'trial/class', folder), { recursive: true })
+    for (const [name, file] of Object.entries(reports)) folderWith(`trial/class/${name}`, file, 'my report')
+    const output = await grade('trial', '--class class --out grades')
+    expect(output.match(/^Skipped \w+/gm)).toEqual(['Skipped earlier'])
+    expect(output).toContain('5 submissions: 1 graded, 4 need attention.')
   })
 
   test('says what a stopped run has written, and leaves no empty table', async () => {

@@ -3,6 +3,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { homedir } from 'node:os'
 import { dirname, sep } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { isPassedOn } from './toolchain-variables'
 
 /** What to run. It must come from the command line, never from a file, a link or an API call. */
 export interface Program {
@@ -12,7 +13,12 @@ export interface Program {
   readonly stepMs: number | null
   /** The user and group to run as. Default: those of this process. */
   readonly uid?: number | undefined
+  /** If set, the program gets only these variables and those that toolchains need. */
+  readonly variables?: readonly string[] | undefined
 }
+
+/** What a program may use, apart from its folder. */
+export type Rights = Pick<Program, 'uid' | 'variables'>
 
 /** Before version 18, Java takes its encoding from the locale. It sizes its heap by the machine's memory. */
 const JAVA_OPTIONS = `-Dfile.encoding=UTF-8 -Dstdout.encoding=UTF-8${process.platform === 'linux' ? ' -Xmx768m' : ''}`
@@ -30,26 +36,28 @@ const WITHHELD =
 export const wordsOf = (command: string): string[] =>
   (command.match(/"[^"]*"|'[^']*'|[^\s;&|<>()"']+/g) ?? []).map((word) => word.replace(/^(["'])(.*)\1$/, '$2'))
 
-/** The variables of a program: the lab's own, less the withheld ones, and with UTF-8 for Python and Java. */
-export function environmentOf(command: string, own = process.env): NodeJS.ProcessEnv {
-  const inherited = Object.entries(own).filter(([name]) => !WITHHELD.test(name))
+/** The variables of a program: those of the lab that it may have (see `Program`), with UTF-8 for Python and Java. */
+export function environmentOf(command: string, own = process.env, variables?: readonly string[]): NodeJS.ProcessEnv {
+  const isInherited = (name: string): boolean =>
+    variables === undefined ? !WITHHELD.test(name) : isPassedOn(name, variables)
+  const inherited = Object.fromEntries(Object.entries(own).filter(([name]) => isInherited(name)))
   const [first = '', ...others] = wordsOf(command.toLowerCase())
   // cmd.exe searches the current folder first, so `node node.js` would open node.js with the Windows Script Host.
   const extensions = own['PATHEXT']?.split(';').filter((one) => !others.includes(first + one.toLowerCase()))
   return {
-    ...Object.fromEntries(inherited),
+    ...inherited,
     // Python orders sets by a random hash, which would make two runs of one seed differ.
     PYTHONHASHSEED: '0',
     PYTHONUTF8: '1',
     PYTHONIOENCODING: 'utf-8',
-    JAVA_TOOL_OPTIONS: `${JAVA_OPTIONS} ${own['JAVA_TOOL_OPTIONS'] ?? ''}`.trim(),
+    JAVA_TOOL_OPTIONS: `${JAVA_OPTIONS} ${inherited['JAVA_TOOL_OPTIONS'] ?? ''}`.trim(),
     ...(extensions === undefined ? {} : { PATHEXT: extensions.join(';') })
   }
 }
 
 /** Starts the command as the leader of a process group, so that `killTree` reaches all that it starts. */
 export function launch(
-  { command, folder, uid }: Omit<Program, 'stepMs'>,
+  { command, folder, uid, variables }: Omit<Program, 'stepMs'>,
   env: NodeJS.ProcessEnv = {}
 ): ChildProcessWithoutNullStreams {
   const isWindows = process.platform === 'win32'
@@ -57,7 +65,7 @@ export function launch(
   const line = isWindows ? command.replace(/^\.\/\S+/, (path) => path.replaceAll('/', '\\')) : command
   return spawn(`${process.platform === 'linux' ? LINUX_SETUP : ''}${line}`, {
     cwd: folder,
-    env: { ...environmentOf(command), ...env },
+    env: { ...environmentOf(command, process.env, variables), ...env },
     shell: true,
     detached: !isWindows,
     windowsHide: true,

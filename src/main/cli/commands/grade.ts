@@ -15,9 +15,10 @@ import {
 import { diskEntry, type Entry, isLitter, reasonOf } from '../../programs/grading/entries'
 import { type Graded, scoreOf, statusOf } from '../../programs/grading/graded'
 import { Grader, type Plan, removeScratch } from '../../programs/grading/grader'
+import { giveToCaller, makeGradesFolder } from '../../programs/grading/grades-folder'
 import { Users } from '../../programs/grading/isolation'
 import { FORMATS, type Layout, layoutOf } from '../../programs/grading/layout'
-import { defaultRecipes, filesOf } from '../../programs/grading/locate'
+import { defaultRecipes, filesOf, pathsOutsideCopy, type Recipe } from '../../programs/grading/locate'
 import { classPage, formatLine, studentPage, summaryOf } from '../../programs/grading/pages'
 import { type Submission, submissionsOf } from '../../programs/grading/submissions'
 import {
@@ -25,7 +26,7 @@ import {
   gradebookNotes,
   gradesCsv,
   gradescopeJson,
-  isInGradebook,
+  isIdentified,
   moodleCsv,
   runReports
 } from '../../programs/grading/tables'
@@ -42,6 +43,7 @@ import { writeNamed } from '../../util/write-whole'
 import { writeOutput } from '../output-file'
 import { untilStopRequested } from '../stop'
 import { oneLine, printLine, ProgressLine, remark } from '../terminal'
+import { checkSafety } from './grade-safety'
 import { LEVEL_OPTIONS, levelArguments, recordingName, seedOf } from './levels'
 import { levelsOf } from './scenario-files'
 
@@ -60,6 +62,8 @@ const OPTIONS = {
   points: valued('N', "scale the gradebook's scores to an assignment of N points"),
   gradescope: valued('FILE', "write Gradescope's results.json after each level, for one submission"),
   isolate: flag('run each submission as a user of its own; needs root on Linux'),
+  'no-isolate': flag('run several submissions with your rights, without asking'),
+  env: valued('NAME', 'also pass this variable to programs and builds; may be repeated', { multiple: true }),
   jobs: valued('N', 'submissions to grade at once (default: the number of cores)')
 }
 type Options = Values<typeof OPTIONS>
@@ -68,7 +72,7 @@ const BAR_CHARS = 24
 export const gradeCommand = defineCommand({
   arguments: { '[DIR...]': 'the submissions, in place of --class' },
   options: OPTIONS,
-  notes: `The programs run with your rights: docs/teach/grading.md shows how to use a container.
+  notes: `Without --isolate, the programs run with your rights: docs/teach/grading.md shows how to use a container.
 Exit codes: 0 the grades are written, whatever they are; 2 bad input.`,
   run
 })
@@ -91,17 +95,11 @@ async function run(values: Options, ...given: string[]): Promise<number> {
   void untilStopRequested(() => 'no grades are written').then(() => stop.abort())
   // Programs report the real path, and `tidyOutput` must recognize it.
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'torus-grade-')))
-  const inThread = threadRunner(BUNDLE.unpackerEntry, signal)
   const programFiles = recipes.flatMap(filesOf)
+  let outputs: string[] = []
   try {
     if (values.isolate === true) chmodSync(scratch, 0o711)
-    const archives = mkdtempSync(join(scratch, 'class-'))
-    // A time limit for the class's own archive would let one huge submission end the run.
-    const unlimited = threadRunner(BUNDLE.unpackerEntry, signal, null)
-    const isClass = ({ path }: Entry): boolean => values.class !== undefined && path === resolve(values.class)
-    const reader = new ClassReader(archives, programFiles, (entry, copy) =>
-      (isClass(entry) ? unlimited : inThread)('listArchive', entry, copy)
-    )
+    const reader = classReader(values, scratch, programFiles, signal)
     const { items, folders } = await collect(values, given, reader)
     signal.throwIfAborted()
     const layout = layoutOf(items, programFiles, values.format)
@@ -110,9 +108,12 @@ async function run(values: Options, ...given: string[]): Promise<number> {
     const left = reader.skipped.map((name) => `Skipped ${name}, which holds the grades of an earlier run.`)
     const notes = [formatLine(layout), ...left, ...copyRemarks(levels)]
     for (const note of notes) printLine(oneLine(note))
-    if (out !== undefined) checkWritable(join(out, 'grades.csv'))
+    const originals = [...reader.archives, ...items.flatMap(({ path }) => path ?? [])]
+    await checkSafety(values, submissions.length, originals, signal)
+    makeOutputFolders(values)
+    outputs = outputsOf(values, submissions, unplayed)
     const writeResults = (one: Graded): void => {
-      if (gradescope !== undefined) writeNamed(gradescope, gradescopeJson(one), { makesFolder: true })
+      if (gradescope !== undefined) writeNamed(gradescope, gradescopeJson(one))
     }
     const graded = await gradeAll(submissions, jobs, {
       recipes,
@@ -122,7 +123,8 @@ async function run(values: Options, ...given: string[]): Promise<number> {
       scratch,
       out: out === undefined ? null : resolve(out),
       users: values.isolate === true ? new Users() : null,
-      inThread,
+      variables: values.env ?? [],
+      inThread: threadRunner(BUNDLE.unpackerEntry, signal),
       signal,
       onProgress: writeResults
     })
@@ -132,6 +134,7 @@ async function run(values: Options, ...given: string[]): Promise<number> {
     }
     graded.forEach(writeResults)
     printLine(`\n${summaryOf(graded)}.`)
+    adviseAbsolutePaths(graded, recipes)
     const files = out === undefined ? [] : writeClass(out, graded, { layout, notes }, values, points)
     const written = [...files, gradescope ?? []].flat()
     printLine(`Wrote ${written.join(', ')}`)
@@ -140,6 +143,7 @@ async function run(values: Options, ...given: string[]): Promise<number> {
     if (signal.aborted) return EXIT.interrupted
     throw cause
   } finally {
+    giveToCaller(outputs)
     removeScratch(scratch)
   }
 }
@@ -160,6 +164,11 @@ function checkOptions(values: Options, given: readonly string[]): void {
     refuse(`--assignment needs --gradebook canvas: ${values.assignment}`)
   if (values.points !== undefined && values.gradebook === undefined)
     refuse(`--points needs --gradebook: ${values.points}`)
+  for (const name of values.env ?? []) {
+    if (name.includes('=')) refuse(`--env takes only the name of a variable: ${name}`)
+    if (process.env[name] === undefined) refuse(`--env names a variable that is not set: ${name}`)
+  }
+  if (values.isolate === true && values['no-isolate'] === true) refuse('--isolate and --no-isolate exclude each other')
   if (values.isolate === true && (process.platform !== 'linux' || process.getuid?.() !== 0))
     refuse('--isolate needs root on Linux, as in a container')
 }
@@ -181,19 +190,56 @@ function checkSubmissions(values: Options, { doubt }: Layout, submissions: reado
     throw new OptionError(`--gradescope takes one submission: ${submissions.length}`)
   if (format !== 'plain' && submissions.every(({ student }) => student === null))
     throw new OptionError(`--format ${format} fits none of the names: ${submissions[0]?.name}`)
-  if (
-    gradebook !== undefined &&
-    doubt === null &&
-    !submissions.some(({ student }) => isInGradebook(gradebook, { student, attention: null }))
-  )
+  if (gradebook !== undefined && doubt === null && !submissions.some((one) => isIdentified(gradebook, one)))
     throw new OptionError(`--gradebook ${gradebook} needs its students' ids in the names: ${submissions[0]?.name}`)
 }
 
-/** Finds out now, and not after all the work, if the folder cannot be written. Throws FileError. */
-function checkWritable(file: string): void {
+/** Finds out now, and not after all the work, if a folder cannot be written. Throws FileError. */
+function makeOutputFolders({ out, gradescope }: Options): void {
+  if (gradescope !== undefined) makeGradesFolder(dirname(gradescope))
+  if (out === undefined) return
+  makeGradesFolder(out)
+  const file = join(out, 'grades.csv')
   if (existsSync(file)) return
-  writeNamed(file, '', { makesFolder: true })
+  writeNamed(file, '')
   rmSync(realpathSync(file))
+}
+
+/** The paths that a run may write, each folder before its files. */
+function outputsOf(
+  { out, gradescope }: Options,
+  submissions: readonly Submission[],
+  levels: Plan['unplayed']
+): string[] {
+  const files = ['', 'index.html', ...levels.map(({ level }) => recordingName(level))]
+  const names = [...CLASS_FILES, ...submissions.flatMap(({ name }) => files.map((file) => join(name, file)))]
+  return [out === undefined ? [] : names.map((name) => join(out, name)), gradescope ?? []].flat()
+}
+
+/** A command that works in a submission's own folder may fail in its copy. */
+function adviseAbsolutePaths(graded: readonly Graded[], recipes: readonly Recipe[]): void {
+  if (graded.length === 1 || graded.every(({ attention }) => attention === null)) return
+  for (const path of new Set(recipes.flatMap(pathsOutsideCopy)))
+    printLine(
+      oneLine(
+        `The submissions ran in copies, which may lack a file of the command. Name it by its absolute path: ${path}`
+      )
+    )
+}
+
+function classReader(
+  values: Options,
+  scratch: string,
+  programFiles: readonly string[],
+  signal: AbortSignal
+): ClassReader {
+  const limited = threadRunner(BUNDLE.unpackerEntry, signal)
+  // A time limit for the class's own archive would let one huge submission end the run.
+  const unlimited = threadRunner(BUNDLE.unpackerEntry, signal, null)
+  const isClass = ({ path }: Entry): boolean => values.class !== undefined && path === resolve(values.class)
+  return new ClassReader(mkdtempSync(join(scratch, 'class-')), programFiles, (entry, copy) =>
+    (isClass(entry) ? unlimited : limited)('listArchive', entry, copy)
+  )
 }
 
 /** The output of an earlier run is no submission, although `*` matches it. Throws OptionError. */
@@ -263,6 +309,7 @@ function lineOf(one: Graded): string {
 /** One page that cannot be written must not cost the grades of the class. */
 function writePage(out: string, one: Graded): void {
   try {
+    makeGradesFolder(join(out, one.name))
     writeOutput(join(out, one.name, 'index.html'), studentPage(one), STUDENT_PAGE)
   } catch (cause) {
     remark(oneLine(`No page for ${one.name}: ${reasonOf(cause)}`))

@@ -46,9 +46,11 @@ const OPTIONS = {
   recordings: valued('DIR', 'save the recording of each failed level in DIR'),
   all: flag('stop after the second level that hangs, not the first'),
   jobs: valued('N', 'rings to play at once (default: the number of cores, up to 8)'),
-  // `grade` passes these two.
+  // `grade` passes the remaining options.
   stream: { ...flag('with --json, first print the result of each level as it ends'), hidden: true },
-  uid: valued('N', 'run the program as this user and group', { hidden: true })
+  uid: valued('N', 'run the program as this user and group', { hidden: true }),
+  'only-env': { ...flag('give the program only the variables of toolchains and of --env'), hidden: true },
+  env: valued('NAME', 'a variable for --only-env', { multiple: true, hidden: true })
 }
 const WATCH_MS = 300
 const HEURISTIC = 'This mark is a heuristic, not proof, and does not change the result.'
@@ -92,7 +94,8 @@ function selected(all: Level[], text: string | undefined): Level[] {
 async function run(values: Values<typeof OPTIONS>): Promise<number> {
   const uid = wholeNumber('uid', values.uid, { least: 1, most: 2 ** 31 - 1, fallback: undefined })
   const command = checkedProgram(values.program)
-  const program: Program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS, uid }
+  const variables = values['only-env'] === true ? (values.env ?? []) : undefined
+  const program: Program = { command, folder: process.cwd(), stepMs: STEP_LIMIT_MS, uid, variables }
   const seed = seedOf(values.seed)
   const seeds = seedsOf(values.seeds)
   const jobs = wholeNumber('jobs', values.jobs, { least: 1, most: 256, fallback: undefined })
@@ -180,7 +183,10 @@ async function playAll(
       // Further levels would only wait for the same limit again.
       isStuck = cannotStart || rule === 'budget' || hangs === (options.all === true ? 2 : 1)
       if (recordings !== undefined && played.recording !== null)
-        writeNamed(join(recordings, recordingName(level.level)), played.recording, { makesFolder: true })
+        writeNamed(join(recordings, recordingName(level.level)), played.recording, {
+          makesFolder: true,
+          isPrivate: true
+        })
     }
     if (options.json !== true) {
       printLine(`${results.at(-1)?.failure ? '\n' : ''}${lineOf(result)}`)

@@ -20,6 +20,8 @@ export type ZipLister = (entry: FileEntry, copy: string) => Promise<Entry[]>
 export class ClassReader {
   /** The names of the folders that `flatten` has left out, because an earlier run wrote them. */
   readonly skipped: string[] = []
+  /** The zip archives on the disk that it has opened. Their entries have no paths. */
+  readonly archives: string[] = []
   readonly #scratch: string
   readonly #programFiles: readonly string[]
   readonly #listZip: ZipLister
@@ -35,12 +37,14 @@ export class ClassReader {
   /** The entries of a folder or zip archive. Rejects if it is neither, or cannot be read. */
   async open(entry: Entry, copy = this.#nextCopy()): Promise<readonly Entry[]> {
     if (entry.kind === 'refused') throw new Error(entry.reason)
-    return entry.kind === 'folder' ? listFolder(entry) : this.#listZip(entry, copy)
+    if (entry.kind === 'folder') return listFolder(entry)
+    if (entry.path !== undefined) this.archives.push(entry.path)
+    return this.#listZip(entry, copy)
   }
 
   /** Replaces each download of Canvas or Moodle by its content. With `isClass`, also a lone folder around all items. */
   async flatten(all: readonly Entry[], isClass: boolean, depth = 0): Promise<Entry[]> {
-    const outputs = all.filter((item) => isOutputFolder(item))
+    const outputs = all.filter((item) => moodleName(item.name) === null && isOutputFolder(item))
     this.skipped.push(...outputs.map(({ name }) => name))
     const items = all.filter((item) => !outputs.includes(item))
     const flat: Entry[][] = []

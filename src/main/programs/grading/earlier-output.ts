@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { readTextOrNull } from '../../util/regular-file'
 import { PLATFORMS } from './download-names'
-import { diskEntry, type Entry, isDocument, listFolder } from './entries'
+import { diskEntry, type Entry, listFolder } from './entries'
 
 /** The files that `grade` writes beside the submissions' folders. */
 export const CLASS_FILES = ['grades.csv', ...PLATFORMS.map((one) => `${one}.csv`), 'junit.xml', 'index.html']
@@ -15,8 +15,8 @@ const pageTitled = (title: string): RegExp => new RegExp(`${HEAD}<title>${title}
 export const CLASS_PAGE = pageTitled('Grades')
 export const STUDENT_PAGE = pageTitled('[^<]*: (needs attention|[\\d.]+ of [\\d.]+ points)')
 
-/** JUnit reports, recordings, kept files, and what a spreadsheet saves beside a table. */
-const REPORT = /\.(xml|json|old|ods|numbers|csv#)$/
+/** Recordings, Gradescope's results, and what a spreadsheet saves beside a table. */
+const OTHER_OUTPUT = /^(level-\d+\.torus|results)\.json$|(grades|canvas|moodle).*\.(csv#?|xlsx?|ods|numbers)$/
 /** Bounds the search, since symbolic links may form a loop. */
 const MAX_DEPTH = 2
 
@@ -32,14 +32,14 @@ export function earlierFolders(out: string, current: readonly string[]): string[
   return others.filter((entry) => hasPage(entry, STUDENT_PAGE)).map(({ name }) => name)
 }
 
-/** Whether a folder on the disk holds grades and nothing to grade. A student may hand in grades with the program. */
+/** Whether a folder on the disk holds nothing but grades. A student may hand in grades with a program or a report. */
 export function isOutputFolder(folder: Entry, depth = 0): boolean {
   const entries = depth > MAX_DEPTH ? [] : entriesOf(folder)
-  const isReport = ({ kind, name }: Entry): boolean => kind === 'file' && (isDocument(name) || REPORT.test(name))
-  const holdsReports = (entry: Entry): boolean => (entry.kind === 'folder' ? entriesOf(entry) : [entry]).every(isReport)
+  const isOutput = ({ kind, name }: Entry): boolean => kind === 'file' && (isClassFile(name) || OTHER_OUTPUT.test(name))
+  const holdsOutput = (entry: Entry): boolean => (entry.kind === 'folder' ? entriesOf(entry) : [entry]).every(isOutput)
   // A stopped run, and release 0.3.0, write no page for the class.
   if (hasPage(folder, CLASS_PAGE) || entries.some((entry) => hasPage(entry, STUDENT_PAGE)))
-    return entries.every(holdsReports)
+    return entries.every(holdsOutput)
   return entries.length > 0 && entries.every((entry) => isOutputFolder(entry, depth + 1))
 }
 

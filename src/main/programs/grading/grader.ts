@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { LevelFailure, LevelResult } from '../../../shared/programs/level-result'
 import { hiddenCause } from '../exit-cause'
-import { launch, tidyOutput } from '../launch'
+import { launch, type Rights, tidyOutput } from '../launch'
 import { passesAll } from '../levels'
 import { killTree } from '../process-tree'
 import { reasonOf } from './entries'
@@ -36,6 +36,8 @@ export interface Plan {
   /** The folder with a folder for each submission's recordings. */
   readonly out: string | null
   readonly users: Users | null
+  /** The variables that programs and builds get besides those of the toolchains. */
+  readonly variables: readonly string[]
   readonly inThread: InThread
   readonly signal: AbortSignal
   /** Receives the grades so far, at the start and after each level. */
@@ -70,7 +72,7 @@ export class Grader {
 
   /** Any error becomes the submission's reason for attention. */
   async grade(): Promise<Graded> {
-    const { scratch, users, unplayed } = this.#plan
+    const { scratch, users, variables, unplayed } = this.#plan
     const work = mkdtempSync(join(scratch, 'submission-'))
     let uid: number | undefined
     let error: string | null = null
@@ -82,10 +84,12 @@ export class Grader {
       if (users !== null) mkdirSync(home)
       uid = users?.take(work)
       const env = users === null ? {} : { HOME: home, TMPDIR: home }
-      if (program.build !== undefined) await this.#build({ ...program, command: program.build }, uid, env)
+      const rights = { uid, variables }
+      if (program.build !== undefined) await this.#build({ ...program, command: program.build }, rights, env)
       await this.#play(program, uid, env)
       const failure = this.#startFailure() ?? this.#compileError()
-      if (failure !== undefined && mayNeedNewerPython(failure)) this.#pythonNote = await olderPythonNote(program, uid)
+      if (failure !== undefined && mayNeedNewerPython(failure))
+        this.#pythonNote = await olderPythonNote(program, rights)
     } catch (cause) {
       error = withoutPaths(cause instanceof CannotRun ? cause.message : `Grading failed: ${reasonOf(cause)}.`)
     } finally {
@@ -95,7 +99,7 @@ export class Grader {
     return this.#finish(error)
   }
 
-  /** A folder that is ready to run is used where it is, so that the command can refer to files around it. */
+  /** A single submission's folder that is ready to run is used where it is, so that the command can refer to files around it. */
   async #prepare(root: string): Promise<Located> {
     const { folder, entries } = this.#submission
     const { recipes, users, inThread } = this.#plan
@@ -117,10 +121,10 @@ export class Grader {
   }
 
   /** Throws CannotRun. */
-  async #build({ command, folder }: Located, uid: number | undefined, env: NodeJS.ProcessEnv): Promise<void> {
+  async #build({ command, folder }: Located, rights: Rights, env: NodeJS.ProcessEnv): Promise<void> {
     const { signal } = this.#plan
     signal.throwIfAborted()
-    const child = launch({ command, folder, uid }, env)
+    const child = launch({ command, folder, ...rights }, env)
     let output = ''
     for (const stream of [child.stdout, child.stderr])
       stream.setEncoding('utf8').on('data', (chunk: string) => (output = (output + chunk).slice(0, 4 * OUTPUT_CHARS)))
@@ -147,10 +151,12 @@ export class Grader {
 
   /** Throws CannotRun if the process ends before the last level. */
   async #play({ command: program, folder }: Located, uid: number | undefined, env: NodeJS.ProcessEnv): Promise<void> {
-    const { levels, out, signal, unplayed } = this.#plan
+    const { levels, out, signal, unplayed, variables } = this.#plan
     const args = [
       ...levels.args,
       `--program=${program}`,
+      '--only-env',
+      ...variables.map((name) => `--env=${name}`),
       ...(out === null ? [] : [`--recordings=${join(out, this.#submission.name)}`]),
       ...(uid === undefined ? [] : [`--uid=${uid}`])
     ]

@@ -1,6 +1,6 @@
 /** Runs each submission as a user of its own, so that it cannot change the grades or read other submissions. */
-import { chmodSync, chownSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { chmodSync, chownSync, constants, readdirSync, realpathSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { listProcesses, uidOf } from '../process-tree'
 
 /** A range that neither Debian nor systemd assigns. The users need no accounts. */
@@ -42,6 +42,14 @@ export class Users {
     }
     this.#taken.delete(uid)
   }
+}
+
+/** Whether the users of `Users`, who own nothing and are in no group, can read a file or enter a folder. */
+export function isOpenToAll(path: string): boolean {
+  const real = realpathSync(path)
+  const stats = statSync(real)
+  const permission = stats.isDirectory() ? constants.S_IXOTH : constants.S_IROTH
+  return (stats.mode & permission) !== 0 && (real === dirname(real) || isOpenToAll(dirname(real)))
 }
 
 /** `Unpacker` has created no links that this could follow. */

@@ -1,10 +1,11 @@
 /** Finds the program in an unpacked submission: the folder to run in, and the command if the teacher gave none. */
-import { copyFileSync, readdirSync } from 'node:fs'
+import { readdirSync } from 'node:fs'
 import { isAbsolute, join, posix } from 'node:path'
 import { starterOf } from '../../../shared/programs/starters'
+import { copyFileContent } from '../../util/copy-files'
 import { wordsOf } from '../launch'
 import { plainName, Sources } from './candidates'
-import { isArchive, isDocument } from './entries'
+import { isArchive, isDocument, isLitter, partsOf } from './entries'
 import { pathBelow } from './unpack'
 
 export interface Recipe {
@@ -48,6 +49,16 @@ export function filesOf({ command, build = '' }: Recipe): string[] {
     !isAbsolute(word) &&
     !/^-|^\.\.|[*=$~]/.test(word)
   return [build, command].flatMap((line) => wordsOf(line).filter(isFile)).map((word) => posix.normalize(word))
+}
+
+/** The relative paths of a recipe that a working copy cannot have: those outside the submission, or in `.venv` and the like. */
+export function pathsOutsideCopy({ command, build = '' }: Recipe): string[] {
+  const isOutside = (word: string): boolean =>
+    !isAbsolute(word) &&
+    !/^[$~%]/.test(word) &&
+    /[\\/]/.test(word) &&
+    partsOf(word).some((part) => part === '..' || isLitter(part))
+  return [build, command].flatMap(wordsOf).filter(isOutside)
 }
 
 interface Match {
@@ -97,7 +108,7 @@ export function locate(root: string, saved: readonly string[], recipes: readonly
     // The copy would replace a starter that the program imports as a module.
     if (!sources.usedBy([guess.file]).has(target) || !starters.includes(target)) {
       const found = located(guess, [], ` as ${name}`)
-      copyFileSync(pathBelow(root, guess.file), pathBelow(root, target))
+      copyFileContent(pathBelow(root, guess.file), pathBelow(root, target))
       return found
     }
   }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import type { LevelFailure } from '../../../shared/programs/level-result'
 import { EDITOR_PYTHON, OLDEST_PYTHON } from '../../../shared/programs/python-versions'
-import { launch, wordsOf } from '../launch'
+import { launch, type Rights, wordsOf } from '../launch'
 import { killTree } from '../process-tree'
 import { filesOf, type Located } from './locate'
 
@@ -23,14 +23,14 @@ export const mayNeedNewerPython = ({ rule, step }: LevelFailure): boolean =>
   rule === 'exit' && !MISSING_MODULE.test(step?.stderr ?? '')
 
 /** A sentence with both versions; null unless the program runs under an older Python than the editor's. */
-export async function olderPythonNote(program: Located, uid: number | undefined): Promise<string | null> {
-  const version = await versionOf(program, uid)
+export async function olderPythonNote(program: Located, rights: Rights): Promise<string | null> {
+  const version = await versionOf(program, rights)
   if (version === undefined || version.localeCompare(EDITOR_PYTHON, 'en', { numeric: true }) >= 0) return null
   return `It was graded with Python ${version}, and may work with the editor's Python ${EDITOR_PYTHON}. The assignment supports Python ${OLDEST_PYTHON} and newer.`
 }
 
 /** Asks the interpreter that the command, or the submission's script, names. */
-async function versionOf(program: Located, uid: number | undefined): Promise<string | undefined> {
+async function versionOf(program: Located, rights: Rights): Promise<string | undefined> {
   const { command, folder, isWrapper } = program
   const scripts = isWrapper === true ? filesOf(program).map((file) => readFileSync(join(folder, file), 'utf8')) : []
   const words = [command, ...scripts].flatMap((line) => wordsOf(line.replaceAll(/^\s*#.*/gm, '')))
@@ -38,7 +38,7 @@ async function versionOf(program: Located, uid: number | undefined): Promise<str
   if (at === -1) return undefined
   // The launcher of Windows selects a version with an option.
   const option = /^-3[\d.]*$/.exec(words[at + 1] ?? '')?.[0] ?? ''
-  const child = launch({ command: `"${words[at]}" ${option} --version`, folder, uid })
+  const child = launch({ command: `"${words[at]}" ${option} --version`, folder, ...rights })
   child.on('error', () => undefined)
   child.stdin.on('error', () => undefined).end()
   const timer = setTimeout(() => {

@@ -13,7 +13,7 @@ export interface Submission {
   readonly student: Student | null
   /** The latest upload first. */
   readonly entries: readonly Upload[]
-  /** Set for a folder that the command line names. */
+  /** Set if it is the only submission, and a folder that the command line names. */
   readonly folder: string | null
   readonly remarks: readonly string[]
 }
@@ -36,7 +36,7 @@ export function submissionsOf({ groups, doubt }: Layout, folders: readonly strin
       name: uniqueName(given ?? safeName(nameOf(group, doubt === null)), taken),
       student: doubt === null ? student : null,
       entries: items.filter((item, i) => !isCopy(item, i)).flatMap(uploadsOf),
-      folder: given !== undefined && items.length === 1 ? (entry.path ?? null) : null,
+      folder: given !== undefined && items.length === 1 && groups.length === 1 ? (entry.path ?? null) : null,
       remarks: remark === undefined ? [] : [remark]
     }
   })

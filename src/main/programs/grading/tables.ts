@@ -1,6 +1,6 @@
 /** Writes the grades for other programs: CSV, the gradebooks of Canvas and Moodle, JUnit and Gradescope. */
 import { stripVTControlCharacters } from 'node:util'
-import { type CsvCell, csvLine, csvRow } from '../../../shared/formats/csv'
+import { BOM, type CsvCell, csvLine, csvRow } from '../../../shared/formats/csv'
 import type { RunReport } from '../../scenario/report'
 import { titleOf } from '../report'
 import type { Platform } from './download-names'
@@ -17,8 +17,6 @@ import {
 } from './graded'
 import { withCode } from './pages'
 
-/** Excel needs it to read UTF-8. Both importers accept it. */
-const BOM = '\ufeff'
 /** The rows have no dates, so Moodle takes any record of its own to be newer. */
 const MOODLE_UPDATES =
   'In Moodle, select "Allow updating records that have been modified more recently", or it skips students who have a grade or a comment.'
@@ -37,19 +35,19 @@ export function gradesCsv(all: readonly Graded[]): string {
     const marks = [statusOf(one), student?.id, student?.isLate === true ? 'late' : '', findingsOf(one).join(' ')]
     return [name, score, max, ...results.map(earned), firstFailure(results)?.failure?.text, ...marks]
   })
-  return linesOf([
-    ['submission', 'score', 'max', ...levels, 'first failure', 'status', 'id', 'late', 'remarks'],
-    ...rows
-  ])
+  const head = ['submission', 'score', 'max', ...levels, 'first failure', 'status', 'id', 'late', 'remarks']
+  return BOM + linesOf([head, ...rows])
 }
 
 const idOn = (platform: Platform, { student }: Pick<Graded, 'student'>): string | null =>
   student?.platform === platform && /^\d+$/.test(student.id) ? student.id : null
 
 /** Whether the importer can find the student. Without an id, Canvas matches the name, or asks the teacher. */
-export const isInGradebook = (platform: Platform, one: Pick<Graded, 'student' | 'attention'>): boolean =>
-  idOn(platform, one) !== null ||
-  (platform === 'canvas' && one.attention === null && one.student?.platform !== 'canvas')
+export const isIdentified = (platform: Platform, one: Pick<Graded, 'student'>): boolean =>
+  idOn(platform, one) !== null || (platform === 'canvas' && one.student?.platform !== 'canvas')
+
+/** A row without a score would clear the student's earlier grade in Canvas, and the teacher's comment in Moodle. */
+const hasRow = (platform: Platform, one: Graded): boolean => isIdentified(platform, one) && one.attention === null
 
 /** The score and the maximum for an assignment of `points`. Both platforms show two decimals. */
 function scaled(results: Graded['results'], points: number | undefined): { score: number; max: number } {
@@ -65,23 +63,20 @@ export function canvasCsv(all: readonly Graded[], assignment: string, points?: n
     ['Points Possible', '', '', '', '', max]
   ])
   const rows = all
-    .filter((one) => isInGradebook('canvas', one))
+    .filter((one) => hasRow('canvas', one))
     .map((one) => {
-      const score = one.attention === null ? scaled(one.results, points).score : ''
+      const { score } = scaled(one.results, points)
       // An id of many digits must not get the apostrophe that marks text.
       return `${csvRow([plain(one.student?.name || one.name)])},${idOn('canvas', one) ?? ''},,,,${csvLine([score])}`
     })
   return BOM + head + rows.join('')
 }
 
-/**
- * Moodle's offline grading worksheet. Its importer needs the column of dates, and skips a grade above the maximum. It
- * would replace the teacher's comment with blank feedback, so a submission without a score gets no row.
- */
+/** Moodle's offline grading worksheet. Its importer needs the column of dates, and skips a grade above the maximum. */
 export function moodleCsv(all: readonly Graded[], points?: number): string {
   const head = ['Identifier', 'Full name', 'Grade', 'Maximum Grade', 'Last modified (grade)', 'Feedback comments']
   const rows = all
-    .filter((one) => isInGradebook('moodle', one) && one.attention === null)
+    .filter((one) => hasRow('moodle', one))
     .map(({ student, results }) => {
       const { score, max } = scaled(results, points)
       const failed = firstFailure(results)
@@ -98,17 +93,14 @@ export function gradebookNotes(platform: Platform, all: readonly Graded[], point
   const file = `${platform}.csv`
   const listOf = (text: string, some: readonly Graded[]): string[] =>
     some.length === 0 ? [] : [`${text}: ${some.map(({ name }) => name).join(', ')}`]
-  const absent = all.filter((one) => !isInGradebook(platform, one))
+  const absent = all.filter((one) => !isIdentified(platform, one))
   const unscored = all.filter((one) => one.attention !== null && !absent.includes(one))
   const { max } = scaled(all[0]?.results ?? [], points)
   return [
     `${file} is for an assignment of ${max} points.${points === undefined ? ' For another maximum, use --points.' : ''}`,
     ...(platform === 'moodle' ? [MOODLE_UPDATES] : []),
     ...listOf(`Not in ${file}, for lack of a student's id`, absent),
-    ...listOf(
-      platform === 'canvas' ? `Blank in ${file}, which clears an earlier grade` : `Not in ${file}, for lack of a score`,
-      unscored
-    )
+    ...listOf(`Not in ${file}, for lack of a score`, unscored)
   ]
 }
 

@@ -1,0 +1,189 @@
+/** What `grade` keeps from the submissions and from other accounts: classmates' files, the teacher's variables, the grades. */
+import { spawn, spawnSync } from 'node:child_process'
+import { chmodSync, existsSync, lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs'
+import { rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import { zip } from './classes'
+import { folderWith, lacks, reference, scratch, shell } from './testing'
+
+const LEVEL = JSON.stringify({ name: 'Store', nodes: 1, steps: [{ put: { a: '1' }, expect: { writes: 'kept' } }] })
+const LEVELS = `--levels "${join(folderWith('.', 'store.jsonc', LEVEL), 'store.jsonc')}"`
+const NODE = reference('recursive.py')
+const IS_ROOT = process.platform === 'linux' && process.getuid?.() === 0
+
+const grade = (args: string, variables = '') => shell(`env ${variables} torus-lab grade ${args} ${LEVELS}`).ended
+const read = (file: string): string => readFileSync(join(scratch, file), 'utf8')
+const exists = (file: string): boolean => existsSync(join(scratch, file))
+const modeOf = (path: string): number => statSync(join(scratch, path)).mode & 0o777
+
+/** A correct submission that first runs a shell command. */
+function addStudent(folder: string, command = ''): void {
+  folderWith(folder, 'node.py', NODE)
+  folderWith(folder, 'run.sh', `${command}\nexec python3 node.py\n`)
+}
+
+describe.skipIf(lacks('python3'))('several submissions', () => {
+  test('run in copies that have no classmate beside them', async () => {
+    for (const name of ['ada', 'bob']) {
+      addStudent(`copies/${name}`, `ls ../*/report.txt >> "${scratch}/seen"; rm -f ../*/report.txt; touch written`)
+      folderWith(`copies/${name}`, 'report.txt', name)
+    }
+    const { output } = await grade('copies/* --program "sh run.sh" --jobs 2 --no-isolate --out copies-out')
+    expect(output).toContain('2 graded')
+    for (const name of ['ada', 'bob'])
+      expect(readdirSync(join(scratch, 'copies', name)).sort()).toEqual(['node.py', 'report.txt', 'run.sh'])
+    expect(read('seen')).toBe('../files/report.txt\n'.repeat(2))
+  })
+
+  test.each([
+    ['--program ".venv/bin/python node.py"', '.venv/bin/python'],
+    ['--program "python3 node.py" --build "cp ../shared/rpc.py ."', '../shared/rpc.py']
+  ])('say what to change if %s names a file that a copy lacks', async (recipe, path) => {
+    for (const name of ['ada', 'bob']) addStudent(`lacking/${name}`)
+    const { output } = await grade(`lacking/* ${recipe} --no-isolate --out lacking-out`)
+    expect(output).toContain(`Name it by its absolute path: ${path}\n`)
+  })
+
+  test('do not run without consent, and a single one runs in its own folder', async () => {
+    for (const name of ['ada', 'bob']) addStudent(`consent/${name}`, `touch ran "${scratch}/ran"`)
+    for (const args of ['consent/*', '--class consent'])
+      expect(await grade(`${args} --out consent-out`)).toEqual({
+        code: 2,
+        output: expect.stringMatching(/--isolate.*container[^]*--no-isolate/)
+      })
+    expect([exists('ran'), exists('consent-out')]).toEqual([false, false])
+    expect((await grade('consent/ada --program "sh run.sh" --out consent-out')).output).toContain('ada: 1 of 1')
+    expect(exists('consent/ada/ran')).toBe(true)
+  })
+
+  // `script` of util-linux provides the terminal.
+  test.skipIf(process.platform !== 'linux' || spawnSync('script', ['-V']).status !== 0).each([
+    ['y\n', 0],
+    ['\n', 2],
+    ['\u0004', 2],
+    ['\u0003', 130]
+  ])('on a terminal, ask once, and the answer %j gives the exit code %i', async (answer, code) => {
+    for (const name of ['ada', 'bob']) addStudent(`asked/${name}`)
+    const command = `exec torus-lab grade asked/* --out asked-${code} ${LEVELS}`
+    const child = spawn('script', ['-qec', command, '/dev/null'], { cwd: scratch })
+    let output = ''
+    child.stdout.setEncoding('utf8').on('data', (text) => (output += text))
+    const ended = new Promise((resolve) => child.on('close', resolve))
+    await expect.poll(() => output).toMatch(/your files[^]*Use a container[^]*\[y\/N\] $/)
+    child.stdin.write(answer)
+    expect(await ended).toBe(code)
+    expect(output.match(/\[y\/N\]/g)).toHaveLength(1)
+    expect(exists(`asked-${code}/grades.csv`)).toBe(code === 0)
+  })
+})
+
+describe.skipIf(lacks('python3'))("the teacher's variables", () => {
+  const VARIABLES = 'CANVAS_TOKEN=secret COURSE=cs425 GOCACHE=/cache'
+  const dump = (file: string): string => `env >> "${join(scratch, file)}"`
+
+  test("reach a build, a program and the probe of Python's version only if a toolchain or --env names them", async () => {
+    folderWith('variables/ada', 'build.sh', dump('build.env'))
+    folderWith('variables/ada', 'python3', `[ "$1" = --version ] && ${dump('probe.env')} || ${dump('run.env')}; exit 1`)
+    await grade('variables/ada --build "sh build.sh" --program ./python3 --env COURSE --out variables-out', VARIABLES)
+    for (const file of ['build.env', 'run.env', 'probe.env']) {
+      expect(read(file).split('\n')).toEqual(expect.arrayContaining(['COURSE=cs425', 'GOCACHE=/cache']))
+      expect(read(file)).not.toContain('secret')
+    }
+  })
+
+  test("all reach the student's own program in `levels`", async () => {
+    addStudent('own', dump('own.env'))
+    await shell(`env ${VARIABLES} torus-lab levels --program "sh run.sh" ${LEVELS}`, join(scratch, 'own')).ended
+    expect(read('own.env')).toContain('CANVAS_TOKEN=secret')
+  })
+
+  test.each([
+    ['--env COURSE=cs425', '--env takes only the name of a variable: COURSE=cs425'],
+    ['--env NO_SUCH_VARIABLE', '--env names a variable that is not set: NO_SUCH_VARIABLE'],
+    ['--isolate --no-isolate', '--isolate and --no-isolate exclude each other']
+  ])('refuses %s', async (args, message) => {
+    expect(await grade(`own ${args} --out refused`)).toEqual({ code: 2, output: expect.stringContaining(message) })
+  })
+})
+
+describe.skipIf(lacks('python3'))('a folder of grades', () => {
+  test('is private if it is new, and otherwise keeps its mode', async () => {
+    addStudent('modes/ada')
+    mkdirSync(join(scratch, 'modes/old'))
+    chmodSync(join(scratch, 'modes/old'), 0o755)
+    await grade('modes/ada --out modes/new --gradescope modes/results/results.json')
+    await grade('modes/ada --out modes/old --gradescope modes/old/results.json')
+    expect(['new', 'results', 'old'].map((name) => modeOf(`modes/${name}`))).toEqual([0o700, 0o700, 0o755])
+    expect(JSON.parse(read('modes/old/results.json'))).toMatchObject({ score: 1 })
+  })
+
+  test.skipIf(!IS_ROOT)('belongs to the user who called sudo, with all that each run writes', async () => {
+    const SUDO = 'SUDO_UID=4321 SUDO_GID=4322'
+    const ownersIn = (folder: string): string[] => {
+      const paths = ['.', ...readdirSync(join(scratch, folder), { recursive: true, encoding: 'utf8' })]
+      const stats = paths.map((path) => lstatSync(join(scratch, folder, path)))
+      return [...new Set(stats.map(({ uid, gid }) => `${uid}:${gid}`))]
+    }
+    for (const name of ['ada', 'bob']) folderWith(`sudo/${name}`, 'node.py', 'print("wrong")')
+    for (const args of ['sudo/ada', 'sudo/* --no-isolate --gradebook canvas']) {
+      await grade(`${args} --out term/grades`, SUDO)
+      expect(exists('term/grades/ada/level-1.torus.json')).toBe(true)
+      expect(ownersIn('term')).toEqual(['4321:4322'])
+    }
+    mkdirSync(join(scratch, 'of-root'))
+    await grade('sudo/ada --out of-root', SUDO)
+    expect(ownersIn('of-root')).toEqual(['0:0'])
+  })
+})
+
+// The other users cannot reach a Python in root's home folder.
+describe.skipIf(!IS_ROOT || !existsSync('/usr/bin/python3'))('--isolate', () => {
+  const open = IS_ROOT ? mkdtempSync('/tmp/torus-open-') : ''
+  afterAll(() => rmSync(open, { recursive: true }))
+  const honest = { 'run.sh': 'exec /usr/bin/python3 node.py', 'node.py': NODE }
+  const isolated = (args: string) => grade(`${args} --isolate --out isolated-out`)
+
+  function addOpenClass(name: string): string {
+    const folder = join(open, name)
+    const cheat = { 'run.sh': `exec /usr/bin/python3 ${folder}/ada/node.py` }
+    for (const [student, files] of Object.entries({ ada: honest, bob: cheat })) {
+      mkdirSync(join(folder, student), { recursive: true })
+      for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, student, file), text)
+    }
+    spawnSync('chmod', ['-R', 'a+rX', open])
+    return folder
+  }
+
+  test('refuses originals that all users can read, and its advice stops the cheat', async () => {
+    const folder = addOpenClass('class')
+    const refusal = (paths: string) => ({
+      code: 2,
+      output: expect.stringMatching(new RegExp(`chmod 700.*--no-isolate.*: ${paths}\n`))
+    })
+    expect(await isolated(`--class ${folder}`)).toEqual(refusal(folder))
+    expect(await isolated(`${folder}/*`)).toEqual(refusal(`${folder}/ada, ${folder}/bob`))
+    mkdirSync(join(scratch, 'links'))
+    for (const name of ['ada', 'bob']) symlinkSync(join(folder, name), join(scratch, 'links', name))
+    expect(await isolated('--class links')).toEqual(refusal(`${folder}/ada, ${folder}/bob`))
+    for (const name of ['ada', 'bob']) chmodSync(join(folder, name), 0o700)
+    const { output } = await isolated(`--class ${folder}`)
+    expect(output).toContain('ada: 1 of 1')
+    expect(output).toContain('bob: 0 of 1')
+  })
+
+  test("refuses a readable download, but not one in a private folder, as in the container's /root", async () => {
+    const download = join(addOpenClass('root'), 'class.zip')
+    writeFileSync(download, zip({ 'ada_1_11_a.zip': zip(honest), 'bob_2_12_b.zip': zip(honest) }))
+    chmodSync(download, 0o644)
+    for (const args of [`--class ${download}`, download])
+      expect(await isolated(args)).toEqual({ code: 2, output: expect.stringContaining(`: ${download}\n`) })
+    chmodSync(join(open, 'root'), 0o700)
+    expect((await isolated(`--class ${download}`)).output).toContain('2 graded')
+  })
+
+  test('grades a single readable submission, as on Gradescope', async () => {
+    await grade(`${addOpenClass('autograder')}/ada --isolate --gradescope results.json`)
+    expect(JSON.parse(read('results.json'))).toMatchObject({ score: 1 })
+  })
+})
