@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { closeDesktop, type DesktopApp, expect, labState, launchDesktop, test } from '../harness/electron'
 import { EditorWindow, REFERENCE } from '../window/editor'
 import { LabWindow } from '../window/lab-window'
+import { typeAroundMarks } from '../window/typing'
 
 async function openEditor({ app, page }: DesktopApp): Promise<EditorWindow> {
   const opened = app.waitForEvent('window')
@@ -60,6 +61,12 @@ test('a program passes level 5, is downloaded, and is still in the editor after 
   } finally {
     await closeDesktop(again)
   }
+})
+
+test('keys on and beside marked lines edit the text as they edit plain text', async ({ desktop }) => {
+  const editor = await openEditor(desktop)
+  await editor.expectLevel(1, 'failed')
+  await typeAroundMarks(editor.page)
 })
 
 test('the editor’s menu opens under its button and over the code', async ({ desktop }) => {

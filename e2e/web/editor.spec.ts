@@ -8,6 +8,7 @@ import { BEGINNER_MISTAKES } from '../programs/beginner/mistakes'
 import { functionAt, leadsTo, programOf } from '../programs/beginner/programs'
 import { expectClean } from '../window/axe'
 import { EditorWindow, onTick, REFERENCE, STARTER } from '../window/editor'
+import { typeAroundMarks } from '../window/typing'
 import { expect, test } from './test'
 
 const NOTIFY_TEST = 'if node.predecessor is None or between(src, node.predecessor, node.id):'
@@ -41,6 +42,23 @@ test('a failure leads to the tutorial and to the lines of the code', { tag: '@ci
   const right = async (selector: string) => page.locator(selector).evaluate((one) => one.getBoundingClientRect().right)
   expect((await page.locator('#stage').boundingBox())?.x).toBeGreaterThanOrEqual(await right('.workspace'))
   await expectClean(win, 'the lines of a wrong step')
+})
+
+test('a student corrects the red line key by key, and no other line changes', { tag: '@ci' }, async ({ page }) => {
+  const editor = await open(page)
+  const withLine = (line: string) => STARTER.replace('    # TODO level 1: without', `    ${line}\n$&`)
+  await editor.run(withLine('node.successors = [me]'))
+  await editor.faultLine.click()
+  await page.keyboard.press('End')
+  for (const _ of 'me]') await page.keyboard.press('Backspace')
+  await page.keyboard.type('node.id]')
+  expect(await editor.download()).toBe(withLine('node.successors = [node.id]'))
+})
+
+test('keys on and beside marked lines edit the text as they edit plain text', { tag: '@ci' }, async ({ page }) => {
+  const editor = await open(page)
+  await editor.expectLevel(1, 'failed')
+  await typeAroundMarks(page)
 })
 
 test('a finished program runs the live ring, and its download is graded 100', async ({ page, win }) => {

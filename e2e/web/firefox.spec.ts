@@ -9,6 +9,7 @@ import { openFirefox } from '../harness/firefox'
 import { EDITOR_URL, WEB_URL } from '../harness/web'
 import { onTick, REFERENCE, replaceCode } from '../window/editor'
 import { hashId, ownerOf } from '../window/ring'
+import { typeAroundMarks } from '../window/typing'
 import { USUAL_HEALTH } from './test'
 
 const HEALTH = '[data-testid=health]'
@@ -65,6 +66,19 @@ test('the editor still runs the code after many restarts of Python in Firefox', 
       for (let press = 0; press < 3; press++) await chord(page, 'Control', 'Enter')
       await expectText(page, '.workspace', `run ${run} failed`)
     }
+  } finally {
+    await browser.close()
+  }
+})
+
+test('keys on and beside marked lines edit the text as they edit plain text in Firefox', async () => {
+  test.setTimeout(600_000)
+  const browser = await openFirefox()
+  try {
+    const page = await browser.newPage()
+    await page.goto(EDITOR_URL)
+    await expectText(page, '.workspace', 'must create the ring')
+    await typeAroundMarks(page)
   } finally {
     await browser.close()
   }

@@ -74,8 +74,10 @@ export const marksField = StateField.define<Marked>({
         if (position === null) return
         const { from, to } = state.doc.lineAt(position)
         ranges.push(Decoration.line({ class: `line-${name}` }).range(from))
-        if (note !== undefined)
-          ranges.push(Decoration.widget({ widget: new Note(note, `${name}-note`), block: true, side: 1 }).range(to))
+        if (note === undefined) return
+        // After a widget at the end of its line, a typed character would replace the line break.
+        const [at, side] = to < state.doc.length ? [to + 1, -1] : [to, 1]
+        ranges.push(Decoration.widget({ widget: new Note(note, `${name}-note`), block: true, side }).range(at))
       }
       for (const line of marked.ran) mark(line, 'ran')
       for (const { line, text } of marked.warnings) if (line !== marked.fault?.line) mark(line, 'warning', text)
