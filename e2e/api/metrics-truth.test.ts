@@ -1,6 +1,7 @@
 /** The metrics of a ring against figures that the test computes from the ids, the keys and its own actions. */
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { steadyDelay } from '../../src/shared/model/fault'
 import type { Lab } from '../../src/main/lab/lab'
 import { inlineLab, ok, send, settled } from '../../src/main/lab/test/testing'
 import { type RestOfLab, restOf } from './rest-harness'
@@ -148,7 +149,7 @@ it('describe a crash while the clock is paused, and the ring after its repair', 
 
 it("count a hand-off that its sender's crash ends as failed", async () => {
   const [added, sender] = [idAt('98'), idAt('b')]
-  await ok(lab, 'latency.set', { from: sender, to: null, ms: 100 })
+  await ok(lab, 'fault.set', { faults: [steadyDelay(sender, null, 100)] })
   void send(lab, 'node.add', { id: added })
   await expectMetrics({ torus_transfers_moving: between(1, 3) })
   await ok(lab, 'node.crash', { node: sender })

@@ -171,7 +171,6 @@ async function expectFitOfEveryCommand(): Promise<void> {
     await run(command, {})
   const [from, to] = lab.model.live()
   await run('fault.ping', { from: from?.id, to: to?.id })
-  await run('latency.set', { from: null, to: null, ms: 1 })
   await run('fault.seed', { seed: 7 })
   await run('fault.preset', { preset: 'slow', nodes: [(lab.model.live()[0] as { id: string }).id] })
   await run('fault.clear', {})
@@ -196,8 +195,6 @@ async function expectFitOfEveryCommand(): Promise<void> {
   await run('clock.next', {})
   await run('clock.set', { paused: false })
   await ping
-  await run('held.stepThrough', {})
-  await run('held.next', {})
   await run('clock.step', {})
   await run('clock.set', { paused: false })
   for (const command of ['settings.get', 'settings.reset', 'record.info', 'record.tape'] as const)
@@ -310,7 +307,6 @@ const REQUESTS: Partial<Record<CommandName, object>> = {
   'fault.set': { faults: [{ kind: 'cut', from: null, to: null }] },
   'fault.preset': { preset: 'slow', nodes: ['x'] },
   'fault.seed': { seed: 1 },
-  'latency.set': { from: null, to: null, ms: 1 },
   'fault.ping': { from: 'x', to: 'y' },
   'held.decide': { decision: 'drop' },
   'clock.decide': { flight: 'x', decision: 'drop' },

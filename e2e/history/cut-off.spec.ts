@@ -1,4 +1,5 @@
 /** What the window says about work that the end of its ring cuts off, and how it cancels a restore. */
+import { steadyDelay } from '../../src/shared/model/fault'
 import type { LabWindow } from '../window/lab-window'
 import { RING_8, sampleKeys, snapshotOf } from '../window/ring'
 import { expect, test } from '../window/test'
@@ -6,12 +7,12 @@ import { openFile } from './shown-ring'
 
 /** Enough keys that a task outlasts the test, on a ring whose every message takes `LATENCY`. */
 const KEYS = 20_000
-const LATENCY = { from: null, to: null, ms: 50 }
+const LATENCY = { faults: [steadyDelay(null, null, 50)] }
 
 const tasksIn = ({ page }: LabWindow) => page.getByRole('list', { name: 'Running tasks' })
 
 test('a lesson names the task that it cancels, and the task stays listed', { tag: '@ci' }, async ({ win, lab }) => {
-  await lab.call('latency.set', LATENCY)
+  await lab.call('fault.set', LATENCY)
   await lab.call('key.generate', { count: KEYS })
   await expect(tasksIn(win)).toContainText('Generate 20,000 keys')
   await win.command('Copies and quorums')
@@ -33,7 +34,7 @@ test('Cancel stops a restore while its file is open', { tag: ['@ci', '@served'] 
   await win.page.getByRole('alertdialog').getByRole('button', { name: 'Restore', exact: true }).click()
   const isFilling = async () => (await lab.call('lab.state', {})).tasks.some(({ state }) => state === 'running')
   await expect.poll(isFilling, { intervals: [10] }).toBe(true)
-  await lab.call('latency.set', LATENCY)
+  await lab.call('fault.set', LATENCY)
   await tasksIn(win).getByRole('button', { name: 'Cancel' }).click()
   await expect(win.messages).toContainText('the previous ring is back')
   expect((await lab.call('lab.state', {})).keys).toBe(60)

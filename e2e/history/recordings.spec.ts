@@ -1,5 +1,6 @@
 /** Recordings as files: exported, opened, rewound, compared with the live recording, and rendered as video. */
 import { readFile } from 'node:fs/promises'
+import { steadyDelay } from '../../src/shared/model/fault'
 import { expectClean } from '../window/axe'
 import type { LabWindow } from '../window/lab-window'
 import { RING_8 } from '../window/ring'
@@ -115,7 +116,7 @@ test('in the smallest desktop window, the dialog does not cover the message abou
 
 test('in the smallest desktop window, a running task does not cover a dialog', async ({ win, lab }) => {
   await win.page.setViewportSize({ width: 880, height: 600 })
-  await lab.call('latency.set', { from: null, to: null, ms: 50 })
+  await lab.call('fault.set', { faults: [steadyDelay(null, null, 50)] })
   await lab.call('key.generate', { count: 20_000 })
   const card = win.page.getByRole('list', { name: 'Running tasks' })
   await expect(card).toBeVisible()

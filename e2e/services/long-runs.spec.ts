@@ -1,4 +1,5 @@
 /** Runs of many requests that the window sends one after another: Kademlia's Many keys, and the lookups of Traces. */
+import { steadyDelay } from '../../src/shared/model/fault'
 import type { SocketClient } from '../window/client'
 import type { LabWindow } from '../window/lab-window'
 import { RING_16 } from '../window/ring'
@@ -9,7 +10,8 @@ test.use({ seed: RING_16 })
 const countOf = (calls: readonly Call[], name: string): number => calls.filter(({ command }) => command === name).length
 
 /** Latency makes a run last until the test has acted. */
-const setLatency = (lab: SocketClient, ms: number) => lab.call('latency.set', { from: null, to: null, ms })
+const setLatency = (lab: SocketClient, ms: number) =>
+  ms === 0 ? lab.call('fault.clear', {}) : lab.call('fault.set', { faults: [steadyDelay(null, null, ms)] })
 
 async function startManyKeys(win: LabWindow, lab: SocketClient, calls: readonly Call[]): Promise<void> {
   await win.chooseFromMenu('View', 'Kademlia')

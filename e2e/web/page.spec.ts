@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { once } from 'node:events'
+import { steadyDelay } from '../../src/shared/model/fault'
 import { PAPER_RING } from '../../src/shared/ring/paper-ring'
 import { serveLab } from '../harness/lab'
 import { expectPolicyHolds } from '../harness/policy'
@@ -112,7 +113,7 @@ test('no node is found dead after the browser has suspended the worker', async (
   await expect(win.health).toHaveText(USUAL_HEALTH)
   // Frequent, slow calls, so that many are in flight when the thread stops for several timeouts.
   await lab.call('settings.set', { stabilizeIntervalMs: 100 })
-  await lab.call('latency.set', { from: null, to: null, ms: 20 })
+  await lab.call('fault.set', { faults: [steadyDelay(null, null, 20)] })
   const state = () => lab.call('lab.state', {})
   const before = await state()
   await win.page.workers()[0]?.evaluate(() => {

@@ -182,7 +182,7 @@ export class ProgramHost implements HostConnection {
       rpcs: ({ node }) => ({ rows: this.#traffic.rowsOf(node) }),
       step: async () => {
         const nodes = [...ring.nodes.values()].filter((node) => isUp(node) && node.state !== 'hung')
-        await this.#faults.unlessStepping(Promise.all(nodes.map((node) => ring.tick(node))))
+        await this.#faults.unlessSlowed(Promise.all(nodes.map((node) => ring.tick(node))))
         return { nodes: nodes.length }
       }
     }
@@ -214,7 +214,6 @@ export class ProgramHost implements HostConnection {
       },
       reset: ({ settings }) => {
         this.#clear()
-        ring.clock.setStopped(false)
         ring.settings = settings
         return done(ring.clock.setRate(1, false))
       }

@@ -43,7 +43,7 @@ export async function undoFaults(names: readonly string[]): Promise<void> {
   if (active.length > 0) await clearFaults(active)
 }
 
-/** Breakpoints and stepping hold messages too, but they are not faults. */
+/** Breakpoints hold messages too, but they are not faults. */
 const isHeldByFault = ({ caughtBy }: HeldView): boolean => caughtBy === null
 
 /** Whether a fault is active, or has ended and left messages held. */

@@ -34,8 +34,6 @@ export const faultCommands = {
     faults: z.array(z.string().max(32)).min(1).max(MAX_FAULTS_AT_ONCE).optional(),
     group: z.string().max(32).optional()
   }),
-  /** Shorthand for a constant delay between two nodes (null for any node); 0 clears it. */
-  'latency.set': z.object({ from: nodeName.nullable(), to: nodeName.nullable(), ms: z.number().min(0).max(60_000) }),
   'fault.list': z.object({}),
   /** Sets the seed for all randomness in faults, and restarts every random sequence. */
   'fault.seed': z.object({

@@ -14,10 +14,6 @@ export const heldCommands = {
     decision: z.enum(['deliver', 'drop', 'duplicate', 'delay']),
     ms: z.number().min(0).max(MAX_LATENCY_MS).optional()
   }),
-  /** Holds every message and stops the nodes' clocks, deadlines included. `clock.set` ends that. */
-  'held.stepThrough': z.object({}),
-  /** While stepping, delivers the oldest messages, and runs maintenance, until a pointer, a view or a key changes. */
-  'held.next': z.object({}),
   /** Pauses the protocol clock the first time that the condition becomes true. */
   'break.set': z.object({ when: conditionSchema, hold: z.boolean().default(true) }),
   /** Clears one breakpoint, or all. */

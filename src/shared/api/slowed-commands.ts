@@ -35,7 +35,6 @@ const EFFECTS: { readonly [C in CommandName]?: Effect | ((request: Request<C>, r
   'fault.preset': ({ preset }) => startsIf(preset === 'isolated' || preset === 'split-brain'),
   'fault.set': ({ faults, when }) => startsIf(when === undefined && faults.some(isStructural)),
   'held.decide': 'watched',
-  'latency.set': 'watched',
   'lab.routing': 'watched',
   'settings.reset': 'watched',
   'settings.set': 'watched',

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod'
 import type { LabEvent, Recorded } from '../model/events'
-import { type Fault, type FaultEnd, type FaultView, type LatencyRule, steadyDelay } from '../model/fault'
+import { type Fault, type FaultEnd, type FaultView, steadyDelay } from '../model/fault'
 import { type HealthView, healthView } from '../model/schemas/health'
 import {
   MAX_BITS,
@@ -132,6 +132,9 @@ export const snapshotSchema = z.object({
   /** SHA-256 of the document without this field, as compact JSON; absent in older files. */
   sum: z.string().optional()
 })
+
+/** A constant one-way delay between two nodes; null stands for any node. */
+export type LatencyRule = Snapshot['latency'][number]
 
 /** The faults that a snapshot saves: constant delays for single nodes or for all. */
 export function latencyOf(faults: readonly FaultView[]): LatencyRule[] {

@@ -17,7 +17,7 @@ export class RingChanged extends LessonError {
 
 const READS = ['key.get', 'key.lookup', 'losses.acknowledge']
 /** Each step resets the clock, so these matter only while the lesson keeps it paused. */
-const CLOCK_ACTIONS = ['clock.set', 'clock.step', 'held.stepThrough']
+const CLOCK_ACTIONS = ['clock.set', 'clock.step']
 const CLOCK_RAN = 'the ring no longer fits this step: its clock ran'
 /** The most that `record.tape` returns. */
 const EVENTS = 5000

@@ -3,7 +3,7 @@ import { type Condition, conditionError } from './condition'
 import type { Fault, FaultEnd, LinkFault, NodeFault } from './fault-spec'
 
 export * from './fault-spec'
-export type { FaultView, LatencyRule, LinkView, PingView } from './schemas/faults'
+export type { FaultView, LinkView, PingView } from './schemas/faults'
 
 export const PRESETS = ['slow', 'flaky', 'one-way', 'isolated', 'split-brain', 'flapping'] as const
 export type Preset = (typeof PRESETS)[number]

@@ -25,7 +25,6 @@ export function foldBatch<S extends LabState>(state: S, batch: Batch): S {
     clock: batch.clock ?? state.clock,
     ...(batch.clock === undefined ? {} : lagsAfter(state, batch.clock, batch.atMs)),
     faults: batch.faults ?? state.faults,
-    ...(batch.latency === undefined ? {} : { latency: batch.latency }),
     held: foldHeld(state.held, batch.held),
     ...(batch.flights === undefined ? {} : { flights: foldFlights(state.flights ?? [], batch.flights) }),
     ...(batch.stabilizeAt === undefined ? {} : { stabilizeAt: batch.stabilizeAt }),

@@ -58,7 +58,7 @@ function momentsOf(a: ComparedRecord, b: ComparedRecord, comparedMs: number): nu
 }
 
 /** The fields compared for the ring as a whole. */
-const RING_FIELDS = ['settings', 'latency', 'faults', 'clock', 'keys']
+const RING_FIELDS = ['settings', 'faults', 'clock', 'keys']
 
 type Found = Omit<Difference, 'sinceMs' | 'untilMs'>
 

@@ -15,8 +15,8 @@ export class HostFaults {
   readonly #changed: () => void
   #watched = new Set<string>()
   #hits: WatchHit[] = []
-  /** Ends when the user begins to step through the ring, or slow motion begins. */
-  #untilStepping = new Lifetime()
+  /** Ends when slow motion begins. */
+  #untilSlowed = new Lifetime()
 
   constructor(factory: Pick<NodeFactory, 'faults' | 'clock'>, deps: Omit<SlowMotionDeps, 'faults' | 'clock'>) {
     const { clockAtMs, changed } = deps
@@ -42,25 +42,21 @@ export class HostFaults {
     this.#watched = wanted
   }
 
-  /** Sets the nodes' clock. While stepping, every message is held, and a paused clock also stops its deadlines. */
+  /** Sets the nodes' clock. */
   setClock(request: ClockRequest): void {
-    const { rate, paused, stepping, slow } = request
-    const { clock } = this.#factory
-    if (slow !== undefined) this.slowMotion.follow(slow, request)
-    else {
-      this.slowMotion.end()
-      clock.setRate(rate, paused)
-      clock.setStopped(stepping === true && paused)
+    const { rate, paused, slow } = request
+    if (slow !== undefined) {
+      this.slowMotion.follow(slow, request)
+      return this.#untilSlowed.end('slow motion has begun')
     }
-    this.#table.holdAll(stepping === true)
-    if (stepping === true) this.#untilStepping.end('stepping through the ring has begun')
-    else if (slow !== undefined) this.#untilStepping.end('slow motion has begun')
-    else if (this.#untilStepping.isOver) this.#untilStepping = new Lifetime()
+    this.slowMotion.end()
+    this.#factory.clock.setRate(rate, paused)
+    if (this.#untilSlowed.isOver) this.#untilSlowed = new Lifetime()
   }
 
-  /** Settles like `work`, but rejects with LabFailure `cancelled` once stepping or slow motion holds it up. */
-  unlessStepping<T>(work: Promise<T>): Promise<T> {
-    return this.#untilStepping.unlessOver(work)
+  /** Settles like `work`, but rejects with LabFailure `cancelled` once slow motion holds it up. */
+  unlessSlowed<T>(work: Promise<T>): Promise<T> {
+    return this.#untilSlowed.unlessOver(work)
   }
 
   /** Applies a decision to held messages, and returns how many it found. */

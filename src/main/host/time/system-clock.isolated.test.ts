@@ -29,7 +29,7 @@ describe('SystemClock', () => {
   test('runs a deadline of 0 in the next tick, even while it is stopped', () => {
     const task = vi.fn<() => void>()
     const clock = new SystemClock()
-    clock.setStopped(true)
+    clock.setSlow(0, 0)
     clock.deadline(0, task)
     expect(task).not.toHaveBeenCalled()
     vi.advanceTimersByTime(0)

@@ -44,9 +44,9 @@ export interface Rest {
 const TICK_MS = 1
 
 /**
- * The clock that all nodes of a host share. Deadlines run on `time`, which is real time unless the lab steps through
- * the ring or is in slow motion. Protocol time runs at `rate` times that, and stops while paused. At rate 1, a task
- * with no delay runs in the next tick of the event loop.
+ * The clock that all nodes of a host share. Deadlines run on `time`, which is real time except in slow motion.
+ * Protocol time runs at `rate` times that, and stops while paused. At rate 1, a task with no delay runs in the next
+ * tick of the event loop.
  */
 export class SystemClock implements Clock {
   /**
@@ -113,11 +113,6 @@ export class SystemClock implements Clock {
     // The next turn of the event loop, even while the clock is stopped. A timer would take a whole millisecond.
     if (delayMs === 0) return this.#timers.soon(task)
     return delayMs === Infinity ? () => undefined : this.#after(delayMs, task, this.now())
-  }
-
-  /** Stops or starts `now` and all deadlines, so that no node notices the time in between. Pause the clock too. */
-  setStopped(isStopped: boolean): void {
-    this.time.setSpeed(isStopped ? 0 : 1)
   }
 
   /**

@@ -28,8 +28,8 @@ export function clockCommands(lab: LabContext): Commands<'clock'> {
     },
     'clock.step': () =>
       lab.act('clock.step', 'step one round', [], async () => {
-        const { rate, paused, stepping, slow } = model.clock
-        if (!paused || stepping || slow !== undefined) await lab.clock.set({ rate, paused: true })
+        const { rate, paused, slow } = model.clock
+        if (!paused || slow !== undefined) await lab.clock.set({ rate, paused: true })
         return lab.host.call('step', {})
       })
   }

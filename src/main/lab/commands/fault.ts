@@ -1,28 +1,17 @@
 /** Commands on faults, held messages and breakpoints. */
 import type { Accepted } from '../../../shared/api/contract'
 import { conditionError, renamed, wordsOf } from '../../../shared/model/condition'
-import {
-  type Fault,
-  type FaultView,
-  FLAPPING,
-  faultsError,
-  type LatencyRule,
-  presetFaults,
-  renamedFault,
-  steadyDelay
-} from '../../../shared/model/fault'
-import { type Id, nodeLabel } from '../../../shared/ring/ids'
+import { type Fault, FLAPPING, faultsError, presetFaults, renamedFault } from '../../../shared/model/fault'
+import { nodeLabel } from '../../../shared/ring/ids'
 import { MAX_FAULTS } from '../../../shared/ring/limits'
-import { latencyOf } from '../../../shared/formats/snapshot'
 import { plural } from '../../../shared/util/words'
 import type { FaultRequest } from '../../faults/schedule'
 import { LabFailure } from '../../host/protocol/failure'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
 import { findNode } from '../node-lookup'
-import { steppingCommands } from './stepping'
 
-export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' | 'held' | 'break'> {
+export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'held' | 'break'> {
   const { model } = lab
   const idOf = (text: string): string => findNode(model.nodes, text).id
 
@@ -65,7 +54,6 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
         cleared: await lab.faults.clear((one) => isAll || one.group === group || (faults?.includes(one.fault) ?? false))
       }))
     },
-    'latency.set': (request) => setLatency(lab, request, (...delay) => set('latency.set', delay, { title: 'latency' })),
     'fault.list': () => ({ seed: lab.faults.seed, faults: model.faults }),
     'fault.seed': ({ seed }) =>
       lab.act('fault.seed', `set the fault seed to ${seed}`, [], async () => {
@@ -80,7 +68,6 @@ export function faultCommandsOf(lab: LabContext): Commands<'fault' | 'latency' |
     },
     'held.list': () => ({ held: model.held, breaks: lab.faults.breakViews }),
     'held.decide': (request) => decide(lab, request),
-    ...steppingCommands(lab),
     'break.set': ({ when, hold }) => {
       const condition = renamed(when, idOf)
       const error = conditionError(condition)
@@ -122,21 +109,4 @@ function startWords({ when, afterMs, forMs }: FaultRequest): string {
   const start = when === undefined ? '' : ` when ${wordsOf(when, nodeLabel)}`
   const after = afterMs === undefined ? '' : ` after ${afterMs} ms`
   return `${start}${after}${forMs === undefined ? '' : ` for ${forMs} ms`}`
-}
-
-/** Shorthand for a constant delay fault; 0 clears it. */
-async function setLatency(
-  lab: LabContext,
-  { from, to, ms }: Accepted<'latency.set'>,
-  set: (delay: Fault) => Promise<unknown>
-): Promise<{ latency: LatencyRule[] }> {
-  const { model } = lab
-  const idOf = (text: string | null): Id | null => (text === null ? null : findNode(model.nodes, text).id)
-  const [source, target] = [idOf(from), idOf(to)]
-  if (ms > 0) await set(steadyDelay(source, target, ms))
-  else {
-    const isIt = (one: FaultView) => latencyOf([one]).some((rule) => rule.from === source && rule.to === target)
-    await lab.act('latency.set', 'take latency back', [], () => lab.faults.clear(isIt))
-  }
-  return { latency: latencyOf(model.faults) }
 }

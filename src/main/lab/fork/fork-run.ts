@@ -69,8 +69,8 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
   await time.run(placeRing(host, connection, faults, setup))
   await host.call('sync', {})
   view.isPlaced = true
-  const { nodes, health, keys, density, copies, faults: shown, latency, seq: firstSeq } = model.state()
-  const now = { nodes, health, keys, density, copies, faults: shown, latency, seq: firstSeq }
+  const { nodes, health, keys, density, copies, faults: shown, seq: firstSeq } = model.state()
+  const now = { nodes, health, keys, density, copies, faults: shown, seq: firstSeq }
   const { flights: _flights, stabilizeAt: _times, ...recorded } = before
   const state = {
     ...recorded,

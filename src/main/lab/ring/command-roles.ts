@@ -15,7 +15,7 @@ type Group = CommandName extends infer C ? (C extends `${infer G}.${string}` ? G
 
 const LISTED: Record<Exclude<Role, 'writes'>, readonly (CommandName | Group)[]> = {
   joins: ['node.add'],
-  acts: ['node', 'fault', 'latency', 'break', 'lab.start', 'lab.routing', 'ring.attach'],
+  acts: ['node', 'fault', 'break', 'lab.start', 'lab.routing', 'ring.attach'],
   replaces: ['snapshot.restore', 'fork.restore', 'lab.reopen', 'lab.reset'],
   outlives: [
     ...(['record', 'events', 'snapshot', 'fork', 'scenario', 'settings', 'share', 'lesson', 'level'] as const),

@@ -1,11 +1,11 @@
 /** The plan of a ring to start, made from a snapshot to restore or from a stopped ring to bring back. */
 import { MAX_TTL_MS } from '../../../shared/ring/limits'
-import type { LatencyRule } from '../../../shared/model/fault'
 import { withoutSlowMotion } from '../../../shared/model/slow-motion'
 import { type ClockView, DEAD_STATES, type LabSettings, type LabState } from '../../../shared/model/types'
 import {
   isLiveRecord,
   latencyOf,
+  type LatencyRule,
   type Snapshot,
   type SnapshotNode,
   type SnapshotRecord
@@ -68,8 +68,8 @@ export function planOf(snapshot: Snapshot, nowMs: number): RingPlan {
 /** Plans a copy of the live ring. */
 export function planOfLiving(state: LabState, records: SnapshotRecord[], nowMs: number): RingPlan {
   const { settings, faults, nodes } = state
-  // Slow motion and stepping follow messages that the copy will not have.
-  const clock = state.clock.stepping ? { rate: state.clock.rate, paused: false } : withoutSlowMotion(state.clock)
+  // Slow motion follows messages that the copy will not have.
+  const clock = withoutSlowMotion(state.clock)
   return { settings, clock, latency: latencyOf(faults), nodes, entries: entriesOf(records, nowMs) }
 }
 

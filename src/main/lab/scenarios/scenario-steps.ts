@@ -1,7 +1,7 @@
 /** The scenario steps that repeat a command or rebuild a ring, and the words for what no step can express. */
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import type { ScenarioStep } from '../../../shared/formats/scenario'
-import { type FaultView, namesOf, renamedFault, steadyDelay } from '../../../shared/model/fault'
+import { type FaultView, namesOf, renamedFault } from '../../../shared/model/fault'
 import { type Order, partsOf, placed } from '../../../shared/model/services/registry'
 import { isIdealLevel } from '../../../shared/model/settled'
 import type { LabState, NodeView } from '../../../shared/model/types'
@@ -26,7 +26,6 @@ const MAX_HEAL_MS = 10_000
 const PROCESSES = { omitted: 'that some nodes ran in other processes' }
 const ROUTING = { omitted: 'the routing variant' }
 const BREAKPOINTS = { omitted: 'breakpoints' }
-const STEPPING = { omitted: 'stepping through messages' }
 const SETTINGS = { omitted: 'changes of the settings' }
 const VIRTUAL_IDS = { omitted: 'the ids of added virtual nodes' }
 const SAVED_KEYS = { omitted: 'the keys that restarted nodes read from disk' }
@@ -68,9 +67,6 @@ export const WRITERS: { [C in CommandName]?: Writer<C> } = {
     return on.length === 0 ? [] : { clear: on }
   },
   'fault.seed': () => ({ omitted: 'changes of the fault seed' }),
-  // A step clears faults by their kind and target, whatever their delay.
-  'latency.set': ({ from, to, ms }) =>
-    ms > 0 ? { faults: [steadyDelay(from, to, ms)] } : { clear: [steadyDelay(from, to, 1)] },
   'load.start': (load) => [
     { load },
     ...(load.mix.put + load.mix.delete === 0 ? [] : [{ omitted: 'the exact keys and values that a load left' }])
@@ -83,7 +79,6 @@ export const WRITERS: { [C in CommandName]?: Writer<C> } = {
       return method === undefined ? [] : [{ held: { decision, ms, method, from, to, answers: isAnswer, count: 1 } }]
     })
   },
-  'held.stepThrough': () => STEPPING,
   'break.set': () => BREAKPOINTS,
   // Slow motion is not recorded, but its start ends a pause or a lower rate.
   'clock.slow': (_, { clock }) => (clock.slow === undefined && (clock.paused || clock.rate !== 1) ? { clock: 1 } : []),
@@ -165,7 +160,6 @@ export function conditionSteps(state: LabState): Entry[] {
     ...faultSteps(state),
     clock.rate !== 1 && { clock: clock.rate },
     clock.paused && clock.slow === undefined && { clock: 'pause' },
-    clock.stepping === true && STEPPING,
     (settings.fingersOnly === true || settings.periodicOnly === true) && ROUTING,
     some(({ machine }) => machine !== undefined) && { omitted: 'which virtual nodes share a machine' },
     some(({ process, outside }) => process !== undefined || outside === true) && PROCESSES,

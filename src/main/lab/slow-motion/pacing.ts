@@ -18,7 +18,7 @@ import {
   slowTimeAt
 } from '../../../shared/model/slow-motion'
 import { outdatedNodes } from '../../../shared/model/settled'
-import { endsStep } from '../../../shared/model/stepping'
+import { endsStep } from '../../../shared/model/step-end'
 import type { ClockRequest } from '../../host/protocol/operations'
 import { brakesOf, directed, type Director, newDirector, withNarrator } from './director'
 import type { Facts } from './facts'

@@ -1,5 +1,6 @@
 /** Commands that overlap in any order are all answered or refused. */
 import { expect, test } from 'vitest'
+import { steadyDelay } from '../../../shared/model/fault'
 import type { CommandName } from '../../../shared/api/contract'
 import { SeededRandom } from '../../faults/seeded-random'
 import { ok, send, settled, virtualLab } from './testing'
@@ -10,16 +11,16 @@ const RUNS = process.env['FUZZ_SEED'] === undefined ? 4 : 300
 const CIRCLING_RANGE_SEED = 1_231_529
 const TIMEOUT_MS = 90_000
 
-/** These need messages between nodes, so stepping through the ring and a pause in slow motion hold them up. */
-const STEPPED = /^(key\.|node\.(add|leave|restart|forget|order)|lab\.start|fault\.ping|load\.stop)/
+/** These need messages between nodes, so a pause in slow motion holds them up. */
+const NEED_MESSAGES = /^(key\.|node\.(add|leave|restart|forget|order)|lab\.start|fault\.ping|load\.stop)/
 
 const commands = (node: string, other: string): [CommandName, object][] => [
   ['clock.step', {}],
   ['clock.step', {}],
-  ['held.stepThrough', {}],
-  ['held.stepThrough', {}],
-  ['held.next', {}],
-  ['held.next', {}],
+  ['clock.slow', { messageMs: 100, paused: true }],
+  ['clock.slow', { messageMs: 100, paused: true }],
+  ['clock.next', {}],
+  ['clock.next', {}],
   ['held.decide', { decision: 'drop' }],
   ['clock.slow', { messageMs: 100 }],
   ['clock.slow', { messageMs: 100, paused: true, automatic: true }],
@@ -65,22 +66,22 @@ async function started() {
   return { lab, begin, unanswered }
 }
 
-test('clock.step is answered even if message stepping begins during its round', async () => {
+test('clock.step is answered even if slow motion begins during its round', async () => {
   const { lab, begin, unanswered } = await started()
-  await ok(lab, 'latency.set', { from: null, to: null, ms: 50 })
+  await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 50)] })
   begin('clock.step', {})
   await lab.time.pass(10)
-  begin('held.stepThrough', {})
+  begin('clock.slow', { paused: true })
   expect(await unanswered()).toEqual([])
-  expect(lab.model.clock.stepping).toBe(true)
+  expect(lab.model.clock.slow).toBeDefined()
   await lab.close()
 })
 
-test('calls still time out if stepping began during a reset', async () => {
+test('calls still time out if slow motion began during a reset', async () => {
   const { lab, begin, unanswered } = await started()
-  await ok(lab, 'held.stepThrough', {})
+  await ok(lab, 'clock.slow', { paused: true })
   begin('lab.reset', { confirm: true })
-  begin('held.stepThrough', {})
+  begin('clock.slow', { paused: true })
   expect(await unanswered()).toEqual([])
   expect(lab.model.clock).toEqual({ rate: 1, paused: false })
   await ok(lab, 'lab.start', { count: 2 })
@@ -116,8 +117,8 @@ test.each([...Array.from({ length: RUNS }, (_, i) => FIRST_SEED + i), CIRCLING_R
       await lab.time.pass(oneOf([0, 0, 0.3, 1, 5, 400]))
     }
     await lab.time.pass(10)
-    expect(await unanswered(STEPPED)).toEqual([])
-    if (lab.model.clock.stepping !== true && lab.model.clock.slow === undefined) expect(await unanswered()).toEqual([])
+    expect(await unanswered(NEED_MESSAGES)).toEqual([])
+    if (lab.model.clock.slow === undefined) expect(await unanswered()).toEqual([])
     await ok(lab, 'clock.set', { paused: false })
     expect(await unanswered()).toEqual([])
     await lab.close()

@@ -239,18 +239,6 @@ test('a node that joins over slow links gets its range on the first hand-off', a
   expect(phases.filter((phase) => phase !== 'progress')).toEqual(['started', 'committed', 'confirmed'])
 })
 
-test('latency.set is shorthand for a constant delay, and the state summarises it', async () => {
-  const [a = '', b = ''] = await ring(2)
-  const rule = { from: a, to: b, ms: 20 }
-  expect(await ok(lab, 'latency.set', { from: a.slice(0, 12), to: b, ms: 5 })).toEqual({
-    latency: [{ ...rule, ms: 5 }]
-  })
-  expect(await ok(lab, 'latency.set', rule)).toEqual({ latency: [rule] })
-  expect((await ok(lab, 'lab.state', {})).latency).toEqual([rule])
-  expect(await ok(lab, 'latency.set', { ...rule, ms: 0 })).toEqual({ latency: [] })
-  expect(lab.model.state().faults).toEqual([])
-})
-
 test('restarting a node while the clock is paused logs that it joins when the clock runs', async () => {
   const [a = ''] = await ring(2)
   await ok(lab, 'clock.set', { paused: true })

@@ -269,12 +269,9 @@ test('the keys of a snapshot and of a parked ring expire at their original times
   expect(await expiryOf('brief')).toBeCloseTo(expiresAt, -2)
 })
 
-test.each([
-  ['paused slow motion', () => ok(lab, 'clock.slow', { messageMs: 500, paused: true })],
-  ['stepping', () => ok(lab, 'held.stepThrough', {})]
-])('fork.restore of a moment of %s starts a ring at normal speed', async (_, begin) => {
+test('fork.restore of a moment of paused slow motion starts a ring at normal speed', async () => {
   await ringOf(4, 10)
-  await begin()
+  await ok(lab, 'clock.slow', { messageMs: 500, paused: true })
   await lab.time.pass(500)
   const { atMs, clock } = lab.model.state()
   expect(clock.paused).toBe(true)

@@ -48,14 +48,7 @@ it('the student knows every command that acts on a ring', () => {
   const acting = COMMANDS.filter((command) => effectOf(command, { order: {}, faults: [] }, ring) !== undefined)
   const missing = acting.filter((command) => !NAMES.some((name) => name.split(' ')[0] === command))
   // These end the lesson or are not in the window.
-  expect(missing.sort()).toEqual([
-    'fork.restore',
-    'lab.reopen',
-    'lab.reset',
-    'latency.set',
-    'ring.attach',
-    'scenario.run'
-  ])
+  expect(missing.sort()).toEqual(['fork.restore', 'lab.reopen', 'lab.reset', 'ring.attach', 'scenario.run'])
 })
 
 it('a teacher’s lesson names the change, and repeats its earlier steps with the student’s answers', async () => {

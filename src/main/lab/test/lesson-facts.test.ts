@@ -3,6 +3,7 @@
  * that the lesson must accept from the result.
  */
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { steadyDelay } from '../../../shared/model/fault'
 import type { Lesson } from '../../../shared/formats/lesson'
 import { startLessonRing } from '../../../shared/lessons/run'
 import { isSettled } from '../../../shared/model/settled'
@@ -136,7 +137,7 @@ describe('clocks', () => {
     const lab = await ringOf('partition', { copies: 3 })
     const [fast, other] = ['2b3c', '47d0'].map(whole) as [Id, Id]
     await ok(lab, 'fault.set', { faults: [{ kind: 'clock', nodes: fast, offsetMs: 5000 }] })
-    await ok(lab, 'latency.set', { from: null, to: null, ms: 50 })
+    await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 50)] })
     expect(await put(lab, 'user:0001', 'earlier', fast, level)).toBe(true)
     await lab.time.pass(10)
     expect(await put(lab, 'user:0001', 'later', other, level)).toBe(true)

@@ -69,8 +69,10 @@ export const ACTIONS: Readonly<Record<string, (hand: Hand) => Promise<unknown>>>
   'fault.clear': ({ send }) => send('fault.clear', {}),
   'fault.ping': ({ send, node, state }) => send('fault.ping', { from: node, to: state.nodes.at(-1)?.id ?? node }),
   'break.set': ({ send }) => send('break.set', { when: { ring: 'healing' } }),
-  'held.stepThrough': ({ send }) => send('held.stepThrough', {}).then(() => send('held.next', {})),
-  'held.decide': ({ send }) => send('held.stepThrough', {}).then(() => send('held.decide', { decision: 'drop' })),
+  'held.decide': ({ send }) =>
+    send('fault.set', { faults: [{ kind: 'hold', from: null, to: null }] }).then(() =>
+      send('held.decide', { decision: 'drop' })
+    ),
   'clock.set to run': ({ send }) => send('clock.set', { rate: 1, paused: false }),
   'clock.set to pause': ({ send }) => send('clock.set', { paused: true }),
   'clock.set to a slow rate': ({ send }) => send('clock.set', { rate: 0.1 }),

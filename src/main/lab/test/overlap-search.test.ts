@@ -3,6 +3,7 @@
  * the ring on which it began. `FUZZ_SEED` runs more seeds.
  */
 import { expect, onTestFinished, test } from 'vitest'
+import { steadyDelay } from '../../../shared/model/fault'
 import type { CommandName, Reply, Request } from '../../../shared/api/contract'
 import { isLiveRecord } from '../../../shared/formats/snapshot'
 import { type LessonIo, startLessonRing } from '../../../shared/lessons/run'
@@ -66,7 +67,7 @@ class World {
     await ok(lab, 'lab.start', { count: NODES, sampleKeys: KEYS })
     await settled(lab, NODES)
     // Latency returns with a parked ring and with a snapshot, so losing it shows that someone cleared the faults.
-    await ok(lab, 'latency.set', { from: null, to: null, ms: 1 })
+    await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 1)] })
     this.file = JSON.stringify(await ok(lab, 'snapshot.export', {}))
     this.atMs = lab.model.state().atMs
     this.start = await this.contents()

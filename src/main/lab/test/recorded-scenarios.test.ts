@@ -1,5 +1,6 @@
 /** A recorded scenario runs and ends as the recorded ring did, apart from what it names. `FUZZ_SEED` runs more seeds. */
 import { describe, expect, onTestFinished, test } from 'vitest'
+import { steadyDelay } from '../../../shared/model/fault'
 import type { CommandName, Request } from '../../../shared/api/contract'
 import { isLiveRecord } from '../../../shared/formats/snapshot'
 import type { LabSettings, NodeState } from '../../../shared/model/types'
@@ -120,7 +121,7 @@ describe('a recorded scenario', () => {
 
   test('has many generated keys as one step, before the crash that overlapped them', async () => {
     const lab = await started(4, 0, { replicas: 1 })
-    await ok(lab, 'latency.set', { from: null, to: null, ms: 5 })
+    await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 5)] })
     await record(lab)
     await ok(lab, 'key.generate', { count: 1500 })
     await lab.time.until(() => lab.model.keys > 700, 60_000)
@@ -137,7 +138,7 @@ describe('a recorded scenario', () => {
 
   test('writes keys before the partition that began during their task', async () => {
     const lab = await started(6)
-    await ok(lab, 'latency.set', { from: null, to: null, ms: 1 })
+    await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 1)] })
     await record(lab)
     await ok(lab, 'key.generate', { count: 1000 })
     await lab.time.until(() => lab.model.keys > 200, 60_000)
@@ -301,7 +302,7 @@ class User {
       action('key.delete', { key }),
       action('key.generate', { count: 1 + random.int(20) }),
       action('key.import', { format: 'json', text: JSON.stringify({ [key]: value, imported: value }) }),
-      action('latency.set', { from: node, to: null, ms: random.pick([0, 5]) }),
+      action('fault.set', { faults: [steadyDelay(node, null, 5)] }),
       action('fault.set', { faults: [{ kind: 'crash', nodes: node }], afterMs: 100, forMs: 1500 }),
       action('fault.preset', { preset: 'isolated', nodes: [node], forMs: 1500 }),
       action('fault.clear', {}),

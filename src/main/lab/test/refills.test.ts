@@ -95,7 +95,7 @@ describe.each(Object.entries(REFILLS))('during %s', (_name, begin) => {
 
   test('a stalled refill holds up neither an export, which warns, nor a write, which is refused', async () => {
     await begin()
-    await ok(lab, 'held.stepThrough', {})
+    await ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, freeze: true }] })
     const markSaved = await lab.time.run(lab.unsavedWork.beginSave())
     const { keys, warning } = await userSnapshot(lab)
     markSaved()

@@ -1,5 +1,6 @@
 /** Work belongs to the ring on which it began. `overlap-search.test.ts` searches for further cases. */
 import { afterEach, describe, expect, test } from 'vitest'
+import { steadyDelay } from '../../../shared/model/fault'
 import type { CommandName, Request } from '../../../shared/api/contract'
 import { sleep } from '../../util/timers'
 import { inlineReader, type TextReader } from '../import/reader'
@@ -135,7 +136,7 @@ test('a node is added without waiting for the keys of a restore', async () => {
 describe('the lab is busy', () => {
   test.each(['lab.start', 'node.addMany'] as const)('during %s, which a reset preempts', async (command) => {
     const file = await started()
-    await ok(lab, 'latency.set', { from: null, to: null, ms: 50 })
+    await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 50)] })
     const adding = refusal(lab, command, { count: 3 })
     await lab.time.pass(1)
     expect((await refusal(lab, 'snapshot.restore', { text: file, confirm: true })).message).toMatch(/^lab is busy/)
@@ -154,7 +155,7 @@ describe('the lab is busy', () => {
 
   test('for a scenario, which leaves the user’s faults alone', async () => {
     await started()
-    await ok(lab, 'latency.set', { from: null, to: null, ms: 50 })
+    await ok(lab, 'fault.set', { faults: [steadyDelay(null, null, 50)] })
     const adding = ok(lab, 'node.addMany', { count: 3 })
     await ok(lab, 'scenario.run', {
       text: JSON.stringify({ name: 'x', nodes: 2, steps: [{ after: 1 }] }),
@@ -179,7 +180,7 @@ test.each(['before', 'after'])('slow motion ends if it begins %s a put that wait
   expect(lab.model.clock.slow).toBeUndefined()
 })
 
-test('a Raft load after another starts at once, even if the leader is cut off or the ring is stepped', async () => {
+test('a Raft load after another starts at once, even if the leader is cut off or all messages are held', async () => {
   await started(3, 0)
   const [leader = '', ...nodes] = lab.model.nodes.keys()
   await ok(lab, 'node.order', { node: leader, order: { raft: { do: 'form', nodes } } })
@@ -187,7 +188,7 @@ test('a Raft load after another starts at once, even if the leader is cut off or
   for (const disturb of [
     async () => {},
     () => ok(lab, 'fault.preset', { preset: 'isolated', nodes: [leader], forMs: 4000 }),
-    () => ok(lab, 'held.stepThrough', {})
+    () => ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, freeze: true }] })
   ]) {
     await waitFor(lab, () => expect(lab.model.workload?.state ?? 'done').toBe('done'))
     await lab.time.pass(5000)

@@ -35,7 +35,7 @@ test('a ring survives export, reading and restoring', async () => {
   const listener = new Listener(lab)
   const read = await ok(lab, 'snapshot.read', { text })
   expect(read.snapshot).toEqual(snapshot)
-  expect(read.state.latency).toEqual([{ from: victim, to: null, ms: 1 }])
+  expect(latencyOf(read.state.faults)).toEqual([{ from: victim, to: null, ms: 1 }])
   const views = (state: typeof before) =>
     state.nodes.map(({ id, state: nodeState, predecessor, successors, fingers, keys }) => {
       return { id, state: nodeState, predecessor, successors, fingers, keys }

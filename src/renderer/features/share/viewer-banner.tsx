@@ -7,7 +7,7 @@ import './share.css'
 /** Tells a viewer why the ring stands still. */
 export function ViewerBanner() {
   const connection = useWindow((state) => state.connection)
-  const isPaused = useWindow(({ live }) => live.clock.paused || live.clock.stepping === true)
+  const isPaused = useWindow(({ live }) => live.clock.paused)
   const isClosed = connection.state === 'closed'
   // A phone that wakes up should not wait for its next attempt.
   useEffect(() => {

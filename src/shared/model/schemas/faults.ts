@@ -6,10 +6,6 @@ import { requestRef } from './request-path'
 import { faultSchema } from '../fault-spec'
 import { count, id, ms } from './fields'
 
-/** Latency added to each message between two nodes; null stands for any node. */
-export const latencyRule = z.strictObject({ from: id.nullable(), to: id.nullable(), ms })
-export type LatencyRule = z.output<typeof latencyRule>
-
 /** A fault that is active or scheduled. */
 export const faultView = z.strictObject({
   fault: z.string(),
@@ -101,13 +97,9 @@ export const faultResponses = {
   'fault.list': z.strictObject({ seed: count, faults: z.array(faultView) }),
   'fault.seed': z.strictObject({ seed: count }),
   'fault.measured': z.strictObject({ atMs: ms, cells: z.array(linkView) }),
-  'latency.set': z.strictObject({ latency: z.array(latencyRule) }),
   'fault.ping': pingView,
   'held.list': z.strictObject({ held: z.array(heldView), breaks: z.array(breakView) }),
   'held.decide': z.strictObject({ decided: count }),
-  'held.stepThrough': z.strictObject({}),
-  /** `delivered`: the last messages of the step, oldest first. */
-  'held.next': z.strictObject({ changed: z.boolean(), delivered: z.array(heldView) }),
   'break.set': z.strictObject({ break: breakView }),
   'break.clear': z.strictObject({ cleared: count })
 }

@@ -1,6 +1,6 @@
 /** Response schemas for the state of the whole lab. */
 import { z } from 'zod'
-import { breakView, faultView, heldView, latencyRule } from './faults'
+import { breakView, faultView, heldView } from './faults'
 import { count, id, ms } from './fields'
 import { healthView } from './health'
 import { loadViolation } from './load'
@@ -36,8 +36,6 @@ export type TransferView = z.output<typeof transferView>
 export const clockView = z.strictObject({
   rate: z.number(),
   paused: z.boolean(),
-  /** Set while the user steps through the ring: all messages are held, and deadlines stand still. */
-  stepping: z.literal(true).optional(),
   /** Set in slow motion. A pause then also stops messages and deadlines. */
   slow: slowView.optional()
 })
@@ -186,8 +184,6 @@ export const labState = z.strictObject({
   clockLag: z.array(z.strictObject({ atMs: ms, lagMs: z.number() })).optional(),
   /** Active and scheduled faults, oldest first. */
   faults: z.array(faultView),
-  /** A short form of those faults that are constant delays for single nodes or for all. */
-  latency: z.array(latencyRule).optional(),
   /** Held messages, oldest first. */
   held: z.array(heldView),
   /** In slow motion, the messages in flight, oldest first, and when each node stabilizes next. */

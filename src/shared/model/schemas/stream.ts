@@ -1,7 +1,7 @@
 /** What a subscriber of the lab receives: the whole state once, then batches of changes. */
 import { z } from 'zod'
 import type { Recorded } from '../events'
-import { breakView, faultView, heldChange, latencyRule } from './faults'
+import { breakView, faultView, heldChange } from './faults'
 import { count, ids, ms } from './fields'
 import { healthView } from './health'
 import {
@@ -42,7 +42,6 @@ export const batch = z.strictObject({
   health: healthView.optional(),
   clock: clockView.optional(),
   faults: z.array(faultView).optional(),
-  latency: z.array(latencyRule).optional(),
   held: heldChange.optional(),
   flights: flightChange.optional(),
   stabilizeAt: stabilizeTimes.optional(),

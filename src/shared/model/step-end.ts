@@ -1,10 +1,7 @@
-/** Stepping through a ring: all messages are held and the nodes' clocks stand still, except during a step. */
+/** What ends a step of slow motion. */
 import type { LabEvent } from './events'
 import type { Id } from '../ring/ids'
 import type { NodeView } from './types'
-
-/** What `HeldView.caughtBy` says of a message that is held for stepping. */
-export const STEPPING = 'stepping'
 
 const CHANGES: ReadonlySet<LabEvent['type']> = new Set([
   'predecessor-changed',
