@@ -1,7 +1,7 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import releases from '../e2e/released/releases.json'
 import { version } from '../package.json'
+import { releasesWith } from '../src/main/util/test/released'
 
 const NAMED = /torus-lab[-:](\d+\.\d+\.\d+)|newTag: (\d+\.\d+\.\d+)/g
 
@@ -24,10 +24,6 @@ test('the changelog mentions the version, and dates every release', () => {
   for (const heading of headings) expect(heading).toMatch(/^\S+ \(\d{4}-\d\d-\d\d\)$/)
 })
 
-// Version 0.1.0 is covered by its stored files in src/main/lab/test/released.
-test('every release in the changelog is pinned by `npm run pin`', () => {
-  const released = readFileSync('CHANGELOG.md', 'utf8').match(/(?<=^## )\d+\.\d+\.\d+/gm)
-  expect(['0.1.0', ...Object.keys(releases)].sort()).toEqual(released?.sort())
-  const folders = readdirSync('e2e/released').filter((name) => /^[0-9a-f]{7}$/.test(name))
-  expect(folders.sort()).toEqual(Object.values(releases).sort())
+test('`npm run pin` has saved the files of this version', () => {
+  expect(releasesWith('config').at(-1)).toBe(version)
 })

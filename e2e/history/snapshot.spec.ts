@@ -245,7 +245,7 @@ test.describe('files', () => {
   })
 
   test('an older file of an ideal ring shows no times that it does not record', async ({ win }) => {
-    const file = new URL('../released/31e4240/files/snapshot.torus.json', import.meta.url)
+    const file = new URL('../released/0.3.0/snapshot.torus.json', import.meta.url)
     await open(win, 'old.torus.json', await readFile(file, 'utf8'))
     await expect(win.banner).toContainText('Viewing old.torus.json')
     await win.health.click()

@@ -13,9 +13,9 @@ const textsIn = (folder: string): [string, string][] =>
     .filter((name) => name.includes('node.'))
     .map((name) => [name, readFileSync(join(import.meta.dirname, folder, name), 'utf8')])
 const CURRENT = textsIn('../../resources/starters')
-const RELEASED = textsIn('released-starters')
+const RELEASED = textsIn('../released/0.3.0/starters')
 const STARTER = new Map(CURRENT).get('node.py')!
-const OLD_STARTER = new Map(RELEASED).get('0.3.0-node.py.txt')!
+const OLD_STARTER = new Map(RELEASED).get('node.py.txt')!
 /** The smallest text that counts as a node. */
 const node = (name: string): string => `print("in_reply_to", "tick", "${name}")\n`
 

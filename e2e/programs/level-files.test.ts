@@ -18,7 +18,7 @@ import { tutorialNode } from './tutorial/node'
 
 const read = (file: string) => readScenario(readFileSync(join(ROOT, file), 'utf8'))
 const CURRENT = 'resources/levels/1-one-node.jsonc'
-const RELEASED = 'e2e/released/c40eea4/files/levels/1-one-node.jsonc'
+const RELEASED = 'e2e/released/0.5.0/levels/1-one-node.jsonc'
 
 test('each built-in level names rules of its own', () => {
   const rules = withOptional(shippedLevels(), OPTIONAL_NAMES).map(({ scenario }) => scenario.rules)
@@ -27,7 +27,7 @@ test('each built-in level names rules of its own', () => {
 })
 
 test('a copy of a bonus level needs the required levels, unless it is from an earlier release', () => {
-  const folders = ['resources/levels', 'e2e/released/c40eea4/files/levels']
+  const folders = ['resources/levels', 'e2e/released/0.5.0/levels']
   const levels = numbered(folders.map((folder) => read(`${folder}/6-lost-messages.jsonc`)))
   expect(levels.map(needsRequired)).toEqual([true, false])
 })

@@ -6,7 +6,7 @@ import { parse } from 'csv-parse/sync'
 import { unzipSync } from 'fflate'
 import { describe, expect, test } from 'vitest'
 import { version } from '../../package.json'
-import releases from '../released/releases.json'
+import { releasedPath, releasesWith } from '../../src/main/util/test/released'
 import { SUBMISSIONS } from '../released/grades'
 import { folderWith, lacks, reference, ROOT, type Running, scratch, shell } from './testing'
 
@@ -72,18 +72,18 @@ describe.skipIf(lacks('python3'))('grade', () => {
   })
 
   test('recognizes the output of every release', async () => {
-    for (const [release, commit] of Object.entries(releases)) {
-      const grades = join(ROOT, 'e2e/released', commit, 'files/grades')
+    for (const release of releasesWith('grades')) {
+      const grades = releasedPath(release, 'grades')
       const kind = ['moodle', 'plain'].find((one) => existsSync(join(grades, one)))
       if (kind !== undefined) cpSync(join(grades, kind), join(scratch, 'releases', release), { recursive: true })
     }
     const earlier = readdirSync(join(scratch, 'releases'))
     expect(earlier).toContain('0.3.0')
     addStudents('releases/class', SUBMISSIONS.solved, SUBMISSIONS.starter)
-    const output = await grade('releases', '--class . --out 0.7.8')
+    const output = await grade('releases', '--class . --out 0.7.9')
     expect(output.match(/^Skipped /gm)).toHaveLength(earlier.length - 1)
-    expect(namesIn('releases/0.7.8/grades.csv')).toEqual(['solved_71', 'starter_72'])
-    expect(backupsIn('releases')).toEqual(['0.7.8/grades.csv.old', '0.7.8/moodle.csv.old'])
+    expect(namesIn('releases/0.7.9/grades.csv')).toEqual(['solved_71', 'starter_72'])
+    expect(backupsIn('releases')).toEqual(['0.7.9/grades.csv.old', '0.7.9/moodle.csv.old'])
   })
 
   test("skips earlier output in the class's folder, but no student who hands in grades", async () => {

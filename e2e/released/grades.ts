@@ -1,21 +1,19 @@
-/** Grades the class in a release's `files/`, and lists what other programs can rely on in the output. */
+/** Grades the class in a release's folder, and lists what other programs can rely on in the output. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { parse } from 'csv-parse/sync'
-import { runCli } from './programs'
+import { runCli } from '../harness/built-program'
 
 /** One submission passes, and the other is the unchanged starter. The names are those of a Moodle download. */
 export const SUBMISSIONS = { solved: 'solved_71_assignsubmission_file', starter: 'starter_72_assignsubmission_file' }
 
-/** Writes all of `grade`'s files to `out`. Release 0.3.0 wrote no gradebooks. */
-export async function grade(checkout: string, files: string, out: string, withGradebooks: boolean): Promise<void> {
+/** Writes all of `grade`'s files to `out`. */
+export async function grade(files: string, out: string): Promise<void> {
   const levels = ['--levels', 'levels/1-one-node.jsonc', 'levels/2-ring.jsonc']
-  const run = (...args: string[]) =>
-    runCli(checkout, ['grade', ...args, '--program', 'node node.mjs', ...levels], files)
+  const run = (...args: string[]) => runCli(['grade', ...args, '--program', 'node node.mjs', ...levels], files)
   await run(`class/${SUBMISSIONS.starter}`, '--gradescope', join(out, 'results.json'))
-  if (!withGradebooks)
-    return void (await run(...Object.values(SUBMISSIONS).map((name) => `class/${name}`), '--out', join(out, 'plain')))
-  for (const kind of ['canvas', 'moodle']) await run('--class', 'class', '--gradebook', kind, '--out', join(out, kind))
+  for (const kind of ['canvas', 'moodle'])
+    await run('--class', 'class', '--no-isolate', '--gradebook', kind, '--out', join(out, kind))
 }
 
 /** Columns, fields and attributes that hold sentences or times, of which only the presence is pinned. */
@@ -35,7 +33,7 @@ function contentFacts(file: string, text: string): string[] {
   const fact = (place: string, name: string, value: unknown): string =>
     `${place} ${name}${VARIABLE.test(name) ? '' : ` = ${JSON.stringify(value)}`}`
   if (file.endsWith('.csv')) {
-    const [head = [], ...rows] = parse(text) as string[][]
+    const [head = [], ...rows] = parse(text, { bom: true }) as string[][]
     return rows.flatMap((row) => head.map((name, at) => fact(`${row[0]}, column ${at + 1}`, name, row[at])))
   }
   if (file.endsWith('.xml'))

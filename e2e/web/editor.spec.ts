@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium, type Page } from '@playwright/test'
+import { releasedPath } from '../../src/main/util/test/released'
 import { ROOT, startProgram } from '../harness/process'
 import { EDITOR_FILE, EDITOR_URL, tapLab, WEB_URL } from '../harness/web'
 import { BEGINNER_MISTAKES } from '../programs/beginner/mistakes'
@@ -196,8 +197,19 @@ test('the code outlasts a reload, and two tabs share it', { tag: '@ci' }, async 
   await expect(first.code).toHaveText('# one two')
 })
 
+test('the saved code of 0.6.0 opens with its earlier version', { tag: '@ci' }, async ({ page }) => {
+  const stored = JSON.parse(readFileSync(releasedPath('0.6.0/editor-storage.json'), 'utf8')) as Record<string, string>
+  await tapLab(page, { isHeld: true })
+  const editor = await open(page)
+  await page.evaluate((items) => void Object.assign(localStorage, items), stored)
+  await page.reload()
+  expect(await editor.download()).toBe('# my second attempt\n')
+  await editor.choose(/^Replaced .* 1 line$/)
+  await expect(editor.code).toHaveText('# my first attempt')
+})
+
 test('the saved code of 0.5.0 opens, and replaced code outlasts a reload', { tag: '@ci' }, async ({ page }) => {
-  const file = join(import.meta.dirname, 'released/editor-storage-0.5.0.json')
+  const file = releasedPath('0.5.0/editor-storage.json')
   const stored = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>
   const { source } = JSON.parse(stored['torus-lab.code']!) as { source: string }
   // These checks need no Python.

@@ -8,7 +8,7 @@ const read = (path: string): string => readFileSync(join(import.meta.dirname, pa
 
 export const STARTER = read('../../../resources/starters/node.py')
 /** The starter of releases 0.3.0 to 0.5.0, which students' saved programs contain. */
-export const RELEASED_STARTER = read('../released-starters/0.3.0-node.py.txt')
+export const RELEASED_STARTER = read('../../released/0.3.0/starters/node.py.txt')
 const TUTORIAL_HANDLERS = read('../tutorial/handlers.py')
 
 export function programOf(

@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { BrowserWindow, SaveDialogOptions, WebContents } from 'electron'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { releasedPath } from '../util/test/released'
 import { chooseFile, chooseSavePath } from './file-dialogs'
 
 let home: string
@@ -74,6 +75,12 @@ test('the dialog opens in the folder of the last save while that exists', async 
   expect(await suggestion()).toBe(join(home, 'course', 'ring.png'))
   rmSync(join(home, 'course'), { recursive: true })
   expect(await suggestion()).toBe(join(home, 'downloads', 'ring.png'))
+})
+
+test('the dialog opens in the folder that 0.7.0 remembered', async () => {
+  cpSync(releasedPath('0.7.0/save-dialog.json'), join(home, 'userData', 'save-dialog.json'))
+  await save('ring.png', [])
+  expect(dialogs[0]?.defaultPath).toBe(join('/', 'ring.png'))
 })
 
 test('Open starts in the folder of the last save, or of a file that was opened since', async () => {

@@ -22,8 +22,8 @@ export function slowTimeAt({ atMs, slowMs, speed }: SlowView, labMs: number): nu
 }
 
 /** The clock as snapshots, forks and scenarios see it: they run in real time, however the ring was watched. */
-export const withoutSlowMotion = (clock: ClockView): ClockView =>
-  clock.slow === undefined ? clock : { rate: 1, paused: false }
+export const withoutSlowMotion = ({ rate, paused, slow }: ClockView): ClockView =>
+  slow === undefined ? { rate, paused } : { rate: 1, paused: false }
 
 /** Why this ring cannot run in slow motion, as an error message; null if it can. */
 export function slowMotionObstacle(all: LabState['nodes']): string | null {

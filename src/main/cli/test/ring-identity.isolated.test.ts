@@ -12,6 +12,7 @@ import { hashId } from '../../rpc/wire/hash'
 import { findContacts } from '../node/contacts'
 import { NodeProcess } from '../node/process'
 import { identityOf } from '../node/ring-identity'
+import { releasedPath } from '../../util/test/released'
 import { printed, type Ran, ran } from './testing'
 
 const parent = mkdtempSync(join(tmpdir(), 'torus-lab-identity-'))
@@ -96,7 +97,7 @@ test('a join address is skipped with a warning if it is on a different ring than
 
 test('the folder of a 0.3.0 node opens, and gets an identity when a node joins through it', async () => {
   const folder = join(parent, 'released')
-  cpSync(join(import.meta.dirname, '../../lab/test/released/node-31e42405'), folder, { recursive: true })
+  cpSync(releasedPath('0.3.0/node-of-a-ring'), folder, { recursive: true })
   let joined = ''
   const { err } = await withNode(['--data', folder], async (node) => {
     expect([await valueAt(node, 'colour'), await valueAt(node, 'size')]).toEqual(['blue', '7'])
@@ -109,7 +110,7 @@ test('the folder of a 0.3.0 node opens, and gets an identity when a node joins t
 
 test('the folder of a 0.3.0 node takes the identity of a ring that finds it', async () => {
   const folder = join(parent, 'found')
-  cpSync(join(import.meta.dirname, '../../lab/test/released/node-31e42405'), folder, { recursive: true })
+  cpSync(releasedPath('0.3.0/node-of-a-ring'), folder, { recursive: true })
   await withNode(['--data', folder], async (node) => {
     await member([node], new RingIdentity({ id: 'upgraded first' }))
     expect(await ringIdAt(node)).toBe('upgraded first')

@@ -1,4 +1,5 @@
-/** The scenario and lesson files of each release still play, unedited. A file that two releases share is stored once. */
+/** The scenario and lesson files of releases still play, unedited, and stored answers keep their questions. */
+import { hash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
 import { type Lesson, lessonSchema } from '../../../shared/formats/lesson'
@@ -8,18 +9,18 @@ import type { LessonIo } from '../../../shared/lessons/run'
 import { playSimulated } from '../../cli/commands/scenario-run'
 import { readScenario } from '../../scenario/read'
 import { readBySchema } from '../../util/commented-json'
+import { releasedPath, releasesWith } from '../../util/test/released'
 import { shippedLessons } from '../lessons/shipped'
 import { VirtualLab } from '../virtual-lab'
 import { anyGuess } from './lesson-steps'
 import { send } from './testing'
 
-const RELEASED = new URL('released/', import.meta.url)
-const textOf = (file: string): string => readFileSync(new URL(file, RELEASED), 'utf8')
+const textOf = (file: string): string => readFileSync(releasedPath(file), 'utf8')
 
 const filesOf = (kind: string): string[] =>
-  readdirSync(RELEASED)
-    .filter((folder) => folder.startsWith(`${kind}-`))
-    .flatMap((folder) => readdirSync(new URL(folder, RELEASED)).map((file) => `${folder}/${file}`))
+  releasesWith(kind).flatMap((version) =>
+    readdirSync(releasedPath(version, kind)).map((file) => `${version}/${kind}/${file}`)
+  )
 
 test.each(filesOf('scenarios'))('%s passes', async (file) => {
   const { outcome, failures } = await playSimulated(readScenario(textOf(file)), file)
@@ -28,7 +29,7 @@ test.each(filesOf('scenarios'))('%s passes', async (file) => {
 
 // Its last step writes right after two crashes, so it depends on how soon the other nodes notice them.
 test.each([2, 5, 8])('the first split-brain-all.jsonc passes with seed %i too', async (seed) => {
-  const scenario = readScenario(textOf('scenarios-b89f95e/split-brain-all.jsonc'))
+  const scenario = readScenario(textOf('0.1.0/scenarios/split-brain-all.jsonc'))
   expect((await playSimulated({ ...scenario, seed }, 'split-brain-all.jsonc')).failures).toEqual([])
 })
 
@@ -48,25 +49,22 @@ test.each(filesOf('lessons'))('%s runs to its end, and each question has an answ
   }
 })
 
-/** The questions without their explanations, by the name under which an answer is stored. */
-const questionsOf = ({ frames, check }: Lesson): Map<string, object> =>
-  new Map([
-    ...frames.map(({ title, ask }): [string, object] => [title, { ...ask, why: null }]),
-    ...check.map((question): [string, object] => [question.ask, { ...question, why: null }])
-  ])
+/** A hash of each question without its explanation, by the names under which an answer is stored. */
+function questionsOf({ id, frames, check }: Lesson): [string, string][] {
+  const entry = (name: string, question: object): [string, string] => [
+    `${id}: ${name}`,
+    hash('sha1', JSON.stringify({ ...question, why: null })).slice(0, 8)
+  ]
+  const inFrames = frames.flatMap(({ title, ask }) => (ask === undefined ? [] : [entry(title, ask)]))
+  return [...inFrames, ...check.map((question) => entry(question.ask, question))]
+}
 
-// Version 0.3.0 reworded the questions of the two releases before it.
-test.each(filesOf('lessons').filter((file) => !/b89f95e|d537b15/.test(file)))(
-  'no stored answer of %s counts for a different question',
-  (file) => {
-    const released = readBySchema(lessonSchema, textOf(file))
-    const before = questionsOf(released)
-    const current = shippedLessons()
-      .filter(({ id }) => id === released.id)
-      .flatMap((lesson) => [...questionsOf(lesson)])
-      .filter(([name]) => before.has(name))
-    expect(current).not.toEqual([])
-    for (const [name, question] of current)
-      expect.soft(question, `a changed question needs a new name: ${name}`).toEqual(before.get(name))
-  }
-)
+// The file lists every question since 0.3.0, including those that were removed. `-u` only adds to it.
+test('no stored answer counts for a different question', async () => {
+  const listed = JSON.parse(textOf('questions.json')) as Record<string, string>
+  const current = shippedLessons().flatMap(questionsOf)
+  const changed = current.filter(([name, digest]) => (listed[name] ?? digest) !== digest)
+  expect(changed, 'a changed question needs a new name').toEqual([])
+  const all = Object.fromEntries(Object.entries({ ...listed, ...Object.fromEntries(current) }).sort())
+  await expect(`${JSON.stringify(all, null, 2)}\n`).toMatchFileSnapshot(releasedPath('questions.json'))
+})

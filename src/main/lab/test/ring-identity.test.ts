@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, afterEach, expect, test } from 'vitest'
 import { startRing } from '../../api/start-ring'
 import { ringIdAt } from '../../rpc/test/test-nodes'
+import { releasedPath } from '../../util/test/released'
 import { createLab, type CreateLabOptions } from '../create-lab'
 import type { Lab } from '../lab'
 import { FailingHost, Listener, nodeOf, ok, PROTO_DIR, refusal, settled, waitFor } from './testing'
@@ -99,7 +100,7 @@ test('threads share one identity, and a reset or a restored snapshot starts a ne
 test.each([1, 2])('a saved ring keeps its identity until it is replaced, on %i threads', async (threads) => {
   const dataDir = join(parent, `data-${threads}`)
   // The folder of a release without identities gets one.
-  cpSync(join(import.meta.dirname, 'released', 'data-31e42405'), dataDir, { recursive: true })
+  cpSync(releasedPath('0.3.0/data-of-processes'), dataDir, { recursive: true })
   let lab = labOf({ dataDir, threads })
   const reopened = async (nodes: number): Promise<string> => {
     await lab.close()

@@ -1,7 +1,7 @@
 /** An opened snapshot shows the ring as it was when it was exported. */
 import { readFileSync } from 'node:fs'
 import { afterEach, describe, expect, test } from 'vitest'
-import releases from '../../../../e2e/released/releases.json'
+import { releasedPath, releasesWith } from '../../util/test/released'
 import type { LabState } from '../../../shared/model/types'
 import type { VirtualLab } from '../virtual-lab'
 import { ok, settled, virtualLab } from './testing'
@@ -116,11 +116,11 @@ test('health details that cannot be read do not spoil the file', async () => {
   expect(state.health).toEqual((await open(document)).state.health)
 })
 
-test.each(Object.values(releases).filter((commit) => commit !== 'd537b15'))(
+test.each(releasesWith('snapshot.torus.json'))(
   'in the snapshot of release %s, the owned keys add up to the ring’s keys, and no predicate is missing',
-  async (commit) => {
+  async (version) => {
     lab = virtualLab()
-    const file = new URL(`../../../../e2e/released/${commit}/files/snapshot.torus.json`, import.meta.url)
+    const file = releasedPath(version, 'snapshot.torus.json')
     const { state, snapshot } = await ok(lab, 'snapshot.read', { text: readFileSync(file, 'utf8') })
     expect(state.keys).toBeGreaterThan(0)
     expect(state.nodes.reduce((sum, { keys }) => sum + keys, 0)).toBe(state.keys)

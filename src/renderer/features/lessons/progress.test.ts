@@ -91,7 +91,8 @@ describe('progress', () => {
   })
 
   it('reads, extends and exports the results that version 0.3.0 stored', () => {
-    const released = (name: string) => readFileSync(new URL(`released/31e42405/${name}`, import.meta.url), 'utf8')
+    const folder = new URL('../../../../e2e/released/0.3.0/lesson-results/', import.meta.url)
+    const released = (name: string) => readFileSync(new URL(name, folder), 'utf8')
     const storage = storageWith(released('lessons.txt'))
     const stored = readProgress(storage)
     expect(stored).toEqual(JSON.parse(released('lessons.txt')))
