@@ -2,6 +2,8 @@
  * Why a data folder cannot be opened or written. Transient errors are distinct from corruption: a folder that is full,
  * read-only or out of file handles still holds all its data.
  */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
 
@@ -39,6 +41,7 @@ export const deletedError = (folder: string): DiskError =>
 const REMEDIES: readonly [RegExp, string][] = [
   [/no space left|not enough space|disk (is )?full|ENOSPC|quota|EDQUOT/i, 'make room there: free some space or inodes'],
   [/too many open files|EMFILE|ENFILE/i, 'allow more open files (ulimit -n), or run fewer nodes'],
+  [/allocate memory|not enough memory|ENOMEM/i, 'free some memory'],
   [/read-only|write.protected|EROFS/i, 'make it writable'],
   [/permission denied|access (is )?denied|not permitted|EACCES|EPERM/i, 'give this user write permission'],
   [/input\/output error|I\/O device error|cyclic redundancy|EIO\b/i, 'check the disk: it may be failing']
@@ -62,6 +65,16 @@ const HELD = /temporarily unavailable|already held|used by another process|shari
 const GONE = /no such file|ENOENT/i
 
 /**
+ * Whether LevelDB cannot read a table, for no reason that the user can remove. It reports a truncated table as an I/O
+ * error, such as "Invalid argument". A table that it failed to write no longer exists.
+ */
+function namesBadTable(folder: string, message: string): boolean {
+  const [, table, reason = ''] = /(\d+\.ldb): (.*)/s.exec(message) ?? []
+  if (table === undefined || HELD.test(reason) || REMEDIES.some(([words]) => words.test(reason))) return false
+  return existsSync(join(folder, table))
+}
+
+/**
  * Classifies an error from LevelDB or the system. Windows words its errors in the user's language, so the caller says
  * whether it found that a file is missing.
  */
@@ -77,7 +90,7 @@ export function diskError(folder: string, error: unknown, lacksFile = false): Di
       : `is in use or cannot be locked: ${folder}: ${reasonOf(cause)}`
     return new DiskError('in-use', `data folder ${text}`, { cause })
   }
-  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksFile)
+  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksFile || namesBadTable(folder, message))
     return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
   return new DiskError('io', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
     cause

@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import * as files from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { StoredRecord } from '../../chord/messages'
@@ -162,6 +162,22 @@ describe('unrepairable damage is reported once, and not mistaken for a deletion'
   )
 })
 
+test.each([0, 0.5, 0.99])(
+  'a table that is cut to %d of its length is damage, and the rest is recovered',
+  async (share) => {
+    const { folder, file } = copyOf('table', '.ldb')
+    const options = { onError: () => undefined }
+    const before = await openDiskStore(folder, 'a1', options)
+    before.store.set(recordAt(0))
+    await before.store.end()
+    truncateSync(file, Math.floor(statSync(file).size * share))
+    await expect(found(folder)).rejects.toMatchObject({ why: 'damaged' })
+    await (await openOrRecover(folder, 'a1', options)).store.end()
+    expect(await found(folder)).toMatchObject({ whole: 1 })
+    expect(readdirSync(`${folder}.damaged-1`)).toContain(basename(file))
+  }
+)
+
 test('a crash in the middle of a write raises no alarm', async () => {
   const { folder, file } = copyOf('log', '.log')
   // A torn, unacknowledged write: its header claims more bytes than follow.
@@ -210,9 +226,12 @@ describe('an I/O error is not damage: the folder stays, the message gives advice
   test.each([
     ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Too many open files', /ulimit -n/],
     ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Input/output error', /check the disk/],
+    ['LEVEL_IO_ERROR', 'IO error: 000005.ldb: Cannot allocate memory', /memory/],
+    // LevelDB deletes a table that it could not write.
+    ['LEVEL_IO_ERROR', 'IO error: 000099.ldb: Nicht genug Speicherplatz', /Speicherplatz/],
     ['LEVEL_LOCKED', 'IO error: lock LOCK: No locks available', /No locks available/]
   ])('as LevelDB opens it: %s, %s', async (code, message, help) => {
-    const { folder } = copyOf('log', '.log')
+    const { folder } = copyOf('table', '.ldb')
     const cause = Object.assign(new Error(message), { code })
     vi.spyOn(ClassicLevel.prototype, 'open').mockRejectedValueOnce(new Error('Database failed to open', { cause }))
     await expectRefused(folder, help)
