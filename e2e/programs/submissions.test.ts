@@ -15,7 +15,7 @@ describe('finds the submissions in', () => {
   const below = (folder: string, files: Files): Files =>
     Object.fromEntries(Object.entries(files).map(([name, is]) => [`${folder}/${name}`, is]))
   test.each<[string, Files, Record<string, string>]>([
-    ['a download of Canvas', { ...canvas, '.DS_Store': '' }, { ada_101: 'A', bob_102: 'B' }],
+    ['a download of Canvas', { ...canvas, '.DS_Store': '', '.directory': '' }, { ada_101: 'A', bob_102: 'B' }],
     [
       'a download beside its unpacked copy',
       { 'all.zip': zip(canvas), ...below('all', canvas) },

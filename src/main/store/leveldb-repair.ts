@@ -12,8 +12,9 @@ import { CRC_START, crcOf, crcStep, maskedCrc, repairByte } from './crc32c'
 const FIRST_FILE = 'CURRENT'
 const LOG = /^(\d+\.log|MANIFEST-\d+)$/
 const TABLE = /^\d+\.(ldb|sst)$/
-/** The last two are created by the operating system. */
-const OTHERS = /^(LOCK|LOG|LOG\.old|\d+\.dbtmp|lost\+found|\.DS_Store)$/
+const OTHERS = /^(LOCK|LOG|LOG\.old|\d+\.dbtmp)$/
+/** What operating systems and file managers put into any folder. */
+export const SYSTEM_FILE = /^(lost\+found|\.DS_Store|desktop\.ini|Thumbs\.db|\.directory)$/i
 /** Every LevelDB has one of these, whereas users may name their own files `CURRENT` or `2024.log`. */
 const MARK = /^(LOCK|MANIFEST-\d+)$/
 /** Size of a log block, and of a record's header: checksum, length, type. */
@@ -32,7 +33,8 @@ export function contentOf(folder: string, own: string): 'begun' | 'level' | 'hea
   const names = readdirSync(folder)
   const isLevel = names.some((name) => MARK.test(name))
   if (isLevel && names.includes(FIRST_FILE)) return 'level'
-  if (!names.every((name) => name === own || [LOG, TABLE, OTHERS].some((known) => known.test(name)))) return 'other'
+  if (!names.every((name) => name === own || [LOG, TABLE, OTHERS, SYSTEM_FILE].some((known) => known.test(name))))
+    return 'other'
   const holds = (name: string): boolean => !name.startsWith('MANIFEST') && statSync(join(folder, name)).size > 0
   if (!names.some((name) => (LOG.test(name) || TABLE.test(name)) && holds(name))) return 'begun'
   return isLevel ? 'headless' : 'other'

@@ -3,19 +3,20 @@ import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Id, idSpace, isId } from '../../../shared/ring/ids'
 import { MAX_BITS, MAX_NODES } from '../../../shared/ring/limits'
+import { SYSTEM_FILE } from '../../store/leveldb-repair'
 import { firstDiskKeyIn, holdsRecords } from '../../store/recovery'
 import { hashId } from '../../rpc/wire/hash'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
 
-/** Names that a lab or the operating system creates there. */
-const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+|lost\+found|\.DS_Store)$/
+/** Names that a lab creates there. */
+const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+)$/
 /** The start of the dynamic port range. A node picks another port if its own is in use. */
 const FIRST_PORT = 49_152
 
 /** The names in the folder that do not belong to a lab. Always empty if the folder already holds a lab. */
 export function foreignFilesIn(folder: string): string[] {
   if (!existsSync(folder) || existsSync(join(folder, 'lab', 'CURRENT')) || idsIn(folder).length > 0) return []
-  return readdirSync(folder).filter((name) => !OURS.test(name))
+  return readdirSync(folder).filter((name) => !OURS.test(name) && !SYSTEM_FILE.test(name))
 }
 
 /**

@@ -1,5 +1,5 @@
 /** A data folder without its manifest, and folders that hold something else. */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { startRing } from '../../api/start-ring'
@@ -63,4 +63,38 @@ test('a data folder may hold other files beside a ring, and a new one may hold l
   mkdirSync(join(disk, 'lost+found'), { recursive: true })
   const { nodes } = await ok(rings.lab(disk, 1), 'lab.start', { count: 2, sampleKeys: 0 })
   expect(idsIn(disk)).toEqual(nodes.sort())
+})
+
+test.each(['.DS_Store', 'desktop.ini', 'Desktop.ini', 'Thumbs.db', '.directory'])(
+  'a folder that holds only %s counts as empty, for a lab and for a node',
+  async (name) => {
+    const folder = mkdtempSync(join(rings.parent, 'browsed-'))
+    const node = 'a'.repeat(40)
+    writeFileSync(join(folder, name), 'view')
+    const lab = rings.lab(folder, 1)
+    expect(await rings.open(lab)).toContain('The lab is empty')
+    mkdirSync(join(folder, 'nodes', node), { recursive: true })
+    writeFileSync(join(folder, 'nodes', node, name), 'view')
+    await ok(lab, 'node.add', { id: node })
+  }
+)
+
+test('a table that is cut in half blocks neither the lab nor its node', async () => {
+  const folder = rings.folder(3)
+  // Opening a database turns its log into a table.
+  await expectSaved(rings, folder, 3)
+  await rings.close()
+  const databases = [join(folder, 'lab'), join(folder, 'nodes', idsIn(folder)[0]!)]
+  for (const database of databases) {
+    const table = join(
+      database,
+      readdirSync(database).find((name) => name.endsWith('.ldb'))!
+    )
+    truncateSync(table, Math.floor(statSync(table).size / 2))
+  }
+  const lab = rings.lab(folder, 3)
+  expect(await rings.open(lab)).toContain('4 nodes are back with their saved data.')
+  for (const database of databases) expect(existsSync(`${database}.damaged-1`)).toBe(true)
+  await expectAll(lab)
+  await expectSaved(rings, folder, 3)
 })

@@ -34,7 +34,7 @@ const MAX_PATH_PARTS = 40
 const LOCAL_HEADER = { bytes: 30, signature: 0x04034b50, nameLengthAt: 26, extraLengthAt: 28 }
 const METHODS = { stored: 0, deflated: 8 }
 /** What archivers, file managers and tools leave behind. */
-const LITTER = /^(__MACOSX|\._.*|\.DS_Store|Thumbs\.db|desktop\.ini|\.git|__pycache__|\.?venv)$/i
+const LITTER = /^(__MACOSX|\._.*|\.DS_Store|Thumbs\.db|desktop\.ini|\.directory|\.git|__pycache__|\.?venv)$/i
 /** Canvas used to number a repeated upload before the last dot. */
 const TAR = /\.(tar|tar(-\d+)?\.gz|tgz)$/i
 const DOCUMENT =
