@@ -223,6 +223,7 @@ test('a key file that is not UTF-8, or names a key twice, is named with its line
       Buffer.from('{"dup":"1",\n"dup":"2"}'),
       'twice.json: Line 2: duplicate name, first on line 1: "dup"'
     ],
+    ['keys.xlsx', Buffer.from('504b03041400060008000000210062ee', 'hex'), 'save the sheet as CSV'],
     ['columns.csv', Buffer.from('key,value,value\na,1,2\n'), 'columns.csv: Line 1: duplicate column: value']
   ] as const) {
     await win.showTab('Keys')

@@ -21,10 +21,10 @@ export interface JsonEntry {
   offset: number
 }
 
-/** Parses JSON. Throws a TextError that names the line. */
-export function readJson(given: string): JsonText {
+/** Parses JSON in which no array or object has more than `maxEntries`. Throws a TextError that names the line. */
+export function readJson(given: string, maxEntries = Infinity): JsonText {
   const text = wholeText(given)
-  const { entries, twice } = scan(text)
+  const { entries, twice } = scan(text, maxEntries)
   const value = parse(text)
   if (twice !== null) {
     const { name, offset, first } = twice
@@ -68,10 +68,12 @@ interface Scanned {
 /** The offsets of the keys of an open object; null for an open array. */
 type Names = Map<string, number> | null
 
-/** Scans a text that may be invalid JSON. Throws TextError if it is nested too deeply or has too many values. */
-function scan(text: string): Scanned {
+/** Scans a text that may be invalid JSON. Throws TextError if it is nested too deeply or has too many values or entries. */
+function scan(text: string, maxEntries: number): Scanned {
   const scanned: Scanned = { entries: [], twice: null }
   const open: Names[] = []
+  /** The entries so far of each open level, by depth. */
+  const sizes: number[] = []
   let values = 1
   let string = { from: 0, to: 0 }
   let entryIsNext = false
@@ -88,10 +90,13 @@ function scan(text: string): Scanned {
     else if (sign === '[' || sign === '{') {
       if (open.push(sign === '{' ? new Map() : null) > MAX_JSON_DEPTH)
         throw new TextError(`line ${lineAt(text, at)}: nested too deeply: more than ${MAX_JSON_DEPTH} levels`)
+      sizes[open.length] = 1
       entryIsNext = open.length === 1
       values++
     } else if (sign === ']' || sign === '}') close(open, sign)
     else if (sign === ',') {
+      if ((sizes[open.length] = (sizes[open.length] ?? 1) + 1) > maxEntries)
+        throw new TextError(`line ${lineAt(text, at)}: too many entries: more than the limit of ${maxEntries}`)
       entryIsNext = open.length === 1
       values++
     }

@@ -1,9 +1,8 @@
 /** `import`: stores the keys of a file, using the same reader as the window and the REST API. */
-import { keyFormat } from '../../../shared/formats/key-format'
+import { decodeKeyFile, keyFormat } from '../../../shared/formats/key-format'
 import { MAX_IMPORT_CHARS } from '../../../shared/ring/limits'
 import type { TaskView } from '../../../shared/model/types'
 import { messageOf } from '../../../shared/util/errors'
-import { decodeText } from '../../../shared/util/text'
 import { plural } from '../../../shared/util/words'
 import { defineCommand, flag, OptionError } from '../../startup/options'
 import { readTextFile, whyUnread } from '../../util/regular-file'
@@ -82,8 +81,8 @@ function report(flags: TargetFlags, preview: Preview, { state, done, total, reas
 }
 
 async function textOf(file: string): Promise<string> {
-  if (file !== '-') return readTextFile(file, MAX_IMPORT_CHARS)
+  if (file !== '-') return readTextFile(file, MAX_IMPORT_CHARS, decodeKeyFile)
   const bytes = await readInput(MAX_IMPORT_CHARS)
   if (bytes.length > MAX_IMPORT_CHARS) throw new Error(`more than ${MAX_IMPORT_CHARS} bytes`)
-  return decodeText(bytes)
+  return decodeKeyFile(bytes)
 }

@@ -6,6 +6,7 @@ import { parseEntries } from './entries'
 
 const CLEAN = 'key,value,ttl_seconds\nuser:1,"a, b",60\n0012,x;y,\n'
 const KEYS = parseEntries('csv', CLEAN).entries
+const PADDED = 'spaces around cells ignored'
 
 /** The clean file as people and spreadsheets save it. */
 const VARIANTS: [what: string, file: string | Uint8Array, notes?: string[]][] = [
@@ -14,16 +15,24 @@ const VARIANTS: [what: string, file: string | Uint8Array, notes?: string[]][] = 
   ['UTF-16', Buffer.from('\ufeffkey\tvalue\tttl_seconds\r\nuser:1\ta, b\t60\r\n0012\tx;y\t\r\n', 'utf16le')],
   ['big-endian UTF-16', Buffer.from(`\ufeff${CLEAN}`, 'utf16le').swap16()],
   ['a byte order mark', `\ufeff${CLEAN}`],
-  ['names in any case', CLEAN.replace('key,value,ttl_seconds', ' Key,VALUE,TTL Seconds')],
+  ['names in any case', CLEAN.replace('key,value,ttl_seconds', 'Key,VALUE,TTL Seconds')],
   ['empty rows', CLEAN.replaceAll('\n', '\n,,\n\n')],
   ['trailing separators', CLEAN.replaceAll('\n', ',,\n')],
   ['no trailing separators', CLEAN.replace('y,\n', 'y')],
   ['a title', `"Keys, March",,\n,,\n${CLEAN}`, ['ignored above the header: line 1']],
   ['a sep= line', 'sep=;\nkey;value;ttl_seconds\nuser:1;a, b;60\n0012;"x;y";\n'],
+  ['spaces behind separators', 'key, value, ttl_seconds\nuser:1, "a, b", 60\n0012, x;y, \n', [PADDED]],
+  ['aligned columns', 'key    , value , ttl_seconds\nuser:1 , "a, b", 60\n0012   , x;y   ,   \n', [PADDED]],
+  ['spaces before separators', '"key"  ;value ;ttl_seconds\n"user:1"  ;a, b  ;60\n0012   ;"x;y" ;\n', [PADDED]],
+  ['right-aligned columns', '   key,value,ttl_seconds\nuser:1,"a, b",60\n  0012,  x;y,\n', [PADDED]],
+  ['padding between tabs', 'key   \tvalue\tttl_seconds\nuser:1\t"a, b" \t60\n0012  \tx;y  \t\n', [PADDED]],
+  ['a repeated header', CLEAN.replace('0012', 'Key,Value,TTL Seconds\n0012'), ['repeated header ignored: line 3']],
+  ['a byte order mark on a later line', CLEAN.replace('0012', '\ufeff\n\ufeff0012')],
+  ['a byte order mark in a quoted key', CLEAN.replace('0012', '"\ufeff0012"')],
   [
-    'spaces behind separators',
-    'key, value, ttl_seconds\nuser:1, "a, b", 60\n0012, x;y, \n',
-    ['spaces after separators ignored']
+    'two files joined',
+    '\ufeff"key","value","ttl_seconds"\r\n"user:1","a, b","60"\r\n\ufeff"key","value","ttl_seconds"\r\n"0012","x;y",""\r\n',
+    ['repeated header ignored: line 3']
   ],
   ['a TTL in scientific notation', CLEAN.replace('60', '6.0E+01')],
   [
@@ -60,6 +69,15 @@ test.each([
   ['Keys,\na,1\n', 'line 1: a title, or a key without a value; add a key,value header: "Keys,"'],
   ['Day;1 May\nkey;value\na;1\n', 'line 2: header below a row that is not a title: "Day;1 May"'],
   ['key;value;ttl_seconds\na;1;3.600\n', 'line 2: ttl may be 3.6 or 3600 seconds: "3.600"'],
+  [
+    'key,value\na,1\nvalue,key\n2,b\n',
+    'line 3: a second header with other columns; import each table by itself: "value,key"'
+  ],
+  ['key,value,ttl_seconds\na,1,\nkey,value\nb,2\n', 'line 3: a second header with other columns'],
+  [
+    'key,value\na,1\nMore keys,\nkey,value\nb,2\n',
+    'line 3: a title, or a key without a value, above a second header: "More keys,"'
+  ],
   ['Keys\n\nkey;value\na;1\n\nb;2;3\n', 'line 6: 3 cells instead of 2']
 ])('%j is refused', (text, message) => {
   expect(() => parseEntries('csv', text)).toThrow(message)
@@ -93,6 +111,16 @@ test.each([
   expect(notes).toEqual(expected)
 })
 
+test.each([
+  ['spaces within quotes, in a padded table', 'key  , value\n" a " , " b "  \n', ' a ', ' b '],
+  ['spaces, below a header without them', 'key,value,"Note, old"\n a , b \n', ' a ', ' b '],
+  ['a byte order mark inside a value', 'key,value\na,\ufeffb\ufeffc\n', 'a', '\ufeffb\ufeffc'],
+  ['a byte order mark at the start of a line of a value', 'key,value\na,"b\n\ufeffc"\n', 'a', 'b\n\ufeffc'],
+  ['a row that only starts like the header', 'key,value,owner\nkey,value,4f2a\n', 'key', 'value']
+])('keeps %s', (_, text, key, data) => {
+  expect(parseEntries('csv', text).entries).toMatchObject([{ key, data }])
+})
+
 test('tables that the lab writes come back unchanged', () => {
   const word = fc.string({ unit: fc.constantFrom(...'a0=+-@\'",;\t\r\n e1.'), minLength: 1, maxLength: 8 })
   const pairs = fc.uniqueArray(fc.tuple(word, word), { selector: ([key]) => key, minLength: 1, maxLength: 5 })
@@ -101,5 +129,17 @@ test('tables that the lab writes come back unchanged', () => {
       const { entries } = parseEntries('csv', [['key', 'value'], ...rows].map(csvLine).join(''))
       expect(entries.map(({ key, data }) => [key, data])).toEqual(rows)
     })
+  )
+})
+
+test('quoted cells of a padded table come back unchanged', () => {
+  const word = fc.string({ unit: fc.constantFrom(...'aé",;\t\n '), maxLength: 4 })
+  const padding = fc.constantFrom('', ' ', '   ')
+  fc.assert(
+    fc.property(word, word, padding, fc.constantFrom(',', ';', '\t'), (end, data, pad, separator) => {
+      const row = [`k${end}`, data].map((cell) => `${pad}"${cell.replaceAll('"', '""')}"${pad}`).join(separator)
+      expect(parseEntries('csv', `key ${separator}value\n${row}\n`).entries).toMatchObject([{ key: `k${end}`, data }])
+    }),
+    { numRuns: 1000 }
   )
 })

@@ -47,6 +47,26 @@ test('JSON: a table converted to JSON gives the same entries as the table, and i
   expect(readEntries('json', JSON.stringify(rows))).toEqual({ entries, notes: ['fields ignored: "comment"'] })
 })
 
+test('JSON: a lone entry, as PowerShell writes a list of one, is one key', () => {
+  expect(readEntries('json', '{"key": "plum", "value": "purple", "ttlSeconds": 600}')).toEqual({
+    entries: [utf8('plum', 'purple', 600_000)],
+    notes: ['read as one entry, with the key "plum"']
+  })
+  expect(parseEntries('json', '{\r\n    "Value":  1.50,\r\n    "Key":  7\r\n}')).toEqual([utf8('7', '1.50')])
+})
+
+test('JSON: a map may have a key named like a field, and a large map both', () => {
+  expect(parseEntries('json', '{"key": "a", "encoding": "b"}')).toEqual([utf8('key', 'a'), utf8('encoding', 'b')])
+  const words = ['key', 'value', ...'abcdefghijklmnopqrstuvwxyz']
+  const text = JSON.stringify(Object.fromEntries(words.map((word) => [word, '1'])))
+  expect(parseEntries('json', text)).toEqual(words.map((word) => utf8(word, '1')))
+})
+
+test('JSON: exactly the limit of entries is accepted', () => {
+  const text = JSON.stringify(Array.from({ length: 100_000 }, (_, i) => ({ key: `k${i}`, value: '' })))
+  expect(parseEntries('json', text)).toHaveLength(100_000)
+})
+
 test('CSV: line endings may be mixed', () => {
   const text = 'key,value\na,1\r\nb,"2\r\n2"\rc,3\n\r\nd,4'
   expect(parseEntries('csv', text)).toEqual([utf8('a', '1'), utf8('b', '2\r\n2'), utf8('c', '3'), utf8('d', '4')])
@@ -101,8 +121,13 @@ const invalid: [format: 'json' | 'csv', text: string, message: string][] = [
   ['json', '[\n{"key":"\\udc00","value":"1"}]', 'line 2: key is not valid Unicode: "\\udc00"'],
   ['json', '['.repeat(100_000), 'line 1: nested too deeply: more than 64 levels'],
   ['json', '[}'.repeat(100_000), 'line 1: nested too deeply: more than 64 levels'],
-  ['json', `[${'[],'.repeat(8_000_000)}[]]`, 'line 1: too many values: more than 8000000'],
-  ['json', `[\n${'[],'.repeat(100_000)}[]]`, 'too many entries: 100001 (limit 100000)'],
+  ['json', `[${`[${'0,'.repeat(99)}0],`.repeat(80_000)}[]]`, 'line 1: too many values: more than 8000000'],
+  ['json', `[\n${'[],'.repeat(100_000)}[]]`, 'line 2: too many entries: more than the limit of 100000'],
+  // Reading stops at the limit, and so does not reach the brackets.
+  ['json', `{${'"k":1,\n'.repeat(100_001)}${'['.repeat(100)}`, 'line 100000: too many entries: more than the limit'],
+  ['json', `{"keys": [${'1,'.repeat(100_001)}${'['.repeat(100)}`, 'line 1: too many entries: more than the limit'],
+  ['json', '{"key":"a","value":"1","note":"x"}', 'line 1: the object may be one entry or 3 keys. Use an array'],
+  ['json', '\n{"key":"a","value":"1","ttlSeconds":"soon"}', 'line 2: ttl is not a number of seconds'],
   ['csv', `key,value\n${'k,v\n'.repeat(100_001)}`, 'too many entries: more than the limit of 100000'],
   ['csv', `key,value\n${','.repeat(5_000_000)}x`, 'line 2: '],
   ['csv', `key,value\nk,${'v'.repeat(3_000_000)}`, 'line 2: not CSV: max record size'],

@@ -14,6 +14,7 @@ it.each([
 it.each([
   ['KEYS.CSV', 'key,value\nsteps,1', 'keys'],
   ['keys.txt', 'a\t1', 'keys'],
+  ['keys.xlsx', 'PK', 'keys'],
   ['keys.json', '\ufeff{"steps": "4", "frames": "{\\"steps\\": []}"}', 'keys'],
   ['keys.json', '[{"key": "a", "value": "1", "steps": []}]', 'keys'],
   ['users.json', '{"ada": {"born": 1815}}', 'keys'],

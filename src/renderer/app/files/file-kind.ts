@@ -26,7 +26,8 @@ export function nestedValue(head: string): { quotedKey: string; type: 'an object
 /** The kind of a file, from its name and the start of its text. */
 export function fileKind(name: string, head: string): FileKind {
   if (/\.py(\.txt)?$/i.test(name)) return 'program'
-  if (/\.(csv|tsv|tab)$/i.test(name)) return 'keys'
+  // The import refuses a workbook, but says how to save it.
+  if (/\.(csv|tsv|tab|xlsx?|ods|numbers)$/i.test(name)) return 'keys'
   if (/\.torus( ?\(\d+\))?\.json$/i.test(name)) return 'snapshot'
   if (/^\s*\[\s*[{\]]/.test(head)) return 'keys'
   if (/^\s*[{/]/.test(head)) {
