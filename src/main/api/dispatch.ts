@@ -1,12 +1,10 @@
 import { type Caller, type Reply, isCommand, parseRequest } from '../../shared/api/contract'
+import { traitsOf } from '../../shared/api/commands'
 import { refused } from '../../shared/api/connection'
 import { MAX_QUOTED_CHARS, quoted } from '../../shared/util/text'
 import { messageOf } from '../../shared/util/errors'
 import type { LabApi } from './lab-api'
 import { openingRing } from './opening'
-
-/** The commands that add nodes or replace the ring. They would collide with the opening of the saved ring. */
-const BUILDS_RING = /^(lab\.(start|reopen)$|node\.add|snapshot\.restore$|scenario\.)/
 
 /** Validates and runs one command from any front end. Never throws. */
 export async function dispatch(lab: LabApi, command: unknown, request: unknown, caller?: Caller): Promise<Reply> {
@@ -17,7 +15,7 @@ export async function dispatch(lab: LabApi, command: unknown, request: unknown, 
     )
   const parsed = parseRequest(command, request)
   if (!parsed.ok) return parsed
-  const opening = BUILDS_RING.test(command) ? openingRing(lab) : null
+  const opening = traitsOf(command).afterOpening === true ? openingRing(lab) : null
   if (opening !== null) await opening
   try {
     return await lab.handle(command, parsed.request, caller)

@@ -1,16 +1,11 @@
 /** Splits long replies into parts, and holds them until the page fetches them. */
-import type { CommandName, Reply } from '../../shared/api/contract'
+import { commandsWhere } from '../../shared/api/commands'
+import type { Reply } from '../../shared/api/contract'
 import { jsonParts } from '../../shared/formats/json-parts'
 import type { LongReply } from '../../shared/api/long-reply'
 import { paced } from '../util/pace'
 
-/** Commands that return whole documents. */
-const LONG: ReadonlySet<unknown> = new Set<CommandName>([
-  'record.export',
-  'record.open',
-  'snapshot.export',
-  'snapshot.read'
-])
+const LONG: ReadonlySet<unknown> = commandsWhere(({ returnsFile }) => returnsFile)
 /** Characters per part. */
 const PART_CHARS = 1024 * 1024
 

@@ -1,6 +1,7 @@
 import type { RawData, WebSocket } from 'ws'
 import { MAX_CALLS_PER_WINDOW, MAX_SOCKET_BUFFER_BYTES, READ_TIMEOUT_MS } from '../../shared/ring/limits'
-import type { CommandName, Reply } from '../../shared/api/contract'
+import { commandsWhere } from '../../shared/api/commands'
+import type { Reply } from '../../shared/api/contract'
 import type { CallFrame, SocketToWindow } from '../../shared/api/connection'
 import { jsonParts } from '../../shared/formats/json-parts'
 import { Semaphore } from '../../shared/util/semaphore'
@@ -12,26 +13,11 @@ import type { LabApi } from '../api/lab-api'
 import { parseFrame } from '../api/messages'
 import { Pacer } from '../util/pace'
 
-/** Commands whose reply may be large: a page of keys or events, the whole ring. */
-const LARGE: ReadonlySet<string> = new Set<CommandName>([
-  'snapshot.export',
-  'snapshot.read',
-  'key.list',
-  'events.page',
-  'lab.state',
-  'node.detail'
-])
+const LARGE = commandsWhere(({ reply }) => reply === 'large')
+const SLOW = commandsWhere(({ reply }) => reply === 'slow')
 
 /** A get has a large reply too, but waits for the ring, which may be slowed or paused. It takes the permits afterwards. */
 const GETS_AT_ONCE = 4
-
-/** Large replies that are slow to compute, so they do not hold a semaphore permit. */
-const LONG: ReadonlySet<string> = new Set<CommandName>([
-  'record.export',
-  'record.open',
-  'record.moment',
-  'record.batches'
-])
 
 /** Longer replies are split into frames of about this size. */
 const FRAME_CHARS = 1024 * 1024
@@ -137,7 +123,7 @@ class Client {
   async #reply({ id, command, request }: CallFrame): Promise<void> {
     const reply = await dispatch(this.#context.lab, command, request)
     while (this.#isFull && this.#isOpen) await this.#drained()
-    void (LONG.has(command) ? this.#sendLong({ t: 'reply', id, reply }) : this.#send({ t: 'reply', id, reply }))
+    void (SLOW.has(command) ? this.#sendLong({ t: 'reply', id, reply }) : this.#send({ t: 'reply', id, reply }))
   }
 
   #dispatch({ command, request }: CallFrame): Promise<Reply> {

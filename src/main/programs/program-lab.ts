@@ -1,5 +1,5 @@
 /** The lab of `--program`: its nodes run a student's program in real time, and it plays the levels on request. */
-import type { CommandName } from '../../shared/api/contract'
+import { commandsWhere } from '../../shared/api/commands'
 import { DEFAULT_SAVED_SETTINGS } from '../../shared/api/settings'
 import { MAX_PROGRAM_NODES } from '../../shared/ring/limits'
 import { memoryPlatform } from '../host/platform/memory'
@@ -15,19 +15,7 @@ import { type Program, STEP_LIMIT_MS } from './node-process'
 import { PROGRAM_SETTINGS } from './protocol'
 import type { Requirements } from './requirements'
 
-const REFUSED = [
-  'node.leave',
-  'node.declareGone',
-  'node.order',
-  'key.delete',
-  'fault.ping',
-  'lab.routing',
-  'scenario.run',
-  'snapshot.restore',
-  'fork.run',
-  'fork.restore',
-  'ring.attach'
-] as const satisfies readonly CommandName[]
+const REFUSED = [...commandsWhere(({ notForPrograms }) => notForPrograms)]
 
 export interface ProgramLabOptions extends Pick<MemoryLabOptions, 'reader'> {
   /** From the command line only. */

@@ -1,6 +1,6 @@
 /** Slows the ring before the user's own action, so that the action plays out live. */
 import type { CommandName, Request } from '../../shared/api/contract'
-import { effectOf } from '../../shared/api/slowed-commands'
+import { effectOf } from '../../shared/api/commands'
 import { windowStore } from '../state/window/lab'
 import { sendRequest } from '../state/queries/session'
 import { slowMotionBlocker } from '../state/stage/slow-motion'

@@ -3,26 +3,12 @@
  * frames: a call's id, or 0 for updates, and then deflated JSON. That JSON is the same for every viewer, so the lab
  * encodes it once.
  */
-import type { CommandName, Failure } from './contract'
+import { commandsWhere } from './commands'
+import type { Failure } from './contract'
 import type { Update } from '../model/schemas/stream'
 
-/** The commands of the contract that a viewer may send. All others are refused, and so is any new one. */
-export const VIEWER_COMMANDS: ReadonlySet<string> = new Set<CommandName>([
-  'lab.alive',
-  'node.detail',
-  'key.list',
-  'key.history',
-  'losses.list',
-  'fault.measured',
-  'events.page',
-  'record.info',
-  'record.tape',
-  'record.moment',
-  'record.batches',
-  'record.trace',
-  'record.lookup',
-  'record.history'
-])
+/** The commands that a viewer may send. */
+export const VIEWER_COMMANDS = commandsWhere(({ forViewers }) => forViewers)
 
 /** The attribute of `<html>` that tells the page that it is a viewer. */
 export const VIEWER_ATTRIBUTE = 'data-viewer'

@@ -1,5 +1,6 @@
 /** Serves every command of the contract as `POST /api/lab/{command}`. */
 import { z } from 'zod'
+import { commandsWhere } from '../../../shared/api/commands'
 import { isCommand } from '../../../shared/api/contract'
 import { MAX_FRAME_BYTES } from '../../../shared/api/connection'
 import { quoted } from '../../../shared/util/text'
@@ -9,10 +10,8 @@ import { commandError, refuse } from './errors'
 import type { Route } from './route'
 import { noQuery } from './schemas'
 
-/** Commands that carry whole files. */
-const WITH_FILES: ReadonlySet<string> = new Set(['key.import', 'key.stake', 'snapshot.read', 'snapshot.restore'])
-/** Commands that watch or abort the start of the first ring, and so do not wait for it. */
-const DURING_START: ReadonlySet<string> = new Set(['lab.state', 'lab.alive', 'lab.reset'])
+const WITH_FILES = commandsWhere(({ takesFile }) => takesFile)
+const DURING_START = commandsWhere(({ duringStart }) => duringStart)
 const MAX_REQUEST_BYTES = 4 * 1024 * 1024
 
 /** The single route for all commands. */

@@ -1,5 +1,6 @@
 /** The OpenAPI 3.1 document of the REST API, generated from its request and response schemas. */
 import { z } from 'zod'
+import { traitsOf } from '../../../shared/api/commands'
 import { COMMANDS, type CommandName, requestSchema, responses } from '../../../shared/api/contract'
 import { healthView } from '../../../shared/model/schemas/health'
 import { labState, taskView } from '../../../shared/model/schemas/lab'
@@ -114,7 +115,7 @@ function commandOperation(command: CommandName, components: Components): Json {
   const required = !schema.safeParse({}).success
   return {
     operationId: name,
-    summary: `Runs the lab command ${command}`,
+    summary: traitsOf(command).summary,
     requestBody: { required, ...content(components.add(`${name}Request`, schema, 'input')) },
     responses: {
       200: { description: 'Success', ...content(components.add(`${name}Answer`, responses[command])) },

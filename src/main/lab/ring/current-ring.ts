@@ -2,11 +2,11 @@
  * Owns the lab's current ring. Work belongs to the ring on which it began, and ends when that ring does. While the next
  * ring is refilled with its keys, an export would be partial and a write could be undone, so both wait.
  */
+import { traitsOf } from '../../../shared/api/commands'
 import type { CommandName } from '../../../shared/api/contract'
 import { withTimeout } from '../../chord/timers'
 import { LabFailure } from '../../host/protocol/failure'
 import type { LabModel } from '../state/model'
-import { roleOf } from './command-roles'
 
 /** A refill that starts no node and stores no key for this long has stalled, and nothing waits for it. */
 const STALLED_MS = 10_000
@@ -70,7 +70,7 @@ export class CurrentRing {
   /** Runs a command after any wait that its role requires. `work` gets its ring, or null if it outlives rings. */
   run<T>(command: CommandName, request: object, work: (ring: AbortSignal | null) => Promise<T>): Promise<T> {
     const { signal } = this
-    const role = roleOf(command)
+    const { role } = traitsOf(command)
     if (role === 'outlives') return work(null)
     if (role === 'replaces') return this.#refill(signal, () => work(null))
     if (command === 'lab.start' && 'sampleKeys' in request && request.sampleKeys !== 0)

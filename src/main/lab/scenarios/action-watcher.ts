@@ -1,4 +1,5 @@
 /** Watches a lab for *Record my actions*: passes its initial ring, its commands and their keys to a `ScenarioRecorder`. */
+import { traitsOf } from '../../../shared/api/commands'
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import { isLiveRecord, type SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { FaultView } from '../../../shared/model/fault'
@@ -30,8 +31,6 @@ interface WatchedLab {
   readonly timers: Timers
 }
 
-/** Commands that write keys which their requests do not list. */
-const BULK: readonly CommandName[] = ['key.generate', 'key.import', 'lab.start']
 const LOAD_KEY = /^load:\d+:/
 
 export class ActionWatcher {
@@ -85,12 +84,13 @@ export class ActionWatcher {
   /** Runs a command, and records it if it succeeds. */
   async during<C extends CommandName, R>(command: C, request: Accepted<C>, run: () => Promise<R>): Promise<R> {
     if (this.#ring.aborted) return run()
-    if (BULK.includes(command)) return this.#duringBulk(command, request, run)
+    const { recorded } = traitsOf(command)
+    if (recorded === 'bulk') return this.#duringBulk(command, request, run)
     const [before, tasks] = [this.#seen(), this.#tasks]
     const reply = await run()
     if (this.#ring.aborted) return reply
     const steps = this.#recorder.stepsOf(command, request, before, reply as Responses[C])
-    const isWrite = command === 'key.put' || command === 'key.delete'
+    const isWrite = recorded === 'key'
     this.#add(steps)
     if (isWrite) this.#write(request as Accepted<'key.put' | 'key.delete'>, reply as Responses['key.put'])
     if (isWrite || steps.length > 0) this.#noteOverlap(tasks ?? this.#tasks)

@@ -9,7 +9,7 @@ import { MAX_FAULT_MS } from '../../../shared/ring/limits'
 import { quoted } from '../../../shared/util/text'
 import { count, plural } from '../../../shared/util/words'
 import { isNumbered } from '../../scenario/names'
-import { type Entry, faultStep, renamedStep, type Seen, WITHIN_MS, WRITERS } from './scenario-steps'
+import { type Entry, faultStep, renamedStep, type Seen, WITHIN_MS, WRITERS, type Writers } from './scenario-steps'
 
 /** A key to write. Its value is null if it is not text. */
 export interface KeyWrite {
@@ -81,7 +81,8 @@ export class ScenarioRecorder {
 
   /** The steps for a command that succeeded. */
   stepsOf<C extends CommandName>(command: C, request: Accepted<C>, seen: Seen, reply?: Responses[C]): Entry[] {
-    return [WRITERS[command]?.(request, seen, reply as Responses[C]) ?? []].flat()
+    const writers: Partial<Writers<CommandName>> = WRITERS
+    return [writers[command]?.(request, seen, reply as Responses[C]) ?? []].flat()
   }
 
   /** Appends the steps of one action, which name nodes by their ids. With a null time, they prepare the ring. */

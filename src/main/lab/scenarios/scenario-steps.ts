@@ -1,4 +1,5 @@
 /** The scenario steps that repeat a command or rebuild a ring, and the words for what no step can express. */
+import type { RecordedAs } from '../../../shared/api/commands'
 import type { Accepted, CommandName, Responses } from '../../../shared/api/contract'
 import type { ScenarioStep } from '../../../shared/formats/scenario'
 import { type FaultView, namesOf, renamedFault } from '../../../shared/model/fault'
@@ -17,6 +18,7 @@ export type Entry = (ScenarioStep & { ids?: readonly Id[] }) | { omitted: string
 export type Seen = Pick<LabState, 'faults' | 'held' | 'clock'> & { nodes?: ReadonlyMap<Id, NodeView> }
 
 type Writer<C extends CommandName> = (request: Accepted<C>, seen: Seen, reply: Responses[C]) => Entry | Entry[]
+export type Writers<Names extends CommandName> = { [C in Names]: Writer<C> }
 
 /** How long a recorded scenario waits for the ring. */
 export const WITHIN_MS = 30_000
@@ -31,7 +33,7 @@ const VIRTUAL_IDS = { omitted: 'the ids of added virtual nodes' }
 const SAVED_KEYS = { omitted: 'the keys that restarted nodes read from disk' }
 
 /** Commands on keys are missing here, because the recorder keeps track of their values. */
-export const WRITERS: { [C in CommandName]?: Writer<C> } = {
+export const WRITERS: Writers<RecordedAs<'steps'> | 'lab.start'> = {
   'node.add': ({ process }, _, { node }) => [{ add: [node.id] }, ...(process ? [PROCESSES] : [])],
   'node.addMany': (machines, seen, { nodes }) => addMany(machines, seen, nodes),
   'lab.start': (machines, seen, { nodes }) => addMany(machines, seen, nodes),

@@ -1,7 +1,7 @@
 /** A student acts on the ring by hand during a lesson. lesson-actions-all.test.ts plays every case. */
 import { expect, it, onTestFinished } from 'vitest'
 import { COMMANDS } from '../../../shared/api/contract'
-import { effectOf } from '../../../shared/api/slowed-commands'
+import { effectOf } from '../../../shared/api/commands'
 import { type LessonFrame, lessonSchema } from '../../../shared/formats/lesson'
 import { LessonRing } from '../../../shared/lessons/ring'
 import { ACTIONS, type Case, CASES, expectPlayable } from './lesson-student'
@@ -45,7 +45,7 @@ it('the notify of a paused join may be dropped by hand only in the step that dro
 
 it('the student knows every command that acts on a ring', () => {
   const ring = { health: { live: 1 }, faults: [] } as never
-  const acting = COMMANDS.filter((command) => effectOf(command, { order: {}, faults: [] }, ring) !== undefined)
+  const acting = COMMANDS.filter((command) => effectOf(command, { order: {}, faults: [] }, ring) !== 'none')
   const missing = acting.filter((command) => !NAMES.some((name) => name.split(' ')[0] === command))
   // These end the lesson or are not in the window.
   expect(missing.sort()).toEqual(['fork.restore', 'lab.reopen', 'lab.reset', 'ring.attach', 'scenario.run'])

@@ -1,7 +1,7 @@
 /** A student who acts on the ring by hand at every step of a lesson. */
 import { expect } from 'vitest'
 import type { CommandName, Request } from '../../../shared/api/contract'
-import { effectOf } from '../../../shared/api/slowed-commands'
+import { effectOf } from '../../../shared/api/commands'
 import type { Lesson, LessonFrame } from '../../../shared/formats/lesson'
 import { LessonRing, RingChanged } from '../../../shared/lessons/ring'
 import { LessonError, type LessonIo, newCourse, runActs } from '../../../shared/lessons/run'

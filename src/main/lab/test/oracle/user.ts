@@ -1,6 +1,6 @@
 /** Generates what a user does in the window, plays it on virtual time, and reduces a run with a false frame. */
 import type { CommandName, Request } from '../../../../shared/api/contract'
-import { effectOf } from '../../../../shared/api/slowed-commands'
+import { effectOf } from '../../../../shared/api/commands'
 import { isSettled } from '../../../../shared/model/settled'
 import type { NodeState } from '../../../../shared/model/types'
 import { clockwiseFrom, type Id, nodeLabel, SPACE_160 } from '../../../../shared/ring/ids'
