@@ -13,7 +13,7 @@ test('a custom node is shown as foreign, with its current violations', { tag: '@
   try {
     const id = hashId(custom.address)
     await expect(win.row(id)).toHaveAccessibleName(/, foreign,/)
-    await expect(win.disc(id)).toHaveAttribute('data-look', 'stranger')
+    await expect(win.disc(id)).toHaveAttribute('data-look', 'foreign')
     await expect(win.nodeList.getByRole('option')).toHaveCount(RING_8.ids.length + 1)
     // Only lab nodes can be crashed.
     await win.select(id)

@@ -33,10 +33,10 @@ test('malformed data from a second instance gives no file and no link', () => {
     7,
     'text',
     {},
-    { said: 7 },
-    { said: '{' },
-    { said: '{"file":7}' },
-    { said: 'null' }
+    { handOver: 7 },
+    { handOver: '{' },
+    { handOver: '{"file":7}' },
+    { handOver: 'null' }
   ])
     expect(unpacked(data)).toEqual(nothing)
 })

@@ -16,8 +16,7 @@ const OPTIONS = {
   quick: flag('run smaller experiments with wider bounds')
 }
 const MAX_SEED = 2 ** 32 - 1
-/** The page's title, in this and in earlier releases. */
-const OWN_PAGE = /^# The (Chord papers|paper's figures), reproduced\s/
+const OWN_PAGE = /^# The Chord papers, reproduced\s/
 
 export const paperCommand = defineCommand({
   options: OPTIONS,

@@ -12,19 +12,10 @@ interface NodeProps extends NodeMark {
   focused: boolean
 }
 
-/** Scripts that drive the window find foreign nodes by the attribute values of earlier releases. */
-const releasedName = (name: string): string => (name === 'foreign' ? 'stranger' : name === 'faulty' ? 'flawed' : name)
-
 const NodeView = memo(function NodeView({ id, state, x, y, focused, ...mark }: NodeProps) {
   const { glyph, r } = mark
   return (
-    <g
-      className="ring-node"
-      data-node={id}
-      data-state={releasedName(state)}
-      data-look={releasedName(glyph)}
-      transform={`translate(${x} ${y})`}
-    >
+    <g className="ring-node" data-node={id} data-state={state} data-look={glyph} transform={`translate(${x} ${y})`}>
       {/* It fades in when it mounts, so a key would hide the node at every change of its status. */}
       <g className="ring-glyph">
         <Shapes shapes={nodeFigure(mark)} />
