@@ -278,8 +278,7 @@ test('Open reads files as editors on Windows save them, and refuses others', asy
   const text = '# café\r\nx = 1\r\n'
   for (const file of [
     Buffer.from(`\ufeff${text}`),
-    Buffer.from(`\ufeff${text}`, 'utf16le'),
-    Buffer.from(text, 'latin1')
+    Buffer.from(`\ufeff${text}`, 'utf16le')
   ]) {
     await editor.paste('# before')
     await editor.open(file)
@@ -287,6 +286,8 @@ test('Open reads files as editors on Windows save them, and refuses others', asy
     expect(await editor.download()).toBe('# café\nx = 1\n')
   }
   await editor.code.press('ControlOrMeta+z')
+  await editor.open(Buffer.from(text, 'latin1'))
+  await expect(page.getByText('line 1: not UTF-8: "# caf\ufffd" (save the file as UTF-8)').first()).toBeVisible()
   await editor.open(Buffer.from([0x50, 0x4b, 3, 4, 0, 0]))
   await expect(page.getByText('node.py: file is not plain text').first()).toBeVisible()
   await expect(editor.code).toHaveText('# before')
