@@ -41,7 +41,10 @@ test(
     expect(program.output()).toContain('npm start -- --no-sandbox')
     expect(program.output()).not.toMatch(/Broken pipe|The window is open/)
     const opened = join(folder, 'xdg-open.link')
-    await expect.poll(() => existsSync(opened) && readFileSync(opened, 'utf8')).toBe(`${link}\n`)
+    await expect.poll(() => existsSync(opened) && readFileSync(opened, 'utf8')).toMatch(/\n$/)
+    const browserLink = new URL(readFileSync(opened, 'utf8'))
+    expect(browserLink.origin).toBe(new URL(link).origin)
+    expect((await fetch(browserLink, { redirect: 'manual' })).status).toBe(303)
   }
 )
 

@@ -1,7 +1,8 @@
 # Container image of the CLI. Build it from the repository root:
 #   docker build -f resources/kubernetes/Dockerfile -t torus-lab .
 # It runs as non-root and writes only to the folders that it is given:
-#   docker run --read-only --hostname node-1 torus-lab node --listen node-1:8440
+#   docker run --read-only --hostname node-1 torus-lab node --listen node-1:8440 --allow-anyone
+# That node serves anyone who reaches the container. To protect its keys, mount a secret and pass --ring-secret instead.
 ARG NODE_IMAGE=docker.io/library/node:22-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build

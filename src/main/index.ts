@@ -17,7 +17,7 @@ import { stayAwake } from './desktop/stay-awake'
 let created: Lab | null = null
 
 function labOf(settingsFolder: string, start: LabStart): Lab {
-  const { program, ring, threads, data, passphrase, torusToken } = start
+  const { program, ring, threads, data, passphrase, torusToken, allowAnyone } = start
   const reader = threadedReader(BUNDLE.readerEntry)
   if (program !== undefined) return programLabOf(program, start, reader)
   return createLab({
@@ -32,7 +32,8 @@ function labOf(settingsFolder: string, start: LabStart): Lab {
     bits: ring.bits,
     dataDir: data,
     passphrase,
-    torusToken
+    torusToken,
+    allowAnyone
   })
 }
 

@@ -1,6 +1,7 @@
 /** Parsers for addresses and durations on the command line. Each error names the value. */
+import { lookup } from 'node:dns/promises'
 import { OptionError } from '../startup/options'
-import { type HostPort, parseAddress as partsOf } from '../rpc/security/address'
+import { type HostPort, isLoopbackIp, parseAddress as partsOf } from '../rpc/security/address'
 
 /** Reads `host:port`; `what` names the option in the error. Throws OptionError. */
 export function parseAddress(what: string, text: string): HostPort {
@@ -19,6 +20,15 @@ export function parseListen(text: string, what = '--listen'): HostPort {
     throw new OptionError(`${what} names no address that others can reach: ${text}`)
   }
   return port === 0 ? { ...parseAddress(what, `${host}:1`), port: 0 } : parseAddress(what, `${host}:${port}`)
+}
+
+/** Throws OptionError unless only this machine can reach `host`, a name or an address. */
+export async function requireLoopback(host: string): Promise<void> {
+  const found = await lookup(host, { all: true }).catch(() => [])
+  if (found.length > 0 && found.every(({ address }) => isLoopbackIp(address))) return
+  throw new OptionError(
+    `--listen is not a loopback address: ${host} (protect the keys with --ring-secret FILE or --tls DIR, or open them to the network with --allow-anyone)`
+  )
 }
 
 const UNITS_MS: Record<string, number> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }

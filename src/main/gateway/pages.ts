@@ -3,6 +3,7 @@ import { escape } from 'html-escaper'
 import { secretFragment } from '../../shared/api/connection'
 import { EDITOR_PATH } from '../../shared/programs/editor-page'
 import { readAsset, securityHeaders } from '../api/assets'
+import { callerOf } from '../util/socket-accounts'
 import { EDITOR_PAGE, type EditorPage } from './editor-page'
 import {
   type HttpRefusal,
@@ -46,6 +47,7 @@ export async function servePage(
   if (target.path === EDITOR_PAGE) return editor.serve(request, response)
   const token = target.query.get('token')
   if (token !== null) {
+    if (sessions.isExposed(token) && (await callerOf(request.socket)) !== 'trusted') return refuse(OTHER_ACCOUNT)
     const result = sessions.redeem(token)
     // A browser that already has a session may reload the link that it used.
     if (!result.ok && !isOpen) return refuse(badToken(result.reason))
@@ -68,6 +70,11 @@ export async function servePage(
   if (asset === null) return refuse({ status: 404, message: `no such page: ${echo(target.path)}` })
   response.writeHead(200, { ...headers, 'content-type': asset.type, 'content-length': asset.body.length })
   response.end(request.method === 'HEAD' ? undefined : asset.body)
+}
+
+const OTHER_ACCOUNT: HttpRefusal = {
+  status: 403,
+  message: 'link is only for the account that runs the lab; open the link that the terminal shows'
 }
 
 function badToken(reason: 'unknown' | 'used'): HttpRefusal {

@@ -33,8 +33,8 @@ export interface GatewayOptions {
 
 export interface Gateway {
   readonly port: number
-  /** A single-use link that admits one browser. */
-  newLink(): string
+  /** A single-use link that admits one browser. If other accounts can read it, it admits none of theirs. */
+  newLink(options?: { isExposed: boolean }): string
   /** Notifies every window that the lab is shutting down, and stops. */
   close(): Promise<void>
 }
@@ -81,7 +81,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
 
   return {
     port,
-    newLink: () => `http://127.0.0.1:${port}/?token=${sessions.issueToken()}`,
+    newLink: (link) => `http://127.0.0.1:${port}/?token=${sessions.issueToken(link?.isExposed)}`,
     close: async () => {
       await rest?.close()
       await editor.close()

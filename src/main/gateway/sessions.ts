@@ -15,21 +15,30 @@ export type TokenResult = { ok: true; session: string; secret: string } | { ok: 
  */
 export class Sessions {
   readonly #fresh = new Set<string>()
+  /** The fresh tokens that other accounts may have read. */
+  readonly #exposed = new Set<string>()
   readonly #used = new Set<string>()
   /** The secret of each session. */
   readonly #open = new Map<string, string>()
 
   /** A new token for one link. */
-  issueToken(): string {
+  issueToken(isExposed = false): string {
     const token = randomText()
     this.#fresh.add(token)
+    if (isExposed) this.#exposed.add(token)
     return token
+  }
+
+  /** Whether a token alone does not prove that its holder is the user. */
+  isExposed(token: string): boolean {
+    return this.#exposed.has(token)
   }
 
   /** Exchanges a token for a session and its secret, once. */
   redeem(token: string): TokenResult {
     if (this.#used.has(token)) return { ok: false, reason: 'used' }
     if (!this.#fresh.delete(token)) return { ok: false, reason: 'unknown' }
+    this.#exposed.delete(token)
     this.#used.add(token)
     dropOldest(this.#used, MAX_USED_TOKENS)
     const session = randomText()

@@ -42,6 +42,8 @@ export interface CreateLabOptions {
   bits?: number | undefined
   /** The token that Torus nodes present to each other, if any. */
   torusToken?: string | undefined
+  /** Nodes without credentials serve other accounts too. */
+  allowAnyone?: boolean | undefined
   /** Number of threads for the lab's nodes. 'auto' follows the settings. Default: one. */
   threads?: number | 'auto' | undefined
 }
@@ -59,6 +61,7 @@ export function createLab(options: CreateLabOptions): Lab {
     dataDir,
     passphrase,
     torusToken,
+    allowAnyone,
     threads
   } = options
   const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder)
@@ -91,9 +94,10 @@ export function createLab(options: CreateLabOptions): Lab {
         settings: current,
         startedAt,
         connect: (hostOptions) =>
-          connect({ ...start, ...hostOptions, protoDir, dataDir: folder, passphrase, torusToken }),
+          connect({ ...start, ...hostOptions, protoDir, dataDir: folder, passphrase, torusToken, allowAnyone }),
         threadsFor: (nodes, { bits }) => threadsFor(wanted(), nodes, bits),
         program,
+        allowAnyone,
         keeps: folder !== null,
         inMemory,
         atMs

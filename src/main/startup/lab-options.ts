@@ -21,6 +21,9 @@ export const PROGRAM_OPTION = valued(
   'the command that runs one node of your own Chord (docs/reference/program-protocol.md)'
 )
 
+/** Turns off the check of the account behind a connection. */
+export const ALLOW_ANYONE_OPTION = flag('let every account on this machine read and change the keys')
+
 const RING = {
   program: PROGRAM_OPTION,
   levels: valued('FILE', 'with --program, scenario files to play instead of the built-in levels', { variadic: true }),
@@ -33,7 +36,8 @@ const RING = {
   threads: valued('N', 'threads that run the nodes (default: from the settings)'),
   data: valued('DIR', 'save nodes and keys in DIR, and restore them from it'),
   'passphrase-file': valued('FILE', 'encrypt the keys in the data folder with the passphrase in FILE'),
-  'torus-token': valued('FILE', 'file with the token that Torus nodes share (their -auth-token)')
+  'torus-token': valued('FILE', 'file with the token that Torus nodes share (their -auth-token)'),
+  'allow-anyone': ALLOW_ANYONE_OPTION
 } as const satisfies Options
 
 const version = flag('print the version and exit')
@@ -77,6 +81,8 @@ export interface LabStart {
   readonly passphrase: string | undefined
   /** The token that Torus nodes share. */
   readonly torusToken: string | undefined
+  /** Nodes without credentials serve other accounts too. */
+  readonly allowAnyone?: boolean | undefined
 }
 
 /** Adds `--bits`, and checks that the nodes fit. */
@@ -114,6 +120,7 @@ export function labStart(values: Values<typeof RING>): LabStart {
     threads: wholeNumber('threads', values.threads, { least: 1, most: MAX_THREADS, fallback: undefined }),
     data: data === undefined ? undefined : resolve(data),
     passphrase: file === undefined ? undefined : secretIn(file, 'passphrase'),
-    torusToken: torusTokenOf(values['torus-token'])
+    torusToken: torusTokenOf(values['torus-token']),
+    allowAnyone: values['allow-anyone']
   }
 }

@@ -4,7 +4,7 @@ import type { Accepted } from '../../../shared/api/contract'
 import { plural } from '../../../shared/util/words'
 import type { Lab } from '../../lab/lab'
 import { SERVE_OPTIONS } from '../../startup/lab-options'
-import { defineCommand, OptionError, valued, type Values } from '../../startup/options'
+import { defineCommand, flag, OptionError, valued, type Values } from '../../startup/options'
 import { clientToken } from '../../startup/secret-file'
 import { SHARE_OPTIONS } from '../../startup/share-options'
 import { addressOf } from '../../rpc/security/address'
@@ -18,6 +18,7 @@ const OPTIONS = {
   port: SERVE_OPTIONS.port,
   'no-open': SERVE_OPTIONS['no-open'],
   ...SHARE_OPTIONS,
+  'allow-anyone': flag('let every account on this machine call the nodes that the lab adds'),
   tls: valued('DIR', 'folder with a certificate from `torus-lab cert`, for a ring that uses TLS')
 }
 

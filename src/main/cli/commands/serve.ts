@@ -126,7 +126,8 @@ async function labOf(options: ServeOptions, folder: string | undefined): Promise
     passphrase: options.passphrase,
     replicas: options.ring.replicas,
     bits: options.ring.bits,
-    torusToken: options.torusToken
+    torusToken: options.torusToken,
+    allowAnyone: options.allowAnyone
   })
 }
 
@@ -157,13 +158,13 @@ async function openToBrowsers(
       await gateway.close()
       throw cause
     })
-  const link = gateway.newLink()
-  printLine(`Torus Lab is at ${link}`)
+  printLine(`Torus Lab is at ${gateway.newLink()}`)
   const another = process.stdin.isTTY ? '; press Enter for another' : ''
   printLine(`The link works once, for one browser${another}. Ctrl+C stops the lab.`)
   printLine(apiAnnouncement(isOnePort ? '127.0.0.1' : host, gateway.port, api))
   for (const line of shared) printLine(line)
-  if (opens) openInBrowser(link)
+  // Every account can read the browser's command line.
+  if (opens) openInBrowser(gateway.newLink({ isExposed: true }))
   const stopListening = onEnter(() => printLine(`Torus Lab is at ${gateway.newLink()}`))
   try {
     const first = await Promise.race([started, stopRequested])

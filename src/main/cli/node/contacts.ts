@@ -5,6 +5,7 @@ import type { NodeRef } from '../../../shared/model/types'
 import { ChordError } from '../../chord/errors'
 import { OptionError } from '../../startup/options'
 import { allowNetworkOf, checkAddress, isLoopback, parseAddress } from '../../rpc/security/address'
+import { accountRefusal } from '../../rpc/security/account-check'
 import { RingClient } from '../../rpc/client/client'
 import { Credentials } from '../../rpc/security/credentials'
 import { type Caller, greetingOf } from '../../rpc/link/link-proof'
@@ -156,16 +157,22 @@ async function ringOf(
   }
   // If the contact has gone since it answered, the join will report it.
   const route = isLoopback(self.address) ? await routeTo(ref.address, ANSWER_MS).catch(() => null) : null
-  const why = route === null ? null : whyOutOfReach(self.address, ref.address, route)
+  const why = route === null ? null : whyOutOfReach(self.address, ref.address, route, credentials.isRequired)
   if (why !== null) throw new OptionError(why)
   return greeting ?? { ring: '', seed: null }
 }
 
 /** Why the ring of `contact`, reached over `route`, cannot reach the loopback address `self`; null if it can. */
-export function whyOutOfReach(self: string, contact: string, { own, other }: LocalRoute): string | null {
+export function whyOutOfReach(
+  self: string,
+  contact: string,
+  { own, other }: LocalRoute,
+  hasCredentials: boolean
+): string | null {
   if (own === other || isLoopback(own)) return null
   const host = own.includes(':') ? `[${own}]` : own
-  return `ring of ${contact} cannot reach a node at ${self}: --listen ${host}:0 gives an address that it can reach`
+  const options = `--listen ${host}:0${hasCredentials ? '' : ' --allow-anyone'}`
+  return `ring of ${contact} cannot reach a node at ${self}: ${options} gives an address that it can reach`
 }
 
 async function contactAt(
@@ -210,7 +217,7 @@ async function torusAt(address: string, space: IdSpace, token: string): Promise<
     if (kind !== 'torus') return startingAt(address)
     if (space.bits === 160) return { ref: { id, address }, replicas: 1 }
   } catch {
-    throw new OptionError(`join address is not a ring node: ${address}`)
+    throw new OptionError(accountRefusal(address) ?? `join address is not a ring node: ${address}`)
   } finally {
     client.close()
   }

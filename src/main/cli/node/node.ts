@@ -22,7 +22,7 @@ import type { DiskStore } from '../../store/disk-store'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 import { version } from '../../../../package.json'
 import { NODE_API_OPTIONS, readApi } from '../api-flags'
-import { parseAddress, parseDuration, parseListen } from '../address'
+import { parseAddress, parseDuration, parseListen, requireLoopback } from '../address'
 import { type Placement, placeNode } from './placement'
 import { RestartMessages } from './restart-messages'
 import { secretIn, torusTokenOf } from '../../startup/secret-file'
@@ -57,6 +57,7 @@ const OPTIONS = {
     'accept observers with a token of the secret in FILE; - reads it from standard input and stops the node when that closes'
   ),
   tls: valued('DIR', "require TLS, with the ring's certificate authority in DIR, created if missing"),
+  'allow-anyone': flag('without --ring-secret or --tls, let every account and machine read and change the keys'),
   'torus-token': valued('FILE', 'file with the token that Torus nodes share (their -auth-token)'),
   json: flag('print events as JSON, one object per line'),
   ...NODE_API_OPTIONS
@@ -140,13 +141,14 @@ async function runNode(flags: Flags): Promise<number> {
 
 /** Binds the server. With `ring`, first obtains credentials from that ring's nodes. Throws OptionError. */
 async function listen(
-  { space, credentials, torusToken, listen: at }: Options,
+  { space, credentials, torusToken, allowAnyone, listen: at }: Options,
   ring?: RingToEnter
 ): Promise<RingServer> {
+  if (credentials?.isRequired !== true && !allowAnyone) await requireLoopback(at.host)
   const shown = { token: ring?.token ?? '', tls: ring?.tls && { ...ring.tls, revoked: new Set<string>() } }
   try {
     const enrolled = ring === undefined ? {} : await new Enrollment(ring.nodes, shown).nextCredentials()
-    return await RingServer.bind({ space, credentials, torusToken, ...at, ...enrolled })
+    return await RingServer.bind({ space, credentials, torusToken, allowAnyone, ...at, ...enrolled })
   } catch (cause) {
     if (cause instanceof OptionError) throw cause
     throw new OptionError(
@@ -213,6 +215,7 @@ interface Options {
   readonly leaveMs: number
   readonly credentials: Credentials | undefined
   readonly torusToken: string | undefined
+  readonly allowAnyone: boolean
 }
 
 function read(flags: Flags): Options {
@@ -235,7 +238,8 @@ function read(flags: Flags): Options {
     stabilizeMs,
     leaveMs: parseDuration('--leave-within', flags['leave-within'], MAX_LEAVE_MS),
     credentials: ringCredentials({ ringSecret: flags['ring-secret'], tls: flags.tls }),
-    torusToken: torusTokenOf(flags['torus-token'])
+    torusToken: torusTokenOf(flags['torus-token']),
+    allowAnyone: flags['allow-anyone'] === true
   }
 }
 

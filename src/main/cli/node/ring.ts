@@ -4,6 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { MAX_PROCESSES } from '../../../shared/ring/limits'
 import { plural } from '../../../shared/util/words'
 import { fileToken } from '../../startup/api-options'
+import { ALLOW_ANYONE_OPTION } from '../../startup/lab-options'
 import { nodeProgram } from '../../startup/node-program'
 import { defineCommand, flag, OptionError, valued, type Values, wholeNumber } from '../../startup/options'
 import { inParallel } from '../../util/parallel'
@@ -25,6 +26,7 @@ const OPTIONS = {
   replicas: valued('N', 'copies of each record; with 1, Torus nodes and custom nodes can join', { default: '1' }),
   stabilize: valued('TIME', 'interval between stabilization rounds in a quiet ring', { default: '2s' }),
   observers: valued('FILE', 'accept observers with a token of the secret in FILE, created if missing'),
+  'allow-anyone': ALLOW_ANYONE_OPTION,
   keep: flag('leave the nodes running after this command exits; needs --listen and --observers'),
   json: flag('print events as JSON, one object per line')
 }
@@ -81,8 +83,10 @@ async function runRing(flags: Flags, text: string): Promise<number> {
   }
 }
 
-function argsOf(port: number, join: readonly string[], { successors, replicas, stabilize }: Flags): string[] {
+function argsOf(port: number, join: readonly string[], flags: Flags): string[] {
+  const { successors, replicas, stabilize } = flags
   const settings = ['--successors', successors, '--replicas', replicas, '--stabilize', stabilize]
+  if (flags['allow-anyone'] === true) settings.push('--allow-anyone')
   return ['--listen', String(port), ...settings, ...(join.length === 0 ? [] : ['--join', ...join])]
 }
 

@@ -13,6 +13,7 @@ import { inlineReader } from '../../lab/import/reader'
 import { type BulkDeps, BulkTasks } from '../../host/load/bulk'
 import { hashId } from '../../rpc/wire/hash'
 import { allowNetworkOf, parseAddress } from '../../rpc/security/address'
+import { accountRefusal } from '../../rpc/security/account-check'
 import { RingClient } from '../../rpc/client/client'
 import { Credentials } from '../../rpc/security/credentials'
 import { secureRefusal } from '../../rpc/security/tls-diagnosis'
@@ -67,7 +68,9 @@ async function whyNoTarget(
   if (found.kind === 'refuses') return `node refuses: ${address}: ${found.why}`
   if (found.kind === 'foreign') {
     const why = await secureRefusal(address, credentials.tls, FOREIGN_NODE_MS)
-    return why === null ? `no ring node at: ${address}` : `node refuses: ${address}: ${why}`
+    return why === null
+      ? (accountRefusal(address) ?? `no ring node at: ${address}`)
+      : `node refuses: ${address}: ${why}`
   }
   return otherWidth(address, (await idBitsAt(address, found.bytes, credentials)) ?? widthsOfBytes(found.bytes), space)
 }

@@ -322,8 +322,14 @@ describe('bad input', () => {
     [() => ['snapshot', 'export', ...at], () => 'snapshot needs a lab'],
     [() => ['node', '--listen', 'x:y'], () => '--listen is not host:port or a port: x:y'],
     [() => ['node', '--listen', '0.0.0.0:0'], () => '--listen names no address that others can reach: 0.0.0.0:0'],
-    [() => ['node', '--listen', '192.0.2.1:0'], () => 'cannot listen: address not of this machine: 192.0.2.1'],
-    [() => ['node', '--listen', 'no-such.invalid:0'], () => 'cannot listen: name not known: no-such.invalid'],
+    [
+      () => ['node', '--listen', '192.0.2.1:0', '--allow-anyone'],
+      () => 'cannot listen: address not of this machine: 192.0.2.1'
+    ],
+    [
+      () => ['node', '--listen', 'no-such.invalid:0', '--allow-anyone'],
+      () => 'cannot listen: name not known: no-such.invalid'
+    ],
     [() => ['node', '--listen', at[1] as string], () => `cannot listen: port in use: ${at[1]?.split(':')[1]}`],
     [() => ['node', '--id', 'g'], () => '--id: id is not hexadecimal: "g"'],
     [() => ['node', '--bits', '200'], () => '--bits is not a whole number from 3 to 160: 200'],

@@ -35,10 +35,12 @@ test('a join fails if the ring refuses the node’s address, and the error names
 })
 
 test('a node on loopback joins no ring of another machine', () => {
-  const between = (own: string, other: string) => whyOutOfReach('127.0.0.1:8441', 'ring.example:8440', { own, other })
+  const between = (own: string, other: string, hasCredentials = true) =>
+    whyOutOfReach('127.0.0.1:8441', 'ring.example:8440', { own, other }, hasCredentials)
   expect(between('10.77.1.2', '10.77.1.1')).toBe(
     'ring of ring.example:8440 cannot reach a node at 127.0.0.1:8441: --listen 10.77.1.2:0 gives an address that it can reach'
   )
+  expect(between('10.77.1.2', '10.77.1.1', false)).toContain('--listen 10.77.1.2:0 --allow-anyone gives')
   expect(between('fd00::2', 'fd00::1')).toContain('--listen [fd00::2]:0')
   // The same machine, by its loopback and by its own address.
   for (const own of ['127.0.0.1', '::1', '10.77.1.1']) expect(between(own, own)).toBeNull()

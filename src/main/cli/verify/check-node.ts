@@ -2,6 +2,7 @@
 import { ChordError } from '../../chord/errors'
 import { defineCommand, flag, OptionError } from '../../startup/options'
 import { addressOf, allowNetworkOf } from '../../rpc/security/address'
+import { accountRefusal } from '../../rpc/security/account-check'
 import { RingClient } from '../../rpc/client/client'
 import { parseAddress } from '../address'
 import { EXIT } from '../../startup/exit-codes'
@@ -54,7 +55,7 @@ async function requireReachable(address: string): Promise<void> {
     const error = ChordError.from(cause)
     // A server that speaks gRPC counts as a faulty node; anything else is not a node.
     if (noNode(error).kind === 'silent' || error.message.includes('no connection: '))
-      throw new OptionError(`no node answers at address: ${address}`)
+      throw new OptionError(accountRefusal(address) ?? `no node answers at address: ${address}`)
   } finally {
     client.close()
   }

@@ -4,7 +4,7 @@ import type { HostOp, HostRequest } from '../../host/protocol/operations'
 import type { HostConnection, HostOptions } from '../../host/protocol/connection'
 import type { NodeProgram } from '../remote/child-process'
 
-export interface HostPoolOptions extends Pick<HostOptions, 'settings' | 'startedAt'> {
+export interface HostPoolOptions extends Pick<HostOptions, 'settings' | 'startedAt' | 'allowAnyone'> {
   /** Starts a thread. */
   connect(options: Required<Pick<HostOptions, 'settings' | 'isExtra' | 'inMemory'>>): HostConnection
   /** How many threads a ring of this size should use. */

@@ -111,9 +111,10 @@ export class Processes {
     const count = [...byId.values()].filter((one) => this.#own.has(one)).length + starting.size
     if (count >= MAX_PROCESSES)
       throw new LabFailure('conflict', `too many processes: ${count + 1} (limit ${MAX_PROCESSES})`)
-    const { program, startedAt: zeroMs, atMs } = config.options
+    const { program, allowAnyone, startedAt: zeroMs, atMs } = config.options
     const host: ProcessHost = new ProcessHost({
       program: program as NodeProgram,
+      allowAnyone,
       zeroMs,
       atMs,
       known: () => ({ ...config.latest, settings: config.settings }),

@@ -8,6 +8,7 @@ import type { ClockOffset } from '../../../shared/api/responses'
 import { DEAD_STATES, type NodeRef, type NodeView } from '../../../shared/model/types'
 import { blankView, portOf } from '../../../shared/model/node-view'
 import type { Neighbours } from '../../chord/messages'
+import { accountRefusal } from '../../rpc/security/account-check'
 import type { Credentials } from '../../rpc/security/credentials'
 import { isExpiry } from '../../rpc/security/ring-token'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
@@ -187,8 +188,6 @@ export function noRingAt(address: string, cause: unknown): LabFailure {
     )
   if (message.startsWith('no node answers at')) return new LabFailure('unavailable', message)
   const refuses = /^(?:token |role may not |certificate |it (?:uses|does not use) TLS)/.test(message)
-  return new LabFailure(
-    'unavailable',
-    `${refuses ? 'node refuses:' : 'no ring node answers at'} ${address}: ${message}`
-  )
+  if (refuses) return new LabFailure('unavailable', `node refuses: ${address}: ${message}`)
+  return new LabFailure('unavailable', accountRefusal(address) ?? `no ring node answers at ${address}: ${message}`)
 }

@@ -25,6 +25,7 @@ const SPAWN_TIMEOUT_MS = 60_000
 
 export interface ProcessHostOptions extends RemoteHostOptions {
   readonly program: NodeProgram
+  readonly allowAnyone?: boolean | undefined
   /** The current configuration of all nodes. */
   known(): { settings: LabSettings; clock?: ClockView; faults?: FaultsRequest }
   /** Whether the ring has a node with this id. */
@@ -53,7 +54,7 @@ export class ProcessHost extends RemoteHost<ProcessHostOptions> {
     if (this.#child !== null) throw new LabFailure('conflict', `node is starting: ${spec.id}`)
     const { options } = this
     const { settings } = options.known()
-    const child = new NodeChild(options.program, argsOf(spec, settings), undefined, {
+    const child = new NodeChild(options.program, argsOf(spec, settings, options.allowAnyone), undefined, {
       ring: spec.ring,
       ringId: spec.ringId,
       variant: variantOf(settings),
@@ -199,13 +200,14 @@ async function addressOf(child: NodeChild, isTaken: (id: Id) => boolean): Promis
   return found
 }
 
-function argsOf({ id, port, contacts, folder }: NodeSpec, settings: LabSettings): string[] {
+function argsOf({ id, port, contacts, folder }: NodeSpec, settings: LabSettings, allowAnyone = false): string[] {
   const { bits, successors, stabilizeIntervalMs, replicas = 1 } = settings
   return [
     ...['--listen', String(port), '--bits', String(bits), '--successors', String(successors)],
     ...['--stabilize', `${stabilizeIntervalMs}ms`, '--replicas', String(replicas)],
     ...(id === null ? [] : ['--id', id]),
     ...(folder === undefined ? [] : ['--data', folder.path]),
+    ...(allowAnyone ? ['--allow-anyone'] : []),
     ...(contacts.length === 0 ? [] : ['--join', ...contacts])
   ]
 }

@@ -55,6 +55,7 @@ export interface NodeFactoryDeps {
   /** New nodes use memory and leave the data folder untouched. */
   inMemory?: boolean | undefined
   torusToken?: string | undefined
+  allowAnyone?: boolean | undefined
 }
 
 /** The dependencies that nodes do not share. */
@@ -116,7 +117,8 @@ export class NodeFactory {
   async bind(port: number): Promise<NodeServer> {
     const enrolled = await this.#enrollment?.nextCredentials()
     try {
-      return await this.#deps.platform.network.listen({ space: this.#space, port, ...enrolled })
+      const { platform, allowAnyone } = this.#deps
+      return await platform.network.listen({ space: this.#space, port, allowAnyone, ...enrolled })
     } catch (cause) {
       if (cause instanceof LabFailure) throw cause
       const error = ChordError.from(cause)

@@ -15,6 +15,8 @@ export interface HostOptions {
   passphrase?: string | undefined
   /** The token that Torus nodes present to each other; none by default. */
   torusToken?: string | undefined
+  /** Nodes without credentials serve other accounts too. */
+  allowAnyone?: boolean | undefined
   /** The same zero on the machine's monotonic clock, in ms, which all threads share (lab-time.ts). */
   startedTick?: number | undefined
   /** Set for every thread of a ring except the first, which writes the manifest for all. */

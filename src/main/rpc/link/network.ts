@@ -96,6 +96,8 @@ export interface ListenOptions {
   port: number
   /** What callers of any method must present. Default: nothing. */
   credentials?: Credentials | undefined
+  /** Without credentials, serve other accounts too. By default, only this process's account and root are served. */
+  allowAnyone?: boolean | undefined
 }
 
 export interface DialOptions {

@@ -48,6 +48,9 @@ export function isLoopback(address: string): boolean {
   return /^(127\.|\[?::1(\]|$)|localhost(:|$))/.test(address)
 }
 
+/** Whether an IP address, in any spelling, is a loopback address. */
+export const isLoopbackIp = (ip: string): boolean => loopback().check(ip, isIP(ip) === 6 ? 'ipv6' : 'ipv4')
+
 /**
  * Allows this process to dial the /24 or /64 network of `host`, a local address that a node listens on. If `host` is a
  * name, allows exactly that name. Loopback is always allowed.

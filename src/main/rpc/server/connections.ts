@@ -10,6 +10,7 @@ import {
 } from '../../../shared/ring/limits'
 import { Semaphore } from '../../../shared/util/semaphore'
 import { Backpressure } from '../../../shared/util/backpressure'
+import type { AccountCheck } from '../security/account-check'
 import { type Named, namedBy, type RingTls, serialOf } from '../security/ring-tls'
 
 /** The size of the HTTP/2 client preface plus an empty SETTINGS frame. */
@@ -73,6 +74,9 @@ export class Connections {
   readonly #open = new Map<string, Connection>()
   readonly #sockets = new Set<Socket>()
   readonly #waiting: Socket[] = []
+  readonly #unchecked = new WeakSet<Socket>()
+  /** Decides which connections are served. Default: all. */
+  checkAccount: AccountCheck = (_socket, accept) => accept()
   #inject: ((socket: Socket) => void) | null = null
 
   /**
@@ -165,8 +169,14 @@ export class Connections {
       this.#sockets.delete(socket)
       this.#open.delete(name)
     })
-    if (this.#inject === null) this.#waiting.push(socket)
-    else this.#inject(socket)
+    this.#unchecked.add(socket)
+    this.checkAccount(socket, () => {
+      this.#unchecked.delete(socket)
+      // The check needs the listening socket, and gRPC may have shut down in the meantime.
+      if (!this.#server.listening) socket.destroy()
+      else if (this.#inject === null) this.#waiting.push(socket)
+      else this.#inject(socket)
+    })
   }
 
   /** Passes connections to `inject`. With null, new connections wait unanswered. */
@@ -187,7 +197,9 @@ export class Connections {
 
   /** Resolves when the connections that gRPC serves now have closed. */
   async closed(): Promise<void> {
-    const served = [...this.#open.values()].filter(({ socket }) => !this.#waiting.includes(socket))
+    const served = [...this.#open.values()].filter(
+      ({ socket }) => !this.#unchecked.has(socket) && !this.#waiting.includes(socket)
+    )
     await Promise.all(served.map(({ socket }) => new Promise((resolve) => socket.once('close', resolve))))
   }
 

@@ -9,6 +9,7 @@ import type { Method } from '../../chord/messages'
 import type { Handler } from '../../chord/ports'
 import { MAX_STREAMS_PER_CONNECTION } from '../../../shared/ring/limits'
 import { type OnError, rethrow } from '../../util/guarded'
+import { accountCheck } from '../security/account-check'
 import { addressOf, allowNetworkOf } from '../security/address'
 import { Admission, type Refused } from './admission'
 import { decode, encode } from '../wire/codec'
@@ -106,6 +107,12 @@ export class RingServer implements NodeServer {
     const { space, host = LOOPBACK, timeouts, torusToken = '', credentials } = options
     this.#connections = connections
     this.credentials = credentials
+    if (credentials?.isRequired !== true && options.allowAnyone !== true)
+      connections.checkAccount = accountCheck((details, peer) => {
+        this.onRefused({ code: status.PERMISSION_DENIED, details, peer, path: '' })
+        // Until the node exists, nobody keeps a log.
+        return this.#handler !== null
+      })
     this.#admission = new Admission({
       ...timeouts,
       credentials,

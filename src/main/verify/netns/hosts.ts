@@ -52,7 +52,8 @@ export function machine(host: number, index: number, id: string): NetnsHost {
 /** Starts a node's process; resolves when it is running. Rejects with its last output if it exits first. */
 export async function start(node: NetnsHost, program: readonly string[], args: readonly string[]): Promise<void> {
   const [command = '', ...rest] = program
-  const all = ['node', '--json', '--listen', node.address, '--id', node.id, ...args]
+  // The hosts' network exists only inside this command's namespaces.
+  const all = ['node', '--json', '--listen', node.address, '--allow-anyone', '--id', node.id, ...args]
   const child = spawn('nsenter', [`--net=/run/netns/host${node.host}`, command, ...rest, ...all], {
     stdio: ['ignore', 'pipe', 'pipe']
   })
