@@ -87,7 +87,7 @@ class Caller {
   }
 
   hold(): void {
-    this.#held = []
+    this.#held ??= []
   }
 
   async release(): Promise<void> {
@@ -149,9 +149,11 @@ async function play(one: Case, isDirect: boolean) {
   server.hung = state === 'unaccepted'
   const callers = [new Caller(server.port, hasTls)]
   const caller = callers[0]!
+  // The server reads the first bytes by another route, so both paths must get the preface with the call, or before it.
+  if (state === 'unaccepted' && one.isCoalesced) caller.hold()
   try {
     await once(caller.socket, hasTls ? 'secureConnect' : 'connect')
-    if (state !== 'unaccepted') await caller.roundTrip()
+    await (state === 'unaccepted' ? written() : caller.roundTrip())
     if (state === 'hung') server.hung = true
     const isCoalesced = one.isCoalesced || state === 'unaccepted'
     if (isCoalesced) caller.hold()
