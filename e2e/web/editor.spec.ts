@@ -276,10 +276,7 @@ test('the code outlasts a crash of the browser', async ({ launchOptions }) => {
 test('Open reads files as editors on Windows save them, and refuses others', async ({ page, win: _win }) => {
   const editor = await open(page)
   const text = '# café\r\nx = 1\r\n'
-  for (const file of [
-    Buffer.from(`\ufeff${text}`),
-    Buffer.from(`\ufeff${text}`, 'utf16le')
-  ]) {
+  for (const file of [Buffer.from(`\ufeff${text}`), Buffer.from(`\ufeff${text}`, 'utf16le')]) {
     await editor.paste('# before')
     await editor.open(file)
     await expect(editor.code).toContainText('café')
