@@ -1,8 +1,12 @@
 /** Mutants of a node's record storage. */
 import { rowsOf } from './rows.mjs'
 
+const LATE = 'test/replication/late-attempts'
+
 export const RECORDS = [
   ...rowsOf('records/storage.ts', [
+    ['a version may lie below its floor', 'floor.wallMs < nextMs) return nextMs', 'true) return nextMs', LATE],
+    ['a floor moves versions any distance ahead', 'return isTooFar ? nextMs :', 'return false ? nextMs :', LATE],
     [
       'a write is acknowledged before the disk has it',
       'const flushed = this.store.flushed()',
@@ -59,7 +63,35 @@ export const RECORDS = [
       "if (ticket === '') return",
       "if (ticket === '' || ageMs === 0) return",
       'test/replication/late-attempts'
+    ],
+    ['floors are ignored', 'if (floor === undefined) return null', 'return null', LATE],
+    ['a floor that is too far ahead is accepted', 'if (floor.wallMs > wallMs) return needed', '', LATE],
+    [
+      'a late attempt ignores collected tombstones',
+      'floor.wallMs > forgottenMs || forgottenMs === 0 ? null : needed',
+      'null',
+      LATE
+    ],
+    ['a gap in the history is ignored', 'return isWhole ? null : held.version', 'return null', LATE],
+    ['the log does not extend the known history', 'if (compareVersions(oldest, floor) <= 0) return null', '', LATE],
+    [
+      'the history of a new key counts as incomplete',
+      'return isWhole ? null : held.version',
+      'return held.version',
+      LATE
     ]
+  ]),
+  ...rowsOf('records/floors.ts', [
+    ['a floor falls below that of an attempt in flight', 'compareVersions(floor, current) >= 0 && ', '', LATE],
+    ['a floor rises after the log has forgotten the write', ' && inDoubtMs < RETRY_MS', '', 'records/floors'],
+    ['an origin keeps using a clock that is too far ahead', 'clock.now() < this.#distrustedUntilMs', 'false', LATE],
+    ['an origin never uses its clock again', 'clock.now() + DISTRUST_MS', 'Infinity', LATE]
+  ]),
+  ...rowsOf('records/dedup-log.ts', [
+    ['entries with a gap count as a chain', 'compare(last.by, entry.version) === 0 ?', 'true ?', 'records/dedup-log']
+  ]),
+  ...rowsOf('routing/requests.ts', [
+    ['the floor in a late reply is ignored', 'this.#adoptFloor(reply.floor, this.#deps.clock.now())', 'return', LATE]
   ]),
   ...rowsOf('records/dedup-log.ts', [
     [

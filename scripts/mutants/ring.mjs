@@ -18,6 +18,12 @@ export const RING = [
   ]),
   ...rowsOf('ring/membership.ts', [
     [
+      'a joining node that is left alone starts its own ring',
+      "if (ring.isAlone && this.#state === 'joining') this.#seekOtherJoiners()",
+      '',
+      'ring/ring-merge'
+    ],
+    [
       'a node goes on after it was stopped',
       "if (this.#state === 'stopped') throw this.#stopped()\n    return value",
       'return value',

@@ -5,6 +5,7 @@
 const rule = (name, file, find, put) => ({ name, file: `src/main/chord/${file}`, find, put })
 
 export const RULES = [
+  rule('a late attempt is refused', 'records/recent-writes.ts', 'if (floor === undefined) return null', 'return null'),
   rule(
     'a majority confirms the view before a read',
     'replication/coordinator.ts',

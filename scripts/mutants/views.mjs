@@ -30,8 +30,8 @@ export const VIEWS = [
     ],
     [
       'a version exceeds the ceiling because the clock of the previous writer was ahead',
-      'storage.nextWallMs(request.keyId, request.key)',
-      "storage.nextWallMs('', '')",
+      '(nextMs = storage.nextWallMs(request.keyId, request.key,',
+      "(nextMs = storage.nextWallMs('', '',",
       'test/replication/versions',
       'the next confirmation, a moment later, names that version'
     ],
@@ -136,6 +136,13 @@ export const VIEWS = [
     ]
   ]),
   ...rowsOf('replication/takeover-queries.ts', [
+    ['the ring of a suspect is not searched', ' || objects(named, named)', '', 'test/replication/unknown-range'],
+    [
+      'the suspects of other nodes are not searched',
+      'if (around) named.push(...around.suspects)',
+      '',
+      'test/replication/unknown-range'
+    ],
     [
       'a node that restarts a lost range claims arcs of other owners',
       'common(one, this.#range.arc)',

@@ -4,6 +4,7 @@ import type { NodeEvent } from '../../shared/model/events'
 import type { Id } from '../../shared/ring/ids'
 import { CHUNK_RECORDS } from './records/chunks'
 import { Storage, TOMBSTONE_MS } from './records/storage'
+import { Floors } from './records/floors'
 import { Tickets } from './records/tickets'
 import { checkRecord } from './records/validation'
 import type { NodeEnvironment, NodeOptions } from './environment'
@@ -37,6 +38,7 @@ export interface NodeParts {
   readonly lookup: LookupDeps
   readonly storage: Storage
   readonly tickets: Tickets
+  readonly floors: Floors
   /** Validates a record from another node. Throws ChordError `invalid`. */
   check(record: StoredRecord): void
   /** Emits an event, stamped with the current trace. */
@@ -105,7 +107,8 @@ export function makeParts(
   const ranges = new RangeManager({ ...shared, ...hooks, tombstoneMs, maxViews, batchRecords })
   const changed = (): void => environment.servicesChanged?.()
   const services = new Services({ self, clock, random, space, hash, durableState, peers, emit, changed })
-  const routing = { policy, tracing, peers, ring, fingers, fingerInvalidation, lookup, tickets: new Tickets(clock) }
+  const writes = { tickets: new Tickets(clock), floors: new Floors(self.id, clock) }
+  const routing = { policy, tracing, peers, ring, fingers, fingerInvalidation, lookup, ...writes }
   return {
     ...{ self, life, environment, emit, check, storage, ranges, membership, services, maintenance },
     ...routing

@@ -1,3 +1,4 @@
+import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ReplacedWrite, StoredRecord } from '../messages'
 import { recordWith } from '../test/testing'
@@ -85,4 +86,25 @@ test('the entries of an arc are listed page by page', () => {
     ['2', '4'],
     ['0', '3', '2', '4']
   ])
+})
+
+test('the history is known back to its first gap, in whatever order entries arrive and expire', () => {
+  // Write n replaces write n - 1, or one of another history.
+  const arrival = fc.record({ by: fc.integer({ min: 2, max: 12 }), afterMs: fc.constantFrom(0, 0, 0, 4000) })
+  const inOrder = fc.integer({ min: 1, max: 11 }).map((n) => Array.from({ length: n }, (_, i) => i + 2))
+  fc.assert(
+    fc.property(inOrder, fc.array(arrival), fc.array(fc.nat(12), { maxLength: 2 }), (first, later, foreign) => {
+      const log = new DedupLog()
+      const arrivals = [...first.filter((by) => by % 5 !== 0).map((by) => ({ by, afterMs: 1000 })), ...later]
+      let nowMs = 0
+      for (const { by, afterMs } of arrivals) {
+        const before = record('a', foreign.includes(by) ? by - 1.5 : by - 1)
+        log.add(replaced(before, record('b', by).version), (nowMs += afterMs))
+        for (let wallMs = 1; wallMs <= 12; wallMs++) {
+          const held = record('b', wallMs)
+          expect(log.knownFrom(held)).toEqual(([...log.past('50', held)].at(-1) ?? held).version)
+        }
+      }
+    })
+  )
 })

@@ -41,6 +41,8 @@ export class Membership {
   #whenServing: Deferred<void> | null = null
   readonly #ringMerge: RingMerge
   #hasAnnouncedLeave = false
+  /** Asked once, if this node is left alone before it serves. */
+  #laterContacts: (() => readonly NodeRef[]) | undefined
   /** The tracing context of the current join, leave or round; these never overlap. */
   #activity: Activity | null = null
 
@@ -74,8 +76,9 @@ export class Membership {
     this.enter('placed')
   }
 
-  async join(contacts: readonly NodeRef[]): Promise<void> {
+  async join(contacts: readonly NodeRef[], laterContacts?: () => readonly NodeRef[]): Promise<void> {
     const { clock } = this.#deps
+    this.#laterContacts = laterContacts
     this.#begin()
     const deadlineMs = clock.now() + JOIN_TIMEOUT_MS
     const others = contacts.filter((ref) => ref.id !== this.#deps.self.id)
@@ -189,7 +192,15 @@ export class Membership {
     if (this.#ringMerge.isIsolated && !(await this.#ringMerge.seek())) return false
     const changed = await this.unlessStopped(this.#within(() => this.#stabilizeRing()))
     if (!ring.isAlone && !this.#ringMerge.isIsolated) this.#ringMerge.remember()
+    if (ring.isAlone && this.#state === 'joining') this.#seekOtherJoiners()
     return changed
+  }
+
+  /** Nodes that join a ring of one together know only that node at first. If it dies, each would become a ring. */
+  #seekOtherJoiners(): void {
+    const contacts = this.#laterContacts?.() ?? []
+    this.#laterContacts = undefined
+    this.#ringMerge.leftOut(contacts.filter(({ id }) => id !== this.#deps.self.id))
   }
 
   async #stabilizeRing(): Promise<boolean> {

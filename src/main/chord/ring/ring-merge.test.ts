@@ -71,3 +71,14 @@ test('the last node becomes a ring of one while its peer restarts, and merges wi
   ring.make(address, id).bootstrap()
   await ring.settle()
 })
+
+test('nodes that join a ring of one form one ring, although that node crashes before they know each other', async () => {
+  const ring = new MemoryRing({ latencyMs: 5, replicas: 3 })
+  const [first] = (await ring.start(1)) as [ChordNode]
+  const joiners = ['a', 'b', 'c', 'd'].map((address) => ring.make(address))
+  const laterContacts = () => joiners.slice(0, 3).map(({ self }) => self)
+  await ring.finish(Promise.all(joiners.map((node) => node.join([first.self], laterContacts))))
+  ring.crash(first)
+  await ring.settle()
+  expect(ring.wrong()).toEqual([])
+})

@@ -420,11 +420,12 @@ export class Lifecycle {
 
   /** Joins through any available contact. The first node creates the ring. */
   async #join(node: ChordNode, onBlockedByPause: () => void): Promise<void> {
-    const contacts = this.#deps.nodeTable.contacts(node.self.id)
+    const currentContacts = (): NodeRef[] => this.#deps.nodeTable.contacts(node.self.id)
+    const contacts = currentContacts()
     if (contacts.length === 0) return node.bootstrap(this.#deps.factory.data !== null)
     for (;;) {
       try {
-        return await node.join(contacts)
+        return await node.join(contacts, currentContacts)
       } catch (cause) {
         if (ChordError.from(cause).code !== 'timeout' || !this.#deps.factory.clock.paused) throw cause
         onBlockedByPause()

@@ -57,6 +57,19 @@ test('a client without a reply retries the same operation, and the write is appl
   expect(world.errors).toEqual([])
 })
 
+test('a write that is still pending is part of the history', async () => {
+  const { world, clients } = ringOf(1)
+  await world.clock.run(60_000, () => world.views.wrong().length === 0)
+  clients.start()
+  // The clients never rest, so at some of these moments one has read a write whose reply is still in flight.
+  for (let ms = 0; ms < 300; ms++) {
+    await world.clock.run(1)
+    expect(world.data.histories.wrongAnswers()).toEqual([])
+  }
+  clients.stop()
+  expect(world.data.histories.reads()).toBeGreaterThan(10)
+})
+
 test('an acknowledgement that names more copies than there are is noticed', async () => {
   const { world } = ringOf(2)
   await world.clock.run(60_000, () => world.views.wrong().length === 0)

@@ -103,13 +103,13 @@ export class Workload {
 
   #write(key: string, value: string | null, send: Job['run']): Job {
     const { clock, data, ledger } = this.#world
-    const startMs = clock.now()
+    const acknowledge = data.histories.beginWrite(key, value, clock.now())
     return {
       run: send,
       end: (outcome) => {
-        const version = outcome?.version ?? null
-        data.histories.note(key, { kind: 'write', value, startMs, endMs: version === null ? Infinity : clock.now() })
-        if (outcome !== null && version !== null) ledger.acknowledge(outcome.target, key, version)
+        if (outcome?.version == null) return
+        acknowledge(clock.now())
+        ledger.acknowledge(outcome.target, key, outcome.version)
       }
     }
   }

@@ -59,3 +59,13 @@ test('a history that the search cannot decide is not a pass', () => {
   }
   expect(histories.wrongAnswers().at(-1)).toEqual({ key: 'k', detail: 'history of k not judged: too concurrent' })
 })
+
+test('a pending write may be read, and an acknowledged one must be', () => {
+  const histories = oldAnswer()
+  const acknowledge = histories.beginWrite('k', '3', 4)
+  histories.note('k', { kind: 'read', value: '2', startMs: 6, endMs: 7 })
+  histories.note('k', { kind: 'read', value: '3', startMs: 8, endMs: 9 })
+  expect(histories.wrongAnswers()).toEqual([])
+  acknowledge(5)
+  expect(histories.wrongAnswers()).toHaveLength(1)
+})

@@ -28,6 +28,13 @@ export class Histories {
     else known.push(operation)
   }
 
+  /** Records a write when it begins, since others may read it while it is pending. Call the result if it is acknowledged. */
+  beginWrite(key: string, value: Value, startMs: number): (endMs: number) => void {
+    const write = { kind: 'write' as const, value, startMs, endMs: Infinity }
+    this.note(key, write)
+    return (endMs) => (write.endMs = endMs)
+  }
+
   /** Records that so many members of a view died that a new one started without their acknowledged writes. */
   beganAnew(restart: Restart): void {
     this.#restarts.push(restart)

@@ -3,6 +3,7 @@ import { clockwiseFrom, type Id, type IdSpace, SPACE_160 } from '../../../shared
 import type { NodeEvent } from '../../../shared/model/events'
 import { machineNumber } from '../../../shared/ring/machines'
 import { messageOf } from '../../../shared/util/errors'
+import type { NodeRef } from '../../../shared/model/types'
 import { ChordNode } from '../../chord/node'
 import { MACHINE_DIGITS } from '../../chord/incarnation'
 import type { RequestOf } from '../../chord/messages'
@@ -230,15 +231,19 @@ export class World {
   join(slot: Slot, contacts: readonly Slot[]): void {
     const node = this.boot(slot)
     const { endpoint } = slot
-    const attempt = (through: readonly Slot[]): void => {
-      node.join(through.map((one) => one.ref)).catch((cause) => {
+    const current = (): NodeRef[] =>
+      this.members()
+        .slice(0, 3)
+        .map(({ ref }) => ref)
+    const attempt = (through: readonly NodeRef[]): void => {
+      node.join(through, current).catch((cause) => {
         if (slot.endpoint !== endpoint) return
         this.log(`${name(slot)} could not join: ${messageOf(cause)}`)
         // Its contacts may be gone for good; an operator would then supply others.
-        endpoint?.process.deadline(STABILIZE_INTERVAL_MS, () => attempt(this.members().slice(0, 3)))
+        endpoint?.process.deadline(STABILIZE_INTERVAL_MS, () => attempt(current()))
       })
     }
-    attempt(contacts)
+    attempt(contacts.map(({ ref }) => ref))
   }
 
   /** Kills the process at `slot`. Without a disk, the records that only it held are lost. */
