@@ -103,7 +103,7 @@ describe.skipIf(lacks('python3'))('grade', () => {
     await grade('trial', 'class/ada --out output')
     for (const file of ['grades.xlsx', '.~lock.grades.csv#', 'grades.csv.old'])
       folderWith('trial/output', file, 'saved')
-    const reports = { bob: 'report.pdf', cy: 'grades/report.md', dee: 'ada/report.html' }
+    const reports = { bob: 'report.pdf', cy: 'grades/report.txt', dee: 'ada/report.html' }
     for (const folder of ['bob', 'cy/grades', 'dee', 'Eve_7_assignsubmission_file', 'earlier'])
       cpSync(join(scratch, 'trial/output'), join(scratch, 'trial/class', folder), { recursive: true })
     for (const [name, file] of Object.entries(reports)) folderWith(`trial/class/${name}`, file, 'my report')

@@ -192,6 +192,11 @@ describe('a lab', () => {
       writeFileSync(file, 'key,value\na,1\n,2\n')
       expect((await load(file, ...where)).err).toContain(`${file}: line 3: key is empty`)
     }
+    // The first bytes of an .xlsx or .ods file, and of an .xls file.
+    for (const start of ['504b03041400060008000000210062ee', 'd0cf11e0a1b11ae1']) {
+      writeFileSync(file, start, 'hex')
+      expect(await load(file, ...at)).toMatchObject({ code: 2, err: expect.stringContaining('save the sheet as CSV') })
+    }
     const input = vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([Buffer.from('{"in":"1"}')]) as never)
     onTestFinished(() => input.mockRestore())
     expect(JSON.parse((await load('-', '--json', ...at)).out)).toMatchObject({ keys: 1, replaced: 0, stored: 1 })
