@@ -2,8 +2,6 @@
  * Why a data folder cannot be opened or written. Transient errors are distinct from corruption: a folder that is full,
  * read-only or out of file handles still holds all its data.
  */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { messageOf } from '../../shared/util/errors'
 import { ChordError } from '../chord/errors'
 
@@ -65,20 +63,19 @@ const HELD = /temporarily unavailable|already held|used by another process|shari
 const GONE = /no such file|ENOENT/i
 
 /**
- * Whether LevelDB cannot read a table, for no reason that the user can remove. It reports a truncated table as an I/O
- * error, such as "Invalid argument". A table that it failed to write no longer exists.
+ * The table that an error names, unless the user can remove its cause. LevelDB reports a truncated table as an I/O error,
+ * such as "Invalid argument".
  */
-function namesBadTable(folder: string, message: string): boolean {
-  const [, table, reason = ''] = /(\d+\.ldb): (.*)/s.exec(message) ?? []
-  if (table === undefined || HELD.test(reason) || REMEDIES.some(([words]) => words.test(reason))) return false
-  return existsSync(join(folder, table))
+export function failedTableOf(error: unknown): string | undefined {
+  const [, table, reason = ''] = /(\d+\.ldb): (.*)/s.exec(messageOf(causeOf(error))) ?? []
+  return HELD.test(reason) || REMEDIES.some(([words]) => words.test(reason)) ? undefined : table
 }
 
 /**
  * Classifies an error from LevelDB or the system. Windows words its errors in the user's language, so the caller says
- * whether it found that a file is missing.
+ * whether it found that a file is missing or unreadable.
  */
-export function diskError(folder: string, error: unknown, lacksFile = false): DiskError {
+export function diskError(folder: string, error: unknown, hasBadFile = false): DiskError {
   if (error instanceof DiskError) return error
   const cause = causeOf(error)
   const { code } = cause as { code?: string }
@@ -90,7 +87,7 @@ export function diskError(folder: string, error: unknown, lacksFile = false): Di
       : `is in use or cannot be locked: ${folder}: ${reasonOf(cause)}`
     return new DiskError('in-use', `data folder ${text}`, { cause })
   }
-  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || lacksFile || namesBadTable(folder, message))
+  if (code === 'LEVEL_CORRUPTION' || GONE.test(message) || hasBadFile)
     return new DiskError('damaged', `data folder is damaged: ${folder}: ${message}`, { cause })
   return new DiskError('io', `data folder cannot be used now, and stays as it is: ${folder}: ${reasonOf(cause)}`, {
     cause

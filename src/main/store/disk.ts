@@ -2,12 +2,12 @@
  * A LevelDB data folder, opened by one process at a time and tagged with its kind and version. Problems that the user
  * has to fix (in use, full, wrong version, damaged, not a data folder) are reported before anything is changed.
  */
-import { closeSync, constants, openSync, readFileSync, statSync, writeSync } from 'node:fs'
+import { closeSync, constants, existsSync, openSync, readFileSync, statSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClassicLevel } from 'classic-level'
 import { makePrivateFolders } from '../util/make-folders'
 import { crcOf } from './crc32c'
-import { deletedError, DiskError, diskError, reasonOf } from './disk-error'
+import { deletedError, DiskError, diskError, failedTableOf, reasonOf } from './disk-error'
 import { contentOf, hasDatabase, lacksManifest, repairFiles } from './leveldb-repair'
 
 /** Key of the folder's kind, version and owner. */
@@ -75,8 +75,14 @@ export async function openDisk(
     return { disk, identity }
   } catch (cause) {
     await level.close()
-    throw diskError(folder, cause, lacksManifest(folder))
+    throw diskError(folder, cause, lacksManifest(folder) || namesBadTable(folder, cause))
   }
+}
+
+/** Whether LevelDB failed to read a table. One that it failed to write no longer exists. */
+function namesBadTable(folder: string, cause: unknown): boolean {
+  const table = failedTableOf(cause)
+  return table !== undefined && existsSync(join(folder, table))
 }
 
 /** The write that records a folder's owner. */
@@ -158,7 +164,7 @@ class LevelDisk implements Disk {
       for await (const [key, value] of this.#level.iterator({ gte: prefix, lt: behind }))
         yield [key.slice(prefix.length), value]
     } catch (cause) {
-      throw diskError(this.#folder, cause)
+      throw diskError(this.#folder, cause, namesBadTable(this.#folder, cause))
     }
   }
 
