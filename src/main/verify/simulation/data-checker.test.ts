@@ -30,3 +30,16 @@ test.each([
   checker.droppedAsHandedOff(SLOT, 'aa')
   expect(checker.fault?.predicate).toBe(isViolation ? 'K4 nothing dropped before another holds it' : undefined)
 })
+
+test.each([
+  ['an unacknowledged write of a view that it still holds', 10, '10', true, false],
+  ['an acknowledged write', 20, '10', true, true],
+  ['a write of another coordinator', 10, '99', true, true],
+  ['a write of a view that it has handed on', 10, '10', false, true]
+])('K5 judges a node that leaves with the last copy of %s', (_, acknowledgedMs, id, isMember, isViolation) => {
+  const slot = { id, store: { range: () => [recordOf('aa', 20)] }, node: { holds: () => isMember } } as unknown as Slot
+  const debts = new Map([['aa', recordOf('aa', acknowledgedMs)]])
+  const checker = new DataChecker({ slots: [slot], clock: { now: () => 0 }, ledger: { debts } } as never)
+  checker.left(slot)
+  expect(checker.fault?.predicate).toBe(isViolation ? 'K5 a leave loses nothing' : undefined)
+})

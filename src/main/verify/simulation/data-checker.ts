@@ -157,7 +157,7 @@ export class DataChecker {
 
   /** A node stored a tombstone that no client requested; it may only cover a write that was already deleted. */
   buried(slot: Slot, { keyId, key, version }: StoredRecord): void {
-    const owed = this.#world.ledger.debts.get(keyId)?.version
+    const owed = this.#world.ledger.debts.get(keyId)?.version ?? this.#newest.get(keyId)
     if (owed === undefined || compareVersions(version, owed) <= 0 || this.wasForgotten(keyId, owed)) return
     this.found('K1 acknowledged write kept', `${name(slot)} wrote a tombstone for ${key}, which no client deleted`)
   }
@@ -189,8 +189,19 @@ export class DataChecker {
   left(slot: Slot): void {
     for (const record of slot.store.range('', '')) {
       if (this.#holders(slot, record).length > 0 || this.#isGone(record)) continue
+      if (this.#isUncommitted(slot, record)) continue
       this.found('K5 a leave loses nothing', `${name(slot)} left with the last copy of ${record.key}`)
     }
+  }
+
+  /**
+   * Whether the node stored the write as its coordinator, and has neither acknowledged it nor handed its view on. A
+   * leave that times out keeps only acknowledged writes. If the acknowledgement is still in flight, K1 finds the loss.
+   */
+  #isUncommitted({ id, node }: Slot, { keyId, version }: StoredRecord): boolean {
+    const acknowledged = this.#world.ledger.debts.get(keyId)?.version
+    const isNewer = acknowledged === undefined || compareVersions(version, acknowledged) > 0
+    return isNewer && version.writer === id && node?.holds(keyId) === true
   }
 
   /** The other slots whose stores hold the record, whether they are up or down. */
