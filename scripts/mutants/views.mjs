@@ -32,8 +32,7 @@ export const VIEWS = [
       'a version exceeds the ceiling because the clock of the previous writer was ahead',
       '(nextMs = storage.nextWallMs(request.keyId, request.key,',
       "(nextMs = storage.nextWallMs('', '',",
-      'test/replication/versions',
-      'the next confirmation, a moment later, names that version'
+      'test/replication/versions'
     ],
     [
       'versions run further ahead with each change of a view',
