@@ -1,7 +1,7 @@
 /** `ring`: runs a ring of node processes that stop together. */
 import { spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
-import { MAX_PROCESSES } from '../../../shared/ring/limits'
+import { DEFAULT_REPLICAS, MAX_PROCESSES } from '../../../shared/ring/limits'
 import { plural } from '../../../shared/util/words'
 import { fileToken } from '../../startup/api-options'
 import { ALLOW_ANYONE_OPTION } from '../../startup/lab-options'
@@ -23,7 +23,9 @@ const POLL_MS = 100
 const OPTIONS = {
   listen: valued('PORT', 'port of the first node on 127.0.0.1, counting up; 0 picks free ports', { default: '0' }),
   successors: valued('N', 'length of the successor lists', { default: '8' }),
-  replicas: valued('N', 'copies of each record; with 1, Torus nodes and custom nodes can join', { default: '1' }),
+  replicas: valued('N', 'copies of each record; with 1, Torus nodes and custom nodes can join', {
+    default: String(DEFAULT_REPLICAS)
+  }),
   stabilize: valued('TIME', 'interval between stabilization rounds in a quiet ring', { default: '2s' }),
   observers: valued('FILE', 'accept observers with a token of the secret in FILE, created if missing'),
   'allow-anyone': ALLOW_ANYONE_OPTION,
