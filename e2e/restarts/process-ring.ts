@@ -19,7 +19,7 @@ export const CLI = join(ROOT, 'out/main/cli.cjs')
 export const SECRET = 'the-secret-of-the-observers-of-this-test'
 const POLL = { interval: 100 }
 
-export type Signal = 'SIGTERM' | 'SIGKILL'
+export type Signal = 'SIGINT' | 'SIGTERM' | 'SIGKILL'
 
 /**
  * A port that no other socket gets while its node is down: it is below the ephemeral range, and test files that run in

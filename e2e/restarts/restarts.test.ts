@@ -1,6 +1,8 @@
 /** A selection from cases.ts, and the restarts in which a node must warn. */
-import { describe, expect, test } from 'vitest'
-import { startProgram } from '../harness/process'
+import { join } from 'node:path'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { RingClient } from '../../src/main/rpc/client/client'
+import { ROOT, startProgram } from '../harness/process'
 import { CLI, type Member, ProcessRing } from './process-ring'
 import { expectReturnInTurn } from './table'
 
@@ -8,6 +10,29 @@ async function statusAt({ address }: Member): Promise<{ code: unknown; output: s
   const status = startProgram(process.execPath, [CLI, 'status', '--at', address])
   return { code: await status.ended, output: status.output() }
 }
+
+/** Whether the node passes the health check of Compose. */
+async function isReady({ address }: Member): Promise<boolean> {
+  return (await startProgram(process.execPath, [join(ROOT, 'resources/kubernetes/health.mjs'), address]).ended) === 0
+}
+
+test('`torus-lab ring` keeps its keys when one of its processes is killed', async () => {
+  const command = startProgram(process.execPath, [CLI, 'ring', '3', '--json'])
+  onTestFinished(async () => {
+    command.child.kill()
+    await command.ended
+  })
+  await command.prints(/"event": ?"ring"/)
+  const events = command.output().trim().split('\n')
+  const [first, second] = events.map((line) => JSON.parse(line) as { address: string; pid: number })
+  const client = new RingClient(first!.address)
+  onTestFinished(() => client.close())
+  const keys = Array.from({ length: 30 }, (_, i) => `key-${i}`)
+  for (const key of keys) await client.put(key, Buffer.from('saved'))
+  expect((await client.neighbours()).copies).toBe(3)
+  process.kill(second!.pid, 'SIGKILL')
+  for (const key of keys) expect((await vi.waitFor(() => client.get(key))).found).toBe(true)
+})
 
 // Windows has no SIGTERM.
 describe.skipIf(process.platform === 'win32')('three processes', () => {
@@ -34,6 +59,40 @@ describe.skipIf(process.platform === 'win32')('three processes', () => {
       .toContain(`(${third.address})`)
     await third.start()
     await ring.expectWhole()
+  })
+
+  test('until its former peers are back, a key that the ring cannot find is unavailable at every node', async () => {
+    const ring = await ProcessRing.start(3, true)
+    const [first, second, third] = ring.members as [Member, Member, Member]
+    await ring.write(first)
+    for (const member of ring.members) await member.stop('SIGINT')
+
+    for (const member of [first, second]) {
+      await member.start()
+      await member.call(async (client) => {
+        const message = expect.stringMatching(`${third.address}.*Start them.*ten minutes`)
+        for (const key of ring.written.keys())
+          await expect(client.get(key)).rejects.toMatchObject({ code: 'unavailable', message })
+        await client.put(member.address, Buffer.from('new'))
+        expect((await client.get(member.address)).found).toBe(true)
+      })
+      expect(await isReady(member)).toBe(true)
+    }
+
+    // `read` retries a failure, but not a wrong answer.
+    const reads = [first, second].map((member) => ring.read(member))
+    await third.start()
+    expect(await Promise.all([...reads, ring.read(third)])).toEqual(ring.members.map(() => ring.written))
+    ring.written.set('never written', null)
+    await ring.expectWhole()
+  })
+
+  test('a node that rejoins a running ring finds that a key is missing, although a former peer has left', async () => {
+    const ring = await ProcessRing.start(3, true)
+    const [, second, third] = ring.members as [Member, Member, Member]
+    for (const member of [second, third]) await member.stop('SIGINT')
+    await second.start()
+    expect((await second.call((client) => client.get('never written'))).found).toBe(false)
   })
 
   test('a node that restarts after a crash without its --join warns', async () => {

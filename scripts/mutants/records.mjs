@@ -91,6 +91,12 @@ export const RECORDS = [
     ['entries with a gap count as a chain', 'compare(last.by, entry.version) === 0 ?', 'true ?', 'records/dedup-log']
   ]),
   ...rowsOf('routing/requests.ts', [
+    [
+      'a ring that may lack keys answers "not found"',
+      'outcome?.record === null && whyIncomplete !== undefined',
+      'false',
+      '../cli/test/rejoin.isolated'
+    ],
     ['the floor in a late reply is ignored', 'this.#adoptFloor(reply.floor, this.#deps.clock.now())', 'return', LATE]
   ]),
   ...rowsOf('records/dedup-log.ts', [

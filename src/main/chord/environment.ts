@@ -55,6 +55,8 @@ export interface NodeEnvironment {
   restingSinceMs?(peers: readonly Id[]): number | null
   /** Whether the host has hung the node, so that its calls are not sent. It affects events, but not the protocol. */
   isHung?(): boolean
+  /** Why the ring may lack keys that are saved on some disk; undefined if it has all. A miss then fails with this text. */
+  whyIncomplete?(): string | undefined
   /** Middleware: lets the host wrap the node's RPC handlers. */
   gate?(answers: RpcHandlers, tracing: Tracing): RpcHandlers
   /** Called before querying a peer's records of an arc, so that data held outside the store is sent first. */

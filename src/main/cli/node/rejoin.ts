@@ -5,18 +5,18 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { NodeEvent } from '../../../shared/model/events'
 import type { NodeRef } from '../../../shared/model/types'
+import type { OperatorReport } from '../../chord/messages'
 import type { ChordNode } from '../../chord/node'
 import type { Caller } from '../../rpc/link/link-proof'
 import type { RingIdentity } from '../../rpc/link/ring-identity'
 import type { DiskStore } from '../../store/disk-store'
+import { AwaitedPeers, GONE_AFTER_MS } from './awaited-peers'
 import { membershipOf } from './contacts'
 import { isSkipped, MissingPeers, neighboursOf } from './missing-peers'
 import type { RestartMessages } from './restart-messages'
 
 /** How long a node that may be the first of a running ring waits for that ring's call. */
 const WAIT_MS = 1000
-/** A former peer that is still down this long after the start counts as gone. */
-const GONE_AFTER_MS = 600_000
 /** How often to check that another ring that called is still running. */
 const RECHECK_MS = 2000
 /** Callers that are checked at once. */
@@ -41,6 +41,8 @@ export class Rejoin {
   readonly #missing: MissingPeers
   /** Null until the node serves. */
   #node: ChordNode | null = null
+  /** Null until the node enters a ring. */
+  #awaited: AwaitedPeers | null = null
   /** The former peers that have not been seen since the start. */
   #former: readonly NodeRef[]
   /** Whether the node started a ring of one, instead of joining. */
@@ -76,8 +78,21 @@ export class Rejoin {
     const { messages } = this.#options
     if (this.#otherRing !== null) return messages.otherRing(this.#otherRing)
     if (!this.#startedAlone) return undefined
-    if (this.#former.length > 0) return messages.withoutPeers(this.#former)
+    const awaited = this.#awaited?.peers ?? []
+    if (awaited.length > 0) return messages.withoutPeers(awaited)
     return this.#hasLeftUnknownRing ? messages.noSavedPeers() : undefined
+  }
+
+  /** What the node adds to the reply to a ping. */
+  get report(): OperatorReport {
+    const { warning } = this
+    return { ...(warning !== undefined && { warning }), recovery: this.#awaited?.report }
+  }
+
+  /** Why a key that the ring does not find may still exist. */
+  get whyIncomplete(): string | undefined {
+    const awaited = this.#awaited?.peers ?? []
+    return awaited.length === 0 ? undefined : this.#options.messages.mayLackKeys(awaited)
   }
 
   /** Waits briefly for a call from the node's ring. Resolves to the contacts to join through, if any. */
@@ -85,6 +100,12 @@ export class Rejoin {
     if (!this.#options.mayBeFirst) return []
     const waited = pause(WAIT_MS, null, { ref: false }).then(() => Promise.all(this.#checks.values()))
     return Promise.race([this.#called.then((peer) => [peer]), waited.then(() => [])])
+  }
+
+  /** Call this before the node joins through `contacts`, or starts a ring if there are none. */
+  enter(node: ChordNode, contacts: readonly NodeRef[]): Promise<void> {
+    this.#awaited = new AwaitedPeers(node)
+    return this.#awaited.begin(contacts, this.#options.formerPeers)
   }
 
   /** Call this once the node serves. `keys` is the number of keys in its folder. */

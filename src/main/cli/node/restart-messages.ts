@@ -1,4 +1,4 @@
-/** What a node says when a restart may have separated it from its ring. Each message ends with the command to run. */
+/** What a node says when a restart may have separated it from its ring. A warning ends with the command to run. */
 import type { NodeRef } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { MAX_TEXT_BYTES } from '../../rpc/wire/protobuf'
@@ -44,8 +44,13 @@ export class RestartMessages {
 
   /** The node started a ring of one, although its folder names peers. */
   withoutPeers(peers: readonly NodeRef[]): string {
-    const problem = `this node started without its former peers (${listOf(peers)}), so their keys may read as not found`
+    const problem = `this node started without its former peers (${listOf(peers)}), so their keys are unavailable`
     return this.#withJoin(`${problem}. Start them. If the ring runs elsewhere, stop this node and run`, ANY_NODE)
+  }
+
+  /** Why a get that finds nothing fails. */
+  mayLackKeys(peers: readonly NodeRef[]): string {
+    return `the ring restarted without its former peers (${listOf(peers)}). Start them. They count as gone ten minutes after the restart`
   }
 
   /** The node started a ring of one from a folder that cannot tell whether it had peers. */

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { SPACE_160 } from '../../../shared/ring/ids'
 import type { NodeRef } from '../../../shared/model/types'
+import { ChordError } from '../../chord/errors'
+import { RingClient } from '../../rpc/client/client'
 import { GRPC_NETWORK } from '../../rpc/link/grpc-network'
 import { RingServer } from '../../rpc/server/server'
 import { hashId } from '../../rpc/wire/hash'
@@ -135,4 +137,63 @@ test('the command in a warning can be pasted, hides the URL of a collector, and 
     `run: torus-lab node --data ${quoted} --otlp URL --json --join 127.0.0.1:2`
   )
   expect(warningWith('é'.repeat(500))).toMatch(/^[^é]+ run its command with --join 127.0.0.1:2$/)
+})
+
+/** What a client gets from a node: the value, `not found`, or the code of the error. */
+async function answerOf({ address }: NodeRef, key: string): Promise<string> {
+  const client = new RingClient(address)
+  return client
+    .get(key)
+    .then(({ found, value }) => (found ? Buffer.from(value).toString() : 'not found'))
+    .catch((cause: unknown) => ChordError.from(cause).code)
+    .finally(() => client.close())
+}
+
+test('a new node refuses misses with the ring that it joins, until ten minutes after that ring’s restart', async () => {
+  const path = newFolder()
+  const first = await started({ path })
+  const second = await started({ through: first })
+  await first.stop()
+  await second.stop()
+  const again = await started({ path, at: first })
+
+  const now = performance.now.bind(performance)
+  let aheadMs = 400_000
+  const later = vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs)
+  onTestFinished(() => later.mockRestore())
+  const added = await started({ through: again })
+  const answers = () => Promise.all([again, added].map((node) => answerOf(node, 'colour')))
+  expect(await answers()).toEqual(['unavailable', 'unavailable'])
+  aheadMs = 601_000
+  expect(await answers()).toEqual(['not found', 'not found'])
+})
+
+test('no key reads as not found while a returning peer hands in its records, or before a peer of that peer is back', async () => {
+  const paths = [newFolder(), newFolder(), newFolder()] as const
+  const first = await started({ path: paths[0] })
+  const second = await started({ path: paths[1], through: first })
+  const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`)
+  const client = new RingClient(first.address)
+  for (const key of keys) await client.put(key, Buffer.from('saved'))
+  client.close()
+  await first.stop()
+  // The keys end up on a node that the first has never met.
+  const third = await started({ path: paths[2], through: second })
+  await second.stop()
+  await third.stop()
+
+  const again = await started({ path: paths[0], at: first })
+  const answers = new Set<string>()
+  const read = async (): Promise<string[]> => {
+    const all = await Promise.all(keys.map((key) => answerOf(again, key)))
+    for (const one of all) answers.add(one)
+    return [...new Set(all)]
+  }
+  await started({ path: paths[1], at: second, through: again })
+  await expect.poll(again.warning).toMatch(`(${third.address})`)
+  const returning = started({ path: paths[2], at: third, through: again })
+  await expect.poll(read, { interval: 1 }).toEqual(['saved'])
+  await returning
+  expect([...answers]).not.toContain('not found')
+  await expect.poll(() => answerOf(again, 'never written')).toBe('not found')
 })

@@ -61,7 +61,16 @@ export interface NodeFactoryDeps {
 /** The dependencies that nodes do not share. */
 export type PerNodeDeps = Pick<
   NodeDeps,
-  'store' | 'durableState' | 'credentials' | 'hashedIds' | 'machine' | 'ring' | 'warning' | 'isObservable' | 'onFatal'
+  | 'store'
+  | 'durableState'
+  | 'credentials'
+  | 'hashedIds'
+  | 'machine'
+  | 'ring'
+  | 'report'
+  | 'whyIncomplete'
+  | 'isObservable'
+  | 'onFatal'
 >
 
 export class NodeFactory {

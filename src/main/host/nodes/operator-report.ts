@@ -8,7 +8,7 @@ import { clip } from '../../rpc/wire/frames'
 const MAX_SILENT = 8
 
 export interface OperatorReportOptions extends NodeSetup {
-  readonly warning?: (() => string | undefined) | undefined
+  readonly report?: (() => OperatorReport | undefined) | undefined
 }
 
 /** Omits every part that has nothing to say. `diskRefusal` is the store's. */
@@ -17,11 +17,10 @@ export function operatorReportOf(
   diskRefusal: string | null,
   options: OperatorReportOptions
 ): OperatorReport {
-  const warning = options.warning?.()
   const silent = silentPeers.slice(0, MAX_SILENT).map((node) => ({ node, notice: silentText([node], options) }))
   const unserved = waits.length > 0 ? waitsText(waits, options) : diskRefusal && clip(diskRefusal)
   return {
-    ...(warning !== undefined && { warning }),
+    ...options.report?.(),
     ...(unserved !== null && { unserved }),
     ...(silent.length > 0 && { silent })
   }
