@@ -150,6 +150,16 @@ describe.skipIf(!CAN_SWITCH_ACCOUNTS)('another account', () => {
     })
   })
 
+  test.each([
+    ['empty', "''"],
+    ['missing', "readFileSync('no-such-table')"]
+  ])('is served where the tables are %s', async (_, table) => {
+    const preload = `
+      const fs = require('fs'), { readFileSync } = fs
+      fs.readFileSync = (path, ...rest) => String(path).startsWith('/proc/net/tcp') ? ${table} : readFileSync(path, ...rest)`
+    expect(await storesForOther(await start(['node'], preload).prints(/begins a ring: (\S+)/))).toBe(true)
+  })
+
   test("cannot use the link that it reads from the browser's command line", async () => {
     const lab = await startLab(['--nodes=1'])
     const file = join(lab.folder, 'xdg-open.link')

@@ -3,7 +3,9 @@ import { endianness } from 'node:os'
 import { describe, expect, test } from 'vitest'
 import { Callers } from './socket-accounts'
 
-const OWN_UID = process.geteuid?.() ?? 0
+const OWN_UID = 1000
+process.geteuid = () => OWN_UID
+
 const SOCKET = { localAddress: '127.0.0.1', localPort: 0x20f8, remoteAddress: '127.0.0.1', remotePort: 0xc350 }
 const [SERVER, CLIENT] = ['0100007F:20F8', '0100007F:C350']
 const mapped = (end: string) => `0000000000000000FFFF0000${end}`
