@@ -109,6 +109,24 @@ test('lab settings are validated, saved, and applied to the live ring', { tag: '
   await expect.poll(livePeriodMs).toBe(2000)
 })
 
+test(
+  'saving to disk says that it begins at the next start, and offers the export',
+  { tag: ['@ci', '@served'] },
+  async ({ win }) => {
+    const { page } = win
+    const offer = sheet(page).getByRole('button', { name: 'Export live ring' })
+    await page.keyboard.press('Control+,')
+    await expect(sheet(page)).toContainText('A change applies from the next start.')
+    await expect(offer).toHaveCount(0)
+    await sheet(page).getByRole('checkbox', { name: 'Save nodes and keys to disk' }).click()
+    await expect(sheet(page)).toContainText('Saving begins at the next start, so this ring is not saved.')
+    const download = page.waitForEvent('download')
+    await offer.click()
+    const { keys } = JSON.parse(readFileSync(await (await download).path(), 'utf8')) as { keys: unknown[] }
+    expect(keys).toHaveLength(Object.keys(RING_8.keys).length)
+  }
+)
+
 test('Done saves a number with separators, and stays open on one that is not valid', async ({ win, lab }) => {
   const { page } = win
   const keys = sheet(page).getByRole('textbox', { name: 'Sample keys' })
