@@ -45,6 +45,9 @@ export async function isBlank(disk: Disk, prefixes: readonly string[]): Promise<
   return true
 }
 
+/** Whether the disk has its salt, without which no encrypted entry can be read. */
+export const hasSeal = async (disk: Disk): Promise<boolean> => (await first(disk, SEAL)) !== null
+
 class EncryptedDisk implements Disk {
   readonly #disk: Disk
   readonly #key: Buffer

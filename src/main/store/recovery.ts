@@ -11,7 +11,7 @@ import { type Disk, openDisk } from './disk'
 import { DiskError, reasonOf } from './disk-error'
 import { DAMAGED, type DiskStoreOptions, KIND, openDiskStore, type OpenedStore, RECORDS } from './disk-store'
 import { decodeRecord } from './record-codec'
-import { isBlank, unsealed } from './encrypted-disk'
+import { hasSeal, isBlank, unsealed } from './encrypted-disk'
 
 export interface FolderOptions extends DiskStoreOptions {
   /** `folder` names the quarantined folder if the node starts without its data. */
@@ -36,7 +36,7 @@ export async function openOrRecover(
     return await openDiskStore(folder, node, options)
   } catch (cause) {
     if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
-    const isRepaired = await repairCopy(real, copy, node).catch((why: unknown) => {
+    const isRepaired = await repairCopy(real, copy, node, options.passphrase).catch((why: unknown) => {
       throw new DiskError('io', `${cause.message}; not repaired, and left unchanged: ${reasonOf(why)}`, {
         cause: why
       })
@@ -50,10 +50,15 @@ export async function openOrRecover(
 }
 
 /**
- * Copies the folder and runs LevelDB's repair on the copy. Returns whether the copy holds records of the node. Throws
- * I/O errors if it cannot be made.
+ * Copies the folder and runs LevelDB's repair on the copy. Returns whether the copy holds readable records of the
+ * node. Throws I/O errors if it cannot be made.
  */
-async function repairCopy(folder: string, copy: string, node: Id | undefined): Promise<boolean> {
+async function repairCopy(
+  folder: string,
+  copy: string,
+  node: Id | undefined,
+  passphrase: string | undefined
+): Promise<boolean> {
   const discard = (): Promise<void> => rm(copy, { recursive: true, force: true })
   await discard()
   await copyTree(folder, copy).catch(async (cause: unknown) => {
@@ -65,12 +70,17 @@ async function repairCopy(folder: string, copy: string, node: Id | undefined): P
     await ClassicLevel.repair(copy)
     // The files that the repair discarded are also in the quarantined folder.
     await rm(join(copy, 'lost'), { recursive: true, force: true })
-    if (await holdsRecords(copy, node)) return true
+    if ((await holdsRecords(copy, node)) && (passphrase === undefined || (await isSealed(copy)))) return true
   } catch {
     // The repaired copy is unusable too.
   }
   await discard()
   return false
+}
+
+async function isSealed(folder: string): Promise<boolean> {
+  const { disk } = await openDisk(folder, KIND, undefined)
+  return hasSeal(disk).finally(() => disk.close())
 }
 
 /** Renames a folder out of the way, and returns its new path. */
@@ -130,7 +140,7 @@ export async function keysIn(folder: string, passphrase: string | undefined): Pr
   const path = await mkdtemp(join(tmpdir(), 'torus-lab-'))
   try {
     const copy = join(path, 'copy')
-    return (await repairCopy(folder, copy, undefined)) ? await liveKeys(copy, passphrase) : null
+    return (await repairCopy(folder, copy, undefined, passphrase)) ? await liveKeys(copy, passphrase) : null
   } catch {
     return null
   } finally {

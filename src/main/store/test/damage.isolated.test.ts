@@ -178,6 +178,20 @@ test.each([0, 0.5, 0.99])(
   }
 )
 
+test('an encrypted folder whose salt was in a cut table starts empty, instead of being refused', async () => {
+  const folder = join(parent, 'encrypted')
+  const options = { onError: () => undefined, passphrase: 'open sesame' }
+  for (const i of [0, 1]) {
+    const { store } = await openDiskStore(folder, 'a1', options)
+    store.set(recordAt(i))
+    await store.end()
+  }
+  for (const name of readdirSync(folder)) if (name.endsWith('.ldb')) truncateSync(join(folder, name), 100)
+  const { store } = await openOrRecover(folder, 'a1', options)
+  expect(store.size).toBe(0)
+  await store.end()
+})
+
 test('a crash in the middle of a write raises no alarm', async () => {
   const { folder, file } = copyOf('log', '.log')
   // A torn, unacknowledged write: its header claims more bytes than follow.
