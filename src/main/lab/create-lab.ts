@@ -64,7 +64,10 @@ export function createLab(options: CreateLabOptions): Lab {
     allowAnyone,
     threads
   } = options
-  const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder)
+  const usualDataDir = settingsFolder === undefined || dataDir !== undefined ? undefined : join(settingsFolder, 'data')
+  const opened = settingsFolder === undefined ? inMemorySettings() : openSettings(settingsFolder, usualDataDir)
+  // It is fixed for the run. Otherwise a host that restarts would save its nodes into the folder of another ring.
+  const folder = dataDir ?? (opened.view().kept.keepData ? usualDataDir : null) ?? null
   const settingsFile = options.replicas === undefined ? opened : withReplicas(opened, options.replicas)
   const start = labStart()
   const { startedAt } = start
@@ -88,8 +91,6 @@ export function createLab(options: CreateLabOptions): Lab {
     version,
     atMs,
     connect: (current, inMemory) => {
-      const keeps = settingsFile.view().kept.keepData && settingsFolder !== undefined
-      const folder = dataDir ?? (keeps ? join(settingsFolder, 'data') : null)
       return new HostPool({
         settings: current,
         startedAt,

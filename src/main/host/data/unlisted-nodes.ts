@@ -9,7 +9,7 @@ import { hashId } from '../../rpc/wire/hash'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
 
 /** Names that a lab creates there. */
-const OURS = /^(lab|nodes|nodes\.before|lab\.damaged-\d+)$/
+const OURS = /^(lab|nodes|nodes\.(before|replaced|interrupted-\d+)|lab\.damaged-\d+|(reset|forget)-in-progress)$/
 /** The start of the dynamic port range. A node picks another port if its own is in use. */
 const FIRST_PORT = 49_152
 
@@ -58,9 +58,22 @@ async function bitsOf(folder: string, ids: readonly Id[]): Promise<number> {
   return widest
 }
 
-/** Node folders are named by their ids, which all have the same length. */
+/** Whether a data folder has any node's folder. False if it cannot be read. */
+export function holdsRing(folder: string): boolean {
+  try {
+    return idsIn(folder).length > 0
+  } catch {
+    return false
+  }
+}
+
+/** The node folders in `parent`, which are named by their ids. */
+export function nodeFoldersIn(parent: string): Id[] {
+  return existsSync(parent) ? readdirSync(parent).filter((name) => /^[0-9a-f]{1,40}$/.test(name)) : []
+}
+
+/** The ids of one ring all have the same length. */
 function idsIn(folder: string): Id[] {
-  const nodesFolder = join(folder, 'nodes')
-  const names = existsSync(nodesFolder) ? readdirSync(nodesFolder).filter((name) => /^[0-9a-f]{1,40}$/.test(name)) : []
+  const names = nodeFoldersIn(join(folder, 'nodes'))
   return names.filter((name) => name.length === names[0]?.length).sort()
 }

@@ -14,6 +14,7 @@ import { wholeText } from '../../../shared/util/text'
 import { readBySchema } from '../../util/commented-json'
 import { readTextFileSync } from '../../util/regular-file'
 import { isSymbolicLink, writeNamed, writeWhole } from '../../util/write-whole'
+import { holdsRing } from '../../host/data/unlisted-nodes'
 import { LabFailure } from '../../host/protocol/failure'
 import { readSettings } from './read-settings'
 import { type SettingsFile, SettingsStore } from './settings-store'
@@ -32,11 +33,21 @@ interface Content {
   readonly problem: string | null
 }
 
-/** Opens a folder's settings. The view reports ignored settings, and an unreadable file, which is quarantined. */
-export function openSettings(folder: string): SettingsFile {
+/**
+ * Opens a folder's settings. The view reports ignored settings, and an unreadable file, which is quarantined. It also
+ * reports a ring in `dataDir` that stays closed only because `keepData` has its default.
+ */
+export function openSettings(folder: string, dataDir?: string): SettingsFile {
   const file = join(folder, FILE)
-  const { settings, problem } = read(file)
-  return new SettingsStore(settings, { file, write: (next, before) => write(file, next, before) }, problem)
+  const { text, settings, problem } = read(file)
+  const isOffByDefault =
+    !settings.keepData && (text === null || readBySchema(z.looseObject({}), text)['keepData'] !== false)
+  const closedRing =
+    dataDir !== undefined && isOffByDefault && holdsRing(dataDir)
+      ? `saving is off, so the saved ring in ${dataDir} is not open (to open it, turn on "Save nodes and keys to disk" in the settings, and restart the lab)`
+      : null
+  const problems = [problem, closedRing].filter((one) => one !== null).join('; ') || null
+  return new SettingsStore(settings, { file, write: (next, before) => write(file, next, before) }, problems)
 }
 
 function read(file: string): Content {

@@ -20,6 +20,46 @@ const file = () => join(folder, 'settings.json')
 const written = (content: unknown) =>
   writeFileSync(file(), typeof content === 'string' ? content : JSON.stringify(content))
 
+describe('a saved ring whose settings are lost', () => {
+  const labOf = (dataDir?: string) => {
+    const lab = createLab({
+      connect: (options) => new InlineHost(options),
+      protoDir: PROTO_DIR,
+      settingsFolder: folder,
+      dataDir
+    })
+    onTestFinished(() => lab.close())
+    return lab
+  }
+  const problemOf = async (dataDir?: string) => (await ok(labOf(dataDir), 'settings.get', {})).problem
+
+  beforeEach(async () => {
+    const lab = labOf(join(folder, 'data'))
+    await ok(lab, 'lab.start', { count: 1, sampleKeys: 3 })
+    await lab.close()
+  })
+
+  it.each(['', '{}', '{"keepData": "yes"}'])(
+    'is named at every start with the file “%s”, until the advice is followed',
+    async (text) => {
+      written(text)
+      for (const _run of [1, 2])
+        expect(await problemOf()).toContain(
+          `the saved ring in ${join(folder, 'data')} is not open (to open it, turn on`
+        )
+      await ok(labOf(), 'settings.set', { keepData: true })
+      expect(await problemOf()).toBeNull()
+      expect((await ok(labOf(), 'lab.reopen', {})).nodes).toHaveLength(1)
+    }
+  )
+
+  it('is not named if the user has turned saving off, or has chosen a folder', async () => {
+    expect(await problemOf(join(folder, 'data'))).toBeNull()
+    written({ keepData: false })
+    expect(await problemOf()).toBeNull()
+  })
+})
+
 describe('a settings file', () => {
   it('does not exist at first, and later holds what was saved', () => {
     const keeper = openSettings(folder)
