@@ -1,6 +1,7 @@
 import { defaultCount } from '../../shared/ring/ids'
 import { MAX_BITS } from '../../shared/ring/limits'
 import type { NodeView } from '../../shared/model/types'
+import { capitalized } from '../../shared/util/words'
 import type { LabApi } from './lab-api'
 import { beginOpening } from './opening'
 import { OptionError, type RingFlags } from '../startup/options'
@@ -82,4 +83,4 @@ function restoredSummary(up: number, down: number): string {
   return `${back}${down === 0 ? '.' : `; ${down} that ${down === 1 ? 'was' : 'were'} down ${down === 1 ? 'stays' : 'stay'} on the list.`}`
 }
 
-const punctuated = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
+const punctuated = (text: string): string => `${capitalized(text)}.`

@@ -7,6 +7,7 @@ import { failureOf, LabFailure } from '../host/protocol/failure'
 import type { HostOp, HostRequest, HostResponse, HttpPorts } from '../host/protocol/operations'
 import type { CommandTable } from './commands/types'
 import { commandTable } from './commands'
+import { DeletedFolders } from './health/deleted-folders'
 import { PartitionKeys } from './health/partition-keys'
 import { ringEnded } from './host-client'
 import { labClient } from './lab-client'
@@ -32,7 +33,11 @@ export class Lab {
     const { model, host } = this.#context
     this.model = model
     this.unsavedWork = this.#context.unsavedWork
-    this.#monitors = [options.system?.monitorForeignNodes(model), new PartitionKeys(model, host)]
+    this.#monitors = [
+      options.system?.monitorForeignNodes(model),
+      new PartitionKeys(model, host),
+      new DeletedFolders(model, host)
+    ]
     this.#tableOf = (lab) => {
       const table = commandTable(lab, labClient(this))
       return { ...table, ...overrides(table) }

@@ -3,6 +3,7 @@
  * read-only or out of file handles still holds all its data.
  */
 import { messageOf } from '../../shared/util/errors'
+import { FOLDER_DELETED } from '../../shared/wording/node-problems'
 import { ChordError } from '../chord/errors'
 
 export type DiskErrorReason =
@@ -33,7 +34,7 @@ export class DiskError extends ChordError {
 
 /** The error for a folder that disappeared while it was open. */
 export const deletedError = (folder: string): DiskError =>
-  new DiskError('io', `data folder was deleted or moved: ${folder} (move it back, or export the keys and restore them)`)
+  new DiskError('io', `${FOLDER_DELETED}: ${folder} (move it back, or export the keys and restore them)`)
 
 /** Advice by system error. LevelDB passes on only the message of POSIX or Windows; Node also has the code. */
 const REMEDIES: readonly [RegExp, string][] = [

@@ -49,13 +49,16 @@ export interface DiskIdentity {
 
 type Level = ClassicLevel<string, Uint8Array>
 
-/** Opens or creates the folder. If `of` is undefined, any owner is accepted. Throws DiskError. */
+/**
+ * Opens or creates the folder. If `of` is undefined, any owner is accepted. `hasLostWrites`: the database lacks a
+ * write that the summary file records. Throws DiskError.
+ */
 export async function openDisk(
   folder: string,
   kind: string,
   of: string | undefined,
   onError?: (text: string) => void
-): Promise<{ disk: Disk; identity: DiskIdentity | null }> {
+): Promise<{ disk: Disk; identity: DiskIdentity | null; hasLostWrites: boolean }> {
   const content = checkFolder(folder)
   const repaired = await repairFiles(folder, 'all').catch((cause: unknown) => {
     throw diskError(folder, cause)
@@ -70,9 +73,11 @@ export async function openDisk(
     const identity = content === 'level' ? await identityOf(level, folder, kind) : null
     if (identity !== null && of !== undefined && identity.of !== of)
       throw new DiskError('foreign', `data folder belongs to ${identity.of}, not to ${of}: ${folder}`)
-    const disk = new LevelDisk(level, folder, newest(await level.get(SUM), folder))
+    const [inside, beside] = [sumIn(await level.get(SUM)), readSumFile(folder)]
+    const hasLostWrites = beside.number > inside.number
+    const disk = new LevelDisk(level, folder, hasLostWrites ? beside : inside)
     if (identity === null && of !== undefined) await disk.write([claimFor(kind, of)])
-    return { disk, identity }
+    return { disk, identity, hasLostWrites }
   } catch (cause) {
     await level.close()
     throw diskError(folder, cause, lacksManifest(folder) || namesBadTable(folder, cause))
@@ -227,13 +232,6 @@ interface Sum {
 function textOf({ number, text }: Sum): string {
   const body = Buffer.from(`${number} ${text}`)
   return `${body.toString()} ${crcOf(body, 0, body.length)}\n`
-}
-
-/** The newer of the summaries in the database and in the file. */
-function newest(among: Uint8Array | undefined, folder: string): Sum {
-  const inside = sumIn(among)
-  const beside = readSumFile(folder)
-  return beside.number > inside.number ? beside : inside
 }
 
 const sumIn = (bytes: Uint8Array | undefined): Sum => parsed(Buffer.from(bytes ?? []).toString())

@@ -4,7 +4,7 @@ import type { Request } from '../../shared/api/contract'
 import { DEFAULT_NODES, DEFAULT_SAMPLE_KEYS } from '../../shared/ring/limits'
 import type { SettingsView } from '../../shared/api/settings'
 import { sendRequest } from '../state/queries/session'
-import { failureMessage, startLab } from './lab'
+import { failureMessage, requestOrToast, startLab } from './lab'
 import { windowStore } from '../state/window/lab'
 import { DEFAULT_PREFERENCES } from '../state/window/preferences'
 import { prefer, toast } from './window'
@@ -71,6 +71,14 @@ export async function startUsualRing(): Promise<void> {
   await settled
   const { nodes, sampleKeys } = usualRing(windowStore.get())
   await startLab(nodes, sampleKeys)
+}
+
+/** After a failed start, opens the saved ring, or starts the usual one if none is saved. */
+export async function retryStart(): Promise<void> {
+  const opened = await requestOrToast('lab.reopen', {})
+  if (opened === null) return
+  for (const error of opened.troubles ?? []) toast('bad', failureMessage({ message: error }))
+  if (opened.nodes.length + opened.down === 0) await startUsualRing()
 }
 
 const apply = (settings: SettingsView): void => windowStore.update((state) => ({ ...state, settings }))

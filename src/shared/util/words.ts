@@ -15,6 +15,9 @@ export function plural(n: number, noun: string, nouns = `${noun}s`): string {
 export const withRepeats = (text: string, times: number): string =>
   times === 1 ? text : `${text} · ${count(times)} times`
 
+/** The text with its first letter in upper case. */
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
+
 /** One decimal and a space: `0.8 s`. */
 export function seconds(ms: number): string {
   return `${(Math.max(0, ms) / 1000).toFixed(1)} s`

@@ -3,6 +3,9 @@
 /** The headline of a disk that is full, failing or gone. */
 export const DISK_REFUSAL = 'disk is refusing writes'
 
+/** The first of that headline's details if the node's folder is gone. */
+export const FOLDER_DELETED = 'data folder was deleted or moved'
+
 /** The headline of a node that no longer accepts the lab's token. */
 export const TOKEN_EXPIRED = 'token expired'
 

@@ -1,8 +1,18 @@
 /** Whenever the program exits, and whatever options it starts with, the next run finds an intact ring on disk. */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeFileSync
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { recordOf } from '../../store/test/store-contract'
 import { DataFolder } from './data-folder'
 import { Manifest } from './manifest'
@@ -75,7 +85,7 @@ test('an interrupted replacement restores the old ring, and a finished one leave
   expect(await found(copyOf(folder))).toEqual(OLD_RING)
   await fill(data, NEW, 'new')
   expect(await found(copyOf(folder))).toEqual(OLD_RING)
-  await data.endReplacing()
+  await data.endReplacing(true)
   expect(await found(copyOf(folder))).toEqual(NEW_RING)
   await data.close()
   expect(await found(folder)).toEqual(NEW_RING)
@@ -104,9 +114,47 @@ test('a program that exits between two steps of a replacement leaves one ring in
   await fill(data, NEW, 'new')
   await data.close()
   const stored = await Manifest.open(late, SETTINGS)
-  await stored.endReplacing()
+  await stored.endReplacing(true)
   await stored.close()
   expect(await found(late)).toEqual(NEW_RING)
+})
+
+test.each([
+  [true, ['b2.damaged-1']],
+  [false, ['a1.forgotten-1', 'b2.damaged-1', 'b2.forgotten-1']]
+])('a reset with erase: %s that fails halfway is finished by the next run', async (erase, names) => {
+  const folder = copyOf(made)
+  const data = await DataFolder.open(folder, SETTINGS)
+  const clear = vi.spyOn(Manifest.prototype, 'clear').mockRejectedValueOnce(new Error('disk failed'))
+  await expect(data.reset(erase)).rejects.toThrow('disk failed')
+  clear.mockRestore()
+  await data.close()
+  if (erase) cpSync(join(made, 'nodes', 'a1'), join(folder, 'nodes', 'a1'), { recursive: true })
+  expect(await found(folder)).toMatchObject({ ids: [], names })
+  expect(readdirSync(folder).sort()).toEqual(['lab', 'nodes'])
+})
+
+test('a manifest that lost the end of a replacement does not bring back the old list', async () => {
+  const folder = copyOf(made)
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.beginReplacing()
+  await fill(data, NEW, 'new')
+  await data.endReplacing(true)
+  await data.close()
+  for (const name of readdirSync(join(folder, 'lab')))
+    if (name.endsWith('.log')) truncateSync(join(folder, 'lab', name))
+  expect(await found(folder)).toEqual(NEW_RING)
+})
+
+test('an interrupted replacement restores the old ring even if the manifest is damaged', async () => {
+  const folder = copyOf(made)
+  const data = await DataFolder.open(folder, SETTINGS)
+  await data.beginReplacing()
+  await fill(data, NEW, 'new')
+  await data.close()
+  writeFileSync(join(folder, 'lab', 'CURRENT'), 'nonsense')
+  expect(await found(folder)).toEqual(OLD_RING)
+  expect(readdirSync(join(folder, 'nodes.interrupted-1')).sort()).toEqual(NEW)
 })
 
 test('an undo restores the replaced ring, never an unknown folder', async () => {

@@ -1,9 +1,9 @@
 /**
  * The folder where a lab saves its nodes between runs. It holds the manifest and one folder of records per node, and
  * only one lab can open it at a time. Folders with records are deleted in two cases only: the user asked for it
- * (`forget`), or a replacement ring has been saved (`endReplacing`). Anything else that is in the way is quarantined.
+ * (`forget`, `reset`), or a replacement ring has been saved (`endReplacing`). Anything else that is in the way is quarantined.
  */
-import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { makePrivateFolders } from '../../util/make-folders'
 import { renameOver } from '../../util/rename-over.mjs'
@@ -24,13 +24,20 @@ import {
 } from '../../store/recovery'
 import type { ManagedStore } from '../../store/managed-store'
 import { FolderFailure, LabFailure } from '../protocol/failure'
-import { unlistedNodes, foreignFilesIn } from './unlisted-nodes'
-import { Manifest } from './manifest'
+import { foreignFilesIn, nodeFoldersIn, unlistedNodes } from './unlisted-nodes'
+import { asFailure, unusable } from './failures'
+import { type Manifest, openManifest } from './manifest'
 import type { ManifestData, ManifestNode } from '../protocol/manifest-data'
 import { inParallel } from '../../util/parallel'
 
 /** How many folders are inspected concurrently. */
 const FOLDERS_AT_ONCE = 8
+
+/**
+ * An empty file with one of these names commits a reset, which `finishReset` then carries out, if need be in the next
+ * run. Unlike a write to the manifest, it needs no free space, and a reset is how users free a full disk.
+ */
+const RESET_MARKS = { erase: 'reset-in-progress', keep: 'forget-in-progress' }
 
 export class DataFolder {
   readonly #folder: string
@@ -42,6 +49,7 @@ export class DataFolder {
   readonly #opening = new Set<Promise<ManagedStore>>()
   /** The passphrase check, which runs before the first store opens. */
   #fits: Promise<void> | null = null
+  #resetting: Promise<unknown> = Promise.resolve()
   #isClosed = false
   /** Describes what was wrong with the manifest. */
   problem: string | null = null
@@ -60,14 +68,16 @@ export class DataFolder {
     })
     try {
       const data = new DataFolder(folder, manifest)
-      // The program may have exited in the middle of replacing a ring.
+      // The program may have exited in the middle of replacing or resetting a ring.
       await data.undoReplacing()
+      if (manifest.isNew) data.#unparkUnlisted()
       await data.#clearReplaced(manifest)
+      await data.finishReset()
       await data.#compare(manifest)
       return data
     } catch (cause) {
       await manifest.close()
-      throw new LabFailure('unavailable', `data folder cannot be used: ${folder}: ${reasonOf(cause)}`, { cause })
+      throw cause instanceof LabFailure ? cause : unusable(folder, cause)
     }
   }
 
@@ -112,6 +122,11 @@ export class DataFolder {
   /** Whether the manifest has disappeared since the folder was opened. */
   get isDeleted(): boolean {
     return !hasDatabase(join(this.#folder, 'lab'))
+  }
+
+  /** The listed nodes whose databases are still there. */
+  get intact(): Id[] {
+    return (this.session?.nodes ?? []).map(({ id }) => id).filter((id) => hasDatabase(this.folderOf(id)))
   }
 
   /** Whether the node has a folder. */
@@ -218,16 +233,48 @@ export class DataFolder {
    * otherwise. Returns a message for each folder whose records stay.
    */
   async forget(nodes: readonly Id[], erase: boolean): Promise<string[]> {
-    const left = await this.#remove(nodes, erase)
+    const left = await this.#remove(this.#nodes, nodes, () => erase)
     await this.#manifest?.unlist(nodes)
+    return left
+  }
+
+  /** Forgets all nodes, or none if the program exits too early. Throws LabFailure. */
+  async reset(erase: boolean): Promise<string[]> {
+    try {
+      writeFileSync(join(this.#folder, erase ? RESET_MARKS.erase : RESET_MARKS.keep), '')
+    } catch (cause) {
+      throw unusable(this.#folder, cause)
+    }
+    return this.finishReset()
+  }
+
+  /** Completes a reset that has begun, if there is one. No node may start before that. Throws LabFailure. */
+  finishReset(): Promise<string[]> {
+    const finished = this.#resetting.then(() => this.#finishReset())
+    this.#resetting = finished.catch(() => undefined)
+    return finished.catch((cause: unknown) => {
+      throw unusable(this.#folder, cause)
+    })
+  }
+
+  async #finishReset(): Promise<string[]> {
+    const marks = Object.values(RESET_MARKS).filter((name) => existsSync(join(this.#folder, name)))
+    if (this.#manifest === null || marks.length === 0) return []
+    const erased = new Set(marks.includes(RESET_MARKS.erase) ? this.#manifest.session.nodes.map(({ id }) => id) : [])
+    const left = await this.#remove(this.#nodes, nodeFoldersIn(this.#nodes), (node) => erased.has(node))
+    await this.#manifest.clear()
+    for (const name of marks) rmSync(join(this.#folder, name))
+    this.problem = null
     return left
   }
 
   /** Parks the current node folders, so that a new ring starts with fresh ones. */
   async beginReplacing(): Promise<void> {
     await this.released()
+    await this.finishReset()
     // It belongs to an older ring, and an undo must restore the current one.
-    if (existsSync(this.#before)) throw new LabFailure('conflict', `folder is in the way: ${this.#before}`)
+    const leftover = [this.#before, this.#replaced].find((path) => existsSync(path))
+    if (leftover !== undefined) throw new LabFailure('conflict', `folder is in the way: ${leftover}`)
     await this.#manifest?.beginReplacing()
     // Create it even for an empty ring: an undo uses the parked folder to tell which nodes are new.
     makePrivateFolders(this.#nodes)
@@ -245,10 +292,18 @@ export class DataFolder {
     await this.#manifest.undoReplacing()
   }
 
-  /** The new ring is saved, so the old one can be deleted. */
-  async endReplacing(): Promise<void> {
-    await this.#manifest?.endReplacing()
-    if (this.#manifest !== null) await this.#clearReplaced(this.#manifest)
+  /** Without a manifest, only the parked folder tells that a replacement was under way. Its ring is the whole one. */
+  #unparkUnlisted(): void {
+    if (!existsSync(this.#before)) return
+    if (existsSync(this.#nodes)) quarantine(this.#nodes, 'interrupted')
+    renameOver(this.#before, this.#nodes)
+  }
+
+  /** The new ring is saved, so the old one is forgotten, as by `forget`. */
+  async endReplacing(erase: boolean): Promise<string[]> {
+    await this.#manifest?.endReplacing(erase)
+    this.problem = null
+    return this.#manifest === null ? [] : this.#clearReplaced(this.#manifest)
   }
 
   /** Closes all stores and the manifest, which lets another lab open the folder. */
@@ -257,6 +312,7 @@ export class DataFolder {
     const opened = await Promise.allSettled(this.#opening)
     for (const one of opened) if (one.status === 'fulfilled') await one.value.end()
     await this.released()
+    await this.#resetting
     await this.#manifest?.close()
   }
 
@@ -268,59 +324,57 @@ export class DataFolder {
     return join(this.#folder, 'nodes.before')
   }
 
+  get #replaced(): string {
+    return join(this.#folder, 'nodes.replaced')
+  }
+
   /** The path of a node's folder, which need not exist. */
   folderOf(node: Id): string {
     return join(this.#nodes, node)
   }
 
-  /** Deletes the nodes of a replaced ring and moves any other files back. A failure is retried at the next start. */
-  async #clearReplaced(manifest: Manifest): Promise<void> {
-    if (manifest.replaced === null) return
+  /** Forgets the nodes of a replaced ring and moves any other files back. A failure is retried at the next start. */
+  async #clearReplaced(manifest: Manifest): Promise<string[]> {
+    const { replaced } = manifest
+    if (replaced === null && !existsSync(this.#replaced)) return []
     try {
       makePrivateFolders(this.#nodes)
-      for (const node of manifest.replaced) rmSync(join(this.#before, node), { recursive: true, force: true })
-      const others = existsSync(this.#before) ? readdirSync(this.#before) : []
-      for (const name of others) renameOver(join(this.#before, name), free(join(this.#nodes, name)))
-      rmSync(this.#before, { recursive: true, force: true })
+      // A ring that is being deleted must not be mistaken for a parked one.
+      if (replaced !== null && existsSync(this.#before)) renameOver(this.#before, this.#replaced)
+      for (const node of replaced ?? []) rmSync(join(this.#replaced, node), { recursive: true, force: true })
+      const left = await this.#remove(this.#replaced, nodeFoldersIn(this.#replaced), () => false)
+      const others = existsSync(this.#replaced) ? readdirSync(this.#replaced) : []
+      for (const name of others) renameOver(join(this.#replaced, name), free(join(this.#nodes, name)))
+      rmSync(this.#replaced, { recursive: true, force: true })
       await manifest.cleared()
+      return left
     } catch {
       // The manifest still lists them as replaced.
+      return []
     }
   }
 
-  /** Deletes folders without records and, with `erase`, all folders that are not in use. */
-  async #remove(nodes: readonly Id[], erase: boolean): Promise<string[]> {
+  /** Deletes the folders in `parent` that have no records or are to be erased, and quarantines the others. Skips any in use. */
+  async #remove(parent: string, nodes: readonly Id[], isErased: (node: Id) => boolean): Promise<string[]> {
     await this.released()
     const left: string[] = []
-    await inParallel(
-      nodes.filter((node) => this.has(node)),
-      FOLDERS_AT_ONCE,
-      async (node) => {
-        const folder = this.folderOf(node)
-        try {
-          const isFull = await holdsRecords(folder, node).catch((cause: unknown) => {
-            if (cause instanceof DiskError && cause.why !== 'in-use') return true
-            throw cause
-          })
-          if (erase || !isFull) rmSync(folder, { recursive: true, force: true })
-          else left.push(`records of ${node} stay on disk: ${quarantine(folder, 'forgotten')}`)
-        } catch (cause) {
-          left.push(`records of ${node} stay on disk: ${reasonOf(cause)}`)
-        }
+    await inParallel(nodes, FOLDERS_AT_ONCE, async (node) => {
+      const folder = join(parent, node)
+      if (!existsSync(folder)) return
+      try {
+        const isFull = await holdsRecords(folder, node).catch((cause: unknown) => {
+          if (cause instanceof DiskError && cause.why !== 'in-use') return true
+          throw cause
+        })
+        if (isErased(node) || !isFull) return rmSync(folder, { recursive: true, force: true })
+        const path = free(`${this.folderOf(node)}.forgotten-1`)
+        renameOver(folder, path)
+        left.push(`records of ${node} stay on disk: ${path}`)
+      } catch (cause) {
+        left.push(`records of ${node} stay on disk: ${reasonOf(cause)}`)
       }
-    )
+    })
     return left
-  }
-}
-
-/** Opens the manifest. A damaged one is quarantined, because the node folders hold most of its information. */
-async function openManifest(folder: string, settings: LabSettings): Promise<Manifest> {
-  try {
-    return await Manifest.open(folder, settings)
-  } catch (cause) {
-    if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
-    quarantine(join(folder, 'lab'), 'damaged')
-    return Manifest.open(folder, settings)
   }
 }
 
@@ -328,10 +382,4 @@ async function openManifest(folder: string, settings: LabSettings): Promise<Mani
 export function foreign(folder: string, [first = '', ...others]: readonly string[]): string {
   const more = others.length === 0 ? '' : ` and ${others.length} more`
   return `folder holds something else: ${folder}: ${first}${more} (choose an empty or new folder)`
-}
-
-function asFailure(cause: unknown): LabFailure {
-  if (!(cause instanceof DiskError)) throw cause
-  const code = cause.why === 'in-use' ? 'conflict' : cause.why === 'io' ? 'unavailable' : 'invalid'
-  return new LabFailure(code, cause.message, { cause })
 }

@@ -10,6 +10,7 @@ import { isSameVariant, type RingVariant, variantOf, withVariant } from '../../.
 import { type Disk, type DiskWrite, openDisk } from '../../store/disk'
 import { DiskError } from '../../store/disk-error'
 import { RETRY_MS } from '../../store/disk-store'
+import { quarantine } from '../../store/recovery'
 import { type ManifestData, type ManifestNode, manifestSchema } from '../protocol/manifest-data'
 
 const KIND = 'torus-lab session'
@@ -45,9 +46,11 @@ export class Manifest {
 
   /** Opens or creates the manifest in a data folder. Throws DiskError. */
   static async open(folder: string, settings: LabSettings): Promise<Manifest> {
-    const { disk } = await openDisk(join(folder, 'lab'), KIND, 'lab')
+    const { disk, hasLostWrites } = await openDisk(join(folder, 'lab'), KIND, 'lab')
     const manifest = new Manifest(disk, ringSettings(settings))
     try {
+      // An older list may name a ring that has since been reset or replaced.
+      if (hasLostWrites) throw new DiskError('damaged', `list of nodes lacks its newest changes: ${folder}`)
       const read = async <T>(key: string, schema: z.ZodType<T>): Promise<T | null> => {
         for await (const [rest, bytes] of disk.entries(key)) if (rest === '') return parsed(folder, bytes, schema)
         return null
@@ -129,6 +132,12 @@ export class Manifest {
     return this.#save()
   }
 
+  /** Unlists all nodes. Rejects with the disk's error. */
+  async clear(): Promise<void> {
+    await this.#write({ type: 'put', key: SESSION, value: bytesOf({ ...this.session, nodes: [] }) })
+    this.#nodes.clear()
+  }
+
   /** Starts a new ring. The current one stays listed until the replacement ends or is undone. */
   async beginReplacing(): Promise<void> {
     const before = this.session
@@ -145,9 +154,9 @@ export class Manifest {
     this.#before = null
   }
 
-  /** Commits the new ring. The old ring's data may now be deleted. */
-  async endReplacing(): Promise<void> {
-    const replaced = (this.#before?.nodes ?? []).map(({ id }) => id)
+  /** Commits the new ring. With `erase`, the old ring's data may now be deleted. */
+  async endReplacing(erase: boolean): Promise<void> {
+    const replaced = erase ? (this.#before?.nodes ?? []).map(({ id }) => id) : []
     await this.#write(
       { type: 'put', key: SESSION, value: bytesOf(this.session) },
       { type: 'put', key: REPLACED, value: bytesOf(replaced) },
@@ -181,8 +190,7 @@ export class Manifest {
     this.#nextSave ??= this.#saving = this.#saving.then(() => {
       this.#nextSave = null
       clearTimeout(this.#retry)
-      // By this summary the disk tells the folder from another ring's at the same path.
-      return this.#disk.write([{ type: 'put', key: SESSION, value: bytesOf(this.session) }], this.#ringId).catch(() => {
+      return this.#disk.write([{ type: 'put', key: SESSION, value: bytesOf(this.session) }], this.#sum).catch(() => {
         this.#retry = setTimeout(() => void this.#save(), RETRY_MS)
         this.#retry.unref()
       })
@@ -193,7 +201,23 @@ export class Manifest {
   /** Rejects with the disk's error. */
   async #write(...batch: DiskWrite[]): Promise<void> {
     await this.#saving
-    await this.#disk.write(batch)
+    await this.#disk.write(batch, this.#sum)
+  }
+
+  /** With a summary, the disk notices a lost write, and tells the folder from another ring's at the same path. */
+  get #sum(): string {
+    return this.#ringId || 'none'
+  }
+}
+
+/** Opens the manifest. A damaged one is quarantined, because the node folders hold most of its information. */
+export async function openManifest(folder: string, settings: LabSettings): Promise<Manifest> {
+  try {
+    return await Manifest.open(folder, settings)
+  } catch (cause) {
+    if (!(cause instanceof DiskError) || cause.why !== 'damaged') throw cause
+    quarantine(join(folder, 'lab'), 'damaged')
+    return Manifest.open(folder, settings)
   }
 }
 

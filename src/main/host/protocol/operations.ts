@@ -206,22 +206,28 @@ export interface ProcessFolderRequest {
 
 /** Operations on the data folder. */
 interface DiskOps {
-  /** The saved nodes and ring settings of the previous run. `problem`: what was wrong with them. */
+  /**
+   * The saved nodes and ring settings of the previous run. `problem`: what was wrong with them. `intact`: the
+   * nodes whose folders are still there.
+   */
   session: {
     request: Record<string, never>
-    response: { session: ManifestData | null; problem?: string | null; isDeleted?: boolean }
+    response: { session: ManifestData | null; problem?: string | null; isDeleted?: boolean; intact?: Id[] }
   }
   /** The live keys in the folders of down nodes, which are named by node id; null for a folder that cannot be read. */
   savedKeys: { request: { folders: string[] }; response: { keys: (string[] | null)[] } }
   /** Prepares the folder of a node that is about to start in its own process. */
   processFolder: { request: ProcessFolderRequest; response: ProcessFolder }
-  /** Removes forgotten nodes from the manifest, and with `erase` their data. `left`: which records stay, and where. */
-  unlist: { request: { nodes: Id[]; erase: boolean }; response: { left: string[] } }
   /**
-   * Replaces the ring on disk, whose nodes have stopped. After `begin`, `end` deletes the old ring and `undo` restores
+   * Removes forgotten nodes from the manifest, and with `erase` their data. `all` is atomic. `left`: which records stay,
+   * and where.
+   */
+  unlist: { request: { nodes: Id[] | 'all'; erase: boolean }; response: { left: string[] } }
+  /**
+   * Replaces the ring on disk, whose nodes have stopped. After `begin`, `end` unlists the old ring and `undo` restores
    * it. After a crash, the next run finds one of the two intact.
    */
-  replace: { request: { step: 'begin' | 'undo' | 'end' }; response: Record<string, never> }
+  replace: { request: { step: 'begin' | 'undo' } | { step: 'end'; erase: boolean }; response: { left: string[] } }
 }
 
 /** Operations that control the whole ring: clock, faults and settings. */

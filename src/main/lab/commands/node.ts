@@ -16,6 +16,7 @@ import { machineWords, nodesOf, startOf } from '../virtual-nodes'
 import { findNode, notIn, readId } from '../node-lookup'
 import { warnOfLeave } from './order'
 import { startNodes } from '../ring/ring-start'
+import { checkSavedRing } from '../ring/saved-ring'
 
 /** Throws LabFailure if `count` more nodes would exceed a limit. */
 export function checkCapacity(lab: LabContext, count: number): void {
@@ -106,9 +107,10 @@ function addNode(
   checkPort(lab, port)
   const nodes = id === null ? [] : [id]
   const what = process ? 'add 1 in its own process' : 'add 1'
-  return lab.act('node.add', what, nodes, () =>
-    mostKeys ? addWithMostKeys(lab) : lab.host.call('add', { id, port, process })
-  )
+  return lab.act('node.add', what, nodes, async () => {
+    await checkSavedRing(lab)
+    return mostKeys ? addWithMostKeys(lab) : lab.host.call('add', { id, port, process })
+  })
 }
 
 /** The node that `text` names. It must be hung, or one that the health reports as silent, even if it is not listed. */

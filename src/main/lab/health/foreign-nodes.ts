@@ -69,7 +69,7 @@ export class ForeignNodeMonitor {
     if (this.#known.length > AT_ONCE) this.#known = [...this.#known.slice(AT_ONCE), ...polled]
     // Set the timer before publishing: a subscriber may find that no foreign node is left.
     if (this.#known.length > 0) this.#timer = setTimeout(() => void this.#round(), ROUND_MS)
-    if (JSON.stringify([...this.#reports]) !== before) this.#model.setReports(new Map(this.#reports))
+    if (JSON.stringify([...this.#reports]) !== before) this.#model.setFindings({ reports: new Map(this.#reports) })
   }
 
   async #poll({ id, address, kind }: Peer): Promise<ForeignNodeReport> {

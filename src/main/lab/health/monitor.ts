@@ -40,7 +40,7 @@ import {
   withFaults,
   withForeignNodes
 } from './summary'
-import { silentNodes, unservedRanges, withProblems, withSilent, withWaits } from './unserved'
+import { failedStart, silentNodes, unservedRanges, withProblems, withSilent, withWaits } from './unserved'
 import { countOwnerless } from './ownerless'
 import { IdealRing } from '../../invariants/ideal-ring'
 import { hasUnknownCounts } from '../../../shared/model/key-counts'
@@ -54,7 +54,7 @@ export interface LossInput {
 
 /** The pointers that a foreign node reports, and the violations observed in it. */
 export type ForeignNodeReport = Pick<ForeignNodeView, 'predecessor' | 'successors' | 'flaws'>
-export type ForeignNodeReports = ReadonlyMap<Id, ForeignNodeReport>
+type ForeignNodeReports = ReadonlyMap<Id, ForeignNodeReport>
 
 /** Everything that the health depends on. */
 export interface HealthInput {
@@ -78,7 +78,14 @@ export interface HealthInput {
   elapsedMs?: (sinceMs: number) => number
   /** What the foreign nodes reported when they were last polled. */
   reports?: ForeignNodeReports
+  /** Why the last attempt to open or start a ring failed. */
+  startFailure?: string | null
+  /** The nodes without a folder that can be crashed and restarted without losing a key. */
+  restartable?: readonly Id[]
 }
+
+/** The inputs that the lab has to find out for itself. */
+export type Findings = Pick<HealthInput, 'writes' | 'reports' | 'startFailure' | 'restartable'>
 
 /** Optional dependencies of a check. */
 export interface CheckTools {
@@ -175,8 +182,11 @@ export class HealthMonitor {
     const silent = silentNodes(live, waits)
     const summary = withProblems(
       withWaits(condition(view, input, live, truth, isPadding, external.length), waits),
-      live
+      live,
+      input.restartable
     )
+    if (nodes.length === 0 && input.starting === null && input.startFailure != null)
+      Object.assign(summary, failedStart(input.startFailure))
     if (silent.length > 0) Object.assign(view, { silent })
     // A fault that is on explains the silence, and the summary already mentions it.
     if (!faults.some(({ state }) => state === 'on')) Object.assign(summary, withSilent(summary, silent))

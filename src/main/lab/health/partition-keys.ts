@@ -42,7 +42,7 @@ export class PartitionKeys {
     const signature = String(counts)
     if (counts === null || signature === this.#lastSignature || this.#sides.length === 0) return
     this.#lastSignature = signature
-    this.#model.setWrites(new Map(sides.map((side, i) => [nameOfSide(side), counts[i] as number])))
+    this.#model.setFindings({ writes: new Map(sides.map((side, i) => [nameOfSide(side), counts[i] as number])) })
   }
 
   async #count(side: readonly string[]): Promise<number> {

@@ -1,9 +1,9 @@
 /** Why requests keep failing in a lab's ring: ranges that wait for silent nodes, and live nodes with a problem. */
-import { inArc, nodeLabel } from '../../../shared/ring/ids'
+import { type Id, inArc, nodeLabel } from '../../../shared/ring/ids'
 import type { HealthView, NodeRef, NodeView, RangeWait } from '../../../shared/model/types'
-import { headlineOf, TOKEN_EXPIRED } from '../../../shared/wording/node-problems'
+import { FOLDER_DELETED, headlineOf, TOKEN_EXPIRED } from '../../../shared/wording/node-problems'
 import { awaitedNodes, waitingRanges, waitsText } from '../../../shared/wording/range-waits'
-import { plural } from '../../../shared/util/words'
+import { capitalized, plural } from '../../../shared/util/words'
 import type { Summary } from './summary'
 
 type Condition = Summary & Pick<HealthView, 'level' | 'unserved'>
@@ -45,19 +45,34 @@ export function withWaits(condition: Condition, waits: readonly RangeWait[]): Co
   return { ...condition, sentence: `${short} · waiting for ${awaited}`, short, unserved }
 }
 
+/** The condition of an empty lab whose ring did not start. */
+export function failedStart(message: string): Condition {
+  const unserved = `${capitalized(message)}. Once the cause is gone, press Try again or restart the lab.`
+  return { level: 'none', sentence: 'The ring did not start', short: 'Not started', unserved }
+}
+
+/** Whether the node has noticed that its folder is gone. */
+export const hasLostFolder = ({ reason }: NodeView): boolean => reason?.includes(FOLDER_DELETED) === true
+
 /** Adds the first problem of a live node to a summary, in the same way as the waits. */
-export function withProblems(condition: Condition, live: readonly NodeView[]): Condition {
+export function withProblems(
+  condition: Condition,
+  live: readonly NodeView[],
+  restartable: readonly Id[] = []
+): Condition {
   const problems = live.flatMap(({ id, reason }) =>
     reason === undefined ? [] : { id, reason, headline: headlineOf(reason) }
   )
   const first = problems.find(({ headline }) => headline === TOKEN_EXPIRED) ?? problems[0]
   if (first === undefined) return condition
-  const text = `At ${nodeLabel(first.id)}, ${first.reason}`
+  const label = nodeLabel(first.id)
+  const advice = `. Running nodes with intact folders hold all its keys, so you can also crash ${label} and restart it.`
+  const text = `At ${label}, ${first.reason}${restartable.includes(first.id) ? advice : ''}`
   const unserved = condition.unserved === undefined ? text : `${condition.unserved} ${text}`
   const isUnsettled = condition.unserved !== undefined || condition.level === 'healing' || condition.level === 'lost'
   // After an expiry the lab's views no longer change, so it cannot tell whether the ring is healing.
   if (isUnsettled && first.headline !== TOKEN_EXPIRED) return { ...condition, unserved }
-  const short = first.headline.charAt(0).toUpperCase() + first.headline.slice(1)
+  const short = capitalized(first.headline)
   const reporters = problems.filter(({ headline }) => headline === first.headline).length
   return {
     ...condition,

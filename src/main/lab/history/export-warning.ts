@@ -48,6 +48,7 @@ function ringProblems(facts: ExportFacts): Problem[] {
   const { state, keysError } = facts
   const texts = [
     state.aside !== undefined && 'holds a temporary ring, not the one that is set aside',
+    state.nodes.length === 0 && state.health.unserved !== undefined && 'is empty because the ring did not start',
     facts.isRefilling && 'was taken while the ring was being filled, so it may lack keys',
     keysError !== undefined && state.keys > 0 && `lacks all ${plural(state.keys, 'key')} of its moment (${keysError})`
   ]

@@ -6,11 +6,13 @@ import type { Id } from '../../../shared/ring/ids'
 import { type LabSettings, RING_ENDED } from '../../../shared/model/types'
 import { plural } from '../../../shared/util/words'
 import { failureOf, LabFailure } from '../../host/protocol/failure'
+import type { ManifestNode } from '../../host/protocol/manifest-data'
 import type { LabContext } from '../lab-context'
 import { ringNow } from '../history/moments'
 import { machinesOf } from '../virtual-nodes'
 import { planOfLiving, type StoppedRing, type RingPlan } from './ring-plan'
-import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startSaved } from './ring-start'
+import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startNodes } from './ring-start'
+import { noteOpened, showStartFailure } from './saved-ring'
 import type { RingContents } from './unsaved-work'
 
 /** `down` counts the listed nodes that were already down. */
@@ -20,7 +22,7 @@ export type Reopened = Started & { down: number }
 const MAX_READS = 3
 
 /** Ends the work of the current ring, and cancels the host's tasks. The nodes still run. */
-export function endRing({ ring, model, host }: LabContext, how: 'set aside' | 'replaced' | 'reset'): void {
+function endRing({ ring, model, host }: LabContext, how: 'set aside' | 'replaced' | 'reset'): void {
   ring.end(`${RING_ENDED}${how}`)
   // The host refuses to cancel an export, which outlives the ring.
   for (const { task, state } of model.tasks) if (state === 'running') host.callIfUp('cancel', { task }).catch(() => {})
@@ -38,6 +40,22 @@ async function endAndRead(lab: LabContext, park: boolean): Promise<StoppedRing> 
   }
 }
 
+/** Deletes the user's ring. A saved ring that is not open keeps its records, since the user has not seen it. */
+export async function resetRing(lab: LabContext, settings: LabSettings): Promise<void> {
+  const { isOpen } = lab.savedRing
+  const leavesFolder = lab.unsavedWork.isAttached && !isOpen
+  endRing(lab, 'reset')
+  await lab.host.call('reset', { settings })
+  lab.restart(settings)
+  if (leavesFolder) return
+  lab.savedRing.isOpen = false
+  await unlist(lab, 'all', isOpen).catch((cause: unknown) => {
+    showStartFailure(lab, cause)
+    throw cause
+  })
+  noteOpened(lab)
+}
+
 /** Stops the live ring and switches to an in-memory one. `unparkRing` brings the user's ring back. */
 export async function parkRing(lab: LabContext, settings: LabSettings): Promise<void> {
   const userRing = await endAndRead(lab, true)
@@ -53,16 +71,19 @@ export const unparkRing = (lab: LabContext, userRing: StoppedRing): Promise<Reop
 
 async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened> {
   const { settings } = userRing.state
+  let hasNothingToPark = false
   try {
     endRing(lab, 'replaced')
     await lab.host.call('reset', { settings })
     await lab.host.call('replace', { step: 'undo' })
     lab.restart(settings)
+    hasNothingToPark = userRing.state.nodes.length === 0
     const reopened = await reopen(lab)
     lab.absentKeys.addLost(userRing.lost)
     const filled = await fillRing(lab, 'put back', planOfLiving(userRing.state, userRing.records, lab.timers.wall()))
     return { ...reopened, nodes: [...reopened.nodes, ...filled.nodes] }
   } catch (cause) {
+    if (hasNothingToPark) throw cause
     // Whatever happened to the host, keep the ring parked so that the user can try again.
     endRing(lab, 'replaced')
     await lab.host.call('reset', { settings, inMemory: true }).catch(() => undefined)
@@ -71,21 +92,37 @@ async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened
   }
 }
 
-/** Reopens the previous run's ring, with the same ids and, where they are free, the same ports. Refuses a ring of other than `bits` bits. */
+/**
+ * Reopens the previous run's ring, with the same ids and, where they are free, the same ports. Refuses a ring of other than
+ * `bits` bits. After a failure the lab is empty, and its health says why.
+ */
 export async function reopen(whole: LabContext, bits?: number): Promise<Reopened> {
   // A reset may preempt this, so each step belongs to a ring.
-  const empty = whole.on()
-  const { session, problem = null } = await empty.host.call('session', {})
-  if (session === null || session.nodes.length === 0) return { nodes: [], down: 0 }
-  empty.checkRing('open the saved ring')
-  const { nodes } = session
-  const settings = { ...whole.model.settings, ...session.settings }
-  whole.restart(settings)
-  const lab = whole.on()
-  await lab.host.call('reset', { settings })
-  // The lab has taken the folder's width first, so that nodes added after a refusal fit the folder.
-  if (bits !== undefined && bits !== settings.bits)
-    throw new LabFailure('conflict', `data folder holds a ring of ${settings.bits} bits, not of ${bits}`)
+  let lab = whole.on()
+  whole.savedRing.isOpen = false
+  try {
+    const { session, problem = null } = await lab.host.call('session', {})
+    lab.checkRing('open the saved ring')
+    noteOpened(whole)
+    if (session === null || session.nodes.length === 0) return { nodes: [], down: 0 }
+    const settings = { ...whole.model.settings, ...session.settings }
+    whole.restart(settings)
+    lab = whole.on()
+    await lab.host.call('reset', { settings })
+    if (bits !== undefined && bits !== settings.bits)
+      throw new LabFailure('conflict', `data folder holds a ring of ${settings.bits} bits, not of ${bits}`)
+    return await startSaved(lab, session.nodes, problem)
+  } catch (cause) {
+    if (lab.signal?.aborted === true) throw cause
+    whole.savedRing.isOpen = false
+    // The nodes that did start would report the keys of the others as not found.
+    await lab.host.callIfUp('reset', { settings: whole.model.settings }).catch(() => undefined)
+    showStartFailure(whole, cause)
+    throw cause
+  }
+}
+
+function startSaved(lab: LabContext, nodes: readonly ManifestNode[], problem: string | null): Promise<Reopened> {
   const down = nodes.flatMap(({ state, ...node }) =>
     state === 'crashed' || state === 'left' ? [{ ...node, state }] : []
   )
@@ -102,7 +139,7 @@ export async function reopen(whole: LabContext, bits?: number): Promise<Reopened
     )
     const [ids, ports] = [up.map(({ id }) => id), up.map(({ port }) => port)]
     const request = { count: up.length, ids, ports, machines: machinesOf(up) }
-    const started = up.length === 0 ? { nodes: [] } : await startSaved(lab, request, nodes)
+    const started = up.length === 0 ? { nodes: [] } : await startNodes(lab, request, nodes)
     if (problem !== null) lab.model.emit({ type: 'error', text: problem, nodes: [] })
     const outOfReach = await reportOutOfReach(lab, keysIn)
     const troubles = [...(problem === null ? [] : [problem]), ...(started.folderErrors ?? []), ...outOfReach]
@@ -112,28 +149,26 @@ export async function reopen(whole: LabContext, bits?: number): Promise<Reopened
 
 /**
  * Replaces the live ring with another. With `park`, the user's ring is parked; otherwise it is deleted once the new
- * ring is stored. On failure, the user's ring is restored.
+ * ring is stored, as by `resetRing`. On failure, the user's ring is restored.
  */
 export async function replaceRing(lab: LabContext, plan: RingPlan, park = false): Promise<{ nodes: Id[] }> {
   const { settings } = plan
   // A file never names a command to run.
   if (settings.program === true)
     throw new LabFailure('conflict', "the ring of a student's program can be viewed, but not restored")
+  const { isOpen } = lab.savedRing
   const userRing = await endAndRead(lab, park)
   try {
     if (park) await parkRing(lab, settings)
     else {
       await lab.host.call('reset', { settings })
-      await unlistUnshown(
-        lab,
-        userRing.state.nodes.map(({ id }) => id)
-      )
       await lab.host.call('replace', { step: 'begin' })
+      noteOpened(lab)
       lab.restart(settings)
     }
     const fill = () => fillRing(lab, 'restore', plan)
     const { nodes } = await lab.unsavedWork.whileFilling(contentsOf(plan, userRing), false, fill)
-    if (!park) await lab.host.call('replace', { step: 'end' })
+    if (!park) reportLeft(lab, await lab.host.call('replace', { step: 'end', erase: isOpen }))
     return { nodes }
   } catch (cause) {
     const { code, message } = failureOf(cause)
@@ -154,19 +189,12 @@ function contentsOf({ nodes, entries }: RingPlan, replaced: StoppedRing): RingCo
   return { state: { nodes: nodes.map(({ id, state }) => ({ id, state, kept })), keys: entries.length }, keyDigest: 0 }
 }
 
-/** Unlists the saved nodes that are not among `shown`. Their data stays, since the user has not agreed to lose it. */
-export async function unlistUnshown(lab: LabContext, shown: readonly Id[]): Promise<void> {
-  const listed = (await lab.host.call('session', {})).session?.nodes.map(({ id }) => id) ?? []
-  await unlist(
-    lab,
-    listed.filter((id) => !shown.includes(id)),
-    false
-  )
+/** Removes nodes from the manifest for good, and with `erase` their data too. Reports data that stays on disk. */
+export async function unlist(lab: LabContext, nodes: Id[] | 'all', erase: boolean): Promise<void> {
+  if (nodes.length === 0) return
+  reportLeft(lab, await lab.host.call('unlist', { nodes, erase }))
 }
 
-/** Removes nodes from the manifest for good, and with `erase` their data too. Reports data that stays on disk. */
-export async function unlist(lab: LabContext, nodes: Id[], erase: boolean): Promise<void> {
-  if (nodes.length === 0) return
-  const { left } = await lab.host.call('unlist', { nodes, erase })
+function reportLeft(lab: LabContext, { left }: { left: string[] }): void {
   for (const text of left) lab.model.emit({ type: 'error', text, nodes: [] })
 }

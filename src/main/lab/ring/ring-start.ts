@@ -2,13 +2,14 @@
 import { type Id, nodeLabel } from '../../../shared/ring/ids'
 import { delaysOf } from '../../../shared/formats/snapshot'
 import { plural } from '../../../shared/util/words'
-import { failureOf, LabFailure } from '../../host/protocol/failure'
+import { LabFailure } from '../../host/protocol/failure'
 import type { ManifestNode } from '../../host/protocol/manifest-data'
 import type { DeadNode, HostRequest } from '../../host/protocol/operations'
 import { checkDone, startBulk } from '../commands/key'
 import type { LabContext } from '../lab-context'
 import { machinesOf } from '../virtual-nodes'
 import { isUp, type RingPlan } from './ring-plan'
+import { checkSavedRing } from './saved-ring'
 import { portOf } from '../../../shared/model/node-view'
 
 /** `folderErrors` has one message for each folder that could not be read. */
@@ -23,6 +24,7 @@ export async function startNodes(
   request: HostRequest<'start'>,
   saved: readonly ManifestNode[] = []
 ): Promise<Started> {
+  await checkSavedRing(lab)
   const { nodes, folderErrors = [] } = await lab.model.starting.until(request.count, lab.host.call('start', request))
   const first = folderErrors.find(({ code }) => code !== undefined)
   if (nodes.length === 0 && first?.code !== undefined) throw new LabFailure(first.code, first.text)
@@ -49,21 +51,6 @@ export async function startNodes(
     return message
   })
   return { nodes, folderErrors: messages }
-}
-
-/** Starts a saved ring. If one thread refuses, the others stop too: they would report its keys as not found. */
-export async function startSaved(
-  lab: LabContext,
-  request: HostRequest<'start'>,
-  saved: readonly ManifestNode[]
-): Promise<Started> {
-  try {
-    return await startNodes(lab, request, saved)
-  } catch (cause) {
-    if (failureOf(cause).code === 'invalid' && lab.model.live().length > 0)
-      await lab.host.call('reset', { settings: lab.model.settings })
-    throw cause
-  }
 }
 
 /** Reports each down node whose folder has keys that no running node holds, so that they are not missed silently. */

@@ -1,10 +1,11 @@
 /** A lab whose data folder is deleted while it runs treats that as a failing disk. */
 import { cpSync, existsSync, renameSync, rmSync } from 'node:fs'
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { startRing } from '../../api/start-ring'
 import type { Lab } from '../lab'
-import { expectAll, expectSaved, KEYS, SavedRings } from './data-folder-testing'
-import { ok, refusal } from './testing'
+import { expectAll, expectSaved, idsIn, KEYS, SavedRings } from './data-folder-testing'
+import { FailingHost, ok, refusal, send } from './testing'
 
 const rings = new SavedRings(startRing)
 const PUT = { key: 'late', value: { encoding: 'utf8', data: 'x' } } as const
@@ -47,6 +48,49 @@ describe.skipIf(process.platform === 'win32')('a deleted data folder', () => {
     expect((await refusal(lab, 'node.add', {})).message).toContain(`deleted or moved: ${folder}`)
     expect((await refusal(lab, 'node.restart', { node })).message).toContain(`deleted or moved: ${folder}`)
     expect(existsSync(folder)).toBe(false)
+  })
+
+  describe('of one node', () => {
+    const ADVICE = 'Running nodes with intact folders hold all its keys, so you can also crash 0000 and restart it.'
+    const remove = (folder: string, node: string) => rmSync(join(folder, 'nodes', node), { recursive: true })
+
+    /** Deletes the folder of the first node, which notices that at its next write. */
+    async function withoutFirst(replicas: number) {
+      const { lab, folder } = await opened(replicas)
+      const [node = '', ...others] = idsIn(folder)
+      const { rows } = await ok(lab, 'key.list', { node, limit: 1 })
+      const key = rows[0]!.key
+      remove(folder, node)
+      await send(lab, 'key.put', { key, value: { encoding: 'utf8', data: `value of ${key}` } })
+      await expect.poll(() => lab.model.health.unserved).toContain('deleted or moved')
+      return { lab, folder, node, others }
+    }
+
+    test('gets the advice to crash and restart it, which loses no key', async () => {
+      const { lab, folder, node } = await withoutFirst(3)
+      await expect.poll(() => lab.model.health.unserved).toContain(ADVICE)
+      await ok(lab, 'node.crash', { node })
+      await ok(lab, 'node.restart', { node })
+      await expect.poll(() => lab.model.health.unserved).toBeUndefined()
+      await expectAll(lab)
+      await expectSaved(rings, folder, 3)
+    })
+
+    test('loses that advice when the other copies lose their folders, before those nodes notice', async () => {
+      const { lab, folder, others } = await withoutFirst(3)
+      await expect.poll(() => lab.model.health.unserved).toContain(ADVICE)
+      for (const node of others.slice(0, 2)) remove(folder, node)
+      await expect.poll(() => lab.model.health.unserved).not.toContain('crash')
+    })
+
+    test('gets no such advice if it has the only copies', async () => {
+      const calls = vi.spyOn(FailingHost.prototype, 'call')
+      onTestFinished(() => calls.mockRestore())
+      const { lab } = await withoutFirst(1)
+      // The second check begins after the first has had its effect.
+      await expect.poll(() => calls.mock.calls.filter(([op]) => op === 'keysAtRisk').length).toBeGreaterThan(1)
+      expect(lab.model.state().health.unserved).not.toContain('crash')
+    })
   })
 
   test('leaves the ring unsaved, so that quitting asks', async () => {

@@ -100,6 +100,29 @@ describe.skipIf(!disks.canBeMade)('on separate disks (skipped without permission
     })
   })
 
+  test('after a start on a full disk, nothing starts over the saved ring', async () => {
+    const disk = smallDisk('size=4m')
+    const lab = rings.lab(rings.folder(3, join(disk, 'data')), 3)
+    fill(disk)
+    await rings.open(lab)
+    expect(lab.model.state().health.unserved).toContain('make room there')
+    clear(disk)
+    expect((await refusal(lab, 'lab.start', { count: 4, sampleKeys: 20 })).message).toContain('is not open')
+    await ok(lab, 'lab.reopen', {})
+    await expectAll(lab)
+  })
+
+  test('a reset frees a full disk', async () => {
+    const disk = smallDisk('size=4m')
+    const folder = rings.folder(3, join(disk, 'data'))
+    const lab = rings.lab(folder, 3)
+    await rings.open(lab)
+    fill(disk)
+    await ok(lab, 'lab.reset', { confirm: true })
+    expect(readdirSync(join(folder, 'nodes'))).toEqual([])
+    await ok(lab, 'lab.start', { count: 1, sampleKeys: 5 })
+  })
+
   test('a folder whose creation failed on a full disk opens once there is space', async () => {
     const disk = smallDisk('size=1m')
     const openOne = (name: string) => openDiskStore(join(disk, name), 'a1', { onError: () => undefined })
