@@ -22,6 +22,7 @@ export async function buildCli(): Promise<string> {
         input: {
           cli: 'src/main/cli/index.ts',
           host: 'src/main/cluster/thread/worker.ts',
+          reader: 'src/main/lab/import/worker.ts',
           'spare-host': 'src/main/cluster/thread/spare-worker.ts'
         },
         output: { format: 'cjs', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' }
