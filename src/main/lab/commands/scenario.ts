@@ -11,6 +11,7 @@ import type { Commands } from './types'
 import { ActionWatcher } from '../scenarios/action-watcher'
 import type { LabContext } from '../lab-context'
 import { outlineOf, ScenarioGuide, withLabels } from '../scenarios/scenario-guide'
+import { ScenarioTime } from '../scenarios/scenario-time'
 import { shippedScenarios } from '../scenarios/shipped-scenarios'
 
 /** `client` reaches the same lab through its API, so a scenario can do no more than a window can. */
@@ -41,13 +42,15 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       return lab.act('scenario.run', `scenario ${scenario.name}`, [], async () => {
         model.setScenario(viewOf(scenario, model.atMs()))
         const start = new AbortController()
-        const driver = new LabDriver(onOwnRing(lab, client, start.signal), lab.timers)
+        const time = new ScenarioTime(model)
+        const driver = new LabDriver(time.watching(onOwnRing(lab, client, start.signal)), time.timers)
         const engine: Engine = new Engine(scenario, driver, ({ step, caption }) =>
           model.setScenario({ ...model.scenario!, step, caption: withLabels(caption, engine.ring) })
         )
         const guide = guided ? new ScenarioGuide(scenario, model, engine) : null
         const ended = play(lab, engine, driver, guide).finally(() => {
           running = null
+          time.close()
         })
         const stop = (): void => {
           start.abort('the scenario was stopped')
@@ -101,10 +104,10 @@ function onOwnRing(lab: LabContext, client: LabClient, start: AbortSignal): LabC
 
 async function play(lab: LabContext, engine: Engine, driver: LabDriver, guide: ScenarioGuide | null): Promise<void> {
   const { model } = lab
-  const startedMs = model.atMs()
+  const startedMs = driver.nowMs()
   const end = (outcome: Exclude<ScenarioView['state'], 'running'>, failures: readonly string[]): void => {
     guide?.next()
-    const view = { ...model.scenario!, state: outcome, failures: [...failures], tookMs: model.atMs() - startedMs }
+    const view = { ...model.scenario!, state: outcome, failures: [...failures], tookMs: driver.nowMs() - startedMs }
     model.setScenario(view)
     const why = failures.length === 0 ? '' : `: ${failures[0]}`
     model.emit({ type: 'user', action: 'scenario.end', text: `scenario ${view.name} ${outcome}${why}`, nodes: [] })

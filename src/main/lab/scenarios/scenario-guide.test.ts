@@ -55,6 +55,32 @@ test.each([
   expect(lab.model.scenario).toMatchObject({ state, guide: { waiting: false } })
 })
 
+test.each(['clock.slow', 'clock.set'] as const)(
+  'time limits do not run while the reader pauses with %s',
+  async (pause) => {
+    const slow = [{ faults: [{ kind: 'delay', from: null, to: null, ms: 50 }] }, ...steps.slice(0, 1)]
+    await begin(
+      JSON.stringify({ name: 'Mine', nodes: 4, steps: [...slow, { after: 40 }, { expect: { ring: 'ideal' } }] })
+    )
+    await ok(lab, 'scenario.next', {})
+    await lab.time.until(() => lab.model.health.live === 3, LIMIT_MS)
+    await ok(lab, pause, { paused: true })
+    await lab.time.pass(60_000)
+    expect(lab.model.scenario).toMatchObject({ state: 'running', guide: { waiting: false } })
+    await ok(lab, pause, { paused: false })
+    await waits()
+    await ok(lab, 'scenario.next', {})
+    await waits()
+    expect(lab.model.scenario).toMatchObject({ state: 'passed', failures: [] })
+    expect(lab.model.scenario?.tookMs).toBeLessThan(10_000)
+  }
+)
+
+test('time limits run during a pause that the scenario itself began', async () => {
+  await begin(JSON.stringify({ name: 'Mine', nodes: 4, steps: [{ clock: 'pause' }, { expect: { live: 5 } }] }))
+  expect(lab.model.scenario?.state).toBe('failed')
+})
+
 /** The scenarios with held messages, timed faults or expiring keys, which a pause could upset. */
 const TIMED = shippedScenarios().filter(({ text }) => /"(held|flap|ttlSeconds)"/.test(text) && !text.includes('"load"'))
 
