@@ -169,13 +169,13 @@ test('the tables, a rewound ring and a fork match their reference pictures', asy
   const then = { ...(await stateOf(lab, RING_8)), atMs: 60_000 }
   const gone = then.nodes.map((node, i) => (i === 3 ? { ...node, state: 'crashed' as const, keys: 0 } : node))
   const changed = { ...then, nodes: gone, health: { ...then.health, live: 7 } }
+  const runOf = (state: typeof then) => ({ state, batches: [], survivingKeys: {} })
   await still(win, {
     ids: RING_8.ids,
     instead: then,
     answers: {
       'record.moment': { state: then, detail: 'whole', events: [] },
-      'record.batches': { batches: [], more: false },
-      'fork.run': { same: { state: then, batches: [] }, changed: { state: changed, batches: [] }, again: [] }
+      'fork.run': { real: runOf(then), same: runOf(then), changed: runOf(changed), again: [] }
     }
   })
   await win.expectIdeal(8)

@@ -15,14 +15,14 @@ import {
   MIN_PERIOD_MS
 } from '../ring/limits'
 import { SERVICES } from '../model/services/registry'
-import { ms } from '../model/schemas/fields'
+import { count, ms } from '../model/schemas/fields'
 import { labState } from '../model/schemas/lab'
 import { batch } from '../model/schemas/stream'
 
 const id = z.string().regex(/^[0-9a-f]{1,40}$/, 'an id is 1 to 40 lower-case hex digits')
 
 const act = z.object({
-  /** Milliseconds after the moment. */
+  /** Milliseconds after the moment, on the nodes' clock. */
   afterMs: z.number().min(0).max(MAX_FORK_MS),
   do: z.enum(['crash', 'hang', 'resume', 'leave', 'join']),
   node: id
@@ -31,7 +31,7 @@ const act = z.object({
 export const forkRequestSchema = z.object({
   /** The moment to fork from, in lab time. */
   atMs: z.number().min(0),
-  /** How long to simulate. */
+  /** How long to simulate, on the nodes' clock. */
   forMs: z.number().min(MIN_FORK_MS).max(MAX_FORK_MS),
   seed: z
     .int()
@@ -65,11 +65,18 @@ export const isForkable = ({ kind }: Fault): boolean => !NOT_IN_FORKS.has(kind)
 /** Something that happens to a node of a fork. */
 export type ForkAct = z.output<typeof act>
 
-/** One simulator run: its initial state and the batches that follow. Times are lab time. */
-const forkRun = z.strictObject({ state: labState, batches: z.array(batch) })
+/** One run: its initial state and the batches that follow. Its times go on from the moment, on the nodes' clock. */
+const forkRun = z.strictObject({
+  state: labState,
+  batches: z.array(batch),
+  /** The keys that exist at both ends of the run, counted by the next of its nodes; absent if they are unknown. */
+  survivingKeys: z.record(id, count).optional()
+})
 export type ForkRun = z.output<typeof forkRun>
 
 export const forkResult = z.strictObject({
+  /** What really happened, without its traffic events. It ends early with the recording or the ring. */
+  real: forkRun,
   /** The unchanged run, as a baseline for the changed one. */
   same: forkRun,
   changed: forkRun,

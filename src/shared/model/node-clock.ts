@@ -1,4 +1,6 @@
 /** Converts lab time to the nodes' clock, which slow motion leaves behind. Durations about the ring use it. Pure. */
+import { firstAbove } from '../ring/ids'
+import type { Batch } from './schemas/stream'
 import type { ClockView, LabState } from './types'
 
 export type NodeClock = Pick<LabState, 'clock' | 'clockLag'>
@@ -9,8 +11,8 @@ const MAX_READINGS = 128
 
 /** How far the nodes' clock was behind at a lab time. */
 function lagAt({ clock, clockLag = [] }: NodeClock, atMs: number): number {
-  const next = clockLag.findIndex((reading) => reading.atMs > atMs)
-  const [before, after] = next < 0 ? [clockLag.at(-1), undefined] : [clockLag[next - 1], clockLag[next]]
+  const next = firstAbove(clockLag, atMs, (reading) => reading.atMs)
+  const [before, after] = [clockLag[next - 1], clockLag[next]]
   if (before === undefined) return after?.lagMs ?? 0
   const rate =
     after === undefined ? 1 - (clock.slow?.speed ?? 1) : (after.lagMs - before.lagMs) / (after.atMs - before.atMs)
@@ -22,16 +24,30 @@ export const nodeMsBetween = (clock: NodeClock, fromMs: number, toMs: number): n
   Math.max(0, toMs - lagAt(clock, toMs) - (fromMs - lagAt(clock, fromMs)))
 
 /** The readings after a batch at `atMs` has set the clock. */
-export function lagsAfter(before: NodeClock, { slow }: ClockView, atMs: number): Pick<LabState, 'clockLag'> {
+export function lagsAfter(before: NodeClock, clock: ClockView, atMs: number): Pick<LabState, 'clockLag'> {
+  const clockLag = readingsAfter(before, clock, atMs)
+  return clockLag === undefined ? {} : { clockLag: thinned(clockLag) }
+}
+
+/** The clock after these batches. Unlike a state, it drops no reading, so it is exact for all of their span. */
+export function clockAfter(before: NodeClock, batches: readonly Batch[]): NodeClock {
+  return batches.reduce(
+    (last, { clock, atMs }) =>
+      clock === undefined ? last : { clock, clockLag: readingsAfter(last, clock, atMs) ?? last.clockLag },
+    before
+  )
+}
+
+function readingsAfter(before: NodeClock, { slow }: ClockView, atMs: number): Lags | undefined {
   const { clock, clockLag = [] } = before
   if (slow === undefined)
-    return clock.slow === undefined ? {} : { clockLag: thinned([...clockLag, { atMs, lagMs: lagAt(before, atMs) }]) }
+    return clock.slow === undefined ? undefined : [...clockLag, { atMs, lagMs: lagAt(before, atMs) }]
   const isSameRun = clock.slow?.sinceMs === slow.sinceMs
   const from = isSameRun ? (clock.slow ?? slow) : { atMs: slow.sinceMs, slowMs: 0 }
   const first = { atMs: from.atMs, lagMs: lagAt(before, from.atMs) }
   const reading = { atMs: slow.atMs, lagMs: first.lagMs + (slow.atMs - from.atMs) - (slow.slowMs - from.slowMs) }
   const earlier = [...clockLag, ...(isSameRun ? [] : [first])].filter((one) => one.atMs < reading.atMs)
-  return { clockLag: thinned([...earlier, reading]) }
+  return [...earlier, reading]
 }
 
 function thinned(lags: Lags): Lags {

@@ -127,7 +127,7 @@ export function parseId(space: IdSpace, text: string): Id {
 }
 
 /** The index of the first item whose id is above `id`. The items must be sorted by id. */
-export function firstAbove<T>(items: readonly T[], id: Id, idOf: (item: T) => Id): number {
+export function firstAbove<T, K extends Id | number>(items: readonly T[], id: K, idOf: (item: T) => K): number {
   let low = 0
   let high = items.length
   while (low < high) {

@@ -3,7 +3,8 @@ import { exactLabel } from '../../../shared/ring/ids'
 import type { Accepted } from '../../../shared/api/contract'
 import { renamedFault } from '../../../shared/model/fault'
 import { type ForkResult, isForkable } from '../../../shared/api/fork'
-import { MAX_FORK_ACTS, MAX_NODES, MAX_RECORD_BATCHES, MAX_TTL_MS } from '../../../shared/ring/limits'
+import { MAX_FORK_ACTS, MAX_NODES, MAX_TTL_MS } from '../../../shared/ring/limits'
+import { survivingKeysOf } from '../../../shared/model/figures'
 import { SERVICES } from '../../../shared/model/services/registry'
 import { LabFailure } from '../../host/protocol/failure'
 import type { BulkEntry } from '../../host/protocol/operations'
@@ -11,6 +12,7 @@ import type { SnapshotRecord } from '../../../shared/formats/snapshot'
 import type { Commands } from './types'
 import { actsIn } from '../fork/acts'
 import type { ForkKey } from '../fork/fork'
+import { realRunOf } from '../fork/real-run'
 import type { LabContext } from '../lab-context'
 import { findNode } from '../node-lookup'
 import { momentAt, recordsAt, sourceOf } from '../history/moments'
@@ -55,25 +57,24 @@ async function runFork(
   const unfit = faults.find((fault) => !isForkable(fault))
   if (unfit !== undefined) throw new LabFailure('invalid', `fault not supported in a fork: ${unfit.kind}`)
   const named = faults.map((fault) => renamedFault(fault, (node) => findNode(known, node).id))
-  const happened = again
-    ? actsIn(source.recording.batches(state.atMs, atMs + forMs, MAX_RECORD_BATCHES), state.seq, atMs).slice(
-        0,
-        MAX_FORK_ACTS * 8
-      )
-    : []
+  const { run, events, switches, endedAtMs } = await realRunOf(source.recording, state, atMs, forMs)
+  const happened = again ? actsIn(events, state.seq, atMs).slice(0, MAX_FORK_ACTS * 8) : []
   const joins = [...happened, ...acts].filter((act) => act.do === 'join').length
   if (known.size + joins > MAX_NODES)
     throw new LabFailure('invalid', `too many nodes: ${known.size + joins} (limit ${MAX_NODES})`)
   const keys = (await recordsAt(source, atMs)).records.map(keyOf)
+  // There may be too many keys by then, which leaves only one figure unknown.
+  const atEnd = await recordsAt(source, endedAtMs).catch(() => null)
+  const real = atEnd === null ? run : { ...run, survivingKeys: survivingKeysOf(run, keys, atEnd.records) }
   const leftOut = SERVICES.filter((service) => state.nodes.some(({ services }) => services?.[service] !== undefined))
   const nodes = state.nodes.map((node) => {
     const bare = { ...node }
     delete bare.services
     return bare
   })
-  const from = { ...state, nodes, atMs }
-  const fork = { state: from, keys, again: happened, settings, acts, faults: named, seed, forMs }
-  const result = await lab.forker.read('fork', fork)
+  const from = { ...run.state, nodes }
+  const fork = { state: from, keys, again: happened, switches, settings, acts, faults: named, seed, forMs }
+  const result = { real, ...(await lab.forker.read('fork', fork)) }
   return leftOut.length === 0 ? result : { ...result, leftOut }
 }
 

@@ -1,4 +1,5 @@
 /** Commands that list, validate, run and record scenarios. */
+import type { Responses } from '../../../shared/api/contract'
 import type { Scenario } from '../../../shared/formats/scenario'
 import { TextError } from '../../../shared/util/text'
 import type { ScenarioView } from '../../../shared/model/types'
@@ -21,21 +22,7 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
 
   return {
     'scenario.list': () => ({ scenarios: shippedScenarios() }),
-    'scenario.check': ({ text }) => {
-      try {
-        const scenario = readScenario(text)
-        return { name: scenario.name, flaws: [], outline: outlineOf(scenario) }
-      } catch (cause) {
-        if (!(cause instanceof TextError)) throw cause
-        const issues =
-          cause instanceof ValidationError ? cause.issues : [{ line: 1, column: 1, path: '', message: cause.message }]
-        const words = (path: string, message: string): string => (path === '' ? message : `${path}: ${message}`)
-        return {
-          name: null,
-          flaws: issues.map(({ line, column, path, message }) => ({ line, column, message: words(path, message) }))
-        }
-      }
-    },
+    'scenario.check': ({ text }) => check(text),
     'scenario.run': ({ text, guided = false }) => {
       if (running !== null) throw new LabFailure('conflict', `scenario is running: ${model.scenario?.name ?? ''}`)
       const scenario = read(text)
@@ -85,6 +72,22 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
       lab.actionWatcher = null
       return { recording: false, ...(await watcher.finish()) }
+    }
+  }
+}
+
+function check(text: string): Responses['scenario.check'] {
+  try {
+    const scenario = readScenario(text)
+    return { name: scenario.name, flaws: [], outline: outlineOf(scenario) }
+  } catch (cause) {
+    if (!(cause instanceof TextError)) throw cause
+    const issues =
+      cause instanceof ValidationError ? cause.issues : [{ line: 1, column: 1, path: '', message: cause.message }]
+    const words = (path: string, message: string): string => (path === '' ? message : `${path}: ${message}`)
+    return {
+      name: null,
+      flaws: issues.map(({ line, column, path, message }) => ({ line, column, message: words(path, message) }))
     }
   }
 }

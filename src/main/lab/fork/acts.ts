@@ -1,23 +1,42 @@
 /** Converts the node state changes of a recorded run into the actions of a fork. Pure. */
 import type { ForkAct } from '../../../shared/api/fork'
-import { isReset } from '../../../shared/model/episodes'
+import type { Recorded } from '../../../shared/model/events'
 import { DEAD_STATES, type NodeState } from '../../../shared/model/types'
-import type { Batch } from '../../../shared/model/schemas/stream'
+import type { Id } from '../../../shared/ring/ids'
+
+/** The commands and faults that act on all their nodes at once. Nodes leave one after another. */
+const SIMULTANEOUS: Readonly<Record<string, ForkAct['do']>> = {
+  'node.crash': 'crash',
+  'node.hang': 'hang',
+  'node.resume': 'resume',
+  'node.restart': 'join',
+  crash: 'crash',
+  hang: 'hang'
+}
 
 /**
  * The actions after event `afterSeq`, in order, with times relative to `fromMs`. A batch arrives shortly after its
  * events. The state at a moment is that of the last batch before it, so anything not in that state is still to happen.
- * The actions end where another ring replaces that of the moment.
+ * The actions of one command get the time of the first, or the ring could repair itself between them.
  */
-export function actsIn(batches: readonly Batch[], afterSeq: number, fromMs: number): ForkAct[] {
+export function actsIn(events: readonly Recorded[], afterSeq: number, fromMs: number): ForkAct[] {
   const acts: ForkAct[] = []
-  for (const { events } of batches)
-    for (const event of events) {
-      if (isReset(event) && event.atMs > fromMs) return acts
-      if (event.type !== 'node-state' || event.seq <= afterSeq) continue
-      const what = actOf(event.before, event.after)
-      if (what !== null) acts.push({ afterMs: Math.max(0, event.atMs - fromMs), do: what, node: event.node })
+  /** The command that is about to act on each node. */
+  const commands = new Map<Id, { do: ForkAct['do']; afterMs?: number }>()
+  for (const event of events) {
+    if (event.type === 'user' || (event.type === 'fault' && event.phase === 'began')) {
+      const what = SIMULTANEOUS[event.type === 'user' ? event.action : event.kind]
+      const command = what && { do: what }
+      if (command !== undefined) for (const node of event.nodes) commands.set(node, command)
     }
+    if (event.type !== 'node-state') continue
+    const { node } = event
+    const [what, command] = [actOf(event.before, event.after), commands.get(node)]
+    commands.delete(node)
+    if (what === null || event.seq <= afterSeq) continue
+    const ownMs = Math.max(0, event.atMs - fromMs)
+    acts.push({ afterMs: command?.do === what ? (command.afterMs ??= ownMs) : ownMs, do: what, node })
+  }
   return acts
 }
 

@@ -15,7 +15,8 @@ import {
   type LossCounts,
   type NodeView
 } from '../../../shared/model/types'
-import { withoutSlowMotion } from '../../../shared/model/slow-motion'
+import { survivingKeysOf } from '../../../shared/model/figures'
+import { FLIGHT_MS } from '../../../shared/model/slow-motion'
 import type { FaultRequest } from '../../faults/schedule'
 import { StoreBudget } from '../../host/keys/store-budget'
 import { virtualPlatform } from '../../host/platform/memory'
@@ -27,6 +28,7 @@ import { FaultController } from '../fault-controller'
 import { PartitionKeys } from '../health/partition-keys'
 import { HostClient } from '../host-client'
 import { LabModel } from '../state/model'
+import type { SlowSwitch } from './real-run'
 import { startOf } from './start'
 
 export interface ForkSetup {
@@ -34,6 +36,7 @@ export interface ForkSetup {
   settings: LabSettings
   records: RecordedRing['records']
   acts: ForkAct[]
+  switches: SlowSwitch[]
   faults: readonly (Pick<FaultRequest, 'title' | 'flap'> & { what: Fault })[]
   seed: number
   forMs: number
@@ -71,26 +74,28 @@ export async function runFrom(setup: ForkSetup): Promise<ForkRun> {
   view.isPlaced = true
   const { nodes, health, keys, density, copies, faults: shown, seq: firstSeq } = model.state()
   const now = { nodes, health, keys, density, copies, faults: shown, seq: firstSeq }
-  const { flights: _flights, stabilizeAt: _times, ...recorded } = before
-  const state = {
-    ...recorded,
-    ...now,
-    clock: withoutSlowMotion(before.clock),
-    settings,
-    transfers: [],
-    tasks: [],
-    held: []
-  }
+  const state = { ...before, ...now, settings, transfers: [], tasks: [], held: [] }
   const batches: Batch[] = []
   model.subscribe((update) => {
     if (update.kind === 'batch') batches.push(update)
   })
+  for (const { afterMs, isSlow } of setup.switches)
+    time.deadline(afterMs, () => void setSlow(isSlow, host, model.atMs()))
   // An act that the node's state does not allow is skipped.
   for (const act of setup.acts) time.deadline(act.afterMs, () => void perform(act, host, model).catch(() => undefined))
   await time.pass(setup.forMs)
-  await host.call('sync', {})
+  const { atMs } = await host.call('sync', {})
   model.flush(true)
-  return { state, batches }
+  const run = { state, batches: [...batches] }
+  const { records } = await time.run(host.call('records', { past: { atMs, wallMs: startedAt + atMs, live: [] } }))
+  const atStart = setup.records.map(({ record: { key, keyId: id, deleted } }) => ({ key, id, deleted }))
+  return { ...run, survivingKeys: survivingKeysOf(run, atStart, records) }
+}
+
+/** Slow motion at full speed: the nodes see the same network and timeouts as they did in the recording. */
+function setSlow(isSlow: boolean, host: HostClient, atMs: number): Promise<unknown> {
+  const slow = { messageMs: FLIGHT_MS, automatic: false, sinceMs: atMs, atMs, slowMs: 0, speed: 1 }
+  return host.call('clock', { rate: 1, paused: false, ...(isSlow && { slow }) })
 }
 
 async function placeRing(

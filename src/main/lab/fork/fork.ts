@@ -5,6 +5,7 @@ import { isForkable } from '../../../shared/api/fork'
 import type { Fault } from '../../../shared/model/fault'
 import type { LabSettings, LabState } from '../../../shared/model/types'
 import { type ForkSetup, runFrom } from './fork-run'
+import type { SlowSwitch } from './real-run'
 
 /** A key as the fork's thread receives it, without its value. */
 export interface ForkKey {
@@ -23,6 +24,7 @@ export interface ForkPlan {
   state: LabState
   keys: ForkKey[]
   again: ForkAct[]
+  switches: SlowSwitch[]
   settings: Partial<LabSettings>
   acts: ForkAct[]
   /** These name nodes by their full ids. */
@@ -32,11 +34,11 @@ export interface ForkPlan {
 }
 
 /** Both runs of a plan. The same plan gives the same runs. */
-export async function runFork(plan: ForkPlan): Promise<ForkResult> {
-  const { state, keys, again, settings, acts, faults, seed, forMs } = plan
+export async function runFork(plan: ForkPlan): Promise<Omit<ForkResult, 'real'>> {
+  const { state, keys, again, switches, settings, acts, faults, seed, forMs } = plan
   const records = keys.map(recordOf)
   const before = state.faults.filter(({ state: phase, what }) => phase === 'on' && isForkable(what))
-  const base = { state, records, seed, forMs }
+  const base = { state, records, switches, seed, forMs }
   const same = await runFrom({ ...base, settings: state.settings, acts: again, faults: before })
   const changed = await runFrom({
     ...base,

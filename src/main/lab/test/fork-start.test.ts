@@ -73,6 +73,8 @@ test.each([1, 3])('a fork between a crash and its repair takes the range over at
   await ok(lab, 'clock.slow', { messageMs: 1000, paused: true })
   await ok(lab, 'node.crash', { node })
   const { atMs, health } = lab.model.state()
+  // The fork's messages would otherwise take as long as in slow motion.
+  await ok(lab, 'clock.set', { paused: false })
   const { same } = await ok(lab, 'fork.run', { atMs, forMs: AFTER_MS, seed: 1 })
   expect(isSettled(same.state, 'owners')).toBe(false)
   expect(outcomeOf(same, node)).toMatchObject({ tookMs: expect.any(Number), lost: health.lostKeys })

@@ -68,7 +68,7 @@ test('a fork starts with the nodes, keys and pointers of its moment, and is dete
   expect(endOf(fork.same).health.lostKeys).toBe(lost)
   const later = await ok(lab, 'fork.run', { atMs: lab.model.atMs(), forMs: 500, seed: 7 })
   expect(later.same.state.health.lostKeys).toBe(lost)
-  expect(await ok(lab, 'fork.run', request)).toEqual(fork)
+  expect(await ok(lab, 'fork.run', request)).toEqual({ ...fork, real: expect.anything() })
   const other = await ok(lab, 'fork.run', { ...request, seed: 8 })
   expect(JSON.stringify(other.same.batches)).not.toBe(JSON.stringify(fork.same.batches))
 })
@@ -317,13 +317,20 @@ test('a fork’s actions are derived from node state events, one for each user a
     reported(52, 'a', 'joining', 'running')
   ]
   // Events that the moment's batch did not yet include happen at once.
-  expect(actsIn([{ events } as never], 4, 10)[0]).toEqual({ afterMs: 0, do: 'crash', node: 'a' })
-  expect(actsIn([{ events } as never], 5, 10)).toEqual([
+  expect(actsIn(events, 4, 10)[0]).toEqual({ afterMs: 0, do: 'crash', node: 'a' })
+  expect(actsIn(events, 5, 10)).toEqual([
     { afterMs: 10, do: 'hang', node: 'b' },
     { afterMs: 20, do: 'resume', node: 'b' },
     { afterMs: 30, do: 'leave', node: 'c' },
     { afterMs: 40, do: 'join', node: 'a' }
   ])
+})
+
+test('the crashes of one command are one instant, however long they took', () => {
+  const crashed = (atMs: number, node: string) => ({ type: 'node-state', node, after: 'crashed', seq: atMs, atMs })
+  const command = (atMs: number, nodes: string[]) => ({ type: 'user', action: 'node.crash', nodes, seq: atMs, atMs })
+  const events = [command(9, ['a', 'b']), crashed(12, 'a'), crashed(17, 'b'), command(18, ['c']), crashed(19, 'c')]
+  expect(actsIn(events as never, 9, 10).map(({ afterMs }) => afterMs)).toEqual([2, 2, 9])
 })
 
 test('a fork of a ring with copies begins with them: a crash loses nothing, and the copies are recreated', async () => {

@@ -1,24 +1,20 @@
-/** Computes the metrics that compare the real run with a fork's runs, each from a state and its batches. Pure. */
-import type { ForkRun } from '../../../shared/api/fork'
+/** The table that compares the real run with a fork's runs. Pure. */
+import type { ForkResult, ForkRun } from '../../../shared/api/fork'
+import { type Figures, figuresOf } from '../../../shared/model/figures'
 import { foldBatch } from '../../../shared/model/lab-state'
-import { isIdeal } from '../../../shared/model/settled'
 import { DEAD_STATES, type LabState } from '../../../shared/model/types'
 import { BATCH_INTERVAL_MS } from '../../../shared/ring/limits'
-import { count } from '../../../shared/util/words'
-import type { Batch } from '../../../shared/model/schemas/stream'
+import { count, plural } from '../../../shared/util/words'
 import { seconds } from '../../state/text/format'
 
-export interface ForkFigures {
-  /** Time from the fork until the ring became and stayed Ideal, ms. Null if it is not Ideal at the end. */
-  idealAfterMs: number | null
-  rpcs: number
-  keysMoved: number
-  keysLost: number
+interface ForkFigures extends Figures {
+  /** The calls of the whole span. */
+  allCalls: number
   live: number
   summary: string
 }
 
-/** The state at a lab time, after applying the run's batches up to then. */
+/** The state at a time, after applying the run's batches up to then. */
 export function stateAt({ state, batches }: ForkRun, atMs: number): LabState {
   let at = state
   for (const batch of batches) {
@@ -28,33 +24,18 @@ export function stateAt({ state, batches }: ForkRun, atMs: number): LabState {
   return at
 }
 
-/** The metrics of a run from its start to `toMs`. */
-export function figuresOf({ state, batches }: ForkRun, toMs: number): ForkFigures {
-  const shown = batches.filter((batch) => batch.atMs <= toMs)
-  let at = state
-  let idealMs: number | null = isIdealRing(state) ? state.atMs : null
-  for (const batch of shown) {
-    at = foldBatch(at, batch)
-    idealMs = isIdealRing(at) ? (idealMs ?? batch.atMs) : null
-  }
-  return {
-    idealAfterMs: idealMs === null ? null : idealMs - state.atMs,
-    rpcs: shown.reduce((sum, batch) => sum + batch.rpcs, 0),
-    keysMoved: moved(shown),
-    keysLost: Math.max(0, at.health.lostKeys - state.health.lostKeys),
-    live: at.health.live,
-    summary: at.health.short
-  }
+/** The column of a run, from its start to `toMs`. */
+export function columnOf(run: ForkRun, toMs: number): ForkFigures {
+  const { live, short: summary } = stateAt(run, toMs).health
+  const allCalls = run.batches.reduce((sum, { atMs, rpcs }) => sum + (atMs <= toMs ? rpcs : 0), 0)
+  return { ...figuresOf(run, toMs), allCalls, live, summary }
 }
 
-const isIdealRing = ({ health }: LabState): boolean => health.live > 0 && isIdeal(health)
-
-/** Keys moved by completed hand-offs, counting each hand-off once. */
-function moved(batches: readonly Batch[]): number {
-  const done = new Map<string, number>()
-  for (const { transfers } of batches)
-    for (const { transfer, state, moved: keys } of transfers) if (state === 'done') done.set(transfer, keys)
-  return [...done.values()].reduce((sum, keys) => sum + keys, 0)
+/** A warning if the unchanged run loses another number of keys than the real one; otherwise null. */
+export function lossWarning({ real, same }: Pick<ForkResult, 'real' | 'same'>): string | null {
+  const [was, is] = [figuresOf(real).keysLost, figuresOf(same).keysLost]
+  if (was === null || is === null || was === is) return null
+  return `The unchanged run loses ${plural(is, 'key')}, but the real one lost ${count(was)}. Compare your change only with the unchanged run.`
 }
 
 /** Whether the run restarts a node that has a data folder in the lab. The simulation has no disks. */
@@ -65,6 +46,9 @@ export function restartsWithoutDisk({ nodes }: LabState, { batches }: ForkRun): 
   )
 }
 
+/** Stands for a figure that is unknown, or not reached yet. */
+const BLANK = '–'
+
 interface FigureRow {
   name: string
   values: string[]
@@ -73,23 +57,26 @@ interface FigureRow {
 }
 
 /** The comparison table: one row per metric, one column per run. */
-export function figureRows(runs: readonly (ForkFigures | null)[]): FigureRow[] {
+export function figureRows(runs: readonly ForkFigures[]): FigureRow[] {
   const row = (name: string, write: (figures: ForkFigures) => string, isTied = false): FigureRow => {
-    const values = runs.map((run) => (run === null ? '–' : write(run)))
+    const values = runs.map(write)
     return { name, values, differs: !isTied && values.at(-2) !== values.at(-1) }
   }
-  // The state is known once per batch, so equal times can be rounded apart.
-  const gapMs = Math.abs((runs.at(-2)?.idealAfterMs ?? NaN) - (runs.at(-1)?.idealAfterMs ?? NaN))
+  const counted = (name: string, figure: Exclude<keyof ForkFigures, 'summary'>): FigureRow =>
+    row(name, ({ [figure]: value }) => (value === null ? BLANK : count(value)))
+  const timed = (name: string, figure: 'pointersMs' | 'copiesMs'): FigureRow => {
+    // The state is known once per batch, so equal times can be rounded apart.
+    const gapMs = Math.abs((runs.at(-2)?.[figure] ?? NaN) - (runs.at(-1)?.[figure] ?? NaN))
+    return row(name, ({ [figure]: ms }) => (ms === null ? BLANK : seconds(ms)), gapMs < 2 * BATCH_INTERVAL_MS)
+  }
   return [
     row('Ring', ({ summary }) => summary),
-    row(
-      'Stays Ideal after',
-      ({ idealAfterMs }) => (idealAfterMs === null ? 'not yet' : seconds(idealAfterMs)),
-      gapMs < 2 * BATCH_INTERVAL_MS
-    ),
-    row('Calls', ({ rpcs }) => count(rpcs)),
-    row('Keys moved', ({ keysMoved }) => count(keysMoved)),
-    row('Keys lost', ({ keysLost }) => count(keysLost)),
-    row('Live nodes', ({ live }) => count(live))
+    counted('Keys lost', 'keysLost'),
+    counted('Keys moved', 'keysMoved'),
+    timed('Pointers ideal after', 'pointersMs'),
+    timed('Copies complete after', 'copiesMs'),
+    counted('Calls until then', 'calls'),
+    counted('Calls in all', 'allCalls'),
+    counted('Live nodes', 'live')
   ]
 }

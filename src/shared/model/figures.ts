@@ -1,0 +1,109 @@
+/** The figures of an experiment, for *What if* and `measure`. docs/learn/time-travel.md defines them. Pure. */
+import { type Id, ownerOf } from '../ring/ids'
+import { serves, withoutReplacedClaims } from './claims'
+import { hasUnknownCounts } from './key-counts'
+import { foldBatch } from './lab-state'
+import type { Batch } from './schemas/stream'
+import { isIdeal } from './settled'
+import { type LabState, LIVE_STATES } from './types'
+
+/** The state from which times count, and the batches that follow it. Their times must be on the nodes' clock. */
+export interface Run {
+  state: LabState
+  batches: readonly Batch[]
+  /** The result of `survivingKeysOf`; absent if the keys are unknown. */
+  survivingKeys?: Record<Id, number> | undefined
+}
+
+/** A figure is null if it is unknown, or was never reached. */
+export type Figures = Record<'keysLost' | 'keysMoved' | 'pointersMs' | 'copiesMs' | 'calls', number | null>
+
+/** A key as snapshots list it. */
+interface ListedKey {
+  key: string
+  id: Id
+  deleted?: boolean
+  expiresAt?: number | null
+}
+
+/** The time and the calls since the start of a run. */
+interface Cost {
+  ms: number
+  calls: number
+}
+
+/** The figures of a run, from its start to `toMs`. */
+export function figuresOf({ state, batches, survivingKeys }: Run, toMs = Infinity): Figures {
+  let end = state
+  let cost: Cost = { ms: 0, calls: 0 }
+  let pointers = hasIdealPointers(state) ? cost : null
+  let replicas = isFullyReplicated(state) ? cost : null
+  for (const batch of batches) {
+    if (batch.atMs > toMs) break
+    const before = end
+    end = foldBatch(end, batch)
+    cost = { ms: batch.atMs - state.atMs, calls: cost.calls + batch.rpcs }
+    // A repair can begin and end within one batch.
+    if (batch.events.some(({ type }) => type === 'successors-changed' || type === 'predecessor-changed'))
+      pointers = null
+    if (end.copies?.repaired !== before.copies?.repaired) replicas = null
+    pointers = hasIdealPointers(end) ? (pointers ?? cost) : null
+    replicas = isFullyReplicated(end) ? (replicas ?? cost) : null
+  }
+  const areKeysKnown = !hasUnknownCounts(state.nodes) && !hasUnknownCounts(end.nodes)
+  return {
+    keysLost: areKeysKnown ? Math.max(0, lostKeys(end) - lostKeys(state)) : null,
+    keysMoved: areKeysKnown && survivingKeys !== undefined ? movedKeys(survivingKeys, state, end) : null,
+    pointersMs: pointers?.ms ?? null,
+    copiesMs: replicas?.ms ?? null,
+    calls: pointers === null || replicas === null ? null : Math.max(pointers.calls, replicas.calls)
+  }
+}
+
+/**
+ * Counts the keys that exist at both ends of a run, by the first of all its nodes at or after each key. The keys
+ * between two such nodes always have the same owner, so a run need not carry their ids.
+ */
+export function survivingKeysOf(
+  run: Run,
+  atStart: readonly ListedKey[],
+  atEnd: readonly ListedKey[]
+): Record<Id, number> {
+  const nodes = [...new Set([run.state, ...run.batches].flatMap((one) => one.nodes.map(({ id }) => id)))].sort()
+  const existed = new Set(atStart.flatMap(({ key, deleted }) => (deleted === true ? [] : key)))
+  const counts: Record<Id, number> = {}
+  const endedAt = run.state.startedAt + (run.batches.at(-1) ?? run.state).atMs
+  for (const { key, id, deleted, expiresAt } of atEnd) {
+    if (deleted === true || (expiresAt ?? Infinity) <= endedAt || !existed.has(key)) continue
+    const next = ownerOf(nodes, id)
+    if (next !== undefined) counts[next] = (counts[next] ?? 0) + 1
+  }
+  return counts
+}
+
+const hasIdealPointers = ({ health }: LabState): boolean => health.live > 0 && isIdeal(health)
+
+const lostKeys = ({ health }: LabState): number => health.lostKeys - (health.lostBy?.hung ?? 0)
+
+function isFullyReplicated({ copies, nodes, keys, health }: LabState): boolean {
+  if (copies === undefined || copies.short > 0 || health.live === 0 || hasUnknownCounts(nodes)) return false
+  if (copies.wanted === 1 || nodes.every(({ state }) => state !== 'hung')) return true
+  // `short` counts the copies on hung nodes too, although the ring replaces them.
+  const live = nodes.filter(({ state }) => LIVE_STATES.includes(state))
+  const held = live.reduce((sum, node) => sum + node.keys + (node.copies ?? 0), 0)
+  return held >= (keys - (health.lostBy?.hung ?? 0)) * copies.wanted
+}
+
+function movedKeys(survivingKeys: Record<Id, number>, start: LabState, end: LabState): number {
+  const hasMoved = (id: Id): boolean => {
+    const owner = servingNode(end, id)
+    return owner !== undefined && owner !== servingNode(start, id)
+  }
+  return Object.entries(survivingKeys).reduce((sum, [id, keys]) => sum + (hasMoved(id) ? keys : 0), 0)
+}
+
+/** The node that serves an id. Without replication each side of a partition does, and the nearest one has the keys. */
+function servingNode({ nodes, keys }: LabState, id: Id): Id | undefined {
+  const serving = withoutReplacedClaims(nodes, keys).flatMap((node) => (serves(node, id) ? node.id : []))
+  return ownerOf(serving, id)
+}
