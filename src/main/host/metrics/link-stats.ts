@@ -21,9 +21,11 @@ export class LinkStats {
   /** The previous generation. A pair that becomes active again continues from its entry here. */
   #old = new Map<Id, Map<Id, PairStats>>()
   #pairs = 0
+  #sinceMs = -Infinity
 
-  /** Records a finished call between two nodes. */
-  note({ from, to, tookMs, ok, error }: RpcEvent, atMs: number): void {
+  /** Records a finished call between two nodes. Its times must be on the nodes' clock. */
+  note({ from, to, startedMs, tookMs, ok, error }: RpcEvent, atMs: number): void {
+    if (startedMs < this.#sinceMs) return
     const stats = this.#rows.get(from)?.get(to) ?? this.#enter(from, to)
     const isLost = !ok && error === 'timeout'
     stats.calls++
@@ -33,6 +35,14 @@ export class LinkStats {
     stats.loss += ((isLost ? 1 : 0) - stats.loss) * share
     if (isLost || error === 'unavailable' || error === 'cancelled') return
     stats.roundTripMs = stats.roundTripMs === null ? tookMs : stats.roundTripMs + (tookMs - stats.roundTripMs) * share
+  }
+
+  /** Forgets all calls that began before `nowMs` on the nodes' clock. Slow motion changes what every link takes. */
+  restart(nowMs: number): void {
+    this.#sinceMs = nowMs
+    this.#rows.clear()
+    this.#old.clear()
+    this.#pairs = 0
   }
 
   /** The pairs that have been active since `sinceMs`. */
