@@ -29,7 +29,7 @@ export interface Reads {
   /** The recording of an earlier run, from its folder. */
   run: { request: { folder: string }; result: ReadRecording }
   /** A fork to run. */
-  fork: { request: ForkPlan; result: ForkResult }
+  fork: { request: ForkPlan; result: Omit<ForkResult, 'real'> }
   /** A span of a recording to export. Its text is emitted in parts. */
   span: { request: SpanRequest; result: { mime: string; ending: string } }
   /** A snapshot as the plan of a ring. Remaining TTLs count from the wall time `nowMs`. */

@@ -8,7 +8,12 @@ import { columnOf, figureRows, lossWarning, restartsWithoutDisk, stateAt } from 
 const health = (change: object) => ({ ...EMPTY_LAB.health, live: 3, short: '3 nodes', ...change })
 const ideal = health({ level: 'ideal' })
 const broken = health({ level: 'healing', broken: ['L0'], sinceMs: 100, lostKeys: 2 })
-const state = { ...EMPTY_LAB, atMs: 100, health: ideal, copies: { wanted: 1, short: 0 } } as LabState
+const state = {
+  ...EMPTY_LAB,
+  atMs: 100,
+  health: ideal,
+  copies: { wanted: 1, short: 0, repaired: 0, acknowledged: 0, staleReads: 0 }
+} as LabState
 
 const batch = (atMs: number, change: Partial<Batch>): Batch => ({
   kind: 'batch',
