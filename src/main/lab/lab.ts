@@ -11,14 +11,15 @@ import { DeletedFolders } from './health/deleted-folders'
 import { PartitionKeys } from './health/partition-keys'
 import { ringEnded } from './host-client'
 import { labClient } from './lab-client'
-import { LabContext, type LabOptions } from './lab-context'
+import { contextOf, type LabContext } from './lab-context'
+import { type LabOptions, LabParts } from './lab-parts'
 import type { LabModel } from './state/model'
 import type { UnsavedWork } from './ring/unsaved-work'
 
 export class Lab {
   readonly model: LabModel
   readonly unsavedWork: UnsavedWork
-  readonly #context: LabContext
+  readonly #parts: LabParts
   readonly #monitors: readonly ({ close(): void } | undefined)[]
   readonly #tableOf: (lab: LabContext) => CommandTable
   /** The commands that outlive rings. */
@@ -29,10 +30,10 @@ export class Lab {
 
   /** `overrides` replace commands of the table. */
   constructor(options: LabOptions, overrides: (table: CommandTable) => Partial<CommandTable> = () => ({})) {
-    this.#context = new LabContext(options)
-    const { model, host } = this.#context
+    this.#parts = new LabParts(options)
+    const { model, host } = this.#parts
     this.model = model
-    this.unsavedWork = this.#context.unsavedWork
+    this.unsavedWork = this.#parts.unsavedWork
     this.#monitors = [
       options.system?.monitorForeignNodes(model),
       new PartitionKeys(model, host),
@@ -42,7 +43,7 @@ export class Lab {
       const table = commandTable(lab, labClient(this))
       return { ...table, ...overrides(table) }
     }
-    this.#commands = this.#tableOf(this.#context)
+    this.#commands = this.#tableOf(contextOf(this.#parts, null))
   }
 
   /**
@@ -57,10 +58,10 @@ export class Lab {
   ): Promise<Reply<C>> {
     try {
       if (meant?.aborted === true) throw ringEnded(meant)
-      const value = await this.#context.ring.run(command, request, (ring) => {
+      const value = await this.#parts.ring.run(command, request, (ring) => {
         if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
         const run = () => this.#run(this.#commandsOn(ring), command, request, caller)
-        return this.#context.actionWatcher?.during(command, request, run) ?? run()
+        return this.#parts.scenarioRecording.watcher?.during(command, request, run) ?? run()
       })
       // `LongText` and `WrittenJson` serialise to plain values, so the cast holds for API clients.
       return { ok: true, value } as unknown as Reply<C>
@@ -71,7 +72,7 @@ export class Lab {
 
   #commandsOn(ring: AbortSignal | null): CommandTable {
     if (ring === null) return this.#commands
-    const table = this.#commandsByRing.get(ring) ?? this.#tableOf(this.#context.on(ring))
+    const table = this.#commandsByRing.get(ring) ?? this.#tableOf(contextOf(this.#parts, ring))
     this.#commandsByRing.set(ring, table)
     return table
   }
@@ -82,7 +83,7 @@ export class Lab {
     request: Accepted<C>,
     caller: Caller
   ): Promise<unknown> {
-    const value = await this.#context.slowMotion.during(command, request, caller, () => table[command](request))
+    const value = await this.#parts.slowMotion.during(command, request, caller, () => table[command](request))
     // Publish a command's effects before replying. Key requests are too frequent to force a health check each time.
     if (command.startsWith('key.')) await this.#flushAfterTick()
     else this.model.flush(true)
@@ -91,12 +92,12 @@ export class Lab {
 
   /** Resolves when no restore or returning ring is writing keys, or when one stalls. */
   async refilled(): Promise<void> {
-    await this.#context.ring.filled()
+    await this.#parts.ring.filled()
   }
 
   /** Requests that finish in one event-loop tick share a batch, since the recording and every window process each batch. */
   #flushAfterTick(): Promise<void> {
-    return (this.#flushing ??= sleep(this.#context.timers, 0).then(() => {
+    return (this.#flushing ??= sleep(this.#parts.timers, 0).then(() => {
       this.#flushing = null
       this.model.flush()
     }))
@@ -114,25 +115,25 @@ export class Lab {
 
   /** Calls the host directly, bypassing the commands. For benchmarks and tests. */
   callHost<O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>> {
-    return this.#context.host.call(op, request)
+    return this.#parts.host.call(op, request)
   }
 
   /** Sets the RPC timeout of a temporary ring, without saving it. Does nothing to the user's ring. */
   async setTemporaryTimeout(rpcTimeoutMs: number): Promise<void> {
     const { model } = this
-    if (!this.#context.ring.isTemporary) return
+    if (!this.#parts.ring.isTemporary) return
     model.setSettings({ ...model.settings, rpcTimeoutMs })
-    await this.#context.host.callIfUp('settings', { settings: model.settings })
+    await this.#parts.host.callIfUp('settings', { settings: model.settings })
   }
 
   /** Sets the ports at which HTTP clients reach the nodes. */
   setHttpPorts(ports: HttpPorts): Promise<void> {
-    return this.#context.host.setHttpPorts(ports)
+    return this.#parts.host.setHttpPorts(ports)
   }
 
   /** Stops every node and the host, within about two seconds. */
   close(): Promise<void> {
     if (this.#closing === null) for (const monitor of this.#monitors) monitor?.close()
-    return (this.#closing ??= this.#context.close())
+    return (this.#closing ??= this.#parts.close())
   }
 }

@@ -6,7 +6,7 @@ import type { Platform } from '../host/platform/platform'
 import { PlatformHost } from '../host/platform-host'
 import type { HostConnection } from '../host/protocol/connection'
 import { Lab } from './lab'
-import type { LabOptions } from './lab-context'
+import type { LabOptions } from './lab-parts'
 import { initialSettings, inMemorySettings } from './settings/settings-store'
 
 export interface MemoryLabOptions extends Pick<LabOptions, 'settingsFile' | 'reader' | 'forker'> {

@@ -102,8 +102,8 @@ export interface Others {
 }
 
 /**
- * The request and response of every host operation. Those marked "Public" are released: a node's process serves them to
- * observers (cluster/observer/commands.ts), so their names and JSON fields must not change.
+ * The request and response of every host operation. A node's process serves those marked "Public" to
+ * observers (cluster/observer/commands.ts), and those that the manual names are stable.
  */
 export interface HostOps extends NodeOps, KeyOps, DiskOps, ControlOps, PoolOps {}
 

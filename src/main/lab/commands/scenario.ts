@@ -61,16 +61,16 @@ export function scenarioCommandsOf(lab: LabContext, client: LabClient): Commands
       })
     },
     'scenario.record': async ({ on }) => {
-      const watcher = lab.actionWatcher
+      const watcher = lab.scenarioRecording.watcher
       if (on) {
         if (watcher !== null) throw new LabFailure('conflict', 'scenario is already being recorded')
         if (model.live().length === 0) throw new LabFailure('conflict', 'no ring to record: 0 live nodes')
-        lab.actionWatcher = new ActionWatcher(lab)
-        await lab.actionWatcher.started
+        lab.scenarioRecording.watcher = new ActionWatcher(lab)
+        await lab.scenarioRecording.watcher.started
         return { recording: true, text: null }
       }
       if (watcher === null) throw new LabFailure('not-found', 'no scenario is being recorded')
-      lab.actionWatcher = null
+      lab.scenarioRecording.watcher = null
       return { recording: false, ...(await watcher.finish()) }
     }
   }

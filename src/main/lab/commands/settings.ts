@@ -13,7 +13,7 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     lab.settingsFile.keep(next)
     // Some rings have their own replication factor, period and timeout, which a change to another setting must not reset.
     if (change.replicas !== undefined) applier.replicas = next.replicas
-    if (change.stabilizeIntervalMs !== undefined) applier.periodMs = lab.nextPeriodMs = next.stabilizeIntervalMs
+    if (change.stabilizeIntervalMs !== undefined) applier.periodMs = lab.nextRing.periodMs = next.stabilizeIntervalMs
     if (change.rpcTimeoutMs !== undefined || !lab.ring.isTemporary) applier.rpcTimeoutMs = next.rpcTimeoutMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
     return lab.settingsFile.view()

@@ -10,7 +10,6 @@ import { lineOf, packedBytesOf, packedParts } from '../../recorder/recording-lin
 import type { LabContext } from '../lab-context'
 import { completed, draftAt, draftNow } from './documents'
 import type { RecordingSource } from './moments'
-import { asTask } from '../tasks'
 
 type ExportedSpan = Omit<Responses['record.export'], 'text'> & { text: LongText }
 
@@ -31,7 +30,7 @@ export async function exportSpan(
   if (format === 'snapshot') return exportSnapshot(lab, source, { fromMs, toMs, of })
   const bounds = { fromMs: Math.max(fromMs, info.fromMs), toMs: Math.min(toMs, info.toMs) }
   const blocks = (await recording.packed(bounds.fromMs, bounds.toMs)).map(packedParts)
-  return asTask(lab, `Export ${NAMES[format]}`, async (onProgress, stop) => {
+  return lab.tasks.run(`Export ${NAMES[format]}`, async (onProgress, stop) => {
     const parts: string[] = []
     const onPart = (part: WrittenPart): void => {
       parts.push(part.text)
@@ -58,7 +57,7 @@ async function exportSnapshot(
   const spans = hasKeys ? await source.keys.spans(fromMs, endMs) : []
   const blocks = await recording.packed(fromMs, endMs)
   const lines = [...spans.map((one) => () => keysLineOf(one)), ...blocks.map((one) => async () => [lineOf(one)])]
-  return asTask(lab, 'Export with the recording', async (onProgress, stop) => {
+  return lab.tasks.run('Export with the recording', async (onProgress, stop) => {
     const recorded: string[] = []
     let done = 0
     for await (const line of paced(lines)) {

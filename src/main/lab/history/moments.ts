@@ -9,7 +9,7 @@ import type { RecordedKeys } from '../../host/keys/recorded-keys'
 import type { KeyQuery, PastTime, RingRecords } from '../../host/protocol/operations'
 import type { Recording } from '../../recorder/recording'
 import type { AbsentKeys } from '../ring/absent-keys'
-import type { HostClient } from '../host-client'
+import type { HostCalls } from '../host-client'
 import { isUp, type StoppedRing } from '../ring/ring-plan'
 import type { LabModel } from '../state/model'
 import type { Recordings } from './recordings'
@@ -17,7 +17,7 @@ import type { Recordings } from './recordings'
 /** The parts of a lab that know its past. */
 interface LabHistory {
   readonly model: LabModel
-  readonly host: HostClient
+  readonly host: HostCalls
   readonly recordings: Recordings
 }
 

@@ -12,7 +12,7 @@ import { plural } from '../../../shared/util/words'
 import { failureOf } from '../../host/protocol/failure'
 import type { Timers } from '../../util/timers'
 import type { FaultController } from '../fault-controller'
-import type { HostClient } from '../host-client'
+import type { HostCalls } from '../host-client'
 import { ScenarioRecorder } from './scenario-recorder'
 import { conditionSteps, downSteps, type Entry, renamedStep, type Seen } from './scenario-steps'
 import { type Records, TaskKeys, type Written } from './task-keys'
@@ -24,9 +24,9 @@ import type { LabModel } from '../state/model'
 /** The parts of a lab that the watcher reads. */
 interface WatchedLab {
   readonly model: LabModel
-  readonly host: HostClient
+  readonly host: HostCalls
   readonly ring: CurrentRing
-  readonly faults: FaultController
+  readonly faults: Pick<FaultController, 'seed'>
   readonly settingsFile: SettingsFile
   readonly timers: Timers
 }
