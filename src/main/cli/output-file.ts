@@ -23,8 +23,25 @@ export function writeOutput(file: string, text: string | null, ownPage?: RegExp)
     // Copying a table writes only the copy.
     throw writeError(table === null ? file : (old ?? file), cause)
   }
+  if (old !== null) printLine(backupNotice(file, old))
   if (text !== null) writeNamed(file, text, { makesFolder: true })
 }
+
+/** Copies a file that is about to be replaced to a free `.old` name, and returns that; null if there is nothing to keep. */
+export function keepAsOld(file: string): string | null {
+  const before = existsSync(file) ? statSync(file) : null
+  if (before?.isFile() !== true || before.size === 0) return null
+  const old = freeOldName(file)
+  try {
+    keep(file, old, before)
+  } catch (cause) {
+    throw writeError(old, cause)
+  }
+  return old
+}
+
+export const backupNotice = (file: string, old: string): string =>
+  oneLine(`Kept the existing ${file} as ${basename(old)}.`)
 
 function mustKeep(file: string, text: string | null, ownPage?: RegExp): boolean {
   if (ownPage !== undefined) return !ownPage.test(readTextOrNull(file) ?? '')
@@ -49,5 +66,4 @@ function keep(file: string, old: string, table: Stats | null): void {
       // Only root may give a file away, as `grade --isolate` must. The copy is whole without that.
     }
   }
-  printLine(oneLine(`Kept the existing ${file} as ${basename(old)}.`))
 }

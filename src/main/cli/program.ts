@@ -54,7 +54,7 @@ export const COMMANDS: Commands = {
   },
   snapshot: {
     description: 'export, check or compare snapshots of a ring',
-    load: async () => (await import('./commands/ring')).snapshotCommand
+    load: async () => (await import('./commands/snapshot')).snapshotCommand
   },
   'check-node': {
     description: 'check that a custom node follows the protocol; exit code 1 if not',

@@ -77,7 +77,10 @@ async function filledLab(dataDir: string | undefined): Promise<Lab> {
 }
 
 const crash = (lab: Lab, nodes: string[]) => ok(lab, 'node.bulk', { act: 'crash', nodes, confirm: true })
-const exported = (...flags: string[]): Promise<Ran> => ran('snapshot', 'export', file, ...flags)
+function exported(...flags: string[]): Promise<Ran> {
+  rmSync(file, { force: true })
+  return ran('snapshot', 'export', file, ...flags)
+}
 const keysInFile = (): number => (JSON.parse(readFileSync(file, 'utf8')) as Snapshot).keys.length
 
 test('the warning counts each key of three crashed nodes once, and ends when they are restarted', async () => {
@@ -114,7 +117,7 @@ test('nodes that were down when the ring was opened cause a warning', async () =
   const { code, err } = await exported()
   expect(keysInFile()).toBeLessThan(KEYS)
   expect([code, err]).toEqual([
-    0,
+    1,
     `warning: snapshot may lack keys of 3 nodes that were down when the ring was opened${ADVICE}\n`
   ])
 })

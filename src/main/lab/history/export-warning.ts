@@ -44,6 +44,10 @@ export function exportWarning(facts: ExportFacts, sizes: ExportSizes): string | 
   return [`snapshot ${problems.map(({ text }) => text).join(', and ')}`, ...advice].join('; ')
 }
 
+/** Whether a warning says only that keys are lost. Such a snapshot has all that the running nodes hold. */
+export const lacksOnlyLostKeys = (warning: string): boolean =>
+  /^snapshot lacks [\d,]+ keys? that no running node holds(;|$)/.test(warning)
+
 function ringProblems(facts: ExportFacts): Problem[] {
   const { state, keysError } = facts
   const texts = [

@@ -1,0 +1,112 @@
+/** `snapshot`: exports, checks and compares snapshots. */
+import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
+import { decodeSnapshot } from '../../../shared/recording/text'
+import { messageOf } from '../../../shared/util/errors'
+import { plural } from '../../../shared/util/words'
+import { lacksOnlyLostKeys } from '../../lab/history/export-warning'
+import { read } from '../../lab/import/read'
+import { compareFiles } from '../../lab/import/compare-files'
+import { type CommandGroup, defineCommand, flag, OptionError } from '../../startup/options'
+import { readTextFile, whyUnread } from '../../util/regular-file'
+import { writeNamed } from '../../util/write-whole'
+import { EXIT } from '../../startup/exit-codes'
+import { keepAsOld, backupNotice } from '../output-file'
+import { type TargetFlags, JSON_OPTION, onTarget, TARGET_OPTIONS } from '../target/open'
+import { coloured, oneLine, ProgressLine, printLine, printLines, printJson, remark, table } from '../terminal'
+
+export const snapshotCommand: CommandGroup = {
+  commands: {
+    export: defineCommand({
+      description: "write a lab's ring as a snapshot",
+      arguments: { '[FILE]': 'the file to write (default: standard output)' },
+      options: { ...TARGET_OPTIONS, record: flag("include the lab's recording") },
+      run: exportSnapshot
+    }),
+    check: defineCommand({
+      description: 'summarize a snapshot; exit code 1 if the file is not one',
+      arguments: { '<FILE>': 'the snapshot' },
+      options: JSON_OPTION,
+      run: checkSnapshot
+    }),
+    compare: defineCommand({
+      description: 'list how and when two recordings differ; exit code 1 if they do',
+      arguments: {
+        '<ONE>': 'a snapshot with a recording, or the folder of a saved run',
+        '<OTHER>': 'the one to compare it with'
+      },
+      options: JSON_OPTION,
+      run: compareTwo
+    })
+  }
+}
+
+const STANDARD_OUTPUT: ReadonlySet<string> = new Set(['/dev/stdout', '/dev/fd/1', '/proc/self/fd/1'])
+
+async function exportSnapshot(flags: TargetFlags & { record?: boolean }, file?: string): Promise<number> {
+  const progress = new ProgressLine()
+  progress.show('exporting the ring')
+  const { text, warning } = await onTarget(flags, (target) => target.snapshot(flags.record === true)).finally(() =>
+    progress.end()
+  )
+  if (file === undefined || STANDARD_OUTPUT.has(file)) process.stdout.write(text)
+  else {
+    // The earlier file may be the last whole backup.
+    const old = warning === undefined ? null : keepAsOld(file)
+    if (old !== null) remark(backupNotice(file, old))
+    writeNamed(file, text, { isPrivate: true })
+    if (flags.json === true) printJson({ file, bytes: Buffer.byteLength(text), old: old ?? undefined })
+    else printLine(`written: ${file}`)
+  }
+  if (warning !== undefined) remark(`warning: ${oneLine(warning)}`)
+  return warning === undefined || lacksOnlyLostKeys(warning) ? EXIT.done : EXIT.failed
+}
+
+async function checkSnapshot(flags: { json?: boolean }, file: string): Promise<number> {
+  const text = await readTextFile(file, MAX_SNAPSHOT_CHARS, decodeSnapshot).catch((cause: Error) => {
+    throw new OptionError(`snapshot cannot be read: ${whyUnread(file, cause)}`)
+  })
+  try {
+    const { snapshot, record: recording, warning } = await read('snapshot', { text })
+    const { nodes, keys, events, exportedAt } = snapshot
+    const counts = { nodes: nodes.length, keys: keys.length, events: events.length, exportedAt }
+    const flaws = [...(warning === undefined ? [] : [warning]), ...(recording?.errors ?? [])]
+    for (const issue of flaws) process.stderr.write(`${oneLine(issue)}\n`)
+    if (snapshot.warning !== undefined) remark(`warning: ${oneLine(snapshot.warning)}`)
+    if (flags.json === true) printJson({ ok: true, ...counts, flaws, warning: snapshot.warning })
+    else
+      printLine(
+        `${plural(nodes.length, 'node')}, ${plural(keys.length, 'key')}, ${plural(events.length, 'event')}, exported ${exportedAt}`
+      )
+    return EXIT.done
+  } catch (cause) {
+    const reason = messageOf(cause)
+    if (flags.json === true) printJson({ ok: false, reason })
+    else printLine(coloured(`not a snapshot: ${oneLine(reason)}`, 'red'))
+    return EXIT.failed
+  }
+}
+
+async function compareTwo(flags: { json?: boolean }, one: string, other: string): Promise<number> {
+  const { comparison, errors: flaws } = await compareFiles(one, other).catch((cause: Error) => {
+    throw new OptionError(cause.message)
+  })
+  const { firstMs, differences, comparedMs, more } = comparison
+  for (const issue of flaws) process.stderr.write(`${oneLine(issue)}\n`)
+  if (flags.json === true) printJson({ ...comparison, flaws })
+  else if (firstMs === null) printLine(`no difference within ${inSeconds(comparedMs)}`)
+  else {
+    const summary = `${more ? 'more than ' : ''}${plural(differences.length, 'difference')} within ${inSeconds(comparedMs)}`
+    const rows = differences.map(({ node, field, a, b, sinceMs, untilMs }) => [
+      ...[inSeconds(sinceMs), untilMs === null ? 'the end' : inSeconds(untilMs), node?.slice(0, 8) ?? 'ring', field],
+      ...[a, b].map((value) =>
+        value === null ? '–' : value.length > VALUE_CHARS ? `${value.slice(0, VALUE_CHARS)}…` : value
+      )
+    ])
+    printLines([summary, ...table(['from', 'until', 'of', 'what', 'one', 'other'], rows)])
+  }
+  return firstMs === null ? EXIT.done : EXIT.failed
+}
+
+/** Lists of ids are long; this is enough to see where they diverge. */
+const VALUE_CHARS = 40
+const inSeconds = (ms: number): string => `${(ms / 1000).toFixed(2)} s`
