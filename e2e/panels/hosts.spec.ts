@@ -94,22 +94,23 @@ for (const [host, start] of Object.entries(HOSTS))
     })
   }
 
-for (const host of ['a node in its own process', 'an attached ring'] as const)
-  test(
-    `with ${host}, a lesson says that the nodes return inside the lab, and they do`,
-    { tag: '@served' },
-    async ({ win, lab }) => {
-      await HOSTS[host](lab)
-      const { rows } = await atRest(lab)
-      await win.barButton('Lessons').click()
-      await win.button('Start: Hashing on a circle').click()
-      await expect(win.page.getByRole('alertdialog')).toContainText('Nodes in other processes return inside the lab.')
-      await win.button('Begin').click()
-      await expect(win.page.getByRole('region', { name: /^Lesson: / })).toContainText('Answer first')
-      await win.button('Close the lesson').click()
-      await expect(win.messages).toContainText('Your ring is back')
-      const back = await atRest(lab)
-      expect(back.state.nodes.map(({ process }) => process)).toEqual([NODE, ...OTHERS].map(() => undefined))
-      expect(back.rows.map(({ key }) => key)).toEqual(rows.map(({ key }) => key))
-    }
-  )
+for (const [host, promise] of [
+  ['a node in its own process', 'Nodes in other processes return inside the lab.'],
+  ['an attached ring', 'Your ring keeps running, and the lab attaches to it again']
+] as const)
+  test(`with ${host}, a lesson says how the nodes return, and they do`, { tag: '@served' }, async ({ win, lab }) => {
+    await HOSTS[host](lab)
+    const { rows, state } = await atRest(lab)
+    await win.barButton('Lessons').click()
+    await win.button('Start: Hashing on a circle').click()
+    await expect(win.page.getByRole('alertdialog')).toContainText(promise)
+    await win.button('Begin').click()
+    await expect(win.page.getByRole('region', { name: /^Lesson: / })).toContainText('Answer first')
+    await win.button('Close the lesson').click()
+    await expect(win.messages).toContainText('Your ring is back')
+    const back = await atRest(lab)
+    expect(back.state.nodes.map(({ process }) => process)).toEqual(
+      state.nodes.map(({ process }) => (host === 'an attached ring' ? process : undefined))
+    )
+    expect(back.rows.map(({ key }) => key)).toEqual(rows.map(({ key }) => key))
+  })

@@ -60,6 +60,7 @@ export class Lab {
       if (meant?.aborted === true) throw ringEnded(meant)
       const value = await this.#parts.ring.run(command, request, (ring) => {
         if (this.#closing !== null) throw new LabFailure('cancelled', 'lab is closing')
+        if (caller === 'program' && meant === undefined) this.#parts.ring.checkUserRing(command, request)
         const run = () => this.#run(this.#commandsOn(ring), command, request, caller)
         return this.#parts.scenarioRecording.watcher?.during(command, request, run) ?? run()
       })

@@ -16,6 +16,8 @@ interface Common {
   takesFile?: true
   /** It watches or aborts the start of the first ring, so REST does not wait for that ring. */
   duringStart?: true
+  /** A script means the keys of the user's ring by it, so it is refused while that ring is parked. */
+  onUserKeys?: true
   /** It would collide with the opening of the saved ring, and so waits for that. */
   afterOpening?: true
   /** A viewer of a shared ring may send it. */
@@ -36,11 +38,11 @@ interface OnRing<C extends CommandName> {
 /**
  * The role says how a command relates to the current ring. `lab/ring/current-ring.ts` enforces it.
  *
- * - `writes`: it waits for a refill, and then ends with the ring.
+ * - `waits`: it waits for a refill, and then ends with the ring.
  * - `joins`: the same, but it waits only until the ring has a node to join.
  * - `acts`: it ends with the ring, and never waits, because it may be what a stalled refill needs.
  * - `replaces`: it ends the ring, and refills the next one.
  * - `outlives`: it changes no node, key, fault or load.
  */
 export type CommandTraits<C extends CommandName> = Common &
-  (({ role: 'writes' | 'joins' | 'acts' | 'replaces' } & OnRing<C>) | ({ role: 'outlives' } & Partial<OnRing<C>>))
+  (({ role: 'waits' | 'joins' | 'acts' | 'replaces' } & OnRing<C>) | ({ role: 'outlives' } & Partial<OnRing<C>>))

@@ -103,42 +103,70 @@ export const COMMAND_TABLE = {
   },
   'node.stake': { summary: 'Counts the keys that an action on nodes would put at risk', role: 'outlives' },
 
-  'key.put': { summary: 'Stores a value under a key', role: 'writes', slowMotion: 'watched', recorded: 'key' },
-  'key.get': { summary: 'Reads the value of a key', role: 'outlives', slowMotion: 'watched' },
-  'key.delete': {
-    summary: 'Deletes a key',
-    role: 'writes',
+  'key.put': {
+    summary: 'Stores a value under a key',
+    role: 'waits',
     slowMotion: 'watched',
     recorded: 'key',
-    notForPrograms: true
+    onUserKeys: true
   },
-  'key.lookup': { summary: 'Finds the owner of a key or an id', role: 'outlives', slowMotion: 'watched' },
-  'key.follow': { summary: 'Marks keys on the ring in every window', role: 'outlives' },
-  'key.list': { summary: 'Returns a page of keys', role: 'outlives', reply: 'large', forViewers: true },
+  'key.get': {
+    summary: 'Reads the value of a key',
+    role: 'waits',
+    slowMotion: 'watched',
+    onUserKeys: true,
+    recorded: 'none'
+  },
+  'key.delete': {
+    summary: 'Deletes a key',
+    role: 'waits',
+    slowMotion: 'watched',
+    recorded: 'key',
+    notForPrograms: true,
+    onUserKeys: true
+  },
+  'key.lookup': {
+    summary: 'Finds the owner of a key or an id',
+    role: 'outlives',
+    slowMotion: 'watched',
+    onUserKeys: true
+  },
+  'key.follow': { summary: 'Marks keys on the ring in every window', role: 'outlives', onUserKeys: true },
+  'key.list': {
+    summary: 'Returns a page of keys',
+    role: 'outlives',
+    reply: 'large',
+    forViewers: true,
+    onUserKeys: true
+  },
   'key.history': {
     summary: 'Returns the replicas, value and latest changes of a key',
     role: 'outlives',
-    forViewers: true
+    forViewers: true,
+    onUserKeys: true
   },
   'key.generate': {
     summary: 'Inserts generated keys, as a task',
-    role: 'writes',
+    role: 'waits',
     slowMotion: 'bulk',
-    recorded: 'bulk'
+    recorded: 'bulk',
+    onUserKeys: true
   },
   'key.import': {
     summary: 'Inserts the entries of a JSON or CSV text, as a task',
-    role: 'writes',
+    role: 'waits',
     slowMotion: 'bulk',
     recorded: 'bulk',
-    takesFile: true
+    takesFile: true,
+    onUserKeys: true
   },
   'key.stake': {
     summary: 'Counts the keys that an import would overwrite',
-    role: 'writes',
+    role: 'waits',
     slowMotion: 'none',
     recorded: 'none',
-    takesFile: true
+    takesFile: true,
+    onUserKeys: true
   },
 
   'losses.list': { summary: 'Returns a page of the lost keys', role: 'outlives', forViewers: true },
@@ -210,7 +238,7 @@ export const COMMAND_TABLE = {
     notForPrograms: true
   },
 
-  'load.start': { summary: 'Starts a load', role: 'writes', slowMotion: 'bulk', recorded: 'steps' },
+  'load.start': { summary: 'Starts a load', role: 'waits', slowMotion: 'bulk', recorded: 'steps' },
   'load.stop': { summary: 'Stops the load, and checks its histories', role: 'outlives' },
 
   'settings.get': { summary: 'Returns the saved settings', role: 'outlives' },

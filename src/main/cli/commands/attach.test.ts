@@ -17,6 +17,7 @@ import { issue } from '../../rpc/security/authority'
 import { RingClient } from '../../rpc/client/client'
 import { Credentials } from '../../rpc/security/credentials'
 import { mintToken } from '../../rpc/security/ring-token'
+import { hashId } from '../../rpc/wire/hash'
 import { buildCli } from '../test/built-cli'
 import { authorityIn, writeCertificate } from './certificates'
 import { type CliRing, cliRing } from '../test/test-ring'
@@ -253,4 +254,29 @@ test('attach refuses a bad address, a missing node, another id width, or a lab t
   expect(await refusal(narrow, 'ring.attach', { address: node.address })).toMatchObject({
     message: 'lab already has a ring: 1 node (reset it first)'
   })
+})
+
+test('after a lesson the lab is attached again, even without its first contact, and no write is lost', async () => {
+  const ring = await ringOf(3, 3)
+  const lab = emptyLab()
+  const put = (key: string) => ok(lab, 'key.put', { key, value: { encoding: 'utf8', data: key } })
+  const client = new RingClient(ring.addresses[1]!, { space: SPACE_160, timeoutMs: TEST_DEADLINE_MS })
+  closing.push(async () => client.close())
+  await ok(lab, 'ring.attach', { address: ring.addresses[0]!, token: TOKEN })
+  await settled(lab, 3)
+  await ok(lab, 'node.leave', { node: ring.ids[0]! })
+  const { node } = await ok(lab, 'node.add', { id: hashId(SPACE_160, 'k0') })
+  await settled(lab, 3)
+  await put('k0')
+  await expect.poll(() => nodeOf(lab, node.id).keys).toBe(1)
+
+  await ok(lab, 'lab.reset', { confirm: true, aside: true })
+  await ok(lab, 'lab.start', { count: 2, sampleKeys: 3 })
+  expect(lab.unsavedWork.atRisk()).toBeNull()
+  await client.put('during', Buffer.from('during'))
+  expect((await ok(lab, 'lab.reopen', {})).nodes.toSorted()).toEqual(ring.ids.slice(1).toSorted())
+
+  for (const key of ['k0', 'during']) expect((await ok(lab, 'key.get', { key })).value?.data).toBe(key)
+  await put('after')
+  expect(Buffer.from((await client.get('after')).value).toString()).toBe('after')
 })

@@ -98,7 +98,7 @@ function nodeTable({ threads, processes, directory, stream }: PoolCommandDeps): 
   }
 }
 
-function ringTable({ config, threads, processes, directory, reset }: PoolCommandDeps): Handlers {
+function ringTable({ config, threads, processes, directory, reset, call }: PoolCommandDeps): Handlers {
   const callAll = async <O extends HostOp>(op: O, request: HostRequest<O>): Promise<HostResponse<O>[]> =>
     (
       await Promise.all([
@@ -162,6 +162,8 @@ function ringTable({ config, threads, processes, directory, reset }: PoolCommand
     },
     attach: (request) => processes.attach(request),
     reset: async (request) => {
+      // An attached ring outlives the lab's nodes in it, so they hand off their keys.
+      for (const node of processes.guests) await call('leave', { node, abandonKeys: true }).catch(() => undefined)
       await processes.end()
       await reset(request)
       return {}

@@ -82,6 +82,14 @@ export class Processes {
     return [...(this.#attachment?.nodes.values() ?? [])].filter(({ ref }) => this.byId.has(ref.id))
   }
 
+  /** The lab's own running nodes in an attached ring. */
+  get guests(): Id[] {
+    const attachment = this.#attachment
+    if (attachment === null) return []
+    const { live } = this.#deps.directory()
+    return live.flatMap(({ id, state }) => (state === 'running' && !attachment.nodes.has(id) ? id : []))
+  }
+
   /** Whether untracked processes may hold replicas of any key. */
   get holdUnseenReplicas(): boolean {
     return this.#attachment !== null && (this.#deps.config.settings.replicas ?? 1) > 1

@@ -6,6 +6,7 @@ import type { TlsMaterial } from '../../rpc/security/ring-tls'
 import { INVALID_TOKEN, trimToken } from '../../util/token-text'
 import type { Commands } from './types'
 import type { LabContext } from '../lab-context'
+import { attach } from '../ring/attached-ring'
 
 /** Matches host:port. `localhost` is rewritten to 127.0.0.1 first, because nodes compare addresses as strings. */
 const ADDRESS = /^(?:\[[0-9a-f:.]+\]|[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?):\d{1,5}$/
@@ -36,9 +37,7 @@ export function attachCommandsOf(lab: LabContext): Commands<'ring'> {
         throw new LabFailure('conflict', `lab already has a ring: ${plural(model.nodes.size, 'node')} (reset it first)`)
       const tls = folder.trim() === '' ? undefined : certificateIn(lab, folder.trim())
       const work = async () => {
-        const { nodes, settings } = await lab.host.call('attach', { address, token, tls })
-        model.setSettings(settings)
-        lab.unsavedWork.isAttached = true
+        const nodes = await attach(lab, { address, token, tls })
         const outside = nodes.filter((node) => node.outside === true)
         return { nodes: nodes.map(({ id }) => id), outside: outside.map(({ id }) => id) }
       }

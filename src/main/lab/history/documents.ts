@@ -38,7 +38,7 @@ export async function draftNow(lab: LabContext): Promise<Draft> {
   const lacking = new Set(lost)
   if (lacking.size > 0) for (const { key, deleted } of records) if (!deleted) lacking.delete(key)
   const unreadFolders = lab.absentKeys.unreadFolders(state, records, lost)
-  const { isAttached } = lab.unsavedWork
+  const isAttached = lab.ring.attachment !== undefined
   return {
     snapshot: snapshotOf(lab.model.record, state, records, lab.timers.wall()),
     facts: { state, isRefilling, lostKeys: lacking.size, unreadFolders, isAttached, unread }

@@ -1,11 +1,12 @@
 /**
  * Owns the lab's current ring. Work belongs to the ring on which it began, and ends when that ring does. While the next
- * ring is refilled with its keys, an export would be partial and a write could be undone, so both wait.
+ * ring is refilled with its keys, an export or a get would miss keys, and a write could be undone, so they wait.
  */
 import { traitsOf } from '../../../shared/api/commands'
 import type { CommandName } from '../../../shared/api/contract'
 import { withTimeout } from '../../chord/timers'
 import { LabFailure } from '../../host/protocol/failure'
+import type { HostRequest } from '../../host/protocol/operations'
 import type { LabModel } from '../state/model'
 
 /** A refill that starts no node and stores no key for this long has stalled, and nothing waits for it. */
@@ -29,6 +30,8 @@ interface Refill {
 }
 
 export class CurrentRing {
+  /** How the lab attached to this ring; undefined if the lab runs it. */
+  attachment: HostRequest<'attach'> | undefined
   readonly #model: LabModel
   readonly #endSlowMotion: () => void
   #life = new AbortController()
@@ -55,6 +58,18 @@ export class CurrentRing {
     return this.#model.parked !== null
   }
 
+  /** Whether the user's ring, be it parked or not, runs in other programs and so outlives the lab. */
+  get isAttached(): boolean {
+    return (this.#model.parked ?? this).attachment !== undefined
+  }
+
+  /** Refuses a script's request for keys while its ring is parked. The temporary ring would discard a write. */
+  checkUserRing(command: CommandName, request: object): void {
+    const hasParkedRing = (this.#model.parked?.state.nodes.length ?? 0) > 0
+    if (hasParkedRing && traitsOf(command).onUserKeys === true && !('of' in request))
+      throw new LabFailure('unavailable', 'a lesson or scenario has set the ring aside: close it, or send lab.reopen')
+  }
+
   /** Ends the ring's work. The caller stops its nodes. */
   end(reason: string): void {
     this.#life.abort(reason)
@@ -64,6 +79,7 @@ export class CurrentRing {
   /** Begins the next ring. */
   begin(reason: string): void {
     this.end(reason)
+    this.attachment = undefined
     this.#life = new AbortController()
   }
 
@@ -75,7 +91,7 @@ export class CurrentRing {
     if (role === 'replaces') return this.#refill(signal, () => work(null))
     if (command === 'lab.start' && 'sampleKeys' in request && request.sampleKeys !== 0)
       return this.#refill(null, () => work(signal))
-    const mustWait = (): boolean => (role === 'writes' ? this.#isReplacing : role === 'joins' && this.#hasNoContact)
+    const mustWait = (): boolean => (role === 'waits' ? this.#isReplacing : role === 'joins' && this.#hasNoContact)
     if (!mustWait()) return work(signal)
     // A start without sample keys is no refill, so its progress is followed only from now on.
     if (this.#refills.size === 0 && this.#waiters.size === 0) this.#progressMs = this.#model.atMs()

@@ -10,6 +10,7 @@ import type { ManifestNode } from '../../host/protocol/manifest-data'
 import type { LabContext } from '../lab-context'
 import { ringNow } from '../history/moments'
 import { machinesOf } from '../virtual-nodes'
+import { attachAgain } from './attached-ring'
 import { planOfLiving, type StoppedRing, type RingPlan } from './ring-plan'
 import { fillRing, savedKeys, recallSaved, reportOutOfReach, sizeOf, type Started, startNodes } from './ring-start'
 import { noteOpened, showStartFailure } from './saved-ring'
@@ -36,14 +37,15 @@ async function endAndRead(lab: LabContext, park: boolean): Promise<StoppedRing> 
     const ring = await ringNow(lab)
     // A write that was already under way may have been acknowledged since.
     await lab.unsavedWork.sync()
-    if (lab.host.keyDigest === ring.keyDigest || reads === MAX_READS) return ring
+    if (lab.host.keyDigest === ring.keyDigest || reads === MAX_READS)
+      return { ...ring, attachment: lab.ring.attachment }
   }
 }
 
 /** Deletes the user's ring. A saved ring that is not open keeps its records, since the user has not seen it. */
 export async function resetRing(lab: LabContext, settings: LabSettings): Promise<void> {
   const { isOpen } = lab.savedRing
-  const leavesFolder = lab.unsavedWork.isAttached && !isOpen
+  const leavesFolder = lab.ring.isAttached && !isOpen
   endRing(lab, 'reset')
   await lab.host.call('reset', { settings })
   lab.restart(settings)
@@ -65,7 +67,7 @@ export async function parkRing(lab: LabContext, settings: LabSettings): Promise<
   })
 }
 
-/** Replaces the live ring with the user's ring: from disk first, and the rest from memory. */
+/** Replaces the live ring with the user's ring: from disk first, and the rest from memory, or by attaching again. */
 export const unparkRing = (lab: LabContext, userRing: StoppedRing): Promise<Reopened> =>
   lab.unsavedWork.whileFilling(userRing, true, () => putBack(lab, userRing))
 
@@ -77,6 +79,12 @@ async function putBack(lab: LabContext, userRing: StoppedRing): Promise<Reopened
     await lab.host.call('reset', { settings })
     await lab.host.call('replace', { step: 'undo' })
     lab.restart(settings)
+    if (userRing.attachment !== undefined) {
+      const { attachment, state } = userRing
+      const text = `attach to the ring at ${attachment.address}`
+      const nodes = await lab.act('ring.attach', text, [], () => attachAgain(lab, attachment, state.nodes))
+      return { nodes: nodes.map(({ id }) => id), down: 0 }
+    }
     hasNothingToPark = userRing.state.nodes.length === 0
     const reopened = await reopen(lab)
     lab.absentKeys.addLost(userRing.lost)

@@ -12,7 +12,7 @@ import {
 } from '../../../shared/formats/snapshot'
 import { quoted } from '../../../shared/util/text'
 import { LabFailure } from '../../host/protocol/failure'
-import type { BulkEntry } from '../../host/protocol/operations'
+import type { BulkEntry, HostRequest } from '../../host/protocol/operations'
 
 /** The start of the names of a new ring's sample keys. */
 export const SAMPLE_PREFIX = 'user:'
@@ -24,6 +24,8 @@ export interface StoppedRing {
   keyDigest: number
   /** The keys that it had lost. */
   lost: string[]
+  /** How the lab attached to it, if other programs run it. */
+  attachment?: HostRequest<'attach'> | undefined
 }
 
 /** The size of a parked ring, as windows show it. */

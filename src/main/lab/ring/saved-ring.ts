@@ -5,12 +5,12 @@ import type { LabContext } from '../lab-context'
 
 /** Call it before starting a node. Throws LabFailure if the data folder is unusable, or holds a ring that is not open. */
 export async function checkSavedRing(lab: LabContext): Promise<void> {
-  const { savedRing, ring, system, host, unsavedWork } = lab
+  const { savedRing, ring, system, host } = lab
   if (ring.isTemporary) return
   const saved = savedRing.isOpen || system === undefined ? null : (await host.call('session', {})).session
   // The listed nodes may be those of a command that passed this check meanwhile.
   if (!savedRing.isOpen && saved !== null && saved.nodes.length > 0) {
-    const advice = unsavedWork.isAttached
+    const advice = ring.isAttached
       ? 'to add nodes to an attached ring, pass --data with an empty folder'
       : 'open it with Try again or lab.reopen; a reset instead keeps its folders as ID.forgotten-1'
     const size = plural(saved.nodes.length, 'node')

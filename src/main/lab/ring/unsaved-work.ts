@@ -19,8 +19,6 @@ export interface RingContents {
 
 /** Compares the nodes and keys of the user's ring with those that were last started, saved or restored. */
 export class UnsavedWork {
-  /** Whether the ring runs in other programs, and so outlives the lab. */
-  isAttached = false
   readonly #model: LabModel
   readonly #host: HostClient
   readonly #ring: CurrentRing
@@ -41,7 +39,7 @@ export class UnsavedWork {
   atRisk(): RingSize | null {
     // If a restore fails, the earlier ring returns before the restore ends.
     const isNew = this.#isBuilding && this.#incoming?.isReturning !== true
-    if (this.isAttached || isNew || this.#model.settings.program === true) return null
+    if (this.#ring.isAttached || isNew || this.#model.settings.program === true) return null
     const { nodes, keys, fingerprint } = this.#userRing()
     const inMemory = nodes.filter(({ kept }) => kept === undefined || this.#isFolderDeleted).length
     return inMemory === 0 || fingerprint === this.#baseline ? null : { nodes: inMemory, keys }

@@ -93,6 +93,12 @@ describe.each(Object.entries(REFILLS))('during %s', (_name, begin) => {
     expect([await valueOf(last[0]!), await valueOf(last[1]!)]).toEqual(['new', undefined])
   })
 
+  test('a get waits, and so never misses a key', async () => {
+    const { reply } = await begin()
+    expect(await Promise.all(last.map(valueOf))).toEqual(last.map(() => expect.any(String)))
+    await reply
+  })
+
   test('a stalled refill holds up neither an export, which warns, nor a write, which is refused', async () => {
     await begin()
     await ok(lab, 'fault.set', { faults: [{ kind: 'hold', from: null, to: null, freeze: true }] })
@@ -106,6 +112,13 @@ describe.each(Object.entries(REFILLS))('during %s', (_name, begin) => {
       message: 'lab is busy: the ring is still being restored'
     })
   })
+})
+
+test('a script’s put that waits while a temporary ring starts is refused', async () => {
+  const file = await started()
+  const restored = send(lab, 'snapshot.restore', { text: file, confirm: true, aside: true })
+  const put = await lab.handle('key.put', { key: 'a', value: text('b') }, 'program')
+  expect([put, (await restored).ok]).toMatchObject([{ ok: false, error: { code: 'unavailable' } }, true])
 })
 
 test('an export waits for the sample keys, and a put does not', async () => {
