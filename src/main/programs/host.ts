@@ -21,7 +21,7 @@ import { NO_STATE, type ProgramFault } from './protocol'
 import type { Requirements } from './requirements'
 import { type Call, isUp, type ProgramNode, ProgramRing, type RingDeps, type Step } from './ring'
 import { Traffic } from './traffic'
-import { nodeView, pointerEvents, requestResult } from './views'
+import { type Elapsed, nodeView, pointerEvents, requestResult } from './views'
 
 const JOIN_POLL_MS = 20
 
@@ -50,6 +50,7 @@ export class ProgramHost implements HostConnection {
   readonly #deps: ProgramHostDeps
   readonly #batcher: Batcher
   readonly #faults: HostFaults
+  readonly #elapsedMs: Elapsed
   readonly #tasks: BulkTasks
   readonly #handlers: Handlers
   readonly #traffic = new Traffic()
@@ -88,7 +89,9 @@ export class ProgramHost implements HostConnection {
     const { clock } = this.ring
     const startedAtMs = atMs()
     const zeroMs = startedAtMs - clock.now()
+    this.#elapsedMs = (fromMs, toMs) => clock.time.readingAt(toMs - zeroMs) - clock.time.readingAt(fromMs - zeroMs)
     this.#faults = new HostFaults(this.ring, {
+      onSwitch: () => this.#traffic.links.restart(atMs()),
       startedAtMs,
       clockAtMs: () => zeroMs + clock.lagMs,
       changed,
@@ -330,7 +333,7 @@ export class ProgramHost implements HostConnection {
     const name = String(++this.#requests)
     const call = await this.ring.request(origin, body, trace)
     this.#deps.observer?.onRequest(call)
-    return requestResult(name, request, call)
+    return requestResult(name, request, call, this.#elapsedMs)
   }
 
   #onStep(node: ProgramNode, step: Step): void {
@@ -350,7 +353,7 @@ export class ProgramHost implements HostConnection {
 
   #onCall(call: Call): void {
     this.#batcher.countRpc()
-    this.#batcher.emitTraffic(this.#traffic.add(call, this.#deps.atMs()))
+    this.#batcher.emitTraffic(this.#traffic.add(call, this.#deps.atMs(), this.#elapsedMs))
   }
 
   #closeSecond(): void {

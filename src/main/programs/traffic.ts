@@ -5,7 +5,7 @@ import { RpcLog } from '../../shared/recording/rpc-columns'
 import { LinkStats } from '../host/metrics/link-stats'
 import { RingBuffer } from '../util/ring-buffer'
 import type { Call } from './ring'
-import { callEvent, callTiming } from './views'
+import { callEvent, callTiming, type Elapsed } from './views'
 
 const RECENT_CALLS = 2048
 const SHOWN_CALLS = 64
@@ -19,11 +19,11 @@ export class Traffic {
   #last = new Map<Id, number>()
 
   /** Records a call that has ended, and returns its event. */
-  add(call: Call, atMs: number): ReturnType<typeof callEvent> {
+  add(call: Call, atMs: number, elapsedMs: Elapsed): ReturnType<typeof callEvent> {
     const event = callEvent(call)
     for (const id of [event.from, event.to]) this.#current.set(id, (this.#current.get(id) ?? 0) + 1)
     this.#recent.push(event)
-    this.links.note(event, atMs)
+    this.links.note({ ...event, tookMs: elapsedMs(event.startedMs, event.startedMs + event.tookMs) }, atMs)
     this.calls.add(event, atMs, callTiming(call))
     return event
   }

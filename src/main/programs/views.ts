@@ -94,8 +94,11 @@ export function callTiming({ parent, startedMs, arrivedMs = Number.NaN }: Call):
   return { hop, lamportSent: 0, lamportReceived: 0, thereMs, queueMs: Number.NaN, handlerMs: Number.NaN }
 }
 
+/** The time between two lab times on the nodes' clock. */
+export type Elapsed = (fromMs: number, toMs: number) => number
+
 /** The first call to each other node that a client's request caused. */
-function pathOf({ trace, message }: Call): Hop[] {
+function pathOf({ trace, message }: Call, elapsedMs: Elapsed): Hop[] {
   const seen = new Set<Id>([message.dest])
   return trace.calls.flatMap((call): Hop[] => {
     const { src: from, dest: to, body } = call.message
@@ -106,20 +109,25 @@ function pathOf({ trace, message }: Call): Hop[] {
     const exponent = fingers.lastIndexOf(to)
     const via =
       successors[0] === to || exponent === -1 ? { via: 'successor' as const } : { via: 'finger' as const, exponent }
-    const tookMs = (call.arrivedMs ?? call.endedMs ?? call.startedMs) - call.startedMs
+    const tookMs = elapsedMs(call.startedMs, call.arrivedMs ?? call.endedMs ?? call.startedMs)
     return [{ from, to, ...via, tookMs, ...(call.arrivedMs === undefined ? { ok: false, end: 'late' } : { ok: true }) }]
   })
 }
 
 /** The outcome of a client's request that has ended. */
-export function requestResult(name: string, { op, key }: HostRequest<'request'>, call: Call): RequestResult {
+export function requestResult(
+  name: string,
+  { op, key }: HostRequest<'request'>,
+  call: Call,
+  elapsedMs: Elapsed
+): RequestResult {
   const { message, reply, trace, startedMs: atMs, endedMs = atMs } = call
   const error = callError(call)
   const failure: Failure | null =
     error === null
       ? null
       : { code: error === 'timeout' ? 'timeout' : 'unavailable', message: `${message.dest} ${errorText(call)}` }
-  const path = pathOf(call)
+  const path = pathOf(call, elapsedMs)
   const timeouts = path.filter(({ ok }) => !ok).length
   const isAbsent = reply?.type === 'error'
   const reached = trace.calls.at(-1)?.message.dest ?? message.dest
@@ -134,7 +142,7 @@ export function requestResult(name: string, { op, key }: HostRequest<'request'>,
     path,
     hops: path.length - timeouts,
     timeouts,
-    tookMs: endedMs - atMs,
+    tookMs: elapsedMs(atMs, endedMs),
     atMs,
     trace: trace.id,
     ok: failure === null,

@@ -3,6 +3,7 @@
  * node or call. Results come only from blocks, never from the live ring.
  */
 import type { Recorded } from '../../shared/model/events'
+import { type NodeClock, nodeMsBetween } from '../../shared/model/node-clock'
 import type { Id } from '../../shared/ring/ids'
 import type { NodeState } from '../../shared/model/types'
 import { quantile } from '../../shared/util/quantile'
@@ -41,11 +42,14 @@ export interface TraceQuery {
   effects: boolean
   /** The lab time around which to search first. */
   nearMs?: number | undefined
+  /** A pause can stretch a trace over any lab time. Default: the nodes' clock has never lagged. */
+  clock?: NodeClock
   /** The maximum number of calls, and of events. */
   limit: number
 }
 
-/** How long after a cause to search for its effects. */
+const REAL_TIME: NodeClock = { clock: { rate: 1, paused: false } }
+/** How long after a cause to search for its effects, on the nodes' clock. */
 const EFFECTS_MS = 60_000
 /** How far around `nearMs` to search first. */
 const NEAR_MS = 30_000
@@ -58,10 +62,15 @@ const COMPARED_CALLS = 200_000
 export async function traceIn(blocks: Searched, query: TraceQuery): Promise<TraceView | null> {
   const origin = await originOf(blocks, query)
   if (origin === null) return null
-  const { fromMs, members, follow } = origin
-  const near = blocks.filter(({ bounds }) => bounds.toMs >= fromMs && bounds.fromMs <= fromMs + EFFECTS_MS)
+  const { atMs, earlierMs, members, follow } = origin
+  const { clock = REAL_TIME } = query
+  const near = blocks.filter(
+    ({ bounds }) =>
+      nodeMsBetween(clock, bounds.toMs, atMs) <= earlierMs &&
+      nodeMsBetween(clock, atMs, bounds.fromMs) <= EFFECTS_MS - earlierMs
+  )
   const calls = (await Promise.all(near.map((block) => block.callsLater()))).filter((columns) => columns !== null)
-  const rpcs = follow ? callsSetOff(calls, members, fromMs) : callsOfTraces(calls, members)
+  const rpcs = follow ? callsSetOff(calls, members, atMs - earlierMs) : callsOfTraces(calls, members)
   const numbers = new Set(members)
   for (const { rpc, trace } of rpcs) numbers.add(rpc).add(trace)
   let events: Recorded[] = []
@@ -69,27 +78,29 @@ export async function traceIn(blocks: Searched, query: TraceQuery): Promise<Trac
   const shown = rpcs.sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc).slice(0, query.limit)
   const kind = shown[0]?.kind ?? events[0]?.by?.kind ?? 'other'
   const more = rpcs.length > query.limit || events.length > query.limit
-  return { kind, rpcs: shown, events: events.slice(0, query.limit), more, like: durationsOf(calls, kind) }
+  return { kind, rpcs: shown, events: events.slice(0, query.limit), more, like: durationsOf(clock, calls, kind) }
 }
 
 interface Origin {
-  fromMs: number
+  atMs: number
+  /** How long before `atMs` it may have begun. */
+  earlierMs: number
   /** The traces to include. With `follow` these may also be calls, and their effects are included. */
   members: Set<number>
   follow: boolean
 }
 
 async function originOf(blocks: Searched, query: TraceQuery): Promise<Origin | null> {
-  const { trace, rpc, seq, effects } = query
-  if (seq !== undefined) return originOfEvent(blocks, seq)
+  const { trace, rpc, seq, effects, clock = REAL_TIME } = query
+  if (seq !== undefined) return originOfEvent(blocks, seq, clock)
   const found = await (rpc !== undefined
     ? findCall(blocks, 'rpc', rpc, query)
     : findCall(blocks, 'trace', trace ?? 0, query))
   if (found === null) return trace === undefined ? null : originOfQuiet(blocks, trace, query)
   // Its first calls may have ended before the one that was found.
-  const fromMs = found.startedMs - NEAR_MS
-  if (rpc !== undefined && effects) return { fromMs, members: new Set([rpc]), follow: true }
-  return { fromMs, members: new Set([found.trace]), follow: effects }
+  const start = { atMs: found.startedMs, earlierMs: NEAR_MS }
+  if (rpc !== undefined && effects) return { ...start, members: new Set([rpc]), follow: true }
+  return { ...start, members: new Set([found.trace]), follow: effects }
 }
 
 /** Finds a trace without calls, in which a node did everything locally. */
@@ -97,7 +108,7 @@ async function originOfQuiet(blocks: Searched, trace: number, { nearMs, effects 
   const some = nearMs === undefined ? blocks.slice(-QUIET_BLOCKS) : blocks.filter((block) => isNear(block, nearMs))
   for await (const block of paced([...some].reverse())) {
     const event = block.events().find(({ by }) => by?.trace === trace)
-    if (event !== undefined) return { fromMs: event.atMs - NEAR_MS, members: new Set([trace]), follow: effects }
+    if (event !== undefined) return { atMs: event.atMs, earlierMs: NEAR_MS, members: new Set([trace]), follow: effects }
   }
   return null
 }
@@ -106,7 +117,7 @@ const isNear = ({ bounds }: SearchedBlock, nearMs: number): boolean =>
   bounds.toMs >= nearMs - NEAR_MS && bounds.fromMs <= nearMs + NEAR_MS
 
 /** An event's effects: what its cause did next and, if a node went down, what the nodes that noticed did. */
-async function originOfEvent(blocks: Searched, seq: number): Promise<Origin | null> {
+async function originOfEvent(blocks: Searched, seq: number, clock: NodeClock): Promise<Origin | null> {
   const block = blocks.find(({ bounds }) => bounds.afterSeq < seq && seq <= bounds.lastSeq)
   if (block === undefined) return null
   const event = block.events().find((one) => one.seq === seq)
@@ -115,12 +126,12 @@ async function originOfEvent(blocks: Searched, seq: number): Promise<Origin | nu
   if (event.by !== undefined) members.add(event.by.rpc === 0 ? event.by.trace : event.by.rpc)
   if (event.type === 'node-state' && isDown(event.after)) {
     for await (const { bounds, events } of paced(blocks)) {
-      if (bounds.lastSeq < seq || bounds.fromMs > event.atMs + EFFECTS_MS) continue
+      if (bounds.lastSeq < seq || nodeMsBetween(clock, event.atMs, bounds.fromMs) > EFFECTS_MS) continue
       for (const later of events())
         if (later.seq > seq && later.by !== undefined && losesNode(later, event.node)) members.add(later.by.trace)
     }
   }
-  return { fromMs: event.atMs, members, follow: true }
+  return { atMs: event.atMs, earlierMs: 0, members, follow: true }
 }
 
 /** Whether the event shows a peer declaring `node` dead or dropping its pointer to it. */
@@ -136,7 +147,7 @@ function originOfCall(block: SearchedBlock, seq: number): Origin | null {
   const row = columns?.seq.indexOf(seq) ?? -1
   if (columns === null || row === -1) return null
   const { rpc, startedMs } = tracedRpcAt(columns, row)
-  return { fromMs: startedMs, members: new Set([rpc]), follow: true }
+  return { atMs: startedMs, earlierMs: 0, members: new Set([rpc]), follow: true }
 }
 
 const DOWN: readonly NodeState[] = ['crashed', 'left', 'failed', 'hung']
@@ -196,7 +207,7 @@ function callsSetOff(calls: readonly RpcColumns[], members: Set<number>, fromMs:
 }
 
 /** Duration statistics for traces of `kind`, from the start of the first call to the end of the last. */
-function durationsOf(calls: readonly RpcColumns[], kind: TraceKind): CallStatistics | null {
+function durationsOf(clock: NodeClock, calls: readonly RpcColumns[], kind: TraceKind): CallStatistics | null {
   const spans = new Map<number, { fromMs: number; toMs: number }>()
   let scanned = 0
   for (const columns of calls) {
@@ -212,7 +223,7 @@ function durationsOf(calls: readonly RpcColumns[], kind: TraceKind): CallStatist
     }
   }
   if (spans.size === 0) return null
-  const tookMs = [...spans.values()].map(({ fromMs, toMs }) => toMs - fromMs).sort((a, b) => a - b)
+  const tookMs = [...spans.values()].map(({ fromMs, toMs }) => nodeMsBetween(clock, fromMs, toMs)).sort((a, b) => a - b)
   const at = (share: number): number => quantile(tookMs, share) as number
   return { kind, traces: tookMs.length, p50Ms: at(0.5), p90Ms: at(0.9), p99Ms: at(0.99) }
 }

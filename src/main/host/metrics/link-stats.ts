@@ -23,7 +23,7 @@ export class LinkStats {
   #pairs = 0
   #sinceMs = -Infinity
 
-  /** Records a finished call between two nodes. Its times must be on the nodes' clock. */
+  /** Records a finished call between two nodes. Its duration must be on the nodes' clock. */
   note({ from, to, startedMs, tookMs, ok, error }: RpcEvent, atMs: number): void {
     if (startedMs < this.#sinceMs) return
     const stats = this.#rows.get(from)?.get(to) ?? this.#enter(from, to)
@@ -37,7 +37,7 @@ export class LinkStats {
     stats.roundTripMs = stats.roundTripMs === null ? tookMs : stats.roundTripMs + (tookMs - stats.roundTripMs) * share
   }
 
-  /** Forgets all calls that began before `nowMs` on the nodes' clock. Slow motion changes what every link takes. */
+  /** Forgets all calls that began before `nowMs`, on the clock of their starts. Slow motion changes what every link takes. */
   restart(nowMs: number): void {
     this.#sinceMs = nowMs
     this.#rows.clear()

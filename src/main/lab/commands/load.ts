@@ -83,6 +83,7 @@ function worldOf(lab: LabContext, group: RaftLoad | null, wanted?: Consistency):
   const { writes, reads } = lab.settingsFile.view().kept
   return {
     now: () => lab.timers.now(),
+    nodeNow: () => lab.model.nodeTime.now(),
     pause: (ms) => sleep(lab.timers, ms),
     request: async (from, op, key, data) => {
       const value = data === null ? null : ({ encoding: 'utf8', data } as const)

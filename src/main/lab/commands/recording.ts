@@ -46,7 +46,8 @@ export function recordingCommands(lab: LabContext): Commands<'record'> {
       const [named, ...others] = [trace, rpc, seq].filter((one) => one !== undefined)
       if (named === undefined || others.length > 0)
         throw new LabFailure('invalid', 'record.trace needs trace, rpc or seq, and only one of them')
-      const found = await traceIn(recordingOf(of).searched, request)
+      const recording = recordingOf(of)
+      const found = await traceIn(recording.searched, { ...request, clock: recording.at(Infinity).state })
       if (found !== null) return found
       const what = trace !== undefined ? 'trace' : rpc !== undefined ? 'call' : 'event'
       throw new LabFailure('not-found', `${what} not in the recording: ${named}`)

@@ -1,6 +1,7 @@
 /** The input of all exports: what happened in a span of a recording, and the ring at its end. */
 import { exactLabel } from '../../../shared/ring/ids'
 import type { Recorded } from '../../../shared/model/events'
+import type { NodeClock } from '../../../shared/model/node-clock'
 import type { LabState } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
 
@@ -12,6 +13,8 @@ export interface ReportEvidence {
   toMs: number
   /** The ring at the end of the span. */
   state: LabState
+  /** The nodes' clock during the span. */
+  clock: NodeClock
   /** All events except RPC events. */
   events: readonly Recorded[]
   /** In order of completion. */

@@ -1,4 +1,5 @@
 /** The export formats for a span of a recording, and the function that writes them. */
+import { clockAfter } from '../../../shared/model/node-clock'
 import type { ExportFormat } from '../../../shared/recording/types'
 import { MAX_SNAPSHOT_CHARS } from '../../../shared/ring/limits'
 import { TextError } from '../../../shared/util/text'
@@ -51,6 +52,9 @@ export function writeSpan(request: SpanRequest, onPart: (part: WrittenPart) => v
   const { state } = recording.at(toMs)
   const { write, perCall, mime, ending } = TEXTS[format]
   const span = spanOf(recording.searched, fromMs, toMs)
+  const first = recording.at(fromMs).state
+  // Only the report shows durations. The other formats are for tools, and keep lab time.
+  const clock = clockAfter(first, format === 'html' ? recording.batches(first.atMs, toMs, Infinity) : [])
   const total = span.rpcs.length
   let [part, chars, pieces] = ['', 0, 0]
   const hand = (done: number): void => {
@@ -60,7 +64,7 @@ export function writeSpan(request: SpanRequest, onPart: (part: WrittenPart) => v
     onPart({ text: part, done, total })
     part = ''
   }
-  for (const piece of write({ writer: `torus-lab ${state.version}`, fromMs, toMs, state, ...span })) {
+  for (const piece of write({ writer: `torus-lab ${state.version}`, fromMs, toMs, state, clock, ...span })) {
     part += piece
     pieces++
     if (part.length >= PART_CHARS) hand(Math.min(total, Math.floor(pieces / perCall)))

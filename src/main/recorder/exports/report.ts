@@ -1,6 +1,7 @@
 /** Exports a span as a self-contained HTML page: SVG pictures, invariant verdicts, call statistics and events. */
 import { withoutReplacedClaims } from '../../../shared/model/claims'
 import type { Recorded } from '../../../shared/model/events'
+import { callOnNodeClock, type NodeClock, nodeMsBetween } from '../../../shared/model/node-clock'
 import { type IsPadding, paddingIn } from '../../../shared/model/padding'
 import { idSpace } from '../../../shared/ring/ids'
 import type { PredicateView } from '../../../shared/model/types'
@@ -19,7 +20,7 @@ const MAX_BARS = 60
 
 /** Renders the page. */
 export function htmlReport(evidence: ReportEvidence): string {
-  const { writer, fromMs, toMs, state, events, rpcs } = evidence
+  const { writer, fromMs, toMs, state, clock, events, rpcs } = evidence
   const title = `Torus Lab: ${seconds(fromMs)} to ${seconds(toMs)} s`
   const nodes = withoutReplacedClaims(state.nodes, state.keys)
   const isPadding = paddingIn(state, events)
@@ -27,8 +28,8 @@ export function htmlReport(evidence: ReportEvidence): string {
     section('Health', `<p>${escaped(state.health.sentence)}</p>${verdicts(state.health.predicates)}`),
     section('Ring', ringPicture(idSpace(state.settings.bits), nodes)),
     section('Nodes', nodeTable(nodes, isPadding)),
-    section('Calls', callTable(rpcs)),
-    section('Longest requests', longest(rpcs)),
+    section('Calls', callTable(rpcs.map((rpc) => callOnNodeClock(clock, rpc)))),
+    section('Longest requests', longest(clock, rpcs)),
     section('What happened', eventTable(events, isPadding))
   ]
   const started = new Date(state.startedAt + toMs).toISOString()
@@ -59,7 +60,7 @@ function callTable(rpcs: readonly TracedRpc[]): string {
 }
 
 /** The longest request traces, each as a waterfall chart. */
-function longest(rpcs: readonly TracedRpc[]): string {
+function longest(clock: NodeClock, rpcs: readonly TracedRpc[]): string {
   const traces = new Map<number, TracedRpc[]>()
   for (const rpc of rpcs) {
     if (rpc.kind !== 'request') continue
@@ -69,20 +70,29 @@ function longest(rpcs: readonly TracedRpc[]): string {
   }
   const spans = [...traces.values()].map((calls) => {
     const fromMs = Math.min(...calls.map((rpc) => rpc.startedMs))
-    return { calls, fromMs, tookMs: Math.max(...calls.map((rpc) => rpc.startedMs + rpc.tookMs)) - fromMs }
+    const toMs = Math.max(...calls.map((rpc) => rpc.startedMs + rpc.tookMs))
+    return { calls, fromMs, tookMs: nodeMsBetween(clock, fromMs, toMs) }
   })
   spans.sort((a, b) => b.tookMs - a.tookMs)
   if (spans.length === 0) return '<p class="dim">No user requests in this span.</p>'
   return spans
     .slice(0, SHOWN_TRACES)
-    .map(({ calls, fromMs, tookMs }) => waterfall(calls, fromMs, tookMs))
+    .map(({ calls, fromMs, tookMs }) =>
+      waterfall(
+        calls.map((rpc) => callOnNodeClock(clock, rpc)),
+        fromMs,
+        tookMs
+      )
+    )
     .join('')
 }
 
+/** The calls are on the nodes' clock, and `fromMs` is the lab time of the first. */
 function waterfall(calls: readonly TracedRpc[], fromMs: number, tookMs: number): string {
   const [width, left, row] = [900, 260, 18]
   const shown = [...calls].sort((a, b) => a.startedMs - b.startedMs).slice(0, MAX_BARS)
-  const x = (ms: number): number => left + ((ms - fromMs) / Math.max(tookMs, 0.001)) * (width - left)
+  const zeroMs = shown[0]?.startedMs ?? 0
+  const x = (ms: number): number => left + ((ms - zeroMs) / Math.max(tookMs, 0.001)) * (width - left)
   const bars = shown.map((rpc, i) => {
     const y = 20 + i * row
     const endMs = rpc.startedMs + rpc.tookMs

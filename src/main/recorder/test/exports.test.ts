@@ -59,6 +59,7 @@ const STATE = {
   nodes: [node(A, 'running'), node(B, 'running'), node(C, 'crashed')]
 } as unknown as LabState
 const EVIDENCE: ReportEvidence = {
+  clock: { clock: { rate: 1, paused: false } },
   writer: 'torus-lab 1.2.3',
   fromMs: 0,
   toMs: 200,

@@ -31,6 +31,8 @@ export type ClientOp = 'get' | 'put' | 'delete'
 export interface LoadWorld {
   /** Monotonic time, ms. */
   now(): number
+  /** The nodes' clock, for latencies. Default: `now`. */
+  nodeNow?(): number
   pause(ms: number): Promise<void>
   /** Sends a request to `from`, or to any node; resolves to the value read or the error code. */
   request(from: string | null, op: ClientOp, key: string, value: string | null): Promise<ClientAnswer>
@@ -163,10 +165,11 @@ export class LoadRun {
     const isStale = op === 'get' ? this.#staleness.reads(key) : null
     const wrote = op === 'get' ? null : this.#staleness.writes(key, written, startMs)
     const end = this.#history.begin(key, startMs, client)
+    const sentMs = this.#world.nodeNow?.() ?? startMs
     const { code, value } = await this.#world.request(start, op, key, data)
     const endMs = this.#world.now() - this.#startMs
     const read = op === 'get' ? this.#labelOf(value) : null
-    this.#note(endMs - startMs, code)
+    this.#note((this.#world.nodeNow?.() ?? endMs) - sentMs, code)
     if (code === null) {
       wrote?.(endMs)
       if (isStale?.(read) === true) this.#staleReads++

@@ -8,7 +8,7 @@ import { keyText } from '../../../shared/ring/key-text'
 import { count, millis, plural } from '../../../shared/util/words'
 import { Term, WithTerms } from '../../ui/term'
 import { useNow } from '../../state/window/use-now'
-import { isPadding, shownLab, windowStore } from '../../state/window/lab'
+import { shownLab, shownWords, windowStore } from '../../state/window/lab'
 import { selectEvent } from '../../actions/window'
 import { causesOf, effectsOf } from '../../state/text/causes'
 import { seconds } from '../../state/text/format'
@@ -26,7 +26,7 @@ import { ReplayButton } from '../../widgets/replay-button'
 
 /** Inspects an event: the nodes involved, its cause, what it changed, and its effects. */
 export function EventInspector({ event }: { event: Recorded }) {
-  const words = eventWords(event, isPadding)
+  const words = shownWords(event)
   const tone = words.tone === 'plain' ? 'soft' : `tone-${words.tone}`
   const second = useNow(REFRESH_MS)
   const { cause, effects } = useCauses(event, second)
@@ -98,7 +98,7 @@ function Who({ event, nodes }: { event: Recorded; nodes: readonly Id[] }) {
 }
 
 function EventLink({ event }: { event: Recorded }) {
-  const words = eventWords(event, isPadding)
+  const words = shownWords(event)
   return (
     <button
       type="button"

@@ -2,6 +2,7 @@ import { ArrowLeft, ArrowRight, Pause, Play } from 'lucide-react'
 import { useEffect, useMemo, useState } from 'react'
 import type { RpcRow } from '../../../shared/api/responses'
 import type { Recorded } from '../../../shared/model/events'
+import { nodeMsBetween } from '../../../shared/model/node-clock'
 import type { Id } from '../../../shared/ring/ids'
 import type { NodeView } from '../../../shared/model/types'
 import { count, millis } from '../../../shared/util/words'
@@ -9,6 +10,7 @@ import { hasCallRates, pastLab, useLab, useWindow } from '../../state/window/lab
 import { laterOwner } from '../../state/model/ownership'
 import { nodeDetail } from '../../state/queries/sources'
 import { useRingLookups } from '../../state/queries/use-ring-lookups'
+import { useNodeClock } from '../../state/window/use-now'
 import { clockTime } from '../../state/text/format'
 import { NodeLink } from '../../widgets/node-link'
 import { LookupSummary } from './waterfall'
@@ -55,6 +57,8 @@ export function RpcsTab({ node }: { node: NodeView }) {
 }
 
 function RpcTable({ rows }: { rows: readonly RpcRow[] }) {
+  const clock = useNodeClock()
+  const took = ({ atMs, tookMs }: RpcRow): string => millis(nodeMsBetween(clock, atMs, atMs + tookMs))
   if (rows.length === 0) return <p className="hint padded">No calls yet.</p>
   return (
     <table className="rpcs" aria-label="Recent calls">
@@ -86,7 +90,7 @@ function RpcTable({ rows }: { rows: readonly RpcRow[] }) {
             <td>
               <NodeLink id={row.peer} />
             </td>
-            <td className="num">{row.ok ? millis(row.tookMs) : <span className="tone-bad">failed</span>}</td>
+            <td className="num">{row.ok ? took(row) : <span className="tone-bad">failed</span>}</td>
           </tr>
         ))}
       </tbody>
@@ -125,8 +129,8 @@ function fromEvents(events: readonly Recorded[], id: Id): RpcRow[] {
       if (event.type !== 'rpc' || (event.from !== id && event.to !== id)) return []
       const direction = event.from === id ? 'out' : 'in'
       const peer = direction === 'out' ? event.to : event.from
-      return [{ atMs: event.atMs, direction, method: event.method, peer, tookMs: event.tookMs, ok: event.ok }]
+      return [{ atMs: event.startedMs, direction, method: event.method, peer, tookMs: event.tookMs, ok: event.ok }]
     })
-    .reverse()
+    .sort((a, b) => b.atMs - a.atMs)
     .slice(0, MOST)
 }

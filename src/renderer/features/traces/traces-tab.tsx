@@ -11,6 +11,7 @@ import { Select } from '../../ui/select'
 import { Shapes } from '../../picture/shapes'
 import { useSize } from '../../state/window/use-media'
 import { shownLab, useLab, useWindow } from '../../state/window/lab'
+import { useNodeClock } from '../../state/window/use-now'
 import { showTrace } from '../../actions/window'
 import type { WindowState } from '../../state/window/window-state'
 import { clockTime } from '../../state/text/format'
@@ -18,7 +19,7 @@ import { CallDetail } from './call-detail'
 import { HopsPanel } from './hops-panel'
 import { readTrace } from './read-trace'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
-import { callsOf, type TraceFilter, type TraceRow, tracesOf, underRequest } from '../../state/model/trace-list'
+import { callsOf, drawnTrace, type TraceFilter, type TraceRow, tracesOf } from '../../state/model/trace-list'
 import { ROW_PX, waterfallFigure, waterfallRows } from './waterfall-figure'
 import './traces.css'
 
@@ -41,7 +42,8 @@ export function TracesTab() {
   const [zoom, setZoom] = useState(1)
   const traffic = useLab((lab) => lab.traffic)
   const requests = useLab((lab) => lab.lookups)
-  const rows = useMemo(() => tracesOf(traffic, filter, requests), [traffic, filter, requests])
+  const clock = useNodeClock()
+  const rows = useMemo(() => tracesOf(clock, traffic, filter, requests), [clock, traffic, filter, requests])
   const chosen = useWindow((state) => state.trace)
   // The recording still has the calls of an older request after the window has dropped their events.
   const last = requests.findLast(({ trace }) => trace !== undefined)?.trace ?? null
@@ -178,8 +180,10 @@ function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'spac
       clearTimeout(timer)
     }
   }, [trace, nearMs, received.length])
-  const calls = read.trace === trace && read.calls.length >= received.length ? read.calls : received
-  const rows = useMemo(() => underRequest(calls, request), [calls, request])
+  const recorded = read.trace === trace && read.calls.length >= received.length ? read.calls : received
+  const clock = useNodeClock()
+  const { calls, rows } = useMemo(() => drawnTrace(clock, recorded, request), [clock, recorded, request])
+  const sentAtMs = recorded.find(({ rpc }) => rpc === selected)?.startedMs ?? request?.atMs ?? 0
   const call = rows.find(({ rpc }) => rpc === selected) ?? null
   return (
     <div className="trace">
@@ -188,7 +192,7 @@ function Trace({ trace, form, zoom }: { trace: number; form: 'waterfall' | 'spac
       ) : (
         <SpaceTime calls={calls} selected={selected} zoom={zoom} onSelect={setSelected} />
       )}
-      <CallDetail call={call} traffic={traffic} />
+      <CallDetail call={call} sentAtMs={sentAtMs} traffic={traffic} />
     </div>
   )
 }

@@ -8,8 +8,11 @@ import { DARK, LIGHT } from '../../picture/test/palettes'
 import { pathOfHops } from '../../test/hop-path'
 import { hopsFigure, hopsOf } from './hops-figure'
 import { callAt, spaceTimeFigure, spaceTimeOf } from './space-time-figure'
-import { callsOf, nextTrace, tracesOf, underRequest } from '../../state/model/trace-list'
+import { EMPTY_LAB } from '../../state/model/lab-view'
+import { callsOf, drawnTrace, nextTrace, tracesOf } from '../../state/model/trace-list'
 import { piecesOf, spanOf, waterfallFigure, waterfallRows } from './waterfall-figure'
+
+const underRequest = (calls: readonly TracedRpc[], request?: LookupView) => drawnTrace(EMPTY_LAB, calls, request).rows
 
 const call = (
   rpc: number,
@@ -80,7 +83,7 @@ describe('the list', () => {
   ]
 
   it('gathers calls by trace, newest first', () => {
-    expect(tracesOf(log, { kind: '', method: '', node: '' })).toEqual([
+    expect(tracesOf(EMPTY_LAB, log, { kind: '', method: '', node: '' })).toEqual([
       expect.objectContaining({ trace: 2, kind: 'maintenance', calls: 1, nodes: 2, failed: 0 }),
       expect.objectContaining({
         trace: 1,
@@ -98,7 +101,10 @@ describe('the list', () => {
     const put = event(call(30, 0, '0a1f', '5e91', 300, { trace: 3 }))
     const requests = [{ trace: 3, op: 'put' } as LookupView]
     const found = (method: string) =>
-      tracesOf([...log, put], { kind: 'request', method, node: '' }, requests).map((row) => [row.trace, row.method])
+      tracesOf(EMPTY_LAB, [...log, put], { kind: 'request', method, node: '' }, requests).map((row) => [
+        row.trace,
+        row.method
+      ])
     expect(found('get')).toEqual([[1, 'get']])
     expect(found('put')).toEqual([[3, 'put']])
     expect(found('route')).toHaveLength(2)
@@ -106,7 +112,7 @@ describe('the list', () => {
 
   it('narrows by kind, by method and by node', () => {
     const traces = (filter: object) =>
-      tracesOf(log, { kind: '', method: '', node: '', ...filter }).map(({ trace }) => trace)
+      tracesOf(EMPTY_LAB, log, { kind: '', method: '', node: '', ...filter }).map(({ trace }) => trace)
     expect(traces({ kind: 'maintenance' })).toEqual([2])
     expect(traces({ method: 'stillServing' })).toEqual([1])
     expect(traces({ node: 'c3d5' })).toEqual([1])
@@ -135,7 +141,7 @@ describe('the waterfall', () => {
       [9, 2]
     ])
     expect(rows[0]?.call).toMatchObject({ method: 'get', from: '0a1f', thereMs: 0, queueMs: 0, handlerMs: 12 })
-    expect(underRequest(GET, undefined)).toBe(GET)
+    expect(underRequest(GET, undefined)).toEqual(GET)
   })
 
   it('follows the tree, whatever order the calls come in', () => {

@@ -2,6 +2,7 @@
 import { Check } from 'lucide-react'
 import { type SyntheticEvent, useEffect, useState } from 'react'
 import { fingerStart, idLabel, idSpace, isDecimal, nodeLabel } from '../../../shared/ring/ids'
+import { callOnNodeClock } from '../../../shared/model/node-clock'
 import type { LookupView } from '../../../shared/model/types'
 import { count, plural, shortTime } from '../../../shared/util/words'
 import type { Call, Code, NodeSubject, Step } from '../../../shared/walkthrough/types'
@@ -10,6 +11,7 @@ import { showTrace } from '../../actions/window'
 import { WithTerms } from '../../ui/term'
 import { ValueView } from '../../widgets/value-view'
 import { useWindow } from '../../state/window/lab'
+import { useNodeClock } from '../../state/window/use-now'
 import { goTo, hold, indexOf, paceStore, type Player, replay, setPlaying, setSpeed, stepOf } from '../../actions/player'
 import { MenuButton, MenuItem } from '../../ui/menu'
 import { exportWalkthrough } from './export'
@@ -215,25 +217,33 @@ function FoldedCalls({ title, calls, omitted = 0 }: { title: string; calls: read
 }
 
 function CallList({ calls }: { calls: readonly Call[] }) {
+  const clock = useNodeClock()
   const open = (trace: number): void => {
     setPlaying(false)
     showTrace(trace)
   }
   return (
     <ul className="message-list">
-      {calls.map(({ seq, from, to, method, tookMs, ok, error, trace }) => (
-        <li key={seq}>
-          <button type="button" title="Show its trace" disabled={trace === undefined} onClick={() => open(trace ?? 0)}>
-            <span className="cut">
-              {nodeLabel(from)} → {nodeLabel(to)} {method}
-            </span>
-            <span className="tally">
-              {seq === 0 ? 'delivered' : ok ? shortTime(tookMs) : (error ?? 'failed')}
-              {trace === undefined ? '' : ' ›'}
-            </span>
-          </button>
-        </li>
-      ))}
+      {calls
+        .map((call) => callOnNodeClock(clock, call))
+        .map(({ seq, from, to, method, tookMs, ok, error, trace }) => (
+          <li key={seq}>
+            <button
+              type="button"
+              title="Show its trace"
+              disabled={trace === undefined}
+              onClick={() => open(trace ?? 0)}
+            >
+              <span className="cut">
+                {nodeLabel(from)} → {nodeLabel(to)} {method}
+              </span>
+              <span className="tally">
+                {seq === 0 ? 'delivered' : ok ? shortTime(tookMs) : (error ?? 'failed')}
+                {trace === undefined ? '' : ' ›'}
+              </span>
+            </button>
+          </li>
+        ))}
     </ul>
   )
 }

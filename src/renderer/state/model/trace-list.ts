@@ -1,5 +1,6 @@
 /** Groups the window's call events into traces, each with its first call, duration and nodes. Pure. */
 import type { Recorded } from '../../../shared/model/events'
+import { callOnNodeClock, type NodeClock, nodeMsBetween, nodeTimeAt } from '../../../shared/model/node-clock'
 import type { Id } from '../../../shared/ring/ids'
 import type { LookupView } from '../../../shared/model/types'
 import type { TracedRpc } from '../../../shared/recording/rpc-columns'
@@ -13,6 +14,7 @@ export interface TraceRow {
   method: string
   /** The caller of the first call. */
   from: Id
+  /** In lab time. The duration is on the nodes' clock. */
   startedMs: number
   tookMs: number
   calls: number
@@ -34,6 +36,7 @@ export const isCall = (event: Recorded): event is RpcEvent =>
 
 /** The traces that the calls belong to, newest first. `requests` name the operations of their traces. */
 export function tracesOf(
+  clock: NodeClock,
   events: readonly Recorded[],
   filter: TraceFilter,
   requests: readonly LookupView[] = []
@@ -48,7 +51,7 @@ export function tracesOf(
   const operations = new Map(requests.map(({ trace, op }) => [trace, op]))
   const rows = [...byTrace].flatMap(([trace, calls]) => {
     const operation = operations.get(trace) ?? operationOf(calls)
-    return fits(calls, operation, filter) ? [rowOf(trace, calls, operation)] : []
+    return fits(calls, operation, filter) ? [rowOf(clock, trace, calls, operation)] : []
   })
   return rows.sort((a, b) => b.startedMs - a.startedMs || b.trace - a.trace).slice(0, MAX_TRACES)
 }
@@ -86,7 +89,7 @@ function fits(calls: readonly RpcEvent[], operation: string | null, { kind, meth
   return node === '' || calls.some(({ from, to }) => from.startsWith(node) || to.startsWith(node))
 }
 
-function rowOf(trace: number, calls: readonly RpcEvent[], operation: string | null): TraceRow {
+function rowOf(clock: NodeClock, trace: number, calls: readonly RpcEvent[], operation: string | null): TraceRow {
   const [first] = [...calls].sort((a, b) => a.startedMs - b.startedMs) as [RpcEvent]
   const endMs = Math.max(...calls.map(({ startedMs, tookMs }) => startedMs + tookMs))
   return {
@@ -95,7 +98,7 @@ function rowOf(trace: number, calls: readonly RpcEvent[], operation: string | nu
     method: operation ?? first.method,
     from: first.from,
     startedMs: first.startedMs,
-    tookMs: endMs - first.startedMs,
+    tookMs: nodeMsBetween(clock, first.startedMs, endMs),
     calls: calls.length,
     failed: calls.filter(({ ok }) => !ok).length,
     nodes: new Set(calls.flatMap(({ from, to }) => [from, to])).size
@@ -117,11 +120,22 @@ export function callsOf(events: readonly Recorded[], trace: number): TracedRpc[]
     .sort((a, b) => a.startedMs - b.startedMs || a.rpc - b.rpc)
 }
 
+/** A trace on the nodes' clock: its calls, and the rows of its waterfall. */
+export function drawnTrace(
+  clock: NodeClock,
+  recorded: readonly TracedRpc[],
+  request: LookupView | undefined
+): Record<'calls' | 'rows', readonly TracedRpc[]> {
+  const calls = recorded.map((call) => callOnNodeClock(clock, call))
+  // A request's duration is on the nodes' clock already.
+  return { calls, rows: underRequest(calls, request && { ...request, atMs: nodeTimeAt(clock, request.atMs) }) }
+}
+
 /**
  * Nests the calls under a root span for their request. The work of the receiving node becomes the root's handler time,
  * so that the first step has timings too. Without a request, the calls are returned unchanged.
  */
-export function underRequest(calls: readonly TracedRpc[], request: LookupView | undefined): readonly TracedRpc[] {
+function underRequest(calls: readonly TracedRpc[], request: LookupView | undefined): readonly TracedRpc[] {
   if (request?.trace === undefined) return calls
   const { trace, origin, op, atMs: startedMs, tookMs, ok, result } = request
   const root: TracedRpc = {

@@ -2,6 +2,9 @@
 import type { LookupView } from '../../../shared/model/types'
 import type { Id } from '../../../shared/ring/ids'
 import type { LabView } from '../model/lab-view'
+import type { Recorded } from '../../../shared/model/events'
+import { eventOnNodeClock } from '../../../shared/model/node-clock'
+import { type EventWords, eventWords } from '../../../shared/wording/events'
 import { isPaddingIn } from '../model/padding'
 import type { Preferences } from './preferences'
 import { onSpeedOfOtherTab, readPreferences } from './preferences'
@@ -21,6 +24,10 @@ export const shownLab = (state: WindowState): LabView => pastLab(state) ?? state
 
 /** Whether an entry of a successor list is padding on the displayed ring. */
 export const isPadding = (id: Id): boolean => isPaddingIn(shownLab(windowStore.get()), id)
+
+/** An event of the displayed ring in words. */
+export const shownWords = (event: Recorded): EventWords =>
+  eventWords(eventOnNodeClock(shownLab(windowStore.get()), event), isPadding)
 
 /** The ring of the displayed file or past moment; null while the window shows the present. */
 export const pastLab = (state: WindowState): LabView | null => state.rewound?.lab ?? state.snapshot?.lab ?? null
