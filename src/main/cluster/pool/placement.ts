@@ -11,8 +11,8 @@ import type { Processes } from './processes'
 import { isThread, type Thread, type Threads } from './threads'
 
 /** One thread's share of a start. */
-type Share = Required<Omit<HostRequest<'start'>, 'machines'>> &
-  Pick<HostRequest<'start'>, 'machines'> & { index: number }
+type Share = Required<Omit<HostRequest<'start'>, 'machines' | 'reopens'>> &
+  Pick<HostRequest<'start'>, 'machines' | 'reopens'> & { index: number }
 
 export interface PlacementDeps {
   readonly config: Pick<PoolConfig, 'isPersistent'>
@@ -57,11 +57,15 @@ export function placementCommands(deps: PlacementDeps): Handlers {
       const thread = await threads.open(home.index)
       return bringUp(thread, () => thread.host.call('restart', request))
     },
-    start: async ({ count, ids, ports = [], machines }) => {
+    reopened: async (request) => {
+      await Promise.all(threads.up.map(({ host }) => host.call('reopened', request)))
+      return {}
+    },
+    start: async ({ count, ids, ports = [], machines, reopens }) => {
       const taken = ids.find((id, i) => id !== null && (directory.has(id) || ids.indexOf(id) < i))
       if (taken != null) throw new LabFailure('conflict', `duplicate id: ${taken}`)
       stream.reportStarting(count)
-      const shares = sharesOf(threads, count, ids, ports).map((share): Share => ({ ...share, machines }))
+      const shares = sharesOf(threads, count, ids, ports).map((share): Share => ({ ...share, machines, reopens }))
       const up: Id[] = []
       const errors: FolderError[] = []
       const bring = async ({ index, ...share }: Share): Promise<void> => {

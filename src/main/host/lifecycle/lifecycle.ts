@@ -356,6 +356,7 @@ export class Lifecycle {
       credentials: server.credentials,
       machine,
       ring: factory.ring.forNode(),
+      whyIncomplete: () => (factory.isReopening ? 'the lab is still opening its data folder' : undefined),
       onFatal: (reason) => {
         if (entry.running !== running) return
         this.#deps.reporter.enter(entry, 'crashed', reason)

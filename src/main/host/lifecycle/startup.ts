@@ -73,6 +73,7 @@ export class Startup {
     const { count } = request
     const { nodeTable, factory } = this.#deps
     const queues = await this.#deps.begin()
+    if (request.reopens === true) factory.isReopening = true
     const errors: FolderError[] = []
     const up = await this.#withProgress(queues, count, async (onUp) => {
       const starting = await this.#prepareAll(queues, request, errors)

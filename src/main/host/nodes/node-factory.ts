@@ -85,6 +85,8 @@ export class NodeFactory {
   #opening: Promise<DataFolder> | null = null
   #folder: DataFolder | null = null
   #inMemory: boolean
+  /** Whether some nodes of the saved ring, in any thread, have yet to start. */
+  isReopening = false
   httpPorts: HttpPorts = { all: 0, own: [] }
   #enrollment: Enrollment | null = null
 
@@ -264,6 +266,7 @@ export class NodeFactory {
   /** Prepares for a new ring with these settings and no faults. `inMemory`: it does not use the data folder. */
   reset(settings: LabSettings, inMemory: boolean): void {
     this.#inMemory = inMemory
+    this.isReopening = false
     this.settings = settings
     this.#space = idSpace(settings.bits)
     this.#hasher = hasherOf(this.#space)

@@ -111,11 +111,22 @@ export interface HostOps extends NodeOps, KeyOps, DiskOps, ControlOps, PoolOps {
 interface NodeOps {
   /** `process`: run the node in its own process. */
   add: { request: { id: Id | null; port: number; process?: boolean }; response: { node: NodeView } }
-  /** Starts all nodes or none, except those whose folder is unusable. `nodes`: the ones that now serve. */
+  /**
+   * Starts all nodes or none, except those whose folder is unusable. `nodes`: the ones that now serve. `reopens`: they
+   * are a saved ring, so a key that they do not find is unavailable until `reopened`.
+   */
   start: {
-    request: { count: number; ids: (Id | null)[]; ports?: number[]; machines?: Machines | undefined }
+    request: {
+      count: number
+      ids: (Id | null)[]
+      ports?: number[]
+      machines?: Machines | undefined
+      reopens?: boolean | undefined
+    }
     response: { nodes: Id[]; folderErrors?: FolderError[] }
   }
+  /** The saved ring's nodes have started on all hosts. */
+  reopened: { request: Record<string, never>; response: Record<string, never> }
   /** Public. */
   crash: { request: { node: Id }; response: { node: NodeView; keysLost: number } }
   /** Crashes all the nodes in one tick of the event loop. */

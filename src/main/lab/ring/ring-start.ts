@@ -25,7 +25,10 @@ export async function startNodes(
   saved: readonly ManifestNode[] = []
 ): Promise<Started> {
   await checkSavedRing(lab)
-  const { nodes, folderErrors = [] } = await lab.model.starting.until(request.count, lab.host.call('start', request))
+  const reopens = saved.length > 0
+  const starting = lab.host.call('start', { ...request, reopens })
+  const { nodes, folderErrors = [] } = await lab.model.starting.until(request.count, starting)
+  if (reopens) await lab.host.call('reopened', {})
   const first = folderErrors.find(({ code }) => code !== undefined)
   if (nodes.length === 0 && first?.code !== undefined) throw new LabFailure(first.code, first.text)
   if (folderErrors.length === 0) return { nodes }
