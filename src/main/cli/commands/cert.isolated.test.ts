@@ -1,5 +1,5 @@
 /** A ring with certificates, started and used from the command line. */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import fs, { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
@@ -107,6 +107,14 @@ test('--revoke appends a whole line, so that a concurrent command loses none', a
   const { ino } = statSync(file)
   await ran('cert', '--tls', tls, '--revoke', 'bb')
   expect([readFileSync(file, 'utf8'), statSync(file).ino]).toEqual(['AA\nBB\n', ino])
+})
+
+test('--revoke waits for the disk', async () => {
+  const tls = await newRing('flushed')
+  const fsync = vi.spyOn(fs, 'fsyncSync')
+  await ran('cert', '--tls', tls, '--revoke', 'bb')
+  expect(fsync).toHaveBeenCalledOnce()
+  fsync.mockRestore()
 })
 
 test('--out adds to the revocations of a folder whose certificate is renewed', async () => {

@@ -82,8 +82,8 @@ function addRevoked(folder: string, serials: readonly string[]): void {
   const lines = serials.filter((serial) => !listed.has(serial)).map((serial) => `${serial}\n`)
   if (lines.length === 0) return
   try {
-    // An editor or a full disk may have left the last line unfinished. `as` waits for the disk.
-    appendFileSync(file, (/[^\n]$/.test(before) ? '\n' : '') + lines.join(''), { flag: 'as' })
+    // An editor or a full disk may have left the last line unfinished.
+    appendFileSync(file, (/[^\n]$/.test(before) ? '\n' : '') + lines.join(''), { flush: true })
   } catch (cause) {
     throw writeError(file, cause)
   }
