@@ -37,6 +37,9 @@ test('the .deb installs a menu entry, a file type and a working program, and a p
   root = mkdtempSync(join(tmpdir(), 'torus-lab-root-'))
   try {
     install()
+    expect(execFileSync('dpkg-deb', ['--field', DEB, 'Depends'], { encoding: 'utf8' })).toContain(
+      'libasound2t64 | libasound2'
+    )
     await test.step('its entry in the menu leads to its program and icon', () => {
       const entry = desktopEntry(text('usr/share/applications/torus-lab.desktop'))
       expect(entry).toMatchObject({ Type: 'Application', Name: 'Torus Lab', Terminal: 'false', Exec: 'torus-lab %u' })

@@ -13,7 +13,8 @@ const HOME = 'opt/torus-lab'
 const ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' }
 /** Libraries that Electron links against. Some were renamed in 2024 for 64-bit time. */
 const DEPENDS = [
-  'libasound2 | libasound2t64',
+  // On Ubuntu 24.04, an OSS substitute provides `libasound2`, and Electron does not start with it.
+  'libasound2t64 | libasound2',
   'libatk-bridge2.0-0 | libatk-bridge2.0-0t64',
   'libc6',
   'libcups2 | libcups2t64',
