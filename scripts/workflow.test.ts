@@ -49,7 +49,7 @@ test('a test that runs outside Linux uses POSIX features only behind a check of 
   const specs = execFileSync('git', ['grep', '-l', "'@first'", '*.spec.ts'], { cwd: ROOT, encoding: 'utf8' })
   const files = withSupport([...units, ...specs.trim().split('\n')])
   expect(files).toContain('e2e/harness/process.ts')
-  const usesPosix = /kill\('SIG(?!KILL)|mkfifo|chmodSync|'\/(proc|dev)\b|\('((ba)?sh|python3|npm)'|127\.0\.0\.[2-9]/
+  const usesPosix = /kill\('SIG(?!KILL)|mkfifo|chmodSync\(|'\/(proc|dev)\b|\('((ba)?sh|python3|npm)'|127\.0\.0\.[2-9]/
   expect(files.filter((file) => usesPosix.test(read(file)) && !read(file).includes('process.platform'))).toEqual([])
 })
 
@@ -69,4 +69,16 @@ test('a test that shares its process with real sockets does not replace a clock'
   expect(files).toContain('src/main/gateway/rest/stream.test.ts')
   const replacesClock = /spyOn\((performance|Date)\b|useFakeTimers|setSystemTime/
   expect(withSupport(files).filter((file) => replacesClock.test(read(file)))).toEqual([])
+})
+
+// A test installs a missing server only as root, and GitHub runs the jobs as an ordinary user.
+test.each(['build', 'nightly'])('%s.yml installs every server that a test needs', (name) => {
+  const calls = execFileSync('git', ['grep', '-ohE', "missingServer\\('[a-z-]+", 'e2e'], {
+    cwd: ROOT,
+    encoding: 'utf8'
+  })
+  const servers = calls.match(/(?<=')[a-z-]+/g) ?? []
+  const installed = /apt-get install -y (.*)/.exec(read(`.github/workflows/${name}.yml`))?.[1]?.split(' ')
+  expect(servers).toContain('prometheus')
+  expect(installed).toEqual(expect.arrayContaining(servers))
 })

@@ -52,7 +52,7 @@ jobs:
       - run: npm ci
       # The tests install missing tools only as root.
       - if: matrix.suite == 'unit' || startsWith(matrix.suite, 'electron')
-        run: sudo apt-get update && sudo apt-get install -y zsh fish xdotool
+        run: sudo apt-get update && sudo apt-get install -y zsh fish xdotool prometheus nginx
       # Ubuntu requires an AppArmor profile to create the namespaces that Chromium's sandbox needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm test -- --only ${{ matrix.suite }}
@@ -68,6 +68,23 @@ jobs:
         with:
           name: test-results-${{ matrix.suite }}
           path: test-results
+
+  # The suites above skip these tests, which need network namespaces or other accounts.
+  root:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      # Other accounts must be able to read the checkout.
+      - run: chmod o+x "$HOME"
+      - run: >-
+          sudo env CI=true "PATH=$PATH" npm test -- --only unit
+          e2e/lost-machines e2e/programs/class.test e2e/programs/separation.test cli/test/accounts cli/test/machines
 
   # The README's two commands, in a fresh clone and the system's own shell.
   readme:
@@ -123,7 +140,7 @@ jobs:
 
   installers:
     if: github.ref_type == 'tag'
-    needs: [check, suite, readme, portable]
+    needs: [check, suite, root, readme, portable]
     strategy:
       matrix:
         os: [ubuntu-24.04, macos-15, windows-2025]

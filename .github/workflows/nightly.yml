@@ -25,7 +25,7 @@ jobs:
           cache: npm
       - run: npm ci
       # The tests install missing tools only as root.
-      - run: sudo apt-get update && sudo apt-get install -y zsh fish wine wine64 weston webkit2gtk-driver xvfb xdotool
+      - run: sudo apt-get update && sudo apt-get install -y zsh fish wine wine64 weston webkit2gtk-driver xvfb xdotool prometheus nginx
       # Ubuntu requires an AppArmor profile to create the namespaces that Chromium's sandbox needs.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm run ${{ matrix.script }}

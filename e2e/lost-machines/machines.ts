@@ -7,9 +7,10 @@ import { onTestFinished } from 'vitest'
 import { missingNamespaces, PrivateNetwork } from '../harness/netns'
 import { ROOT, type Running, startProgram } from '../harness/process'
 
-/** The tests are skipped without namespaces or nftables, except in CI. */
+/** The tests are skipped without namespaces or nftables, except as root in CI. */
 export const CAN_RUN =
-  (missingNamespaces() === null && spawnSync('nft', ['--version']).status === 0) || process.env['CI'] !== undefined
+  (missingNamespaces() === null && spawnSync('nft', ['--version']).status === 0) ||
+  (process.env['CI'] !== undefined && process.getuid?.() === 0)
 
 /** The machine that runs the operator's commands. */
 export const OPERATOR = 'operator'

@@ -19,7 +19,8 @@ test('no acknowledged write is lost while hosts are killed, cut off and restarte
   child.stdout.on('data', (chunk) => (out += String(chunk)))
   child.stderr.on('data', (chunk) => (errors += String(chunk)))
   const code = await new Promise((resolve) => child.on('close', resolve))
-  if (code === EXIT.notHere && !process.env['CI']) return context.skip(errors.trim())
+  const mustRun = process.env['CI'] !== undefined && process.getuid?.() === 0
+  if (code === EXIT.notHere && !mustRun) return context.skip(errors.trim())
   expect([code, errors], out).toEqual([0, ''])
   for (const what of ['was killed', 'is back', 'is cut off', 'is healed', 'were restarted']) expect(out).toContain(what)
   expect(out).toMatch(/\n[1-9]\d* writes acknowledged, \d+ failed, 0 keys lost\n$/)
