@@ -119,7 +119,7 @@ test('every document and section that the code cites exists', () => {
 })
 
 test.each([
-  ['ARCHITECTURE.md', 'src/main'],
+  ['ARCHITECTURE.md', ''],
   ['docs/internals/window.md', 'src/renderer']
 ])('every path that %s names exists', (page, base) => {
   expect(repository.has(page)).toBe(true)
