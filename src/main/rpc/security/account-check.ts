@@ -1,6 +1,6 @@
 /** Keeps the other accounts of this machine away from a node that has no credentials. */
 import type { Socket } from 'node:net'
-import { isOwnConnection, ownConnections } from '../../util/own-connections'
+import { ownClientOf, ownConnections } from '../../util/own-connections'
 import { type Caller, callerOf, distrustfulAccountAt } from '../../util/socket-accounts'
 import { isLoopback, parseAddress } from './address'
 
@@ -24,8 +24,9 @@ export function accountCheck(log: (why: string, peer: string) => boolean): Accou
   // A gRPC client speaks first. A probe closes without a word, and needs no check.
   return (socket, accept) =>
     socket.once('readable', () => {
-      if (socket.readableLength === 0) socket.destroy()
-      else if (isOwnConnection(socket)) accept()
+      const own = ownClientOf(socket)
+      if (own === 'closed' || socket.readableLength === 0) socket.destroy()
+      else if (own === 'open') accept()
       else void check(socket, accept)
     })
 }
