@@ -117,23 +117,26 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
   const replicas = holdersOf(target, owner, nodes).map((node) => ({ node, inReach: inReach(node) }))
   return { at, next, ...reasonOf(), copies: replicas }
 
+  /** The advice for a holder that is cut off. Its side can answer if it has a majority of the copies. */
+  function healing(holder: Id): string {
+    const there = health.sides?.find((one) => one.nodes.includes(holder))?.nodes ?? []
+    const canAnswer = replicas.filter(({ node }) => there.includes(node)).length * 2 > replicas.length
+    return `Heal the partition${canAnswer ? `, or ask a node on the other side, such as ${nodeLabel(holder)}` : ''}.`
+  }
+
   function reasonOf(): Pick<StopView, 'why' | 'help'> {
     const name = nodeLabel(owner)
-    if (side !== undefined && !inReach(owner)) {
-      const there = health.sides?.find((one) => one.nodes.includes(owner))?.nodes ?? []
-      const canAnswer = replicas.filter(({ node }) => there.includes(node)).length * 2 > replicas.length
-      const alternative = canAnswer ? `, or ask a node on the other side, such as ${name}` : ''
-      return {
-        why: `Its owner, ${name}, is on the other side of the partition.`,
-        help: `Heal the partition${alternative}.`
-      }
+    if (side !== undefined && !inReach(owner))
+      return { why: `Its owner, ${name}, is on the other side of the partition.`, help: healing(owner) }
+    const gone = replicas.flatMap((one) => (one.inReach ? [] : [one.node]))
+    if (replicas.length > 1 && gone.length * 2 >= replicas.length) {
+      const copies = `${gone.length} of its ${replicas.length} copies ${gone.length === 1 ? 'is' : 'are'}`
+      const cutOff = gone.find(isLive)
+      if (cutOff === undefined) return { why: `${copies} out of reach.`, help: 'Bring one of their nodes back.' }
+      return gone.every(isLive)
+        ? { why: `${copies} on the other side of the partition.`, help: healing(cutOff) }
+        : { why: `${copies} out of reach.`, help: 'Heal the partition, or bring one of their nodes back.' }
     }
-    const gone = replicas.filter((one) => !one.inReach).length
-    if (replicas.length > 1 && gone * 2 >= replicas.length)
-      return {
-        why: `${gone} of its ${replicas.length} copies are out of reach.`,
-        help: 'Bring one of their nodes back.'
-      }
     const state = next === null ? undefined : nodes.get(next)?.state
     const who = next === null ? '' : nodeLabel(next)
     if (state === 'hung') {

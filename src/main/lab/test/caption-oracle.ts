@@ -219,13 +219,12 @@ const REQUESTS: readonly Rule[] = [
   ['Heal the partition', (f) => f.sides.length > 1],
   [`Heal the partition, or ask a node on the other side, such as ${NODE}`, (f, who) => f.isCutOff(who)],
   [
-    '(\\d) of its (\\d) copies are out of reach',
+    '(\\d) of its (\\d) copies are on the other side of the partition',
     (f, n, of) => {
       const holders = f.scene.holders.get(f.scene.lookup?.key ?? '') ?? []
       return numberOf(of) === holders.length && numberOf(n) === holders.filter((id) => f.isCutOff(nodeLabel(id))).length
     }
-  ],
-  ['Bring one of their nodes back', ({ scene }) => !scene.now.nodes.every(isLive) || scene.now.faults.length > 0]
+  ]
 ]
 
 const PARTITIONS: readonly Rule[] = [
