@@ -12,7 +12,7 @@ test(
   { tag: '@ci' },
   async ({ win, lab }, info) => {
     await win.chooseFromMenu('View', 'Raft group')
-    await win.button('Form a Raft group of 5').click()
+    await win.button('Form a Raft group of 5').dblclick()
     const log = win.inspector.getByRole('table', { name: 'Logs of the members' })
     await expect(log.getByRole('row')).toHaveCount(7)
     await expect(win.inspector).toContainText('A majority is 3 of 5')

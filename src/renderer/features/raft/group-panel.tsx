@@ -95,15 +95,20 @@ function Form() {
   const isFit = ids.length >= MIN_GROUP && ids.length <= MAX_GROUP
   const why = readOnly ?? (isFit ? null : `A Raft group has ${MIN_GROUP} to ${MAX_GROUP} members`)
   const [first = '', ...others] = ids
+  const [isForming, setForming] = useState(false)
+  const form = (): void => {
+    setForming(true)
+    void sendToAll([first], { raft: { do: 'form', nodes: others } }).finally(() => setForming(false))
+  }
   return (
     <>
       <div className="node-actions many" role="group" aria-label="Actions on Raft groups">
         <button
           type="button"
           className="button"
-          disabled={why !== null}
+          disabled={why !== null || isForming}
           title={why ?? ids.map(nodeLabel).join(', ')}
-          onClick={() => void sendToAll([first], { raft: { do: 'form', nodes: others } })}
+          onClick={form}
         >
           {`Form a Raft group of ${ids.length}`}
         </button>

@@ -25,6 +25,7 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
   readonly #requests: ClientRequests
   readonly #expiry: Expiry
   readonly #receiver = new SnapshotReceiver()
+  #isForming = false
 
   constructor(context: RaftContext, steps = RAFT_STEPS) {
     this.#context = context
@@ -103,9 +104,12 @@ export class RaftGroup implements Service<RaftMethods, RaftView, GroupOrder, Raf
     if (size < MIN_GROUP || size > MAX_GROUP)
       throw new ChordError('invalid', `a group has ${MIN_GROUP} to ${MAX_GROUP} members, not ${size}`)
     this.#checkFree('')
+    // A second group would take the invited nodes from the first, and neither would ever get a second voter.
+    if (this.#isForming) throw new ChordError('invalid', 'this node is already forming a group')
+    this.#isForming = true
     const endMs = this.#context.clock.now() + timeoutMs
     const group = newName(this.#context.random)
-    const learners = await this.#requests.invite(others, group, timeoutMs)
+    const learners = await this.#requests.invite(others, group, timeoutMs).finally(() => (this.#isForming = false))
     this.#enter(group, [this.#context.self])
     this.#driver.force()
     return this.#requests.admit(learners, endMs - this.#context.clock.now())
