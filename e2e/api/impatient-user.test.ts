@@ -6,6 +6,7 @@ import { afterAll, expect, test } from 'vitest'
 import {
   generateRun,
   generateRunAfterCrashes,
+  generateRunWithDisks,
   playRun,
   type Run,
   shortestRun
@@ -50,6 +51,10 @@ test.each(SEEDS)('the window stays true, seed %i', (seed) => expectTrue(generate
 
 test.each(SEEDS.slice(0, Math.ceil(RUNS / 2)))('the window stays true after earlier crashes, seed %i', (seed) =>
   expectTrue(generateRunAfterCrashes(seed))
+)
+
+test.each(SEEDS.slice(0, Math.ceil(RUNS / 2)))('the window stays true with restarts from disk, seed %i', (seed) =>
+  expectTrue(generateRunWithDisks(seed))
 )
 
 // Generated users seldom crash a node before it has a range.

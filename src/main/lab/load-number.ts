@@ -3,11 +3,11 @@
  * and keys outlive the lab's count of loads in data folders and snapshots.
  */
 import type { Accepted } from '../../shared/api/contract'
+import { KEY_PREFIX, SETTING_PREFIX } from '../../shared/model/load-names'
 import { currentGroups, groupsOf } from '../../shared/model/services/raft-members'
 import { DEAD_STATES, type NodeView } from '../../shared/model/types'
 import type { Id } from '../../shared/ring/ids'
-import { KEY_PREFIX, keyPrefixOf } from '../scenario/load/load-run'
-import { SETTING_PREFIX } from '../scenario/load/raft-load'
+import { keyPrefixOf } from '../scenario/load/load-run'
 import type { LabContext } from './lab-context'
 
 /** The first number from `least` that no existing name has; null if listing the names would delay the load. */

@@ -31,6 +31,8 @@ export type NodeEvent =
       reason?: string
       /** Live keys that it owned until then, at the lab's last count; absent in older files. */
       keys?: number
+      /** The node starts with the only copy of keys whose `record-written` events the stream has omitted. */
+      hasUnreportedKeys?: true
     }
   | { type: 'predecessor-changed'; node: Id; before: Id; after: Id; cause: PointerCause }
   | { type: 'successors-changed'; node: Id; before: Id[]; after: Id[]; cause: PointerCause }
@@ -116,7 +118,7 @@ export type NodeEvent =
 
 /** `restore`: the lab set the pointers, at the start of a new ring or of a simulation. */
 export type PointerCause = 'bootstrap' | 'join' | 'stabilize' | 'notify' | 'dead' | 'leave' | 'restore' | 'program'
-/** `copy`: the owner replicated the record to this node. */
+/** `copy`: the owner replicated the record to this node. `restore`: the node loaded it from its disk, at a restart. */
 export type RecordCause = 'put' | 'delete' | 'hand-off' | 'forward' | 'copy' | 'restore'
 
 /** Node events, plus those that the lab emits. */

@@ -3,7 +3,16 @@ import type { Beat, Narration } from '../model/schemas/narration'
 import { type Id, nodeLabel } from '../ring/ids'
 import { plural } from '../util/words'
 import { listed, nodesListed, verb } from '../wording/lists'
-import { actorOf, areKeysLost, columnOf, isSpare, needsNewOwner, servingOwner, stalePointers } from './frame'
+import {
+  actorOf,
+  areKeysLost,
+  columnOf,
+  isSpare,
+  needsNewOwner,
+  nodesInUse,
+  servingOwner,
+  stalePointers
+} from './frame'
 import { allKeys, keyCount, keysAreLost, shortName, theKeys } from './keys'
 import { plainName } from './names'
 import { isLive } from './ring-state'
@@ -184,7 +193,11 @@ function beginning(narration: Narration): NarrationCaption {
   const owner = servingOwner(narration)
   const hasKeys = keyCount(narration) > 0
   if (state === 'crashed' || state === 'hung') {
-    const down = beat.stopped ?? narration.nodes.filter((one) => one.state === state).map(({ id }) => id)
+    const down =
+      beat.stopped ??
+      nodes
+        .filter((one) => one.state === state && [beat.node, ...nodesInUse(narration)].includes(one.id))
+        .map(({ id }) => id)
     const what = state === 'hung' ? verb(down.length, 'hang') : `${verb(down.length, 'have', 'has')} crashed`
     const detail =
       hasKeys && survivors.length > 0

@@ -130,7 +130,7 @@ export function framed(earlier: Narration, world: World, only?: readonly Id[]): 
 }
 
 /** The last of `bounds` between `start` and `end`, or else `start`. */
-export const lastBound = (start: Id, bounds: readonly Id[], end: Id): Id =>
+const lastBound = (start: Id, bounds: readonly Id[], end: Id): Id =>
   bounds.reduce((last, bound) => (between(last, bound, end) ? bound : last), start)
 
 /** A claim about holders is true only within one view, so (start, end] shrinks to the part that the newest view of `end` has. */
@@ -141,6 +141,7 @@ export function startInView(start: Id, end: Id, world: World): Id {
 }
 
 function withKeys(before: Narration, placement: Placement, world: World): Narration {
+  if (placement.isIncomplete === true) return { ...before, keys: null, holders: before.members }
   const start = startInView(placement.start, before.subject, world)
   // Lost keys have no holders, and their count must not fall.
   const staysLost = before.keys?.fate === 'lost' && keysIn(before, placement, world).keys.fate === 'lost'
@@ -202,6 +203,10 @@ function rightTargets(id: Id, kind: NarrationPointer['kind'], world: World): Id[
 /** The stale pointers that the narration waits for. A node that is cut off alone has nothing to point at. */
 export const stalePointers = ({ pointers }: Narration): NarrationPointer[] =>
   pointers.filter(({ node, ideal, isStale }) => isStale && ideal !== node)
+
+/** The columns that the range or a pointer still depends on. A node whose crash was repaired may keep its column. */
+export const nodesInUse = ({ nodes, members, pointers }: Narration): Id[] =>
+  nodes.map(({ id }) => id).filter((id) => members.includes(id) || pointers.some(({ target }) => target === id))
 
 export const columnOf = ({ nodes }: Narration, id: Id | undefined): Narration['nodes'][number] | undefined =>
   nodes.find((node) => node.id === id)

@@ -27,8 +27,8 @@ export interface KeyListing {
   readonly total: number
   readonly keys: readonly ListedKey[]
   readonly followed?: readonly ListedKey[]
-  /** All keys of the range's node, if the range is only a part of them. */
-  readonly whole?: KeyListing | undefined
+  /** All keys of the range's node, arc by arc, if the range is only a part of them. */
+  readonly whole?: readonly KeyListing[] | undefined
 }
 
 /** In a larger range, the listed keys stand for the others. */
@@ -48,7 +48,9 @@ export interface Placement {
   readonly end: Id
   readonly keys: ReadonlyMap<string, TrackedKey>
   readonly unlisted: number
-  readonly whole?: Placement | undefined
+  readonly whole?: readonly Placement[] | undefined
+  /** Set once a node has restarted with keys that no event names. Any count could then be too low. */
+  readonly isIncomplete?: true
 }
 
 const NO_NODES = { holders: [], tombstones: [], crashed: [], expiries: {} }
@@ -69,10 +71,15 @@ export function placementOf({ start, end, total, keys, followed = [], whole }: K
       holders.length > 0 && tombstones.length === 0 && inArc(start, id, end) && !keys.some((row) => row.key === key)
   )
   const unlisted = Math.max(0, total - keys.length - further.length)
-  return { start, end, keys: tracked, unlisted, whole: whole && placementOf({ ...whole, followed }) }
+  return { start, end, keys: tracked, unlisted, whole: whole?.map((arc) => placementOf({ ...arc, followed })) }
 }
 
 const without = (ids: readonly Id[], id: Id): Id[] => ids.filter((one) => one !== id)
+
+const dropping = (node: Id, { holders, tombstones }: TrackedKey): Partial<TrackedKey> => ({
+  holders: without(holders, node),
+  tombstones: without(tombstones, node)
+})
 
 const isLost = ({ holders, crashed }: TrackedKey): boolean => holders.length === 0 && crashed.length > 0
 
@@ -85,16 +92,14 @@ function expiryWithout(node: Id, { holders, expiries, expiresAt = null }: Tracke
 /** The placement after an event. Applying an event that the listing already reflects does no harm. */
 export function placementAfter(before: Placement, event: Recorded, world: RingState): Placement {
   const { followed, hasGaps } = world
-  const placement = before.whole ? { ...before, whole: placementAfter(before.whole, event, world) } : before
+  const placement = before.whole
+    ? { ...before, whole: before.whole.map((arc) => placementAfter(arc, event, world)) }
+    : before
   const changing = (keys: Iterable<TrackedKey>, change: (key: TrackedKey) => Partial<TrackedKey>): Placement => {
     const next = new Map(placement.keys)
     for (const key of keys) next.set(key.key, { ...key, ...change(key) })
     return { ...placement, keys: next }
   }
-  const dropping = (node: Id, { holders, tombstones }: TrackedKey): Partial<TrackedKey> => ({
-    holders: without(holders, node),
-    tombstones: without(tombstones, node)
-  })
   switch (event.type) {
     case 'record-written': {
       const { key, keyId: id, node, cause, deleted, expiresAtMs = null } = event
@@ -105,10 +110,12 @@ export function placementAfter(before: Placement, event: Recorded, world: RingSt
       const known = placement.keys.get(key) ?? (isNew ? { key, id, ...NO_NODES, expiresAt: expiresAtMs } : null)
       if (known === null) return placement
       // The copy of a tombstone can arrive after the key has been put again.
-      const isDeletion = deleted && (cause === 'delete' || known.tombstones.length > 0)
+      const isDeletion = deleted && (cause === 'delete' || cause === 'restore' || known.tombstones.length > 0)
       return changing([known], (old) => ({
         ...dropping(node, old),
         ...(cause === 'put' && { tombstones: [], crashed: [], expiresAt: expiresAtMs }),
+        ...(cause === 'restore' && !deleted && { tombstones: [] }),
+        ...(cause === 'restore' && old.holders.length === 0 && { expiresAt: expiresAtMs }),
         ...(isDeletion && { tombstones: unique([...old.tombstones, node]), crashed: [] }),
         ...(!deleted && { holders: unique([...old.holders, node]), expiries: { ...old.expiries, [node]: expiresAtMs } })
       }))
@@ -125,6 +132,7 @@ export function placementAfter(before: Placement, event: Recorded, world: RingSt
     }
     case 'node-state': {
       const { node, after } = event
+      if (event.hasUnreportedKeys) return { ...placement, isIncomplete: true }
       if (after === 'starting') {
         const keys = [...placement.keys.values()]
         // Without the keys that only this node had, a count of the range's lost keys would be too low.
@@ -170,7 +178,7 @@ export function keysIn(
   const exists = ({ tombstones, expiresAt }: TrackedKey): boolean =>
     tombstones.length === 0 && (expiresAt ?? Infinity) > world.startedAt + world.atMs
   const existing = [...placement.keys.values()].filter(exists)
-  const all = placement.whole ?? placement
+  const all = placement.whole ?? [placement]
   const inside = existing.filter(({ id }) => inArc(start, id, subject))
   const [stored, lost] = [inside.filter(isStored), inside.filter(isLost)]
   const isOfLoss = lost.length > 0 && (lost.some(isFollowed) || !stored.some(isFollowed))
@@ -184,13 +192,14 @@ export function keysIn(
   const isScattered = holders?.some(answers) === false && group.some((key) => key.holders.some(answers))
   const staying = existing.flatMap((key) => {
     const [owner] = narration.kind === 'join' && isFollowed(key) && isStored(key) ? membersAt(key.id, world) : []
-    return owner === undefined || !answers(owner) || inArc(all.start, key.id, all.end)
+    return owner === undefined || !answers(owner) || all.some((arc) => inArc(arc.start, key.id, arc.end))
       ? []
       : [{ name: followedName(key), owner }]
   })
   const total = group.length + placement.unlisted
-  const isCounted = (key: TrackedKey): boolean => exists(key) && isStored(key) && inArc(all.start, key.id, all.end)
-  const whole = [...all.keys.values()].filter(isCounted).length + all.unlisted
+  const countIn = (arc: Placement): number =>
+    [...arc.keys.values()].filter((key) => exists(key) && isStored(key) && inArc(arc.start, key.id, arc.end)).length
+  const whole = all.reduce((sum, arc) => sum + countIn(arc) + arc.unlisted, 0)
   const keys: NarrationKeys = {
     total,
     ...(!isOfLoss && whole > total && { whole }),

@@ -1,8 +1,9 @@
 /** Chooses the range that the narration of an action follows. Pure. */
 import type { Narration } from '../model/schemas/narration'
-import { type Id, inArc, ownerOf } from '../ring/ids'
+import { between, clockwiseFrom, type Id, ownerOf } from '../ring/ids'
 import type { NodeView } from '../model/types'
-import { idealHolders, lastBound, nodesFrom, sideOf, startInView, type World } from './frame'
+import { unique } from '../wording/lists'
+import { idealHolders, nodesFrom, sideOf, startInView, type World } from './frame'
 import { isLive, membersAt, type Sides, viewAt } from './ring-state'
 
 /** An action at the node `actor`, narrated for the range that ends at `subject`. */
@@ -27,9 +28,9 @@ export interface Arc {
 
 /**
  * The range that a narration follows, which lies within one view. A node that has taken over from another has several
- * views. `whole` then spans all that the node owns, or that a joining `actor` takes from it.
+ * views. `whole` then has all that the node owns, or that a joining `actor` takes from it.
  */
-export function rangeOf({ subject, actor }: Omit<Topic, 'kind'>, world: World): Arc & { whole?: Arc } {
+export function rangeOf({ subject, actor }: Omit<Topic, 'kind'>, world: World): Arc & { whole?: readonly Arc[] } {
   const range = {
     start: startInView(nodesFrom(subject, world, []).at(-1)?.id ?? subject, subject, world),
     end: subject
@@ -40,12 +41,17 @@ export function rangeOf({ subject, actor }: Omit<Topic, 'kind'>, world: World): 
     (node) => node.id === actor || node.id === owner || node.state === 'starting' || isLive(node)
   )
   const [end = subject, previous = subject] = [owners[0]?.id, owners.at(-1)?.id]
-  const foreign = world.views
-    .flatMap((view) => [view.start, view.end])
-    .filter((id) => membersAt(id, world)[0] !== owner)
-  const start = lastBound(previous, foreign, end)
-  const isPart = inArc(start, subject, end) && (start !== range.start || end !== subject)
-  return isPart ? { ...range, whole: { start, end } } : range
+  const whole = arcsOf(owner, { start: previous, end }, world)
+  return whole.every((arc) => arc.start === range.start && arc.end === subject) ? range : { ...range, whole }
+}
+
+/** The parts of an arc that a node owns. Each view changes its owner by itself, so they need not adjoin. */
+function arcsOf(owner: Id, { start, end }: Arc, world: World): Arc[] {
+  const bounds = unique(world.views.flatMap((view) => [view.start, view.end])).filter((id) => between(start, id, end))
+  const ends = [...bounds.sort(clockwiseFrom(start)), end]
+  const isOwned = (id: Id | undefined): boolean => id !== undefined && membersAt(id, world)[0] === owner
+  const turns = ends.filter((id, i) => i === ends.length - 1 || isOwned(id) !== isOwned(ends[i + 1]))
+  return turns.flatMap((id, i) => (isOwned(id) ? [{ start: turns[i - 1] ?? start, end: id }] : []))
 }
 
 /** The nodes that hold the range that ends at `end`, or should, counting `actor` as live. Clockwise. */

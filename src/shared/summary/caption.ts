@@ -62,11 +62,12 @@ function wordsOf(summary: Summary): Words {
   }
 }
 
-function service({ nodes, event }: SummaryOf<'service'>): Words {
+function service({ nodes, event, replaces }: SummaryOf<'service'>): Words {
   const { node, service: name, what, facts } = event
   const action = SERVICE_WORDS[name].describe(what, facts, nodeLabel)
   const others = nodes.length === 1 ? '' : `So did ${plural(nodes.length - 1, 'other node')}.`
-  return { what: `${nodeLabel(node)} ${action}.`, why: others, follows: '', nodes: [...nodes] }
+  const why = replaces === undefined ? others : `The previous leader, ${nodeLabel(replaces.node)}, ${replaces.kind}.`
+  return { what: `${nodeLabel(node)} ${action}.`, why, follows: '', nodes: [...nodes] }
 }
 
 const keysOf = (keys: number): string => (keys === 1 ? 'its key' : `its ${plural(keys, 'key')}`)

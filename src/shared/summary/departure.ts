@@ -47,6 +47,9 @@ export function departureOf(event: Recorded<Extract<LabEvent, { type: 'node-stat
 /** The departure after a later event; the same object if the event does not concern it. */
 export function afterEvent(before: Departure, event: Recorded): Departure {
   const one = event.type === 'keys-lost' && event.cause !== 'hung' ? { ...before, hasSeenLoss: true } : before
+  // The keys on a node's disk are found after its restart. The new owner then had only a part of them.
+  if (event.type === 'keys-found' && event.cause !== 'hung' && event.node === one.node && one.end === 'back')
+    return one.lost === 0 ? one : { ...one, keys: null, lost: Math.max(0, one.lost - event.keys) }
   if (one.end === 'back' || one.end === 'down') return one
   const { node } = one
   switch (event.type) {

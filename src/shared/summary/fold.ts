@@ -5,12 +5,12 @@
  * events give the same summaries live, after a rewind, and from a file.
  */
 import { type LabEvent, nodeMsOf, type Recorded } from '../model/events'
-import { SERVICE_WORDS } from '../model/services/registry'
 import { type Episode, episodeOf, episodesAfter, isAdding, isReset } from '../model/episodes'
 import { type Id, inArc } from '../ring/ids'
 import { isIdealLevel } from '../model/settled'
 import type { LookupView } from '../model/types'
 import { afterEvent, type Departure, departureOf } from './departure'
+import { type ServiceSummary, withService } from './service'
 
 /** The event that began the summary, or last brought it to the front. The caption links to it. */
 interface Begun {
@@ -66,12 +66,7 @@ export type Summary =
   /** A bulk insert. */
   | (Begun & { readonly kind: 'keys'; readonly keys: number; readonly replicas: number })
   | (Begun & { readonly kind: 'request'; readonly lookup: LookupView })
-  /** Service events with the same description; `event` is the latest. */
-  | (Begun & {
-      readonly kind: 'service'
-      readonly nodes: readonly Id[]
-      readonly event: Omit<EventOf<'service'>, keyof Begun>
-    })
+  | ServiceSummary
 
 type SummaryOf<K extends Summary['kind']> = Summary & { kind: K }
 type EventOf<T extends LabEvent['type']> = Recorded<Extract<LabEvent, { type: T }>>
@@ -91,15 +86,15 @@ export interface Summaries {
    * so only the nodes that the user has `added` get a summary. That list is null until the user adds one.
    */
   readonly reopening: { readonly added: readonly Id[] | null } | null
+  /** The nodes that are starting, with the lost keys that their disks have brought back. They have no summary yet. */
+  readonly starting: Readonly<Record<Id, number>>
 }
 
-export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [], reopening: null }
+export const NO_SUMMARIES: Summaries = { all: [], episodes: [], served: [], reopening: null, starting: {} }
 const REOPENING: Summaries = { ...NO_SUMMARIES, reopening: { added: null } }
 
 /** How many summaries are retained. */
 const MOST = 200
-/** The same service event on several nodes within this time is one summary. */
-const SIMULTANEOUS_MS = 500
 const EPISODE_KINDS = { crashed: 'crash', hung: 'hang', resumed: 'resume', leaving: 'leave' } as const
 
 /** Folds further events into the summaries. Unchanged parts keep their identity. */
@@ -117,9 +112,18 @@ function after(before: Summaries, event: Recorded): Summaries {
   const reopening = reopeningAfter(before.reopening, event)
   const episodes = episodesAfter(before.episodes, [event])
   const served = servedAfter(before.served, event)
-  const all = changed(withReactions(before.all, event), event, { episodes, served, reopening })
+  const starting = startingAfter(before.starting, event)
+  const all = changed(withReactions(before.all, event), event, { ...before, episodes, served, reopening })
   const isSame = all === before.all && episodes === before.episodes && served === before.served
-  return isSame && reopening === before.reopening ? before : { all: all.slice(-MOST), episodes, served, reopening }
+  if (isSame && reopening === before.reopening && starting === before.starting) return before
+  return { all: all.slice(-MOST), episodes, served, reopening, starting }
+}
+
+function startingAfter(starting: Summaries['starting'], event: Recorded): Summaries['starting'] {
+  if (event.type !== 'node-state' && event.type !== 'keys-found') return starting
+  const { [event.node]: recovered, ...others } = starting
+  if (event.type === 'node-state') return event.after === 'starting' ? { ...others, [event.node]: 0 } : others
+  return recovered === undefined ? starting : { ...others, [event.node]: recovered + event.keys }
 }
 
 function reopeningAfter(reopening: Summaries['reopening'], event: Recorded): Summaries['reopening'] {
@@ -156,6 +160,7 @@ function changed(all: All, event: Recorded, ring: Omit<Summaries, 'all'>): All {
     case 'view-changed':
       return withView(withoutKeyCount(all, event), event)
     case 'keys-found':
+      if (event.node in ring.starting) return all
       return newcomer(all, event.node, ({ recovered }) => ({ recovered: recovered + event.keys }))
     case 'health-changed':
       return withHealth(all, event)
@@ -168,18 +173,6 @@ function changed(all: All, event: Recorded, ring: Omit<Summaries, 'all'>): All {
     default:
       return all
   }
-}
-
-function withService(all: All, event: EventOf<'service'>): All {
-  const { seq, atMs, ...details } = event
-  if (SERVICE_WORDS[event.service].quiet?.includes(event.what) === true) return all
-  const wordsOf = ({ service, what, facts }: typeof details): string =>
-    SERVICE_WORDS[service].describe(what, facts, (id) => id)
-  const last = all.at(-1)
-  const isSame =
-    last?.kind === 'service' && atMs - last.atMs < SIMULTANEOUS_MS && wordsOf(last.event) === wordsOf(details)
-  const nodes = isSame ? [...last.nodes.filter((one) => one !== event.node), event.node] : [event.node]
-  return [...(isSame ? all.slice(0, -1) : all), { kind: 'service', seq, atMs, nodes, event: details }]
 }
 
 /** The newest summary of this kind that satisfies `fits`. */
@@ -234,7 +227,8 @@ function withState(all: All, event: EventOf<'node-state'>, ring: Omit<Summaries,
     return hang === undefined ? all : withDeparture(all, 'resumed', hang, event, episodes)
   switch (state) {
     case 'joining':
-      return reopening === null || reopening.added?.includes(node) ? withNewcomer(all, event, episodes) : all
+      if (reopening !== null && !reopening.added?.includes(node)) return all
+      return withNewcomer(all, event, episodes, ring.starting[node])
     case 'running':
       return before === 'leaving' ? all : withJoined(all, event, episodes)
     case 'failed':
@@ -274,8 +268,8 @@ function withDeparture(
 }
 
 /** The same for a joining node. */
-function withNewcomer(all: All, { seq, atMs, node }: EventOf<'node-state'>, episodes: Episodes): All {
-  const one: Newcomer = { node, sinceMs: atMs, state: 'joining', ranges: [], recovered: 0 }
+function withNewcomer(all: All, { seq, atMs, node }: EventOf<'node-state'>, episodes: Episodes, recovered = 0): All {
+  const one: Newcomer = { node, sinceMs: atMs, state: 'joining', ranges: [], recovered }
   const episode = episodeOf(episodes, 'join', node)?.seq ?? seq
   const open = newest(all, 'join', (join) => join.episode === episode)
   if (open === undefined) return [...all, { kind: 'join', seq, atMs, episode, newcomers: [one] }]

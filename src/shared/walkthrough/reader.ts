@@ -98,15 +98,17 @@ export class WalkthroughReader {
     const world = firstWorld(span, subject.seq)
     const followed = await this.#followedKeys(span)
     const ids = followed.map(({ id }) => id)
-    const sampleOf = async ({ start, end, whole }: Arc & { whole?: Arc }): Promise<KeyListing> => {
+    const sampleOf = async ({ start, end, whole }: Arc & { whole?: readonly Arc[] }): Promise<KeyListing> => {
       const query = { within: { after: start, upTo: end }, limit: MAX_LISTED_KEYS, sort: 'key', ...at } as const
       const { total, rows } = await this.#call('key.list', query)
-      // A row names only live holders.
-      const hung = span.origin.nodes.flatMap(({ id, state }) => (state === 'hung' ? [id] : []))
-      const hidden = await Promise.all(hung.map((node) => this.#call('key.list', { ...query, node })))
-      const hungWith = (key: string): Id[] => hung.filter((_, i) => hidden[i]?.rows.some((row) => row.key === key))
-      const keys = rows.map((row) => ({ ...row, holders: [...row.holders, ...hungWith(row.key)] }))
-      return { start, end, total, followed, keys, whole: whole && (await sampleOf(whole)) }
+      // A row names only live holders. A node that is starting has the records from its disk.
+      const silent = span.origin.nodes.flatMap(({ id, state }) =>
+        state === 'hung' || state === 'starting' ? [id] : []
+      )
+      const hidden = await Promise.all(silent.map((node) => this.#call('key.list', { ...query, node })))
+      const silentWith = (key: string): Id[] => silent.filter((_, i) => hidden[i]?.rows.some((row) => row.key === key))
+      const keys = rows.map((row) => ({ ...row, holders: [...row.holders, ...silentWith(row.key)] }))
+      return { start, end, total, followed, keys, whole: whole && (await Promise.all(whole.map(sampleOf))) }
     }
     if ('sides' in subject) {
       const topic = cutTopic(subject.kind, subject.sides, ids, world)

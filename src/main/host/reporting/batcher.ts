@@ -61,17 +61,18 @@ export class Batcher {
     this.changed(this.#append(event))
   }
 
-  /** Emits an event that may be dropped under load. */
-  emitTraffic(event: LabEvent): void {
+  /** Emits an event that may be dropped under load, and returns whether it was kept. */
+  emitTraffic(event: LabEvent): boolean {
     const budget = event.type === 'record-written' || event.type === 'record-dropped' ? this.#records : this.#calls
     if (budget.emitted >= this.maxTraffic * budget.share) {
       budget.dropped++
-      return
+      return false
     }
     budget.emitted++
     const atMs = this.#append(event)
     if (isRoutine(event)) this.canWait()
     else this.changed(atMs)
+    return true
   }
 
   /** Counts a finished RPC, even if its traffic event is dropped. */

@@ -3,7 +3,7 @@
  * batch, and fills the batches that the batcher sends.
  */
 import type { Id } from '../../../shared/ring/ids'
-import type { EventStamps, LabEvent, NodeEvent } from '../../../shared/model/events'
+import type { EventStamps, NodeEvent } from '../../../shared/model/events'
 import type { NodeState, NodeView } from '../../../shared/model/types'
 import { RpcLog } from '../../../shared/recording/rpc-columns'
 import type { CallTrace } from '../../chord/tracing'
@@ -144,9 +144,23 @@ export class Reporter {
     nodeTable.stateChanged()
     const { id: node, address } = entry.ref
     const why = reason === undefined ? {} : { reason }
-    const event: LabEvent & EventStamps = { type: 'node-state', node, address, before, after: state, ...why, ...stamps }
-    this.batcher.emit(event)
+    const loaded = state === 'starting' && before !== null ? this.#reportLoaded(entry) : {}
+    this.batcher.emit({ type: 'node-state', node, address, before, after: state, ...why, ...stamps, ...loaded })
     this.touch(entry)
+  }
+
+  /** Reports the records that a restarted node has loaded from its disk, since narrations follow the keys by events. */
+  #reportLoaded({ id: node, running }: NodeEntry): { hasUnreportedKeys?: true } {
+    let hasUnreportedKeys = false
+    for (const { keyId, key, value, deleted, expiresAtMs } of running?.records.store.range(node, node) ?? []) {
+      const entry = this.#deps.index.find(key)
+      // Events carry no versions, so a reader could not tell that a later put or delete has outdated this record.
+      if (entry?.record.deleted !== deleted) continue
+      const record = { keyId, key, size: value.length, deleted, ...(expiresAtMs !== 0 && { expiresAtMs }) }
+      const isEmitted = this.batcher.emitTraffic({ type: 'record-written', node, ...record, cause: 'restore' })
+      hasUnreportedKeys ||= !isEmitted && entry.live && entry.holders.length === 1
+    }
+    return hasUnreportedKeys ? { hasUnreportedKeys } : {}
   }
 
   /** Reports the progress of a start; null when it is over. */

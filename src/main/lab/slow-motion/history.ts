@@ -7,7 +7,7 @@ import type { Recorded } from '../../../shared/model/events'
 import { clockwiseFrom, type Id, idSpace, inArc } from '../../../shared/ring/ids'
 import { type Placement, placementAfter, placementOf, type KeyListing } from '../../../shared/narration/placement'
 import { beginNarration, narrationAfter, ofLastAction, withLosses } from '../../../shared/narration/fold'
-import { areKeysLost, type World } from '../../../shared/narration/frame'
+import { areKeysLost, nodesInUse, type World } from '../../../shared/narration/frame'
 import { isLive, isSimple, type Sides } from '../../../shared/narration/ring-state'
 import { rangeEnd } from '../../../shared/narration/topic'
 import { worldAfter } from '../../../shared/walkthrough/replay'
@@ -50,7 +50,7 @@ export function withTotals(narration: Narration, { events }: History, { ring }: 
   const { beat, nodes, start } = narration
   const state = beat.kind === 'began' ? ring.get(beat.node)?.state : undefined
   const acted = ofLastAction(events).flatMap((event) => (event.type === 'node-state' ? [event.node] : []))
-  const changed = new Set([...acted, ...nodes.map(({ id }) => id)])
+  const changed = new Set([...acted, beat.node, ...nodesInUse(narration)])
   const stopped = [...changed].filter((id) => ring.get(id)?.state === state).sort(clockwiseFrom(nodes[0]?.id ?? start))
   const hasStopped = (state === 'crashed' || state === 'hung') && stopped.includes(beat.node)
   return { ...withLosses(narration, events), ...(hasStopped && { beat: { ...beat, stopped } }) }

@@ -8,7 +8,7 @@ import { pastOf, type RecordingSource } from '../history/moments'
 /** Asks for the keys in (start, end] at a lab time. Queries are numbered, so that a late answer is ignored. */
 export interface KeyQuery extends Arc {
   readonly number: number
-  readonly whole?: Arc | undefined
+  readonly whole?: readonly Arc[] | undefined
   readonly atMs: number
   readonly followed: readonly FollowedKey[]
 }
@@ -22,7 +22,7 @@ export async function listKeys(source: RecordingSource, request: KeyQuery): Prom
   const [{ total, rows }, keys, whole] = await Promise.all([
     source.keys.page({ ...query, search: '', node: null, offset: 0, descending: false }, { ...past, live }),
     Promise.all(followed.map(async (one) => listedKey(one, await source.keys.historyOf(one.key, past, 1)))),
-    request.whole && listKeys(source, { ...request.whole, number, atMs, followed: [] })
+    request.whole && Promise.all(request.whole.map((arc) => listKeys(source, { ...arc, number, atMs, followed: [] })))
   ])
   return { start, end, total, keys: rows, followed: keys, whole }
 }

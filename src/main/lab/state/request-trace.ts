@@ -130,12 +130,12 @@ function stopOf({ origin, target, path, result }: LookupView, { nodes, truth, he
       return { why: `Its owner, ${name}, is on the other side of the partition.`, help: healing(owner) }
     const gone = replicas.flatMap((one) => (one.inReach ? [] : [one.node]))
     if (replicas.length > 1 && gone.length * 2 >= replicas.length) {
-      const copies = `${gone.length} of its ${replicas.length} copies ${gone.length === 1 ? 'is' : 'are'}`
+      const share = `${gone.length} of its ${replicas.length} copies ${gone.length === 1 ? 'is' : 'are'}`
       const cutOff = gone.find(isLive)
-      if (cutOff === undefined) return { why: `${copies} out of reach.`, help: 'Bring one of their nodes back.' }
+      if (cutOff === undefined) return { why: `${share} out of reach.`, help: 'Bring one of their nodes back.' }
       return gone.every(isLive)
-        ? { why: `${copies} on the other side of the partition.`, help: healing(cutOff) }
-        : { why: `${copies} out of reach.`, help: 'Heal the partition, or bring one of their nodes back.' }
+        ? { why: `${share} on the other side of the partition.`, help: healing(cutOff) }
+        : { why: `${share} out of reach.`, help: 'Heal the partition, or bring one of their nodes back.' }
     }
     const state = next === null ? undefined : nodes.get(next)?.state
     const who = next === null ? '' : nodeLabel(next)

@@ -2,6 +2,7 @@
  * A load generator: runs clients against a ring, measures throughput, latency and errors, and checks linearizability.
  */
 import type { Accepted } from '../../../shared/api/contract'
+import { KEY_PREFIX } from '../../../shared/model/load-names'
 import type { LoadIncident, WorkloadView } from '../../../shared/model/load'
 import { quantile } from '../../../shared/util/quantile'
 import { SeededRandom } from '../../faults/seeded-random'
@@ -18,9 +19,6 @@ const MAX_LATENCIES = 2000
 const PROGRESS_MS = 250
 const HOT_SHARE = 0.5
 const MAX_LABEL_CHARS = 16
-
-/** The start of every load's keys. */
-export const KEY_PREFIX = 'load:'
 
 /** The start of the keys of the load with this number. */
 export const keyPrefixOf = (number: number): string => `${KEY_PREFIX}${number}:`

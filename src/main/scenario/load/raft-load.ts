@@ -2,15 +2,13 @@
 import type { Id } from '../../../shared/ring/ids'
 import type { Accepted } from '../../../shared/api/contract'
 import { MAX_SETTING_BYTES, MAX_SETTINGS } from '../../../shared/ring/limits'
+import { SETTING_PREFIX } from '../../../shared/model/load-names'
 import type { NodeView } from '../../../shared/model/types'
 import type { RaftAnswer, RaftOrder } from '../../../shared/model/services/raft'
 import { currentGroups, inGroup, membersUp } from '../../../shared/model/services/raft-members'
 import { ChordError } from '../../chord/errors'
 import type { Value } from '../../invariants/linearizability'
 import type { ClientOp } from './load-run'
-
-/** The start of a setting's name, before the load's key. */
-export const SETTING_PREFIX = 'config/'
 
 /** The commands that clients send to a member. */
 export type RaftCommand = Extract<RaftOrder, { do: 'get' | 'set' | 'delete' }>

@@ -20,7 +20,7 @@ const beat = z.strictObject({
   list: ids.optional(),
   /** How many calls have timed out. */
   count: count.optional(),
-  /** The nodes that have crashed, or hang, as `node` does, since the ring was at rest. Absent in older files. */
+  /** The nodes that have crashed, or hang, as `node` does, and are not replaced yet. Absent in older files. */
   stopped: ids.optional()
 })
 export type Beat = z.output<typeof beat>

@@ -70,7 +70,7 @@ export const kademliaWords: ServiceWords = {
   title: 'Kademlia',
   noun: 'Kademlia',
   predicates: { B1: 'RightBucket', B2: 'WhoAnswersStays', B3: 'NearestFound' },
-  quiet: ['contacts', 'search'],
+  isQuiet: (what) => what === 'contacts' || what === 'search',
   describe: (what, facts, short) => {
     const list = (name: string): string => {
       const nodes = facts[name]

@@ -1,5 +1,6 @@
 /** The `service` events of Raft: the facts of each, and its description. */
 import type { Id } from '../../ring/ids'
+import { KEY_PREFIX, SETTING_PREFIX } from '../load-names'
 import type { EventFields } from './words'
 
 /** Why a member refuses a vote or pre-vote, as a clause about that member. */
@@ -50,7 +51,7 @@ export interface RaftEventFacts {
 }
 
 /** The steps between the outcomes, which are logged but get no caption. */
-export const RAFT_STEP_EVENTS: readonly (keyof RaftEventFacts)[] = [
+const STEP_EVENTS: readonly (keyof RaftEventFacts)[] = [
   'timeout',
   'pre-vote-requested',
   'pre-vote',
@@ -62,6 +63,10 @@ export const RAFT_STEP_EVENTS: readonly (keyof RaftEventFacts)[] = [
   'overwritten',
   'commit-index'
 ]
+
+/** Whether an event gets no caption. Like a load's puts, its commits would replace every other caption at once. */
+export const isQuietRaftEvent = (what: string, { text }: EventFields): boolean =>
+  STEP_EVENTS.some((one) => one === what) || (what === 'commit' && String(text).startsWith(SETTING_PREFIX + KEY_PREFIX))
 
 /** Describes an event as a phrase that follows the node's name. */
 export function describeRaftEvent(what: string, facts: EventFields, short: (node: Id) => string): string {

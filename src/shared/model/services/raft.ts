@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { nodeName } from '../condition'
 import { majorityOf } from '../../ring/consistency'
 import { MAX_GROUP, MAX_SETTING_BYTES } from '../../ring/limits'
-import { describeRaftEvent, RAFT_STEP_EVENTS } from './raft-events'
+import { describeRaftEvent, isQuietRaftEvent } from './raft-events'
 import type { ServiceWords } from './words'
 import { plural } from '../../util/words'
 
@@ -105,7 +105,7 @@ export const raftWords: ServiceWords = {
     R4: 'LeaderCompleteness',
     R5: 'StateMachineSafety'
   },
-  quiet: RAFT_STEP_EVENTS,
+  isQuiet: isQuietRaftEvent,
   describe: describeRaftEvent
 }
 

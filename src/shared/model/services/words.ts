@@ -10,8 +10,8 @@ export interface ServiceWords {
   readonly noun: string
   /** The titles of the service's invariants, by the names that conditions and files use. */
   readonly predicates: Readonly<Record<string, string>>
-  /** Routine events, which are logged but get no caption. */
-  readonly quiet?: readonly string[]
+  /** Whether an event is routine, so that it is logged but gets no caption. */
+  isQuiet?(what: string, facts: EventFields): boolean
   /** Describes an event as a phrase that follows the node's name. */
   describe(what: string, facts: EventFields, short: (node: Id) => string): string
 }

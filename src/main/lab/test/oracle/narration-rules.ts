@@ -138,7 +138,9 @@ export function isTrueOfRange(statement: string, context: Context, truth: Truth)
 
   const areAllStopped = (state: 'crashed' | 'hung') => {
     const { nodes } = truth.lastCommand(state)
-    if (named.length > 0) return named.every(is(state)) && nodes.every((id) => named.includes(id))
+    // A crash that has been repaired is over.
+    const isCurrent = (id: Id) => is(state)(id) && (nodes.includes(id) || id === actor || !truth.replaced.includes(id))
+    if (named.length > 0) return named.every(isCurrent) && nodes.every((id) => named.includes(id))
     const countSince = (seq: number) =>
       new Set(truth.all('node-state', (e) => e.seq >= seq && is(state)(e.node)).map(({ node }) => node)).size
     return numbers[0]! >= nodes.length && truth.actions.some((seq) => countSince(seq) === numbers[0])

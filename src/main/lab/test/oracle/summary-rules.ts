@@ -96,6 +96,11 @@ function isTrueOfRequest(clause: string, { ok, origin, owner, key, target }: Loo
     ],
     [/ answered locally, in | had the owner in its successor list$|^The route from /, () => a === origin],
     [/^The reply waited for /, () => truth.replicas > 1],
+    [
+      /(^B|b)ring one of their nodes back$/,
+      () => truth.had('node-state', ({ after }) => ['crashed', 'hung', 'left', 'failed'].includes(after))
+    ],
+    [/ the partition/, () => !ok && truth.had('health-changed', ({ sides }) => sides !== undefined)],
     [/./, () => !ok]
   ])
 }

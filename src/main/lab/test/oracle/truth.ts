@@ -59,6 +59,8 @@ export class Truth {
   readonly actions: number[] = []
   /** How many keys each node owned when its state last changed. */
   readonly ownedAtChange = new Map<Id, number>()
+  /** The stopped nodes that the ring had replaced everywhere when the user last acted. */
+  replaced: Id[] = []
   readonly replicas: number
   sides: Id[][]
   /** The faults that cut links. They outlast a partition if a side stops, or a new node reaches both sides. */
@@ -142,6 +144,10 @@ export class Truth {
 
   #begin(seq: number, node: Id | null): void {
     this.actions.push(seq)
+    const isInUse = (id: Id) =>
+      this.views.some(({ end }) => this.membersAt(end).includes(id)) ||
+      this.live.some((one) => this.pointer(one, 'successor') === id || this.pointer(one, 'predecessor') === id)
+    this.replaced = [...this.nodes.keys()].filter((id) => id !== node && this.is('crashed')(id) && !isInUse(id))
     const nodes = [...this.nodes.keys()].filter((id) => id === node || this.isLive(id) || this.is('starting')(id))
     this.#onsets.push({ seq, node, nodes: nodes.sort(), views: this.views.length })
   }
@@ -191,11 +197,16 @@ export class Truth {
       if (entry.holders.size === 0) entry.crashed.clear()
       entry.expiresAt = expiresAtMs ?? null
     }
-    if (cause === 'delete') entry.lostSeq = 0
+    const isDeletion = deleted && (cause === 'delete' || cause === 'restore')
+    if (isDeletion) entry.lostSeq = 0
+    if (cause === 'restore' && !deleted) {
+      entry.tombstones.clear()
+      if (entry.holders.size === 0) entry.expiresAt = expiresAtMs ?? null
+    }
     if (!entry.holders.has(node)) entry.sinceSeq.set(node, seq)
     entry.expiries.set(node, expiresAtMs ?? null)
     if (!deleted) entry.holders.add(node)
-    else if (cause === 'delete' || entry.tombstones.size > 0) entry.tombstones.add(node)
+    else if (isDeletion || entry.tombstones.size > 0) entry.tombstones.add(node)
     entry[deleted ? 'holders' : 'tombstones'].delete(node)
   }
 

@@ -8,6 +8,7 @@ import { hashId } from '../../../rpc/wire/hash'
 import { SimRandom } from '../../../sim/random'
 import { VirtualLab } from '../../virtual-lab'
 import { ok, send } from '../testing'
+import { labWithDisks } from './disks'
 import { replayErrors } from './replay-rules'
 import { Watcher } from './watcher'
 
@@ -32,6 +33,8 @@ export interface Run {
   /** Whether the user first puts a key, which the window then follows. */
   readonly followsKey: boolean
   readonly slowMotion: 'actions' | 'always'
+  /** Whether a node that restarts loads its records, as from a data folder. */
+  readonly hasDisks?: boolean
   readonly actions: readonly Action[]
 }
 
@@ -72,6 +75,22 @@ export function generateRunAfterCrashes(seed: number): Run {
   const first: Action = { kind, afterMs: 10_000, node: 0 }
   const actions = [...repaired, ...random.pick([[], repaired]), first, ...run.actions.slice(0, random.pick([0, 1, 2]))]
   return { ...run, machines: run.virtualNodes === 1 ? random.pick([8, 16]) : 5, keys: random.pick([60, 200]), actions }
+}
+
+/** A run with disks, in which one to three holders of the key stop, and one of them restarts. */
+export function generateRunWithDisks(seed: number): Run {
+  const random = new SimRandom(`${seed}/disks`)
+  const run = generateRun(seed)
+  const action = (kind: Action['kind']): Action => ({
+    kind,
+    afterMs: Math.round(random.pick([random.magnitude(100, 25_000), 30_000])),
+    node: random.pick([0, 0, 0, 1])
+  })
+  const stops = Array.from({ length: random.pick([1, 1, 2, 3]) }, () =>
+    random.pick(['crash', 'crash', 'leave'] as const)
+  )
+  const kinds = [...stops, ...random.pick([[], [random.pick(OTHERS)]]), 'restart' as const]
+  return { ...run, hasDisks: true, actions: [...kinds.map(action), ...run.actions.slice(0, random.pick([0, 1, 2]))] }
 }
 
 const KEY = 'watermelon'
@@ -168,7 +187,8 @@ type Extension = (watcher: Watcher) => void
 
 export async function playRun(run: Run, extend?: Extension): Promise<Outcome> {
   const { seed, machines, virtualNodes, replicas, keys } = run
-  const lab = new VirtualLab({ seed, settings: { replicas } })
+  const options = { seed, settings: { replicas } }
+  const lab = run.hasDisks === true ? labWithDisks(options) : new VirtualLab(options)
   try {
     await ok(lab, 'lab.start', { count: machines, places: virtualNodes, sampleKeys: keys, spaced: virtualNodes === 1 })
     await lab.time.until(() => isSettled(lab.model.state(), 'all'), 20_000)
@@ -216,9 +236,11 @@ async function keyErrors({ lab, present }: Watcher): Promise<string[]> {
   const { rows } = await ok(lab, 'key.list', { limit: 1000, ...(present.live.length > 0 && { atMs: present.atMs }) })
   const listed = new Set(rows.map(({ key }) => key))
   const stored = new Set(present.stored().map(({ key }) => key))
-  return [...listed, ...stored]
-    .filter((key) => listed.has(key) !== stored.has(key))
-    .map((key) => `the oracle and the key index disagree on ${key}`)
+  const miscounted = [...listed, ...stored].filter((key) => listed.has(key) !== stored.has(key))
+  const misplaced = rows.filter(({ key, holders }) => holders.some((id) => !present.keys.get(key)?.holders.has(id)))
+  return [...miscounted, ...misplaced.map(({ key }) => key)].map(
+    (key) => `the oracle and the key index disagree on ${key}`
+  )
 }
 
 /** The same run without every action that it does not need in order to fail. */
