@@ -64,6 +64,23 @@ test('in slow motion its messages fly under their own names, and nested calls do
   expect(events.filter((event) => event.type === 'rpc' && !event.ok)).toEqual([])
 })
 
+test('a pause does not count towards the duration of a request', async () => {
+  const lab = programLab({ command: 'node recursive.mjs', folder: join(ROOT, 'e2e/programs/reference') })
+  onTestFinished(() => lab.close())
+  const { nodes } = await ok(lab, 'lab.start', { count: 2 })
+  await expect.poll(() => lab.model.state().health.level).toBe('ideal')
+  await ok(lab, 'clock.slow', { messageMs: 100, paused: true })
+  // One of the two is not the owner, and has to send a message.
+  const gets = Promise.all(nodes.map((from) => ok(lab, 'key.get', { key: 'k', from })))
+  const pausedAtMs = lab.model.atMs()
+  await expect.poll(() => lab.model.atMs() - pausedAtMs).toBeGreaterThan(300)
+  const resumedAtMs = lab.model.atMs()
+  await ok(lab, 'clock.slow', { paused: false })
+  const tookMs = Math.max(...(await gets).map(({ lookup }) => lookup.tookMs))
+  expect(tookMs).toBeGreaterThan(50)
+  expect(tookMs).toBeLessThan(lab.model.atMs() - resumedAtMs)
+})
+
 test('a busy machine causes no timeout, but a slow link and a crash do', async () => {
   const lab = programLab({ command: 'node recursive.mjs', folder: join(ROOT, 'e2e/programs/reference') })
   onTestFinished(() => lab.close())
