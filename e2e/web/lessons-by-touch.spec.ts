@@ -49,8 +49,6 @@ for (const name of LESSONS)
     for (let step = 1; step < steps; step++) {
       await expect(lesson).toContainText(`Step ${step} of`)
       await expect(foot).not.toContainText('Preparing')
-      // A figure gets its keys a moment later, and then pushes the button away from a tap.
-      await expect(lesson.locator('.lesson-cells:empty')).toHaveCount(0)
       const question = lesson.getByRole('group', { name: 'Question', exact: true })
       if ((await question.count()) > 0) await answer(page, question)
       if (!/^(Next|Continue)$/.test((await proceed.textContent())!)) await tapSingly(lesson, proceed)

@@ -83,7 +83,8 @@ export function survivingKeysOf(
 
 const hasIdealPointers = ({ health }: LabState): boolean => health.live > 0 && isIdeal(health)
 
-const lostKeys = ({ health }: LabState): number => health.lostKeys - (health.lostBy?.hung ?? 0)
+/** The lost keys without those of hung nodes, which still have them. */
+export const lostKeys = ({ health }: LabState): number => health.lostKeys - (health.lostBy?.hung ?? 0)
 
 function isFullyReplicated({ copies, nodes, keys, health }: LabState): boolean {
   if (copies === undefined || copies.short > 0 || health.live === 0 || hasUnknownCounts(nodes)) return false

@@ -8,11 +8,13 @@ import type { LabContext } from '../lab-context'
 export function settingsCommands(lab: LabContext): Commands<'settings'> {
   const applier = new SettingsApplier(lab)
   const follow = async (change: Accepted<'settings.set'>): Promise<SettingsView> => {
-    const present = Object.entries(change).filter(([, value]) => value !== undefined)
+    // A lesson or scenario sets the replication factor of its ring, so a change to that is not the user's own setting.
+    const saved = lab.ring.isTemporary ? { ...change, replicas: undefined } : change
+    const present = Object.entries(saved).filter(([, value]) => value !== undefined)
     const next: SavedSettings = { ...lab.settingsFile.view().kept, ...Object.fromEntries(present) }
     lab.settingsFile.keep(next)
     // Some rings have their own replication factor, period and timeout, which a change to another setting must not reset.
-    if (change.replicas !== undefined) applier.replicas = next.replicas
+    if (change.replicas !== undefined) applier.replicas = change.replicas
     if (change.stabilizeIntervalMs !== undefined) applier.periodMs = lab.nextRing.periodMs = next.stabilizeIntervalMs
     if (change.rpcTimeoutMs !== undefined || !lab.ring.isTemporary) applier.rpcTimeoutMs = next.rpcTimeoutMs
     await Promise.all([applier.follow(), lab.recordings.saved.setSaving(next.keepRecord)])
@@ -24,7 +26,8 @@ export function settingsCommands(lab: LabContext): Commands<'settings'> {
     'settings.reset': () => {
       // If the saved value is the default already, the ring keeps its own: an undo could not restore that.
       const { replicas, ...others } = DEFAULT_SAVED_SETTINGS
-      return follow(replicas === lab.settingsFile.view().kept.replicas ? others : DEFAULT_SAVED_SETTINGS)
+      const keepsReplicas = lab.ring.isTemporary || replicas === lab.settingsFile.view().kept.replicas
+      return follow(keepsReplicas ? others : DEFAULT_SAVED_SETTINGS)
     }
   }
 }

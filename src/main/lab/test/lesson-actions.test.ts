@@ -82,3 +82,30 @@ it('a teacher’s lesson names the change, and repeats its earlier steps with th
   expect(lab.model.nodes.get(guess.id)?.state).toBe('crashed')
   expect((await second.play(restart, null)).measured.numbers['live']).toBe(3)
 })
+
+it('the keys of a hung node count as lost only once it crashes', async () => {
+  const frameOf = (act: string) => ({
+    ...{ title: act, text: 'One copy.', ask: { kind: 'number', ask: 'How many are lost?', of: 'lost' } },
+    act: [
+      { do: act, node: '8' },
+      { do: 'wait', for: 'ideal' }
+    ]
+  })
+  const lesson = lessonSchema.parse({
+    ...{ format: 'torus-lab-lesson', version: 1, id: 'mine', title: 'Mine', about: 'Mine', minutes: 1 },
+    ring: { nodes: ['2', '8', 'c'], copies: 1, keys: 30 },
+    frames: [frameOf('hang'), frameOf('crash')]
+  })
+  const [hang, crash] = lesson.frames as [LessonFrame, LessonFrame]
+  const lab = virtualLab()
+  onTestFinished(() => lab.close())
+  const ring = new LessonRing(
+    { call: (command, request) => send(lab, command, request), sleep: (ms) => lab.time.pass(ms) },
+    lesson
+  )
+  await ring.setUp(0, [])
+  const keys = lab.model.nodes.get('8'.padEnd(40, '0'))?.keys
+  expect((await ring.play(hang, { kind: 'number', value: 0 })).verdict).toMatchObject({ isRight: true })
+  expect(lab.model.health.lostKeys).toBe(keys)
+  expect((await ring.play(crash, null)).measured.numbers['lost']).toBe(keys)
+})

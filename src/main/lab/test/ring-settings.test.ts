@@ -67,3 +67,13 @@ test("a lesson's ring has the copies that it asks for, and the user's ring retur
   await ok(lab, 'lab.reopen', {})
   expect(ringSettings()).toMatchObject(OWN)
 })
+
+test('the copies of a temporary ring change without the saved setting', async () => {
+  await ok(lab, 'settings.set', { replicas: 4 })
+  await restore(true)
+  expect((await ok(lab, 'settings.set', { replicas: 2, nodes: 5 })).kept).toMatchObject({ replicas: 4, nodes: 5 })
+  expect(lab.model.settings.replicas).toBe(2)
+  expect((await ok(lab, 'settings.reset', {})).kept.replicas).toBe(4)
+  await ok(lab, 'lab.reopen', {})
+  expect(lab.model.settings.replicas).toBe(4)
+})

@@ -4,7 +4,7 @@ import type { KeyRow } from '../../../shared/api/responses'
 import { entryLabel } from '../../../shared/model/padding'
 import { arcShare, idSpace, nodeLabel } from '../../../shared/ring/ids'
 import type { Figure as FigureName } from '../../../shared/formats/lesson'
-import { remainder } from '../../../shared/lessons/run'
+import { isKeyAct, remainder } from '../../../shared/lessons/run'
 import { LIVE_STATES, type NodeView } from '../../../shared/model/types'
 import { plural, count } from '../../../shared/util/words'
 import { LevelGlyph } from '../../widgets/glyphs/level-glyph'
@@ -22,7 +22,7 @@ export function Figure({ figure, run }: { figure: FigureName; run: LessonRun }) 
     case 'modulo':
       return <Modulo run={run} />
     case 'halving':
-      return <Halving />
+      return <Halving run={run} />
     case 'lists':
       return <Lists />
     case 'copies':
@@ -34,8 +34,10 @@ export function Figure({ figure, run }: { figure: FigureName; run: LessonRun }) 
   }
 }
 
+const MAX_CELLS = 1000
+
 function useRows(): readonly KeyRow[] {
-  const answer = useKeyQuery({ limit: 1000, sort: 'id' } as const, keyPage)?.result
+  const answer = useKeyQuery({ limit: MAX_CELLS, sort: 'id' } as const, keyPage)?.result
   return answer?.ok === true ? answer.value.rows : []
 }
 
@@ -48,9 +50,11 @@ const live = (nodes: readonly NodeView[]): NodeView[] => nodes.filter(({ state }
 function Modulo({ run }: { run: LessonRun }) {
   const rows = useRows()
   const servers = useLab((lab) => live(lab.nodes).length)
-  const { measured, phase, lesson, at } = run
+  const { opened, measured, phase, lesson, at } = run
+  // The rows arrive later, and must not push the step's button away from a tap.
+  const keys = Math.min((measured ?? opened)?.numbers['keys'] ?? 0, MAX_CELLS)
   const isRevealed = phase === 'revealed'
-  const from = run.live ?? servers
+  const from = opened?.numbers['live'] ?? servers
   const after = measured?.numbers['live'] ?? from
   const hasChanged = after !== from
   const shrinks = lesson.frames[at]?.act.some((one) => one.do === 'leave' || one.do === 'crash') === true
@@ -62,32 +66,40 @@ function Modulo({ run }: { run: LessonRun }) {
       <figcaption>
         <span>{`mod ${from} → mod ${to}`}</span>
         <span className="num">
-          {isRevealed
-            ? `${rows.filter(moves).length} of ${plural(rows.length, 'key')} would move`
-            : plural(rows.length, 'key')}
+          {isRevealed ? `${rows.filter(moves).length} of ${plural(keys, 'key')} would move` : plural(keys, 'key')}
         </span>
       </figcaption>
-      <Cells rows={rows} isLit={moves} />
+      <Cells length={keys} rows={rows} isLit={moves} />
       <figcaption>
         <span>on the ring</span>
-        <span className="num">{hasChanged ? `${moved.size} of ${rows.length} moved` : 'one arc moves'}</span>
+        <span className="num">{hasChanged ? `${moved.size} of ${keys} moved` : 'one arc moves'}</span>
       </figcaption>
-      <Cells rows={rows} isLit={({ key }) => moved.has(key)} />
+      <Cells length={keys} rows={rows} isLit={({ key }) => moved.has(key)} />
     </figure>
   )
 }
 
-const Cells = ({ rows, isLit }: { rows: readonly KeyRow[]; isLit: (row: KeyRow) => boolean }) => (
+const Cells = ({
+  length,
+  rows,
+  isLit
+}: {
+  length: number
+  rows: readonly KeyRow[]
+  isLit: (row: KeyRow) => boolean
+}) => (
   <div className="lesson-cells" aria-hidden="true">
-    {rows.map((row) => (
-      <i key={row.key} data-lit={isLit(row) || undefined} title={row.key} />
+    {Array.from({ length }, (_, i) => rows[i]).map((row, i) => (
+      <i key={i} data-lit={(row !== undefined && isLit(row)) || undefined} title={row?.key} />
     ))}
   </div>
 )
 
-/** The remaining distance to the key after each hop of the displayed lookup. */
-function Halving() {
-  const lookup = useShownLookup()
+/** The remaining distance to the key after each hop of the frame's lookup. A frame without one shows the student's. */
+function Halving({ run: { lesson, at, opened, measured } }: { run: LessonRun }) {
+  const shown = useShownLookup()
+  const { before = [], act = [] } = lesson.frames[at] ?? {}
+  const lookup = [...before, ...act].some(isKeyAct) ? (measured?.lookup ?? opened?.lookup ?? null) : shown
   const bits = useLab((lab) => lab.settings.bits)
   const steps = useMemo(() => {
     if (lookup === null) return []

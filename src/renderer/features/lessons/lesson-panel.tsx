@@ -8,6 +8,7 @@ import { Figure } from './figures'
 import { LessonCheck } from './lesson-check'
 import { closeLesson, hasAct, isBusy, type LessonRun, nextFrame, proceed, setUpAgain } from './lesson-store'
 import { QuestionForm } from './question-form'
+import { dropSecondClick } from './second-click'
 import './lessons.css'
 
 /** The running lesson in the left panel, one frame at a time. */
@@ -23,7 +24,7 @@ export function LessonPanel({ run }: { run: LessonRun }) {
     return () => cancelAnimationFrame(soon)
   }, [at])
   return (
-    <section className="lesson" aria-label={`Lesson: ${lesson.title}`}>
+    <section className="lesson" aria-label={`Lesson: ${lesson.title}`} onClickCapture={dropSecondClick}>
       <PanelHead title={lesson.title} what="the lesson" onClose={() => confirmClose(run)} />
       <div className="lesson-steps" aria-hidden="true">
         {Array.from({ length: steps }, (_, i) => (

@@ -4,6 +4,7 @@ import { showScenarioText } from '../../actions/scenario'
 import { showInDrawer } from '../../actions/window'
 import { PanelHead } from '../../ui/panel-head'
 import { WithTerms } from '../../ui/term'
+import { dropSecondClick } from '../lessons/second-click'
 import { closeGuide, nextCaption, STATE_WORDS } from './guide'
 import '../lessons/lessons.css'
 import './scenarios.css'
@@ -26,7 +27,7 @@ export function GuidePanel({ run }: { run: ScenarioView }) {
     showInDrawer('scenarios')
   }
   return (
-    <section className="lesson" aria-label={`Scenario: ${name}`}>
+    <section className="lesson" aria-label={`Scenario: ${name}`} onClickCapture={dropSecondClick}>
       <PanelHead title={name} what="the scenario" onClose={() => void closeGuide()} />
       <div className="lesson-steps" aria-hidden="true">
         {Array.from({ length: captions }, (_, i) => (
